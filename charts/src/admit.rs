@@ -13,9 +13,10 @@ use std::time::Duration;
 
 use hearth_meta::Problem;
 
-use crate::compose::{load, secret};
+use crate::compose::load;
 use crate::errors::ValidationErrors;
 use crate::node::{Location, Node};
+use crate::secret;
 
 mod capabilities;
 mod fields;

@@ -22,9 +22,10 @@ use std::collections::BTreeMap;
 use hearth_meta::Problem;
 use serde_json::Value as Json;
 
+use crate::json;
+
 pub(crate) mod load;
 pub(crate) mod template;
-pub(crate) mod secret;
 pub(crate) mod interpolate;
 pub(crate) mod extends;
 pub(crate) mod include;
@@ -44,9 +45,7 @@ pub(crate) mod ports;
 pub(crate) mod volume;
 pub(crate) mod shell;
 pub(crate) mod units;
-pub(crate) mod go_format;
 pub(crate) mod path;
-pub(crate) mod json;
 pub mod files;
 pub mod folder;
 pub mod disk;

@@ -14,6 +14,10 @@
 #![forbid(unsafe_code)]
 
 mod node;
+mod limits;
+mod go_format;
+mod json;
+mod secret;
 mod errors;
 pub mod text;
 pub mod yaml;

@@ -183,7 +183,7 @@ impl Node {
     /// The size of the tree: its number of values, plus a share for long texts.
     pub(crate) fn weight(&self) -> usize {
         match &self.value {
-            Value::Text(text) => crate::yaml::limits::weight(text.len()),
+            Value::Text(text) => crate::limits::weight(text.len()),
             Value::List(items) => 1 + items.iter().map(Node::weight).sum::<usize>(),
             Value::Map(entries) => 1 + entries.values().map(Node::weight).sum::<usize>(),
             _ => 1,

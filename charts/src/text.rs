@@ -13,7 +13,7 @@ use std::path::Path;
 
 use hearth_meta::{Position, Problem};
 
-use crate::yaml::limits::MAX_BYTES;
+use crate::limits::MAX_BYTES;
 
 mod lookalikes;
 #[cfg(test)]

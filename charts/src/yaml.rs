@@ -11,7 +11,6 @@ use crate::node::Node;
 
 pub use write::to_string;
 
-pub(crate) mod limits;
 pub(crate) mod scalar;
 pub(crate) mod repair;
 pub(crate) mod tabs;
@@ -88,9 +87,6 @@ pub fn parse_documents(file_name: &str, text: &str) -> Result<Vec<Document>, Vec
     let documents = parser::parse(text, 0).map_err(problems)?;
     let with_content = documents.into_iter().filter(|document| !document.root.is_null());
     Ok(with_content
-        .map(|document| Document {
-            value: crate::compose::json::to_json(&document.root),
-            root: document.root,
-        })
+        .map(|document| Document { value: crate::json::to_json(&document.root), root: document.root })
         .collect())
 }

@@ -1,67 +1,37 @@
 //! The controllers: one per kind, each with what it observes, how it plans and what it reports.
 //!
-//! Controllers reach Docker, the proxy and the disk only through the backend traits in `hearth_backends`. The
-//! App controller uses almost none of them: it writes objects of the other kinds and summarizes their
-//! statuses.
+//! ```text
+//! agent                                   the list of those that the agent runs
+//! operations                              long work on data: backups, restores, moves, moving in
+//! apps                                    an App and its parts
+//! people   network   machine   storage    what apps and people use
+//! support                                 what all of them share
+//! ```
 //!
-//! Shared by all controllers: [`naming`] (names and labels in Docker), `typed` (stored objects as their
-//! kinds), `errors` (what a failed backend call means) and `backend_events` (Docker events as triggers).
+//! A line uses only the lines below it. Controllers reach Docker, the proxy and the disk only through the backend traits in
+//! `hearth_backends`. The App controller uses almost none of them: it writes objects of the other kinds and summarizes their
+//! statuses.
 #![forbid(unsafe_code)]
 
-pub mod naming;
-mod typed;
-pub mod domain;
-pub mod remote_access;
-pub mod remote_device;
-mod errors;
-mod moves;
-mod backend_events;
-mod baseline;
-mod ready;
-mod run_user;
-mod completed_jobs;
-pub mod host_ports;
-pub mod database;
-pub mod shared_databases;
-
-pub mod image;
-pub mod import;
-pub mod relocation;
-pub mod volume;
-pub mod snapshot;
-mod disk;
-pub mod erasure;
-pub mod exposure;
-pub mod folder;
-pub mod share;
-pub mod network;
-pub mod container;
-pub mod route;
-pub mod mdns_name;
-pub mod home_network;
-pub mod user;
-mod host;
+pub mod support;
+pub mod storage;
 pub mod machine;
-pub mod machines;
-pub mod swarm;
-pub mod silence;
-mod media_server;
-mod network_change;
-pub mod app;
-pub mod catalog_source;
-mod backup_space;
-pub mod backups;
+pub mod network;
+pub mod people;
+pub mod apps;
+pub mod operations;
+pub mod agent;
 
-pub use app::AppController;
-pub use container::ContainerController;
-pub use folder::FolderController;
-pub use home_network::HomeNetworkController;
-pub use image::ImageController;
-pub use mdns_name::MdnsNameController;
-pub use naming::Naming;
-pub use network::NetworkController;
-pub use route::RouteController;
-pub use share::ShareController;
-pub use snapshot::SnapshotController;
-pub use user::UserController;
-pub use volume::VolumeController;
+pub use apps::app::AppController;
+pub use apps::container::ContainerController;
+pub use apps::image::ImageController;
+pub use apps::network::NetworkController;
+pub use apps::snapshot::SnapshotController;
+pub use apps::volume::VolumeController;
+pub use network::home_network::HomeNetworkController;
+pub use network::mdns_name::MdnsNameController;
+pub use network::route::RouteController;
+pub use people::share::ShareController;
+pub use people::user::UserController;
+pub use storage::folder::FolderController;
+pub use support::naming::Naming;

@@ -18,11 +18,6 @@ use crate::store::{
 
 mod cascade;
 
-/// Finalizer of an owner that is deleted after its dependents.
-pub const FOREGROUND_FINALIZER: &str = "foregroundDeletion";
-/// Finalizer of an owner whose dependents are kept and first released from it.
-pub const ORPHAN_FINALIZER: &str = "orphan";
-
 /// Finds what failed writes left behind.
 const FULL_SCAN_INTERVAL: Duration = Duration::from_secs(60);
 

@@ -20,6 +20,7 @@
 pub mod clock;
 pub mod private_file;
 pub mod reserve;
+mod disk_space;
 pub mod object;
 pub mod store;
 pub mod controller;

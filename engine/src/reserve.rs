@@ -12,7 +12,7 @@ use std::path::{Path, PathBuf};
 
 use rustix::fs::{CWD, FallocateFlags, RenameFlags};
 
-use crate::store::DiskSpace;
+use crate::disk_space::DiskSpace;
 
 /// The name of a reserve's folder. Its files are named by number.
 pub const FOLDER: &str = ".hearth-reserve";

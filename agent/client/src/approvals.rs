@@ -2,7 +2,7 @@
 
 use hearth_engine::Object;
 use hearth_kinds::backup_target::{Location, Retention};
-use hearth_kinds::disk::split_path;
+use hearth_kinds::paths::split_path;
 use hearth_kinds::permissions::{CapabilityGrant, DeviceGrant, HOST_NETWORK_SENTENCE};
 use hearth_kinds::remote_access::RemoteAccessSpec;
 use hearth_kinds::{ErasureSpec, NetworkChangeSpec, RestoreSpec, exposure};

@@ -9,7 +9,7 @@ use async_trait::async_trait;
 use axum::BoxError;
 use axum::body::{Body, Bytes, to_bytes};
 use hearth_backends::BackendError;
-use hearth_backends::remote::decode;
+use hearth_backends::codec::decode;
 use hearth_engine::{Clock, SystemClock};
 use hyper::header::{CONTENT_TYPE, HOST};
 use hyper::{Method, Request, Response};

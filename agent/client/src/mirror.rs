@@ -7,7 +7,6 @@
 use std::time::Duration;
 
 use hearth_backends::BackendError;
-use hearth_backends::remote::decode;
 use hearth_engine::controller::{Blocked, PreviewedStep};
 use hearth_engine::engine::Resync;
 use hearth_engine::{Object, Store};
@@ -21,6 +20,7 @@ use tokio_util::sync::CancellationToken;
 
 use self::messages::{AcceptChanges, Heartbeat, Metric};
 use crate::client::{Client, encode};
+use hearth_backends::codec::decode;
 
 pub mod copy;
 pub mod messages;

@@ -4,9 +4,8 @@ use std::sync::Arc;
 
 use axum::body::HttpBody;
 use axum::extract::{DefaultBodyLimit, Request, State};
-use axum::http::StatusCode;
 use axum::middleware::{Next, from_fn_with_state, map_request};
-use axum::response::{IntoResponse, Response};
+use axum::response::Response;
 use axum::routing::get;
 use axum::{Json, Router};
 use hearth_agent_client::{HEALTH_PATH, MAX_BODY_BYTES, PROTOCOL, PROTOCOL_HEADER};
@@ -14,11 +13,12 @@ use hearth_backends::BackendError;
 use tokio::sync::Semaphore;
 
 use crate::Agent;
+use crate::reply::ApiError;
 
 mod backends;
 mod connections;
 
-pub use connections::{Peer, serve};
+pub use connections::serve;
 
 /// Requests above this size, or of unknown size, take turns. That bounds the memory and the threads that they hold.
 const LARGE_BODY_BYTES: u64 = 256 << 10;
@@ -37,31 +37,6 @@ pub fn router(agent: Arc<Agent>) -> Router {
         .route(HEALTH_PATH, get(async || Json("ok")))
         .route(crate::upgrade::READY_PATH, get(crate::upgrade::ready))
         .with_state(agent)
-}
-
-pub type Reply<T> = Result<Json<T>, ApiError>;
-
-/// An error that the client returns unchanged.
-#[derive(Debug)]
-pub struct ApiError(pub BackendError);
-
-impl From<BackendError> for ApiError {
-    fn from(error: BackendError) -> Self {
-        Self(error)
-    }
-}
-
-impl IntoResponse for ApiError {
-    fn into_response(self) -> Response {
-        let status = match self.0 {
-            BackendError::Unavailable(_) => StatusCode::SERVICE_UNAVAILABLE,
-            BackendError::Rejected(_) | BackendError::ApprovalRequired(_) => StatusCode::FORBIDDEN,
-            BackendError::Conflict(_) => StatusCode::CONFLICT,
-            BackendError::NotFound(_) => StatusCode::NOT_FOUND,
-            BackendError::Failed(_) => StatusCode::INTERNAL_SERVER_ERROR,
-        };
-        (status, Json(self.0)).into_response()
-    }
 }
 
 /// A request without the header, such as one from curl, is taken as one of this protocol.

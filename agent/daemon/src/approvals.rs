@@ -17,7 +17,7 @@ use hearth_engine::store::{EventKind, NewEvent};
 use hearth_engine::{Key, Object, Store};
 use hearth_kinds::user::{User, UserRole};
 
-use crate::policy::Throttle;
+use crate::throttle::Throttle;
 
 pub(crate) mod api;
 mod password_hash;

@@ -118,3 +118,8 @@ impl Account {
         })
     }
 }
+
+/// The parent of the proxy's data directories. The one with the sockets is created only after the server has started.
+pub(crate) fn proxy_data(data_dir: &Path) -> PathBuf {
+    data_dir.join("instances/caddy/data")
+}

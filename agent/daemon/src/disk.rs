@@ -1,7 +1,7 @@
 //! Keeps the agent working when the disk of the data directory is full, and explains one that is missing.
 
 use hearth_engine::reserve::{MAX_FILES, Reserve};
-pub use hearth_linux::data_disk::{DataDisks, MissingDisk};
+pub use hearth_linux::storage::data_disk::{DataDisks, MissingDisk};
 
 use crate::systemd::Notifier;
 use crate::{Agent, Config, recovery};
@@ -30,7 +30,7 @@ pub(crate) async fn wait_for_disk(config: &Config, disk: MissingDisk) -> anyhow:
 
 pub(crate) fn make_room_for_start(config: &Config) {
     if Reserve::in_folder(&config.agent_dir()).make_room(FILES_FOR_START) {
-        std::thread::spawn(hearth_linux::data_disk::restart_failed_services);
+        std::thread::spawn(hearth_linux::storage::data_disk::restart_failed_services);
     }
 }
 

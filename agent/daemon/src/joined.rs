@@ -14,15 +14,12 @@ use tokio::sync::{Mutex, watch};
 use tokio_util::sync::CancellationToken;
 
 use crate::Agent;
+use crate::membership::{Membership, Phase};
 
 pub(crate) mod api;
 mod clearing;
 mod connection;
-mod membership;
 mod streams;
-
-pub(crate) use connection::is_server_away;
-use membership::{Membership, Phase};
 
 const RETRY_DELAY: Duration = Duration::from_secs(1);
 /// For a server that stays away, or that has removed the machine.

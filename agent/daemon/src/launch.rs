@@ -11,7 +11,7 @@ use anyhow::{Context, ensure};
 use futures::StreamExt;
 use hearth_backends::{BackendError, BackendEvent, Containers, Events};
 use hearth_controllers::Naming;
-use hearth_controllers::route::PROXY;
+use hearth_controllers::network::route::PROXY;
 use hearth_docker::Docker;
 use hearth_docker::system::{ServerContainer, ServerState};
 use hearth_kinds::SYSTEM;
@@ -131,7 +131,7 @@ async fn prepare_handover(docker: &Docker, config: &Config, ids: &ImageIds) -> R
     }
     let (http, https) = (config.edge_http_port, config.edge_https_port);
     let ports = [http..=http, https..=https, config.route_ports.clone()];
-    hearth_linux::handover::suspend_refusals(&config.name_prefix, &ports, HANDOVER_TIME).await
+    hearth_linux::network::handover::suspend_refusals(&config.name_prefix, &ports, HANDOVER_TIME).await
 }
 
 async fn ensure_server(

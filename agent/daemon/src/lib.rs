@@ -11,6 +11,10 @@ mod config;
 pub mod disk;
 pub mod gate;
 pub mod joined;
+pub mod membership;
+pub mod peer;
+pub mod reply;
+mod throttle;
 mod policy;
 pub mod launch;
 mod probe;
@@ -25,6 +29,6 @@ pub mod upgrade;
 
 pub use agent::{Agent, StateOptions};
 pub use config::{Account, Config};
-pub use hearth_linux::remapping::run_map_mount;
+pub use hearth_linux::storage::remapping::run_map_mount;
 pub use hearth_receiver::run as run_receiver;
 pub use run::run;

@@ -20,9 +20,6 @@ pub(crate) mod requests;
 mod shares;
 #[cfg(test)]
 mod test_agent;
-mod throttle;
-
-pub(crate) use throttle::Throttle;
 
 pub(crate) fn guard(backends: Backends, approvals: &Approvals, config: &Config) -> Backends {
     Backends {

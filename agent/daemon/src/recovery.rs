@@ -16,12 +16,12 @@ use axum::response::Html;
 use hearth_backends::Names;
 use hearth_backends::notice::CHOOSE_LANGUAGE;
 use hearth_engine::store::DiskSpace;
-use hearth_linux::data_disk::DataDisks;
+use hearth_linux::storage::data_disk::DataDisks;
 use tokio::net::{TcpListener, UnixListener};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::time::sleep;
 
-use crate::launch::directories::proxy_data;
+use crate::config::proxy_data;
 
 /// After this, the init starts the agent again. The page names this time.
 const DURATION: Duration = Duration::from_secs(300);

@@ -9,8 +9,8 @@ use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
 use crate::agent::connect_backends;
-use crate::api::Peer;
 use crate::disk::DataDisks;
+use crate::peer::Peer;
 use crate::systemd::Notifier;
 use crate::{Agent, Config, api, disk, gate, socket, upgrade};
 
@@ -49,7 +49,7 @@ async fn serve(config: Config) -> anyhow::Result<()> {
     let config = &agent.config;
     finish_deletions(config);
     tokio::spawn(disk::prepare(&agent).await);
-    hearth_linux::shares::Upkeep::new(config.folder_mounts()).start();
+    hearth_linux::people::shares::Upkeep::new(config.folder_mounts()).start();
     if (config.launches_server || agent.link.is_joined())
         && let Err(error) = hearth_linux::LinuxAccounts::forbid_ssh_passwords().await
     {

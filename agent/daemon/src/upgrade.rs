@@ -15,7 +15,7 @@ use hearth_agent_client::mirror::messages::HeldVersion;
 use hearth_backends::{BackendError, Containers};
 use hearth_docker::Docker;
 use hearth_kinds::machine::updates::HeldRelease;
-use hearth_linux::releases::{LinuxReleases, LoadVersions, Versions};
+use hearth_linux::system::releases::{LinuxReleases, LoadVersions, Versions};
 
 use crate::disk::DataDisks;
 use crate::{Agent, Config, launch};

@@ -8,9 +8,8 @@ use hearth_meta::labels;
 use http::{Method, Uri};
 use serde::de::DeserializeOwned;
 
-use crate::container::TEMPORARY_LABEL;
-use crate::container::body::{ContainerBody, TemporaryBody};
-use crate::network::{ConnectBody, DisconnectBody, NetworkBody};
+use crate::container_body::{ContainerBody, TEMPORARY_LABEL, TemporaryBody};
+use crate::network_body::{ConnectBody, DisconnectBody, NetworkBody};
 use crate::{GateError, Rule};
 
 /// Minor versions of the API. Older ones have other defaults, and the oldest accept a `HostConfig` at the start.

@@ -1,7 +1,6 @@
 //! Containers. A new one must fit the types of `body`, stay within the `limits`, and be in `agreement` with its
 //! declaration. What it can reach on the host is checked again at every start.
 
-pub(crate) mod body;
 pub(crate) mod existing;
 mod limits;
 mod agreement;
@@ -12,31 +11,18 @@ use http::{Method, StatusCode};
 use serde_json::json;
 
 use crate::call::{Action, Query};
+use crate::container_body::{Access, ContainerBody, TEMPORARY_LABEL, TemporaryBody};
 use crate::error::require_declared;
-use crate::server::Exchange;
+use crate::exchange::Exchange;
 use crate::upstream::{Reply, if_exists, json_reply, reply};
 use crate::{DeclaredContainer, GateError, Labels, Rule};
-use body::{Bind, ContainerBody, TemporaryBody};
 use existing::{ExistingContainer, Owner};
 
-/// Marks a container that exists only so that files of its image can be read.
-pub(crate) const TEMPORARY_LABEL: &str = "hearth.dev/read-only-copy";
 const TEMPORARY_COMMAND: [&str; 1] = ["true"];
 const HOST_NETWORK: &str = "host";
 const NO_NETWORK: &str = "none";
 /// The beginning of the network mode of a container that uses the network stack of another.
 const NETWORK_OF: &str = "container:";
-
-/// What a new or an existing container can reach outside of itself.
-struct Access<'a> {
-    labels: &'a Labels,
-    image: &'a str,
-    /// Its network mode and the networks that it is connected to.
-    networks: Vec<&'a str>,
-    capabilities: &'a [String],
-    devices: Vec<&'a str>,
-    binds: Vec<Bind>,
-}
 
 impl Exchange<'_> {
     pub(crate) async fn create_container(

@@ -5,7 +5,9 @@ use std::path::Path;
 
 use async_trait::async_trait;
 use hearth_kinds::ContainerSpec;
+use hearth_kinds::container::is_reserved;
 use hearth_kinds::network::Subnet;
+use serde::{Deserialize, Deserializer};
 
 use crate::{GateError, Rule};
 
@@ -86,4 +88,10 @@ pub struct DeclaredNetwork {
     pub internal: bool,
     /// Only on a machine whose root has approved that it manages a swarm.
     pub overlay: bool,
+}
+
+/// Reads only the labels that Hearth sets.
+pub(crate) fn reserved_labels<'de, D: Deserializer<'de>>(reader: D) -> Result<Labels, D::Error> {
+    let labels = Option::<Labels>::deserialize(reader)?;
+    Ok(labels.into_iter().flatten().filter(|(name, _)| is_reserved(name)).collect())
 }

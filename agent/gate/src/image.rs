@@ -6,7 +6,7 @@ use http::{HeaderMap, Method, Request};
 use serde::{Deserialize, Serialize};
 
 use crate::container::existing::Config;
-use crate::server::Exchange;
+use crate::exchange::Exchange;
 use crate::upstream::Reply;
 use crate::{GateError, Rule};
 

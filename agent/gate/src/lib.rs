@@ -15,13 +15,17 @@ mod declarations;
 mod error;
 mod server;
 mod call;
+mod exchange;
+mod container_body;
+mod network_body;
 mod container;
 mod network;
 mod image;
 mod redact;
 mod upstream;
 
+pub use crate::exchange::Settings;
 pub use container::service::check_service;
 pub use declarations::{Declarations, DeclaredBind, DeclaredContainer, DeclaredNetwork, Labels, Source};
 pub use error::{GateError, Rule};
-pub use server::{Gate, Settings};
+pub use server::Gate;

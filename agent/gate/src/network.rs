@@ -1,7 +1,5 @@
 //! Networks: plain bridges and overlays with one private subnet, which only the containers that declare them can join.
 
-use std::net::Ipv4Addr;
-
 use bytes::Bytes;
 use hearth_kinds::container::is_reserved;
 use hearth_kinds::network::Subnet;
@@ -9,11 +7,11 @@ use hearth_meta::labels::{LINEAGE, UID};
 use http::{Method, StatusCode};
 use serde::{Deserialize, Serialize};
 
-use crate::container::body::Endpoint;
 use crate::container::existing::Owner;
+use crate::declarations::reserved_labels;
 use crate::error::require_declared;
-use crate::redact::reserved_labels;
-use crate::server::Exchange;
+use crate::exchange::Exchange;
+use crate::network_body::{ConnectBody, DisconnectBody, NetworkBody};
 use crate::upstream::{Reply, if_exists, json_reply, reply};
 use crate::{GateError, Labels, Rule, call};
 
@@ -22,51 +20,6 @@ const PRIVATE_RANGES: &[&str] =
     &["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "198.18.0.0/15"];
 const MIN_PREFIX_LEN: u8 = 24;
 const OVERLAY: &str = "overlay";
-
-#[derive(Deserialize, Serialize)]
-#[serde(rename_all = "PascalCase", deny_unknown_fields)]
-pub(crate) struct NetworkBody {
-    name: String,
-    driver: String,
-    internal: bool,
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    attachable: bool,
-    #[serde(rename = "EnableIPv6", default)]
-    enable_ipv6: bool,
-    #[serde(rename = "IPAM")]
-    ipam: Ipam,
-    labels: Labels,
-    check_duplicate: bool,
-}
-
-#[derive(Deserialize, Serialize)]
-#[serde(rename_all = "PascalCase", deny_unknown_fields)]
-struct Ipam {
-    config: [Addresses; 1],
-}
-
-#[derive(Deserialize, Serialize)]
-#[serde(rename_all = "PascalCase", deny_unknown_fields)]
-struct Addresses {
-    subnet: String,
-    #[serde(rename = "IPRange")]
-    range: String,
-    gateway: Ipv4Addr,
-}
-
-#[derive(Deserialize, Serialize)]
-#[serde(rename_all = "PascalCase", deny_unknown_fields)]
-pub(crate) struct ConnectBody {
-    container: String,
-    endpoint_config: Endpoint,
-}
-
-#[derive(Deserialize, Serialize)]
-#[serde(rename_all = "PascalCase", deny_unknown_fields)]
-pub(crate) struct DisconnectBody {
-    container: String,
-    force: bool,
-}
 
 /// What the server may know of any network: enough to find conflicts of names and addresses.
 #[derive(Deserialize, Serialize)]

@@ -2,15 +2,15 @@
 //! the fields that the server needs are kept.
 
 use bytes::Bytes;
-use hearth_kinds::container::is_reserved;
 use hearth_meta::labels;
 use http::header::CONTENT_LENGTH;
 use http::{Method, StatusCode};
 use http_body_util::BodyExt;
-use serde::{Deserialize, Deserializer, Serialize};
+use serde::{Deserialize, Serialize};
 use serde_json::{Map, Value, json};
 
 use crate::call::Query;
+use crate::declarations::reserved_labels;
 use crate::network::ExistingNetwork;
 use crate::upstream::{MAX_RESPONSE_BYTES, Reply, Upstream, json_reply};
 use crate::{GateError, Labels};
@@ -39,12 +39,6 @@ struct ListedContainer {
     created: Option<i64>,
     #[serde(default, deserialize_with = "reserved_labels")]
     labels: Labels,
-}
-
-/// Reads only the labels that Hearth sets.
-pub(crate) fn reserved_labels<'de, D: Deserializer<'de>>(reader: D) -> Result<Labels, D::Error> {
-    let labels = Option::<Labels>::deserialize(reader)?;
-    Ok(labels.into_iter().flatten().filter(|(name, _)| is_reserved(name)).collect())
 }
 
 pub(crate) async fn info(docker: &Upstream<'_>) -> Result<Reply, GateError> {

@@ -1,7 +1,6 @@
 //! Accepts connections and answers one request on each, so that no request can hide behind another.
 
 use std::convert::Infallible;
-use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -19,6 +18,7 @@ use tokio::net::{UnixListener, UnixStream};
 use tokio::sync::Semaphore;
 
 use crate::call::{self, Call};
+use crate::exchange::{Exchange, Settings};
 use crate::upstream::{Reply, Upstream, json_reply};
 use crate::{Declarations, GateError, Rule, redact};
 
@@ -35,28 +35,10 @@ const READ_TIMEOUT: Duration = Duration::from_secs(30);
 const ACCEPT_RETRY: Duration = Duration::from_millis(100);
 const MAX_MESSAGE_CHARS: usize = 400;
 
-/// Limits that come from the agent's configuration, never from the server.
-#[derive(Clone, Debug)]
-pub struct Settings {
-    /// Docker's own socket.
-    pub docker: PathBuf,
-    /// Only what is below these directories can be mounted.
-    pub bind_roots: Vec<PathBuf>,
-    /// Ports of the host that no container gets, even while they are free.
-    pub reserved_ports: Vec<u16>,
-}
-
 pub struct Gate {
     settings: Settings,
     declarations: Arc<dyn Declarations>,
     bodies: Semaphore,
-}
-
-/// One request on its way through the gate.
-pub(crate) struct Exchange<'a> {
-    pub(crate) settings: &'a Settings,
-    pub(crate) declarations: &'a dyn Declarations,
-    pub(crate) docker: Upstream<'a>,
 }
 
 impl Gate {

@@ -1,9 +1,9 @@
 //! Secrets stay references, which are only allowed in environment variables and in the content of configs.
 
 use super::{AdmissionReview, DATA_FOLDER, Package, Value};
-use crate::compose::secret;
 use crate::errors::ValidationErrors;
 use crate::node::{FieldPath, Location, Node, Value as Tree};
+use crate::secret;
 
 /// Rejects files and values with the characters that delimit placeholders, so that nobody can forge one.
 pub(super) fn reject_forged_placeholders(package: &Package<'_>) -> Result<(), ValidationErrors> {

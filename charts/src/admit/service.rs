@@ -7,8 +7,8 @@ use super::{
     AdmissionReview, Dependency, EnvVar, Health, MAX_STOP_GRACE, RestartPolicy, Service, ServiceCondition,
     ValuePart, capabilities, fields, health, mounts, networks, runtime_options,
 };
-use crate::compose::secret;
 use crate::node::{Map, Node, Value};
+use crate::secret;
 
 /// Converts all services. [`assign_restart_policies`] completes them, since it needs all of them.
 pub(super) fn admit_services(review: &mut AdmissionReview<'_>, model: &Node) -> Vec<Service> {

@@ -5,8 +5,8 @@
 use super::schema::SECTIONS;
 use super::{merge, ports, volume};
 use crate::errors::ValidationErrors;
+use crate::limits::MAX_PORTS;
 use crate::node::{FieldPath, Location, Map, Node, Value};
-use crate::yaml::limits::MAX_PORTS;
 
 pub(crate) fn canonical(root: &mut Node) -> Result<(), ValidationErrors> {
     let mut canonicalizer = Canonicalizer::default();

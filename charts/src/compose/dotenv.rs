@@ -1,7 +1,7 @@
 //! Parses env files: `.env`, and those of `env_file` and `label_file`.
 
 use super::template::{self, Lookup};
-use crate::yaml::limits::MAX_PROJECT_BYTES;
+use crate::limits::MAX_PROJECT_BYTES;
 use std::collections::BTreeMap;
 
 pub(crate) type Variables = BTreeMap<String, String>;

@@ -3,8 +3,8 @@
 use super::load::Loader;
 use super::{canonical, defaults, merge, path, unique};
 use crate::errors::ValidationErrors;
+use crate::limits::MAX_PROJECT_WEIGHT;
 use crate::node::{Location, Map, Node, Value};
-use crate::yaml::limits::MAX_PROJECT_WEIGHT;
 
 const MAX_EXTENDS_DEPTH: usize = 50;
 

@@ -6,8 +6,8 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use super::files::Files;
+use crate::limits::MAX_BYTES;
 use crate::text;
-use crate::yaml::limits::MAX_BYTES;
 
 #[derive(Clone, Debug)]
 pub struct Folder {

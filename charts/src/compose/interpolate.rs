@@ -1,13 +1,13 @@
 //! Replaces variables in all texts of a file, and converts some of them to numbers or booleans.
 //!
 //! Keys are not interpolated. Secret values are never inserted, only placeholders with their names
-//! ([`super::secret`]).
+//! ([`crate::secret`]).
 
 use super::template::{self, Lookup};
 use super::units;
 use crate::errors::ValidationErrors;
+use crate::limits::MAX_PROJECT_BYTES;
 use crate::node::{FieldPath, Node, Value};
-use crate::yaml::limits::MAX_PROJECT_BYTES;
 
 /// The type that a text is converted to after interpolation.
 #[derive(Clone, Copy, PartialEq, Eq, Debug)]

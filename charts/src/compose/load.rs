@@ -11,8 +11,8 @@ use super::{
     service_files, size, unique, validate,
 };
 use crate::errors::ValidationErrors;
+use crate::limits::{MAX_FILES_READ, MAX_MERGED_WEIGHT, MAX_PROJECT_BYTES, MAX_SERVICES};
 use crate::node::{Location, Map, Node};
-use crate::yaml::limits::{MAX_FILES_READ, MAX_MERGED_WEIGHT, MAX_PROJECT_BYTES, MAX_SERVICES};
 use crate::yaml::parser::{self, Parsed};
 
 pub(crate) struct Request<'a> {

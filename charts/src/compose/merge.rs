@@ -6,9 +6,8 @@
 use std::collections::HashSet;
 
 use crate::errors::ValidationErrors;
+use crate::go_format;
 use crate::node::{Location, Map, Node, Value};
-
-use super::go_format;
 
 /// How to merge a field that both files have.
 #[derive(Clone, Copy, PartialEq, Eq)]

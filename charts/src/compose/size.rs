@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 
 use super::validate;
 use crate::errors::ValidationErrors;
+use crate::limits::{MAX_ENTRIES, MAX_PROJECT_WEIGHT};
 use crate::node::{FieldPath, Node, Value};
-use crate::yaml::limits::{MAX_ENTRIES, MAX_PROJECT_WEIGHT};
 
 /// How deep an error names a field, as in `services.web.volumes`.
 const NAMED_LEVELS: usize = 3;

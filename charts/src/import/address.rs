@@ -2,8 +2,8 @@
 
 use super::variables::names;
 use super::{Conversion, images};
-use crate::compose::secret;
 use crate::node::{Map, Node, Value};
+use crate::secret;
 
 pub(super) mod authors;
 

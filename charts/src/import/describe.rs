@@ -8,13 +8,13 @@ use super::report::one_line;
 use super::variables::names;
 use super::{Conversion, ImportRequest, entries_of, images, items_of, main_service};
 use crate::admit::LOCAL_TIME;
-use crate::compose::secret::{self, Part};
 use crate::compose::template;
 use crate::node::{Map, Node};
 use crate::package::{
     Category, DataClass, DataPath, FirstSignIn, Links, PackageFile, PackageMetadata, PackageSpec, Question,
     QuestionType,
 };
+use crate::secret::{self, Part};
 
 /// Catalogues do not say how long a first start takes, and many apps create their database then.
 const HEALTH_DEADLINE_SECONDS: u32 = 600;

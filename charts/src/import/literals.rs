@@ -9,9 +9,9 @@ use super::report::ImportReport;
 use super::values::Values;
 use super::variables::names::{self, ends_with_word, has_word};
 use super::{Conversion, address, entries_of, images, render, values};
-use crate::compose::secret;
 use crate::node::{Map, Node};
 use crate::package::{Question, QuestionType};
+use crate::secret;
 
 pub(super) mod examples;
 

@@ -5,11 +5,11 @@ use std::collections::BTreeMap;
 use super::report::ImportReport;
 use super::{Conversion, ImportRequest, SOURCE_FOLDER, entries_of, render, services_mut, siblings, text_of};
 use crate::compose::load::Loader;
-use crate::compose::{canonical, defaults, dotenv, extends, path, secret, size, unique, validate};
+use crate::compose::{canonical, defaults, dotenv, extends, path, size, unique, validate};
 use crate::errors::ValidationErrors;
+use crate::limits::{MAX_BYTES, MAX_SERVICES};
 use crate::node::{Location, Map, Node, Value};
-use crate::text;
-use crate::yaml::limits::{MAX_BYTES, MAX_SERVICES};
+use crate::{secret, text};
 
 /// Parses the compose file. Each `environment` becomes a mapping of texts.
 pub(super) fn parse(request: &ImportRequest<'_>) -> Result<Node, ValidationErrors> {

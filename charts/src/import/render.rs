@@ -1,8 +1,8 @@
 //! Writes the compose file as YAML, and builds its nodes.
 
 use crate::compose::merge::as_printed;
-use crate::compose::secret::{self, Part};
 use crate::node::{Location, Map, Node, Value};
+use crate::secret::{self, Part};
 
 pub(super) fn text(text: impl Into<String>) -> Node {
     Node::text(text, Location::default())

@@ -6,7 +6,7 @@ use std::fmt;
 use serde::Serialize;
 
 use super::SOURCE_FOLDER;
-use crate::compose::secret;
+use crate::secret;
 
 #[derive(Clone, Debug, Default, Serialize)]
 #[serde(rename_all = "camelCase")]

@@ -6,8 +6,9 @@
 use super::existing_volumes::Origin;
 use super::{Conversion, entries_of, images, items_of, text_of};
 use crate::compose::merge::as_printed;
-use crate::compose::{secret, template};
+use crate::compose::template;
 use crate::node::Node;
+use crate::secret;
 
 /// Leaves room for a checksum in the name of a Folder.
 const MAX_NAME_LENGTH: usize = 40;

@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::compose::secret::{self, Part};
 use crate::package::{GeneratedSecret, PROVIDED_VARIABLES, Question, QuestionType};
+use crate::secret::{self, Part};
 
 #[derive(Default)]
 pub(super) struct Values {

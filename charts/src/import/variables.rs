@@ -9,10 +9,11 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use super::catalogue::MAX_ENTRIES;
 use super::{Conversion, entries_of, literals, services_mut, siblings, text_of, values};
-use crate::compose::{interpolate, secret, template};
+use crate::compose::{interpolate, template};
 use crate::errors::ValidationErrors;
 use crate::node::{Node, Value};
 use crate::package::{PROVIDED_VARIABLES, Question, QuestionType};
+use crate::secret;
 
 mod env_files;
 mod guess;

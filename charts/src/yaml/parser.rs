@@ -7,13 +7,13 @@ use std::collections::{BTreeSet, HashMap};
 use saphyr_parser::{Event, Marker, Parser, ScalarStyle, ScanError, Span, Tag};
 
 use super::frame::{Frame, Key, Open, OpenMap};
-use super::limits::{MAX_BYTES, MAX_DEPTH, MAX_DOCUMENTS, MAX_WEIGHT, weight};
 use super::repair::RepairedText;
 use super::scalar;
 use super::tabs::Tabs;
-use crate::compose::secret;
 use crate::errors::ValidationErrors;
+use crate::limits::{MAX_BYTES, MAX_DEPTH, MAX_DOCUMENTS, MAX_WEIGHT, weight};
 use crate::node::{Location, Node, Value};
+use crate::secret;
 
 pub(crate) struct Parsed {
     pub root: Node,

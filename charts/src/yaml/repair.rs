@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 
 use saphyr_parser::ScanError;
 
-use super::limits::MAX_BYTES;
+use crate::limits::MAX_BYTES;
 
 /// Spaces to add: more than the indentation of any supported nesting.
 const SHIFT: usize = 128;

@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
 use crate::layer::Observation;
-use crate::moves::Placement;
+use crate::placement::Placement;
 
 /// The user and group that most apps run as. Only the owner of a file may set its mode and its times.
 pub const APP_USER: u32 = 1000;

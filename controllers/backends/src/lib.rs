@@ -1,7 +1,7 @@
 //! The machine as controllers see it: one small trait for each capability.
 //!
 //! Real backends are in `agent/backends`, where `fake` simulates all of them.
-//! [`contract`] holds one test suite for each capability. The real and the fake backend both pass it, which keeps the
+//! `hearth_contracts` holds one test suite for each capability. The real and the fake backend both pass it, which keeps the
 //! simulation accurate.
 //!
 //! A method is declared once, in its trait. Its [`Op`], its way through a [`layer`] and its [`remote`] call follow from its
@@ -43,6 +43,9 @@ pub mod system;
 pub mod releases;
 pub mod folders;
 pub mod moves;
+pub mod placement;
+pub mod codec;
+pub mod saved_item;
 pub mod relay;
 pub mod host;
 pub mod host_config;
@@ -64,7 +67,6 @@ pub mod target_record;
 pub mod transfers;
 pub mod volumes;
 pub mod instance_files;
-pub mod contract;
 
 pub use accounts::Accounts;
 pub use acme::Acme;

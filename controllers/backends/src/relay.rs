@@ -97,7 +97,7 @@ pub enum Copied {
 impl Output {
     /// The bytes as they are, followed by a line of JSON.
     pub fn encode(mut self) -> Result<Vec<u8>, BackendError> {
-        let line = crate::remote::encode(&self)?;
+        let line = crate::codec::encode(&self)?;
         self.bytes.reserve_exact(line.len() + 1);
         self.bytes.push(b'\n');
         self.bytes.extend_from_slice(&line);
@@ -106,7 +106,7 @@ impl Output {
 
     pub(crate) fn decode(mut bytes: Vec<u8>) -> Result<Self, BackendError> {
         let line = bytes.split_off(bytes.iter().rposition(|byte| *byte == b'\n').unwrap_or_default());
-        Ok(Self { bytes, ..crate::remote::decode(&line)? })
+        Ok(Self { bytes, ..crate::codec::decode(&line)? })
     }
 }
 

@@ -11,6 +11,7 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use crate::archive::Archive;
+use crate::codec::decode;
 use crate::files::{Block, FileRef};
 use crate::volumes::DataDir;
 use crate::{BackendError, Op, Request};
@@ -127,16 +128,4 @@ impl Remote {
 
 pub(crate) fn not_offered(op: Op) -> BackendError {
     BackendError::Rejected(format!("the agent does not offer the call {op:?}"))
-}
-
-/// Encodes the result of a call.
-pub fn encode(result: &impl Serialize) -> Result<Vec<u8>, BackendError> {
-    serde_json::to_vec(result)
-        .map_err(|error| BackendError::Failed(format!("cannot encode the result: {error}")))
-}
-
-/// Decodes the result of a call. The error leaves the response out, since it may hold secrets.
-pub fn decode<R: DeserializeOwned>(json: &[u8]) -> Result<R, BackendError> {
-    serde_json::from_slice(json)
-        .map_err(|_| BackendError::Unavailable("the agent's response is invalid".into()))
 }

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use hearth_kinds::backup_target::Retention;
 use hearth_meta::{SignedDuration, Timestamp};
 
-use crate::repositories::{SavedItem, Series};
+use crate::saved_item::{SavedItem, Series};
 
 /// Otherwise a backup after a mistake would replace the good one of the same day.
 const KEPT_WITHIN: SignedDuration = SignedDuration::from_hours(48);
@@ -55,7 +55,7 @@ mod tests {
     use hearth_meta::Time;
 
     use super::find_expired;
-    use crate::repositories::{ItemLabel, SavedItem, Series};
+    use crate::saved_item::{ItemLabel, SavedItem, Series};
 
     fn time(day: usize) -> Time {
         Time(format!("2026-03-{day:02}T03:30:00Z").parse().unwrap())

@@ -9,7 +9,7 @@ use hearth_kinds::backup_target::{Damage, MassChange, Vanished};
 use hearth_meta::{SignedDuration, Time};
 use serde::{Deserialize, Serialize};
 
-use crate::repositories::{ItemLabel, SavedItem};
+use crate::saved_item::{ItemLabel, SavedItem};
 
 const MAX_NAMED_FILES: usize = 20;
 /// Each one keeps a backup. The oldest matter most, since they have the data from before the first change.

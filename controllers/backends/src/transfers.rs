@@ -13,7 +13,8 @@ use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
 use crate::folders::FolderRef;
-use crate::repositories::{ItemLabel, Series, Target};
+use crate::repositories::Target;
+use crate::saved_item::{ItemLabel, Series};
 use crate::snapshots::{CopyProgress, SnapshotId};
 use crate::volumes::DataDir;
 

@@ -21,17 +21,17 @@ use hearth_meta::node::MAIN;
 use hearth_meta::{FieldDiff, Reason, Summary};
 use serde_json::Value;
 
-use super::fingerprinted;
-use crate::errors::{step_error, unavailable};
-use crate::ready::ready_condition;
+use crate::support::errors::{step_error, unavailable};
+use crate::support::ready::ready_condition;
+use crate::support::triggers::fingerprinted;
 
-pub(super) struct MachineController {
-    pub(super) store: Store,
-    pub(super) system: Arc<dyn System>,
+pub(crate) struct MachineController {
+    pub(crate) store: Store,
+    pub(crate) system: Arc<dyn System>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
-pub(super) enum MachineStep {
+pub(crate) enum MachineStep {
     SetName(String),
     SetTimeZone(String),
 }
@@ -43,7 +43,7 @@ fn steps(spec: &MachineSpec, observed: &SystemSettings) -> Vec<MachineStep> {
 }
 
 fn find_filter_problem(store: &Store) -> Option<String> {
-    let home = store.get(&crate::home_network::key()).filter(|home| home.node() != MAIN)?;
+    let home = store.get(&crate::network::home::key()).filter(|home| home.node() != MAIN)?;
     let status = home.typed::<HomeNetwork>().ok()?.status?.common;
     status.message.filter(|_| matches!(status.summary, Some(Summary::Degraded | Summary::Failed)))
 }

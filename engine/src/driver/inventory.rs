@@ -199,7 +199,7 @@ impl ControllerRunner {
             kind: EventKind::Warning,
             reason: "OrphansKept".to_owned(),
             message: format!(
-                "Orphaned resources are kept until somebody decides in `hearth recover status`: {reason}"
+                "Orphaned resources are kept until somebody decides in `hearth configuration status`: {reason}"
             ),
             reporter: format!("controller/{}", self.name),
         };

@@ -9,9 +9,11 @@
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
-use super::{FOREGROUND_FINALIZER, ORPHAN_FINALIZER};
 use crate::object::Object;
-use crate::store::{Change, Deletion, Preconditions, PropagationPolicy, Store, WriteError, WriteOptions};
+use crate::store::{
+    Change, Deletion, FOREGROUND_FINALIZER, ORPHAN_FINALIZER, Preconditions, PropagationPolicy, Store,
+    WriteError, WriteOptions,
+};
 
 /// Whether an owner still waits for one of these deletions.
 pub(super) fn is_pending(object: &Object) -> bool {

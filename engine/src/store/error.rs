@@ -23,7 +23,7 @@ pub enum OpenError {
     /// The key is damaged, or belongs to another store.
     #[error(
         "the key {key} does not belong to this store; restore both from the same backup: \
-         `hearth restore BACKUP --data-dir {folder}`"
+         `hearth configuration restore BACKUP --data-dir {folder}`"
     )]
     Key { key: String, folder: String },
     /// The key exists, but the database is missing or empty.
@@ -46,8 +46,8 @@ pub enum OpenError {
 
 fn restore_hint(folder: &str) -> String {
     format!(
-        "list its copies with `hearth backup list --data-dir {folder}` and restore a copy or a backup with \
-         `hearth restore FILE --data-dir {folder}`"
+        "list its copies with `hearth configuration list --data-dir {folder}` and restore a copy or a backup with \
+         `hearth configuration restore FILE --data-dir {folder}`"
     )
 }
 

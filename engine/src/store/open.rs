@@ -14,7 +14,7 @@ use tokio::sync::mpsc;
 use super::cipher::Cipher;
 use super::copies::Copies;
 use super::database::{self, Database};
-use super::disk_space::{DiskSpace, MeasureSpace};
+use super::disk_space::MeasureSpace;
 use super::error::OpenError;
 use super::high_water_mark::{self, HighWaterMark, StorePosition};
 use super::hooks::StoreHooks;
@@ -28,6 +28,7 @@ use super::state::State;
 use super::writer::{self, Writer};
 use super::{Inner, Store, headroom, meta, migrations, replace};
 use crate::clock::Clock;
+use crate::disk_space::DiskSpace;
 use crate::reserve::{Need, Reserve};
 
 /// How many requests may wait for the writer before callers have to wait.

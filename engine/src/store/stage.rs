@@ -22,7 +22,7 @@ use super::{CallerAccess, Inner, WriteOptions};
 use crate::object::{Key, Object};
 
 mod admission;
-mod delete;
+pub(super) mod delete;
 mod members;
 mod mirror;
 mod placement;

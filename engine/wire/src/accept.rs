@@ -9,9 +9,8 @@ use axum::response::{IntoResponse, Response};
 use http_body_util::BodyExt;
 use serde_json::Value;
 
-use crate::body::{JSON, YAML};
 use crate::error::ApiError;
-use crate::router::ApiServer;
+use crate::server::ApiServer;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum ResponseFormat {
@@ -99,6 +98,10 @@ fn entries(headers: &HeaderMap) -> impl Iterator<Item = String> {
     let values = headers.get_all(ACCEPT).iter().filter_map(|value| value.to_str().ok());
     values.flat_map(|value| value.split(',')).map(|entry| entry.trim().to_owned())
 }
+
+pub(crate) const JSON: [&str; 2] = ["application/json", "*/*"];
+
+pub(crate) const YAML: &str = "application/yaml";
 
 #[cfg(test)]
 mod tests {

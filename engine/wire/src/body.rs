@@ -12,17 +12,15 @@ use http_body_util::LengthLimitError;
 use serde_json::Value;
 use tokio::sync::Semaphore;
 
+use crate::accept::{JSON, YAML};
 use crate::error::ApiError;
 use crate::parameters::FieldValidation;
 use crate::request::ResourceRequest;
-use crate::router::ApiServer;
+use crate::server::ApiServer;
 use crate::{protobuf, strict_json};
 
 /// As in Kubernetes.
 const MAX_BYTES: usize = 3 * 1024 * 1024;
-
-pub(crate) const JSON: [&str; 2] = ["application/json", "*/*"];
-pub(crate) const YAML: &str = "application/yaml";
 
 /// The media type of a body without its parameters; JSON if the header is missing.
 pub(crate) fn media_type(headers: &HeaderMap) -> String {

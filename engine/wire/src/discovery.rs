@@ -11,7 +11,7 @@ use sha2::{Digest, Sha256};
 
 use crate::accept::wants_aggregated;
 use crate::error::ApiError;
-use crate::router::ApiServer;
+use crate::server::ApiServer;
 use crate::views::View;
 use crate::{events, reviews};
 

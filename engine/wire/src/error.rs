@@ -8,8 +8,6 @@ use hearth_engine::{Key, WriteError};
 use hearth_meta::{KindInfo, Problem};
 use serde_json::{Value, json};
 
-use crate::paging::ContinueToken;
-
 #[derive(Clone, Debug)]
 pub struct ApiError {
     status_code: StatusCode,
@@ -55,10 +53,10 @@ impl ApiError {
 
     /// The snapshot of the first page is no longer available. The client may continue with the current
     /// objects.
-    pub(crate) fn page_expired(token: &ContinueToken) -> Self {
+    pub(crate) fn page_expired(token: String) -> Self {
         let message = "the snapshot of this list has expired; start again without continue, or go on with the continue \
                        token of this response, which may skip or repeat objects that changed in the meantime";
-        Self { continue_token: Some(token.encode()), ..Self::expired(message) }
+        Self { continue_token: Some(token), ..Self::expired(message) }
     }
 
     /// The requested version was never issued by this store, or not yet.

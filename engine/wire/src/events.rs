@@ -24,7 +24,7 @@ use crate::paging::{ContinueToken, ListMeta};
 use crate::parameters::{Parameters, VersionMatch};
 use crate::projection::Projection;
 use crate::request::ResourcePath;
-use crate::router::{self, ApiServer};
+use crate::server::{ApiServer, caller, verb};
 
 mod create;
 pub(crate) mod watch;
@@ -94,10 +94,10 @@ pub(crate) async fn respond(
     let kind = kind(if group.is_empty() { "" } else { NEW_GROUP });
     let path = ResourcePath::parse(path).ok_or_else(ApiError::path_not_found)?;
     let parameters = Parameters::parse(&parts.uri)?;
-    let verb = router::verb(&parts.method, path.name.is_some(), parameters.watch)?;
+    let verb = verb(&parts.method, path.name.is_some(), parameters.watch)?;
     let access = server
         .authorizer
-        .authorize(router::caller(&parts.extensions)?, &path.access_request(verb, &kind, &parameters))?;
+        .authorize(caller(&parts.extensions)?, &path.access_request(verb, &kind, &parameters))?;
     let store = access.store().clone();
     let request =
         EventRequest { store, kind, path, parameters, format: ResponseFormat::from_headers(&parts.headers) };

@@ -22,6 +22,7 @@
 
 mod access;
 mod router;
+mod server;
 mod request;
 mod parameters;
 mod accept;
@@ -51,9 +52,10 @@ mod discovery;
 mod openapi;
 mod error;
 
+pub use crate::server::{ApiServer, YamlFormat};
 pub use access::{ALL, Access, AccessRequest, AccessTarget, Authorizer, Caller, Grant, NoUsers, Rule, Users};
 pub use computed::{ComputedObjects, serve_computed};
 pub use error::ApiError;
 pub use multi_watch::multi_watch;
-pub use router::{ApiServer, YamlFormat, router};
+pub use router::router;
 pub use views::{View, ViewSource};

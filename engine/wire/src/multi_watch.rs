@@ -36,7 +36,7 @@ use hearth_meta::{KindInfo, Scope};
 use crate::access::{AccessRequest, Caller};
 use crate::error::ApiError;
 use crate::events;
-use crate::router::{self, ApiServer};
+use crate::server::{ApiServer, caller};
 
 mod stream;
 mod subscription;
@@ -55,7 +55,7 @@ pub async fn multi_watch(State(server): State<ApiServer>, request: Request) -> R
 }
 
 fn start(server: &ApiServer, request: &Request) -> Result<Response, ApiError> {
-    let caller = router::caller(request.extensions())?;
+    let caller = caller(request.extensions())?;
     let selectors = parse_selectors(request.uri())?;
     let positions = resume_positions(request.headers(), selectors.len())?;
     let mut subscriptions = subscribe(server, caller, &selectors)?;

@@ -4,7 +4,6 @@
 //! to a server without documents.
 
 use std::collections::BTreeMap;
-use std::sync::OnceLock;
 
 use axum::Json;
 use axum::extract::{Path, State};
@@ -12,7 +11,6 @@ use axum::http::HeaderMap;
 use axum::http::header::CONTENT_TYPE;
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
-use hearth_engine::Store;
 use hearth_meta::{KindInfo, Scope};
 use serde_json::{Map, Value, json};
 
@@ -20,26 +18,13 @@ use crate::accept;
 use crate::discovery::{cached_response, content_hash};
 use crate::error::ApiError;
 use crate::events;
-use crate::router::ApiServer;
+use crate::server::{ApiServer, Documents};
 
 mod builtin_kinds;
 mod metadata;
 mod v2;
 
-/// The encoded documents. They are created at the first request, since most servers never meet a client that wants them,
-/// and as JSON values they would be a third of a small server's memory.
-pub(crate) struct Documents {
-    store: Store,
-    /// By path, such as `apis/example.com/v1`.
-    v3: OnceLock<BTreeMap<String, String>>,
-    v2: OnceLock<Bytes>,
-}
-
 impl Documents {
-    pub(crate) fn new(store: &Store) -> Self {
-        Self { store: store.clone(), v3: OnceLock::new(), v2: OnceLock::new() }
-    }
-
     fn v3(&self) -> &BTreeMap<String, String> {
         self.v3.get_or_init(|| self.build().into_iter().map(|(path, it)| (path, it.to_string())).collect())
     }

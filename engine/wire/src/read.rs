@@ -46,7 +46,7 @@ pub(crate) fn find_page(request: &ResourceRequest<'_>) -> Result<(Vec<Arc<Object
     }
     let mut result = request.store().page(&request.query(), &page).map_err(|error| match (error, token) {
         (PageError::FutureVersion { requested, newest }, _) => ApiError::resource_version_too_large(requested, newest),
-        (PageError::Expired(_), Some(token)) => ApiError::page_expired(&token.in_current_state()),
+        (PageError::Expired(_), Some(token)) => ApiError::page_expired(token.in_current_state().encode()),
         (PageError::Expired(expired), None) => {
             let requested = expired.requested;
             ApiError::expired(format!(

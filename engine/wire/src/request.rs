@@ -12,7 +12,7 @@ use crate::access::{Access, AccessRequest};
 use crate::error::ApiError;
 use crate::managed_fields::{self, FieldManager};
 use crate::parameters::{FieldValidation, Parameters};
-use crate::router::ApiServer;
+use crate::server::ApiServer;
 use crate::views::{ViewFilter, ViewSource, is_stored_field};
 
 #[derive(Clone, Debug, PartialEq, Eq)]

@@ -14,7 +14,7 @@ use crate::body;
 use crate::error::ApiError;
 use crate::metadata;
 use crate::request::ResourcePath;
-use crate::router::{self, ApiServer};
+use crate::server::{ApiServer, caller};
 
 const AUTHORIZATION_GROUP: &str = "authorization.k8s.io";
 const AUTHENTICATION_GROUP: &str = "authentication.k8s.io";
@@ -71,7 +71,7 @@ pub(crate) async fn review(
             parts.method
         )));
     }
-    let caller = router::caller(&parts.extensions)?;
+    let caller = caller(&parts.extensions)?;
     let namespace = ResourcePath::parse(path).and_then(|resource_path| resource_path.namespace);
     let is_self_review = kind.kind.starts_with("Self");
     if !is_self_review {

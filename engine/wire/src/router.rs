@@ -1,96 +1,25 @@
 //! Every endpoint of the protocol.
 
 use std::convert::Infallible;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Mutex, PoisonError};
 
 use axum::Router;
 use axum::body::Body;
 use axum::extract::{Path, Request, State};
-use axum::http::header::USER_AGENT;
 use axum::http::request::Parts;
-use axum::http::{Extensions, HeaderMap, Method, Uri};
+use axum::http::{Method, Uri};
 use axum::middleware;
 use axum::response::{IntoResponse, Response};
 use axum::routing::{any, get};
-use hearth_engine::Store;
-use hearth_meta::{KindInfo, Problem, Scope};
-use serde_json::Value;
-use tokio_util::sync::CancellationToken;
+use hearth_meta::{KindInfo, Scope};
 use tower::ServiceExt;
 
 use crate::accept::ResponseFormat;
-use crate::access::{Authorizer, Caller, Users};
 use crate::error::ApiError;
 use crate::parameters::Parameters;
 use crate::request::{ResourcePath, ResourceRequest};
-use crate::views::View;
+use crate::server::{ApiServer, caller, method_not_allowed, user_agent, verb};
 use crate::{accept, body, delete, discovery, events, openapi, patch, read, reviews, status, watch, write};
-
-/// Reads and writes YAML.
-#[derive(Clone, Copy)]
-pub struct YamlFormat {
-    /// Parses the documents of a file, or returns every problem.
-    pub parse: fn(&str) -> Result<Vec<Value>, Vec<Problem>>,
-    pub write: fn(&Value) -> String,
-}
-
-/// The API server over a store. Clones share it.
-#[derive(Clone)]
-pub struct ApiServer {
-    pub(crate) authorizer: Authorizer,
-    /// Looks up other users for SubjectAccessReviews.
-    pub(crate) users: Arc<dyn Users>,
-    /// The version of the program, such as `0.1.0`.
-    pub version: &'static str,
-    /// Cancelled when the server stops; ends every watch.
-    pub shutdown: CancellationToken,
-    /// Without it YAML bodies are rejected, and every response is JSON.
-    pub(crate) yaml: Option<YamlFormat>,
-    /// Field managers that no client may use.
-    pub(crate) reserved_managers: &'static [&'static str],
-    pub(crate) views: Arc<[View]>,
-    pub(crate) documents: Arc<openapi::Documents>,
-}
-
-impl ApiServer {
-    pub fn new(
-        store: Store,
-        users: Arc<dyn Users>,
-        version: &'static str,
-        shutdown: CancellationToken,
-    ) -> Self {
-        let documents = Arc::new(openapi::Documents::new(&store));
-        let authorizer = Authorizer::new(store, ());
-        Self {
-            authorizer,
-            users,
-            version,
-            shutdown,
-            yaml: None,
-            reserved_managers: &[],
-            views: Arc::default(),
-            documents,
-        }
-    }
-
-    /// Accepts YAML bodies, and responds with YAML to clients that ask for it.
-    #[must_use]
-    pub fn with_yaml(self, yaml: YamlFormat) -> Self {
-        Self { yaml: Some(yaml), ..self }
-    }
-
-    /// Rejects clients that set fields as one of these managers, or add them to `managedFields`.
-    #[must_use]
-    pub fn with_reserved_managers(self, managers: &'static [&'static str]) -> Self {
-        Self { reserved_managers: managers, ..self }
-    }
-
-    /// Adds read-only kinds to discovery and serves those that are computed from stored objects.
-    #[must_use]
-    pub fn with_views(self, views: Vec<View>) -> Self {
-        Self { views: views.into(), ..self }
-    }
-}
 
 /// Some clients end a path with `/`, which makes no difference.
 pub fn router(server: ApiServer) -> Router {
@@ -247,35 +176,4 @@ async fn dispatch(request: &ResourceRequest<'_>, parts: &Parts, body: Body) -> R
         (_, Some(_)) => Err(ApiError::path_not_found()),
         (method, None) => Err(method_not_allowed(method)),
     }
-}
-
-/// The verb of the request in access rules.
-pub(crate) fn verb(method: &Method, has_name: bool, is_watch: bool) -> Result<&'static str, ApiError> {
-    Ok(match (method, has_name) {
-        (&Method::GET, _) if is_watch => "watch",
-        (&Method::GET, true) => "get",
-        (&Method::GET, false) => "list",
-        (&Method::POST, _) => "create",
-        (&Method::PUT, _) => "update",
-        (&Method::PATCH, _) => "patch",
-        (&Method::DELETE, true) => "delete",
-        (&Method::DELETE, false) => "deletecollection",
-        _ => return Err(method_not_allowed(method)),
-    })
-}
-
-/// The caller that sign-in put into the request.
-pub(crate) fn caller(extensions: &Extensions) -> Result<&Caller, ApiError> {
-    extensions.get::<Caller>().ok_or_else(|| ApiError::unauthorized("the request is not authenticated"))
-}
-
-/// The name of the client program, without its version.
-pub(crate) fn user_agent(headers: &HeaderMap) -> String {
-    let user_agent_header = headers.get(USER_AGENT).and_then(|value| value.to_str().ok()).unwrap_or_default();
-    let name = user_agent_header.split(['/', ' ']).next().unwrap_or_default();
-    if name.is_empty() { "unknown".to_owned() } else { name.chars().take(128).collect() }
-}
-
-fn method_not_allowed(method: &Method) -> ApiError {
-    ApiError::method_not_allowed(format!("{method} is not supported here"))
 }

@@ -14,8 +14,6 @@ use crate::kind::{Kind, Locality, Placement, Rights};
 
 pub(crate) mod gates;
 
-/// Each Disk is mounted at its name in this directory.
-pub const MOUNT_ROOT: &str = "/mnt/hearth-disks";
 const MAX_COMBINED: usize = 16;
 
 /// Desired state of a Disk. Neither creating nor deleting it changes the files on it.
@@ -121,16 +119,6 @@ impl HasCommonStatus for DiskStatus {
     fn common_mut(&mut self) -> &mut CommonStatus {
         &mut self.common
     }
-}
-
-pub fn mount_point(name: &str) -> String {
-    format!("{MOUNT_ROOT}/{name}")
-}
-
-/// Splits a path on a Disk into the name of the Disk and the rest, which is empty for its top.
-pub fn split_path(path: &str) -> Option<(&str, &str)> {
-    let below = path.strip_prefix(MOUNT_ROOT)?.strip_prefix('/')?;
-    Some(below.split_once('/').unwrap_or((below, ""))).filter(|(name, _)| check_dns_label(name).is_ok())
 }
 
 /// FAT and NTFS have shorter ones than Linux's file systems.

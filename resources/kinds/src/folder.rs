@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use crate::disk;
 use crate::health_issue::gates;
 use crate::kind::{Kind, Locality, Placement, Rights};
+use crate::paths::split_reference;
 
 /// A Folder that every household has.
 pub struct StandardFolder {
@@ -99,11 +100,6 @@ impl HasCommonStatus for FolderStatus {
     fn common_mut(&mut self) -> &mut CommonStatus {
         &mut self.common
     }
-}
-
-/// Splits `media/movies` into the name of the Folder and the subfolder, which is empty for the whole Folder.
-pub fn split_reference(reference: &str) -> (&str, &str) {
-    reference.split_once('/').unwrap_or((reference, ""))
 }
 
 impl Kind for Folder {

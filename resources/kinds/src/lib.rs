@@ -22,6 +22,8 @@ pub mod backup_space;
 pub mod remote_access;
 pub mod remote_device;
 pub mod restore;
+pub mod restore_source;
+pub mod paths;
 pub mod disk;
 pub mod domain;
 pub mod erasure;

@@ -7,8 +7,9 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::folder::{check_reference, split_reference};
+use crate::folder::check_reference;
 use crate::kind::{Kind, Placement, Rights};
+use crate::paths::split_reference;
 
 /// The name of the only MediaServer.
 pub const NAME: &str = "home";

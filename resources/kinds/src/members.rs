@@ -5,7 +5,7 @@ use hearth_meta::{former_names, labels};
 use serde_json::Value;
 
 use crate::HOUSEHOLD;
-use crate::folder::split_reference;
+use crate::paths::split_reference;
 
 /// The store writes the label of the machine, and keeps the finalizers of controllers, whatever a request says.
 pub(crate) const COMMON: Decision = Decision {

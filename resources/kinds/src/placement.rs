@@ -8,8 +8,7 @@ use hearth_meta::resource::ListObjects;
 use serde_json::Value;
 
 use crate::HOUSEHOLD;
-use crate::disk::split_path;
-use crate::folder::split_reference;
+use crate::paths::{split_path, split_reference};
 
 /// A manifest that says nothing of machines must not move data back, and neither may a member.
 pub(crate) fn keep_node(new: &mut Value, old: Option<&Value>) {

@@ -9,10 +9,6 @@ use serde::{Deserialize, Serialize};
 use crate::backup::{Item, Run};
 use crate::kind::{Kind, Locality, Placement, Rights};
 
-mod source;
-
-pub use source::{PassOverCause, PassedOver, RestoreSource, describe_machine};
-
 pub const MAX_PATHS: usize = 1000;
 
 /// A restore from a BackupTarget. It is carried out once.

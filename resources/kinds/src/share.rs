@@ -12,11 +12,8 @@ use serde_json::Value;
 use crate::folder::check_reference;
 use crate::kind::{Kind, Placement, Rights};
 use crate::members::{COMMON, PAUSE_AND_OWNERS};
-use crate::user::check_people;
+use crate::user::{SAMBA_SECTIONS, check_people};
 use crate::{DriftPolicy, HOUSEHOLD, Settings};
-
-/// Sections with a special meaning in Samba's configuration.
-pub(crate) const RESERVED_NAMES: [&str; 4] = ["global", "globals", "homes", "printers"];
 
 /// Desired state of a Share.
 #[derive(CustomResource, Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -137,7 +134,7 @@ impl Kind for Share {
     fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {
         let name = new.metadata.name.as_deref().unwrap_or_default();
         let reserved =
-            RESERVED_NAMES.contains(&name).then(|| format!("{name:?} is reserved by Samba; choose another"));
+            SAMBA_SECTIONS.contains(&name).then(|| format!("{name:?} is reserved by Samba; choose another"));
         let name = check_dns_label(name)
             .err()
             .or(reserved)

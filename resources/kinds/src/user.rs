@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use crate::folder::STANDARD_FOLDERS;
 use crate::health_issue::gates;
 use crate::kind::{Kind, Placement, Rights};
-use crate::{DriftPolicy, Role, share};
+use crate::{DriftPolicy, Role};
 
 pub mod ssh_key;
 
@@ -181,7 +181,7 @@ pub fn check_name(name: &str) -> Result<(), String> {
     if name.contains("--") {
         return Err(format!("{name:?} contains --, which is reserved for addresses of apps; use a single -"));
     }
-    let shares = STANDARD_FOLDERS.map(|folder| folder.name).into_iter().chain(share::RESERVED_NAMES);
+    let shares = STANDARD_FOLDERS.map(|folder| folder.name).into_iter().chain(SAMBA_SECTIONS);
     if RESERVED_NAMES.split(' ').chain(shares).any(|reserved| reserved == name)
         || RESERVED_PREFIXES.iter().any(|prefix| name.starts_with(prefix))
         || is_security_id(name)
@@ -241,3 +241,6 @@ impl Kind for User {
         problems
     }
 }
+
+/// Sections with a special meaning in Samba's configuration.
+pub(crate) const SAMBA_SECTIONS: [&str; 4] = ["global", "globals", "homes", "printers"];

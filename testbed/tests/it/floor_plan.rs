@@ -1,37 +1,71 @@
-//! No top-level module of the server or of the CLI depends on itself through others.
+//! No top-level module of a crate depends on itself through others, and the same holds within each group of modules.
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use crate::repository::{File, assert_none, rust_files};
+use crate::repository::{File, assert_none, folder, metadata, rust_files};
 
-const CRATES: [&str; 2] = ["ui-api/server/src/", "ui-api/cli/src/"];
+/// The crates whose top-level modules only group others, and their floors from the bottom. A module uses no higher floor.
+const FLOORS: [(&str, &[&str]); 2] = [
+    (
+        "controllers/src/",
+        &["support", "hold", "storage machine network people", "apps", "operations", "agent"],
+    ),
+    ("agent/backends/linux/src/", &["base", "storage backups network people system"]),
+];
 
-/// The top-level modules that each one names.
+/// The modules that each one names.
 type Imports = BTreeMap<String, BTreeSet<String>>;
 
 #[test]
 fn top_level_modules_do_not_import_each_other() {
-    let mut violations = Vec::new();
-    for root in CRATES {
-        let imports = imports_of(root);
-        assert!(imports.values().any(|names| names.len() > 3), "the imports of {root} were not found");
-        for module in imports.keys() {
-            if let Some(cycle) = find_way(&imports, module, module, &mut BTreeSet::new()) {
-                violations
-                    .push((format!("{root}{module}"), format!("imports {cycle}; move what both need down")));
-            }
-        }
-    }
-    assert_none("Modules depend only on modules below them", violations, &[]);
+    let crates = metadata().workspace_packages().into_iter().map(|member| format!("{}/src/", folder(member)));
+    let violations = crates.filter_map(|root| Some((root.clone(), find_cycle(&imports_of(&root, ""))?)));
+    let exceptions = [(
+        "agent/backends/fake/src/",
+        "all its backends change one simulated machine, which holds their parts",
+    )];
+    assert_none("Modules depend only on modules below them", violations.collect(), &exceptions);
 }
 
-fn imports_of(root: &str) -> Imports {
+#[test]
+fn groups_keep_their_floors_and_have_no_cycle_inside() {
+    let mut violations = Vec::new();
+    for (root, floors) in FLOORS {
+        let floor =
+            |group: &str| floors.iter().position(|groups| groups.split(' ').any(|name| name == group));
+        let imports = imports_of(root, "");
+        assert!(imports.values().any(|names| names.len() > 1), "the imports of {root} were not found");
+        for (group, used) in &imports {
+            let subject = format!("{root}{group}");
+            if floor(group).is_none() {
+                violations.push((subject.clone(), "is on no floor".to_owned()));
+            }
+            let higher = used.iter().filter(|other| floor(other) > floor(group));
+            violations
+                .extend(higher.map(|other| (subject.clone(), format!("imports {other}, which is above it"))));
+            violations
+                .extend(find_cycle(&imports_of(root, &format!("{group}/"))).map(|cycle| (subject, cycle)));
+        }
+    }
+    assert_none("Groups of modules keep their floors", violations, &[]);
+}
+
+fn find_cycle(imports: &Imports) -> Option<String> {
+    imports.keys().find_map(|module| {
+        let way = find_way(imports, module, module, &mut BTreeSet::new())?;
+        Some(format!("{module} imports {way}; move what both need down"))
+    })
+}
+
+/// The imports among the modules of a group, such as `apps/`. The empty group is the crate itself.
+fn imports_of(root: &str, group: &str) -> Imports {
     let mut imports = Imports::new();
-    for file in rust_files().filter(|file| !file.is_test() && file.name() != "lib.rs") {
-        let Some(path) = file.path.strip_prefix(root) else { continue };
+    for file in rust_files().filter(|file| !file.is_test() && !["lib.rs", "main.rs"].contains(&file.name())) {
+        let Some(path) = file.path.strip_prefix(&format!("{root}{group}")) else { continue };
         let module = path.split(['/', '.']).next().unwrap_or_default();
-        let to_root = "super::".repeat(path.split('/').count());
-        let names = ["crate::", &to_root].into_iter().flat_map(|prefix| names_after(file, prefix));
+        let prefixes =
+            [format!("crate::{}", group.replace('/', "::")), "super::".repeat(path.split('/').count())];
+        let names = prefixes.iter().flat_map(|prefix| names_after(file, prefix));
         imports.entry(module.to_owned()).or_default().extend(names.filter(|name| name != module));
     }
     imports

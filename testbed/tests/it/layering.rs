@@ -4,7 +4,7 @@ use cargo_metadata::{DependencyKind, Package};
 
 use crate::repository::{assert_none, metadata};
 
-/// A crate, its allowed dependencies, and further ones that only its tests may use.
+/// A crate, its allowed dependencies, and further ones that only its tests may use. All tests may use the contracts.
 const DEPENDENCIES: &[(&str, &[&str], &[&str])] = &[
     ("hearth-meta", &[], &[]),
     ("hearth-kinds", &["hearth-meta"], &[]),
@@ -20,10 +20,16 @@ const DEPENDENCIES: &[(&str, &[&str], &[&str])] = &[
         &["hearth-meta", "hearth-kinds", "hearth-engine", "hearth-charts", "hearth-backends"],
         &["hearth-fake"],
     ),
+    ("hearth-contracts", BACKEND, &[]),
+    ("hearth-trees", BACKEND, &[]),
     ("hearth-docker", BACKEND, &[]),
     ("hearth-caddy", BACKEND, &[]),
     ("hearth-domain", BACKEND, &[]),
-    ("hearth-linux", BACKEND, &[]),
+    (
+        "hearth-linux",
+        &["hearth-meta", "hearth-kinds", "hearth-backends", "hearth-patience", "hearth-trees"],
+        &[],
+    ),
     ("hearth-avahi", BACKEND, &[]),
     // The fake backends simulate operations that take time, with the engine's clock.
     ("hearth-fake", &["hearth-meta", "hearth-kinds", "hearth-backends", "hearth-engine"], &[]),
@@ -42,6 +48,7 @@ const DEPENDENCIES: &[(&str, &[&str], &[&str])] = &[
             "hearth-controllers",
             "hearth-docker",
             "hearth-linux",
+            "hearth-trees",
             "hearth-avahi",
             "hearth-agent-client",
             "hearth-gate",
@@ -149,6 +156,7 @@ const RESTRICTED: &[(&str, &[&str])] = &[
             "hearth-link",
             "hearth-agent",
             "hearth-linux",
+            "hearth-trees",
             "hearth-avahi",
             "hearth-engine",
             "hearth-receiver",
@@ -184,7 +192,8 @@ fn crates_use_only_allowed_crates_of_the_workspace() {
                 metadata().workspace_packages().iter().any(|other| *other.name == dependency.name);
             let is_allowed = normal.contains(&dependency.name.as_str())
                 || dependency.kind == DependencyKind::Development
-                    && in_tests.contains(&dependency.name.as_str());
+                    && (dependency.name == "hearth-contracts"
+                        || in_tests.contains(&dependency.name.as_str()));
             if is_member && !is_allowed {
                 let edge = format!("{} -> {}", member.name, dependency.name);
                 violations.push((edge, "is not allowed by DEPENDENCIES".into()));

@@ -42,7 +42,9 @@ const USED_INDIRECTLY: &[(&str, &str)] =
 
 #[test]
 fn dependencies_have_allowed_licences() {
-    let violations = metadata().packages.iter()
+    let violations = metadata()
+        .packages
+        .iter()
         .filter(|package| !package.license.as_deref().is_some_and(is_allowed))
         .map(|package| {
             let licence = package.license.as_deref().unwrap_or("(none)");
@@ -114,7 +116,9 @@ fn evaluates_licence_expressions() {
 
 #[test]
 fn dependencies_come_from_crates_io() {
-    let violations = metadata().packages.iter()
+    let violations = metadata()
+        .packages
+        .iter()
         .filter_map(|package| {
             let source = package.source.as_ref()?.to_string();
             let is_public = source == "registry+https://github.com/rust-lang/crates.io-index";

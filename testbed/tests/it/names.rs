@@ -71,10 +71,10 @@ const BANNED_WORDS: &[(&str, &str)] = &[
 const MAX_IDENTIFIER_LENGTH: usize = 60;
 
 /// Files that keep a vague name, and why.
-const FILE_EXCEPTIONS: &[(&str, &str)] = &[(
-    "resources/kinds/src/core.rs",
-    "Kubernetes calls the API group of Namespace, Event and Secret `core`",
-)];
+const FILE_EXCEPTIONS: &[(&str, &str)] = &[
+    ("resources/kinds/src/core.rs", "Kubernetes calls the API group of Namespace, Event and Secret `core`"),
+    ("agent/backends/linux/src/base.rs", "it only groups the modules that all others of its crate stand on"),
+];
 
 /// Types and functions that keep a vague name, and why.
 const DECLARATION_EXCEPTIONS: &[(&str, &str)] =
@@ -82,8 +82,8 @@ const DECLARATION_EXCEPTIONS: &[(&str, &str)] =
 
 /// Uses of banned words that are correct, as `file: word`, and why.
 const WORD_EXCEPTIONS: &[(&str, &str)] = &[
-    ("agent/backends/linux/src/tree.rs: beneath", "`openat2` calls its flag `BENEATH`"),
-    ("agent/backends/linux/src/volumes/deletion.rs: beneath", "`openat2` calls its flag `BENEATH`"),
+    ("agent/backends/trees/src/live.rs: beneath", "`openat2` calls its flag `BENEATH`"),
+    ("agent/backends/trees/src/deletion.rs: beneath", "`openat2` calls its flag `BENEATH`"),
     ("charts/src/admit/mounted_files.rs: world", "mode 0444 is called world-readable"),
 ];
 

@@ -31,13 +31,18 @@ fn kinds_have_type_schema_example_and_controller() {
             report("example under schemas/");
         }
         let modules = [
+            if kind == "Machine" { "settings".to_owned() } else { file_name.clone() },
             file_name.replace("host_", "host/"),
             file_name.replace("swarm_", "swarm/"),
-            file_name.replace("move", "relocation"),
+            file_name.replace("move", "move_machine"),
             format!("backups/{}", file_name.replace("backup_", "")),
             format!("shared_databases/{}", file_name.replace("database_", "")),
         ];
-        let has_controller = modules.iter().any(|module| exists(&format!("controllers/src/{module}.rs")));
+        let is_in = |group: &str| {
+            modules.iter().any(|module| exists(&format!("controllers/src/{group}/{module}.rs")))
+        };
+        let has_controller =
+            ["storage", "machine", "network", "people", "apps", "operations"].into_iter().any(is_in);
         let needs_none = WITHOUT_CONTROLLER.iter().any(|(name, _)| name == kind);
         if has_controller == needs_none {
             report(if has_controller { "need of its line in WITHOUT_CONTROLLER" } else { "controller" });

@@ -2,10 +2,10 @@
 
 use std::time::Duration;
 
-use hearth_backends::contract::disks::{disk, erasure, photos};
-use hearth_backends::moves::{Place, Placement};
+use hearth_backends::placement::{Place, Placement};
 use hearth_backends::volumes::DataDir;
 use hearth_backends::{BackendError, Backends, Moves};
+use hearth_contracts::disks::{disk, erasure, photos};
 use hearth_engine::Clock;
 use hearth_fake::{FILMS_UUID, Op};
 use hearth_simulation::crash::{self, Change, CrashPoint};

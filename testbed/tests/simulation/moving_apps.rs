@@ -5,7 +5,7 @@ use std::time::Duration;
 use futures::FutureExt as _;
 use hearth_backends::volumes::DataDir;
 use hearth_backends::{InstanceFiles, Networks, Op};
-use hearth_controllers::relocation::assign_app;
+use hearth_controllers::operations::move_machine::assign_app;
 use hearth_engine::{Clock, Query};
 use hearth_fake::{Behaviour, FILMS_UUID};
 use hearth_kinds::Move;

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use futures::FutureExt;
 use hearth_backends::{Backends, Networks};
-use hearth_controllers::app::AppStep;
+use hearth_controllers::apps::app::AppStep;
 use hearth_controllers::{AppController, ContainerController, Naming, NetworkController};
 use hearth_engine::Clock;
 use hearth_engine::controller::{Controller, Desired, ExternalResource, StepContext};

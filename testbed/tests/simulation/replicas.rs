@@ -4,9 +4,9 @@ use std::net::Ipv4Addr;
 use std::time::Duration;
 
 use futures::FutureExt;
-use hearth_backends::contract::swarm::manager_runs_and_replaces_replicas;
 use hearth_backends::swarm::{SwarmState, Worker};
 use hearth_backends::{Perimeter, Services, Swarm};
+use hearth_contracts::swarm::manager_runs_and_replaces_replicas;
 use hearth_fake::Behaviour;
 use hearth_simulation::settle::key;
 use serde_json::{Value, json};

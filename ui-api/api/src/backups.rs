@@ -2,7 +2,7 @@
 
 use hearth_kinds::backup::{FileChanges, RunPhase};
 use hearth_kinds::backup_target::Location;
-use hearth_kinds::restore::RestoreSource;
+use hearth_kinds::restore_source::RestoreSource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

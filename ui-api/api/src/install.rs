@@ -79,10 +79,10 @@ pub struct InstallPlan {
     pub effects: Vec<String>,
     /// Why `effects` could not be computed.
     pub effects_unknown: Option<String>,
-    #[schemars(schema_with = "crate::schema::object_of::<App>")]
+    #[schemars(schema_with = "crate::kind_schema::object_of::<App>")]
     pub app: App,
     /// Created before the app. Each plan generates other values, unless the Secret exists.
-    #[schemars(schema_with = "crate::schema::objects_of::<Secret>")]
+    #[schemars(schema_with = "crate::kind_schema::objects_of::<Secret>")]
     pub secrets: Vec<Secret>,
     pub questions: Vec<Question>,
     pub grants: Vec<Grant>,

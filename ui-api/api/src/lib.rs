@@ -22,6 +22,7 @@ pub mod people;
 pub mod recover;
 pub mod safety;
 pub mod schema;
+mod kind_schema;
 pub mod shares;
 pub mod storage;
 pub mod update;

@@ -1,6 +1,6 @@
 //! Restoring the apps and folders of a lost machine on another one.
 
-use hearth_kinds::restore::RestoreSource;
+use hearth_kinds::restore_source::RestoreSource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 

@@ -1,8 +1,7 @@
 //! The JSON Schemas of all types, from which the dashboard's TypeScript is generated.
 
-use hearth_meta::resource::kind_name;
+use schemars::SchemaGenerator;
 use schemars::generate::SchemaSettings;
-use schemars::{Schema, SchemaGenerator, json_schema};
 use serde_json::{Map, Value};
 
 use crate::{
@@ -98,13 +97,4 @@ pub fn schemas() -> Value {
 fn generator(contract: fn(SchemaSettings) -> SchemaSettings, part: &str) -> SchemaGenerator {
     let settings = contract(SchemaSettings::draft2020_12());
     settings.with(|settings| settings.definitions_path = format!("/{part}").into()).into_generator()
-}
-
-/// An object of a kind, whose schema is published with the kind.
-pub(crate) fn object_of<K: kube::Resource<DynamicType = ()>>(_: &mut SchemaGenerator) -> Schema {
-    json_schema!({ "type": "object", "x-kind": kind_name::<K>() })
-}
-
-pub(crate) fn objects_of<K: kube::Resource<DynamicType = ()>>(generator: &mut SchemaGenerator) -> Schema {
-    json_schema!({ "type": "array", "items": object_of::<K>(generator) })
 }

@@ -47,12 +47,12 @@ pub(crate) fn validate_compose(input: &Value) -> Vec<Problem> {
     let mut app = App::new("app", spec);
     app.spec.slug = Some("app".into());
     app.metadata.uid = Some("00000000-0000-4000-8000-000000000000".into());
-    hearth_controllers::app::validate_inline_compose(&app)
+    hearth_controllers::apps::app::validate_inline_compose(&app)
 }
 
 fn app_warnings(app: &Value) -> Vec<String> {
     serde_json::from_value(app.clone())
-        .map(|app| hearth_controllers::app::compose_warnings(&app))
+        .map(|app| hearth_controllers::apps::app::compose_warnings(&app))
         .unwrap_or_default()
 }
 

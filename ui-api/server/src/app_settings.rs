@@ -1,7 +1,7 @@
 //! Collects the settings of this server and its machine that apps depend on.
 
-use hearth_controllers::app::AppSettings;
-use hearth_linux::host::{TIME_ZONES, time_zone};
+use hearth_controllers::apps::app::AppSettings;
+use hearth_linux::system::host::{TIME_ZONES, time_zone};
 use k8s_openapi::jiff::tz::TimeZone;
 
 use crate::config::Config;

@@ -6,9 +6,10 @@ use std::sync::Arc;
 use axum::http::StatusCode;
 use hearth_api::List;
 use hearth_api::backups::{BackupDisk, SavedBackup, SavedBackupItem, SavedDirectory, SavedEntry};
-use hearth_backends::repositories::{Connection, Disk, MAX_ENTRIES, SavedFile, SavedItem, Target};
+use hearth_backends::repositories::{Connection, Disk, MAX_ENTRIES, SavedFile, Target};
+use hearth_backends::saved_item::SavedItem;
 use hearth_backends::{BackendError, Repositories};
-use hearth_controllers::backups::{find_target, request_reconcile};
+use hearth_controllers::operations::backups::{find_target, request_reconcile};
 use hearth_engine::{Key, Store};
 use hearth_kinds::BackupTarget;
 use hearth_meta::Time;
@@ -134,7 +135,7 @@ fn group(items: Vec<SavedItem>, lineage: &str) -> Vec<SavedBackup> {
             time: time.0.to_string(),
             is_own,
             machine: label.machine,
-            installation: hearth_controllers::backups::choice::installation_id(&label.home),
+            installation: hearth_controllers::operations::backups::choice::installation_id(&label.home),
             items: Vec::new(),
         };
         let (_, backup) = backups.entry((label.home, name)).or_insert((time.0, new));

@@ -194,7 +194,7 @@ pub(crate) fn lan_names(listens: IpAddr, addresses: &Addresses) -> BTreeSet<Stri
 
 /// The names that routers, VPNs and admins have given the machine.
 pub(crate) fn home_names(store: &hearth_engine::Store) -> BTreeSet<String> {
-    let home = hearth_controllers::home_network::load(store);
+    let home = hearth_controllers::network::home::load(store);
     home.host_names().filter(|name| *name != "localhost").cloned().collect()
 }
 

@@ -13,7 +13,7 @@ use std::time::Duration;
 
 use anyhow::Context;
 use hearth_backends::Containers;
-use hearth_controllers::app::AppSettings;
+use hearth_controllers::apps::app::AppSettings;
 use hearth_engine::{Engine, Store};
 use hearth_wire::{ApiServer, YamlFormat};
 use tokio::net::TcpListener;

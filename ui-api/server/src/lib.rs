@@ -57,7 +57,7 @@ mod safety;
 mod used_disks;
 pub mod validation;
 
-pub use hearth_linux::name_lookup;
+pub use hearth_linux::network::name_lookup;
 
 /// The version of this program.
 pub const VERSION: &str = env!("CARGO_PKG_VERSION");

@@ -203,7 +203,7 @@ pub(crate) fn finish_deletions(config: &Config) {
 /// Empties recycle bins in the background, unless the agent does.
 pub(crate) fn start_share_upkeep(config: &Config) {
     if !config.fake && config.agent.is_none() {
-        hearth_linux::shares::Upkeep::new(folder_mounts(config)).start();
+        hearth_linux::people::shares::Upkeep::new(folder_mounts(config)).start();
     }
 }
 

@@ -8,7 +8,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use hearth_backends::Backends;
-use hearth_controllers::silence::Silence;
+use hearth_controllers::support::silence::Silence;
 use hearth_engine::store::{EventKind, NewEvent};
 use hearth_engine::{Key, Object, Query, Store, pause};
 use hearth_kinds::machine::updates::{AttemptPhase, AutomaticUpdates, UpdateReport};

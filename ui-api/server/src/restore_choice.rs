@@ -3,8 +3,8 @@
 use std::collections::BTreeSet;
 
 use hearth_api::backups::{ChosenItem, RestoreChoice};
-use hearth_backends::repositories::SavedItem;
-use hearth_controllers::backups::choice::{self, Chosen, Installation};
+use hearth_backends::saved_item::SavedItem;
+use hearth_controllers::operations::backups::choice::{self, Chosen, Installation};
 use hearth_engine::Store;
 use hearth_kinds::RestoreSpec;
 

@@ -8,7 +8,7 @@ use std::time::Duration;
 use anyhow::Context;
 use hearth_agent_client::Client;
 use hearth_backends::Backends;
-use hearth_controllers::app::{RECORD, Record};
+use hearth_controllers::apps::app::{RECORD, Record};
 use hearth_engine::store::OpenError;
 use hearth_engine::{Clock, Engine, Store, SystemClock};
 use tokio::signal::unix::{SignalKind, signal};

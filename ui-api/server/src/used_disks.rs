@@ -7,10 +7,10 @@ use std::time::Duration;
 use hearth_agent_client::mirror::readings::Readings;
 use hearth_backends::sensors::{Mount, MountAccess};
 use hearth_backends::{BackendError, Backends};
-use hearth_controllers::folder::find_folder;
+use hearth_controllers::storage::folder::find_folder;
 use hearth_engine::store::DiskSpace;
 use hearth_engine::{Object, Query, Store};
-use hearth_kinds::folder::split_reference;
+use hearth_kinds::paths::split_reference;
 use hearth_kinds::{App, Folder, Volume};
 use hearth_meta::node::MAIN;
 use hearth_meta::{ObjectRef, Reason};
@@ -41,7 +41,7 @@ pub(crate) struct UsedDisk {
 
 /// Completes "the disk": the name of a Disk, or else where it is mounted.
 pub(crate) fn name_disk(mount_point: &str) -> String {
-    hearth_kinds::disk::split_path(mount_point)
+    hearth_kinds::paths::split_path(mount_point)
         .map_or_else(|| format!("at {mount_point}"), |(name, _)| name.to_owned())
 }
 

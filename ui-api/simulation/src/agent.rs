@@ -13,7 +13,8 @@ use axum::body::{Body, Bytes, to_bytes};
 use axum::{BoxError, Router};
 use futures::StreamExt;
 use futures::stream::{self, BoxStream};
-use hearth_agent::api::{self, Peer};
+use hearth_agent::api;
+use hearth_agent::peer::Peer;
 use hearth_agent::{Agent, Config, StateOptions};
 use hearth_agent_client::approvals::{
     APPROVE_PATH, APPROVER_PATH, Approval, ApproverChange, LIST_PATH, Listing,

@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use async_trait::async_trait;
 use hearth_backends::BackendError;
-use hearth_controllers::catalog_source::{CatalogCopies, CopyStamp, CopySummary};
+use hearth_controllers::apps::catalog_source::{CatalogCopies, CopyStamp, CopySummary};
 use hearth_kinds::CatalogSourceSpec;
 use tokio::sync::Mutex;
 

@@ -8,8 +8,9 @@ use hearth_backends::proxy::{HomeOnly, REFUSED_PATH};
 use hearth_kinds::exposure::DASHBOARD_HOST;
 use serde_json::{Value, json};
 
-use crate::parse::texts;
-use crate::render::{self, Listen, SOCKET_PREFIX};
+use crate::actions::{SOCKET_PREFIX, page};
+use crate::json::texts;
+use crate::render::{self, Listen};
 
 const TLS_POLICY: &str = "/tls_connection_policies/0";
 
@@ -47,7 +48,7 @@ pub(crate) fn take(config: &mut Value, listen: &Listen) -> Option<HomeOnly> {
 
 fn refusal(home: &HomeOnly, listen: &Listen) -> Value {
     let page = match home.is_hosted {
-        false => json!([{ "handle": [render::page(403, &Notice::HomeOnly.page("", None))] }]),
+        false => json!([{ "handle": [page(403, &Notice::HomeOnly.page("", None))] }]),
         true => json!([
             { "match": [{ "protocol": "http" }], "handle": [render::redirect_to_https(listen)] },
             { "handle": render::catch_all()["handle"] },

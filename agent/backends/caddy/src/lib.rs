@@ -27,10 +27,10 @@
 
 pub mod render;
 mod wildcard;
+mod actions;
+mod json;
 pub mod parse;
 mod listeners;
-mod access;
-mod balanced;
 mod relayed;
 mod home;
 mod options;

@@ -4,7 +4,8 @@ use hearth_backends::BackendError;
 use hearth_backends::proxy::{Listeners, PortRoute, ProxyRoute};
 use serde_json::{Value, json};
 
-use crate::parse::{parse_action, texts};
+use crate::actions::{action, parse_action, refusal};
+use crate::json::texts;
 use crate::render::{self, Listen, SERVER};
 
 /// Followed by the port, it names the server of a [`PortRoute`].
@@ -30,8 +31,8 @@ pub(crate) fn add(config: &mut Value, listen: &Listen, certificates: &[Value], p
             "automatic_https": { "disable": true },
             "protocols": ["h1"],
             "routes": [
-                { "match": [refused, { "host": route.other_hosts }], "handle": [render::refusal()], "terminal": true },
-                { "handle": [render::action(&route.action)] },
+                { "match": [refused, { "host": route.other_hosts }], "handle": [refusal()], "terminal": true },
+                { "handle": [action(&route.action)] },
             ],
         });
     }

@@ -5,8 +5,10 @@ use hearth_backends::proxy::{
 };
 use serde_json::Value;
 
+use crate::actions::parse_action;
+use crate::json::{list, text, texts};
 use crate::render::{self, Listen, SERVER};
-use crate::{access, balanced, home, listeners, options, relayed, wildcard};
+use crate::{home, listeners, options, relayed, wildcard};
 
 /// Converts the configuration, except for its certificates. `etag` is the version that was read.
 pub fn observed_from(config: &Value, listen: &Listen, etag: String) -> ObservedProxy {
@@ -71,28 +73,6 @@ fn parse_route(value: &Value) -> Option<ProxyRoute> {
     Some(ProxyRoute { id: text(&value["@id"])?, hosts, action })
 }
 
-pub(crate) fn parse_action(handler: &Value) -> Option<RouteAction> {
-    Some(match handler["handler"].as_str()? {
-        "static_response" => RouteAction::StaticPage {
-            status: u16::try_from(handler["status_code"].as_u64()?).ok()?,
-            html: render::unescape(handler["body"].as_str()?),
-        },
-        "reverse_proxy" => {
-            let address = text(handler.pointer("/upstreams/0/dial")?)?;
-            match address.strip_prefix(render::SOCKET_PREFIX) {
-                Some(socket) => RouteAction::Dashboard { socket: socket.to_owned() },
-                None => RouteAction::ReverseProxy { address },
-            }
-        }
-        // Only the routes to Hearth's server choose their error page by a header.
-        "subroute" if handler.pointer("/errors/routes/0/match/0/header").is_some() => {
-            parse_action(handler.pointer("/routes/0/handle/0")?)?
-        }
-        "subroute" => access::parse_protected(handler).or_else(|| balanced::parse(handler))?,
-        _ => return None,
-    })
-}
-
 /// A short description for display.
 fn describe(value: &Value) -> String {
     let hosts: Vec<&str> =
@@ -105,18 +85,6 @@ fn describe(value: &Value) -> String {
         Some(_) => format!("a route for {hosts} to {handlers}, edited"),
         None => format!("a route for {hosts} to {handlers}"),
     }
-}
-
-fn list(value: &Value) -> impl Iterator<Item = &Value> {
-    value.as_array().into_iter().flatten()
-}
-
-pub(crate) fn texts(value: &Value) -> Option<Vec<String>> {
-    value.as_array()?.iter().map(text).collect()
-}
-
-fn text(value: &Value) -> Option<String> {
-    value.as_str().map(str::to_owned)
 }
 
 /// The first difference of two configurations.

@@ -4,7 +4,8 @@
 use hearth_backends::proxy::relay_socket_name;
 use serde_json::{Value, json};
 
-use crate::render::{SERVER, SOCKET_PREFIX};
+use crate::actions::SOCKET_PREFIX;
+use crate::render::SERVER;
 
 /// By whether they have TLS. Caddy would use it on all sockets of one server.
 const SERVERS: [(&str, bool); 2] = [("relayed-http", false), ("relayed-https", true)];

@@ -8,7 +8,7 @@ use hearth_backends::proxy::{AccessCheck, AllowedHosts, ProxyRoute, RouteAction}
 use hearth_kinds::network::Subnet;
 use serde_json::{Value, json};
 
-use crate::{access, balanced};
+use crate::actions::{action, page};
 
 /// The id of the route for all hosts that have no route of their own.
 pub const CATCH_ALL: &str = "hearth-catchall";
@@ -18,26 +18,12 @@ pub const SERVER: &str = "hearth";
 /// The `Origin` of Hearth's requests. In Caddy's settings it is written without a scheme.
 pub const ORIGIN: &str = "hearth";
 
-/// Apps run on the same machine, so connecting takes milliseconds.
-const DIAL_TIMEOUT: &str = "5s";
-
-/// Before the path of a UNIX socket.
-pub(crate) const SOCKET_PREFIX: &str = "unix/";
-
-/// How long streams such as WebSockets survive a reload, which every change of any route causes. Caddy has no value for
-/// "until they end", so this is ten years.
-const STREAM_CLOSE_DELAY: &str = "87600h";
-
 /// Matches a `Host` header that is an IPv4 or IPv6 address, with or without a port.
 const ADDRESS_PATTERN: &str = r"^([0-9.]+|\[[0-9A-Fa-f:.]+\])(:[0-9]+)?$";
 
 /// Matches the endpoints of OpenID Connect, with any query. Caddy's matchers for paths would decode and normalize the
 /// path first, while the server gets it as it was sent.
 const ISSUER_PATTERN: &str = r"^/hearth/oidc/([a-z]+|\.well-known/openid-configuration)(\?|$)";
-
-const REFUSED_PAGE: &str = "<!doctype html><html lang=\"en\"><head><meta charset=\"utf-8\">\
-<title>Not allowed</title></head><body><h1>Not allowed</h1>\
-<p>This app has no permission to use the app at this address.</p></body></html>\n";
 
 /// The addresses on which Caddy listens.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -139,77 +125,6 @@ fn apps_matcher(ranges: &[String], allowed: &[AllowedHosts]) -> Value {
 /// The route for all hosts that have no route of their own. Its page reveals nothing about the household.
 pub fn catch_all() -> Value {
     json!({ "@id": CATCH_ALL, "handle": [page(404, &Notice::NoApp.page("", None))] })
-}
-
-pub(crate) fn refusal() -> Value {
-    page(403, REFUSED_PAGE)
-}
-
-pub(crate) fn action(action: &RouteAction) -> Value {
-    match action {
-        RouteAction::StaticPage { status, html } => page(*status, html),
-        RouteAction::ReverseProxy { address } => access::open_app(address),
-        RouteAction::Balanced { sockets, html } => balanced::handler(access::open_app(""), sockets, html),
-        RouteAction::Protected { check, action } => access::protected(check, action),
-        RouteAction::Dashboard { socket } | RouteAction::Issuer { socket } => server_proxy(socket),
-        RouteAction::RefuseApps { .. } => refusal(),
-        RouteAction::Unchanged { .. } => Value::Null,
-    }
-}
-
-/// Forwards requests to Hearth's server. While it is away, a browser that opens a page gets a notice. Other clients get
-/// no body, since they would show its HTML as the error's message.
-fn server_proxy(socket: &str) -> Value {
-    json!({
-        "handler": "subroute",
-        "routes": [{ "handle": [reverse_proxy(&format!("{SOCKET_PREFIX}{socket}"), &[])] }],
-        "errors": { "routes": [
-            {
-                "match": [{ "method": ["GET"], "header": { "Accept": ["*text/html*"] } }],
-                "handle": [page(502, &Notice::DashboardAway.page("", None))],
-            },
-            { "handle": [page(502, "")] },
-        ] },
-    })
-}
-
-pub(crate) fn reverse_proxy(address: &str, deleted_headers: &[&str]) -> Value {
-    let forwarding =
-        ["Forwarded", "X-Forwarded-Port", "X-Forwarded-Prefix", "X-Forwarded-Scheme", "X-Forwarded-Ssl"];
-    let deleted = [&forwarding, deleted_headers].concat();
-    json!({
-        "handler": "reverse_proxy",
-        "upstreams": [{ "dial": address }],
-        // Caddy replaces X-Forwarded-For, -Host and -Proto. Apps that trust the proxy believe these headers too, so
-        // visitors must not choose them.
-        "headers": { "request": {
-            "set": { "X-Real-Ip": ["{http.request.remote.host}"] },
-            "delete": deleted,
-        } },
-        // Forward data immediately, as live updates and progress bars need.
-        "flush_interval": -1,
-        "stream_close_delay": STREAM_CLOSE_DELAY,
-        "transport": { "protocol": "http", "dial_timeout": DIAL_TIMEOUT },
-    })
-}
-
-pub(crate) fn page(status: u16, html: &str) -> Value {
-    json!({
-        "handler": "static_response",
-        "status_code": status,
-        "headers": { "Content-Type": ["text/html; charset=utf-8"], "Cache-Control": ["no-store"] },
-        "body": escape(html),
-    })
-}
-
-/// Escapes braces, since Caddy would replace placeholders and could reveal its environment.
-fn escape(text: &str) -> String {
-    text.replace('{', "\\{").replace('}', "\\}")
-}
-
-/// Reverts [`escape`].
-pub(crate) fn unescape(text: &str) -> String {
-    text.replace("\\{", "{").replace("\\}", "}")
 }
 
 /// Validates a set of routes.

@@ -13,10 +13,10 @@ use futures::{Stream, StreamExt};
 use hearth_backends::BackendError;
 use hearth_backends::containers::remapping::Remapping;
 
+use crate::checks::Checks;
 use crate::error::Call;
-use crate::images::ImageCache;
-use crate::networks::host_routes;
-use crate::probes::Checks;
+use crate::host_routes;
+use crate::image_cache::ImageCache;
 use crate::registry::PlatformDigests;
 use crate::remapping::KnownRoot;
 use crate::transport::Transport;

@@ -28,12 +28,11 @@ use hearth_backends::{BackendError, Containers};
 use hearth_meta::labels;
 
 pub(crate) use create::{endpoint_for, health_for, limited_log};
-pub(crate) use inspect::{endpoints, env_from, health_check_from};
+pub(crate) use inspect::endpoints;
 
 use crate::client::{Docker, READ_TIMEOUT, WRITE_TIMEOUT};
-use crate::error::{Call, has_message, is_absent};
+use crate::error::{Call, has_message, is_address_taken, none_if_absent};
 use crate::names::check_name;
-use crate::networks::is_address_taken;
 
 /// How much longer than its grace period a stop may take: Docker then kills the process and waits for its end.
 const STOP_MARGIN: Duration = Duration::from_secs(30);
@@ -251,14 +250,4 @@ fn listed_from(response: ContainerSummary) -> Result<ListedContainer, BackendErr
 
 fn ignore_absent(result: Result<(), bollard::errors::Error>) -> Result<(), bollard::errors::Error> {
     none_if_absent(result).map(Option::unwrap_or_default)
-}
-
-pub(crate) fn none_if_absent<T>(
-    result: Result<T, bollard::errors::Error>,
-) -> Result<Option<T>, bollard::errors::Error> {
-    match result {
-        Ok(response) => Ok(Some(response)),
-        Err(error) if is_absent(&error) => Ok(None),
-        Err(error) => Err(error),
-    }
 }

@@ -107,6 +107,21 @@ fn error_chain(error: &dyn std::error::Error) -> String {
     text
 }
 
+pub(crate) fn none_if_absent<T>(
+    result: Result<T, bollard::errors::Error>,
+) -> Result<Option<T>, bollard::errors::Error> {
+    match result {
+        Ok(response) => Ok(Some(response)),
+        Err(error) if is_absent(&error) => Ok(None),
+        Err(error) => Err(error),
+    }
+}
+
+/// Whether Docker reports that a requested address belongs to another container.
+pub(crate) fn is_address_taken(error: &BackendError) -> bool {
+    matches!(error, BackendError::Conflict(message) if message.contains(ADDRESS_TAKEN))
+}
+
 #[cfg(test)]
 mod tests {
     use super::{BackendError, Call, Error, pull_error};

@@ -7,8 +7,7 @@ mod user;
 #[cfg(test)]
 mod tests;
 
-use std::collections::HashMap;
-use std::sync::{Arc, Mutex, OnceLock};
+use std::sync::{Arc, OnceLock};
 
 use async_trait::async_trait;
 use bollard::models::ImageInspect;
@@ -20,42 +19,11 @@ use hearth_backends::images::{ObservedImage, PullProgress, RegistryCredentials, 
 use hearth_backends::{BackendError, Images};
 
 use crate::client::{Docker, WRITE_TIMEOUT};
-use crate::containers::{env_from, health_check_from, none_if_absent};
-use crate::error::pull_error;
+use crate::config_fields::{env_from, health_check_from};
+use crate::error::{none_if_absent, pull_error};
+use crate::image_cache::Image;
 use crate::names::{Reference, shorten};
 use crate::registry::docker_credentials;
-
-/// An entry takes a few KiB, and a household uses some hundred images at most.
-const CACHE_CAPACITY: usize = 512;
-
-/// What an image sets for containers created from it.
-#[derive(Clone, Debug, Default)]
-pub(crate) struct Image {
-    pub(crate) defaults: ImageDefaults,
-    /// A setting of the health check that is not part of the spec.
-    pub(crate) start_interval: Option<i64>,
-    /// `/etc/passwd` and `/etc/group`, once they were read.
-    pub(crate) accounts: OnceLock<[String; 2]>,
-}
-
-/// Images by id. An id depends on the image's content, so entries never become outdated.
-#[derive(Default)]
-pub(crate) struct ImageCache(Mutex<HashMap<String, Arc<Image>>>);
-
-impl ImageCache {
-    fn find(&self, id: &str) -> Option<Arc<Image>> {
-        self.0.lock().ok()?.get(id).cloned()
-    }
-
-    fn insert(&self, id: &str, image: &Arc<Image>) {
-        if let Ok(mut images) = self.0.lock() {
-            if images.len() >= CACHE_CAPACITY {
-                images.clear();
-            }
-            images.insert(id.to_owned(), Arc::clone(image));
-        }
-    }
-}
 
 #[async_trait]
 impl Images for Docker {

@@ -22,6 +22,10 @@ mod names;
 mod containers;
 mod networks;
 mod images;
+mod image_cache;
+mod config_fields;
+mod checks;
+pub mod host_routes;
 mod events;
 mod probes;
 mod swarm;
@@ -34,4 +38,3 @@ mod others;
 mod transfer;
 
 pub use client::Docker;
-pub use networks::host_routes;

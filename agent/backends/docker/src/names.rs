@@ -86,6 +86,11 @@ pub(crate) fn is_digest(text: &str) -> bool {
         .is_some_and(|hex| hex.len() == 64 && hex.chars().all(|c| c.is_ascii_hexdigit()))
 }
 
+/// Whether Swarm has made an ID. Those of Docker itself have 64 characters.
+pub(crate) fn is_swarm_id(id: &str) -> bool {
+    id.len() == 25 && id.bytes().all(|byte| byte.is_ascii_alphanumeric())
+}
+
 #[cfg(test)]
 mod tests {
     use super::{Reference, check_name};

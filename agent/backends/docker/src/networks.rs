@@ -1,6 +1,5 @@
 //! [`Networks`] of Docker.
 
-pub mod host_routes;
 #[cfg(test)]
 mod tests;
 
@@ -22,8 +21,8 @@ use hearth_kinds::network::Subnet;
 use hearth_meta::labels;
 
 use crate::client::{Docker, WRITE_TIMEOUT};
-use crate::containers::{endpoint_for, endpoints, none_if_absent};
-use crate::error::{ADDRESS_TAKEN, has_message};
+use crate::containers::{endpoint_for, endpoints};
+use crate::error::{has_message, is_address_taken, none_if_absent};
 use crate::names::check_name;
 
 const DRIVER: &str = "bridge";
@@ -219,11 +218,6 @@ impl Docker {
     }
 }
 
-/// Whether Docker reports that a requested address belongs to another container.
-pub(crate) fn is_address_taken(error: &BackendError) -> bool {
-    matches!(error, BackendError::Conflict(message) if message.contains(ADDRESS_TAKEN))
-}
-
 /// Adds a field that bollard's types do not have: without it, Docker 20.10 creates a second network with the same name.
 fn request_for(config: &NewNetwork, subnet: Subnet) -> Result<Bytes, serde_json::Error> {
     let subnet = IpamConfig {
@@ -275,7 +269,7 @@ fn observed_from(response: NetworkInspect) -> ObservedNetwork {
     // Swarm connects and disconnects its load balancer and its replicas itself.
     let endpoints = response.containers.into_iter().flatten().filter(|(id, _)| !id.starts_with("lb-"));
     let mut attached = Vec::from_iter(endpoints.filter_map(|(_, endpoint)| endpoint.name));
-    attached.retain(|name| !name.rsplit_once('.').is_some_and(|(_, task)| crate::swarm::is_swarm_id(task)));
+    attached.retain(|name| !name.rsplit_once('.').is_some_and(|(_, task)| crate::names::is_swarm_id(task)));
     attached.sort();
     ObservedNetwork {
         id: response.id.unwrap_or_default(),

@@ -1,8 +1,6 @@
 //! [`Probes`] of Docker. They need Docker's own socket and the host's network, so in split mode the agent runs them.
 
-use std::collections::BTreeMap;
 use std::net::{Ipv4Addr, SocketAddr, UdpSocket};
-use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use async_trait::async_trait;
@@ -11,63 +9,21 @@ use bollard::models::ExecConfig;
 use hearth_backends::containers::ObservedContainer;
 use hearth_backends::probes::CheckResult;
 use hearth_backends::{BackendError, Probes};
-use hearth_meta::Timestamp;
 use tokio::net::TcpStream;
-use tokio::time::{Instant, sleep, timeout};
+use tokio::time::{sleep, timeout};
 
+use crate::checks::Run;
 use crate::client::{Docker, READ_TIMEOUT};
-use crate::containers::{endpoints, none_if_absent};
+use crate::containers::endpoints;
+use crate::error::none_if_absent;
 
 /// How long a caller waits for a check. It gets the result of a slower one with its next call.
 const PATIENCE: Duration = Duration::from_millis(700);
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 const OVERDUE_POLL_INTERVAL: Duration = Duration::from_secs(2);
-/// Docker cannot end a check that hangs, so no further one starts while this many are left in a container.
-const MAX_PROCESSES: usize = 3;
-/// Results that nobody asks for any more are dropped after this time.
-const KEPT_FOR: Duration = Duration::from_secs(600);
 /// A closed port refuses at once. This is for one whose packets are dropped.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 const DEFAULT_SHELL: [&str; 2] = ["/bin/sh", "-c"];
-
-/// The id and the start time of a container.
-type Run = (String, Option<Timestamp>);
-
-/// The health checks that this process has started.
-#[derive(Default)]
-pub(crate) struct Checks(Mutex<BTreeMap<Run, RunChecks>>);
-
-struct RunChecks {
-    newest: CheckResult,
-    /// Whether a check runs that is still within its timeout.
-    is_awaited: bool,
-    processes: usize,
-    asked_at: Instant,
-}
-
-impl Checks {
-    /// Whether the caller has to start a check.
-    fn begin(&self, run: &Run) -> bool {
-        let (mut all, asked_at) = (self.lock(), Instant::now());
-        all.retain(|_, checks| checks.processes > 0 || checks.asked_at.elapsed() < KEPT_FOR);
-        let new = RunChecks { newest: CheckResult::Unknown, is_awaited: false, processes: 0, asked_at };
-        let checks = all.entry(run.clone()).or_insert(new);
-        checks.asked_at = asked_at;
-        let may_start = !checks.is_awaited && checks.processes < MAX_PROCESSES;
-        if may_start {
-            (checks.is_awaited, checks.processes) = (true, checks.processes + 1);
-        }
-        may_start
-    }
-
-    fn change(&self, run: &Run, change: impl FnOnce(&mut RunChecks)) {
-        self.lock().get_mut(run).map(change);
-    }
-
-    fn lock(&self) -> MutexGuard<'_, BTreeMap<Run, RunChecks>> {
-        self.0.lock().unwrap_or_else(PoisonError::into_inner)
-    }
-}
 
 #[async_trait]
 impl Probes for Docker {

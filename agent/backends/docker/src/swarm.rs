@@ -14,7 +14,7 @@ use http::{Method, Request};
 use serde_json::{Value, json};
 
 use crate::client::{Docker, WRITE_TIMEOUT};
-use crate::containers::none_if_absent;
+use crate::error::none_if_absent;
 use crate::names::check_name;
 
 pub(crate) const GATEWAY_NETWORK: &str = "docker_gwbridge";
@@ -154,11 +154,6 @@ pub(crate) fn text(value: &Value) -> Option<String> {
 
 pub(crate) fn items(list: &Value) -> impl Iterator<Item = &Value> {
     list.as_array().into_iter().flatten()
-}
-
-/// Whether Swarm has made an ID. Those of Docker itself have 64 characters.
-pub(crate) fn is_swarm_id(id: &str) -> bool {
-    id.len() == 25 && id.bytes().all(|byte| byte.is_ascii_alphanumeric())
 }
 
 fn parse_state(info: &Value) -> SwarmState {

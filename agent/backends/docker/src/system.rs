@@ -13,7 +13,7 @@ use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 
 use crate::client::{Docker, WRITE_TIMEOUT};
-use crate::containers::none_if_absent;
+use crate::error::none_if_absent;
 use crate::names::check_name;
 
 mod image;

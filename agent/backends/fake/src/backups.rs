@@ -5,8 +5,9 @@ use std::path::Path;
 
 use async_trait::async_trait;
 use hearth_backends::repositories::{
-    Connection, Disk, RepositoryState, SavedFile, SavedItem, Target, format_key, proves_key, tidy_key,
+    Connection, Disk, RepositoryState, SavedFile, Target, format_key, proves_key, tidy_key,
 };
+use hearth_backends::saved_item::SavedItem;
 use hearth_backends::target_record::TargetRecord;
 use hearth_backends::{BackendError, Op, Repositories};
 use hearth_kinds::backup_target::Place;

@@ -13,7 +13,8 @@ use hearth_backends::file_systems::Space;
 use hearth_backends::repositories::{format_key, proves_key, tidy_key};
 use hearth_backends::{Backend, BackendError, DiskKeys, Disks};
 use hearth_kinds::ErasureSpec;
-use hearth_kinds::disk::{Upkeep, mount_point};
+use hearth_kinds::disk::Upkeep;
+use hearth_kinds::paths::mount_point;
 use hearth_meta::Time;
 use serde::{Deserialize, Serialize};
 
@@ -255,7 +256,7 @@ impl Machine {
 
     /// Leaves no space on the Disk with this name, or frees it.
     pub fn fill_disk(&self, name: &str, is_full: bool) {
-        let point = hearth_kinds::disk::mount_point(name);
+        let point = hearth_kinds::paths::mount_point(name);
         self.update(
             |state| if is_full { state.disk.full.insert(point) } else { state.disk.full.remove(&point) },
         );

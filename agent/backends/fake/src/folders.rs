@@ -5,9 +5,9 @@ use std::path::Path;
 
 use async_trait::async_trait;
 use hearth_backends::folders::{FileSystem, FolderRef, FolderState, ObservedFolder};
-use hearth_backends::moves::{Place, Placement};
+use hearth_backends::placement::{Place, Placement};
 use hearth_backends::{Backend, BackendError, Folders};
-use hearth_kinds::disk::{mount_point, split_path};
+use hearth_kinds::paths::{mount_point, split_path};
 use serde::{Deserialize, Serialize};
 
 use crate::machine::Machine;

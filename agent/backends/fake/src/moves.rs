@@ -4,11 +4,12 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use hearth_backends::folders::FolderRef;
-use hearth_backends::moves::{MoveWork, Moved, Place, Placement};
+use hearth_backends::moves::{MoveWork, Moved};
+use hearth_backends::placement::{Place, Placement};
 use hearth_backends::snapshots::CopyProgress;
 use hearth_backends::volumes::{DataDir, DataDirState};
 use hearth_backends::{Backend, BackendError, Moves};
-use hearth_kinds::disk::mount_point;
+use hearth_kinds::paths::mount_point;
 
 use crate::folders::{MOUNT_DIR, SharedFolders, own_path};
 use crate::machine::Machine;

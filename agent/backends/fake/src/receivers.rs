@@ -6,7 +6,7 @@ use async_trait::async_trait;
 use hearth_backends::receivers::{ObservedReceiver, ReceiverReport, ReceiverSettings};
 use hearth_backends::{BackendError, Op, Receivers};
 use hearth_kinds::backup_space::DELETION_DELAY_DAYS;
-use hearth_kinds::disk::mount_point;
+use hearth_kinds::paths::mount_point;
 use serde::{Deserialize, Serialize};
 
 use crate::machine::Machine;

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use async_trait::async_trait;
+use hearth_backends::codec::{decode, encode};
 use hearth_backends::relay::{Copied, Output, Side, Tree};
-use hearth_backends::remote::{decode, encode};
 use hearth_backends::volumes::{DataDir, DataDirState};
 use hearth_backends::{BackendError, Op, Relay};
 

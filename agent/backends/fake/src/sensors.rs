@@ -3,8 +3,8 @@
 use async_trait::async_trait;
 use hearth_backends::sensors::{Counters, Drive, Load, Mount, MountAccess, Vitals};
 use hearth_backends::{Backend, BackendError, Sensors};
-use hearth_kinds::disk::{MOUNT_ROOT, mount_point, split_path};
 use hearth_kinds::hardware::{Hardware, HardwareClass};
+use hearth_kinds::paths::{MOUNT_ROOT, mount_point, split_path};
 use serde::{Deserialize, Serialize};
 
 use crate::disks::Storage;

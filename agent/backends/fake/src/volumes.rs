@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use async_trait::async_trait;
 use futures::TryStreamExt as _;
 use hearth_backends::archive::{Archive, owner_and_mode};
-use hearth_backends::moves::{Place, Placement};
+use hearth_backends::placement::{Place, Placement};
 use hearth_backends::volumes::{DataDir, DataDirState, ListedDataDir, ObservedDataDir, Volumes};
 use hearth_backends::{BackendError, Op};
 use serde::{Deserialize, Serialize};
@@ -183,7 +183,7 @@ impl Disk {
     /// The name of the Disk that has the data of an instance, if that is not mounted.
     pub(crate) fn find_missing_disk(&self, instance: &str) -> Option<&str> {
         let disk = self.instances.get(instance)?.placement.place.disk()?;
-        (!self.shared.is_reachable(&hearth_kinds::disk::mount_point(disk))).then_some(disk)
+        (!self.shared.is_reachable(&hearth_kinds::paths::mount_point(disk))).then_some(disk)
     }
 
     /// Gives each directory of an instance a new id.

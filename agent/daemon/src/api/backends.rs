@@ -10,16 +10,17 @@ use axum::routing::post;
 use axum::{Json, Router};
 use futures::{StreamExt, stream};
 use hearth_agent_client::{CHANGE_PATH, READ_PATH, RELAY_PATH, UNPACK_PATH, UPLOAD_PATH};
+use hearth_backends::codec::encode;
 use hearth_backends::files::{BLOCK_BYTES, FileRef};
 use hearth_backends::host::HostRequest;
 use hearth_backends::relay::CHUNK_BYTES;
-use hearth_backends::remote::{AgentRequest, Message, NewDataDir, encode, from_segment};
+use hearth_backends::remote::{AgentRequest, Message, NewDataDir, from_segment};
 use hearth_backends::repositories::{RepositoriesRequest, RepositoryState};
 use hearth_backends::{BackendError, Backends, Request};
 
-use super::{ApiError, Reply};
 use crate::Agent;
 use crate::policy::{probes, requests};
+use crate::reply::{ApiError, Reply};
 
 /// The message, not its path, decides whether it counts as a change.
 pub(super) fn routes() -> Router<Arc<Agent>> {
@@ -77,7 +78,9 @@ async fn execute_by_hand(agent: &Agent, request: AgentRequest) -> Result<Vec<u8>
             let ranges = hearth_docker::host_routes::read()?.into_iter();
             encode(&Vec::from_iter(ranges.map(|used| (used.range.to_string(), used.user))))
         }
-        AgentRequest::DiskUsage => encode(&hearth_linux::disk_usage::measure(&agent.config.data_dir).await?),
+        AgentRequest::DiskUsage => {
+            encode(&hearth_linux::storage::disk_usage::measure(&agent.config.data_dir).await?)
+        }
     }
 }
 

@@ -13,22 +13,13 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio_util::sync::CancellationToken;
 use tower::ServiceExt;
 
+use crate::peer::Peer;
+
 /// For each socket. More than all controllers use together, and fewer than the agent has file descriptors.
 const MAX_CONNECTIONS: u32 = 256;
 /// How long a stopping agent waits for open requests. The next agent completes what is cut off.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(10);
 const ACCEPT_RETRY: Duration = Duration::from_millis(100);
-
-/// Who can reach a socket. Every request has it as an extension.
-///
-/// The caller's credentials would not tell: root in an app's container has the same user ID as root, and a process ID
-/// can be reused before it is looked up.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
-pub enum Peer {
-    Server,
-    /// Root of the machine itself, on a socket that no container mounts.
-    Root,
-}
 
 impl Peer {
     pub fn require_root(self) -> Result<(), BackendError> {

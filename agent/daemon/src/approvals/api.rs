@@ -12,7 +12,8 @@ use hearth_agent_client::approvals::{
 use hearth_kinds::SYSTEM;
 
 use crate::Agent;
-use crate::api::{Peer, Reply};
+use crate::peer::Peer;
+use crate::reply::Reply;
 
 pub(crate) fn routes() -> Router<Arc<Agent>> {
     Router::new()

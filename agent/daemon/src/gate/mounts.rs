@@ -2,10 +2,10 @@
 
 use hearth_backends::folders::{FolderRef, FolderState};
 use hearth_backends::volumes::{DataDir, DataDirState};
-use hearth_controllers::folder::find_folder;
+use hearth_controllers::storage::folder::find_folder;
 use hearth_engine::{Key, Object};
 use hearth_gate::{DeclaredBind, GateError, Rule, Source};
-use hearth_kinds::folder::split_reference;
+use hearth_kinds::paths::split_reference;
 use hearth_kinds::{ContainerSpec, Volume};
 use hearth_meta::labels::OWNER_UID;
 

@@ -14,9 +14,10 @@ use hearth_link::Token;
 use hearth_link::handshake::DialError;
 
 use super::connection::{dial, set_tunnel};
-use super::membership::{Damage, Membership, Phase};
 use crate::Agent;
-use crate::api::{Peer, Reply};
+use crate::membership::{Damage, Membership, Phase};
+use crate::peer::Peer;
+use crate::reply::Reply;
 
 type Shared = State<Arc<Agent>>;
 

@@ -7,9 +7,9 @@ use anyhow::{Context, Result};
 use hearth_backends::Backends;
 use hearth_backends::perimeter::PortFilter;
 use hearth_controllers::Naming;
-use hearth_linux::volumes::remove_tree;
+use hearth_trees::deletion::remove_tree;
 
-use super::membership::if_exists;
+use crate::membership::if_exists;
 use crate::{Agent, launch, upgrade};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(200);

@@ -5,14 +5,14 @@ use std::sync::Arc;
 
 use anyhow::{Context, Result, anyhow, ensure};
 use hearth_kinds::exposure::DASHBOARD_HOST;
-use hearth_link::handshake::{self, Dialer, Hello, Welcome};
+use hearth_link::handshake::{Dialer, Hello, Welcome};
 use hearth_link::{Io, Session, TunnelAccess};
-use hearth_linux::name_lookup::find_local_address;
-use hearth_linux::tunnel::client::{self, ClientSettings};
+use hearth_linux::network::name_lookup::find_local_address;
+use hearth_linux::network::tunnel::client::{self, ClientSettings};
 use tokio::task::spawn_blocking;
 
-use super::membership::{Membership, ensure_identity};
 use super::{Connected, streams};
+use crate::membership::{Membership, ensure_identity};
 use crate::{Agent, Config, upgrade};
 
 const MAX_ADDRESSES: usize = 3;
@@ -95,13 +95,4 @@ pub(super) async fn set_tunnel(config: &Config, tunnel: Option<TunnelAccess>) ->
         None => client::remove(&prefix),
     };
     spawn_blocking(change).await?.context("setting up the tunnel to the home")
-}
-
-/// Whether this is a joined machine whose server does not answer. A version on trial is not to blame for that.
-pub(crate) async fn is_server_away(config: &Config) -> bool {
-    let Ok(Some(Membership { name, addresses, .. })) = Membership::load(&config.agent_dir()) else {
-        return false;
-    };
-    let Some(&address) = addresses.first() else { return true };
-    !matches!(tokio::time::timeout(handshake::TIMEOUT, handshake::upgrade(address, &name)).await, Ok(Ok(_)))
 }

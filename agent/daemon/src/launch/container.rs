@@ -7,11 +7,12 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use hearth_docker::system::ServerContainer;
-use hearth_linux::host::TIME_ZONES;
+use hearth_linux::system::host::TIME_ZONES;
 
 use super::directories;
 use super::images::ImageIds;
 use crate::Config;
+use crate::config::proxy_data;
 
 /// The authorities that downloads of catalogs trust. The directory is mounted, because updates replace the files in it.
 const CERTIFICATES: &str = "/etc/ssl/certs";
@@ -30,7 +31,7 @@ pub(super) fn desired(config: &Config, images: &ImageIds) -> ServerContainer {
         host_name: rustix::system::uname().nodename().to_string_lossy().into_owned(),
         user: format!("{}:{}", config.account.uid, config.account.gid),
         env: environment(config, images).into_iter().map(|(name, value)| (name.to_owned(), value)).collect(),
-        writable: vec![config.server_dir(), directories::proxy_data(&config.data_dir)],
+        writable: vec![config.server_dir(), proxy_data(&config.data_dir)],
         read_only,
         published: [config.listen].into_iter().chain(config.lan_listen).collect(),
     }
@@ -58,6 +59,6 @@ fn environment(config: &Config, images: &ImageIds) -> Vec<(&'static str, String)
     variables.extend(config.lan_listen.map(|address| ("HEARTH_LAN_LISTEN", inside(address))));
     variables.extend(config.profile.is_hosted().then(|| ("HEARTH_PROFILE", "hosted".to_owned())));
     variables.extend(config.manifests.as_deref().map(|path| ("HEARTH_MANIFESTS", text(path))));
-    variables.extend(hearth_linux::host::time_zone().map(|zone| ("TZ", zone)));
+    variables.extend(hearth_linux::system::host::time_zone().map(|zone| ("TZ", zone)));
     variables
 }

@@ -5,12 +5,8 @@ use std::io;
 use std::os::unix::fs::{DirBuilderExt, MetadataExt, PermissionsExt, chown};
 use std::path::{Path, PathBuf};
 
+use crate::config::proxy_data;
 use crate::{Account, Config};
-
-/// The parent of the proxy's data directories. The one with the sockets is created only after the server has started.
-pub(crate) fn proxy_data(data_dir: &Path) -> PathBuf {
-    data_dir.join("instances/caddy/data")
-}
 
 /// An empty directory without which Docker cannot start the container. So after a reboot or a return to an older version,
 /// no server opens the store before the running agent has checked its container.

@@ -15,7 +15,8 @@ use hearth_meta::Problem;
 use serde_json::Value;
 
 use crate::Agent;
-use crate::api::{Peer, Reply};
+use crate::peer::Peer;
+use crate::reply::Reply;
 
 /// Shorter than the silence after which the server gives up.
 const RESYNC_TIMEOUT: Duration = Duration::from_secs(10);

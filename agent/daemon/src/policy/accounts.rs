@@ -8,8 +8,8 @@ use hearth_backends::accounts::{AccountRef, AccountSettings, AccountState, check
 use hearth_backends::{Accounts, BackendError};
 use hearth_kinds::user::check_name;
 
-use super::Throttle;
 use crate::approvals::{Approvals, HOW_TO_APPROVE_SSH};
+use crate::throttle::Throttle;
 
 pub(crate) struct GuardedAccounts {
     inner: Arc<dyn Accounts>,

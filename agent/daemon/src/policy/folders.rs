@@ -7,7 +7,7 @@ use async_trait::async_trait;
 use hearth_agent_client::approvals::Privilege;
 use hearth_backends::folders::{FolderRef, FolderState, ObservedFolder};
 use hearth_backends::{BackendError, Folders};
-use hearth_kinds::disk::split_path;
+use hearth_kinds::paths::split_path;
 use hearth_meta::ObjectRef;
 
 use crate::approvals::Approvals;

@@ -4,7 +4,7 @@ use std::path::{Component, Path};
 
 use hearth_agent_client::approvals::Privilege;
 use hearth_backends::BackendError;
-use hearth_kinds::disk::MOUNT_ROOT;
+use hearth_kinds::paths::MOUNT_ROOT;
 
 use crate::Agent;
 

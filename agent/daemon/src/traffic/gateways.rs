@@ -8,7 +8,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, ensure};
-use hearth_controllers::{Naming, home_network};
+use hearth_controllers::Naming;
+use hearth_controllers::network::home::load;
 use hearth_engine::store::{EventKind, NewEvent};
 use hearth_engine::{Query, Store};
 use hearth_kinds::Network;
@@ -53,7 +54,7 @@ pub(crate) async fn serve_gateways(agent: Arc<Agent>) {
 
 fn list_gateways(store: &Store) -> BTreeSet<Gateway> {
     let mut gateways = BTreeSet::new();
-    let Some(proxy) = home_network::load(store).proxy_location() else { return gateways };
+    let Some(proxy) = load(store).proxy_location() else { return gateways };
     for network in store.list(&Query::of::<Network>()).items {
         let Some(Ok(subnet)) = network.spec()["subnet"].as_str().map(str::parse::<Subnet>) else { continue };
         for (port, is_https) in [(proxy.http_port, false), (proxy.https_port, true)] {

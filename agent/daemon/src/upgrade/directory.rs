@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, ensure};
 use hearth_engine::private_file;
-pub(super) use hearth_linux::releases::load_digest;
+pub(super) use hearth_linux::system::releases::load_digest;
 
 use super::plan::{Record, Version};
 use crate::Config;

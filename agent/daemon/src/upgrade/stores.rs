@@ -11,7 +11,7 @@ use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
 use hearth_engine::private_file;
-use hearth_linux::volumes::remove_tree;
+use hearth_trees::deletion::remove_tree;
 use rustix::fs::{Mode, OFlags};
 
 use super::directory::{Directory, ensure_directory, if_exists, sync};

@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result};
 use axum::extract::State;
 use axum::http::StatusCode;
+use hearth_link::handshake;
 use hearth_patience::Stopwatch;
 use rustix::process::{Pid, Signal, kill_process, test_kill_process};
 use tokio::net::TcpStream;
@@ -16,6 +17,7 @@ use super::POLL_INTERVAL;
 use super::directory::Directory;
 use super::plan::{Phase, Step, Trial};
 use super::trial::{Decision, Health, Probes};
+use crate::membership::Membership;
 use crate::{Agent, Config, launch, probe};
 
 /// The only request between versions, so it is the same in every protocol.
@@ -44,7 +46,7 @@ pub(super) async fn observe(config: &Config) -> Health {
     match probe::status(&config.agent_socket(), READY_PATH).await {
         None => Health::AgentSilent,
         Some(200) => Health::Healthy,
-        Some(_) if crate::joined::is_server_away(config).await => Health::ServerAway,
+        Some(_) if is_server_away(config).await => Health::ServerAway,
         Some(_) if probe::status(docker, "/_ping").await == Some(200) => Health::ServerNotReady,
         Some(_) => Health::DockerUnavailable,
     }
@@ -92,4 +94,13 @@ pub(super) fn record(directory: &Directory, trial: &mut Trial, decision: &Decisi
         directory.clean_up(&record)?;
     }
     Ok(true)
+}
+
+/// Whether this is a joined machine whose server does not answer. A version on trial is not to blame for that.
+async fn is_server_away(config: &Config) -> bool {
+    let Ok(Some(Membership { name, addresses, .. })) = Membership::load(&config.agent_dir()) else {
+        return false;
+    };
+    let Some(&address) = addresses.first() else { return true };
+    !matches!(tokio::time::timeout(handshake::TIMEOUT, handshake::upgrade(address, &name)).await, Ok(Ok(_)))
 }

@@ -150,7 +150,7 @@ async fn measuring_follows_no_link_and_limits_its_depth() {
     std::os::unix::fs::symlink(at("outside"), at("instances/app/data/db/link")).unwrap();
     fs::create_dir_all(at("folders/anna/deep").join("d/".repeat(100))).unwrap();
 
-    let mut uses = hearth_linux::disk_usage::measure(folder.path()).await.unwrap();
+    let mut uses = hearth_linux::storage::disk_usage::measure(folder.path()).await.unwrap();
     uses.sort_by_key(|used| used.bytes);
     let sizes = Vec::from_iter(uses.iter().map(|used| (used.bytes >> 20, used.files, used.is_partial)));
     assert_eq!(sizes, [(0, 32, true), (1, 3, false)]);

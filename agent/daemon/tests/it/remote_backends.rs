@@ -9,20 +9,21 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::{StreamExt, stream};
+use hearth_agent::peer::Peer;
 use hearth_agent::{Agent, Config, api, socket};
 use hearth_agent_client::approvals::{APPROVE_PATH, APPROVER_PATH, Approval, ApproverChange};
 use hearth_agent_client::mirror::messages::{ADOPT, PRUNE, PRUNE_PREVIEW};
 use hearth_agent_client::{CHANGE_PATH, Client, MAX_BODY_BYTES, READ_PATH, is_agent_away};
 use hearth_backends::archive::{Archive, empty_directory};
 use hearth_backends::containers::{ImageDefaults, NewContainer, ObservedContainer};
-use hearth_backends::contract::host::HostFixture;
 use hearth_backends::host::Listener;
 use hearth_backends::probes::CheckResult;
 use hearth_backends::remote::{AgentRequest, NewDataDir, Remote};
 use hearth_backends::volumes::{DataDir, DataDirState};
 use hearth_backends::{
-    BackendError, Backends, Containers, FileSystems, Host, Images, InstanceFiles, Probes, Volumes, contract,
+    BackendError, Backends, Containers, FileSystems, Host, Images, InstanceFiles, Probes, Volumes,
 };
+use hearth_contracts::host::HostFixture;
 use hearth_controllers::Naming;
 use hearth_engine::SystemClock;
 use hearth_fake::{Latency, Machine, Op};
@@ -58,7 +59,7 @@ async fn serve(folder: &Path, volumes: Option<Arc<hearth_linux::LinuxVolumes>>) 
     let mut agent = Agent::open(config.clone(), backends.clone()).await.unwrap();
     Arc::get_mut(&mut agent).unwrap().backends = backends;
     let listener = socket::bind(&config.agent_socket(), config.account.gid).unwrap();
-    tokio::spawn(api::serve(api::router(agent), listener, api::Peer::Server, CancellationToken::new()));
+    tokio::spawn(api::serve(api::router(agent), listener, Peer::Server, CancellationToken::new()));
     let client = Client::new(config.agent_socket());
     Served { remote: Remote::new(client.clone(), config.folder_mounts()), client, machine }
 }
@@ -85,7 +86,7 @@ async fn wait_until(condition: impl AsyncFn() -> bool) {
 #[tokio::test]
 async fn volumes_keep_their_contract() {
     let Some(fixture) = serve_disk().await else { return };
-    for test in contract::volumes::ALL {
+    for test in hearth_contracts::volumes::ALL {
         (test.run)(&fixture).await;
         for instance in std::fs::read_dir(fixture.directory.path().join("instances")).unwrap() {
             std::fs::remove_dir_all(instance.unwrap().path()).unwrap();
@@ -118,25 +119,25 @@ impl HostFixture for Served {
 async fn accounts_and_host_keep_their_contracts() {
     let folder = TempDir::new().unwrap();
     let served = serve(folder.path(), None).await;
-    contract::accounts::run(&served.remote).await.unwrap();
-    contract::host::run_tests(&served).await;
+    hearth_contracts::accounts::run(&served.remote).await.unwrap();
+    hearth_contracts::host::run_tests(&served).await;
 }
 
 #[tokio::test]
 async fn files_keep_their_contract() {
     let folder = TempDir::new().unwrap();
     let Served { remote, machine, .. } = serve(folder.path(), None).await;
-    contract::shared_files::run_tests(&machine, &remote).await;
+    hearth_contracts::shared_files::run_tests(&machine, &remote).await;
 }
 
 #[tokio::test]
 async fn refuses_forged_calls_about_files_and_the_machine() {
     let folder = TempDir::new().unwrap();
     let Served { client, remote, machine } = serve(folder.path(), None).await;
-    contract::shared_files::run_tests(&machine, &remote).await;
+    hearth_contracts::shared_files::run_tests(&machine, &remote).await;
     let writes = machine.write_count();
     let call = |name: &str, path: &str| {
-        let mut at = json!(contract::shared_files::at(""));
+        let mut at = json!(hearth_contracts::shared_files::at(""));
         at["path"] = path.into();
         json!({ name: at })
     };

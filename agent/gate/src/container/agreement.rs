@@ -6,9 +6,9 @@ use hearth_kinds::container::{self as kinds, HealthCheck, PublishedPort, Restart
 use hearth_meta::quantity::{parse_bytes, parse_millicpus};
 use hearth_meta::{canonical_capability, labels};
 
-use super::body::{Bind, ContainerBody, Health, HostConfig, Mount, PortBinding};
 use super::limits::clean;
-use super::{Access, HOST_NETWORK, NO_NETWORK};
+use super::{HOST_NETWORK, NO_NETWORK};
+use crate::container_body::{Access, Bind, ContainerBody, Health, HostConfig, Mount, PortBinding};
 use crate::error::require_declared;
 use crate::{DeclaredBind, DeclaredContainer, GateError};
 

@@ -12,10 +12,10 @@ use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
-use super::body::Bind;
-use super::{Access, HOST_NETWORK, TEMPORARY_COMMAND, TEMPORARY_LABEL};
-use crate::redact::reserved_labels;
-use crate::server::Exchange;
+use super::{HOST_NETWORK, TEMPORARY_COMMAND};
+use crate::container_body::{Access, Bind, TEMPORARY_LABEL};
+use crate::declarations::reserved_labels;
+use crate::exchange::Exchange;
 use crate::upstream::if_exists;
 use crate::{GateError, Labels, Rule, call};
 

@@ -10,9 +10,8 @@ use std::path::{Component, Path, PathBuf};
 
 use hearth_meta::{APP_CAPABILITIES, DeviceClass, GRANTABLE_CAPABILITIES, canonical_capability};
 
-use super::body::{ContainerBody, Device, Mount, PortBinding};
-use super::{Access, TEMPORARY_LABEL};
 use crate::Rule::Forbidden;
+use crate::container_body::{Access, ContainerBody, Device, Mount, PortBinding, TEMPORARY_LABEL};
 use crate::{GateError, Settings};
 
 pub(super) const NO_NEW_PRIVILEGES: &str = "no-new-privileges:true";

@@ -5,9 +5,9 @@ use hearth_backends::containers::remapping::UNMAPPED;
 use serde_json::{Value, json};
 
 use super::HOST_NETWORK;
-use super::body::{ContainerBody, Mount};
 use super::existing::ExistingContainer;
-use crate::server::Exchange;
+use crate::container_body::{ContainerBody, Mount};
+use crate::exchange::Exchange;
 use crate::{GateError, Rule};
 
 impl Exchange<'_> {

@@ -6,10 +6,11 @@ use std::collections::{BTreeMap, BTreeSet};
 use serde_json::Value as Json;
 
 use super::{Listing, MAX_ENTRIES, ROUTES_BY_PATH, items, non_empty, scalar};
-use crate::compose::{path, secret, template};
+use crate::compose::{path, template};
 use crate::import::variables::names;
 use crate::import::{Conversion, address, siblings, values};
 use crate::package::{Question, QuestionType};
+use crate::secret;
 
 const FILE: &str = "template.toml";
 

@@ -5,9 +5,9 @@ use std::collections::BTreeSet;
 use super::addresses::{is_local_name, names_of, unknown_server};
 use super::options::{Address, Origin, Service, Setting};
 use super::remains::is_credential_name;
-use crate::compose::secret;
 use crate::import::variables::names::{self, ends_with_word, has_word};
 use crate::import::{Conversion, images};
+use crate::secret;
 
 pub(super) fn review(conversion: &mut Conversion<'_>, services: &[Service<'_>]) {
     let Conversion { report, main, .. } = conversion;

@@ -8,10 +8,10 @@ use std::net::Ipv4Addr;
 
 use super::addresses::names_of;
 use super::options::{Address, Origin, Service, Setting};
-use crate::compose::secret;
 use crate::import::literals::{self, examples};
 use crate::import::variables::names::{self, ends_with_word, has_word};
 use crate::import::{Conversion, volumes};
+use crate::secret;
 
 /// With its advice, a list has to fit into an entry of the report.
 const MAX_LENGTH: usize = 270;

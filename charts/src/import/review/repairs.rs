@@ -1,10 +1,10 @@
 //! Changes settings with which a service cannot start or become healthy.
 
 use super::field_of;
-use crate::compose::secret::{self, Part};
 use crate::import::{Conversion, images, render, values};
 use crate::node::{Map, Node, Value};
 use crate::package::{Question, QuestionType};
+use crate::secret::{self, Part};
 
 /// Servers refuse these passwords unless they have several kinds of characters, which generated ones do not.
 const COMPLEX_PASSWORDS: [&str; 4] =

@@ -3,10 +3,10 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::{field_of, variables};
-use crate::compose::secret::{self, Part};
 use crate::import::variables::names::{self, ends_with_word, has_word};
 use crate::import::{Conversion, images, main_service, render, text_of};
 use crate::node::{Map, Node};
+use crate::secret::{self, Part};
 
 /// A note is one line of the plan.
 const MAX_NAMES: usize = 4;

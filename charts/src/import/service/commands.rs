@@ -7,13 +7,13 @@
 use std::collections::BTreeSet;
 
 use super::ServiceConverter;
-use crate::compose::secret::{self, Part};
 use crate::compose::shell;
 use crate::import::literals::examples;
 use crate::import::values::Values;
 use crate::import::variables::names;
 use crate::import::{images, literals, render, volumes};
 use crate::node::Node;
+use crate::secret::{self, Part};
 
 /// Keeps the added variables apart from those that the image reads.
 const PREFIX: &str = "HEARTH_SECRET_";

@@ -2,13 +2,14 @@
 
 use super::ServiceConverter;
 use crate::admit::{LOCAL_TIME, has_moved_data};
-use crate::compose::{path, secret};
+use crate::compose::path;
 use crate::import::mounted_files::{self, find_files};
 use crate::import::report::UnsupportedReason;
 use crate::import::volumes::{self, HostPath, is_under};
 use crate::import::{SOURCE_FOLDER, images, items_of, render, siblings, text_of};
 use crate::node::Node;
 use crate::package::{FolderAccess, Need, RequestedFolder};
+use crate::secret;
 
 /// Bounds what `volumes_from` copies.
 const MAX_SHARED_MOUNTS: usize = 10;

@@ -7,10 +7,10 @@ use super::ServiceConverter;
 use crate::admit::{UNSET_IF_EMPTY, is_host_name};
 use crate::compose::schema::Policy;
 use crate::compose::schema::service::SERVICE;
-use crate::compose::secret;
 use crate::import::report::UnsupportedReason;
 use crate::import::{address, entries_of, images, render, text_of};
 use crate::node::{Map, Node, Value};
+use crate::secret;
 
 impl ServiceConverter<'_, '_> {
     /// Converts fields by their admission policy, except for some well-known values.

@@ -42,7 +42,7 @@ pub(crate) fn generate(backend: &Ident, methods: &[Method]) -> TokenStream {
         variants.push(with(fields.iter().map(|field| field.owned_type.clone()).collect()));
         writes.push(quote!(Self::#variant { .. } => #is_write));
         executions.push(quote! {
-            Self::#bindings => crate::remote::encode(&#encode(backend.#name(#(#borrowed),*).await?))
+            Self::#bindings => crate::codec::encode(&#encode(backend.#name(#(#borrowed),*).await?))
         });
         senders.push(quote!(#signature { self.send(#requests::#request).await #decode }));
     }

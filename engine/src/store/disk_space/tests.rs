@@ -8,8 +8,9 @@ use hearth_meta::{KindInfo, Scope};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
-use super::{DiskSpace, MIB, MeasureSpace};
+use super::MeasureSpace;
 use crate::clock::ManualClock;
+use crate::disk_space::{DiskSpace, MIB};
 use crate::object::{Key, Object};
 use crate::store::open::Opened;
 use crate::store::{

@@ -8,7 +8,6 @@ use std::sync::Arc;
 use hearth_meta::Time;
 
 use super::Stage;
-use crate::garbage_collector::{FOREGROUND_FINALIZER, ORPHAN_FINALIZER};
 use crate::object::{Key, Object};
 use crate::store::WriteOptions;
 use crate::store::error::WriteError;
@@ -162,3 +161,9 @@ impl Stage<'_> {
         self.save(Some(&old), new, None, options)
     }
 }
+
+/// Finalizer of an owner that is deleted after its dependents.
+pub const FOREGROUND_FINALIZER: &str = "foregroundDeletion";
+
+/// Finalizer of an owner whose dependents are kept and first released from it.
+pub const ORPHAN_FINALIZER: &str = "orphan";

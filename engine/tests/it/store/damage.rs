@@ -128,7 +128,7 @@ async fn open(image: &TempDir, test: &TestStore, contents: &Contents, damage: &s
         Err(error) => {
             let message = error.to_string();
             let folder = image.path().display();
-            assert!(message.contains("hearth restore"), "{damage}: {message}");
+            assert!(message.contains("hearth configuration restore"), "{damage}: {message}");
             assert!(message.contains(&format!("--data-dir {folder}")), "{damage}: {message}");
             return Outcome::Refused;
         }
@@ -320,15 +320,16 @@ async fn error_explains_how_to_restore() {
     assert!(matches!(error, OpenError::Missing { .. }), "{message}");
     assert_eq!(
         message,
-        "DIR/store.db is missing or empty, but its key exists; list its copies with `hearth backup list --data-dir \
-         DIR` and restore a copy or a backup with `hearth restore FILE --data-dir DIR`; or move the key away to \
+        "DIR/store.db is missing or empty, but its key exists; list its copies with `hearth configuration list --data-dir \
+         DIR` and restore a copy or a backup with `hearth configuration restore FILE --data-dir DIR`; or move the key away to \
          start a new store"
     );
     let (error, message) =
         open_error(|file| std::fs::write(file, "no database ".repeat(2000)).unwrap()).await;
     assert!(matches!(error, OpenError::Damaged { .. }), "{message}");
     assert!(
-        message.contains("the store in DIR is damaged") && message.contains("hearth restore FILE"),
+        message.contains("the store in DIR is damaged")
+            && message.contains("hearth configuration restore FILE"),
         "{message}"
     );
     let (error, message) = open_error(|file| {

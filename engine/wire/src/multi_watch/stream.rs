@@ -12,7 +12,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::NO_POSITION;
 use super::subscription::{Subscription, Update};
-use crate::router::ApiServer;
+use crate::server::ApiServer;
 use crate::watch::DEFAULT_TIMEOUT;
 
 pub(super) const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(10);

@@ -20,7 +20,7 @@ use crate::events;
 use crate::events::watch::{EventBatch, event_batches};
 use crate::parameters::IncludeObject;
 use crate::projection::Projection;
-use crate::router::ApiServer;
+use crate::server::ApiServer;
 use crate::watch::event_type;
 
 pub(super) type ObjectChange = (ChangeKind, Arc<Object>);

@@ -10,8 +10,8 @@ use serde::Deserialize;
 use serde_json::Value;
 
 use super::{AppSpec, Permissions};
-use crate::folder::split_reference;
 use crate::members::{COMMON, is_own_folder};
+use crate::paths::split_reference;
 use crate::user::OWN_FOLDER;
 
 pub(super) const RULES: MemberRules = MemberRules { decisions: DECISIONS, situations, remove_own_values };

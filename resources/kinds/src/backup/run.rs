@@ -4,7 +4,7 @@ use hearth_meta::{ObjectRef, Time};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::restore::RestoreSource;
+use crate::restore_source::RestoreSource;
 
 /// Progress and results of a Backup or a Restore.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]

@@ -3,7 +3,7 @@
 use hearth_meta::resource::ListObjects;
 use serde_json::Value;
 
-use super::split_path;
+use crate::paths::split_path;
 
 pub(crate) fn check_folder(new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option<String> {
     if old.is_some_and(|old| old["spec"] == new["spec"]) {

@@ -12,7 +12,7 @@ use serde_json::Value;
 
 use super::{Blocked, HealthIssueStatus};
 use crate::HOUSEHOLD;
-use crate::folder::split_reference;
+use crate::paths::split_reference;
 use crate::placement::desired_node;
 
 /// Refuses the installation and the update of an app that writes to the disk.

@@ -4,7 +4,7 @@ use serde_json::json;
 
 use crate::test_server::{app, on_real};
 
-const JOB: &str = include_str!("../../../../controllers/src/app/databases.sh");
+const JOB: &str = include_str!("../../../../controllers/src/apps/app/databases.sh");
 const STORY: &str = include_str!("database_job.sh");
 
 #[test]

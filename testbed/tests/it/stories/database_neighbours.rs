@@ -5,7 +5,7 @@ use serde_json::json;
 use crate::test_server::{app, on_real};
 
 const STORY: &str = include_str!("database_neighbours.sh");
-const JOB: &str = include_str!("../../../../controllers/src/app/databases.sh");
+const JOB: &str = include_str!("../../../../controllers/src/apps/app/databases.sh");
 
 fn run_story(image: &'static str, script: &'static str) {
     on_real(async |server| {
@@ -26,10 +26,10 @@ fn run_story(image: &'static str, script: &'static str) {
 
 #[test]
 fn long_real_postgresql_keeps_apps_apart() {
-    run_story("postgres", include_str!("../../../../controllers/src/shared_databases/postgresql.sh"));
+    run_story("postgres", include_str!("../../../../controllers/src/apps/shared_databases/postgresql.sh"));
 }
 
 #[test]
 fn long_real_mariadb_keeps_apps_apart() {
-    run_story("mariadb", include_str!("../../../../controllers/src/shared_databases/mariadb.sh"));
+    run_story("mariadb", include_str!("../../../../controllers/src/apps/shared_databases/mariadb.sh"));
 }

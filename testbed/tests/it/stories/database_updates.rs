@@ -1,6 +1,6 @@
 //! A new major version of PostgreSQL is stopped before it starts, and migrated once a person agrees.
 
-use hearth_controllers::naming::child_name;
+use hearth_controllers::support::naming::child_name;
 use hearth_meta::labels::{MIGRATION_REQUESTED_AT, PULL_REQUESTED_AT, ROLLBACK};
 use serde_json::{Value, json};
 

@@ -5,8 +5,8 @@ use std::process::Command;
 use std::time::Duration;
 
 use hearth_backends::Receivers;
-use hearth_backends::contract::receivers;
 use hearth_backends::receivers::ReceiverSettings;
+use hearth_contracts::receivers;
 use hearth_kinds::backup_space::SpaceCode;
 use hearth_linux::LinuxReceivers;
 use hearth_meta::{Time, Timestamp};

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use hearth_controllers::naming::child_name;
+use hearth_controllers::support::naming::child_name;
 use hearth_fake::manual_changes::Behaviour;
 use hearth_meta::labels::ROLLBACK;
 use hearth_simulation::settle::key;

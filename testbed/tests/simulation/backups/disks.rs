@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use hearth_backends::contract::disks::photos;
+use hearth_contracts::disks::photos;
 use hearth_fake::{FILMS_UUID, Op};
 use hearth_simulation::{Fault, Operation};
 use serde_json::json;

@@ -1,7 +1,7 @@
 //! What goes wrong around a backup never makes it look good, and never harms the live data.
 
 use hearth_backends::{BackendError, InstanceFiles};
-use hearth_controllers::app::RECORD;
+use hearth_controllers::apps::app::RECORD;
 use hearth_fake::Op;
 use hearth_simulation::settle::key;
 use hearth_simulation::{Fault, Operation};

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use hearth_backends::Backends;
-use hearth_backends::contract::disks::{disk, erasure, photos};
+use hearth_contracts::disks::{disk, erasure, photos};
 use hearth_fake::FILMS_UUID;
 use hearth_meta::labels::AWAITS_FILES;
 use hearth_simulation::settle::key;

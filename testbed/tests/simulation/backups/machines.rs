@@ -2,9 +2,9 @@
 
 use std::time::Duration;
 
-use hearth_backends::contract::disks::photos;
 use hearth_backends::{BackendError, InstanceFiles, Repositories};
-use hearth_controllers::app::RECORD;
+use hearth_contracts::disks::photos;
+use hearth_controllers::apps::app::RECORD;
 use hearth_fake::{Behaviour, FILMS_UUID, Machine, Op};
 use hearth_simulation::settle::key;
 use hearth_simulation::{Fault, Operation};

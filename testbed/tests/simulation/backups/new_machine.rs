@@ -64,7 +64,7 @@ pub(super) fn open_backups_of(lost: &Simulation) -> Simulation {
     wait_until(&mut new, "the question", |it| {
         status(it, "BackupTarget", "/nas")["reason"] == "BackupKeyRequired"
     });
-    let (_, target) = hearth_controllers::backups::find_target(&new.store(), "nas").unwrap();
+    let (_, target) = hearth_controllers::operations::backups::find_target(&new.store(), "nas").unwrap();
     new.block_on(new.machine.connect(&target, secret.as_deref())).unwrap();
     new
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use clap::Args;
 use hearth_charts::yaml;
 use hearth_kinds::HOUSEHOLD;
-use hearth_kinds::folder::split_reference;
+use hearth_kinds::paths::split_reference;
 use hearth_kinds::user::OWN_FOLDER;
 use hearth_server::resource::collection;
 use http::Method;

@@ -17,7 +17,7 @@ use async_trait::async_trait;
 use hearth_backends::BackendError;
 use hearth_backends::remote::Remote;
 use hearth_charts::package::PackageSpec;
-use hearth_controllers::catalog_source::{CatalogCopies, CopyStamp, CopySummary};
+use hearth_controllers::apps::catalog_source::{CatalogCopies, CopyStamp, CopySummary};
 use hearth_engine::{Key, Query, Store};
 use hearth_kinds::catalog_source::RejectedPackage;
 use hearth_kinds::{CatalogSource, CatalogSourceSpec};

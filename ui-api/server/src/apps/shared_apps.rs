@@ -3,7 +3,7 @@
 //! An App, its Containers and its events may contain passwords, so members get only a [`SharedApp`] of them.
 
 use hearth_api::overview::SharedApp;
-use hearth_controllers::silence::Silence;
+use hearth_controllers::support::silence::Silence;
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::access::{Access, Audience};
 use hearth_kinds::{App, HOUSEHOLD, Route, User};

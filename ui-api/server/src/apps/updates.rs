@@ -13,8 +13,8 @@ use std::time::Duration;
 
 use futures::StreamExt;
 use hearth_backends::{BackendError, Backends};
-use hearth_controllers::app::Findings;
-use hearth_controllers::silence::Silence;
+use hearth_controllers::apps::app::Findings;
+use hearth_controllers::support::silence::Silence;
 use hearth_engine::store::Watch;
 use hearth_engine::{Object, Query, Store, WriteError, WriteOptions, pause};
 use hearth_kinds::App;

@@ -13,7 +13,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use hearth_controllers::exposure::PublicNames;
+use hearth_controllers::network::public_names::PublicNames;
 use hearth_engine::{Object, Store};
 use hearth_kinds::Route;
 use hearth_kinds::access::Access;
@@ -71,7 +71,7 @@ impl AppSessions {
         let route = self.store.by_uid(uid).filter(|object| object.is::<Route>())?;
         let app = route.owners().filter_map(|uid| self.store.by_uid(uid)).find(|owner| owner.kind == "App");
         let access = crate::apps::shared_apps::access_of(app.as_ref().unwrap_or(&route))?;
-        let is_hosted = hearth_controllers::home_network::is_hosted(&self.store);
+        let is_hosted = hearth_controllers::network::home::is_hosted(&self.store);
         let access = if is_hosted { PublicNames::load(&self.store).restrict(uid, access) } else { access };
         Some((route, access))
     }

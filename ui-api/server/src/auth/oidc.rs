@@ -10,7 +10,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use hearth_controllers::app::AppSettings;
+use hearth_controllers::apps::app::AppSettings;
 use hearth_engine::Store;
 use hearth_kinds::Token;
 use tokio::sync::Mutex;
@@ -80,7 +80,10 @@ impl Provider {
 
     /// The addresses of the issuer and of apps, with the current Domain.
     pub(crate) fn settings(&self) -> AppSettings {
-        AppSettings { domain: hearth_controllers::domain::find_served(&self.store), ..self.settings.clone() }
+        AppSettings {
+            domain: hearth_controllers::network::served_domain::find_served(&self.store),
+            ..self.settings.clone()
+        }
     }
 
     /// In seconds since 1970.

@@ -97,7 +97,7 @@ impl SignInState {
     }
 
     fn is_hosted(&self) -> bool {
-        hearth_controllers::home_network::is_hosted(&self.store)
+        hearth_controllers::network::home::is_hosted(&self.store)
     }
 
     fn accounts(&self) -> Result<&Arc<dyn Accounts>, ApiError> {

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use hearth_api::usage::{Capacity, DiskUsage, Item, ItemKind};
 use hearth_backends::file_systems::{SpaceUse, SpaceUser};
 use hearth_backends::{BackendError, InstanceFiles};
-use hearth_controllers::app::{RECORD, Record};
+use hearth_controllers::apps::app::{RECORD, Record};
 use hearth_engine::{Key, Object, Store};
 use hearth_kinds::Folder;
 

@@ -10,7 +10,6 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use hearth_api::overview::{Diagnosis, Issue, Link, Overview, Params, Sentence, Severity, Subject};
-use hearth_controllers::silence::Silence;
 use hearth_engine::Object;
 use hearth_engine::pause::Pause;
 use hearth_kinds::{App, Backup, HealthIssue, HomeNetwork, Image, Restore, SYSTEM};
@@ -24,6 +23,7 @@ use self::causes::{Objects, needs_person, reason_of, summary_of};
 pub use self::diagnosis::{advise_on_memory, diagnose};
 pub(crate) use self::live::read;
 use crate::resource::Target;
+use hearth_controllers::support::silence::Silence;
 
 mod backups;
 pub mod causes;
@@ -132,7 +132,7 @@ fn is_routine(object: &Object, objects: &Objects) -> bool {
     let app = labels.and_then(|labels| objects.by_uid(labels.get(OWNER_UID)?)).unwrap_or(object);
     object.is::<Backup>()
         || object.is::<hearth_kinds::Disk>() && reason_of(object) == Some(Reason::DiskFull)
-        || hearth_controllers::backups::personal::is_personal(object)
+        || hearth_controllers::operations::backups::personal::is_personal(object)
         || object.is::<Restore>() && (object.spec()["test"] == true || object.status()["notFound"] == true)
         || app.metadata.labels.as_ref().is_some_and(|labels| labels.contains_key(RESTORE_TEST))
 }

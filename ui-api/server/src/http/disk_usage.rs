@@ -30,7 +30,7 @@ pub(super) async fn show(Authorized(access): Authorized, uri: Uri) -> Result<Jso
     };
     let uses = match agent {
         Some(agent) => agent.disk_usage().await,
-        None if node == MAIN => hearth_linux::disk_usage::measure(store.data_dir()).await,
+        None if node == MAIN => hearth_linux::storage::disk_usage::measure(store.data_dir()).await,
         // A fake machine has no files.
         None => Ok(Vec::new()),
     };

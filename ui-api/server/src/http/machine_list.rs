@@ -7,7 +7,7 @@ use hearth_api::List;
 use hearth_api::machines::{ListedMachine, MachineConnection, MachineHealth};
 use hearth_api::overview::{Issue, Severity};
 use hearth_api::usage::Period;
-use hearth_controllers::silence::Silence;
+use hearth_controllers::support::silence::Silence;
 use hearth_engine::{Object, Query};
 use hearth_kinds::{App, Machine};
 use hearth_meta::labels::RESTORE_TEST;

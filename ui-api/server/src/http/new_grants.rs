@@ -1,10 +1,11 @@
 //! Describes the grants that a write would add to an App, and what the machine lacks for them.
 
-use hearth_controllers::folder::find_folder;
-use hearth_controllers::host_ports::check_port;
+use hearth_controllers::apps::host_ports::check_port;
+use hearth_controllers::storage::folder::find_folder;
 use hearth_engine::Object;
 use hearth_engine::controller::Unavailable;
-use hearth_kinds::folder::{STANDARD_FOLDERS, split_reference};
+use hearth_kinds::folder::STANDARD_FOLDERS;
+use hearth_kinds::paths::split_reference;
 use hearth_kinds::permissions::Permissions;
 use hearth_kinds::placement::desired_node;
 

@@ -10,8 +10,9 @@ use axum::http::header::{CONNECTION, HOST, HeaderValue};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use hearth_backends::proxy::CHECK_PATH;
-use hearth_controllers::exposure::{PublicNames, Served};
-use hearth_controllers::home_network;
+use hearth_controllers::network::home::{is_hosted, key, load};
+use hearth_controllers::network::home_network;
+use hearth_controllers::network::public_names::{PublicNames, Served};
 use hearth_engine::Store;
 use hearth_engine::store::{EventKind, NewEvent};
 use hearth_kinds::home_network::{Reach, VISITOR_REFUSED, is_private};
@@ -42,10 +43,9 @@ impl Outsiders {
         let address = address.to_canonical();
         // A tunnel on this machine must not keep its own programs from the API's port.
         let is_local = address.is_loopback() && request.extensions().get::<Proxied>().is_none();
-        let has_proxies =
-            || self.store.get(&home_network::key()).is_some_and(|it| it.spec()["proxies"].is_array());
+        let has_proxies = || self.store.get(&key()).is_some_and(|it| it.spec()["proxies"].is_array());
         let is_at_home = is_local || is_private(address) && !has_proxies();
-        (!is_at_home && !home_network::load(&self.store).is_at_home(address)).then_some(address)
+        (!is_at_home && !load(&self.store).is_at_home(address)).then_some(address)
     }
 
     fn is_event_due(&self) -> bool {
@@ -59,7 +59,7 @@ impl Outsiders {
     }
 
     async fn record(&self, visitor: IpAddr) {
-        let Some(home) = self.store.get(&home_network::key()).filter(|_| self.is_event_due()) else { return };
+        let Some(home) = self.store.get(&key()).filter(|_| self.is_event_due()) else { return };
         let event = NewEvent {
             about: home.key().reference(),
             uid: home.uid().to_owned(),
@@ -91,14 +91,13 @@ fn find_served(public: &PublicNames, request: &Request) -> Option<Served> {
 /// Comes before all paths, also the one at which the proxy reports a refusal.
 pub(super) async fn refuse(State(outsiders): State<Outsiders>, mut request: Request, next: Next) -> Response {
     // The proxy of a rented server lets everybody reach the dashboard, and nobody is at home.
-    if home_network::is_hosted(&outsiders.store) {
+    if is_hosted(&outsiders.store) {
         request.extensions_mut().insert(Hosted);
         request.extensions_mut().insert(FromInternet);
         return next.run(request).await;
     }
     let Some(visitor) = outsiders.find_outsider(&request) else { return next.run(request).await };
-    let (reach, public) =
-        (home_network::load(&outsiders.store).spec.reach, PublicNames::load(&outsiders.store));
+    let (reach, public) = (load(&outsiders.store).spec.reach, PublicNames::load(&outsiders.store));
     let is_proxied = request.extensions().get::<Proxied>().is_some();
     if reach == Reach::Undecided || is_proxied && public.router_address == Some(visitor) {
         return next.run(request).await;

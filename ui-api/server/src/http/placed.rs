@@ -7,7 +7,7 @@ use axum::http::{StatusCode, Uri};
 use hearth_agent_client::mirror::Mirror;
 use hearth_agent_client::mirror::copy::is_run_by_agent;
 use hearth_backends::{Backends, Containers};
-use hearth_controllers::silence::Silence;
+use hearth_controllers::support::silence::Silence;
 use hearth_engine::{Engine, Key, Object};
 use hearth_kinds::Machine;
 use hearth_meta::node::MAIN;

@@ -9,7 +9,7 @@ use hearth_api::List;
 use hearth_api::shares::{ShareConnection, ShareRight, SharedWithMe};
 use hearth_backends::shares::Connection;
 use hearth_engine::{Key, Object, Query, Store};
-use hearth_kinds::folder::split_reference;
+use hearth_kinds::paths::split_reference;
 use hearth_kinds::{Folder, MdnsName, Share};
 use hearth_wire::{AccessRequest, ApiError, Caller};
 use serde_json::Value;

@@ -11,8 +11,8 @@ use hearth_api::storage::{DiskKey, Drive, DriveCondition, MountedDisk, Partition
 use hearth_backends::disks::{AttachedDrive, DiskContents};
 use hearth_backends::sensors::{self, DriveHealth};
 use hearth_backends::{BackendError, Backends};
-use hearth_controllers::backups::request_reconcile;
-use hearth_controllers::erasure::needed_file_systems;
+use hearth_controllers::operations::backups::request_reconcile;
+use hearth_controllers::storage::erasure::needed_file_systems;
 use hearth_engine::{Key, Query, Store};
 use hearth_kinds::Disk;
 use hearth_meta::node::MAIN;

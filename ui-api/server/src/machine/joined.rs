@@ -7,8 +7,8 @@ use hearth_agent_client::Client;
 use hearth_agent_client::mirror::Mirror;
 use hearth_agent_client::mirror::readings::Readings;
 use hearth_backends::{BackendError, Backends};
-use hearth_controllers::machines::{Machines, not_joined};
-use hearth_controllers::silence::Silence;
+use hearth_controllers::support::machines::{Machines, not_joined};
+use hearth_controllers::support::silence::Silence;
 use hearth_engine::{Engine, Store};
 use hearth_meta::node::MAIN;
 

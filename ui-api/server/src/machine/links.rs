@@ -12,7 +12,7 @@ use std::time::Duration;
 use anyhow::{Context, anyhow};
 use hearth_agent_client::Client;
 use hearth_agent_client::mirror::messages::{Heartbeat, STATUS};
-use hearth_controllers::machines::not_joined;
+use hearth_controllers::support::machines::not_joined;
 use hearth_engine::{Key, Object, Store, WriteOptions};
 use hearth_kinds::Machine;
 use hearth_link::handshake::{Applicant, Hello, Welcome};

@@ -11,8 +11,8 @@ use std::collections::BTreeSet;
 
 use hearth_backends::Backends;
 use hearth_backends::volumes::{DataDir, DataDirState};
-use hearth_controllers::app::Record;
-use hearth_controllers::naming::Naming;
+use hearth_controllers::apps::app::Record;
+use hearth_controllers::support::naming::Naming;
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, Store, WriteError, WriteOptions};
 use hearth_kinds::{SYSTEM, Volume};

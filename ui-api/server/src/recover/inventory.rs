@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use hearth_backends::volumes::ListedDataDir;
 use hearth_backends::{BackendError, Backends};
-use hearth_controllers::app::{RECORD, Record};
-use hearth_controllers::naming::{Naming, child_name, store_version};
+use hearth_controllers::apps::app::{RECORD, Record};
+use hearth_controllers::support::naming::{Naming, child_name, store_version};
 use hearth_engine::Key;
 use hearth_kinds::database_server;
 use hearth_kinds::{SYSTEM, Volume};

@@ -1,6 +1,6 @@
 //! What is taken from the record of an app on a joined machine. That machine may have written anything into it.
 
-use hearth_controllers::app::Record;
+use hearth_controllers::apps::app::Record;
 use hearth_engine::{Key, Object, Store};
 use hearth_kinds::core::Secret;
 use hearth_kinds::{App, SYSTEM};

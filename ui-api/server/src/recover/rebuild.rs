@@ -10,7 +10,7 @@ use std::sync::Arc;
 
 use anyhow::{Context, bail};
 use hearth_backends::Backends;
-use hearth_controllers::naming::Naming;
+use hearth_controllers::support::naming::Naming;
 use hearth_engine::store::{LOST_HISTORY_GAP, LostStore, read_high_water_mark, recreate_lost_store};
 use hearth_engine::{Clock, WriteOptions};
 
@@ -120,7 +120,7 @@ fn select_apps<'a>(
     inventory: &'a Inventory,
     lineage: &str,
     missing: &mut Vec<String>,
-) -> Vec<&'a hearth_controllers::app::Record> {
+) -> Vec<&'a hearth_controllers::apps::app::Record> {
     let mut apps = Vec::new();
     for instance in &inventory.instances {
         match &instance.record {
@@ -149,7 +149,7 @@ async fn write_store(
     config: &Config,
     clock: Arc<dyn Clock>,
     lost_store: &LostStore,
-    apps: &[&hearth_controllers::app::Record],
+    apps: &[&hearth_controllers::apps::app::Record],
     report: &mut RebuildReport,
 ) -> anyhow::Result<PathBuf> {
     let staging = config.data_dir.join(STAGING_DIR);

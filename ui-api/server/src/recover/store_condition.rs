@@ -4,7 +4,7 @@ use std::io::ErrorKind;
 use std::path::Path;
 
 use hearth_engine::store::{OpenError, StoreInspection, inspect_store};
-use hearth_linux::data_disk::DataDisks;
+use hearth_linux::storage::data_disk::DataDisks;
 use serde_json::{Value, json};
 
 /// The condition of a store.

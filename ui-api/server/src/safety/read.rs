@@ -4,12 +4,12 @@ use std::collections::BTreeMap;
 
 use hearth_backends::sensors::Mount;
 use hearth_backends::{BackendError, repositories};
-use hearth_controllers::backups::{find_series, list_items};
-use hearth_controllers::folder::find_folder;
+use hearth_controllers::operations::backups::{find_series, list_items};
+use hearth_controllers::storage::folder::find_folder;
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::backup::Item;
-use hearth_kinds::folder::split_reference;
 use hearth_kinds::hardware::Hardware;
+use hearth_kinds::paths::{mount_point, split_path, split_reference};
 use hearth_kinds::{App, BackupTarget, Disk, Folder, Machine, disk};
 use hearth_meta::Reason;
 use hearth_meta::node::MAIN;
@@ -99,7 +99,7 @@ impl Reader<'_> {
         let (node, Folder { spec, status, .. }) = (object.node(), object.typed::<Folder>().ok()?);
         let status = status.unwrap_or_default();
         let (may_be_remote, path) = (spec.path.is_some(), status.path.or(spec.path));
-        let on_disk = path.as_deref().and_then(disk::split_path).map(|(disk, _)| disk);
+        let on_disk = path.as_deref().and_then(split_path).map(|(disk, _)| disk);
         Some(match status.storage.as_deref().or(on_disk) {
             Some(disk) => self.locate_disk(node, disk),
             None if status.common.reason == Some(Reason::FolderMissing) => {
@@ -110,7 +110,7 @@ impl Reader<'_> {
     }
 
     fn locate_disk(&self, node: &str, name: &str) -> Site {
-        let (layout, point) = (self.layouts.get(node), disk::mount_point(name));
+        let (layout, point) = (self.layouts.get(node), mount_point(name));
         let disk = self.store.get(&Key::of::<Disk>("", name)).and_then(|disk| disk.typed::<Disk>().ok());
         let is_absent = disk
             .as_ref()

@@ -2,7 +2,7 @@
 
 use hearth_engine::Store;
 use hearth_engine::reserve::{MAX_FILES, Reserve};
-use hearth_linux::data_disk::DataDisks;
+use hearth_linux::storage::data_disk::DataDisks;
 
 use crate::config::Config;
 use crate::machine;
@@ -25,7 +25,7 @@ pub(super) async fn wait_for_disk(config: &Config) {
         disks.wait_for(&config.data_dir).await;
     }
     if keeps_machine(config) && Reserve::in_folder(&config.data_dir).make_room(FILES_FOR_START) {
-        std::thread::spawn(hearth_linux::data_disk::restart_failed_services);
+        std::thread::spawn(hearth_linux::storage::data_disk::restart_failed_services);
         // The proxy deletes its socket when it stops, and does not start without an inode for a new one.
         let socket = machine::proxy_folder(config).join(bundle::SOCKET_NAME);
         Reserve::in_folder(&machine::instances(&config.data_dir)).hold_place_of(&socket);

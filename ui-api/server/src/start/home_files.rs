@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 use std::path::PathBuf;
 
-use hearth_controllers::backups::HomeFiles;
+use hearth_controllers::operations::backups::HomeFiles;
 
 use crate::private_file;
 

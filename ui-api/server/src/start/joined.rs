@@ -9,8 +9,8 @@ use std::time::Duration;
 
 use hearth_agent_client::mirror::Mirror;
 use hearth_agent_client::mirror::messages::HEARTBEAT_INTERVAL;
-use hearth_controllers::app::{Findings, trigger_remote_callers};
-use hearth_controllers::relocation::find_left_copies;
+use hearth_controllers::apps::app::{Findings, trigger_remote_callers};
+use hearth_controllers::operations::move_machine::find_left_copies;
 use hearth_engine::{Engine, Object, Query, Store};
 use hearth_kinds::Machine;
 use hearth_meta::node::MAIN;

@@ -6,13 +6,14 @@ use futures::FutureExt;
 use hearth_agent_client::Client;
 use hearth_agent_client::mirror::Mirror;
 use hearth_backends::{Backends, Containers};
-use hearth_controllers::app::{Findings, INSTALL_SLOTS};
-use hearth_controllers::catalog_source::{CatalogCopies, CatalogSourceController};
-use hearth_controllers::container::WithReplicas;
-use hearth_controllers::domain::DomainController;
-use hearth_controllers::import::ImportController;
-use hearth_controllers::machine::{CheckApproval, OwnPorts};
-use hearth_controllers::relocation::MoveController;
+use hearth_controllers::agent::OwnPorts;
+use hearth_controllers::apps::app::{Findings, INSTALL_SLOTS};
+use hearth_controllers::apps::catalog_source::{CatalogCopies, CatalogSourceController};
+use hearth_controllers::apps::container::WithReplicas;
+use hearth_controllers::network::domain::DomainController;
+use hearth_controllers::operations::import::ImportController;
+use hearth_controllers::operations::move_machine::MoveController;
+use hearth_controllers::support::approval::CheckApproval;
 use hearth_controllers::{
     AppController, ContainerController, ImageController, Naming, NetworkController, RouteController,
     SnapshotController, UserController, VolumeController,
@@ -146,7 +147,7 @@ pub async fn start_controllers(
         config: config.clone(),
     };
     let updater = Updater::new(store.clone(), backends.clone(), joined.clone(), findings, config);
-    let swarm = hearth_controllers::swarm::keep_formed(
+    let swarm = hearth_controllers::machine::swarm::keep_formed(
         store.clone(),
         joined.with_main(backends.clone()),
         |name, error| {
@@ -184,12 +185,12 @@ fn build_engine(
         true => routes,
         false => routes.with_dashboard(dashboard_hosts(), API_SOCKET_IN_CONTAINER),
     });
-    hearth_controllers::shared_databases::add_database_controller(&mut engine, store);
+    hearth_controllers::apps::shared_databases::add_database_controller(&mut engine, store);
     engine.add(ImportController { store: store.clone(), backends: backends.clone() });
     engine.add(DomainController::new(store.clone(), backends, config.edge_https_port));
     engine.add(UserController::new(store.clone(), backends.accounts.clone()));
     let files = Arc::new(ServerFiles(config.data_dir.clone()));
-    hearth_controllers::backups::add_controllers(
+    hearth_controllers::operations::backups::add_controllers(
         &mut engine,
         store,
         (backends, joined.with_main(backends.clone())),
@@ -233,12 +234,12 @@ pub(super) fn add_app_controllers(
         AppController::new(store.on_all_nodes(), backends).with_packages(of_main.instance_files.clone());
     let apps = apps.with_settings(app_settings::load(config)).with_findings(findings);
     engine.add_with_slots(apps, INSTALL_SLOTS);
-    hearth_controllers::shared_databases::add_server_controller(engine, store);
+    hearth_controllers::apps::shared_databases::add_server_controller(engine, store);
 }
 
 /// Adds the controllers that an agent would run, for a machine that has none.
 pub(super) fn add_host_controllers(engine: &mut Engine, store: &Store, backends: &Backends, config: &Config) {
-    hearth_controllers::machine::add_controllers(
+    hearth_controllers::agent::add_controllers(
         engine,
         store,
         backends,

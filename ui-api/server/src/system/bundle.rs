@@ -7,7 +7,7 @@
 use std::time::Duration;
 
 use anyhow::Context;
-use hearth_controllers::image::image_name;
+use hearth_controllers::apps::image::image_name;
 use hearth_docker::Docker;
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, Object, Query, Store, WriteError, WriteOptions};
@@ -126,7 +126,7 @@ impl Bundle {
         for object in image.iter().map(Object::from_typed).chain(others) {
             apply(store, object).await?;
         }
-        match hearth_controllers::home_network::is_hosted(store) {
+        match hearth_controllers::network::home::is_hosted(store) {
             true => remove(store, host_name().key()).await?,
             false => apply(store, host_name()).await?,
         }

@@ -1,7 +1,7 @@
 //! Creates the HomeNetwork. A new installation answers only at home; one from before that setting keeps its reach.
 
 use anyhow::Context;
-use hearth_controllers::home_network::{initial, key, load};
+use hearth_controllers::network::home::{initial, key, load};
 use hearth_engine::{Key, Object, Query, Store, WriteError, WriteOptions};
 use hearth_kinds::core::Namespace;
 use hearth_kinds::home_network::{NAME, Profile, Reach};

@@ -2,7 +2,7 @@
 //! needs it, or at the next start.
 
 use anyhow::Context;
-use hearth_controllers::folder::used_folders;
+use hearth_controllers::storage::folder::used_folders;
 use hearth_engine::{Object, Query, Store, WriteError, WriteOptions};
 use hearth_kinds::folder::STANDARD_FOLDERS;
 use hearth_kinds::{Container, Folder, FolderSpec, HOUSEHOLD};

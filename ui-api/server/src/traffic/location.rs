@@ -3,7 +3,8 @@
 
 use std::net::IpAddr;
 
-use hearth_controllers::home_network;
+use hearth_controllers::network::home::{key, load};
+use hearth_controllers::network::home_network;
 use hearth_engine::{Object, Query, Store, WriteError, WriteOptions};
 use hearth_kinds::home_network::{PROXY_LOCATION, ProxyLocation};
 use hearth_kinds::network::Subnet;
@@ -17,7 +18,7 @@ pub(super) fn find(store: &Store, config: &Config, addresses: &[IpAddr]) -> Prox
     addresses.sort();
     if addresses.is_empty() {
         // They are unknown, as early in a boot.
-        addresses = home_network::load(store).proxy_location().unwrap_or_default().addresses;
+        addresses = load(store).proxy_location().unwrap_or_default().addresses;
     }
     let (routes, usual) = (store.list(&Query::of::<Route>()).items, &config.route_ports);
     let ports = routes.iter().filter_map(|route| u16::try_from(route.spec()["port"].as_u64()?).ok());
@@ -35,7 +36,7 @@ pub(super) fn find(store: &Store, config: &Config, addresses: &[IpAddr]) -> Prox
 }
 
 pub(super) async fn save(store: &Store, location: Option<ProxyLocation>) -> Result<(), WriteError> {
-    let (key, text) = (home_network::key(), location.map(|it| serde_json::json!(it).to_string()));
+    let (key, text) = (key(), location.map(|it| serde_json::json!(it).to_string()));
     if store.get(&key).is_none_or(|home| home.annotation(PROXY_LOCATION) == text.as_deref()) {
         return Ok(());
     }

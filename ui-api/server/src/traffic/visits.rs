@@ -10,7 +10,7 @@ use std::time::Duration;
 use std::{fs, io};
 
 use futures::future::BoxFuture;
-use hearth_controllers::route::remote::{RemoteUpstream, SOCKET_PREFIX, list_upstreams};
+use hearth_controllers::network::route::remote::{RemoteUpstream, SOCKET_PREFIX, list_upstreams};
 use hearth_engine::{Key, Query, Store};
 use hearth_kinds::{Machine, Route, RouteSpec};
 use hearth_link::{AppPort, Io};

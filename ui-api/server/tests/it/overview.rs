@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use hearth_api::overview::{Diagnosis, Overview};
-use hearth_controllers::silence::Silence;
+use hearth_controllers::support::silence::Silence;
 use hearth_engine::Object;
 use hearth_engine::pause::Pause;
 use hearth_meta::{Reason, ReasonClass};

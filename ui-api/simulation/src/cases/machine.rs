@@ -8,7 +8,7 @@ use hearth_backends::containers::{Health, ObservedContainer};
 use hearth_backends::volumes::DataDir;
 use hearth_backends::{Containers, Images, Networks};
 use hearth_controllers::Naming;
-use hearth_controllers::app::{RECORD, Record};
+use hearth_controllers::apps::app::{RECORD, Record};
 use hearth_fake::Machine;
 use serde_json::{Map, Value, json};
 

@@ -287,7 +287,7 @@ pub(super) fn packages_of(file: &Path, object: &Value) -> Result<Option<Edit>, P
         );
         return Err(Problem::new("spec.package.path", message));
     };
-    let read = hearth_linux::volumes::read_package_directory(&folder);
+    let read = hearth_linux::storage::volumes::read_package_directory(&folder);
     let mut files = read.map_err(|error| Problem::new("spec.package.path", error.to_string()))?;
     files.retain(|name, bytes| !is_manifest(name, bytes));
     Ok(Some(Edit::Package(path.to_owned(), files)))

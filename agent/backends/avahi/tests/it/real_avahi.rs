@@ -9,8 +9,8 @@ use async_trait::async_trait;
 use futures::StreamExt;
 use hearth_avahi::Avahi;
 use hearth_backends::Names;
-use hearth_backends::contract::names::{NamesFixture, run_test};
 use hearth_backends::names::PublishedName;
+use hearth_contracts::names::{NamesFixture, run_test};
 use tempfile::TempDir;
 
 use crate::device::Device;
@@ -97,7 +97,7 @@ macro_rules! tests {
         )*
     };
 }
-hearth_backends::names_contract_tests!(tests);
+hearth_contracts::names_contract_tests!(tests);
 
 #[tokio::test]
 async fn name_gets_an_ipv6_address_when_the_machine_does() {

@@ -3,7 +3,8 @@
 use hearth_backends::proxy::{ProxyRoute, RouteAction};
 use serde_json::json;
 
-use super::{Listen, base, catch_all, check, config, escape, route, routes, unescape};
+use super::{Listen, base, catch_all, check, config, route, routes};
+use crate::actions::{escape, unescape};
 
 fn page(id: &str, host: &str, html: &str) -> ProxyRoute {
     ProxyRoute {

@@ -9,10 +9,10 @@ use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
 use hearth_backends::BackendError;
-use hearth_backends::contract::proxy::{ProxyFixture, UPSTREAM_BODY, run_test};
 use hearth_backends::proxy::{Listeners, Proxy};
 use hearth_caddy::render::Listen;
 use hearth_caddy::{Caddy, Certificates};
+use hearth_contracts::proxy::{ProxyFixture, UPSTREAM_BODY, run_test};
 use reqwest::{Client, Method, StatusCode};
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -233,7 +233,7 @@ macro_rules! tests {
         }
     )* };
 }
-hearth_backends::proxy_contract_tests!(tests);
+hearth_contracts::proxy_contract_tests!(tests);
 
 #[tokio::test]
 async fn configured_admin_api_rejects_other_origins() {

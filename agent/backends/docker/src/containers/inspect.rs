@@ -9,31 +9,27 @@
 //! - A container on the host's network has the host's name.
 //! - After the container has exited, its last health state remains but has no meaning.
 
-use std::collections::{BTreeMap, HashMap};
+use std::collections::HashMap;
 use std::time::Duration;
 
 use bollard::models::{
-    ContainerConfig, ContainerInspectResponse, ContainerState as DockerState, EndpointSettings, HealthConfig,
+    ContainerConfig, ContainerInspectResponse, ContainerState as DockerState, EndpointSettings,
     HealthStatusEnum, HostConfig, MountPoint, MountType, PortMap, RestartPolicy, RestartPolicyNameEnum,
 };
 use hearth_backends::containers::remapping::original_source;
 use hearth_backends::containers::{
     BindMount, ContainerState, Health, NetworkEndpoint, ObservedContainer, TmpfsMount,
 };
-use hearth_kinds::container::{ExtraHost, HealthCheck, PublishedPort, Restart, RuntimeOptions, Ulimit};
+use hearth_kinds::container::{ExtraHost, PublishedPort, Restart, RuntimeOptions, Ulimit};
 use hearth_kinds::permissions::Protocol;
 use hearth_meta::Timestamp;
 use hearth_meta::path::clean;
 
 use super::create::{HOST_NETWORK, NETWORK_OF, NO_NETWORK, NO_NEW_PRIVILEGES, SHM_SIZE};
 use super::unmanaged_settings;
-use crate::images::Image;
+use crate::config_fields::{env_from, health_check_from};
+use crate::image_cache::Image;
 
-const NANOS_PER_SECOND: i64 = 1_000_000_000;
-/// What Docker uses where a health check has 0, in seconds and retries.
-const DEFAULT_INTERVAL: i64 = 30;
-const DEFAULT_TIMEOUT: i64 = 30;
-const DEFAULT_RETRIES: i64 = 3;
 /// How much of the id Docker uses as host name and alias.
 const SHORT_ID: usize = 12;
 
@@ -93,28 +89,6 @@ pub(super) fn observed_from(
     }
 }
 
-/// Variables without a value unset those of the image, and are reported as unmanaged settings.
-pub(crate) fn env_from(env: Option<&[String]>) -> BTreeMap<String, String> {
-    let pairs = env.unwrap_or_default().iter().filter_map(|entry| entry.split_once('='));
-    pairs.map(|(name, value)| (name.to_owned(), value.to_owned())).collect()
-}
-
-/// The health check in whole seconds with Docker's defaults; `None` if it has no test.
-pub(crate) fn health_check_from(health: &HealthConfig) -> Option<HealthCheck> {
-    let test = health.test.clone().filter(|test| !test.is_empty())?;
-    let seconds = |nanos: Option<i64>, default: i64| match nanos.unwrap_or_default() {
-        0 => default,
-        nanos => (nanos / NANOS_PER_SECOND).max(1),
-    };
-    Some(HealthCheck {
-        test,
-        interval_seconds: seconds(health.interval, DEFAULT_INTERVAL),
-        timeout_seconds: seconds(health.timeout, DEFAULT_TIMEOUT),
-        retries: health.retries.filter(|&retries| retries != 0).unwrap_or(DEFAULT_RETRIES),
-        start_period_seconds: health.start_period.unwrap_or_default() / NANOS_PER_SECOND,
-    })
-}
-
 /// Whether this is the security option that Hearth always sets, in any notation.
 pub(super) fn is_no_new_privileges(option: &str) -> bool {
     matches!(option, NO_NEW_PRIVILEGES | "no-new-privileges" | "no-new-privileges=true")
@@ -152,7 +126,7 @@ fn networks_from(response: &ContainerInspectResponse, id: &str) -> Vec<NetworkEn
             // On an overlay, Docker reports the assigned address as if it had been requested.
             address: endpoint
                 .ipam_config
-                .filter(|_| !endpoint.network_id.as_deref().is_some_and(crate::swarm::is_swarm_id))
+                .filter(|_| !endpoint.network_id.as_deref().is_some_and(crate::names::is_swarm_id))
                 .and_then(|config| config.ipv4_address?.parse().ok()),
             network_id: endpoint.network_id.unwrap_or_default(),
             ip: endpoint.ip_address.unwrap_or_default(),

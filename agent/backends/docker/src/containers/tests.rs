@@ -13,8 +13,9 @@ use hearth_kinds::permissions::Protocol;
 
 use super::check::entrypoint_for_empty_command;
 use super::create::body_for;
-use super::inspect::{health_check_from, observed_from, requested_aliases};
-use crate::images::Image;
+use super::inspect::{observed_from, requested_aliases};
+use crate::config_fields::health_check_from;
+use crate::image_cache::Image;
 
 fn response(captured: &str) -> ContainerInspectResponse {
     serde_json::from_str(captured).unwrap()

@@ -14,7 +14,7 @@ use hearth_meta::path::clean;
 
 use super::create::{HOST_NETWORK, LOG_DRIVER, LOG_MAX_FILE, LOG_MAX_SIZE};
 use super::inspect::{endpoints, is_no_new_privileges, parse_port};
-use crate::images::Image;
+use crate::image_cache::Image;
 
 /// All unmanaged settings in words for people, sorted.
 pub(super) fn unmanaged(

@@ -11,7 +11,7 @@ use hearth_backends::BackendError;
 use hearth_backends::images::{DOCKER_HUB, split_registry};
 
 use crate::client::Docker;
-use crate::containers::none_if_absent;
+use crate::error::none_if_absent;
 use crate::names::{Reference, shorten};
 
 const CONTAINERD_DRIVER: &str = "io.containerd.snapshotter.v1";

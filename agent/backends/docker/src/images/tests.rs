@@ -4,7 +4,8 @@ use bollard::models::{CreateImageInfo, ImageInspect};
 use hearth_backends::images::PullProgress;
 
 use super::pull::LayerProgress;
-use super::{CACHE_CAPACITY, Image, ImageCache, image_from, matches_reference, observed_from};
+use super::{image_from, matches_reference, observed_from};
+use crate::image_cache::{CACHE_CAPACITY, Image, ImageCache};
 use crate::names::Reference;
 
 fn pulled() -> ImageInspect {

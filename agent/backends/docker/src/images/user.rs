@@ -13,7 +13,7 @@ use hearth_backends::images::RunUser;
 use hearth_backends::{BackendError, Containers};
 
 use crate::client::Docker;
-use crate::containers::none_if_absent;
+use crate::error::none_if_absent;
 
 /// Linux gives up after as many links.
 const MAX_LINKS: usize = 40;

@@ -18,9 +18,9 @@ use bollard::query_parameters::{
     PushImageOptionsBuilder, RemoveContainerOptionsBuilder, UploadToContainerOptionsBuilder,
 };
 use futures::TryStreamExt;
-use hearth_backends::contract::fixture::test_image;
-use hearth_backends::contract::{ContainerFixture, TestCommand, TestHealthCheck};
 use hearth_backends::{Containers, Events, Images, Networks};
+use hearth_contracts::fixture::test_image;
+use hearth_contracts::{ContainerFixture, TestCommand, TestHealthCheck};
 use hearth_docker::Docker;
 
 /// Increase the tag when the image's defaults change.

@@ -8,7 +8,7 @@ mod slow_registry;
 use std::panic::{AssertUnwindSafe, resume_unwind};
 
 use futures::FutureExt;
-use hearth_backends::contract::{self, ContainerFixture, TestContext};
+use hearth_contracts::{ContainerFixture, TestContext};
 
 use crate::docker_fixture::DockerFixture;
 
@@ -25,7 +25,7 @@ async fn with_docker(test: impl AsyncFnOnce(&DockerFixture, &TestContext<'_>)) {
 }
 
 async fn run_test(test: &str) {
-    with_docker(async |fixture, _| contract::run_test(fixture, test).await).await;
+    with_docker(async |fixture, _| hearth_contracts::run_test(fixture, test).await).await;
 }
 
 macro_rules! tests {
@@ -38,7 +38,7 @@ macro_rules! tests {
         )* })*
     };
 }
-hearth_backends::container_contract_tests!(tests);
+hearth_contracts::container_contract_tests!(tests);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 async fn reports_whether_image_has_a_health_check() {

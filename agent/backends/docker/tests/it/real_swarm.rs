@@ -4,8 +4,8 @@ use std::env;
 use std::net::Ipv4Addr;
 use std::time::Duration;
 
-use hearth_backends::contract::swarm::manager_runs_and_replaces_replicas;
 use hearth_backends::{Containers, Swarm};
+use hearth_contracts::swarm::manager_runs_and_replaces_replicas;
 use hearth_docker::Docker;
 
 #[tokio::test]

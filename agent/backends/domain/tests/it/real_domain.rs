@@ -6,9 +6,9 @@ use std::net::TcpListener;
 use std::process::{Child, Command, Stdio};
 
 use hearth_backends::acme::Authority;
-use hearth_backends::contract::domain::DomainFixture;
 use hearth_backends::dns::{RecordKey, RecordKind, Zone};
 use hearth_backends::{Acme, BackendError, Dns};
+use hearth_contracts::domain::DomainFixture;
 use hearth_domain::{AcmeClient, InternetDns};
 use hearth_kinds::domain::DnsProvider;
 

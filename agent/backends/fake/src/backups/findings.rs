@@ -3,8 +3,9 @@
 use std::collections::BTreeSet;
 
 use hearth_backends::BackendError;
-use hearth_backends::repositories::{SavedItem, Series, Target};
+use hearth_backends::repositories::Target;
 use hearth_backends::retention::find_expired;
+use hearth_backends::saved_item::{SavedItem, Series};
 use hearth_backends::target_record::{DamagedFiles, TargetRecord, describe_mass_change};
 use hearth_kinds::backup::FileChanges;
 use hearth_kinds::backup_target::Retention;

@@ -1,7 +1,8 @@
 //! [`Transfers`] of the fake machine.
 
 use async_trait::async_trait;
-use hearth_backends::repositories::{ItemLabel, SavedItem, Target};
+use hearth_backends::repositories::Target;
+use hearth_backends::saved_item::{ItemLabel, SavedItem};
 use hearth_backends::snapshots::CopyProgress;
 use hearth_backends::transfers::{Destination, Lane, Report, Saved, Selection, Source, Transfer, Work};
 use hearth_backends::{BackendError, Op, Transfers};

@@ -1,8 +1,8 @@
 //! The drives below the Disks of the fake machine, and which of its file systems can hold backups.
 
 use hearth_backends::repositories::Disk;
-use hearth_kinds::disk::mount_point;
 use hearth_kinds::hardware::{Hardware, HardwareClass};
+use hearth_kinds::paths::mount_point;
 
 use super::{FILMS_UUID, FileSystem, Storage};
 use crate::file_systems::DISK_BYTES;

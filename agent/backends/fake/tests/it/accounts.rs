@@ -2,7 +2,6 @@
 
 use std::sync::Arc;
 
-use hearth_backends::contract;
 use hearth_engine::ManualClock;
 use hearth_fake::{Latency, Machine};
 use hearth_meta::Timestamp;
@@ -11,5 +10,5 @@ use hearth_meta::Timestamp;
 async fn accounts_keep_their_contract() {
     let machine = Machine::new(Arc::new(ManualClock::new(Timestamp::UNIX_EPOCH)));
     machine.set_latency(Latency::NONE);
-    contract::accounts::run(&machine).await.unwrap();
+    hearth_contracts::accounts::run(&machine).await.unwrap();
 }

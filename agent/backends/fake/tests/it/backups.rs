@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use hearth_backends::Backends;
-use hearth_backends::contract::backups::{self, BackupFixture};
 use hearth_backends::volumes::DataDir;
+use hearth_contracts::backups::{self, BackupFixture};
 use hearth_engine::SystemClock;
 use hearth_fake::{Latency, Machine};
 use hearth_kinds::backup_target::Location;

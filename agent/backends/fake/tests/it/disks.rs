@@ -4,10 +4,10 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicUsize, Ordering};
 
 use hearth_backends::Backends;
-use hearth_backends::contract::disks::{self, DiskFixture};
 use hearth_backends::folders::FolderRef;
 use hearth_backends::repositories::{Connection, Target};
 use hearth_backends::volumes::DataDir;
+use hearth_contracts::disks::{self, DiskFixture};
 use hearth_engine::SystemClock;
 use hearth_fake::{Latency, Machine};
 

@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use hearth_backends::acme::Authority;
-use hearth_backends::contract::domain::DomainFixture;
 use hearth_backends::dns::Zone;
+use hearth_contracts::domain::DomainFixture;
 use hearth_engine::SystemClock;
 use hearth_fake::{Machine, WRONG_TOKEN};
 

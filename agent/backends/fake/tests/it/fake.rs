@@ -10,15 +10,15 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use hearth_backends::containers::ImageDefaults;
-use hearth_backends::contract::fixture::{ContainerFixture, TestCommand, TestHealthCheck, test_image};
-use hearth_backends::contract::proxy::{ProxyFixture, UPSTREAM_BODY};
-use hearth_backends::contract::volumes::VolumeFixture;
 use hearth_backends::host::Listener;
 use hearth_backends::instance_files::MountedFile;
 use hearth_backends::proxy::ObservedRoute;
 use hearth_backends::snapshots::{SnapshotId, Snapshots};
 use hearth_backends::volumes::DataDir;
 use hearth_backends::{Containers, Events, Images, InstanceFiles, Networks, Proxy, Volumes};
+use hearth_contracts::fixture::{ContainerFixture, TestCommand, TestHealthCheck, test_image};
+use hearth_contracts::proxy::{ProxyFixture, UPSTREAM_BODY};
+use hearth_contracts::volumes::VolumeFixture;
 use hearth_engine::{Clock, ManualClock};
 use hearth_fake::{Backend, ImageStore, Latency, Machine};
 use hearth_kinds::permissions::Protocol;
@@ -321,7 +321,7 @@ impl VolumeFixture for Fixture {
 macro_rules! container_tests {
     ($($suite:ident { $($test:ident)* })*) => {
         $(mod $suite {
-            use hearth_backends::contract::run_test;
+            use hearth_contracts::run_test;
             $(mod $test {
                 use super::run_test;
 
@@ -345,7 +345,7 @@ macro_rules! container_tests {
         })*
     };
 }
-hearth_backends::container_contract_tests!(container_tests);
+hearth_contracts::container_contract_tests!(container_tests);
 
 macro_rules! proxy_tests {
     ($($test:ident)*) => {
@@ -353,12 +353,12 @@ macro_rules! proxy_tests {
             $(#[tokio::test]
             async fn $test() {
                 let fixture = crate::fake::slow_fixture();
-                hearth_backends::contract::proxy::run_test(&fixture, stringify!($test)).await;
+                hearth_contracts::proxy::run_test(&fixture, stringify!($test)).await;
             })*
         }
     };
 }
-hearth_backends::proxy_contract_tests!(proxy_tests);
+hearth_contracts::proxy_contract_tests!(proxy_tests);
 
 macro_rules! volume_tests {
     ($($test:ident)*) => {
@@ -366,9 +366,9 @@ macro_rules! volume_tests {
             $(#[tokio::test]
             async fn $test() {
                 let fixture = crate::fake::slow_fixture();
-                hearth_backends::contract::volumes::run_test(&fixture, stringify!($test)).await;
+                hearth_contracts::volumes::run_test(&fixture, stringify!($test)).await;
             })*
         }
     };
 }
-hearth_backends::volume_contract_tests!(volume_tests);
+hearth_contracts::volume_contract_tests!(volume_tests);

@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use hearth_backends::contract::folders::{self, FolderFixture};
-use hearth_backends::contract::host::{self, HostFixture};
 use hearth_backends::host::Listener;
 use hearth_backends::{Folders, Host};
+use hearth_contracts::folders::{self, FolderFixture};
+use hearth_contracts::host::{self, HostFixture};
 use hearth_engine::ManualClock;
 use hearth_fake::Machine;
 use hearth_kinds::permissions::Protocol;
@@ -57,11 +57,11 @@ async fn folders_and_host_keep_their_contracts() {
     let fixture = Fixture(Machine::new(Arc::new(ManualClock::new(Timestamp::UNIX_EPOCH))));
     folders::run_tests(&fixture).await;
     host::run_tests(&fixture).await;
-    hearth_backends::contract::sensors::run_tests(&fixture.0).await;
+    hearth_contracts::sensors::run_tests(&fixture.0).await;
 }
 
 #[tokio::test]
 async fn files_keep_their_contract() {
     let machine = Machine::new(Arc::new(ManualClock::new(Timestamp::UNIX_EPOCH)));
-    hearth_backends::contract::shared_files::run_tests(&machine, &machine).await;
+    hearth_contracts::shared_files::run_tests(&machine, &machine).await;
 }

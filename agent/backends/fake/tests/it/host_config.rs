@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use hearth_backends::HostConfig;
-use hearth_backends::contract::host_config::{self as contract, HostConfigFixture};
+use hearth_contracts::host_config as contract;
+use hearth_contracts::host_config::HostConfigFixture;
 use hearth_engine::ManualClock;
 use hearth_fake::Machine;
 

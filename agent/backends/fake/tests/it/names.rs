@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use hearth_backends::Names;
-use hearth_backends::contract::names::NamesFixture;
+use hearth_contracts::names::NamesFixture;
 use hearth_engine::ManualClock;
 use hearth_fake::Machine;
 use hearth_meta::Timestamp;
@@ -55,9 +55,9 @@ macro_rules! tests {
             async fn $test() {
                 let clock = ManualClock::new(Timestamp::UNIX_EPOCH);
                 let fixture = Fixture(Machine::new(Arc::new(clock)));
-                hearth_backends::contract::names::run_test(&fixture, stringify!($test)).await;
+                hearth_contracts::names::run_test(&fixture, stringify!($test)).await;
             }
         )*
     };
 }
-hearth_backends::names_contract_tests!(tests);
+hearth_contracts::names_contract_tests!(tests);

@@ -2,8 +2,8 @@
 
 use std::sync::Arc;
 
-use hearth_backends::contract::originals::stopped_original_resumes_as_it_was;
 use hearth_backends::other_containers::OtherContainer;
+use hearth_contracts::originals::stopped_original_resumes_as_it_was;
 use hearth_engine::SystemClock;
 use hearth_fake::Machine;
 use serde_json::json;

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use hearth_backends::contract::receivers;
+use hearth_contracts::receivers;
 use hearth_engine::SystemClock;
 use hearth_fake::Machine;
 

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use hearth_backends::Backends;
-use hearth_backends::contract::relay;
+use hearth_contracts::relay;
 use hearth_engine::SystemClock;
 use hearth_fake::Machine;
 

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use hearth_backends::Releases;
-use hearth_backends::contract::releases::{ReleasesFixture, run_tests};
+use hearth_contracts::releases::{ReleasesFixture, run_tests};
 use hearth_engine::ManualClock;
 use hearth_fake::{Latency, Machine};
 use hearth_meta::Timestamp;

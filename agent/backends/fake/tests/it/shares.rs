@@ -2,10 +2,10 @@
 
 use std::sync::Arc;
 
-use hearth_backends::contract::shares::{self, ShareFixture};
 use hearth_backends::folders::{FolderRef, share_path};
 use hearth_backends::shares::SambaState;
 use hearth_backends::{Folders, Shares};
+use hearth_contracts::shares::{self, ShareFixture};
 use hearth_engine::ManualClock;
 use hearth_fake::{Latency, Machine};
 

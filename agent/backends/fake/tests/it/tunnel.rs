@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use hearth_backends::contract::tunnel;
+use hearth_contracts::tunnel;
 use hearth_engine::SystemClock;
 use hearth_fake::Machine;
 

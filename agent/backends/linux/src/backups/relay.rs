@@ -1,185 +1,205 @@
-//! The private directories through which the data of a joined machine reaches a repository, and returns.
+//! [`Relay`] on this machine. Each side of a pass is a thread that talks to the other over a `wire`.
 //!
-//! ```text
-//! instances/.hearth-kept/<owner>/<hash of the path>   on the first machine, from one backup to the next
-//!           .hearth-fetched/tree                      on the first machine, during a restore
-//!           [<instance>/].hearth-received/tree        on the joined machine, during a restore
-//! ```
-//!
-//! Another machine chooses the owner and the mode of a tree, so each is in a directory that only root may enter.
+//! `send` and `receive` are the two sides, and `content` has both for the bytes of one file. The receiver's `ledger`
+//! verifies what was written and remembers which files are current. `trees` finds the directories.
 
-use std::io;
-use std::os::fd::AsFd as _;
+use std::collections::BTreeMap;
+use std::io::{self, ErrorKind};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::{Duration, Instant};
 
-use hearth_backends::BackendError;
-use hearth_backends::snapshots::SnapshotId;
-use hearth_backends::transfers::{BackupTree, Destination, Report};
-use sha2::{Digest as _, Sha256};
+use async_trait::async_trait;
+use futures::FutureExt as _;
+use futures::channel::oneshot;
+use futures::future::Shared;
+use hearth_backends::relay::{Copied, Output, Side, Tree};
+use hearth_backends::volumes::DataDir;
+use hearth_backends::{BackendError, Relay};
+use hearth_trees::job::{Job, POLL_TIME};
+use tokio::sync::mpsc;
 
-use super::Machine;
-use super::diagnosis::Failure;
-use super::merge::{Merge, make_harmless};
-use crate::volumes::check_instance;
-use crate::volumes::directory::Directory;
-use crate::volumes::error::ReadResultExt;
-use crate::volumes::snapshots::job::Job;
-use crate::volumes::snapshots::{RECEIVED_DIR, walk};
-use crate::{LinuxFolders, LinuxVolumes};
+use crate::base::private_files;
+use crate::storage::folders::LinuxFolders;
+use crate::storage::volumes::LinuxVolumes;
 
-pub(crate) const KEPT_DIR: &str = ".hearth-kept";
-const FETCHED_DIR: &str = ".hearth-fetched";
-const TREE: &str = "tree";
+mod content;
+mod ledger;
+mod receive;
+mod send;
+mod trees;
+mod wire;
 
-/// Opens one end of a copy between two machines. A destination is created.
-pub(crate) fn open_tree(
-    volumes: &LinuxVolumes,
-    folders: &LinuxFolders,
-    tree: &BackupTree,
-    is_destination: bool,
-) -> Result<Directory, BackendError> {
-    tree.check_end(is_destination)?;
-    open(volumes, folders, tree, is_destination)
+use wire::Wire;
+
+/// A side waits this long for the other, which may be syncing a slow disk.
+const LEASE: Duration = Duration::from_mins(15);
+/// Each has a thread and a few chunks. A further one ends the one that has waited longest.
+const MAX_SIDES: usize = 16;
+
+pub struct LinuxRelay {
+    folders: LinuxFolders,
+    volumes: LinuxVolumes,
+    sides: Arc<Mutex<BTreeMap<String, Arc<Running>>>>,
+    /// Held while a destination changes its writer, so that it never has two.
+    changing: tokio::sync::Mutex<()>,
 }
 
-fn open(
-    volumes: &LinuxVolumes,
-    folders: &LinuxFolders,
-    tree: &BackupTree,
-    may_create: bool,
-) -> Result<Directory, BackendError> {
-    let (disk, lost) =
-        (&volumes.disk, || BackendError::NotFound("the copy of its data was removed; try again".into()));
-    let root = || Directory::open_root(&disk.root).map_read_error("open", &disk.root);
-    let descend = |top: Directory, names: &[&str]| {
-        names.iter().try_fold(top, |parent, name| match may_create {
-            true => parent.ensure_own(name),
-            false => parent.find(name)?.into_directory().ok_or_else(lost),
-        })
-    };
-    match tree {
-        BackupTree::Live(Destination::Folder(folder)) => folders.open_for_backup(folder),
-        BackupTree::Live(Destination::DataDir(it)) => disk.open_marked(&it.instance, &it.path),
-        BackupTree::Sealed { data_dir, backup } => {
-            let copy = disk.open_sealed_copy(&data_dir.instance, backup)?.ok_or_else(lost)?;
-            let found = copy.directories.into_iter().find(|(_, path)| *path == data_dir.path);
-            found.map(|(directory, _)| directory).ok_or_else(lost)
-        }
-        BackupTree::Kept { owner, path } => {
-            check_instance(owner)?;
-            descend(root()?, &[KEPT_DIR, owner, &kept_name(path)])
-        }
-        BackupTree::Fetched => descend(root()?, &[FETCHED_DIR, TREE]),
-        BackupTree::Received { instance: None } => descend(root()?, &[RECEIVED_DIR, TREE]),
-        BackupTree::Received { instance: Some(instance) } => {
-            descend(disk.ensure_in_instance(instance, RECEIVED_DIR)?, &[TREE])
-        }
+/// How a side has ended, and some of the files that it could not read.
+type Outcome = (Copied, Vec<String>);
+
+struct Running {
+    side: Side,
+    job: Arc<Job>,
+    asked_at: Mutex<Instant>,
+    input: Mutex<Option<mpsc::Sender<Vec<u8>>>>,
+    output: tokio::sync::Mutex<mpsc::Receiver<Vec<u8>>>,
+    result: Shared<oneshot::Receiver<Result<Outcome, BackendError>>>,
+}
+
+fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
+    mutex.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+fn interrupted() -> BackendError {
+    BackendError::Unavailable("the copy was interrupted".into())
+}
+
+impl Running {
+    fn start(
+        side: Side,
+        work: impl FnOnce(&mut Wire, &Job) -> io::Result<Outcome> + Send + 'static,
+    ) -> Result<Self, BackendError> {
+        let ((input, incoming), (outgoing, output)) = (mpsc::channel(1), mpsc::channel(1));
+        let (job, (ended, result)) = (Arc::new(Job::default()), oneshot::channel());
+        let own = job.clone();
+        let run = move || {
+            let result = work(&mut Wire::new(incoming, outgoing), &own).map_err(|error| {
+                match error.kind() == ErrorKind::ConnectionAborted || own.advance(0).is_err() {
+                    true => interrupted(),
+                    false => BackendError::Failed(error.to_string()),
+                }
+            });
+            drop(ended.send(result));
+        };
+        let thread = std::thread::Builder::new().name("relay".into()).spawn(run);
+        thread.map_err(|error| BackendError::Unavailable(format!("cannot start a thread: {error}")))?;
+        let (asked_at, input) = (Instant::now().into(), Some(input).into());
+        Ok(Self { side, job, asked_at, input, output: output.into(), result: result.shared() })
+    }
+
+    async fn end(&self) {
+        self.job.cancel();
+        lock(&self.input).take();
+        self.output.lock().await.close();
+        drop(self.result.clone().await);
     }
 }
 
-/// One name, so that no copy is inside another.
-fn kept_name(path: &str) -> String {
-    let number =
-        Sha256::digest(path).iter().take(16).fold(0_u128, |number, byte| number << 8 | u128::from(*byte));
-    format!("{number:032x}")
-}
-
-fn delete_others(directory: Option<Directory>, except: &[String]) -> Result<(), BackendError> {
-    let Some(directory) = directory else { return Ok(()) };
-    let names = directory.entries()?.into_iter().filter_map(|entry| entry.name.into_string().ok());
-    names.filter(|name| !except.contains(name)).try_for_each(|name| directory.delete(&name))
-}
-
-impl Machine {
-    pub(super) fn open_existing(&self, tree: &BackupTree) -> Result<Directory, BackendError> {
-        open(&self.volumes, &self.folders, tree, false)
+impl LinuxRelay {
+    pub fn new(folders: LinuxFolders, volumes: LinuxVolumes) -> Self {
+        Self { folders, volumes, sides: Arc::default(), changing: Default::default() }
     }
 
-    /// The copies of these paths, each with its path. Those of other paths are removed.
-    pub(super) fn open_kept(
-        &self,
-        owner: &str,
-        paths: &[String],
-    ) -> Result<Vec<(Directory, String)>, BackendError> {
-        check_instance(owner)?;
-        for path in paths.iter().filter(|path| !path.is_empty() || paths.len() > 1) {
-            crate::volumes::path_components(path)?;
-            // It would be mounted on whatever another machine has put at that place.
-            if paths.iter().filter(|other| std::path::Path::new(path).starts_with(other)).count() > 1 {
-                return Err(BackendError::Rejected(format!("data directory {path:?} is inside another one")));
+    fn find(&self, id: &str) -> Result<Arc<Running>, BackendError> {
+        let running = lock(&self.sides).get(id).cloned().ok_or_else(interrupted)?;
+        *lock(&running.asked_at) = Instant::now();
+        Ok(running)
+    }
+
+    async fn end_receivers(&self, is_meant: impl Fn(&Tree) -> bool) -> Result<(), BackendError> {
+        let sides = lock(&self.sides).clone();
+        for (id, running) in sides {
+            if running.side.is_destination && is_meant(&running.side.tree) {
+                self.end_pass(&id).await?;
             }
         }
-        if let Some(all) = self.open_root()?.find(KEPT_DIR)?.into_directory() {
-            delete_others(
-                all.find(owner)?.into_directory(),
-                &Vec::from_iter(paths.iter().map(|path| kept_name(path))),
-            )?;
+        Ok(())
+    }
+
+    fn find_surplus(&self) -> Option<String> {
+        let sides = lock(&self.sides);
+        let idlest = sides.iter().min_by_key(|(_, running)| *lock(&running.asked_at));
+        idlest.filter(|_| sides.len() >= MAX_SIDES).map(|(id, _)| id.clone())
+    }
+
+    fn end_when_abandoned(&self, id: String) {
+        let sides = self.sides.clone();
+        tokio::spawn(async move {
+            loop {
+                tokio::time::sleep(LEASE / 15).await;
+                let Some(running) = lock(&sides).get(&id).cloned() else { return };
+                if lock(&running.asked_at).elapsed() >= LEASE {
+                    running.end().await;
+                    lock(&sides).remove(&id);
+                }
+            }
+        });
+    }
+}
+
+#[async_trait]
+impl Relay for LinuxRelay {
+    async fn begin_pass(&self, side: &Side) -> Result<String, BackendError> {
+        let _changing = self.changing.lock().await;
+        self.end_receivers(|tree| *tree == side.tree).await?;
+        if let Some(id) = self.find_surplus() {
+            self.end_pass(&id).await?;
         }
-        let tree = |path: &String| BackupTree::Kept { owner: owner.into(), path: path.clone() };
-        paths.iter().map(|path| Ok((self.open_existing(&tree(path))?, path.clone()))).collect()
+        let (volumes, folders, own) = (self.volumes.clone(), self.folders.clone(), side.clone());
+        let top = self.volumes.run_blocking(move |_| trees::open(&volumes, &folders, &own)).await?;
+        let (id, ledger) = (private_files::random_id()?, ledger::path(&self.volumes.disk.root, top.path()));
+        let own = side.clone();
+        let running = Running::start(side.clone(), move |wire, job| match own.is_destination {
+            true => receive::run(&top, ledger, own.is_in_use, wire, job).map(|copied| (copied, Vec::new())),
+            false => send::run(&top, &own, wire, job).map(|unreadable| (Copied::Complete, unreadable)),
+        })?;
+        lock(&self.sides).insert(id.clone(), Arc::new(running));
+        self.end_when_abandoned(id.clone());
+        Ok(id)
     }
 
-    pub(super) fn remove_kept(&self, except: &[String]) -> Result<(), BackendError> {
-        delete_others(self.open_root()?.find(KEPT_DIR)?.into_directory(), except)
+    async fn pull_bytes(&self, id: &str) -> Result<Output, BackendError> {
+        let running = self.find(id)?;
+        let next = tokio::time::timeout(POLL_TIME, async { running.output.lock().await.recv().await }).await;
+        let panicked = |_| BackendError::Failed("the copy panicked".into());
+        let (bytes, outcome) = match next {
+            Ok(None) => (Vec::new(), Some(running.result.clone().await.map_err(panicked)??)),
+            next => (next.ok().flatten().unwrap_or_default(), None),
+        };
+        let (result, unreadable) = outcome.unzip();
+        Ok(Output {
+            bytes,
+            progress: running.job.progress(),
+            result,
+            unreadable: unreadable.unwrap_or_default(),
+        })
     }
 
-    /// Gives `fill` an empty [`BackupTree::Fetched`].
-    pub(super) fn replace_fetched<T>(
-        &self,
-        fill: impl FnOnce(&Directory) -> Result<T, Failure>,
-    ) -> Result<T, Failure> {
-        let root = self.open_root()?;
-        root.delete(FETCHED_DIR)?;
-        // A part of it would keep a full disk full.
-        fill(&root.ensure_own(FETCHED_DIR)?.ensure_own(TREE)?).inspect_err(|_| drop(root.delete(FETCHED_DIR)))
+    async fn push_bytes(&self, id: &str, bytes: Vec<u8>) -> Result<(), BackendError> {
+        let input = lock(&self.find(id)?.input).clone().ok_or_else(interrupted)?;
+        // A side that has ended gives its reason to the next pull.
+        tokio::time::timeout(LEASE, input.send(bytes)).await.map(drop).map_err(|_| interrupted())
     }
 
-    pub(super) fn remove_relayed(&self) -> Result<(), BackendError> {
-        let root = self.open_root()?;
-        root.delete(FETCHED_DIR).and(root.delete(RECEIVED_DIR))?;
-        self.volumes.disk.remove_from_instances(RECEIVED_DIR, &[])
+    async fn end_pass(&self, id: &str) -> Result<(), BackendError> {
+        if let Ok(running) = self.find(id) {
+            running.end().await;
+            lock(&self.sides).remove(id);
+        }
+        Ok(())
     }
 
-    pub(super) fn accept_download(
-        &self,
-        id: &SnapshotId,
-        paths: &[String],
-        job: &Job,
-    ) -> Result<(), Failure> {
-        self.volumes
-            .disk
-            .download(id, paths, |tree| self.accept(Some(&id.instance), tree, None, job).map(drop))
+    async fn accept_arrival(&self, data_dir: &DataDir, marker: &str) -> Result<(), BackendError> {
+        let _changing = self.changing.lock().await;
+        self.end_receivers(|tree| matches!(tree, Tree::Arriving(other) if other == data_dir)).await?;
+        let (data_dir, marker) = (data_dir.clone(), marker.to_owned());
+        self.volumes.run_blocking(move |disk| disk.accept_arrival(&data_dir, &marker)).await
     }
 
-    pub(super) fn accept_files(
-        &self,
-        into: &Destination,
-        keep_changed_as: Option<&str>,
-        job: &Job,
-    ) -> Result<Report, Failure> {
-        keep_changed_as
-            .map(hearth_meta::name::check_dns_label)
-            .transpose()
-            .map_err(BackendError::Rejected)?;
-        let live = self.open_existing(&BackupTree::Live(into.clone()))?;
-        self.accept(into.data_dir().map(|it| it.instance.as_str()), &live, keep_changed_as, job)
-    }
-
-    fn accept(
-        &self,
-        instance: Option<&str>,
-        into: &Directory,
-        keep_changed_as: Option<&str>,
-        job: &Job,
-    ) -> Result<Report, Failure> {
-        let received = self.open_existing(&BackupTree::Received { instance: instance.map(str::to_owned) })?;
-        let (from, into) = (walk::open_dir(received.fd(), b".")?, walk::open_dir(into.fd(), b".")?);
-        make_harmless(&from, 0)?;
-        // After a power failure, no name may lead to half a file.
-        rustix::fs::syncfs(&from).map_err(io::Error::from)?;
-        let mut merge = Merge { keep_changed_as, only_missing: false, kept_files: 0, job };
-        merge.directory(from.as_fd(), into.as_fd(), 0)?;
-        rustix::fs::syncfs(&into).map_err(io::Error::from)?;
-        self.remove_relayed()?;
-        Ok(Report { kept_files: merge.kept_files, ..Report::default() })
+    async fn discard_arrivals(&self, instance: &str) -> Result<(), BackendError> {
+        self.end_receivers(|tree| matches!(tree, Tree::Arriving(other) if other.instance == instance))
+            .await?;
+        let instance = instance.to_owned();
+        self.volumes.run_blocking(move |disk| disk.discard_arrivals(&instance)).await
     }
 }

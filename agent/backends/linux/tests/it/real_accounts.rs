@@ -5,8 +5,8 @@ use std::io::{BufRead, BufReader};
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
+use hearth_backends::Accounts;
 use hearth_backends::accounts::{AccountRef, AccountSettings, AccountState, ObservedAccount};
-use hearth_backends::{Accounts, contract};
 use hearth_linux::LinuxAccounts;
 
 use crate::private_host;
@@ -55,7 +55,7 @@ fn open_session(script: &str) -> Child {
 #[tokio::test]
 async fn accounts_keep_their_contract() {
     if private_host::enter(&[]) {
-        contract::accounts::run(&accounts()).await.unwrap();
+        hearth_contracts::accounts::run(&accounts()).await.unwrap();
     }
 }
 

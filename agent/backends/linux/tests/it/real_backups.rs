@@ -9,13 +9,14 @@ use std::process::Command;
 use std::sync::Arc;
 
 use hearth_backends::Backends;
-use hearth_backends::contract::backups::{self, BackupFixture, complete, finish};
 use hearth_backends::folders::FolderRef;
 use hearth_backends::remote::Remote;
-use hearth_backends::repositories::{Connection, ItemLabel, Series, Target};
+use hearth_backends::repositories::{Connection, Target};
+use hearth_backends::saved_item::{ItemLabel, Series};
 use hearth_backends::target_record::Contents;
 use hearth_backends::transfers::{Destination, Report, Saved, Selection, Source, Transfer, Work};
 use hearth_backends::volumes::DataDir;
+use hearth_contracts::backups::{self, BackupFixture, complete, finish};
 use hearth_kinds::backup_target::{Location, Retention};
 use hearth_linux::{LinuxBackups, LinuxFolders, LinuxRelay, LinuxVolumes};
 use serde_json::Value;

@@ -7,11 +7,11 @@ use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use hearth_backends::Backends;
-use hearth_backends::contract::disks::{self, DiskFixture, create, disk, erase, erasure, inspect, mount};
 use hearth_backends::disks::{DiskRef, DiskState, ErasureState, ObservedMirror};
 use hearth_backends::folders::{FolderRef, FolderState};
 use hearth_backends::remote::Remote;
 use hearth_backends::volumes::DataDir;
+use hearth_contracts::disks::{self, DiskFixture, create, disk, erase, erasure, inspect, mount};
 use hearth_kinds::disk::Upkeep;
 use hearth_linux::{
     LinuxBackups, LinuxDisks, LinuxFolders, LinuxMoves, LinuxRelay, LinuxSensors, LinuxVolumes,

@@ -3,10 +3,10 @@
 use std::collections::BTreeSet;
 use std::net::{TcpListener, UdpSocket};
 
-use hearth_backends::contract::folders::{self, FolderFixture};
-use hearth_backends::contract::host::{self, HostFixture};
 use hearth_backends::folders::{FolderRef, FolderState};
 use hearth_backends::{Folders, Host};
+use hearth_contracts::folders::{self, FolderFixture};
+use hearth_contracts::host::{self, HostFixture};
 use hearth_kinds::permissions::Protocol;
 use hearth_linux::{LinuxFolders, LinuxHost};
 use tempfile::TempDir;

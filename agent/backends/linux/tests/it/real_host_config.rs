@@ -5,8 +5,9 @@ use std::time::Duration;
 use std::{env, fs};
 
 use hearth_backends::HostConfig;
-use hearth_backends::contract::host_config::{self as contract, HostConfigFixture};
 use hearth_backends::host_config::{AllowedFile, AllowedPackage, AllowedUnit, DpkgState, ObservedUnit};
+use hearth_contracts::host_config as contract;
+use hearth_contracts::host_config::HostConfigFixture;
 use hearth_kinds::HostFileSpec;
 use hearth_linux::LinuxHostConfig;
 

@@ -11,9 +11,9 @@ use std::collections::BTreeMap;
 use std::os::unix::fs::{PermissionsExt as _, symlink};
 
 use hearth_backends::BackendError;
-use hearth_backends::contract::volumes::{VolumeFixture, run_test};
 use hearth_backends::instance_files::{InstanceFiles, MountedFile, MountedFiles};
 use hearth_backends::volumes::{DataDir, DataDirState, Volumes};
+use hearth_contracts::volumes::{VolumeFixture, run_test};
 use hearth_linux::LinuxVolumes;
 
 use fixture::{Fixture, fixture};
@@ -30,7 +30,7 @@ macro_rules! tests {
         }
     )* };
 }
-hearth_backends::volume_contract_tests!(tests);
+hearth_contracts::volume_contract_tests!(tests);
 
 fn data_dir() -> DataDir {
     DataDir { instance: "i".into(), path: "pgdata".into() }

@@ -5,9 +5,9 @@ use std::io::{BufRead, BufReader, Write};
 use std::process::{Child, Command, Stdio};
 use std::sync::Mutex;
 
-use hearth_backends::contract::shares::{self, ShareFixture, config, expect_connected, write};
 use hearth_backends::folders::{FolderRef, share_path};
 use hearth_backends::{Folders, Shares};
+use hearth_contracts::shares::{self, ShareFixture, config, expect_connected, write};
 use hearth_linux::{LinuxFolders, Samba};
 
 use crate::private_host;

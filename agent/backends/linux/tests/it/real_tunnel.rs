@@ -6,7 +6,7 @@ use std::net::TcpListener;
 use std::process::Command;
 
 use hearth_backends::Tunnel;
-use hearth_backends::contract::tunnel::{self, address, rules, settings};
+use hearth_contracts::tunnel::{self, address, rules, settings};
 use hearth_linux::{LinuxTunnel, LinuxUplink};
 
 use crate::private_host;

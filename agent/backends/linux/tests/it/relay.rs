@@ -10,7 +10,7 @@ use std::time::Duration;
 use hearth_backends::relay::{Copied, Side, Tree};
 use hearth_backends::remote::Remote;
 use hearth_backends::volumes::DataDir;
-use hearth_backends::{BackendError, Backends, contract};
+use hearth_backends::{BackendError, Backends};
 use hearth_linux::{LinuxFolders, LinuxRelay, LinuxVolumes};
 use rustix::fs::XattrFlags;
 use tempfile::TempDir;
@@ -94,7 +94,7 @@ async fn pass(from: &Machine, to: &Machine, limit: usize) -> usize {
 #[tokio::test]
 async fn relay_passes_its_contract() {
     let (from, to) = (Machine::new(), Machine::new());
-    contract::relay::copy_arrives_whole_and_replaces_nothing(
+    hearth_contracts::relay::copy_arrives_whole_and_replaces_nothing(
         (&from.backends, &to.backends),
         &|_, text| fs::write(from.data().join("note"), text).unwrap(),
         &|_| fs::read_to_string(to.data().join("note")).ok(),

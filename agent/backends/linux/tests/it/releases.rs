@@ -9,9 +9,9 @@ use std::time::Duration;
 
 use base64::Engine;
 use hearth_backends::Releases;
-use hearth_backends::contract::releases::{ReleasesFixture, run_tests};
+use hearth_contracts::releases::{ReleasesFixture, run_tests};
 use hearth_kinds::machine::updates::{Attempt, AttemptPhase};
-use hearth_linux::releases::{LinuxReleases, Versions, load_digest};
+use hearth_linux::system::releases::{LinuxReleases, Versions, load_digest};
 use hearth_meta::Timestamp;
 use ring::signature::{Ed25519KeyPair, KeyPair};
 use serde_json::{Value, json};

@@ -4,8 +4,8 @@
 use std::process::Command;
 
 use hearth_backends::Tailnet;
-use hearth_backends::contract::tunnel;
 use hearth_backends::tailnet::TailnetSettings;
+use hearth_contracts::tunnel;
 use hearth_kinds::remote_access::TailscaleState;
 use hearth_linux::LinuxTailnet;
 

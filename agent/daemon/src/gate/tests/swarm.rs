@@ -1,8 +1,8 @@
 //! A hostile server gets neither a swarm nor a service that a container could not be.
 
-use hearth_backends::contract::swarm::sample_service;
 use hearth_backends::networks::NewNetwork;
 use hearth_backends::{BackendError, Request};
+use hearth_contracts::swarm::sample_service;
 use hearth_gate::Declarations;
 use serde_json::{Value, from_value, json};
 

@@ -5,8 +5,10 @@ use std::sync::Arc;
 use hearth_agent_client::approvals::Grant;
 use hearth_backends::disk_keys::DiskKeysRequest;
 use hearth_backends::folders::FolderRef;
-use hearth_backends::moves::{MoveWork, Moved, MovesRequest, Place};
-use hearth_backends::repositories::{ItemLabel, RepositoriesRequest, Target};
+use hearth_backends::moves::{MoveWork, Moved, MovesRequest};
+use hearth_backends::placement::Place;
+use hearth_backends::repositories::{RepositoriesRequest, Target};
+use hearth_backends::saved_item::ItemLabel;
 use hearth_backends::snapshots::SnapshotId;
 use hearth_backends::transfers::{
     BackupTree, Destination, Lane, Saved, Selection, Source, TransfersRequest, Work,

@@ -3,7 +3,8 @@
 use std::sync::{Arc, Mutex};
 
 use async_trait::async_trait;
-use hearth_backends::repositories::{ItemLabel, Series, Target};
+use hearth_backends::repositories::Target;
+use hearth_backends::saved_item::{ItemLabel, Series};
 use hearth_backends::transfers::{Lane, Report, Source, Transfer, Work};
 use hearth_backends::{BackendError, Transfers};
 use hearth_kinds::backup_target::{Location, Retention};

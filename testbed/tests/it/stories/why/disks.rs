@@ -1,7 +1,7 @@
 //! The faults of disks.
 
 use hearth_backends::Backends;
-use hearth_backends::contract::disks::{disk, erasure};
+use hearth_contracts::disks::{disk, erasure};
 use hearth_fake::FILMS_UUID;
 use hearth_kinds::ErasureSpec;
 use serde_json::{Value, json};

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use hearth_controllers::backups::list_lost;
+use hearth_controllers::operations::backups::list_lost;
 use serde_json::json;
 
 use super::{check_recovered, home, move_until_start};

@@ -5,7 +5,7 @@ use hearth_api::List;
 use hearth_api::backups::{RestoreChoice, SavedBackup, SavedBackupItem, SavedDirectory};
 use hearth_kinds::RestoreSpec;
 use hearth_kinds::backup::{FileChanges, Item};
-use hearth_kinds::restore::describe_machine;
+use hearth_kinds::restore_source::describe_machine;
 use hearth_meta::Timestamp;
 use hearth_server::resource::encode;
 use serde_json::json;

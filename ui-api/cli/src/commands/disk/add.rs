@@ -2,8 +2,8 @@
 
 use clap::Args;
 use hearth_api::storage::{self, Drive, EraseRequest};
-use hearth_kinds::disk::mount_point;
 use hearth_kinds::erasure::ErasedDrive;
+use hearth_kinds::paths::mount_point;
 use hearth_kinds::{Disk, DiskSpec};
 use http::Method;
 use serde_json::json;

@@ -2,8 +2,7 @@
 
 use clap::Args;
 use hearth_kinds::app::{AppData, DataClass};
-use hearth_kinds::disk::split_path;
-use hearth_kinds::folder::split_reference;
+use hearth_kinds::paths::{split_path, split_reference};
 use hearth_kinds::{App, HOUSEHOLD};
 use hearth_meta::Summary;
 use hearth_meta::node::{MAIN, node_of_value};

@@ -46,7 +46,7 @@ pub(super) async fn until_mounted(disk: &DiskName, client: &Client, out: &Output
                     &disk.target(client)?,
                     json!({ "result": "mounted", "mountPoint": object["status"]["mountPoint"] }),
                 );
-                out.line(&format!("disk/{name} is mounted at {}", hearth_kinds::disk::mount_point(name)));
+                out.line(&format!("disk/{name} is mounted at {}", hearth_kinds::paths::mount_point(name)));
                 return Ok(());
             }
             (Some(Reason::DependencyNotReady), _) | (_, Some(Summary::Progressing | Summary::Ready)) => {

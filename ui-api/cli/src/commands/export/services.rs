@@ -10,7 +10,7 @@ use hearth_kinds::container::{
 };
 use hearth_kinds::core::Secret;
 use hearth_kinds::fields::SecretKeyRef;
-use hearth_kinds::folder::split_reference;
+use hearth_kinds::paths::split_reference;
 use hearth_kinds::{App, Container, Database, Folder, Image, Network, Power, Volume};
 use hearth_meta::database::ManagedEngine;
 use hearth_meta::labels::SERVICE;

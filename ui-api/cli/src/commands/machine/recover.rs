@@ -2,7 +2,7 @@
 
 use clap::Args;
 use hearth_api::machine_recovery::{MachineRecovery, MachineRecoveryRequest};
-use hearth_kinds::restore::describe_machine;
+use hearth_kinds::restore_source::describe_machine;
 use hearth_server::resource::encode;
 use http::Method;
 use serde_json::json;

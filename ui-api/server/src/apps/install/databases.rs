@@ -1,7 +1,7 @@
 //! The databases that Hearth runs for the App of a package.
 
 use hearth_charts::package::PackageSpec;
-use hearth_controllers::app::outline;
+use hearth_controllers::apps::app::outline;
 use hearth_kinds::{App, AppSpec};
 use hearth_meta::database::DatabaseRequest;
 

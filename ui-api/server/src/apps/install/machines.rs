@@ -4,10 +4,10 @@ use std::time::Duration;
 
 use hearth_api::install::{InstallPlan, MachineChoice, MachineLack, PlanRequest};
 use hearth_charts::package::Need;
-use hearth_controllers::silence::Silence;
+use hearth_controllers::support::silence::Silence;
 use hearth_engine::Key;
 use hearth_kinds::Disk;
-use hearth_kinds::folder::split_reference;
+use hearth_kinds::paths::split_reference;
 use hearth_meta::node::MAIN;
 use hearth_meta::quantity::parse_bytes;
 

@@ -9,7 +9,7 @@ use hearth_charts::import::running::containers::{self, Inspected};
 use hearth_charts::import::running::installation::{self, Installed};
 use hearth_charts::import::running::{self, MountedPath, Treatment};
 use hearth_charts::package::DataClass;
-use hearth_controllers::naming::{child_name, dns_label};
+use hearth_controllers::support::naming::{child_name, dns_label};
 use hearth_engine::{Key, Object, Query, Store, WriteError, WriteOptions};
 use hearth_kinds::import::{ImportCopy, ImportPlan, Original};
 use hearth_kinds::{Folder, FolderSpec, Import, Power};

@@ -7,7 +7,7 @@ use hearth_api::install::PlanRequest;
 use hearth_api::usage::Capacity;
 use hearth_backends::Backends;
 use hearth_charts::package::PackageSpec;
-use hearth_controllers::host_ports::check_port;
+use hearth_controllers::apps::host_ports::check_port;
 use hearth_engine::controller::spec_hash;
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::core::Secret;
@@ -160,7 +160,7 @@ impl Observer<'_> {
 
     fn distant_folders(&self, node: &str) -> BTreeMap<String, String> {
         let places = self.folders().into_iter().map(|name| {
-            let folder = hearth_controllers::folder::find_folder(self.store, self.namespace, &name);
+            let folder = hearth_controllers::storage::folder::find_folder(self.store, self.namespace, &name);
             (name, folder.as_deref().map_or(MAIN, Object::node).to_owned())
         });
         places.filter(|(_, place)| place != node).collect()

@@ -1,7 +1,7 @@
 //! The plan of a rollback: which version runs afterwards, and on which data.
 
 use hearth_api::update::{RollbackOptions, RollbackPlan, VersionChange};
-use hearth_controllers::app::snapshot_for_rollback;
+use hearth_controllers::apps::app::snapshot_for_rollback;
 use hearth_engine::controller::spec_hash;
 use hearth_kinds::app::{DataClass, RollbackRequest, UpdatePhase, UpdateTrigger};
 use hearth_kinds::{Revision, Snapshot};

@@ -1,8 +1,8 @@
 //! The plan of an update: how the App that would be written differs from what runs.
 
 use hearth_api::update::{ImageChange, Requests, UpdateOptions, UpdatePlan};
-use hearth_controllers::app::{compose_warnings, outline};
-use hearth_controllers::database::find_hazard;
+use hearth_controllers::apps::app::{compose_warnings, outline};
+use hearth_controllers::apps::database::find_hazard;
 use hearth_kinds::app::{AppData, DataClass, UpdatePhase, UpdateStatus, UpdateTrigger};
 use hearth_kinds::revision::RevisionImage;
 use hearth_kinds::{App, Power, Revision};

@@ -112,7 +112,7 @@ impl Visit<'_> {
     }
 
     fn is_dashboard(&self, host: &str) -> bool {
-        let home = hearth_controllers::home_network::load(&self.sessions.store);
+        let home = hearth_controllers::network::home::load(&self.sessions.store);
         dashboard_hosts().contains(host) || home.host_names().any(|name| name == host)
     }
 

@@ -11,8 +11,9 @@ use std::time::Duration;
 use axum::Extension;
 use axum::extract::State;
 use axum::response::Response;
-use hearth_controllers::domain::find_served;
-use hearth_controllers::home_network;
+use hearth_controllers::network::home::{is_hosted, load};
+use hearth_controllers::network::home_network;
+use hearth_controllers::network::served_domain::find_served;
 use hearth_engine::{Clock, Key, Store};
 use hearth_kinds::exposure::DASHBOARD_HOST;
 use hearth_kinds::{MdnsName, SYSTEM};
@@ -56,7 +57,7 @@ pub(crate) enum DashboardAddress {
 
 impl DashboardAddress {
     pub(crate) fn of_proxy(store: &Store, addresses: Addresses, http_port: u16, https_port: u16) -> Self {
-        match home_network::is_hosted(store) {
+        match is_hosted(store) {
             true => Self::Hosted(addresses, https_port),
             false => Self::Proxy(addresses, http_port),
         }
@@ -87,7 +88,7 @@ impl DashboardAddress {
         let local = store.get(&Key::of::<MdnsName>(SYSTEM, "hearth"));
         let local =
             local.filter(|name| name.status()["addresses"].is_array()).map(|_| "hearth.local".to_owned());
-        let name = home_network::load(store).spec.host_names.into_iter().next().or(local)?;
+        let name = load(store).spec.host_names.into_iter().next().or(local)?;
         Some(if *port == 80 { format!("http://{name}") } else { format!("http://{name}:{port}") })
     }
 }

@@ -9,7 +9,7 @@ use hearth_backends::containers::EngineInfo;
 use hearth_backends::volumes::DataDirState;
 use hearth_backends::{BackendError, Backends, FileSystems};
 use hearth_engine::store::DiskSpace;
-use hearth_kinds::disk::{mount_point, split_path};
+use hearth_kinds::paths::{mount_point, split_path};
 
 /// A typical image needs up to 2 GiB.
 const MIN_FREE_BYTES: u64 = 2 << 30;

@@ -24,7 +24,7 @@ pub(super) async fn check_firewall(machine: &MachineAccess, store: &Store) -> Op
         let port = route.spec()["port"].as_u64().and_then(|port| u16::try_from(port).ok());
         needed.extend(port.filter(|port| *port > 0).map(|port| (port, Tcp, format!("app {}", route.name()))));
     }
-    if hearth_controllers::home_network::is_hosted(store) {
+    if hearth_controllers::network::home::is_hosted(store) {
         needed.retain(|(port, ..)| [machine.http_port, machine.https_port].contains(port));
     }
     let (mut blocked, mut commands) = (Vec::new(), Vec::new());

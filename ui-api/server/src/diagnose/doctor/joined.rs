@@ -4,7 +4,7 @@ use hearth_agent_client::mirror::AgentState;
 use hearth_agent_client::mirror::readings::Readings;
 use hearth_api::doctor::{Check, CheckStatus};
 use hearth_backends::BackendError;
-use hearth_controllers::silence::Silence;
+use hearth_controllers::support::silence::Silence;
 use hearth_engine::Store;
 
 use super::{agent, disk_space, disks, objects, vitals};

@@ -53,7 +53,7 @@ fn check_address(addresses: &[IpAddr], port: u16) -> Check {
 
 /// Only reports an installation whose admins have not decided yet.
 pub(super) fn check_reach(store: &Store) -> Option<Check> {
-    let is_undecided = hearth_controllers::home_network::load(store).spec.reach == Reach::Undecided;
+    let is_undecided = hearth_controllers::network::home::load(store).spec.reach == Reach::Undecided;
     is_undecided.then(|| {
         Check::warning(
             "reach",

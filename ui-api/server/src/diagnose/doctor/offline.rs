@@ -17,7 +17,7 @@ pub async fn check_data_dir(config: &Config) -> Vec<Check> {
     let clock: Arc<dyn Clock> = Arc::new(SystemClock::start());
     let data_dir = &config.data_dir;
     // Connecting the backends would create directories on the system's disk.
-    if let Some(missing) = hearth_linux::data_disk::DataDisks::default().find_missing(data_dir) {
+    if let Some(missing) = hearth_linux::storage::data_disk::DataDisks::default().find_missing(data_dir) {
         let next = format!("mount the disk at {}", missing.mount_point.display());
         return vec![Check::failure("disk", missing.to_string(), next)];
     }

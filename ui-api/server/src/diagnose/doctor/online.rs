@@ -43,7 +43,7 @@ pub async fn check_server(parts: &ServerParts<'_>) -> Vec<Check> {
         let (docker, observed) = docker;
         checks.push(docker);
         checks.push(proxy);
-        checks.extend((!hearth_controllers::home_network::is_hosted(store)).then_some(names));
+        checks.extend((!hearth_controllers::network::home::is_hosted(store)).then_some(names));
         checks.push(objects::check_app_port(store, &addresses.list(), *http_port));
         checks.extend(disk_space::check_docker_disk(observed, &*backends.file_systems).await);
     }

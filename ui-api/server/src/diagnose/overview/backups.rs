@@ -1,7 +1,7 @@
 //! The findings of backup targets. A status has one reason, and each finding must reach people whatever else is wrong.
 
 use hearth_api::overview::{Diagnosis, Issue, Link, Params, Severity};
-use hearth_controllers::backups::describe_findings;
+use hearth_controllers::operations::backups::describe_findings;
 use hearth_engine::Object;
 use hearth_kinds::BackupTarget;
 use hearth_meta::Reason;

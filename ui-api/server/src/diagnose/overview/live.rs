@@ -2,7 +2,7 @@
 
 use hearth_agent_client::mirror::Mirror;
 use hearth_api::overview::Overview;
-use hearth_controllers::silence::Silence;
+use hearth_controllers::support::silence::Silence;
 use hearth_engine::{Key, Query, Store, pause};
 use hearth_kinds::core::Namespace;
 use hearth_kinds::{HealthIssue, Machine};

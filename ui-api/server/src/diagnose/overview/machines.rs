@@ -1,7 +1,7 @@
 //! Root causes on joined machines. One that is silent is the only cause for all that is on it.
 
 use hearth_api::overview::{Diagnosis, Issue, Link, Subject};
-use hearth_controllers::silence::Silence;
+use hearth_controllers::support::silence::Silence;
 use hearth_engine::Object;
 use hearth_kinds::App;
 use hearth_meta::node::MAIN;

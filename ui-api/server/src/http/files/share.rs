@@ -14,7 +14,7 @@ use hearth_backends::Backends;
 use hearth_backends::files::{FileInfo, FilePath, FileRef, not_available, not_found};
 use hearth_backends::folders::FolderRef;
 use hearth_engine::{Key, Object, Query, Store};
-use hearth_kinds::folder::split_reference;
+use hearth_kinds::paths::split_reference;
 use hearth_kinds::{Folder, Share, User};
 use hearth_meta::labels;
 use hearth_meta::node::MAIN;
@@ -34,7 +34,7 @@ pub(super) fn authorize(authorizer: &ServerAuthorizer, caller: &Caller) -> Resul
 fn find_right(access: &ServerAccess, share: &Object) -> Option<ShareRight> {
     let caller = access.caller();
     // A rented server would offer the shares from its time at home to the internet.
-    if share.is_terminating() || hearth_controllers::home_network::is_hosted(access.store()) {
+    if share.is_terminating() || hearth_controllers::network::home::is_hosted(access.store()) {
         return None;
     }
     let Some(uid) = uid_of_caller(caller) else {

@@ -9,7 +9,7 @@ use axum::http::StatusCode;
 use hearth_agent_client::approvals::Grant;
 use hearth_api::storage::{EraseRequest, erasure_name};
 use hearth_backends::disks::find_confirmed;
-use hearth_controllers::erasure::needed_file_systems;
+use hearth_controllers::storage::erasure::needed_file_systems;
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, Object, WriteError};
 use hearth_kinds::backup_target::{DiskLocation, Location};

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use hearth_agent::peer::Peer;
 use hearth_agent::{Agent, api, socket};
 use hearth_agent_client::Client;
 use hearth_agent_client::mirror::Mirror;
@@ -42,9 +43,9 @@ impl Host {
         let listener = socket::bind(&self.config.agent_socket(), self.config.account.gid).unwrap();
         let (stop, mut tasks) = (CancellationToken::new(), JoinSet::new());
         tasks.spawn(agent.mirror.clone().run(stop.clone()));
-        tasks.spawn(api::serve(api::router(agent.clone()), listener, api::Peer::Server, stop.clone()));
+        tasks.spawn(api::serve(api::router(agent.clone()), listener, Peer::Server, stop.clone()));
         let listener = socket::bind(&self.config.root_socket(), self.config.account.gid).unwrap();
-        tasks.spawn(api::serve(api::router(agent.clone()), listener, api::Peer::Root, stop.clone()));
+        tasks.spawn(api::serve(api::router(agent.clone()), listener, Peer::Root, stop.clone()));
         Process { store: agent.store.clone(), mirror: agent.mirror.clone(), stop, tasks }
     }
 

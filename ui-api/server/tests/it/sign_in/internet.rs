@@ -2,7 +2,7 @@
 
 use hearth_backends::Backends;
 use hearth_controllers::Naming;
-use hearth_controllers::exposure::PublicNames;
+use hearth_controllers::network::public_names::PublicNames;
 use hearth_server::http::ProxyAccess;
 use hearth_server::machine::MachineAccess;
 use serde_json::{Value, json};

@@ -1,7 +1,7 @@
 //! What a crash between two requests leaves in a swarm.
 
 use hearth_backends::Services;
-use hearth_backends::contract::swarm::sample_service;
+use hearth_contracts::swarm::sample_service;
 use hearth_meta::labels::UID;
 
 use super::{MockDocker, Response};

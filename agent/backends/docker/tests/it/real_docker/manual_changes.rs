@@ -7,8 +7,8 @@ use bollard::models::{
 use bollard::query_parameters::{
     CreateContainerOptionsBuilder, ListVolumesOptionsBuilder, RenameContainerOptionsBuilder,
 };
-use hearth_backends::contract::{ContainerFixture, TestCommand};
 use hearth_backends::{BackendError, Containers, Networks};
+use hearth_contracts::{ContainerFixture, TestCommand};
 
 use super::with_docker;
 

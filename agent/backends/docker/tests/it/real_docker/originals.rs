@@ -4,7 +4,7 @@ use std::panic::{AssertUnwindSafe, resume_unwind};
 use std::process::Command;
 
 use futures::FutureExt;
-use hearth_backends::contract::originals::stopped_original_resumes_as_it_was;
+use hearth_contracts::originals::stopped_original_resumes_as_it_was;
 
 use super::with_docker;
 

@@ -97,7 +97,7 @@ async fn long_restores_onto_another_disk_in_batches() {
         "truncate -s 32M image; mkfs.ext4 -q image; mount -o loop image {path}; rmdir {path}/lost+found"
     ));
     let into = Destination::Folder(FolderRef { path: Some(path.clone()), ..super::photos() });
-    let result = hearth_backends::contract::backups::finish(
+    let result = hearth_contracts::backups::finish(
         &*fixture.backends.transfers,
         &Work::RestoreFiles { from, into, selection: Selection::All, keep_changed_as: None },
     )

@@ -1,9 +1,9 @@
 //! The local copy of State, and its restore.
 
-use hearth_backends::contract::backups::finish;
 use hearth_backends::snapshots::{Creation, NewSnapshot, RestoreSource, SnapshotId, SnapshotState};
 use hearth_backends::transfers::{Saved, Seal, Source, Transfer, Work};
 use hearth_backends::volumes::DataDir;
+use hearth_contracts::backups::finish;
 use hearth_kinds::snapshot::SnapshotMethod;
 use hearth_meta::{Time, Timestamp};
 

@@ -1,11 +1,10 @@
 //! The data of an app on a Disk: its snapshots, its mounts, and its removal.
 
-use hearth_backends::contract::disks::DiskFixture;
-use hearth_backends::contract::disks::{create, inspect, move_app};
 use hearth_backends::disks::DiskState;
-use hearth_backends::moves::Place;
+use hearth_backends::placement::Place;
 use hearth_backends::snapshots::{Creation, NewSnapshot, RestoreSource, SnapshotId};
 use hearth_backends::volumes::{DataDir, DataDirState};
+use hearth_contracts::disks::{DiskFixture, create, inspect, move_app};
 use hearth_meta::Time;
 
 use super::{Fixture, shell};
@@ -47,7 +46,7 @@ async fn snapshot_from_before_a_move_restores_after_it() {
     snapshot("replaced", Some(RestoreSource::Uid("before".into()))).await;
     let mount = host_path().await;
     assert_eq!(shell(&format!("cat {mount}/rows")), "old");
-    let sizes = hearth_linux::disk_usage::measure(&fixture.path("data")).await.unwrap();
+    let sizes = hearth_linux::storage::disk_usage::measure(&fixture.path("data")).await.unwrap();
     assert_eq!(sizes.iter().filter(|size| size.files > 0).count(), 2, "{sizes:?}");
 
     // What an app with a Folder for the whole disk could do just before Docker mounts the directory.

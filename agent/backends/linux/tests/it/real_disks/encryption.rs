@@ -3,9 +3,9 @@
 use std::path::Path;
 use std::process::Command;
 
-use hearth_backends::contract::disks::{disk, erase, erasure, inspect, mount};
 use hearth_backends::disks::{DiskRef, DiskSource, DiskState, ErasureState};
 use hearth_backends::{BackendError, Backends};
+use hearth_contracts::disks::{disk, erase, erasure, inspect, mount};
 use hearth_kinds::ErasureSpec;
 
 use super::{connect, repair, shell};

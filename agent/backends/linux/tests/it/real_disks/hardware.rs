@@ -2,13 +2,13 @@
 
 use std::path::Path;
 
-use hearth_backends::contract::disks::{
-    DiskFixture, create, disk, inspect_photos, mount, move_app, move_photos, photos,
-};
 use hearth_backends::disks::{DiskRef, DiskSource};
-use hearth_backends::moves::Place;
+use hearth_backends::placement::Place;
 use hearth_backends::repositories::{RepositoryState, Target};
 use hearth_backends::volumes::{DataDir, DataDirState};
+use hearth_contracts::disks::{
+    DiskFixture, create, disk, inspect_photos, mount, move_app, move_photos, photos,
+};
 use hearth_kinds::hardware::{Hardware, HardwareClass};
 use serde_json::{Value, json};
 

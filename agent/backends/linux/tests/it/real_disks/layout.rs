@@ -1,11 +1,11 @@
 //! Backups and moved data on one disk, also on one that an earlier release has filled.
 
 use hearth_backends::Receivers as _;
-use hearth_backends::contract::backups::complete;
-use hearth_backends::contract::disks::{DiskFixture, create, inspect_photos, move_app, move_photos, photos};
-use hearth_backends::moves::Place;
+use hearth_backends::placement::Place;
 use hearth_backends::repositories::{Connection, Target};
 use hearth_backends::volumes::{DataDir, DataDirState};
+use hearth_contracts::backups::complete;
+use hearth_contracts::disks::{DiskFixture, create, inspect_photos, move_app, move_photos, photos};
 use hearth_linux::LinuxReceivers;
 use serde_json::json;
 

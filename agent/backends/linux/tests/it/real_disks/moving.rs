@@ -3,10 +3,11 @@
 use std::time::Duration;
 
 use hearth_backends::BackendError;
-use hearth_backends::contract::disks::{
+use hearth_backends::moves::MoveWork;
+use hearth_backends::placement::Place;
+use hearth_contracts::disks::{
     DiskFixture, complete, create, inspect_photos, mount, move_photos, photos, switch,
 };
-use hearth_backends::moves::{MoveWork, Place};
 
 use super::{Fixture, describe, shell};
 

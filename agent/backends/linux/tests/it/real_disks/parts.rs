@@ -1,14 +1,15 @@
 //! A combined disk whose part fails, which mergerfs keeps to itself.
 
-use hearth_backends::contract::backups::complete as complete_transfer;
-use hearth_backends::contract::disks::{
-    DiskFixture, complete, create, disk, inspect_photos, mount, move_photos, photos, switch,
-};
 use hearth_backends::disks::{DiskRef, DiskSource};
-use hearth_backends::moves::{MoveWork, Place};
+use hearth_backends::moves::MoveWork;
+use hearth_backends::placement::Place;
 use hearth_backends::relay::{Tree, copy_readable};
 use hearth_backends::repositories::Target;
 use hearth_backends::transfers::{BackupTree, Destination};
+use hearth_contracts::backups::complete as complete_transfer;
+use hearth_contracts::disks::{
+    DiskFixture, complete, create, disk, inspect_photos, mount, move_photos, photos, switch,
+};
 use serde_json::json;
 
 use super::hardware::{add_target, combine};

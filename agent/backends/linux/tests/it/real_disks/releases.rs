@@ -2,15 +2,16 @@
 
 use std::sync::Arc;
 
-use hearth_backends::contract::backups::complete;
-use hearth_backends::contract::disks::{inspect, mount};
 use hearth_backends::disks::{DiskRef, DiskSource};
 use hearth_backends::folders::FolderRef;
-use hearth_backends::repositories::{Connection, SavedItem, Target};
+use hearth_backends::repositories::{Connection, Target};
+use hearth_backends::saved_item::SavedItem;
 use hearth_backends::snapshots::SnapshotId;
 use hearth_backends::transfers::{Destination, Saved, Selection, Work};
 use hearth_backends::volumes::{DataDir, DataDirState};
 use hearth_backends::{Backends, Repositories};
+use hearth_contracts::backups::complete;
+use hearth_contracts::disks::{inspect, mount};
 use hearth_linux::{LinuxBackups, LinuxFolders, LinuxVolumes};
 use hearth_meta::{Time, Timestamp};
 use serde_json::{Value, json};

@@ -1,11 +1,12 @@
 //! Backups on the file systems of Windows. A kernel without their drivers, such as Debian 12's for NTFS, needs FUSE.
 
-use hearth_backends::contract::backups::{complete, finish};
-use hearth_backends::contract::disks::{self, disk, inspect_photos, mount, photos};
 use hearth_backends::disks::{DiskRef, DiskSource};
-use hearth_backends::moves::{MoveWork, Place};
+use hearth_backends::moves::MoveWork;
+use hearth_backends::placement::Place;
 use hearth_backends::repositories::Target;
 use hearth_backends::transfers::{Saved, Transfer};
+use hearth_contracts::backups::{complete, finish};
+use hearth_contracts::disks::{self, disk, inspect_photos, mount, photos};
 use serde_json::json;
 
 use super::hardware::{add_target, uuid_of};
@@ -65,6 +66,7 @@ async fn long_hibernated_ntfs_is_named_and_still_restores() {
     let Some(fixture) = Fixture::new() else { return };
     // The kernel's driver does not look for hibernation.
     if shell("cat /proc/filesystems").contains("ntfs3") {
+        println!("skipped: this kernel has ntfs3, so ntfs-3g would not be used");
         return;
     }
     let (backends, device) = (&fixture.backends, fixture.attach(NTFS));

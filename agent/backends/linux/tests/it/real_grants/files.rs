@@ -3,9 +3,9 @@
 use std::io::Write as _;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use hearth_backends::contract::shared_files::{self, at, upload};
 use hearth_backends::files::{Block, Page, TRASH};
 use hearth_backends::{FileChanges, Files};
+use hearth_contracts::shared_files::{self, at, upload};
 use hearth_linux::LinuxFiles;
 use rustix::fs::{CWD, RenameFlags, renameat_with};
 

@@ -6,10 +6,10 @@ use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, symlink};
 use std::path::{Path, PathBuf};
 
 use async_trait::async_trait;
-use hearth_backends::contract::volumes::VolumeFixture;
 use hearth_backends::instance_files::{InstanceFiles, MountedFile};
 use hearth_backends::snapshots::{SnapshotId, Snapshots};
 use hearth_backends::volumes::{DataDir, Volumes};
+use hearth_contracts::volumes::VolumeFixture;
 use hearth_linux::LinuxVolumes;
 use tempfile::TempDir;
 

@@ -1,9 +1,9 @@
 //! Data directories and snapshots as earlier releases wrote them.
 
 use hearth_backends::Snapshots;
-use hearth_backends::contract::snapshots::{finish, request};
 use hearth_backends::snapshots::{Creation, NewSnapshot, SnapshotId, SnapshotState};
 use hearth_backends::volumes::{ListedDataDir, Volumes};
+use hearth_contracts::volumes::snapshots::{finish, request};
 use hearth_linux::LinuxVolumes;
 
 use crate::private_host;

@@ -4,11 +4,11 @@
 use std::path::Path;
 use std::process::Command;
 
-use hearth_backends::contract::snapshots::{PATHS, finish, request};
-use hearth_backends::contract::volumes::{ALL, VolumeFixture};
 use hearth_backends::snapshots::{Creation, SnapshotState};
 use hearth_backends::volumes::DataDir;
 use hearth_backends::{BackendError, Snapshots};
+use hearth_contracts::volumes::snapshots::{PATHS, finish, request};
+use hearth_contracts::volumes::{ALL, VolumeFixture};
 use hearth_kinds::snapshot::SnapshotMethod;
 use hearth_linux::LinuxVolumes;
 

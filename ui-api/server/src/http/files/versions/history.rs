@@ -6,9 +6,10 @@ use std::sync::Arc;
 
 use axum::http::StatusCode;
 use hearth_backends::files::{FilePath, FileRef};
-use hearth_backends::repositories::{SavedFile, SavedItem, Series, Target};
+use hearth_backends::repositories::{SavedFile, Target};
+use hearth_backends::saved_item::{SavedItem, Series};
 use hearth_backends::{BackendError, Repositories};
-use hearth_controllers::backups::{find_series, find_target};
+use hearth_controllers::operations::backups::{find_series, find_target};
 use hearth_engine::Query;
 use hearth_kinds::BackupTarget;
 use hearth_kinds::backup::Item;
@@ -137,7 +138,7 @@ impl History {
 
 #[cfg(test)]
 mod tests {
-    use hearth_backends::repositories::{SavedItem, Series};
+    use hearth_backends::saved_item::{SavedItem, Series};
     use serde_json::json;
 
     #[test]

@@ -1,7 +1,7 @@
 //! The Nodes of joined machines, from what their heartbeats carry.
 
 use hearth_agent_client::mirror::readings::Readings;
-use hearth_controllers::silence::Silence;
+use hearth_controllers::support::silence::Silence;
 use hearth_engine::{Object, Query, Store};
 use hearth_kinds::Machine;
 use hearth_meta::node::MAIN;

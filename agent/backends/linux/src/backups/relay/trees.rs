@@ -1,0 +1,27 @@
+//! Opens the directory that a side of a pass names.
+
+use hearth_backends::BackendError;
+use hearth_backends::relay::{Side, Tree};
+use hearth_trees::directory::Directory;
+
+use crate::storage::folders::LinuxFolders;
+use crate::storage::volumes::LinuxVolumes;
+
+/// A destination is created if it is absent.
+pub(super) fn open(
+    volumes: &LinuxVolumes,
+    folders: &LinuxFolders,
+    side: &Side,
+) -> Result<Directory, BackendError> {
+    match (&side.tree, side.is_destination) {
+        (Tree::Data(data_dir), false) => volumes.disk.open_marked(&data_dir.instance, &data_dir.path),
+        (Tree::Backup(tree), is_destination) => {
+            crate::backups::repositories::relay::open_tree(volumes, folders, tree, is_destination)
+        }
+        (Tree::Data(_), true) => Err(BackendError::Rejected("a data directory is not overwritten".into())),
+        (Tree::Arriving(data_dir), true) => volumes.disk.ensure_arrival(data_dir),
+        (Tree::Arriving(_), false) => {
+            Err(BackendError::Rejected("an unfinished copy is not passed on".into()))
+        }
+    }
+}

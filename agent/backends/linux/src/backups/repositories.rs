@@ -1,0 +1,260 @@
+//! [`Repositories`] and [`Transfers`] with the program restic.
+//!
+//! restic runs as root on files that apps can change meanwhile, and on a repository that may hold anything. So it reaches
+//! every such directory only through a `view`, in which the kernel follows no link. What it restores lands in a private
+//! directory, and is checked before it moves to its place.
+//!
+//! - `restic` runs the program, and `diagnosis` names the cause of its failures.
+//! - `keys` is what the machine remembers of a target, `target` reaches it, and `disks` finds disks.
+//! - `creation` makes a new repository, and `hardware` records what holds one.
+//! - `catalog` reads a repository, `upload` adds to it, and `download` and `merge` restore from it.
+//! - `record` is what the machine knows about the backups. `survey` keeps it current with an `inventory`, and prunes.
+//! - `changes` compares an upload with the one before. `damage` checks the `samples`, and `repair` heals what it finds.
+//! - `relay` holds the data of joined machines on its way.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex};
+
+use async_trait::async_trait;
+use hearth_backends::repositories::{Connection, Disk, RepositoryState, SavedFile, Target};
+use hearth_backends::saved_item::SavedItem;
+use hearth_backends::transfers::{Lane, Report, Transfer, Work};
+use hearth_backends::{BackendError, Repositories, Transfers};
+use hearth_meta::Time;
+use hearth_trees::job::Job;
+use hearth_trees::lanes::{Lanes, Polled};
+
+use crate::base::blocking::run_blocking;
+use crate::storage::folders::LinuxFolders;
+use crate::storage::volumes::LinuxVolumes;
+use crate::storage::volumes::snapshots::CopyResult;
+
+mod catalog;
+mod changes;
+mod creation;
+mod damage;
+mod diagnosis;
+mod disks;
+mod download;
+mod hardware;
+mod inventory;
+pub(crate) mod keys;
+mod lossy_names;
+mod merge;
+mod record;
+pub(crate) mod relay;
+mod repair;
+mod restic;
+mod samples;
+mod survey;
+mod target;
+mod upload;
+mod versions;
+mod view;
+
+use diagnosis::Failure;
+use keys::TargetFiles;
+use record::RecordFile;
+use restic::Restic;
+use view::Views;
+
+#[derive(Clone)]
+pub struct LinuxBackups {
+    machine: Arc<Machine>,
+    lanes: Arc<Lanes<Lane, Work, Transfer>>,
+}
+
+struct Machine {
+    /// Has one directory for each target.
+    state_dir: PathBuf,
+    volumes: LinuxVolumes,
+    folders: LinuxFolders,
+    views: Views,
+    /// The local repositories whose ID was last found to be right, by the UIDs of their targets.
+    verified: Mutex<BTreeMap<String, target::RepositoryStamp>>,
+}
+
+impl LinuxBackups {
+    /// `state_dir` gets the keys, so only root may read it. `name_prefix` keeps the mounts of two servers apart.
+    pub fn new(state_dir: PathBuf, name_prefix: &str, volumes: LinuxVolumes, folders: LinuxFolders) -> Self {
+        let views = Views::new(Path::new("/run/hearth-backups").join(name_prefix));
+        let machine = Machine { state_dir, volumes, folders, views, verified: Mutex::default() };
+        Self { machine: Arc::new(machine), lanes: Arc::default() }
+    }
+
+    async fn call<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&Machine) -> Result<T, Failure> + Send + 'static,
+    ) -> Result<T, BackendError> {
+        let machine = self.machine.clone();
+        run_blocking(move || work(&machine).map_err(Failure::into_error)).await
+    }
+}
+
+#[async_trait]
+impl Repositories for LinuxBackups {
+    async fn list_disks(&self) -> Result<Vec<Disk>, BackendError> {
+        self.call(|machine| Ok(machine.list_disks()?.into_iter().map(|(_, disk)| disk).collect())).await
+    }
+
+    async fn inspect(&self, uid: &str) -> Result<RepositoryState, BackendError> {
+        let file = RecordFile::new(&self.machine.state_dir, uid)?;
+        run_blocking(move || {
+            Ok(RepositoryState { contents: Some(file.load_contents()?), ..file.0.load_state()? })
+        })
+        .await
+    }
+
+    async fn accept(&self, uid: &str, ids: &[String]) -> Result<(), BackendError> {
+        let (file, ids) = (RecordFile::new(&self.machine.state_dir, uid)?, ids.to_vec());
+        run_blocking(move || file.update(|record| record.known.accept(&ids)).map(drop)).await
+    }
+
+    async fn connect(&self, target: &Target, key: Option<&str>) -> Result<Connection, BackendError> {
+        let (target, key) = (target.clone(), key.map(str::to_owned));
+        self.call(move |machine| machine.connect(&target, key.as_deref())).await
+    }
+
+    async fn show_key(&self, uid: &str, _password: Option<&str>) -> Result<String, BackendError> {
+        let files = TargetFiles::new(&self.machine.state_dir, uid)?;
+        run_blocking(move || files.load_proven_key()).await
+    }
+
+    async fn confirm_key(&self, uid: &str, text: &str, now: &Time) -> Result<bool, BackendError> {
+        let (files, text, now) =
+            (TargetFiles::new(&self.machine.state_dir, uid)?, text.to_owned(), now.clone());
+        run_blocking(move || files.confirm_key(&text, now)).await
+    }
+
+    async fn list(&self, target: &Target) -> Result<Vec<SavedItem>, BackendError> {
+        let target = target.clone();
+        let file = RecordFile::new(&self.machine.state_dir, &target.uid)?;
+        self.call(move |machine| survey::list(&machine.open(&target, &Job::default())?, &file)).await
+    }
+
+    async fn browse(
+        &self,
+        target: &Target,
+        snapshot: &str,
+        path: &str,
+    ) -> Result<Vec<SavedFile>, BackendError> {
+        let (target, snapshot, path) = (target.clone(), snapshot.to_owned(), path.to_owned());
+        self.call(move |machine| catalog::browse(&machine.open(&target, &Job::default())?, &snapshot, &path))
+            .await
+    }
+
+    async fn find(
+        &self,
+        target: &Target,
+        snapshots: &[String],
+        path: &str,
+    ) -> Result<Vec<Option<SavedFile>>, BackendError> {
+        let (target, snapshots, path) = (target.clone(), snapshots.to_vec(), path.to_owned());
+        self.call(move |machine| versions::find(&machine.open(&target, &Job::default())?, &snapshots, &path))
+            .await
+    }
+}
+
+#[async_trait]
+impl Transfers for LinuxBackups {
+    async fn run(&self, lane: Lane, work: &Work) -> Result<Transfer, BackendError> {
+        let machine = self.machine.clone();
+        let execute =
+            move |work: &Work, job: &Job| machine.execute(work, job).unwrap_or_else(Failure::into_transfer);
+        Ok(match self.lanes.poll(&lane, work, execute).await? {
+            Polled::Running(progress) => Transfer::Running(progress),
+            Polled::Ended(result) => result,
+        })
+    }
+
+    async fn cancel(&self, lane: Lane) -> Result<(), BackendError> {
+        self.lanes.cancel(&lane).await;
+        Ok(())
+    }
+}
+
+impl Machine {
+    fn execute(&self, work: &Work, job: &Job) -> Result<Transfer, Failure> {
+        let Some(target) = work.target() else { return self.execute_locally(work, job) };
+        let (restic, file) = match work {
+            Work::Survey { .. } | Work::Check { .. } => self.open_recorded(target, job)?,
+            _ => (self.open(target, job)?, RecordFile::new(&self.state_dir, &target.uid)?),
+        };
+        let done = |()| Transfer::Done(Report::default());
+        match work {
+            Work::Survey { home, backup, .. } => survey::survey(&restic, &file, home, backup).map(done),
+            Work::Upload { label, source, .. } => self.upload((&restic, &file), label, source),
+            Work::Prune { series, keep, removes_waste, .. } => {
+                survey::prune(&restic, &file, (series, keep), *removes_waste).map(done)
+            }
+            Work::Check { percent, every_days, .. } => {
+                damage::test(&restic, &file, *percent, *every_days).map(done)
+            }
+            Work::Repair { .. } => repair::remove_damage(&restic, &file).map(done),
+            Work::Salvage { home, .. } => repair::salvage(&restic, &file, home).map(Transfer::Done),
+            _ => {
+                let restored = self.restore(&restic, work);
+                // What a restore has stumbled over is known damage from then on.
+                if restic.has_suspects()
+                    && !matches!(restored, Err(Failure::Away(_)))
+                    && let Err(failure) = damage::check(&restic, &file, None)
+                {
+                    tracing::warn!(
+                        error = failure.into_message(),
+                        "cannot check the repository after a restore"
+                    );
+                }
+                restored.map(Transfer::Done)
+            }
+        }
+    }
+
+    fn restore(&self, restic: &Restic<'_>, work: &Work) -> Result<Report, Failure> {
+        let mut report = Report::default();
+        match work {
+            Work::Describe { from } => report.description = Some(self.describe(restic, &from.snapshot)?),
+            Work::Download { from, id, paths } => self.download(restic, &from.snapshot, id, paths)?,
+            Work::RestoreFiles { from, into, selection, keep_changed_as } => {
+                report =
+                    self.restore_files(restic, &from.snapshot, into, selection, keep_changed_as.as_deref())?;
+            }
+            Work::Fetch { from, paths } => {
+                self.replace_fetched(|tree| self.fetch_whole(restic, &from.snapshot, paths, tree))?
+            }
+            Work::FetchFiles { from, owner, path, selection } => {
+                report = self.fetch_files(restic, &from.snapshot, (owner, path), selection)?
+            }
+            Work::RestorePasswords { from, .. } => self.restore_passwords(restic, &from.snapshot)?,
+            _ => return Err(Failure::Other(format!("{} restores nothing", work.name()))),
+        }
+        Ok(report)
+    }
+
+    /// The work that needs no target.
+    fn execute_locally(&self, work: &Work, job: &Job) -> Result<Transfer, Failure> {
+        let disk = &self.volumes.disk;
+        let mut report = Report::default();
+        match work {
+            Work::Copy { instance, paths, seal } => {
+                if disk.update_backup_copy(instance, paths, seal.as_ref(), job)? == CopyResult::NoRoom {
+                    return Ok(Transfer::NoRoom);
+                }
+            }
+            Work::RemoveCopies { except } => disk.remove_copies(except).and(self.remove_kept(except))?,
+            Work::DescribeAgain { snapshot } => report.description = Some(self.describe_again(snapshot)?),
+            Work::Exchange { id, markers, taken_at } => disk.exchange_download(id, markers, taken_at)?,
+            Work::RemoveDownload => disk
+                .remove_download()
+                .and(self.remove_staging())
+                .and(self.remove_description())
+                .and(self.remove_relayed())?,
+            Work::AcceptDownload { id, paths } => self.accept_download(id, paths, job)?,
+            Work::AcceptFiles { into, keep_changed_as } => {
+                report = self.accept_files(into, keep_changed_as.as_deref(), job)?
+            }
+            _ => return Err(Failure::Other(format!("{} needs a target", work.name()))),
+        }
+        Ok(Transfer::Done(report))
+    }
+}

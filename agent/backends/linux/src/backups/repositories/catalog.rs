@@ -1,0 +1,261 @@
+//! Reads what a repository holds. That takes no lock, so it also works on a full or read-only target.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::time::Duration;
+
+use hearth_backends::BackendError;
+use hearth_backends::repositories::{MAX_ENTRIES, SavedFile};
+use hearth_backends::saved_item::{ItemLabel, SavedItem};
+use hearth_kinds::backup::FileChanges;
+use hearth_meta::Time;
+use serde::Deserialize;
+
+use super::diagnosis::Failure;
+use super::keys::TargetFiles;
+use super::restic::{Call, Line, Restic, Summary};
+use super::upload::{
+    AFTER_TAG, BACKUP_TAG, FAILED_HOOK_TAG, HELD_TAG, HOST_PREFIX, INCOMPLETE_TAG, ITEM_TAG, MACHINE_TAG,
+    UID_TAG,
+};
+
+/// The first call on a machine downloads the index of the repository.
+pub(super) const READ_TIME: Duration = Duration::from_mins(10);
+/// restic gives it to what a repair has left of a snapshot.
+const REPAIRED_TAG: &str = "repaired";
+const MARKER_FILE: &str = "marker";
+
+#[derive(Deserialize)]
+struct Snapshot {
+    id: String,
+    /// With the offset of the machine's clock.
+    time: String,
+    #[serde(default)]
+    hostname: String,
+    tags: Option<Vec<String>>,
+    parent: Option<String>,
+    /// The snapshot that it is a changed copy of.
+    original: Option<String>,
+    #[serde(default)]
+    summary: Summary,
+}
+
+/// The snapshots of Hearth in a repository.
+pub(super) struct Listing {
+    /// Oldest first.
+    pub(super) items: Vec<SavedItem>,
+    markers: Vec<Marker>,
+    /// The copies that a repair has made, by the IDs of their originals, where those still exist.
+    pub(super) repaired: BTreeMap<String, String>,
+}
+
+/// A small snapshot that says something about another one, since no tag can be added on a target that refuses deletions.
+struct Marker {
+    id: String,
+    home: String,
+    /// The ID of the other snapshot.
+    subject: String,
+    /// The snapshot that was held when the subject was saved. Without one, the subject is incomplete.
+    held: Option<String>,
+}
+
+#[derive(Deserialize)]
+pub(super) struct Node {
+    pub(super) path: String,
+    r#type: String,
+    #[serde(default)]
+    size: u64,
+    mtime: Time,
+}
+
+impl From<Node> for SavedFile {
+    fn from(node: Node) -> Self {
+        Self {
+            name: node.path.rsplit('/').next().unwrap_or_default().to_owned(),
+            is_directory: node.r#type == "dir",
+            is_special: !["dir", "file"].contains(&node.r#type.as_str()),
+            bytes: node.size,
+            modified_at: node.mtime,
+        }
+    }
+}
+
+pub(super) fn is_id(text: &str) -> bool {
+    text.len() == 64 && text.bytes().all(|digit| digit.is_ascii_hexdigit())
+}
+
+/// restic's name for a directory in the data of an item. Nothing else of a snapshot can be named with it.
+pub(super) fn data_of(snapshot: &str, path: &str) -> Result<String, BackendError> {
+    let is_name = |name: &str| !["", ".", ".."].contains(&name);
+    match is_id(snapshot) && (path.is_empty() || path.split('/').all(is_name)) {
+        true => Ok(format!("{snapshot}:/data/{path}")),
+        false => {
+            Err(BackendError::Rejected(format!("{snapshot:?} and {path:?} name no directory of a backup")))
+        }
+    }
+}
+
+impl Snapshot {
+    fn find_tag(&self, prefix: &str) -> Option<String> {
+        self.tags.iter().flatten().find_map(|tag| tag.strip_prefix(prefix)).map(str::to_owned)
+    }
+
+    fn find_home(&self) -> Option<String> {
+        self.hostname.strip_prefix(HOST_PREFIX).map(str::to_owned)
+    }
+
+    fn is_repaired(&self) -> bool {
+        self.tags.iter().flatten().any(|tag| tag == REPAIRED_TAG)
+    }
+
+    fn find_marker(&self) -> Option<Marker> {
+        let subject = self.find_tag(INCOMPLETE_TAG).or_else(|| self.find_tag(AFTER_TAG))?;
+        Some(Marker { id: self.id.clone(), home: self.find_home()?, subject, held: self.find_tag(HELD_TAG) })
+    }
+
+    fn find_label(&self) -> Option<ItemLabel> {
+        Some(ItemLabel {
+            home: self.find_home()?,
+            backup: self.find_tag(BACKUP_TAG)?,
+            item: self.find_tag(ITEM_TAG)?,
+            uid: self.find_tag(UID_TAG),
+            machine: self.find_tag(MACHINE_TAG),
+            has_failed_hook: self.find_tag(FAILED_HOOK_TAG).is_some(),
+        })
+    }
+}
+
+impl Listing {
+    pub(super) fn stale_markers(&self, home: &str) -> Vec<String> {
+        let is_absent = |id: &String| self.items.iter().all(|item| item.snapshot != *id);
+        let stale = self.markers.iter().filter(|marker| marker.home == home && is_absent(&marker.subject));
+        stale.map(|marker| marker.id.clone()).collect()
+    }
+}
+
+/// Leaves out the snapshots of other programs.
+pub(super) fn list(restic: &Restic<'_>) -> Result<Listing, Failure> {
+    let output = restic.output(&Call::new(&["snapshots", "--no-lock"]).within(READ_TIME))?;
+    let snapshots: Vec<Snapshot> = serde_json::from_slice(&output)
+        .map_err(|error| Failure::Other(format!("cannot read the list of backups: {error}")))?;
+    let markers = Vec::from_iter(snapshots.iter().filter_map(Snapshot::find_marker));
+    let incomplete = BTreeSet::from_iter(markers.iter().filter(|it| it.held.is_none()).map(|it| &it.subject));
+    let sizes = BTreeMap::from_iter(snapshots.iter().map(|it| (&it.id, it.summary.total_files_processed)));
+    let item = |snapshot: &Snapshot| {
+        let files_before = snapshot.parent.as_ref().map_or(Some(0), |parent| sizes.get(parent).copied());
+        let item = describe(snapshot.find_label()?, &snapshot.id, &snapshot.time, &snapshot.summary)?;
+        Some(SavedItem {
+            is_incomplete: item.is_incomplete || incomplete.contains(&snapshot.id) || snapshot.is_repaired(),
+            changes: files_before.map(|count| count_changes(&item, &snapshot.summary, count)),
+            ..item
+        })
+    };
+    let mut items = Vec::from_iter(snapshots.iter().filter_map(item));
+    items.sort_by_key(|item| item.time.0);
+    // A hold lasts while the newest snapshot of its item repeats it, so ending one deletes nothing.
+    let newest = BTreeMap::from_iter(items.iter().map(|it| ((&it.label.home, &it.label.item), &it.snapshot)));
+    let current = markers.iter().filter(|marker| newest.values().any(|id| **id == marker.subject));
+    let held = BTreeSet::from_iter(current.filter_map(|marker| marker.held.as_ref()));
+    items.iter_mut().for_each(|item| item.is_held = held.contains(&item.snapshot));
+    let copies = snapshots.iter().filter(|snapshot| snapshot.is_repaired());
+    let original = |copy: &Snapshot| copy.original.clone().filter(|id| sizes.contains_key(id));
+    let repaired = copies.filter_map(|copy| Some((original(copy)?, copy.id.clone()))).collect();
+    Ok(Listing { items, markers, repaired })
+}
+
+/// `time` is written as restic does, such as `2026-03-01T03:30:00+01:00`.
+pub(super) fn describe(label: ItemLabel, id: &str, time: &str, summary: &Summary) -> Option<SavedItem> {
+    let instant: hearth_meta::Timestamp = time.parse().ok()?;
+    let local: hearth_meta::Timestamp = format!("{}Z", time.get(..19)?).parse().ok()?;
+    // Its description is no file of the item.
+    let files = summary.total_files_processed.saturating_sub(1);
+    Some(SavedItem {
+        is_incomplete: label.has_failed_hook,
+        label,
+        snapshot: id.to_owned(),
+        time: Time(instant),
+        bytes: if files == 0 { 0 } else { summary.total_bytes_processed },
+        files,
+        is_damaged: false,
+        is_held: false,
+        changes: None,
+        utc_offset_seconds: (local.as_second() - instant.as_second()).try_into().ok()?,
+    })
+}
+
+/// By restic's count, in which a new owner or another disk is a change too. `files_before` includes Hearth's own files.
+pub(super) fn count_changes(item: &SavedItem, summary: &Summary, files_before: u64) -> FileChanges {
+    if item.label.item == "home" {
+        return FileChanges::default();
+    }
+    let count = |files: u64| files.try_into().unwrap_or(i64::MAX);
+    let is_first = summary.files_changed + summary.files_unmodified == 0;
+    FileChanges {
+        added: count(summary.files_new.saturating_sub(is_first.into())),
+        changed: count(summary.files_changed.saturating_sub(1)),
+        removed: count(files_before.saturating_sub(summary.files_changed + summary.files_unmodified)),
+    }
+}
+
+pub(super) fn mark_incomplete(
+    restic: &Restic<'_>,
+    files: &TargetFiles,
+    item: &SavedItem,
+) -> Result<(), Failure> {
+    let text = "The snapshot that the tag names lacks files.\n";
+    save_marker(restic, files, item, (&format!("{INCOMPLETE_TAG}{}", item.snapshot), text))
+}
+
+/// `newest` is the last snapshot of the same item.
+pub(super) fn mark_held(
+    restic: &Restic<'_>,
+    files: &TargetFiles,
+    held: &SavedItem,
+    newest: &SavedItem,
+) -> Result<(), Failure> {
+    let tags = format!("{AFTER_TAG}{},{HELD_TAG}{}", newest.snapshot, held.snapshot);
+    save_marker(
+        restic,
+        files,
+        held,
+        (&tags, "Most files have changed or vanished since the held snapshot.\n"),
+    )
+}
+
+fn save_marker(
+    restic: &Restic<'_>,
+    files: &TargetFiles,
+    item: &SavedItem,
+    (tags, text): (&str, &str),
+) -> Result<(), Failure> {
+    files.save(MARKER_FILE, text, 0o600)?;
+    let (host, tags) = (format!("--host={HOST_PREFIX}{}", item.label.home), format!("--tag={tags}"));
+    let call =
+        Call { directory: Some(&files.directory), ..Call::new(&["backup", &host, &tags, MARKER_FILE]) };
+    restic.run(&call.within(READ_TIME), |_| Ok(())).map(drop)
+}
+
+pub(super) fn browse(restic: &Restic<'_>, snapshot: &str, path: &str) -> Result<Vec<SavedFile>, Failure> {
+    let mut files = Vec::new();
+    restic.run(
+        &Call::new(&["ls", "--no-lock", &data_of(snapshot, path)?, "/"]).within(READ_TIME),
+        |line| {
+            if let Line::Text(text) = line
+                && let Ok(node) = serde_json::from_slice::<Node>(text)
+                && node.path != "/"
+                && files.len() <= MAX_ENTRIES
+            {
+                files.push(node.into());
+            }
+            Ok(())
+        },
+    )?;
+    Ok(files)
+}
+
+/// A file of Hearth's own in an item.
+pub(super) fn read(restic: &Restic<'_>, snapshot: &str, file: &str) -> Result<String, Failure> {
+    data_of(snapshot, "")?;
+    let output =
+        restic.output(&Call::new(&["dump", "--no-lock", snapshot, &format!("/{file}")]).within(READ_TIME))?;
+    String::from_utf8(output).map_err(|_| Failure::Other(format!("{file} in the backup is damaged")))
+}

@@ -1,0 +1,10 @@
+//! What all backends need: programs and their units, private files, mounts, and what the kernel says of the hardware.
+
+pub(crate) mod blocking;
+pub(crate) mod kernel;
+pub(crate) mod private_files;
+pub(crate) mod program;
+pub(crate) mod transient;
+pub(crate) mod mounts;
+pub(crate) mod hardware;
+pub(crate) mod samba;

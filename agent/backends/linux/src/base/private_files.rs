@@ -1,0 +1,58 @@
+//! Small files that only root reads, each of which is written whole or not at all.
+
+use std::fs::{self, File, OpenOptions};
+use std::io;
+use std::io::{ErrorKind, Read as _, Write as _};
+use std::os::unix::fs::OpenOptionsExt as _;
+use std::path::Path;
+
+use hearth_backends::BackendError;
+use hearth_backends::repositories::{KEY_LENGTH, format_key};
+use hearth_trees::directory::create_root;
+
+pub(crate) fn load(path: &Path) -> Result<Option<String>, BackendError> {
+    match fs::read_to_string(path) {
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
+        other => other
+            .map(Some)
+            .map_err(|error| BackendError::Unavailable(format!("cannot read {}: {error}", path.display()))),
+    }
+}
+
+/// Creates up to two directories above it. It writes nothing if the text is the same, so a full disk does not matter then.
+pub(crate) fn save(path: &Path, text: &str, mode: u32) -> Result<(), BackendError> {
+    if load(path)?.as_deref() == Some(text) {
+        return Ok(());
+    }
+    create_root(path.parent().unwrap_or(path))?;
+    let unfinished = path.with_added_extension("new");
+    let write = || {
+        let mut file =
+            OpenOptions::new().write(true).create(true).truncate(true).mode(mode).open(&unfinished)?;
+        file.write_all(text.as_bytes()).and_then(|()| file.sync_all())?;
+        fs::rename(&unfinished, path)?;
+        path.ancestors().skip(1).take(3).try_for_each(|directory| File::open(directory)?.sync_all())
+    };
+    write().map_err(|error| BackendError::Failed(format!("cannot write {}: {error}", path.display())))
+}
+
+pub(crate) fn remove(path: &Path) -> Result<(), BackendError> {
+    match fs::remove_file(path) {
+        Err(error) if error.kind() != ErrorKind::NotFound => {
+            Err(BackendError::Failed(format!("cannot remove {}: {error}", path.display())))
+        }
+        _ => Ok(()),
+    }
+}
+
+/// A new random UUID.
+pub(crate) fn random_id() -> Result<String, BackendError> {
+    let text = load(Path::new("/proc/sys/kernel/random/uuid"))?;
+    text.map(|it| it.trim().to_owned())
+        .ok_or_else(|| BackendError::Unavailable("/proc is not mounted".into()))
+}
+
+pub(crate) fn generate_key() -> io::Result<String> {
+    let mut random = [0; KEY_LENGTH];
+    File::open("/dev/urandom")?.read_exact(&mut random).map(|()| format_key(random))
+}

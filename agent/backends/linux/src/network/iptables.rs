@@ -1,0 +1,77 @@
+//! Hearth's chains of iptables, to which `PREROUTING` of the table `mangle` or `nat` leads.
+
+use std::fmt;
+use std::path::Path;
+
+use hearth_backends::BackendError;
+
+use crate::base::program;
+
+pub(crate) const IPV4: &str = "iptables";
+pub(crate) const IPV6: &str = "ip6tables";
+/// The name of a chain has at most 28 characters.
+const MAX_PREFIX_LENGTH: usize = 23;
+
+/// Displayed as its name.
+#[derive(Clone, Debug)]
+pub(crate) struct Chain {
+    name: String,
+    table: &'static str,
+}
+
+impl Chain {
+    /// `purpose` has at most four letters.
+    pub(crate) fn new(name_prefix: &str, purpose: &str) -> Self {
+        Self { name: format!("{name_prefix:.MAX_PREFIX_LENGTH$}-{purpose}"), table: "mangle" }
+    }
+
+    pub(crate) fn in_nat_table(self) -> Self {
+        Self { table: "nat", ..self }
+    }
+
+    pub(crate) fn jump(&self) -> String {
+        format!("-A PREROUTING -j {self}")
+    }
+
+    /// The jump and the rules, each with whether a packet has matched it.
+    pub(crate) fn load(&self, tool: &str) -> Result<Vec<(String, bool)>, BackendError> {
+        let listing = program::run(&[tool, "-w", "-t", self.table, "-S", "-v"], "")?;
+        let parse = |line: &str| {
+            let mut words: Vec<&str> = line.split_whitespace().collect();
+            let counters = words.iter().position(|word| *word == "-c").filter(|at| at + 3 <= words.len())?;
+            let has_matched = words.drain(counters..counters + 3).nth(1) != Some("0");
+            Some((words.join(" "), has_matched))
+        };
+        let (jump, start) = (self.jump(), format!("-A {self} "));
+        Ok(listing
+            .lines()
+            .filter_map(parse)
+            .filter(|(rule, _)| *rule == jump || rule.starts_with(&start))
+            .collect())
+    }
+
+    /// Writes the rules, of which the first is the jump, in one transaction. Without any, the chain is removed.
+    pub(crate) fn replace(&self, tool: &str, rules: &[String]) -> Result<(), BackendError> {
+        let jumps = self.load(tool)?.into_iter().filter(|(rule, _)| *rule == self.jump());
+        // Declaring the chain creates or empties it.
+        let mut lines = vec![format!("*{}", self.table), format!(":{self} - [0:0]")];
+        lines.extend(jumps.map(|(rule, _)| rule.replacen("-A", "-D", 1)));
+        match rules.split_first() {
+            Some((jump, rules)) => lines.extend([&[jump.replacen("-A", "-I", 1)], rules].concat()),
+            None => lines.push(format!("-X {self}")),
+        }
+        let input = format!("{}\nCOMMIT\n", lines.join("\n"));
+        program::run(&[&format!("{tool}-restore"), "-w", "--noflush"], &input).map(drop)
+    }
+}
+
+impl fmt::Display for Chain {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(&self.name)
+    }
+}
+
+/// The program for each version of IP that the machine has.
+pub(crate) fn tools() -> impl Iterator<Item = &'static str> {
+    [IPV4].into_iter().chain(Path::new("/proc/net/if_inet6").exists().then_some(IPV6))
+}

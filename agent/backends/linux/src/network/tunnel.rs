@@ -1,0 +1,197 @@
+//! [`Tunnel`] with the kernel's WireGuard, or else with `wireguard-go`.
+//!
+//! `resolver` answers DNS in the tunnel, and `rules` keeps peers from everything else. The tunnel carries only IPv4,
+//! since WireGuard drops packets from addresses that it has not given to the peer.
+
+use std::collections::BTreeMap;
+use std::net::Ipv4Addr;
+use std::path::PathBuf;
+use std::sync::{Arc, Mutex, PoisonError};
+
+use async_trait::async_trait;
+use hearth_backends::tunnel::{ObservedTunnel, Peer, TunnelRules, TunnelSettings};
+use hearth_backends::{BackendError, Tunnel};
+use hearth_meta::{Time, Timestamp};
+use serde_json::Value;
+
+use crate::base::blocking::run_blocking;
+use crate::base::{private_files, program};
+
+pub mod client;
+mod resolver;
+mod rules;
+
+/// Also fits mobile networks, and IPv4 inside a provider's IPv6.
+const MTU: &str = "1280";
+const MAX_NAME_LENGTH: usize = 15;
+
+/// The lock keeps the controllers of the interface and of its peers apart.
+#[derive(Clone)]
+pub struct LinuxTunnel(Arc<Mutex<Interface>>);
+
+struct Interface {
+    name: String,
+    key_file: PathBuf,
+    filter: rules::Filter,
+}
+
+impl LinuxTunnel {
+    /// `name_prefix` keeps the tunnels of several servers on one machine apart.
+    pub fn new(name_prefix: &str, key_file: PathBuf) -> Self {
+        let name: String = format!("wg-{name_prefix}").chars().take(MAX_NAME_LENGTH).collect();
+        Self(Arc::new(Mutex::new(Interface { filter: rules::Filter::new(&name), name, key_file })))
+    }
+
+    async fn with<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&mut Interface) -> Result<T, BackendError> + Send + 'static,
+    ) -> Result<T, BackendError> {
+        let interface = self.0.clone();
+        run_blocking(move || work(&mut interface.lock().unwrap_or_else(PoisonError::into_inner))).await
+    }
+}
+
+/// Reads a line of `wg show NAME dump` after the first.
+fn parse_peer(line: &str) -> Option<(String, Peer)> {
+    let [key, _, _, addresses, handshake, ..] = Vec::from_iter(line.split('\t'))[..] else { return None };
+    let address = addresses.strip_suffix("/32").and_then(|address| address.parse().ok());
+    let seconds = handshake.parse().ok().filter(|seconds| *seconds > 0);
+    let last_handshake = seconds.and_then(|seconds| Timestamp::from_second(seconds).ok()).map(Time);
+    Some((key.to_owned(), Peer { address, last_handshake }))
+}
+
+impl Interface {
+    /// As `ip` describes it.
+    fn find(&self) -> Result<Option<Value>, BackendError> {
+        let command = ["ip", "-json", "address", "show", "dev", &self.name];
+        let output = program::output(&command, "")?;
+        match serde_json::from_slice::<[Value; 1]>(&output.stdout) {
+            Ok([link]) => Ok(Some(link)),
+            Err(_) if String::from_utf8_lossy(&output.stderr).contains("does not exist") => Ok(None),
+            Err(_) => Err(program::failure(&command, &output)),
+        }
+    }
+
+    fn inspect(&self) -> Result<Option<ObservedTunnel>, BackendError> {
+        let Some(link) = self.find()? else { return Ok(None) };
+        let dump = program::run(&["wg", "show", &self.name, "dump"], "")?;
+        let mut own = dump.lines().next().unwrap_or_default().split('\t').skip(1);
+        let (public_key, port) =
+            (own.next().filter(|key| *key != "(none)"), own.next().and_then(|it| it.parse().ok()));
+        let is_up = link["flags"].as_array().is_some_and(|flags| flags.contains(&"UP".into()));
+        let settings =
+            port.and_then(|port| resolver::find(&self.name, port)).filter(|_| is_up && public_key.is_some());
+        Ok(Some(ObservedTunnel {
+            settings: settings.filter(|settings| has_only(&link, settings.address)),
+            public_key: public_key.map(str::to_owned),
+            peers: dump.lines().skip(1).filter_map(parse_peer).collect(),
+        }))
+    }
+
+    fn ensure_key(&self) -> Result<String, BackendError> {
+        let key =
+            private_files::load(&self.key_file)?.map_or_else(|| program::run(&["wg", "genkey"], ""), Ok)?;
+        private_files::save(&self.key_file, &key, 0o600).map(|()| key)
+    }
+
+    fn start(&self, settings: &TunnelSettings) -> Result<(), BackendError> {
+        program::require("wg", "wireguard-tools")?;
+        program::require("dnsmasq", "dnsmasq-base")?;
+        let (name, ip) = (self.name.as_str(), |words: &[&str]| program::run(&[&["ip"], words].concat(), ""));
+        let link = self.find()?;
+        if link.is_none() && ip(&["link", "add", "dev", name, "type", "wireguard"]).is_err() {
+            program::require("wireguard-go", "wireguard-go")?;
+            program::run(&["wireguard-go", name], "")?;
+        }
+        let port = settings.port.to_string();
+        program::run(
+            &["wg", "set", name, "listen-port", &port, "private-key", "/dev/stdin"],
+            &self.ensure_key()?,
+        )?;
+        if !link.is_some_and(|link| has_only(&link, settings.address)) {
+            ip(&["-4", "address", "flush", "dev", name])?;
+            ip(&["address", "add", &format!("{}/24", settings.address), "dev", name])?;
+        }
+        ip(&["link", "set", "dev", name, "mtu", MTU, "up"])?;
+        resolver::start(name, settings)
+    }
+
+    /// `wireguard-go` ends with its interface.
+    fn stop(&mut self) -> Result<(), BackendError> {
+        resolver::stop(&self.name)?;
+        if self.find()?.is_none() {
+            return Ok(());
+        }
+        program::run(&["ip", "link", "delete", "dev", &self.name], "")?;
+        // Rules that are left apply to nothing.
+        drop(self.filter.write(None));
+        Ok(())
+    }
+
+    fn set_peers<'a>(
+        &self,
+        peers: impl Iterator<Item = (&'a String, Option<Ipv4Addr>)>,
+    ) -> Result<(), BackendError> {
+        let words = |(key, address): (&String, Option<Ipv4Addr>)| match address {
+            Some(address) => vec!["peer".into(), key.clone(), "allowed-ips".into(), format!("{address}/32")],
+            None => vec!["peer".into(), key.clone(), "remove".into()],
+        };
+        let words = Vec::from_iter(peers.flat_map(words));
+        let command = ["wg", "set", &self.name].into_iter().chain(words.iter().map(String::as_str));
+        if words.is_empty() { Ok(()) } else { program::run(&Vec::from_iter(command), "").map(drop) }
+    }
+
+    fn write_peers(
+        &mut self,
+        peers: &BTreeMap<String, Ipv4Addr>,
+        rules: &TunnelRules,
+    ) -> Result<(), BackendError> {
+        let observed =
+            self.inspect()?.ok_or_else(|| BackendError::NotFound("there is no tunnel".into()))?.peers;
+        self.set_peers(observed.keys().filter(|key| !peers.contains_key(*key)).map(|key| (key, None)))?;
+        if let Err(error) = self.filter.write(Some(rules)) {
+            return self.set_peers(observed.keys().map(|key| (key, None))).and(Err(error));
+        }
+        // Setting the addresses of a connected peer again would lose some of its packets.
+        let changed = peers.iter().map(|(key, address)| (key, Some(*address)));
+        self.set_peers(
+            changed.filter(|(key, address)| observed.get(*key).is_none_or(|it| it.address != *address)),
+        )
+    }
+}
+
+fn has_only(link: &Value, address: Ipv4Addr) -> bool {
+    let all = link["addr_info"].as_array().into_iter().flatten().filter(|it| it["family"] == "inet");
+    all.map(|it| (it["local"].as_str(), it["prefixlen"].as_u64()))
+        .eq([(Some(&*address.to_string()), Some(24))])
+}
+
+#[async_trait]
+impl Tunnel for LinuxTunnel {
+    async fn inspect(&self) -> Result<Option<ObservedTunnel>, BackendError> {
+        self.with(|interface| interface.inspect()).await
+    }
+
+    async fn start(&self, settings: &TunnelSettings) -> Result<(), BackendError> {
+        let settings = settings.clone();
+        self.with(move |interface| interface.start(&settings)).await
+    }
+
+    async fn stop(&self) -> Result<(), BackendError> {
+        self.with(Interface::stop).await
+    }
+
+    async fn has_rules(&self, rules: &TunnelRules) -> Result<bool, BackendError> {
+        let rules = rules.clone();
+        self.with(move |interface| Ok(interface.filter.has(&rules))).await
+    }
+
+    async fn write_peers(
+        &self,
+        peers: &BTreeMap<String, Ipv4Addr>,
+        rules: &TunnelRules,
+    ) -> Result<(), BackendError> {
+        let (peers, rules) = (peers.clone(), rules.clone());
+        self.with(move |interface| interface.write_peers(&peers, &rules)).await
+    }
+}

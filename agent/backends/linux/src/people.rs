@@ -1,0 +1,5 @@
+//! What people have on the machine: their accounts, their shares in Samba, and the files in those.
+
+pub(crate) mod accounts;
+pub(crate) mod files;
+pub mod shares;

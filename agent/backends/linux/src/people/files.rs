@@ -1,0 +1,123 @@
+//! [`Files`] and [`FileChanges`] on this machine.
+//!
+//! This runs as root in directories that people and apps change meanwhile. So each name is opened from the open directory
+//! above it, no link is followed, and no mount is entered.
+
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use hearth_backends::file_systems::Space;
+use hearth_backends::files::{Block, FileInfo, FilePath, FileRef, Listing, Page, SearchResult};
+use hearth_backends::{BackendError, FileChanges, Files};
+use tokio::sync::Semaphore;
+
+use crate::base::blocking::run_blocking;
+use crate::storage::folders::LinuxFolders;
+
+mod change;
+mod copy;
+mod read;
+mod top;
+
+pub(crate) use change::remove_abandoned;
+use top::Top;
+
+/// The agent has few threads, and a sign-in must find one while a disk hangs.
+const MAX_CALLS: usize = 4;
+const MAX_SLOW_CALLS: usize = 2;
+
+pub struct LinuxFiles {
+    folders: LinuxFolders,
+    calls: Arc<Semaphore>,
+    /// For those that walk through a tree.
+    slow_calls: Arc<Semaphore>,
+    searches: Arc<Semaphore>,
+}
+
+impl LinuxFiles {
+    pub fn new(folders: LinuxFolders) -> Self {
+        let [calls, slow_calls, searches] =
+            [MAX_CALLS, MAX_SLOW_CALLS, 1].map(|count| Arc::new(Semaphore::new(count)));
+        Self { folders, calls, slow_calls, searches }
+    }
+
+    async fn run<T: Send + 'static>(
+        &self,
+        slots: &Arc<Semaphore>,
+        at: &FileRef,
+        work: impl FnOnce(&Top, &FilePath) -> Result<T, BackendError> + Send + 'static,
+    ) -> Result<T, BackendError> {
+        let (folders, at, slot) = (self.folders.clone(), at.clone(), slots.clone().acquire_owned().await);
+        run_blocking(move || {
+            let _slot = slot;
+            work(&Top::open(&folders, &at)?, &at.path)
+        })
+        .await
+    }
+}
+
+#[async_trait]
+impl Files for LinuxFiles {
+    async fn list(&self, at: &FileRef, page: Page) -> Result<Option<Listing>, BackendError> {
+        self.run(&self.calls, at, move |top, path| read::list(top, path, page)).await
+    }
+
+    async fn search(&self, at: &FileRef, text: &str) -> Result<SearchResult, BackendError> {
+        let text = text.to_owned();
+        self.run(&self.searches, at, move |top, path| read::search(top, path, &text)).await
+    }
+
+    async fn inspect(&self, at: &FileRef) -> Result<Option<FileInfo>, BackendError> {
+        self.run(&self.calls, at, read::inspect).await
+    }
+
+    async fn read(&self, block: &Block) -> Result<Vec<u8>, BackendError> {
+        let owned = block.clone();
+        self.run(&self.calls, &block.file, move |top, _| read::read(top, &owned)).await
+    }
+
+    async fn shared_space(&self, at: &FileRef) -> Result<Space, BackendError> {
+        self.run(&self.calls, at, |top, _| top.space()).await
+    }
+}
+
+#[async_trait]
+impl FileChanges for LinuxFiles {
+    async fn create_directory(&self, at: &FileRef) -> Result<(), BackendError> {
+        self.run(&self.calls, at, |top, path| change::create_directory(top, path).map(drop)).await
+    }
+
+    async fn write(&self, at: &FileRef, offset: u64, bytes: Vec<u8>) -> Result<(), BackendError> {
+        self.run(&self.calls, at, move |top, path| change::write(top, path, offset, &bytes)).await
+    }
+
+    async fn flush(&self, upload: &FileRef) -> Result<(), BackendError> {
+        self.run(&self.calls, upload, change::flush).await
+    }
+
+    async fn finish(&self, upload: &FileRef, to: &FilePath, modified: i64) -> Result<(), BackendError> {
+        let to = to.clone();
+        self.run(&self.calls, upload, move |top, path| change::finish(top, path, &to, modified)).await
+    }
+
+    async fn rename(&self, from: &FileRef, to: &FilePath) -> Result<(), BackendError> {
+        let to = to.clone();
+        self.run(&self.calls, from, move |top, path| change::rename(top, path, &to)).await
+    }
+
+    async fn copy(&self, from: &FileRef, to: &FileRef) -> Result<u64, BackendError> {
+        let (folders, to) = (self.folders.clone(), to.clone());
+        let copy =
+            move |top: &Top, path: &FilePath| copy::copy((top, path), (&Top::open(&folders, &to)?, &to.path));
+        self.run(&self.slow_calls, from, copy).await
+    }
+
+    async fn remove(&self, at: &FileRef) -> Result<(), BackendError> {
+        let is_tree = self.inspect(at).await?.is_some_and(|it| it.is_directory);
+        self.run(if is_tree { &self.slow_calls } else { &self.calls }, at, change::remove).await
+    }
+
+    async fn remove_if_empty(&self, at: &FileRef) -> Result<(), BackendError> {
+        self.run(&self.calls, at, change::remove_if_empty).await
+    }
+}

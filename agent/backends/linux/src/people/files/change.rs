@@ -1,0 +1,163 @@
+//! Creates, writes, renames and removes files.
+
+use std::ffi::{CStr, CString};
+use std::num::NonZeroU64;
+use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
+use std::os::unix::fs::FileExt as _;
+use std::time::{Duration, SystemTime, UNIX_EPOCH};
+
+use hearth_backends::BackendError;
+use hearth_backends::files::{FilePath, TRASH, UPLOADS, changed_meanwhile, check_upload, name_taken};
+use hearth_trees::directory::Directory;
+use hearth_trees::live;
+use rustix::fs::{
+    Advice, AtFlags, FileType, Gid, Mode, OFlags, RenameFlags, Stat, Timespec, Timestamps, UTIME_NOW,
+    UTIME_OMIT, Uid,
+};
+use rustix::io::Errno;
+
+use super::top::{FileResultExt as _, Top, open_file, stat_entry};
+
+/// An upload that has not grown for so long is removed.
+const ABANDONED_AFTER: Duration = Duration::from_hours(7 * 24);
+
+/// Gives a new file or directory the owner and the mode of `parent`. exFAT has neither, so failures do not count.
+pub(super) fn inherit(new: impl AsFd, parent: &Stat, kind: FileType) {
+    let _ = rustix::fs::fchown(&new, Some(Uid::from_raw(parent.st_uid)), Some(Gid::from_raw(parent.st_gid)));
+    let kept = if kind == FileType::Directory { 0o2777 } else { 0o666 };
+    let _ = rustix::fs::fchmod(&new, Mode::from_raw_mode(parent.st_mode & kept));
+}
+
+pub(super) fn set_modified(file: impl AsFd, seconds: i64) -> Result<(), Errno> {
+    let time = Timespec { tv_sec: seconds, tv_nsec: 0 };
+    rustix::fs::futimens(file, &Timestamps { last_access: time, last_modification: time })
+}
+
+pub(super) fn create_directory(top: &Top, path: &FilePath) -> Result<OwnedFd, BackendError> {
+    if let Some(directory) = top.find_directory(path)? {
+        return Ok(directory);
+    }
+    let (parent, name) = (create_directory(top, &path.parent().ok_or_else(|| name_taken(""))?)?, path.name());
+    let is_new = match rustix::fs::mkdirat(&parent, name, Mode::RWXU) {
+        Err(Errno::EXIST) => false,
+        other => other.map(|()| true).about(name)?,
+    };
+    let directory = live::enter(&parent, name).about(name)?.ok_or_else(|| name_taken(name))?;
+    // Only root enters the bin and the uploads.
+    if is_new && ![TRASH, UPLOADS].contains(&path.as_str()) {
+        match path.below(&FilePath::trash()) {
+            // As Samba creates them, which is how the bin's upkeep recognizes them.
+            Some(_) => drop(rustix::fs::fchmod(&directory, Mode::from_raw_mode(0o777))),
+            None => inherit(&directory, &rustix::fs::fstat(&parent).about(name)?, FileType::Directory),
+        }
+        rustix::fs::fsync(&parent).about(name)?;
+    }
+    Ok(directory)
+}
+
+pub(super) fn write(top: &Top, path: &FilePath, offset: u64, bytes: &[u8]) -> Result<(), BackendError> {
+    check_upload(path)?;
+    let uploads = create_directory(top, &FilePath::uploads())?;
+    let flags = if offset == 0 { OFlags::WRONLY | OFlags::CREATE } else { OFlags::WRONLY };
+    let (file, stat) = match open_file(&uploads, path.name(), flags) {
+        Err(Errno::NOENT) => return Err(changed_meanwhile(path)),
+        other => other.about("the upload")?,
+    };
+    // A second name would be that of a file outside the uploads.
+    if offset > stat.st_size.unsigned_abs() || stat.st_nlink > 1 {
+        return Err(changed_meanwhile(path));
+    }
+    file.write_all_at(bytes, offset).about("the upload")?;
+    // This starts the writing to the disk, so that the end of a large upload need not wait for all of it.
+    let _ = rustix::fs::fadvise(&file, offset, NonZeroU64::new(bytes.len() as u64), Advice::DontNeed);
+    Ok(())
+}
+
+pub(super) fn flush(top: &Top, upload: &FilePath) -> Result<(), BackendError> {
+    check_upload(upload)?;
+    let (file, _) = open_file(top.open_parent(upload)?, upload.name(), OFlags::WRONLY).about("the upload")?;
+    file.sync_data().about("the upload")?;
+    // Only pages that are on the disk can be freed. A film must not push the data of apps out of the cache.
+    let _ = rustix::fs::fadvise(&file, 0, None, Advice::DontNeed);
+    Ok(())
+}
+
+pub(super) fn finish(top: &Top, upload: &FilePath, to: &FilePath, modified: i64) -> Result<(), BackendError> {
+    check_upload(upload)?;
+    let (uploads, parent, name) = (top.open_parent(upload)?, top.open_parent(to)?, to.name());
+    let (file, stat) = open_file(&uploads, upload.name(), OFlags::WRONLY).about(name)?;
+    if stat.st_nlink > 1 {
+        return Err(changed_meanwhile(to));
+    }
+    inherit(&file, &rustix::fs::fstat(&parent).about(name)?, FileType::RegularFile);
+    set_modified(&file, modified).about(name)?;
+    file.sync_all().about(name)?;
+    move_entry((&uploads, upload.name()), (&parent, name))
+}
+
+pub(super) fn rename(top: &Top, from: &FilePath, to: &FilePath) -> Result<(), BackendError> {
+    let (source, target) = (top.open_parent(from)?, top.open_parent(to)?);
+    if to.below(&FilePath::trash()).is_some() {
+        // The bin keeps each file by its own times, which moving its directory would leave as they were.
+        let [now, unchanged] = [UTIME_NOW, UTIME_OMIT].map(|tv_nsec| Timespec { tv_sec: 0, tv_nsec });
+        let times = Timestamps { last_access: now, last_modification: unchanged };
+        let touch = &mut |parent: BorrowedFd<'_>, name: &CStr| {
+            match rustix::fs::utimensat(parent, name, &times, AtFlags::SYMLINK_NOFOLLOW) {
+                // An immutable file cannot be removed from the bin either.
+                Err(Errno::NOENT | Errno::PERM) => Ok(()),
+                other => other,
+            }
+        };
+        live::visit(source.as_fd(), &c_name(from), 0, touch).about(from.name())?;
+    }
+    move_entry((&source, from.name()), (&target, to.name()))
+}
+
+pub(super) fn c_name(path: &FilePath) -> CString {
+    CString::new(path.name()).unwrap_or_default()
+}
+
+/// Renames durably, and never replaces.
+pub(super) fn move_entry(
+    (from, old): (&OwnedFd, &str),
+    (to, new): (&OwnedFd, &str),
+) -> Result<(), BackendError> {
+    let renamed = match rustix::fs::renameat_with(from, old, to, new, RenameFlags::NOREPLACE) {
+        // mergerfs and NFS lack the flag.
+        Err(Errno::INVAL) if stat_entry(to, new).about(new)?.is_some() => Err(Errno::EXIST),
+        Err(Errno::INVAL) => rustix::fs::renameat(from, old, to, new),
+        other => other,
+    };
+    renamed.about(if renamed == Err(Errno::NOENT) { old } else { new })?;
+    rustix::fs::fsync(to).about(new)
+}
+
+pub(super) fn remove(top: &Top, path: &FilePath) -> Result<(), BackendError> {
+    match top.open_parent(path) {
+        Err(BackendError::NotFound(_)) => Ok(()),
+        parent => Directory::from_open(parent?, "".into()).delete(path.name()),
+    }
+}
+
+pub(super) fn remove_if_empty(top: &Top, path: &FilePath) -> Result<(), BackendError> {
+    match rustix::fs::unlinkat(top.open_parent(path)?, path.name(), AtFlags::REMOVEDIR) {
+        Err(Errno::NOTEMPTY | Errno::EXIST | Errno::NOENT | Errno::NOTDIR) => Ok(()),
+        other => other.about(path.name()),
+    }
+}
+
+/// Removes the uploads and copies in a shared directory that nobody continues.
+pub(crate) fn remove_abandoned(share: BorrowedFd<'_>, now: SystemTime) -> Result<(), BackendError> {
+    let Some(uploads) = live::enter(share, UPLOADS).about(UPLOADS)? else { return Ok(()) };
+    let uploads = Directory::from_open(uploads, UPLOADS.into());
+    let limit = now.duration_since(UNIX_EPOCH + ABANDONED_AFTER).unwrap_or_default().as_secs().cast_signed();
+    for entry in uploads.entries()? {
+        let stat = stat_entry(uploads.fd(), &entry.name).about(UPLOADS)?;
+        if let Ok(name) = entry.name.to_str()
+            && stat.is_some_and(|stat| stat.st_ctime < limit)
+        {
+            uploads.delete(name)?;
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,111 @@
+//! [`Top`]: the open top of a shared directory, from which every path is followed.
+
+use std::fs::File;
+use std::os::fd::{AsFd, OwnedFd};
+
+use hearth_backends::BackendError;
+use hearth_backends::file_systems::Space;
+use hearth_backends::files::{DISK_FULL, FilePath, FileRef, name_taken, not_available, not_found};
+use hearth_backends::folders::SHARE_MOUNT_PREFIX;
+use hearth_trees::directory::Directory;
+use hearth_trees::live;
+use rustix::fs::{AtFlags, FileType, Mode, OFlags, Stat};
+use rustix::io::Errno;
+
+use crate::base::transient::host_path;
+use crate::storage::file_systems::space_of;
+use crate::storage::folders::LinuxFolders;
+
+pub(super) struct Top {
+    directory: Directory,
+    /// Keeps a move to another disk from switching during the call.
+    _lock: Option<Directory>,
+}
+
+impl Top {
+    pub(super) fn open(folders: &LinuxFolders, at: &FileRef) -> Result<Self, BackendError> {
+        crate::storage::folders::check_names(&at.folder)?;
+        if at.subfolder.contains('/') {
+            return Err(BackendError::Rejected("a subfolder is one name".into()));
+        }
+        let lock = at.folder.path.is_none().then(|| folders.open_for_backup(&at.folder)).transpose();
+        let lock = lock.map_err(|_| not_available())?;
+        let path = host_path(&folders.mounts.path(&format!("{SHARE_MOUNT_PREFIX}{}", at.mount_name())));
+        let directory = Directory::open_root(&path).map_err(|_| not_available())?;
+        // A mount point on which nothing is mounted is an empty directory of the tmpfs above.
+        let above = path.parent().and_then(|above| rustix::fs::stat(above).ok()).ok_or_else(not_available)?;
+        match directory.stat()?.st_dev == above.st_dev {
+            true => Err(not_available()),
+            false => Ok(Self { directory, _lock: lock }),
+        }
+    }
+
+    pub(super) fn space(&self) -> Result<Space, BackendError> {
+        Ok(space_of(&rustix::fs::fstatvfs(self.directory.fd()).about("the folder")?))
+    }
+
+    /// `None` if it is absent or no directory.
+    pub(super) fn find_directory(&self, path: &FilePath) -> Result<Option<OwnedFd>, BackendError> {
+        let path_or_top = if path.as_str().is_empty() { "." } else { path.as_str() };
+        live::enter(self.directory.fd(), path_or_top).about(path.name())
+    }
+
+    pub(super) fn open_directory(&self, path: &FilePath) -> Result<OwnedFd, BackendError> {
+        self.find_directory(path)?.ok_or_else(|| not_found(path))
+    }
+
+    pub(super) fn open_parent(&self, path: &FilePath) -> Result<OwnedFd, BackendError> {
+        let parent =
+            path.parent().ok_or_else(|| BackendError::Rejected("name something in the folder".into()))?;
+        self.open_directory(&parent)
+    }
+}
+
+pub(super) fn stat_entry(parent: impl AsFd, name: impl rustix::path::Arg) -> Result<Option<Stat>, Errno> {
+    match rustix::fs::statat(parent, name, AtFlags::SYMLINK_NOFOLLOW) {
+        Err(Errno::NOENT) => Ok(None),
+        other => other.map(Some),
+    }
+}
+
+/// Opens a regular file. Anything else counts as absent.
+pub(super) fn open_file(
+    parent: impl AsFd,
+    name: impl rustix::path::Arg,
+    flags: OFlags,
+) -> Result<(File, Stat), Errno> {
+    // Opening a named pipe would wait for its other end. The mount has no devices.
+    let flags = flags | OFlags::NOFOLLOW | OFlags::NONBLOCK | OFlags::CLOEXEC;
+    let mode = if flags.contains(OFlags::CREATE) { Mode::RUSR | Mode::WUSR } else { Mode::empty() };
+    let file = rustix::fs::openat2(parent, name, flags, mode, live::STAY_INSIDE)?;
+    let stat = rustix::fs::fstat(&file)?;
+    let is_regular = FileType::from_raw_mode(stat.st_mode) == FileType::RegularFile;
+    if is_regular { Ok((file.into(), stat)) } else { Err(Errno::NOENT) }
+}
+
+/// Members read these errors, so they name no path of the machine.
+pub(super) trait FileResultExt<T> {
+    fn about(self, name: &str) -> Result<T, BackendError>;
+}
+
+impl<T, E: Into<std::io::Error>> FileResultExt<T> for Result<T, E> {
+    fn about(self, name: &str) -> Result<T, BackendError> {
+        self.map_err(Into::into).map_err(|error| match Errno::from_io_error(&error) {
+            Some(Errno::NOENT | Errno::LOOP | Errno::NOTDIR | Errno::NXIO) => {
+                BackendError::NotFound(format!("{name:?} does not exist"))
+            }
+            Some(Errno::EXIST | Errno::NOTEMPTY | Errno::ISDIR) => name_taken(name),
+            Some(Errno::NOSPC | Errno::DQUOT) => BackendError::Failed(DISK_FULL.into()),
+            Some(Errno::INVAL | Errno::NAMETOOLONG | Errno::ILSEQ) => BackendError::Rejected(format!(
+                "this disk cannot store {name:?} there; choose another name or place"
+            )),
+            Some(Errno::FBIG) => {
+                BackendError::Rejected(format!("{name:?} is too large for the file system of this disk"))
+            }
+            Some(Errno::PERM | Errno::ACCESS | Errno::ROFS | Errno::XDEV) => {
+                BackendError::Rejected(format!("the disk does not allow this for {name:?}: {error}"))
+            }
+            _ => BackendError::Unavailable(format!("the disk failed at {name:?}: {error}")),
+        })
+    }
+}

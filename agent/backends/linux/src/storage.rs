@@ -1,0 +1,13 @@
+//! Where data is kept: the data directories of apps, people's folders, the disks below both, and moves between disks.
+
+pub mod data_disk;
+pub(crate) mod disks;
+pub(crate) mod place;
+pub(crate) mod id_map;
+pub(crate) mod folders;
+pub mod volumes;
+pub mod remapping;
+pub(crate) mod file_systems;
+pub mod disk_usage;
+pub(crate) mod moves;
+pub(crate) mod originals;

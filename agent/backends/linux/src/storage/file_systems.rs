@@ -1,0 +1,156 @@
+//! [`FileSystems`] of this machine.
+//!
+//! `/proc/PID/root` shows the files of a container as its process sees them. So the device and inode of each mount can be
+//! compared with what exists at its path on the host.
+
+use std::collections::BTreeMap;
+use std::os::fd::OwnedFd;
+use std::sync::{Mutex, PoisonError};
+use std::time::{Duration, Instant};
+
+use async_trait::async_trait;
+use hearth_backends::containers::{BindMount, ObservedContainer};
+use hearth_backends::file_systems::Space;
+use hearth_backends::{BackendError, FileSystems};
+use rustix::fs::{Mode, OFlags, ResolveFlags, StatVfs};
+use rustix::io::Errno;
+
+use crate::base::blocking::run_blocking;
+use crate::storage::remapping::bindfs;
+use crate::storage::remapping::devices::is_lost;
+
+#[derive(Clone, Copy, Debug, Default)]
+pub struct LinuxFileSystems;
+
+#[async_trait]
+impl FileSystems for LinuxFileSystems {
+    async fn space(&self, host_path: &str) -> Result<Space, BackendError> {
+        let path = host_path.to_owned();
+        run_blocking(move || {
+            let found = statvfs_unless_hanging(&path)
+                .map_err(|errno| unavailable("read the free space of", &path, errno))?;
+            Ok(space_of(&found))
+        })
+        .await
+    }
+
+    async fn replaced_mounts(&self, container: &ObservedContainer) -> Result<Vec<String>, BackendError> {
+        let Some(pid) = container.state.pid else { return Ok(Vec::new()) };
+        let (id, mounts, devices) =
+            (container.id.clone(), container.mounts.clone(), container.devices.clone());
+        run_blocking(move || {
+            let root = open_root(pid, &id)?;
+            let replaced = mounts.into_iter().filter(|mount| is_replaced(&root, mount));
+            let lost = devices.into_iter().filter(|device| is_lost(&root, device.as_ref()));
+            let paths = replaced.map(|mount| mount.path).chain(lost).collect();
+            // A container that has exited meanwhile has lost all its mounts.
+            open_root(pid, &id).map(|_| paths)
+        })
+        .await
+    }
+}
+
+pub(crate) fn space_of(found: &StatVfs) -> Space {
+    // Without free inodes no file can be created. File systems without a limit report 0 of 0.
+    let has_inodes = found.f_files == 0 || found.f_favail > 0;
+    let free_blocks = if has_inodes { found.f_bavail } else { 0 };
+    Space {
+        free_bytes: free_blocks.saturating_mul(found.f_frsize),
+        total_bytes: found.f_blocks.saturating_mul(found.f_frsize),
+    }
+}
+
+/// A dead network share never answers. Each further question about it would take another thread for ever.
+fn statvfs_unless_hanging(path: &str) -> Result<StatVfs, Errno> {
+    static ASKED_AT: Mutex<BTreeMap<String, Instant>> = Mutex::new(BTreeMap::new());
+    let asked_at = || ASKED_AT.lock().unwrap_or_else(PoisonError::into_inner);
+    if asked_at().entry(path.to_owned()).or_insert_with(Instant::now).elapsed() > Duration::from_secs(30) {
+        return Err(Errno::TIMEDOUT);
+    }
+    let found = rustix::fs::statvfs(path);
+    asked_at().remove(path);
+    found
+}
+
+/// Opens the root directory of a container's process.
+fn open_root(pid: i32, container_id: &str) -> Result<OwnedFd, BackendError> {
+    let path = format!("/proc/{pid}/root");
+    let flags = OFlags::PATH | OFlags::DIRECTORY | OFlags::CLOEXEC;
+    let root =
+        rustix::fs::open(&path, flags, Mode::empty()).map_err(|errno| unavailable("open", &path, errno))?;
+    // The number may belong to another process: the container has exited meanwhile, or Docker counts processes in
+    // another namespace than this program.
+    let groups = std::fs::read_to_string(format!("/proc/{pid}/cgroup")).unwrap_or_default();
+    if container_id.is_empty() || !groups.contains(container_id) {
+        return Err(BackendError::Unavailable(format!(
+            "process {pid} is not one of container {container_id}"
+        )));
+    }
+    Ok(root)
+}
+
+/// Whether the container has something else mounted than what exists at the host path. Unknown counts as no.
+fn is_replaced(root: &OwnedFd, mount: &BindMount) -> bool {
+    let Ok(current) = rustix::fs::stat(&mount.host_path) else { return false };
+    // Links are resolved as in the container. Otherwise its `/var/run -> /run` would lead to the host's `/run`.
+    let flags = OFlags::PATH | OFlags::CLOEXEC;
+    let mounted = rustix::fs::openat2(root, &mount.path, flags, Mode::empty(), ResolveFlags::IN_ROOT)
+        .and_then(rustix::fs::fstat);
+    match mounted {
+        Ok(mounted) => {
+            (mounted.st_dev, mounted.st_ino) != (current.st_dev, current.st_ino)
+                && !bindfs::shows(&mounted, &mount.host_path)
+        }
+        // The container's file system lost its disk, while the one at the host path works.
+        Err(Errno::IO | Errno::NODEV | Errno::STALE | Errno::NOTCONN) => true,
+        Err(_) => false,
+    }
+}
+
+fn unavailable(action: &str, path: &str, errno: Errno) -> BackendError {
+    BackendError::Unavailable(format!("cannot {action} {path}: {}", std::io::Error::from(errno)))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::fs;
+
+    use super::*;
+
+    fn mount(host_path: &std::path::Path, path: &str) -> BindMount {
+        BindMount { host_path: host_path.display().to_string(), path: path.to_owned(), read_only: false }
+    }
+
+    /// The root directory of a fictitious container is an ordinary directory here, and hard links are its mounts.
+    #[test]
+    fn replaced_source_is_detected_by_inode() {
+        let folder = tempfile::TempDir::new().unwrap();
+        let (host, container) = (folder.path().join("host"), folder.path().join("container"));
+        fs::create_dir_all(container.join("run")).unwrap();
+        fs::create_dir(&host).unwrap();
+        fs::write(host.join("file"), "data").unwrap();
+        fs::hard_link(host.join("file"), container.join("run/file")).unwrap();
+        // An absolute link inside the container leads to its own directories.
+        fs::create_dir(container.join("var")).unwrap();
+        std::os::unix::fs::symlink("/run", container.join("var/run")).unwrap();
+        let flags = OFlags::PATH | OFlags::DIRECTORY | OFlags::CLOEXEC;
+        let root = rustix::fs::open(&container, flags, Mode::empty()).unwrap();
+        let file = mount(&host.join("file"), "/var/run/file");
+        assert!(!is_replaced(&root, &file));
+
+        fs::copy(host.join("file"), host.join("copy")).unwrap();
+        fs::rename(host.join("copy"), host.join("file")).unwrap();
+        assert!(is_replaced(&root, &file));
+
+        // Unknown is not replaced.
+        assert!(!is_replaced(&root, &mount(&host.join("file"), "/absent")));
+        fs::remove_file(host.join("file")).unwrap();
+        assert!(!is_replaced(&root, &file));
+    }
+
+    #[test]
+    fn open_root_fails_for_pid_outside_the_container() {
+        let own = i32::try_from(std::process::id()).unwrap();
+        assert!(matches!(open_root(own, "0123456789abcdef"), Err(BackendError::Unavailable(_))));
+    }
+}

@@ -1,0 +1,103 @@
+//! Which ports of this machine are in use, and by which program.
+
+use std::collections::BTreeSet;
+use std::net::IpAddr;
+use std::path::Path;
+use std::{fs, io};
+
+use hearth_backends::host::Listener;
+use hearth_kinds::permissions::Protocol;
+
+/// The state of a listening socket in `/proc/net/tcp`.
+const LISTENING: &str = "0A";
+/// The state of a socket in `/proc/net/udp` that accepts datagrams from anywhere.
+const UNCONNECTED: &str = "07";
+
+/// A running program.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Process {
+    pub pid: u32,
+    /// Cut to 15 characters by the kernel.
+    pub name: String,
+}
+
+/// The program that listens on a port. `None` if there is none, or if this process may not see it, for example in a
+/// container.
+pub(crate) fn find_process(port: u16, protocol: Protocol) -> Option<Process> {
+    let sockets = list_sockets(protocol).ok()?.into_iter().filter(|(listener, _)| listener.port == port);
+    let sockets: BTreeSet<String> = sockets.map(|(_, link)| link).collect();
+    if sockets.is_empty() {
+        return None;
+    }
+    let processes = fs::read_dir("/proc").ok()?.flatten();
+    let mut processes = processes.filter_map(|entry| entry.file_name().to_str()?.parse::<u32>().ok());
+    let pid = processes.find(|pid| has_socket(*pid, &sockets))?;
+    let name = fs::read_to_string(format!("/proc/{pid}/comm")).ok()?;
+    Some(Process { pid, name: name.trim_end().to_owned() })
+}
+
+/// The links of a process to these sockets.
+fn has_socket(pid: u32, sockets: &BTreeSet<String>) -> bool {
+    let Ok(files) = fs::read_dir(Path::new("/proc").join(pid.to_string()).join("fd")) else { return false };
+    let mut links = files.flatten().filter_map(|file| fs::read_link(file.path()).ok());
+    links.any(|link| link.to_str().is_some_and(|link| sockets.contains(link)))
+}
+
+/// All listening sockets, each with its name in the form `socket:[INODE]`.
+pub(crate) fn list_sockets(protocol: Protocol) -> io::Result<Vec<(Listener, String)>> {
+    let mut sockets = parse_sockets(&fs::read_to_string(format!("/proc/net/{protocol}"))?, protocol);
+    match fs::read_to_string(format!("/proc/net/{protocol}6")) {
+        Ok(table) => sockets.extend(parse_sockets(&table, protocol)),
+        // IPv6 is disabled.
+        Err(error) if error.kind() == io::ErrorKind::NotFound => {}
+        Err(error) => return Err(error),
+    }
+    Ok(sockets)
+}
+
+fn parse_sockets(table: &str, protocol: Protocol) -> Vec<(Listener, String)> {
+    let listening = if protocol.is_tcp() { LISTENING } else { UNCONNECTED };
+    let parse = |line: &str| {
+        let mut columns = line.split_whitespace();
+        let (address, port) = columns.nth(1)?.split_once(':')?;
+        columns.nth(1).filter(|state| *state == listening)?;
+        let (address, port) = (parse_address(address)?, u16::from_str_radix(port, 16).ok()?);
+        Some((Listener { address, port, protocol }, format!("socket:[{}]", columns.nth(5)?)))
+    };
+    table.lines().filter_map(parse).collect()
+}
+
+/// The kernel prints an address as words of 32 bits in the byte order of the machine.
+fn parse_address(text: &str) -> Option<IpAddr> {
+    let word = |start: usize| Some(u32::from_str_radix(text.get(start..start + 8)?, 16).ok()?.to_ne_bytes());
+    if text.len() == 8 {
+        return word(0).map(IpAddr::from);
+    }
+    let bytes: [u8; 16] = [word(0)?, word(8)?, word(16)?, word(24)?].concat().try_into().ok()?;
+    Some(IpAddr::from(bytes).to_canonical())
+}
+
+#[cfg(test)]
+mod tests {
+    use std::net::TcpListener;
+
+    use super::{Listener, Protocol, find_process, parse_sockets};
+
+    #[test]
+    fn finds_program_by_port() {
+        let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+        let port = listener.local_addr().unwrap().port();
+        assert_eq!(find_process(port, Protocol::Tcp).map(|process| process.pid), Some(std::process::id()));
+        drop(listener);
+        assert_eq!(find_process(port, Protocol::Tcp), None);
+    }
+
+    #[test]
+    fn parses_table_of_sockets() {
+        let table = "  sl  local_address rem_address   st tx_queue rx_queue tr tm->when retrnsmt   uid  timeout inode\n   \
+                     0: 0100007F:0050 00000000:0000 0A 00000000:00000000 00:00000000 00000000  1000        0 51234 1 0\n   \
+                     1: 0100007F:0050 0100007F:D431 01 00000000:00000000 00:00000000 00000000  1000        0 51235 1 0\n";
+        let listener = Listener { address: [127, 0, 0, 1].into(), port: 80, protocol: Protocol::Tcp };
+        assert_eq!(parse_sockets(table, Protocol::Tcp), [(listener, "socket:[51234]".to_owned())]);
+    }
+}

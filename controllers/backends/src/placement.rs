@@ -1,0 +1,49 @@
+//! Where a folder or the data of an app is.
+
+use std::fmt;
+
+use serde::{Deserialize, Serialize};
+
+use crate::layer::Observation;
+
+/// Where the data of an app, or the directory of a folder without a path, is.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Place {
+    /// Hearth's own data directory.
+    #[default]
+    DataDirectory,
+    Disk(String),
+}
+
+/// Where something is, and how far its move has come.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Placement {
+    pub place: Place,
+    /// Whether it has no files. Only known in the data directory.
+    pub is_empty: bool,
+    /// The places that may have a copy. Its own place is among them if a switch was interrupted.
+    pub copies: Vec<Place>,
+    /// Set while nothing may use it, because its copy in this place is nearly complete.
+    pub closed_for: Option<Place>,
+}
+
+impl Observation for Placement {}
+
+impl Place {
+    pub fn of(disk: Option<&str>) -> Self {
+        disk.map_or(Self::DataDirectory, |name| Self::Disk(name.to_owned()))
+    }
+
+    pub fn disk(&self) -> Option<&str> {
+        if let Self::Disk(name) = self { Some(name) } else { None }
+    }
+}
+
+impl fmt::Display for Place {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::DataDirectory => f.write_str("the disk of Hearth's data"),
+            Self::Disk(name) => write!(f, "the disk {name}"),
+        }
+    }
+}

@@ -1,0 +1,156 @@
+//! Contract tests of repositories and transfers. An implementation provides a [`BackupFixture`] and calls [`run_tests`].
+
+use hearth_backends::repositories::{Connection, Target};
+use hearth_backends::saved_item::ItemLabel;
+use hearth_backends::snapshots::{SnapshotId, SnapshotState};
+use hearth_backends::transfers::{Lane, Report, Saved, Seal, Source, Transfer, Work};
+use hearth_backends::volumes::{DataDir, DataDirState};
+use hearth_backends::{BackendError, Backends, Transfers};
+use hearth_kinds::backup_target::Location;
+use hearth_meta::{Time, Timestamp};
+
+pub trait BackupFixture: Sync {
+    fn backends(&self) -> &Backends;
+
+    /// A place without a repository.
+    fn location(&self) -> Location;
+
+    fn write(&self, data_dir: &DataDir, text: &str);
+
+    /// What [`BackupFixture::write`] has written to the file `note`.
+    fn read(&self, data_dir: &DataDir) -> String;
+}
+
+/// Polls some work until it has ended.
+pub async fn finish(transfers: &dyn Transfers, work: &Work) -> Transfer {
+    loop {
+        match transfers.run(Lane::Backup, work).await.expect("the backend answers") {
+            Transfer::Running(_) => {}
+            ended => return ended,
+        }
+    }
+}
+
+/// The same for work that must succeed.
+pub async fn complete(transfers: &dyn Transfers, work: &Work) -> Report {
+    match finish(transfers, work).await {
+        Transfer::Done(report) => report,
+        Transfer::Failed(why) | Transfer::TargetFailed(why) => panic!("{} failed: {why}", work.name()),
+        _ => panic!("{} has no copy", work.name()),
+    }
+}
+
+pub async fn run_tests(fixture: &dyn BackupFixture) {
+    let target = Target {
+        uid: "first".into(),
+        location: fixture.location(),
+        username: None,
+        password: None,
+        may_create: true,
+        upload_limit: None,
+    };
+    repository_opens_only_with_its_key(fixture.backends(), &target).await;
+    sealed_state_replaces_live_data(fixture, target.clone()).await;
+    survey_records_the_newest_backup(fixture.backends(), target).await;
+}
+
+async fn repository_opens_only_with_its_key(Backends { repositories, .. }: &Backends, target: &Target) {
+    let existing = Target { may_create: false, ..target.clone() };
+    assert!(matches!(repositories.connect(&existing, None).await, Err(BackendError::Failed(_))));
+    assert_eq!(repositories.connect(target, None).await, Ok(Connection::Open));
+    let key = repositories.show_key(&target.uid, None).await.expect("there is a key");
+    let now = Time(Timestamp::UNIX_EPOCH);
+    assert_eq!(repositories.confirm_key(&target.uid, &key[..9], &now).await, Ok(false));
+    assert_eq!(repositories.confirm_key(&target.uid, &key[30..], &now).await, Ok(true));
+    let first = repositories.inspect(&target.uid).await.expect("the state is readable");
+    assert_eq!((first.key_confirmed_at, first.location), (Some(now), Some(target.location.describe())));
+
+    let second = Target { uid: "second".into(), ..target.clone() };
+    assert_eq!(repositories.connect(&second, None).await, Ok(Connection::KeyRequired));
+    assert!(repositories.show_key(&second.uid, None).await.is_err());
+    assert_eq!(
+        repositories.connect(&second, Some(&key.to_lowercase().replace('-', " "))).await,
+        Ok(Connection::Open)
+    );
+    assert_eq!(repositories.inspect(&second.uid).await.map(|state| state.id), Ok(first.id));
+}
+
+async fn survey_records_the_newest_backup(
+    Backends { repositories, transfers, .. }: &Backends,
+    target: Target,
+) {
+    let contents = async || {
+        repositories.inspect(&target.uid).await.ok().and_then(|state| state.contents).unwrap_or_default()
+    };
+    assert!(!contents().await.is_surveyed);
+    complete(
+        &**transfers,
+        &Work::Survey { target: target.clone(), home: "home".into(), backup: "monday".into() },
+    )
+    .await;
+    assert_eq!(repositories.accept(&target.uid, &["unknown".into()]).await, Ok(()));
+    let (found, listed) =
+        (contents().await, repositories.list(&target).await.expect("the repository is readable"));
+    assert!(found.newest.iter().map(|it| &it.snapshot).eq(listed.iter().map(|it| &it.snapshot)));
+    assert_eq!((found.is_surveyed, found.newest.len(), found.damage, found.vanished), (true, 1, None, None));
+}
+
+async fn sealed_state_replaces_live_data(fixture: &dyn BackupFixture, target: Target) {
+    let Backends { repositories, transfers, volumes, snapshots, .. } = fixture.backends();
+    let (instance, paths) = ("notes".to_owned(), vec!["var/db".to_owned()]);
+    let data_dir = DataDir { instance: instance.clone(), path: paths[0].clone() };
+    assert_eq!(volumes.create(&data_dir, "marker", None, None, None).await, Ok(()));
+    let label = ItemLabel {
+        home: "home".into(),
+        backup: "monday".into(),
+        item: "app/notes".into(),
+        uid: Some("notes".into()),
+        machine: Some("attic".into()),
+        has_failed_hook: false,
+    };
+    let source = Source::SealedApp { instance: instance.clone(), live_paths: Vec::new() };
+    let upload = Work::Upload { target: target.clone(), label: label.clone(), source };
+    let seal = Seal { backup: label.backup.clone(), description: "{}".into() };
+    for (text, seal) in [("early", None), ("saved", Some(seal))] {
+        assert!(finish(&**transfers, &upload).await == Transfer::CopyLost);
+        fixture.write(&data_dir, text);
+        complete(&**transfers, &Work::Copy { instance: instance.clone(), paths: paths.clone(), seal }).await;
+    }
+    fixture.write(&data_dir, "later");
+    let snapshot = complete(&**transfers, &upload).await.snapshot.expect("there is a snapshot");
+    let listed = repositories.list(&target).await.expect("the repository is readable");
+    assert_eq!(
+        Vec::from_iter(listed.iter().map(|it| (&it.label, &it.snapshot, it.files))),
+        [(&label, &snapshot, 1)]
+    );
+    let files = repositories.browse(&target, &snapshot, "var/db").await.expect("the directory is readable");
+    assert_eq!(
+        Vec::from_iter(files.iter().map(|it| (&*it.name, it.is_directory, it.bytes))),
+        [("note", false, 5)]
+    );
+    for (path, expected) in [("var/db/note", files.first()), ("var/db/n*", None)] {
+        let found = repositories.find(&target, std::slice::from_ref(&snapshot), path).await;
+        assert_eq!(found, Ok(vec![expected.cloned()]), "{path}");
+    }
+
+    let (from, id) =
+        (Saved { target, snapshot: snapshot.clone() }, SnapshotId { instance, uid: "replaced".into() });
+    for work in [Work::Describe { from: from.clone() }, Work::DescribeAgain { snapshot }] {
+        assert_eq!(complete(&**transfers, &work).await.description.as_deref(), Some("{}"));
+    }
+    complete(&**transfers, &Work::Download { from, id: id.clone(), paths: paths.clone() }).await;
+    assert_eq!(fixture.read(&data_dir), "later");
+    let markers = [(paths[0].clone(), "unused".to_owned())].into();
+    let exchange = Work::Exchange { id: id.clone(), markers, taken_at: Time(Timestamp::UNIX_EPOCH) };
+    for expected in ["saved", "newest"] {
+        complete(&**transfers, &exchange).await;
+        assert_eq!(fixture.read(&data_dir), expected);
+        fixture.write(&data_dir, "newest");
+    }
+    assert!(matches!(snapshots.inspect(&id).await, Ok(Some(SnapshotState::Complete(_)))));
+    let state = volumes.inspect(&data_dir).await;
+    assert!(
+        matches!(&state, Ok(DataDirState::Present(it)) if it.marker.as_deref() == Some("marker")),
+        "{state:?}"
+    );
+}

@@ -1,0 +1,90 @@
+//! Contract tests of [`Dns`] and [`Acme`], on a domain whose name servers the authority asks.
+
+use std::net::SocketAddr;
+
+use hearth_backends::acme::{Account, Answer, Authority, Order, OrderState};
+use hearth_backends::dns::{RecordKey, RecordKind, Zone};
+use hearth_backends::{Acme, BackendError, Dns};
+
+pub struct DomainFixture<'a> {
+    pub dns: &'a dyn Dns,
+    pub acme: &'a dyn Acme,
+    pub zone: Zone,
+    pub wrong_token: &'a str,
+    pub resolvers: Vec<SocketAddr>,
+    pub authority: Authority,
+}
+
+fn done<T>(answer: Result<Answer<T>, BackendError>) -> T {
+    match answer.expect("the authority answers") {
+        Answer::Done(value) => value,
+        Answer::RateLimited { message, .. } => panic!("{message}"),
+    }
+}
+
+impl DomainFixture<'_> {
+    fn record(&self, label: &str, kind: RecordKind) -> RecordKey {
+        RecordKey { name: format!("{label}.{}", self.zone.domain), kind }
+    }
+
+    async fn values(&self, record: &RecordKey) -> Vec<String> {
+        let published = self.dns.look_up(record, &self.resolvers).await.expect("the name servers answer");
+        assert!(published.is_unanimous && !published.name_servers.is_empty(), "{published:?}");
+        published.values
+    }
+
+    /// The first state that is not one of waiting for the authority.
+    async fn settled(&self, account: &Account, order: &Order) -> OrderState {
+        for _ in 0..500 {
+            match self.acme.inspect_order(account, order).await.expect("the order is readable") {
+                OrderState::Challenged(_) | OrderState::Processing => {}
+                state => return state,
+            }
+        }
+        panic!("the authority does not decide")
+    }
+
+    pub async fn record_is_replaced_and_removed(&self) {
+        let wildcard = self.record("*", RecordKind::A);
+        assert_eq!(self.values(&wildcard).await, [""; 0]);
+        for address in ["192.168.1.5", "192.168.1.5", "10.0.0.7"] {
+            assert_eq!(self.dns.write_record(&self.zone, &wildcard, Some(address)).await, Ok(()));
+            assert_eq!(self.values(&wildcard).await, [address]);
+        }
+        assert_eq!(self.values(&self.record("photos", RecordKind::A)).await, ["10.0.0.7"]);
+        let stranger = Zone { token: self.wrong_token.into(), ..self.zone.clone() };
+        let refused = self.dns.write_record(&stranger, &wildcard, None).await;
+        assert!(matches!(refused, Err(BackendError::Rejected(_))), "{refused:?}");
+        for _ in 0..2 {
+            assert_eq!(self.dns.write_record(&self.zone, &wildcard, None).await, Ok(()));
+        }
+        assert_eq!(self.values(&wildcard).await, [""; 0]);
+    }
+
+    pub async fn certificate_is_issued_only_with_its_proof(&self) {
+        let (acme, proof) = (self.acme, self.record("_acme-challenge", RecordKind::Txt));
+        let account = done(acme.create_account(&self.authority, Some("anna@example.org")).await);
+        let unproven = done(acme.create_order(&account, &self.zone.domain).await);
+        done(acme.validate(&account, &unproven).await);
+        let state = self.settled(&account, &unproven).await;
+        assert!(matches!(&state, OrderState::Invalid(why) if why.contains("TXT")), "{state:?}");
+
+        let order = done(acme.create_order(&account, &self.zone.domain).await);
+        let Ok(OrderState::Challenged(text)) = acme.inspect_order(&account, &order).await else {
+            panic!("no challenge")
+        };
+        assert_eq!(self.dns.write_record(&self.zone, &proof, Some(&text)).await, Ok(()));
+        assert_eq!(self.values(&proof).await, [text]);
+        done(acme.validate(&account, &order).await);
+        assert_eq!(self.settled(&account, &order).await, OrderState::Ready);
+        for _ in 0..2 {
+            done(acme.finalize(&account, &order).await);
+        }
+        let OrderState::Issued(certificate) = self.settled(&account, &order).await else {
+            panic!("no certificate")
+        };
+        assert!(certificate.not_before.0 < certificate.not_after.0 && !certificate.issuer.is_empty());
+        let forgotten = Order { url: format!("{}0", order.url), ..order };
+        assert!(matches!(acme.inspect_order(&account, &forgotten).await, Ok(OrderState::Invalid(_))));
+    }
+}

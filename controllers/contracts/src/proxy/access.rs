@@ -1,0 +1,32 @@
+//! Routes behind the sign-in.
+
+use hearth_backends::proxy::{AccessCheck, Listeners, PortRoute, RouteAction};
+
+use super::{ProxyFixture, expected_routes, forward, read};
+
+/// Nothing listens on the socket, and the requests of the fixture come from the loopback.
+pub(super) async fn protected_route_is_closed_without_server(fixture: &dyn ProxyFixture) {
+    let (app, crashed) = (fixture.start_upstream().await, fixture.unreachable_address().await);
+    let port = fixture.free_port();
+    for (exempt, address, status) in [
+        (None, &app, 503),
+        (Some("127.0.1.0/24"), &app, 503),
+        (Some("127.0.0.0/24"), &app, 200),
+        (Some("127.0.0.0/24"), &crashed, 502),
+    ] {
+        let exempt = exempt.map(str::to_owned).into_iter().collect();
+        let check = AccessCheck { socket: "/run/hearth/none.sock".into(), route_uid: "a".into(), exempt };
+        let mut route = forward("a", address);
+        route.action = RouteAction::Protected { check, action: Box::new(route.action) };
+        let (action, other_hosts) = (route.action.clone(), vec!["open.local".into()]);
+        let ports = vec![PortRoute { port, action, refused: Vec::new(), allowed: Vec::new(), other_hosts }];
+        let (routes, listeners) =
+            ([route, forward("open", &app)], Listeners { ports, ..Listeners::default() });
+        fixture.proxy().reset(&routes, &listeners).await.expect("reset succeeds");
+        let observed = read(fixture).await;
+        assert_eq!((observed.base_problem, observed.listeners), (None, listeners));
+        assert_eq!(observed.routes, expected_routes(&routes));
+        assert_eq!([fixture.http_get("a.local").await.0, fixture.status_at_port(port).await], [status; 2]);
+        assert_eq!(fixture.http_get("open.local").await.0, 200);
+    }
+}

@@ -1,0 +1,41 @@
+//! Contract of [`Relay`](hearth_backends::Relay).
+
+use hearth_backends::relay::{Copied, Tree, copy_tree};
+use hearth_backends::volumes::{DataDir, DataDirState};
+use hearth_backends::{BackendError, Backends};
+
+/// `write` sets the text of a file in a data directory of the first machine, and `read` gets it on the second.
+pub async fn copy_arrives_whole_and_replaces_nothing(
+    (from, to): (&Backends, &Backends),
+    write: &(dyn Fn(&DataDir, &str) + Sync),
+    read: &(dyn Fn(&DataDir) -> Option<String> + Sync),
+) {
+    let directory = DataDir { instance: "moved".into(), path: "db/data".into() };
+    let (data, arriving) = (Tree::Data(directory.clone()), Tree::Arriving(directory.clone()));
+    let copy = |is_in_use| copy_tree((from, &data), (to, &arriving), is_in_use, &drop);
+    let accept = || to.relay.accept_arrival(&directory, "marker");
+    assert!(matches!(copy(true).await, Err(BackendError::NotFound(_))));
+    assert!(matches!(accept().await, Err(BackendError::NotFound(_))));
+
+    assert_eq!(from.volumes.create(&directory, "old", None, Some(0o750), None).await, Ok(()));
+    for (text, is_in_use) in [("one", true), ("two", false)] {
+        write(&directory, text);
+        assert_eq!(copy(is_in_use).await, Ok(Copied::Complete));
+    }
+    assert_eq!(to.volumes.list().await, Ok(Vec::new()));
+    assert_eq!((accept().await, accept().await), (Ok(()), Ok(())));
+    let Ok(DataDirState::Present(found)) = to.volumes.inspect(&directory).await else {
+        panic!("the data directory has not arrived")
+    };
+    assert_eq!((found.marker.as_deref(), found.mode), (Some("marker"), 0o750));
+
+    write(&directory, "three");
+    let in_place = copy_tree((from, &data), (to, &data), false, &drop).await;
+    assert!(matches!(in_place, Err(BackendError::Rejected(_))));
+    assert_eq!(copy(false).await, Ok(Copied::Complete));
+    assert!(matches!(accept().await, Err(BackendError::Conflict(_))));
+    assert_eq!(to.relay.discard_arrivals("moved").await, Ok(()));
+    assert_eq!(accept().await, Ok(()));
+    assert_eq!(read(&directory).as_deref(), Some("two"));
+    assert!(matches!(to.relay.pull_bytes("unknown").await, Err(BackendError::Unavailable(_))));
+}

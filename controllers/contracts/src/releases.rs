@@ -1,0 +1,71 @@
+//! The contract of [`Releases`], on a machine that runs a version below 2.0.0.
+
+use hearth_backends::{BackendError, Releases};
+use hearth_kinds::machine::updates::{AttemptPhase, UpdateReport};
+
+#[async_trait::async_trait]
+pub trait ReleasesFixture: Sync {
+    fn releases(&self) -> &dyn Releases;
+
+    /// Makes this the newest version of the source, and withdraws all others.
+    fn publish(&self, version: &str);
+
+    fn disconnect(&self);
+
+    /// Gives work in the background some time.
+    async fn pause(&self) {}
+
+    /// The report once no work is under way.
+    async fn settled(&self) -> UpdateReport {
+        loop {
+            let report = self.releases().inspect().await.expect("the report is readable");
+            let is_downloading =
+                report.attempt.as_ref().is_some_and(|it| it.phase == AttemptPhase::Downloading);
+            if !report.is_checking && !report.is_changing() && !is_downloading {
+                return report;
+            }
+            self.pause().await;
+        }
+    }
+
+    async fn checked(&self) -> UpdateReport {
+        self.releases().check().await.expect("a check begins");
+        self.settled().await
+    }
+}
+
+pub async fn run_tests(fixture: &dyn ReleasesFixture) {
+    let releases = fixture.releases();
+    let is_rejected = |result| matches!(result, Err(BackendError::Rejected(_)));
+    fixture.publish("2.1.0");
+    assert_eq!(fixture.settled().await.available, None, "only a check asks the source");
+    assert_eq!(fixture.checked().await.available.map(|it| it.version).as_deref(), Some("2.1.0"));
+    for other in ["0.0.1", "9.0.0", "../2.1.0", ""] {
+        assert!(is_rejected(releases.download(other, false).await), "{other}");
+    }
+    assert!(is_rejected(releases.install("2.1.0").await), "it is not downloaded");
+
+    for is_automatic in [true, false, true] {
+        assert_eq!(releases.download("2.1.0", is_automatic).await, Ok(()));
+    }
+    let attempt = fixture.settled().await.attempt.expect("it has begun");
+    assert_eq!((attempt.phase, attempt.is_automatic), (AttemptPhase::Downloaded, false), "{attempt:?}");
+
+    fixture.publish("2.0.0");
+    assert_eq!(fixture.checked().await.attempt, None);
+    assert!(is_rejected(releases.install("2.1.0").await), "it was withdrawn after its download");
+
+    assert_eq!(releases.download("2.0.0", false).await, Ok(()));
+    let before = fixture.settled().await;
+    fixture.disconnect();
+    let after = fixture.checked().await;
+    assert!(after.check_failure.is_some());
+    assert_eq!((after.available, after.checked_at), (before.available, before.checked_at));
+
+    for _ in 0..2 {
+        assert_eq!(releases.install("2.0.0").await, Ok(()));
+    }
+    let UpdateReport { version, available, attempt, .. } = fixture.settled().await;
+    assert_eq!((version.as_str(), available), ("2.0.0", None), "{attempt:?}");
+    assert_eq!(attempt.map(|it| it.phase), Some(AttemptPhase::Succeeded));
+}

@@ -1,0 +1,92 @@
+//! Contract tests of people's files.
+
+use hearth_backends::files::{Block, FilePath, FileRef, Order, Page};
+use hearth_backends::folders::FolderRef;
+use hearth_backends::{BackendError, FileChanges, Files, Folders};
+
+/// A path in `media/movies`.
+pub fn at(path: &str) -> FileRef {
+    let folder = FolderRef { namespace: "household".into(), name: "media".into(), path: None };
+    FileRef {
+        folder,
+        subfolder: "movies".into(),
+        path: FilePath::default().join(path).expect("the path is valid"),
+    }
+}
+
+pub async fn upload(files: &impl FileChanges, path: &str, content: &[u8]) -> Result<(), BackendError> {
+    let unfinished = at(FilePath::uploads().join("test")?.as_str());
+    files.write(&unfinished, 0, content.to_vec()).await?;
+    files.finish(&unfinished, &at(path).path, 1_700_000_000).await
+}
+
+async fn names(files: &impl Files, path: &str, order: Order) -> Vec<String> {
+    let listing = files.list(&at(path), Page { limit: 100, order, ..Page::default() }).await;
+    listing.expect("it is readable").expect("it exists").entries.into_iter().map(|it| it.name).collect()
+}
+
+/// Leaves `media/movies` mounted.
+pub async fn run_tests(folders: &dyn Folders, files: &(impl Files + FileChanges)) {
+    let top = at("");
+    assert_eq!(folders.create(&top.folder, &["movies".into()]).await, Ok(()));
+    assert!(matches!(files.list(&top, Page::default()).await, Err(BackendError::Unavailable(_))));
+    assert!(matches!(files.shared_space(&top).await, Err(BackendError::Unavailable(_))));
+    assert_eq!(folders.mount(&top.folder, "movies").await, Ok(()));
+    let space = files.shared_space(&top).await.expect("it is readable");
+    assert!((1..=space.total_bytes).contains(&space.free_bytes), "{space:?}");
+    upload_continues_and_appears_whole(files).await;
+    changes_replace_nothing(files).await;
+}
+
+async fn upload_continues_and_appears_whole(files: &(impl Files + FileChanges)) {
+    let (unfinished, film) = (at("#recycle/.unfinished/a"), at("Film 10"));
+    assert!(matches!(files.write(&film, 0, vec![1]).await, Err(BackendError::Rejected(_))));
+    assert_eq!(files.write(&unfinished, 0, vec![0xff, 1]).await, Ok(()));
+    assert!(matches!(files.write(&unfinished, 3, vec![3]).await, Err(BackendError::Conflict(_))));
+    assert_eq!(files.write(&unfinished, 1, vec![1, 2, 3]).await, Ok(()));
+    assert_eq!(files.flush(&unfinished).await, Ok(()));
+    assert_eq!(names(files, "", Order::Name).await, [""; 0]);
+    assert_eq!(files.finish(&unfinished, &film.path, 1_600_000_000).await, Ok(()));
+    let found = files.inspect(&film).await.expect("it is readable").expect("it exists");
+    assert_eq!((found.bytes, found.modified, files.inspect(&unfinished).await), (4, 1_600_000_000, Ok(None)));
+    let block = Block { file: film, version: found.version, offset: 1, bytes: 10 };
+    assert_eq!(files.read(&block).await, Ok(vec![1, 2, 3]));
+    assert!(matches!(
+        files.read(&Block { version: "other".into(), ..block }).await,
+        Err(BackendError::Conflict(_))
+    ));
+}
+
+async fn changes_replace_nothing(files: &(impl Files + FileChanges)) {
+    for _ in 0..2 {
+        assert_eq!(files.create_directory(&at("old/summer")).await, Ok(()));
+    }
+    assert_eq!(upload(files, "film 2", b"longer").await, Ok(()));
+    assert_eq!(names(files, "", Order::Name).await, ["old", "film 2", "Film 10"]);
+    assert_eq!(names(files, "", Order::Size).await, ["old", "Film 10", "film 2"]);
+    for result in [
+        files.rename(&at("film 2"), &at("Film 10").path).await,
+        files.copy(&at("film 2"), &at("Film 10")).await.map(drop),
+        files.create_directory(&at("Film 10/inner")).await,
+        upload(files, "Film 10", b"other").await,
+    ] {
+        assert!(matches!(result, Err(BackendError::Conflict(_))), "{result:?}");
+    }
+    assert!(matches!(
+        files.rename(&at("old"), &at("old/summer/old").path).await,
+        Err(BackendError::Rejected(_))
+    ));
+    assert_eq!(files.rename(&at("film 2"), &at("old/summer/film 2").path).await, Ok(()));
+    assert_eq!(files.copy(&at("old"), &at("new")).await, Ok(0));
+    assert_eq!(files.remove(&at("old/summer/film 2")).await, Ok(()));
+    for (path, rest) in [("old", &["summer"][..]), ("old/summer", &[])] {
+        assert_eq!(files.remove_if_empty(&at(path)).await, Ok(()));
+        assert_eq!(names(files, "old", Order::Name).await, rest);
+    }
+    for _ in 0..2 {
+        assert_eq!(files.remove(&at("old")).await, Ok(()));
+    }
+    assert!(matches!(files.remove(&at("")).await, Err(BackendError::Rejected(_))));
+    let found = files.search(&at(""), "2 FILM").await.expect("it is readable").files;
+    assert_eq!(Vec::from_iter(found.iter().map(|it| (&*it.name, it.bytes))), [("new/summer/film 2", 6)]);
+}

@@ -1,0 +1,91 @@
+//! The controllers of the machine's own kinds. The agent runs them, or the server if it has no agent.
+
+use std::ops::RangeInclusive;
+use std::sync::Arc;
+
+use hearth_backends::{BackendError, Backends};
+use hearth_engine::controller::{ExternalResource, Unavailable};
+use hearth_engine::{Engine, Object, Store};
+use hearth_meta::Resource;
+
+use crate::machine::{host, settings};
+use crate::network::exposure::ExposureController;
+use crate::network::home_network::HomeNetworkController;
+use crate::network::mdns_name::MdnsNameController;
+use crate::network::network_change::NetworkChangeController;
+use crate::network::remote_access::RemoteAccessController;
+use crate::network::remote_device::RemoteDeviceController;
+use crate::operations::backup_space::BackupSpaceController;
+use crate::people::share::ShareController;
+use crate::storage::disk::DiskController;
+use crate::storage::erasure::ErasureController;
+use crate::storage::folder::FolderController;
+use crate::storage::media_server::MediaServerController;
+use crate::support::approval::CheckApproval;
+use crate::support::errors::unavailable;
+
+/// Where Hearth itself listens.
+pub struct OwnPorts {
+    /// Those that Docker publishes for the server, which only the packet filter can guard.
+    pub server: Vec<u16>,
+    /// Those of the proxy: HTTP, HTTPS and the ports of Routes.
+    pub proxy: Vec<RangeInclusive<u16>>,
+    pub https: u16,
+}
+
+impl OwnPorts {
+    pub fn new(server: Vec<u16>, http: u16, https: u16, routes: RangeInclusive<u16>) -> Self {
+        Self { server, https, proxy: vec![http..=http, https..=https, routes] }
+    }
+}
+
+pub fn add_controllers(
+    engine: &mut Engine,
+    store: &Store,
+    backends: &Backends,
+    ports: OwnPorts,
+    check_approval: CheckApproval,
+) {
+    let Backends { disks, folders, moves, shares, names, host, perimeter, host_config, .. } =
+        backends.clone();
+    engine.add(FolderController::new(store.clone(), folders.clone(), moves));
+    engine.add(ShareController::new(store.clone(), shares, folders, "hearth.local".into()));
+    engine.add(MdnsNameController::new(names.clone()));
+    engine.add(HomeNetworkController::new(store.clone(), perimeter, host, names, ports.server));
+    host::add_controllers(engine, store, &host_config);
+    engine.add(settings::MachineController { store: store.clone(), system: backends.system.clone() });
+    engine.add(MediaServerController { store: store.clone(), backends: backends.clone() });
+    engine.add(NetworkChangeController {
+        interfaces: backends.interfaces.clone(),
+        check_approval: check_approval.clone(),
+    });
+    engine.add(DiskController {
+        store: store.clone(),
+        disks: disks.clone(),
+        file_systems: backends.file_systems.clone(),
+        check_approval: check_approval.clone(),
+    });
+    engine.add(ErasureController { store: store.clone(), disks, check_approval: check_approval.clone() });
+    engine.add(ExposureController {
+        store: store.clone(),
+        backends: backends.clone(),
+        check_approval: check_approval.clone(),
+        https_port: ports.https,
+    });
+    engine.add(BackupSpaceController {
+        store: store.clone(),
+        backends: backends.clone(),
+        check_approval: check_approval.clone(),
+    });
+    engine.add(crate::machine::swarm::SwarmMemberController {
+        store: store.clone(),
+        backends: backends.clone(),
+        check_approval: check_approval.clone(),
+    });
+    engine.add(RemoteAccessController { store: store.clone(), backends: backends.clone(), check_approval });
+    engine.add(RemoteDeviceController {
+        store: store.clone(),
+        tunnel: backends.tunnel.clone(),
+        proxy_ports: ports.proxy,
+    });
+}

@@ -1,0 +1,260 @@
+//! The App controller makes the child objects of an app match its compose file.
+//!
+//! - **Reads** the compose file or package, the app's files in its instance folder, and its child objects.
+//! - **Owns** the app's Images, Network, Volumes, Databases, Containers, Route, MdnsName, Exposure, Revisions and Snapshots, and the
+//!   files in the instance folder. It never calls Docker; the controllers of the children do.
+//! - **Triggered by** changes of the App, its children and its Disk, and by a backup or a restore that needs it stopped (`hold`).
+//! - **Updates** in a transaction that puts back the old version and its data if the new one fails (`update`). It
+//!   deletes data only if the App itself is deleted with `dataPolicy: Delete`.
+//! - **On an invalid compose file** the status shows `InvalidSpec` with every problem, and the app keeps
+//!   running as it was last admitted. Otherwise the status shows the worst problem of the children.
+
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use futures::stream::BoxStream;
+use hearth_backends::{Backends, InstanceFiles, Moves, Snapshots};
+use hearth_engine::controller::{
+    Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusEvent, StatusReport, StepContext,
+    StepError, Trigger, Unavailable, Watch, Watches,
+};
+use hearth_engine::{Key, Object, Query, Store};
+use hearth_kinds::registry::app_parts;
+use hearth_kinds::{App, AppStatus, Backup, Disk, Domain, Restore};
+use hearth_meta::labels;
+
+use crate::network::route::app_access::has_new_host;
+use crate::support::silence::Silence;
+use crate::support::typed::TypedObjects;
+use update::observe::NotesByApp;
+
+mod admission;
+pub(crate) mod hold;
+pub(crate) mod hooks;
+pub(crate) mod moves;
+pub(crate) mod moving;
+mod address;
+mod exposure;
+mod available;
+mod callers;
+mod local_name;
+mod settings;
+mod children;
+pub(crate) mod data_folders;
+pub(crate) mod databases;
+mod networks;
+mod observe;
+mod record;
+mod saved_spec;
+mod render;
+mod replicas;
+mod service;
+mod time_zone;
+mod grants;
+mod image_pins;
+mod image_volumes;
+mod renamed_folders;
+mod step;
+mod plan;
+mod stop;
+mod restart;
+mod storage;
+mod update;
+mod teardown;
+mod act;
+mod status;
+
+pub(crate) use act::with_declared_fields;
+pub use admission::{compose_warnings, validate_inline_compose};
+pub use available::{Finding, Findings};
+pub use callers::trigger_remote_callers;
+pub(crate) use children::matches_declared;
+pub use databases::database_directory;
+pub use observe::AppObservation;
+pub(crate) use record::owner;
+pub use record::{RECORD, Record};
+pub use settings::AppSettings;
+pub use step::AppStep;
+pub(crate) use update::journal::Journal;
+pub(crate) use update::restored;
+pub use update::{AppOutline, outline, snapshot_for_rollback};
+
+/// How many apps are installed or updated at once, so that a slow disk is not overloaded.
+pub const INSTALL_SLOTS: usize = 3;
+
+pub struct AppController {
+    store: Store,
+    typed: TypedObjects,
+    files: Arc<dyn InstanceFiles>,
+    /// Those of the first machine, which has the directories that `spec.package` names.
+    packages: Arc<dyn InstanceFiles>,
+    snapshots: Arc<dyn Snapshots>,
+    moves: Arc<dyn Moves>,
+    settings: AppSettings,
+    findings: Findings,
+    notes: NotesByApp,
+}
+
+impl AppController {
+    pub fn new(store: Store, backends: &Backends) -> Self {
+        Self {
+            store,
+            typed: TypedObjects::default(),
+            files: backends.instance_files.clone(),
+            packages: backends.instance_files.clone(),
+            snapshots: backends.snapshots.clone(),
+            moves: backends.moves.clone(),
+            findings: Findings::default(),
+            notes: NotesByApp::default(),
+            settings: AppSettings::default(),
+        }
+    }
+
+    #[must_use]
+    pub fn with_settings(self, settings: AppSettings) -> Self {
+        Self { settings, ..self }
+    }
+
+    #[must_use]
+    pub fn with_packages(self, packages: Arc<dyn InstanceFiles>) -> Self {
+        Self { packages, ..self }
+    }
+
+    #[must_use]
+    pub fn with_findings(self, findings: Findings) -> Self {
+        Self { findings, ..self }
+    }
+}
+
+#[async_trait]
+impl Controller for AppController {
+    type Kind = App;
+    type Subject = Desired<App>;
+    type Observed = AppObservation;
+    type Step = AppStep;
+
+    const NAME: &'static str = "app";
+
+    fn watches(&self) -> Watches {
+        let related = app_parts()
+            .map(|(kind, _)| Watch::new(kind.name(), apps_of_child).if_changed(is_relevant_change));
+        let granted = Watch::of::<App>(apps_that_may_call).if_changed(has_new_host);
+        let holds = [Watch::of::<Backup>(hold::apps_of_run), Watch::of::<Restore>(hold::apps_of_run)];
+        let holds = holds.map(|watch| watch.if_changed(hold::has_changed));
+        let moves = Watch::of::<hearth_kinds::Move>(moving::app_of_move).if_changed(moving::has_changed);
+        let disks = Watch::of::<Disk>(storage::apps_of_disk);
+        let domain = Watch::of::<Domain>(crate::support::triggers::all_keys::<App>)
+            .if_changed(crate::network::served_domain::has_new_names);
+        let silent = Watch::of::<hearth_kinds::Machine>(apps_of_machine).if_changed(|old, new| {
+            Silence::has_changed(old, new) || old.status()["address"] != new.status()["address"]
+        });
+        let restarted = Watch::of::<App>(|app, _| vec![app.key()]).if_changed(restart::has_new_answer);
+        Watches {
+            owned: Vec::new(),
+            related: related.chain([granted, silent, moves, disks, domain, restarted]).chain(holds).collect(),
+        }
+    }
+
+    fn backend_events(&self) -> Option<BoxStream<'static, Trigger>> {
+        Some(self.findings.triggers())
+    }
+
+    async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
+        // An app consists of its children only; their controllers list what exists in Docker.
+        Ok(Vec::new())
+    }
+
+    async fn observe(&self, desired: &Desired<App>) -> Result<AppObservation, Unavailable> {
+        self.observe_app(desired).await.inspect_err(|_| self.notes.forget(desired.uid()))
+    }
+
+    fn desired_hash(&self, desired: &Desired<App>, observed: &AppObservation) -> Option<String> {
+        Some(plan::desired_hash(desired, observed))
+    }
+
+    fn diff(&self, desired: &Desired<App>, observed: &AppObservation) -> Comparison {
+        plan::compare(desired, observed)
+    }
+
+    fn plan(&self, desired: &Desired<App>, observed: &AppObservation) -> Plan<AppStep> {
+        plan::plan(desired, observed)
+    }
+
+    fn preview(&self, desired: &Desired<App>, observed: &AppObservation) -> Vec<AppStep> {
+        plan::preview(desired, observed)
+    }
+
+    async fn act(&self, step: &AppStep, desired: &Desired<App>, cx: &StepContext) -> Result<(), StepError> {
+        self.execute(step, desired, cx).await
+    }
+
+    fn status(
+        &self,
+        desired: &Desired<App>,
+        observed: Result<&AppObservation, &Unavailable>,
+        outcome: &Outcome<AppStep>,
+    ) -> StatusReport<App> {
+        let mut report = status::report(desired, observed, outcome);
+        report.status.node =
+            desired.object.metadata.labels.as_ref().and_then(|all| all.get(labels::NODE)).cloned();
+        self.findings.get(&desired.object).add_to(&mut report.status);
+        report
+    }
+
+    fn status_events(&self, before: Option<&AppStatus>, after: &AppStatus) -> Vec<StatusEvent> {
+        update::report::event(before, after).into_iter().collect()
+    }
+}
+
+/// The Apps that a child names as its owner or by its label. A person who replaced the child may have removed
+/// either.
+fn apps_of_child(child: &Object, store: &Store) -> Vec<Key> {
+    let label = child.metadata.labels.as_ref().and_then(|labels| labels.get(labels::OWNER_UID));
+    let uids = child.owners().chain(label.map(String::as_str));
+    uids.filter_map(|uid| store.by_uid(uid)).map(|app| app.key()).collect()
+}
+
+fn apps_of_machine(machine: &Object, store: &Store) -> Vec<Key> {
+    let is_own = store.joined_node() == Some(machine.name());
+    if is_own { crate::support::triggers::all_keys::<App>(machine, store) } else { Vec::new() }
+}
+
+/// The Apps that were granted to call this one.
+fn apps_that_may_call(app: &Object, store: &Store) -> Vec<Key> {
+    let may_call = |caller: &Arc<Object>| {
+        let granted = &caller.spec()["permissions"]["apps"];
+        granted.as_array().is_some_and(|granted| granted.iter().any(|name| name == app.name()))
+    };
+    let callers = store.list(&Query::of::<App>()).items;
+    callers.iter().filter(|caller| may_call(caller)).map(|caller| caller.key()).collect()
+}
+
+/// Ignores two status fields that change often and that the App does not read: which containers are attached
+/// to its network, and how many containers use its images. Compares stored JSON, because this runs for every
+/// change.
+fn is_relevant_change(old: &Object, new: &Object) -> bool {
+    let ignored_field = match new.kind.as_str() {
+        "Network" => "attached",
+        "Image" => "usedBy",
+        _ => return true,
+    };
+    let relevant_status = |child: &Object| {
+        let mut status = child.status().clone();
+        if let Some(fields) = status.as_object_mut() {
+            fields.remove(ignored_field);
+        }
+        status
+    };
+    old.spec() != new.spec() || has_new_metadata(old, new) || relevant_status(old) != relevant_status(new)
+}
+
+fn has_new_metadata(old: &Object, new: &Object) -> bool {
+    let (old, new) = (&old.metadata, &new.metadata);
+    old.generation != new.generation
+        || old.labels != new.labels
+        || old.annotations != new.annotations
+        || old.owner_references != new.owner_references
+}
+
+#[cfg(test)]
+mod tests;

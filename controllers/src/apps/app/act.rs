@@ -1,0 +1,195 @@
+//! Carries out one step on the store or on the app's files.
+
+use futures::future::join_all;
+use hearth_backends::BackendError;
+use hearth_backends::snapshots::Creation;
+use hearth_engine::controller::{Desired, StepContext, StepError};
+use hearth_engine::store::{Deletion, Preconditions};
+use hearth_engine::{Key, Object, WriteError, WriteOptions};
+use hearth_kinds::App;
+use hearth_meta::Reason;
+use hearth_meta::labels::OWNER_UID;
+
+use super::observe::list_children;
+use super::record::{RECORD, deletion_record};
+use super::update::journal::Journal;
+use super::{AppController, AppObservation, AppStep};
+use crate::support::errors::step_error;
+
+impl AppController {
+    pub(super) async fn execute(
+        &self,
+        step: &AppStep,
+        desired: &Desired<App>,
+        cx: &StepContext,
+    ) -> Result<(), StepError> {
+        let node = hearth_meta::node::node_of(&desired.object.metadata);
+        if self.store.by_uid(desired.uid()).is_some_and(|app| app.node() != node) {
+            // The app has moved since this was planned, and the controller of its new machine keeps it.
+            return Ok(());
+        }
+        match step {
+            AppStep::Move(work) => self.move_data(work, desired.uid(), cx).await,
+            AppStep::SaveFiles | AppStep::SaveRecord { .. } => {
+                let observed = self.observe_again(desired).await?;
+                self.files.save_files(desired.uid(), &observed.files).await.map_err(step_error)
+            }
+            AppStep::Decide(journal) | AppStep::RecordHook(journal) => {
+                self.save_journal(journal, desired).await
+            }
+            AppStep::CheckSpace { paths } => self.check_space(paths, desired).await,
+            AppStep::RecordDeletion => self.record_deletion(desired).await,
+            AppStep::Rename { local_name } => self.rename(desired, local_name.clone()).await,
+            AppStep::RemoveFiles => self.files.remove_files(desired.uid()).await.map_err(step_error),
+            AppStep::Apply(children) => {
+                // All are tried, even if one is rejected; the first error is reported.
+                let results = join_all(children.iter().map(|child| self.apply(child, desired))).await;
+                results.into_iter().collect()
+            }
+            AppStep::Delete { kind, name, uid } => {
+                let namespace = if kind == "Image" { "" } else { desired.namespace() };
+                self.delete(Key::new(kind, namespace, name), uid).await
+            }
+        }
+    }
+
+    async fn observe_again(&self, desired: &Desired<App>) -> Result<AppObservation, StepError> {
+        let observed = self.observe_app(desired).await;
+        observed.map_err(|error| StepError::new(Reason::BackendUnavailable, error.to_string()))
+    }
+
+    /// Also saves the recovery record if it can, so that it names the Snapshots that the journal relies on.
+    async fn save_journal(&self, journal: &Journal, desired: &Desired<App>) -> Result<(), StepError> {
+        let observed = self.observe_again(desired).await?;
+        let mut files = if observed.files_saved && !desired.deleting {
+            observed.files
+        } else {
+            self.files.load_files(desired.uid()).await.map_err(step_error)?.unwrap_or_default()
+        };
+        journal.write(&observed.updates.sources, &mut files);
+        self.files.save_files(desired.uid(), &files).await.map_err(step_error)
+    }
+
+    async fn check_space(&self, paths: &[String], desired: &Desired<App>) -> Result<(), StepError> {
+        let space = match self.snapshots.measure(desired.uid(), paths).await {
+            Ok(estimate) => estimate.shortage().map_or(Ok(()), Err),
+            Err(error @ (BackendError::Unavailable(_) | BackendError::Failed(_))) => {
+                return Err(step_error(error));
+            }
+            Err(error) => Err(format!("The app's data cannot be copied: {error}")),
+        };
+        if space.is_ok() {
+            self.prepare_snapshot(paths, desired).await?;
+        }
+        self.notes.record_space(desired.uid(), space);
+        Ok(())
+    }
+
+    /// Without this copy the snapshot only takes longer, so only a missing answer is an error.
+    async fn prepare_snapshot(&self, paths: &[String], desired: &Desired<App>) -> Result<(), StepError> {
+        loop {
+            match self.snapshots.prepare(desired.uid(), paths).await {
+                Ok(Creation::Running(_)) => {}
+                Err(error @ BackendError::Unavailable(_)) => return Err(step_error(error)),
+                Ok(_) | Err(_) => return Ok(()),
+            }
+        }
+    }
+
+    /// Keeps a name that a person has chosen meanwhile.
+    async fn rename(&self, desired: &Desired<App>, local_name: String) -> Result<(), StepError> {
+        let change = move |stored: &Object| {
+            let mut app = stored.clone();
+            if let Some(spec) = app.body.get_mut("spec").filter(|spec| spec["localName"].is_null()) {
+                spec["localName"] = local_name.as_str().into();
+            }
+            Ok(app)
+        };
+        let key = Key::of::<App>(desired.namespace(), desired.name());
+        self.store
+            .update(&key, &WriteOptions::controller("app"), change)
+            .await
+            .map(drop)
+            .map_err(write_failed)
+    }
+
+    async fn delete(&self, key: Key, uid: &str) -> Result<(), StepError> {
+        let preconditions = Preconditions { uid: Some(uid.to_owned()), resource_version: None };
+        match self.store.delete(Deletion { key, preconditions }, &WriteOptions::controller("app")).await {
+            // A conflict means that the object with this uid is already deleted and a new one has its name.
+            Ok(_) | Err(WriteError::NotFound(_) | WriteError::Conflict(_)) => Ok(()),
+            Err(error) => Err(write_failed(error)),
+        }
+    }
+
+    /// Changes only the recovery record; the other files stay for a later recovery.
+    async fn record_deletion(&self, desired: &Desired<App>) -> Result<(), StepError> {
+        let Some(mut files) = self.files.load_files(desired.uid()).await.map_err(step_error)? else {
+            return Ok(());
+        };
+        let children = list_children(&self.store, desired);
+        let record = deletion_record(&desired.object, self.store.lineage(), &children);
+        files.insert(RECORD.to_owned(), record);
+        self.files.save_files(desired.uid(), &files).await.map_err(step_error)
+    }
+
+    async fn apply(&self, child: &Object, desired: &Desired<App>) -> Result<(), StepError> {
+        let options = WriteOptions::controller("app");
+        let key = child.key();
+        let Some(existing) = self.store.get(&key) else {
+            return self.store.create(child.clone(), &options).await.map(|_| ()).map_err(write_failed);
+        };
+        if !self.is_orphaned_image(&existing) {
+            check_ownership(&existing, desired.uid())?;
+        }
+        let child = child.clone();
+        let change = move |stored: &Object| Ok(with_declared_fields(stored, &child));
+        self.store.update(&key, &options, change).await.map(|_| ()).map_err(write_failed)
+    }
+
+    /// Whether the app of an Image object no longer exists. An Image holds no data, so another app may take
+    /// it over.
+    fn is_orphaned_image(&self, existing: &Object) -> bool {
+        let labels = existing.metadata.labels.as_ref();
+        let app_uid = labels.and_then(|labels| labels.get(OWNER_UID));
+        existing.kind == "Image"
+            && !existing.is_terminating()
+            && existing.owners().next().is_none()
+            && app_uid.is_some_and(|uid| self.store.by_uid(uid).is_none())
+    }
+}
+
+/// An existing object is changed only if it is a child of the app, by owner or label, and is not being
+/// deleted.
+pub(super) fn check_ownership(existing: &Object, app_uid: &str) -> Result<(), StepError> {
+    let key = existing.key();
+    if existing.is_terminating() {
+        let message = format!("{key} is being deleted and will be created again afterwards");
+        return Err(StepError::new(Reason::Removing, message));
+    }
+    let labels = existing.metadata.labels.as_ref();
+    let is_labelled = labels.and_then(|labels| labels.get(OWNER_UID)).is_some_and(|uid| uid == app_uid);
+    if is_labelled || existing.owners().any(|owner| owner == app_uid) {
+        return Ok(());
+    }
+    Err(StepError::new(Reason::NameConflict, format!("{key} already exists and belongs to another owner")))
+}
+
+/// The stored object with the fields that the app declares: spec, labels and owner.
+pub(crate) fn with_declared_fields(stored: &Object, declared: &Object) -> Object {
+    let mut new = stored.clone();
+    new.metadata.labels = declared.metadata.labels.clone();
+    new.metadata.owner_references = declared.metadata.owner_references.clone();
+    if let Some(spec) = declared.body.get("spec") {
+        new.body.insert("spec".into(), spec.clone());
+    }
+    new
+}
+
+fn write_failed(error: WriteError) -> StepError {
+    let reason = match &error {
+        WriteError::Invalid(_) => Reason::InvalidSpec,
+        _ => Reason::StepFailed,
+    };
+    StepError::new(reason, error.to_string())
+}

@@ -1,0 +1,90 @@
+//! Brings the results of the search for new versions into the status of each App.
+//!
+//! The search runs beside the controller, so that a slow registry never delays a reconcile. Its results are passed
+//! in memory, so that the controller stays the only writer of the status.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use futures::StreamExt;
+use futures::channel::mpsc::{UnboundedSender, unbounded};
+use futures::stream::BoxStream;
+use hearth_engine::controller::Trigger;
+use hearth_kinds::app::{AvailableUpdate, UpdateCheck};
+use hearth_kinds::{App, AppStatus};
+
+use crate::support::typed::ResourceExt;
+
+/// The result of the search for one app.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Finding {
+    /// A newer version, and the Revision that ran when it was found.
+    pub available: Option<(AvailableUpdate, String)>,
+    pub check: UpdateCheck,
+}
+
+impl Finding {
+    fn of_status(status: &AppStatus) -> Self {
+        Self {
+            available: status.available.clone().zip(status.revision.clone()),
+            check: status.update_check.clone().unwrap_or_default(),
+        }
+    }
+
+    pub(super) fn add_to(self, status: &mut AppStatus) {
+        let current = self.available.filter(|(_, revision)| status.revision.as_ref() == Some(revision));
+        status.available = current.map(|(available, _)| available);
+        status.update_check = Some(self.check).filter(|check| *check != UpdateCheck::default());
+    }
+}
+
+/// The results for all apps. Clones share them.
+#[derive(Clone, Default)]
+pub struct Findings(Arc<Mutex<Shared>>);
+
+#[derive(Default)]
+struct Shared {
+    by_uid: BTreeMap<String, Finding>,
+    /// One for each machine.
+    controllers: Vec<UnboundedSender<String>>,
+}
+
+impl Findings {
+    /// The last result; after a restart, the one in the status.
+    pub fn get(&self, app: &App) -> Finding {
+        let published = self.lock().by_uid.get(app.uid()).cloned();
+        published.or_else(|| app.status.as_ref().map(Finding::of_status)).unwrap_or_default()
+    }
+
+    /// Triggers a reconcile if the result is new.
+    pub fn publish(&self, app: &App, finding: Finding) {
+        if self.get(app) == finding {
+            return;
+        }
+        self.lock().by_uid.insert(app.uid().to_owned(), finding);
+        // A controller that subscribes again gets all results.
+        self.trigger(app.uid());
+    }
+
+    /// Reconciles an App, on whichever machine it is.
+    pub(super) fn trigger(&self, uid: &str) {
+        self.lock().controllers.retain(|controller| controller.unbounded_send(uid.to_owned()).is_ok());
+    }
+
+    /// Keeps the results of these uids only.
+    pub fn retain(&self, exists: impl Fn(&str) -> bool) {
+        self.lock().by_uid.retain(|uid, _| exists(uid));
+    }
+
+    pub(super) fn triggers(&self) -> BoxStream<'static, Trigger> {
+        let (sender, later) = unbounded();
+        let mut shared = self.lock();
+        shared.controllers.push(sender);
+        let earlier: Vec<String> = shared.by_uid.keys().cloned().collect();
+        futures::stream::iter(earlier).chain(later).map(Trigger::Uid).boxed()
+    }
+
+    fn lock(&self) -> MutexGuard<'_, Shared> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}

@@ -1,0 +1,30 @@
+//! Triggers the apps that may call an app of another machine when its host changes, which their own engine does not see.
+
+use hearth_engine::{Query, Store};
+use hearth_kinds::App;
+
+use super::{Findings, apps_that_may_call};
+use crate::network::route::app_access::has_new_host;
+
+/// Runs until the store is closed.
+pub async fn trigger_remote_callers(store: Store, findings: Findings) {
+    while !store.is_closed() {
+        let Ok(mut changes) = store.watch(Query::of::<App>(), None) else { return };
+        // The watch before this one may have missed changes.
+        for app in store.list(&Query::of::<App>()).items {
+            if app.spec()["permissions"]["apps"].get(0).is_some() {
+                findings.trigger(app.uid());
+            }
+        }
+        while let Some(change) = changes.next_change().await {
+            let app = match (&change.old, &change.new) {
+                (Some(old), Some(new)) if !has_new_host(old, new) => continue,
+                (Some(app), _) | (_, Some(app)) => app,
+                (None, None) => continue,
+            };
+            for caller in apps_that_may_call(app, &store).iter().filter_map(|key| store.get(key)) {
+                findings.trigger(caller.uid());
+            }
+        }
+    }
+}

@@ -1,0 +1,215 @@
+//! The child objects of an app, read from the store once per reconcile.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use hearth_engine::Object;
+use hearth_engine::controller::Unavailable;
+use hearth_kinds::container::ContainerType;
+use hearth_kinds::network::Subnet;
+use hearth_kinds::route::ANY_PORT;
+use hearth_kinds::{Container, Database, Image, MdnsName, Network, Revision, Route, Snapshot, Volume};
+use hearth_meta::labels::NODE;
+use hearth_meta::{CommonStatus, HasCommonStatus, Reason, Resource, Summary};
+
+use super::render::Rendering;
+use crate::support::typed::{ResourceExt, TypedObjects};
+
+/// The children, including those that are being deleted.
+#[derive(Debug, Default)]
+pub(super) struct Children {
+    /// Every child, to compare or write it as a whole.
+    pub(super) all: Vec<Child>,
+    pub(super) images: Vec<Arc<Image>>,
+    pub(super) networks: Vec<Arc<Network>>,
+    pub(super) volumes: Vec<Arc<Volume>>,
+    pub(super) databases: Vec<Arc<Database>>,
+    pub(super) containers: Vec<Arc<Container>>,
+    pub(super) routes: Vec<Arc<Route>>,
+    pub(super) mdns_names: Vec<Arc<MdnsName>>,
+    pub(super) revisions: Vec<Arc<Revision>>,
+    pub(super) snapshots: Vec<Arc<Snapshot>>,
+}
+
+/// A child of any kind.
+#[derive(Debug)]
+pub(super) struct Child {
+    pub(super) object: Arc<Object>,
+    /// The common part of its status; `None` until its controller has observed the current spec.
+    pub(super) status: Option<CommonStatus>,
+}
+
+impl Child {
+    pub(super) fn summary(&self) -> Option<Summary> {
+        self.status.as_ref()?.summary
+    }
+}
+
+impl Children {
+    /// # Errors
+    /// A child does not match its kind; the message names it.
+    pub(super) fn read(objects: Vec<Arc<Object>>, typed: &TypedObjects) -> Result<Self, Unavailable> {
+        let mut children = Self::default();
+        for object in objects {
+            let status = match object.kind.as_str() {
+                "Image" => add(&mut children.images, &object, typed)?,
+                "Network" => add(&mut children.networks, &object, typed)?,
+                "Volume" => add(&mut children.volumes, &object, typed)?,
+                "Database" => add(&mut children.databases, &object, typed)?,
+                "Container" => add(&mut children.containers, &object, typed)?,
+                "Route" => add(&mut children.routes, &object, typed)?,
+                "MdnsName" => add(&mut children.mdns_names, &object, typed)?,
+                "Revision" => add(&mut children.revisions, &object, typed)?,
+                "Snapshot" => add(&mut children.snapshots, &object, typed)?,
+                _ => None,
+            };
+            children.all.push(Child { object, status });
+        }
+        Ok(children)
+    }
+
+    pub(super) fn of_kind(&self, kind: &str) -> impl Iterator<Item = &Child> {
+        self.all.iter().filter(move |child| child.object.kind == kind)
+    }
+
+    pub(super) fn find(&self, kind: &str, name: &str) -> Option<&Child> {
+        self.of_kind(kind).find(|child| child.object.name() == name)
+    }
+
+    pub(super) fn image(&self, name: &str) -> Option<&Image> {
+        named(&self.images, name)
+    }
+
+    /// The subnet that the store assigned to a network.
+    pub(super) fn subnet(&self, network: &str) -> Option<Subnet> {
+        named(&self.networks, network)?.spec.subnet.as_ref()?.parse().ok()
+    }
+
+    pub(super) fn volume(&self, name: &str) -> Option<&Volume> {
+        named(&self.volumes, name)
+    }
+
+    pub(super) fn container(&self, name: &str) -> Option<&Container> {
+        named(&self.containers, name)
+    }
+
+    pub(super) fn snapshot(&self, name: &str) -> Option<&Snapshot> {
+        named(&self.snapshots, name)
+    }
+
+    pub(super) fn has_snapshot_of(&self, revision: &str) -> bool {
+        self.snapshots.iter().any(|snapshot| snapshot.spec.revision == revision)
+    }
+
+    /// Whether the stored children are the declared ones.
+    pub(super) fn are_applied(&self, declared: &[Object]) -> bool {
+        declared.iter().all(|declared| {
+            let stored = self.find(&declared.kind, declared.name());
+            stored.is_some_and(|stored| matches_declared(declared, &stored.object))
+        })
+    }
+
+    /// The children that keep the app from being ready: those that are not ready themselves, and those that
+    /// are still needed but are being deleted.
+    pub(super) fn unready(&self, rendering: &Rendering<'_>) -> Vec<&Child> {
+        let is_unready = |child: &&Child| match child.object.kind.as_str() {
+            "Revision" | "Snapshot" | "Exposure" => false,
+            // The app runs without the images of other versions.
+            "Image" if child.object.is_terminating() || !rendering.contains(&child.object) => false,
+            _ if child.object.is_terminating() => rendering.contains(&child.object),
+            "MdnsName" => !self.is_name_settled(child),
+            _ => child.summary() != Some(Summary::Ready),
+        };
+        self.all.iter().filter(is_unready).collect()
+    }
+
+    /// Whether the app need not wait for its name: it is published, or was once, or this machine cannot publish
+    /// names. The app works without it, and its warnings report the problem.
+    pub(super) fn is_name_settled(&self, child: &Child) -> bool {
+        let name = named(&self.mdns_names, child.object.name()).and_then(|name| name.status.as_ref());
+        let is_missing =
+            child.status.as_ref().and_then(|status| status.reason) == Some(Reason::BackendUnavailable);
+        matches!(child.summary(), Some(Summary::Ready | Summary::Failed))
+            || is_missing
+            || name.is_some_and(|status| status.published.is_some())
+    }
+
+    /// Whether a container is still being changed. One that waits for something that is itself settled is
+    /// not.
+    pub(super) fn any_container_in_progress(&self) -> bool {
+        self.of_kind("Container").any(|container| self.is_in_progress(container, &mut BTreeSet::new()))
+    }
+
+    /// Whether a container is still being created or started. A job that runs is not, unless a service waits for
+    /// it: it may run for days.
+    pub(super) fn any_container_starting(&self) -> bool {
+        let is_running_job = |child: &&Child| {
+            self.container(child.object.name()).is_some_and(|container| {
+                let state = container.status.as_ref().and_then(|status| status.state.as_deref());
+                container.spec.r#type == ContainerType::Job && state == Some("running")
+            })
+        };
+        let mut containers = self.of_kind("Container").filter(|container| !is_running_job(container));
+        containers.any(|container| self.is_in_progress(container, &mut BTreeSet::new()))
+    }
+
+    pub(super) fn is_container_in_progress(&self, name: &str) -> bool {
+        self.find("Container", name)
+            .is_some_and(|container| self.is_in_progress(container, &mut BTreeSet::new()))
+    }
+
+    fn is_in_progress(&self, child: &Child, visited: &mut BTreeSet<String>) -> bool {
+        match child.summary() {
+            None | Some(Summary::Progressing) => true,
+            Some(Summary::Waiting) => {
+                child.status.iter().flat_map(|status| &status.blocked_by).any(|blocker| {
+                    let blocker_child = self.find(&blocker.kind, &blocker.name);
+                    // A missing disk must not occupy an install slot.
+                    blocker.kind != "Folder"
+                        && visited.insert(blocker.name.clone())
+                        && blocker_child.is_none_or(|child| self.is_in_progress(child, visited))
+                })
+            }
+            Some(_) => false,
+        }
+    }
+}
+
+/// Adds an object to the list of its kind and returns the common part of its current status.
+fn add<K: Resource>(
+    list: &mut Vec<Arc<K>>,
+    object: &Arc<Object>,
+    typed: &TypedObjects,
+) -> Result<Option<CommonStatus>, Unavailable> {
+    let child = typed.read::<K>(object)?;
+    let status = child.current_status().map(|status| status.common().clone());
+    list.push(child);
+    Ok(status)
+}
+
+fn named<'a, K: Resource>(list: &'a [Arc<K>], name: &str) -> Option<&'a K> {
+    list.iter().map(AsRef::as_ref).find(|child| child.name() == name)
+}
+
+/// Whether a stored child has the spec, labels and owner that the app declares. The subnet that the store
+/// chose for a network is not a difference, and neither are the port of a route and the label of its machine.
+pub(crate) fn matches_declared(declared: &Object, stored: &Object) -> bool {
+    let mut spec = declared.spec().clone();
+    if declared.kind == "Network"
+        && let (Some(fields), Some(subnet)) = (spec.as_object_mut(), stored.spec().get("subnet"))
+    {
+        fields.insert("subnet".into(), subnet.clone());
+    }
+    if let Some(port) =
+        stored.spec().get("port").filter(|_| declared.kind == "Route" && spec["port"] == ANY_PORT)
+    {
+        spec["port"] = port.clone();
+    }
+    let owners = |object: &Object| object.metadata.owner_references.clone().unwrap_or_default();
+    let stored_owners = owners(stored);
+    let is_owned = owners(declared).iter().all(|owner| stored_owners.contains(owner));
+    let labels =
+        [declared, stored].map(|it| it.metadata.labels.iter().flatten().filter(|(name, _)| *name != NODE));
+    let [declared_labels, stored_labels] = labels;
+    spec == *stored.spec() && declared_labels.eq(stored_labels) && is_owned
+}

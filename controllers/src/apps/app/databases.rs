@@ -1,0 +1,333 @@
+//! The databases that Hearth runs for an app, from `spec.databases`.
+//!
+//! Each becomes a service of the app. For Valkey that is its instance. For a shared server it is a job with a data
+//! directory of the class State, which the other services wait for. Before the app's State is copied or replaced, the job
+//! is changed to dump the database there. Afterwards it is created again, and loads the dump if that has been replaced.
+//! So snapshots, rollbacks, backups and a new major version need to know nothing else about databases.
+//!
+//! The job empties no database that it could not dump, unless a person has agreed to that for one restore or rollback.
+
+use std::time::Duration;
+
+use hearth_charts::admit::{
+    AdmittedApp, DataMount, Dependency, EnvVar, Health, RestartPolicy, Service, ServiceCondition, ValuePart,
+};
+use hearth_engine::controller::{Plan, Wait};
+use hearth_engine::{Object, Store};
+use hearth_kinds::container::ContainerType;
+use hearth_kinds::{App, Container, ContainerSpec, DataPolicy, Database, DatabaseSpec, Power};
+use hearth_meta::database::DatabaseRequest;
+use hearth_meta::{Problem, Reason, Summary, labels};
+
+use super::children::Children;
+use super::plan::apply_changed;
+use super::render::Rendering;
+use super::step::{AppStep, apply_one, delete};
+use super::stop::stop_container;
+use crate::support::typed::ResourceExt;
+
+const SCRIPT_NAME: &str = "hearth-database";
+const SAVE: &str = "save";
+const DISCARD: &str = "discard";
+const DUMP_FAILED: i64 = 12;
+/// Valkey does not escape the arguments that it turns into settings, so the password is written in hexadecimal.
+const START_VALKEY: &str = r#"password=$(printf %s "$REDISCLI_AUTH" | od -An -v -tx1 | tr -d '\n' | sed 's/ /\\x/g')
+exec valkey-server - --dir /data --appendonly yes <<END
+requirepass "$password"
+END"#;
+
+/// The data directory of a database.
+pub fn database_directory(request: &DatabaseRequest) -> String {
+    format!("{}@{}", request.name, if request.engine.is_shared() { "dump" } else { "valkey" })
+}
+
+/// The job must not have the host name of the server.
+pub(super) fn service_name(request: &DatabaseRequest) -> String {
+    if request.engine.is_shared() { format!("{}-data", request.name) } else { request.name.clone() }
+}
+
+/// Replaces the services that have the name of a database, and lets all others wait for the databases.
+pub(super) fn add_services(app: &App, admitted: &mut AdmittedApp) -> Result<(), Vec<Problem>> {
+    let (requests, mut problems) = (&app.spec.databases, hearth_kinds::app::check_databases(&app.spec));
+    for (index, request) in requests.iter().enumerate() {
+        let name = service_name(request);
+        let is_taken = admitted.main_service.as_ref() == Some(&request.name)
+            || request.engine.is_shared() && admitted.services.iter().any(|service| service.name == name);
+        let message =
+            format!("is in conflict with the main service or with the service {name}; choose another name");
+        problems.extend(is_taken.then(|| Problem::new(format!("spec.databases[{index}].name"), message)));
+    }
+    if !problems.is_empty() {
+        return Err(problems);
+    }
+    let is_database = |name: &str| requests.iter().any(|request| request.name == name);
+    admitted.services.retain(|service| !is_database(&service.name));
+    for service in &mut admitted.services {
+        service.depends_on.retain(|dependency| !is_database(&dependency.service));
+        service.depends_on.extend(requests.iter().map(|request| Dependency {
+            service: service_name(request),
+            condition: if request.engine.is_shared() {
+                ServiceCondition::Completed
+            } else {
+                ServiceCondition::Healthy
+            },
+            required: true,
+            restart: false,
+        }));
+    }
+    let uid = app.metadata.uid.as_deref().unwrap_or_default();
+    admitted.services.extend(requests.iter().map(|request| service(request, uid)));
+    admitted.services.sort_by(|one, other| one.name.cmp(&other.name));
+    Ok(())
+}
+
+fn service(request: &DatabaseRequest, app_uid: &str) -> Service {
+    let words = |words: &[&str]| Some(words.iter().map(|word| (*word).to_owned()).collect());
+    let variable = |name: &str, part| EnvVar { name: name.to_owned(), parts: vec![part] };
+    let password = ValuePart::Secret(request.password_variable());
+    let mount = |target: &str| {
+        vec![DataMount { source: database_directory(request), target: target.into(), read_only: false }]
+    };
+    let base = Service {
+        name: service_name(request),
+        image: request.engine.image(request.version),
+        ..Service::default()
+    };
+    if request.engine.is_shared() {
+        return Service {
+            entrypoint: words(&["sh", "-c", include_str!("databases.sh"), SCRIPT_NAME]),
+            command: words(&["prepare"]),
+            environment: vec![
+                variable("ACCOUNT", ValuePart::Text(request.account(app_uid))),
+                variable("ENGINE", ValuePart::Text(request.engine.to_string())),
+                variable("HOST", ValuePart::Text(request.name.clone())),
+                variable("PASSWORD", password),
+            ],
+            user: Some("0:0".into()),
+            health: Some(Health::Disabled),
+            mounts: mount("/database"),
+            stop_grace: Some(Duration::ZERO),
+            job: true,
+            restart: RestartPolicy::Never,
+            ..base
+        };
+    }
+    Service {
+        entrypoint: words(&["sh", "-c", START_VALKEY]),
+        environment: vec![variable("REDISCLI_AUTH", password)],
+        user: Some("999:999".into()),
+        health: Some(Health::Check {
+            test: words(&["CMD-SHELL", "valkey-cli ping | grep -q PONG"]),
+            interval: Some(Duration::from_secs(15)),
+            timeout: None,
+            start_period: Some(Duration::from_mins(2)),
+            start_interval: None,
+            retries: None,
+        }),
+        mounts: mount("/data"),
+        stop_grace: Some(Duration::from_mins(1)),
+        ..base
+    }
+}
+
+/// The Database objects of an app.
+pub(super) fn declared(rendering: &Rendering<'_>) -> Vec<Object> {
+    let app = rendering.app();
+    let database = |request: &DatabaseRequest| {
+        let password = super::service::secret(app, &request.password_variable());
+        let spec = DatabaseSpec {
+            engine: request.engine,
+            version: request.version,
+            account: request.account(rendering.desired.uid()),
+            password,
+            network: rendering.desired.name().to_owned(),
+            host: request.name.clone(),
+            container: (!request.engine.is_shared()).then(|| rendering.container_name(&request.name)),
+            state: Power::Running,
+            // As with a Volume, only deleting the App may delete data.
+            data_policy: DataPolicy::Retain,
+        };
+        let name = rendering.container_name(&format!(
+            "{}-{}",
+            request.name,
+            request.engine.server_name(request.version)
+        ));
+        rendering.child(Database::new(&name, spec), None)
+    };
+    app.spec.databases.iter().map(database).collect()
+}
+
+/// What has to happen before the declared `containers` are applied; `None` if nothing.
+pub(super) fn plan(
+    rendering: &Rendering<'_>,
+    children: &Children,
+    containers: &[Object],
+) -> Option<Plan<AppStep>> {
+    let databases = declared(rendering);
+    let is_declared = |name: &str| databases.iter().any(|database| database.name() == name);
+    // A service must not take a finished dump for the job that it waits for.
+    let saves = children.containers.iter().filter(|it| is_save(it) && !it.is_terminating());
+    let mut steps = Vec::from_iter(saves.map(|save| delete("Container", &save.metadata)));
+    steps.extend(apply_changed(&databases, children));
+    for unused in children.databases.iter().filter(|it| !is_declared(it.name()) && !it.is_terminating()) {
+        let spec = DatabaseSpec { state: Power::Stopped, ..unused.spec.clone() };
+        if !spec.engine.is_shared() {
+            steps.push(delete("Database", &unused.metadata));
+        } else if spec != unused.spec {
+            steps.push(apply_one(&Database { spec, ..Database::clone(unused) }));
+        }
+    }
+    if !steps.is_empty() {
+        return Some(Plan::steps(steps));
+    }
+    if let Some(save) = children.containers.iter().find(|it| is_save(it)) {
+        return Some(Plan::wait(
+            Wait::new(Reason::Applying, "Removing a finished job").on(vec![save.reference()]),
+        ));
+    }
+    // Services that run already are not held up by the server.
+    let jobs = rendering.app().spec.databases.iter().filter(|it| it.engine.is_shared());
+    let jobs = Vec::from_iter(jobs.map(|request| rendering.container_name(&service_name(request))));
+    let jobs =
+        Vec::from_iter(containers.iter().filter(|it| jobs.iter().any(|job| job == it.name())).cloned());
+    let is_due = rendering.app().spec.state == Power::Running && !children.are_applied(&jobs);
+    let unready = children.databases.iter().filter(|it| {
+        is_declared(it.name()) && it.spec.engine.is_shared() && it.summary() != Some(Summary::Ready)
+    });
+    let unready = Vec::from_iter(unready.map(|database| database.reference()));
+    (is_due && !unready.is_empty())
+        .then(|| Plan::wait(Wait::new(Reason::DependencyNotReady, "Waiting for the database").on(unready)))
+}
+
+/// One sentence for each service with data that a database would replace. The app would start empty.
+pub(super) fn abandoned_data(rendering: &Rendering<'_>, children: &Children) -> impl Iterator<Item = String> {
+    let has_data = |request: &&DatabaseRequest| {
+        let stored = children.container(&rendering.container_name(&request.name));
+        request.engine.is_shared() && stored.is_some_and(|container| !container.spec.mounts.is_empty())
+    };
+    rendering.app().spec.databases.iter().filter(has_data).map(|DatabaseRequest { name, .. }| {
+        format!(
+            "spec.databases: {name} would start empty in the place of the service {name}, which has data; keep the \
+             service, or remove it, apply, and then add the database"
+        )
+    })
+}
+
+/// Whether it is the job of a shared database, in either role.
+pub(crate) fn is_job(container: &Container) -> bool {
+    let spec = &container.spec;
+    spec.r#type == ContainerType::Job && spec.entrypoint.iter().flatten().any(|word| word == SCRIPT_NAME)
+}
+
+/// Whether it is such a job while it dumps. No service can pose as one, since all have the label.
+pub(crate) fn is_save(container: &Container) -> bool {
+    is_job(container)
+        && container.metadata.labels.as_ref().is_none_or(|all| !all.contains_key(labels::SERVICE))
+}
+
+/// What may happen to a database that cannot be dumped.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Unsaved {
+    Keep,
+    /// A person has agreed to lose its data.
+    Discard,
+}
+
+/// Dumps the shared databases, once the services have stopped. `None` when each has succeeded or failed.
+pub(super) fn plan_save(children: &Children, unsaved: Unsaved) -> Option<Plan<AppStep>> {
+    let lacks_agreement = |job: &Container| {
+        unsaved == Unsaved::Discard && job.spec.command.iter().flatten().all(|word| word != DISCARD)
+    };
+    let (mut steps, mut running) = (Vec::new(), Vec::new());
+    for job in children.containers.iter().filter(|it| is_job(it)) {
+        let status = job.current_status().filter(|_| !job.is_terminating());
+        match status.map(|status| (status.common.summary, status.common.reason)) {
+            _ if job.is_terminating() => running.push(job.reference()),
+            _ if !is_save(job) || lacks_agreement(job) => steps.push(apply_one(&as_save(job, unsaved))),
+            Some((Some(Summary::Ready), _)) => {}
+            // The container is kept for its log.
+            Some((_, Some(Reason::JobFailed))) if !super::hold::is_running(job) => {}
+            Some((Some(Summary::Failed | Summary::NeedsYou | Summary::Waiting), _))
+                if !children.is_container_in_progress(job.name()) =>
+            {
+                // It must not start later, while the data is replaced.
+                steps.extend(stop_container(job));
+                running.push(job.reference());
+            }
+            _ => running.push(job.reference()),
+        }
+    }
+    match (steps.is_empty(), running.is_empty()) {
+        (false, _) => Some(Plan::steps(steps)),
+        (true, false) => Some(Plan::wait(Wait::new(Reason::Applying, "Saving the database").on(running))),
+        (true, true) => None,
+    }
+}
+
+fn as_save(job: &Container, unsaved: Unsaved) -> Container {
+    let mut metadata = job.metadata.clone();
+    metadata.labels.iter_mut().for_each(|all| drop(all.remove(labels::SERVICE)));
+    let words = [SAVE].into_iter().chain((unsaved == Unsaved::Discard).then_some(DISCARD));
+    let spec = ContainerSpec {
+        command: Some(words.map(str::to_owned).collect()),
+        power: Power::Running,
+        ..job.spec.clone()
+    };
+    Container { metadata, spec, status: None }
+}
+
+/// Why a job has not dumped its database.
+pub(crate) fn find_save_failure<'a>(containers: impl IntoIterator<Item = &'a Container>) -> Option<String> {
+    let is_saved =
+        |job: &Container| is_save(job) && job.current_status().is_some_and(|it| it.completed_at.is_some());
+    let job = containers.into_iter().find(|job| is_job(job) && !is_saved(job))?;
+    let cause = job.status.as_ref().and_then(|status| describe_exit(status.exit_code?));
+    Some(format!("Its database could not be saved: {}", cause.unwrap_or("the job could not run")))
+}
+
+/// The same, for the stopped App with this UID.
+pub(crate) fn find_unsaved(store: &Store, instance: &str) -> Option<String> {
+    find_save_failure(&list_containers(store, instance))
+}
+
+pub(crate) fn list_containers(store: &Store, instance: &str) -> Vec<Container> {
+    let dependents = store.dependents(instance);
+    dependents.iter().filter(|it| it.is::<Container>()).filter_map(|it| it.typed().ok()).collect()
+}
+
+/// Ends a restore or a rollback early that the job would refuse to complete, so that the app can run on as it is. After
+/// other failures there is no data, or the job dumps it before it loads.
+///
+/// # Errors
+/// What a person can do.
+pub(crate) fn check_replaceable<'a>(
+    containers: impl IntoIterator<Item = &'a Container>,
+) -> Result<(), String> {
+    let is_refused = |job: &Container| {
+        is_save(job)
+            && job.spec.command.iter().flatten().all(|word| word != DISCARD)
+            && job.current_status().is_some_and(|status| status.exit_code == Some(DUMP_FAILED))
+    };
+    if containers.into_iter().any(is_refused) {
+        return Err("Its database was not replaced, because its present data could not be saved; free space on the disk \
+                    and try again, or agree to lose that data with --discard-database"
+            .into());
+    }
+    Ok(())
+}
+
+/// What an exit code of the script means. Its output may quote data, so it is in no status.
+pub(crate) fn describe_exit(code: i64) -> Option<&'static str> {
+    Some(match code {
+        10 => "the database server does not answer; `hearth get databaseservers` shows why",
+        11 => "the server no longer has its data; restore the app from a backup",
+        DUMP_FAILED => "the dump could not be written; check the free space of the disk",
+        13 => "the server rejected the dump",
+        14 => {
+            "it has to be replaced, but its present data could not be saved; free space on the disk and try again, or \
+             agree to lose that data by restoring or rolling back the app with --discard-database"
+        }
+        15 => "its dump is cut short, and was not loaded; restore an earlier backup",
+        _ => return None,
+    })
+}

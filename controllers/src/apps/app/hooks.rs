@@ -1,0 +1,119 @@
+//! Runs the hooks of an app, one at a time, as a job beside its services.
+//!
+//! The journal has the hook that is due and the result of the last one. Once that is recorded, the job is deleted like
+//! every Container that the app does not declare.
+
+use hearth_engine::controller::{Desired, Plan, Wait};
+use hearth_kinds::app::{Hook, HookEvent, HookResult};
+use hearth_kinds::container::{ContainerType, EnvVar, HealthCheck, NetworkLink, Restart};
+use hearth_kinds::{App, Container, ContainerSpec, Power};
+use hearth_meta::{APP_CAPABILITIES, Reason, Summary};
+
+use super::observe::AppObservation;
+use super::plan::{apply_changed, plan_source};
+use super::step::AppStep;
+use super::update::journal::Journal;
+use crate::support::typed::ResourceExt;
+
+/// The hook that a restore or a rollback has left to do, or that a backup waits for.
+pub(super) fn plan_due(desired: &Desired<App>, observed: &AppObservation) -> Option<Plan<AppStep>> {
+    let of_backup = observed.preparing_for.clone().map(|occasion| (HookEvent::BeforeBackup, occasion));
+    let mut due = observed.updates.journal.due_hook.clone().into_iter().chain(of_backup);
+    due.find_map(|(on, occasion)| plan(desired, observed, on, &occasion))
+}
+
+/// `None` once its result is recorded, and while a hook that can wait does so for the app to start.
+pub(super) fn plan(
+    desired: &Desired<App>,
+    observed: &AppObservation,
+    on: HookEvent,
+    occasion: &str,
+) -> Option<Plan<AppStep>> {
+    let (journal, children) = (&observed.updates.journal, &observed.children);
+    // Without a version, no journal is saved.
+    journal.current.as_ref()?;
+    if journal.last_hook.as_ref().is_some_and(|last| last.on == on && last.occasion == occasion) {
+        return None;
+    }
+    let record = |failure: Option<String>| {
+        let last_hook = Some(HookResult { on, occasion: occasion.to_owned(), failure });
+        let due_hook = journal.due_hook.clone().filter(|(due, _)| *due != on);
+        Plan::steps(vec![AppStep::RecordHook(Box::new(Journal { last_hook, due_hook, ..journal.clone() }))])
+    };
+    let (rendering, hook) =
+        (observed.rendering()?, desired.object.spec.hooks.iter().find(|hook| hook.on == on)?);
+    let Some(service) = children.container(&rendering.container_name(&hook.service)) else {
+        let is_declared = rendering.services().iter().any(|service| service.name == hook.service);
+        return (!is_declared).then(|| record(Some(format!("the app has no service {}", hook.service))));
+    };
+    // No service can have this name.
+    let name = rendering.container_name(&format!("{}-@hook", hook.service));
+    let (job, serving) = (children.container(&name), plan_source(observed));
+    let is_ready =
+        service.summary() == Some(Summary::Ready) && serving.steps.is_empty() && serving.wait.is_none();
+    // The job copies the grants of the service, and without them a member may have written the hook.
+    let has_revoked = super::grants::has_revoked(&service.spec, &desired.object.spec);
+    if desired.object.spec.state == Power::Stopped || has_revoked || job.is_none() && !is_ready {
+        // Neither a backup nor the update that may repair the app waits for it to work.
+        let is_settled = serving.steps.is_empty() && !children.any_container_in_progress();
+        let is_skipped = is_settled && matches!(on, HookEvent::BeforeBackup | HookEvent::BeforeUpdate);
+        return is_skipped.then(|| record(None));
+    }
+    let steps = apply_changed(
+        &[rendering.child(Container::new(&name, job_spec(service, hook, occasion)), None)],
+        children,
+    );
+    let Some(job) = job.filter(|_| steps.is_empty()) else { return Some(Plan::steps(steps)) };
+    Some(match job.current_status().filter(|_| !job.is_terminating()) {
+        Some(status) if status.completed_at.is_some() => record(None),
+        Some(status) if matches!(status.common.summary, Some(Summary::Failed | Summary::NeedsYou)) => {
+            record(Some(status.common.message.clone().unwrap_or_default()))
+        }
+        _ => Plan::wait(
+            Wait::new(Reason::Applying, format!("Running the hook {}", name_of(on)))
+                .on(vec![job.reference()]),
+        ),
+    })
+}
+
+/// It has nothing that only one container can have, or that needs an approval.
+fn job_spec(service: &Container, hook: &Hook, occasion: &str) -> ContainerSpec {
+    let service = service.spec.clone();
+    // With this variable, each occasion is another job.
+    let own = EnvVar { name: "HEARTH_HOOK_FOR".into(), value: Some(occasion.to_owned()), value_from: None };
+    let link = |link: NetworkLink| NetworkLink { aliases: Vec::new(), address: None, ..link };
+    ContainerSpec {
+        image: service.image,
+        entrypoint: Some(hook.command[..1].to_vec()),
+        command: Some(hook.command[1..].to_vec()),
+        working_dir: service.working_dir,
+        user: hook.user.clone().or(service.user),
+        env: service.env.into_iter().chain([own]).collect(),
+        mounts: service.mounts,
+        folders: service.folders,
+        tmpfs: service.tmpfs,
+        files: service.files,
+        networks: service.networks.into_iter().map(link).collect(),
+        network_of: service.network_of,
+        capabilities: service
+            .capabilities
+            .into_iter()
+            .filter(|name| APP_CAPABILITIES.contains(&name.as_str()))
+            .collect(),
+        resources: service.resources,
+        health: Some(HealthCheck::disabled()),
+        r#type: ContainerType::Job,
+        restart: Restart::Never,
+        health_deadline_seconds: service.health_deadline_seconds,
+        ..ContainerSpec::default()
+    }
+}
+
+pub(super) fn name_of(on: HookEvent) -> String {
+    serde_json::json!(on).as_str().unwrap_or_default().to_owned()
+}
+
+/// A sentence for people if it has failed.
+pub(crate) fn describe_failure(result: &HookResult) -> Option<String> {
+    Some(format!("The hook {} failed: {}", name_of(result.on), result.failure.as_ref()?))
+}

@@ -1,0 +1,112 @@
+//! Data directories for the paths that an image declares with `VOLUME` and the compose file does not mount.
+//!
+//! Docker would keep that data in an anonymous volume, which is deleted with the container. It does so even below
+//! another mount, so only a mount at the very path counts.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Component, Path, PathBuf};
+
+use hearth_charts::admit::{DataMount, Service};
+use hearth_kinds::ImageStatus;
+
+use super::children::Children;
+use super::grants::is_for;
+use super::image_pins::known_image_pins;
+use super::render::Rendering;
+use crate::support::naming::dns_label;
+
+/// What is below these must not outlive a container.
+const TRANSIENT: [&str; 7] = ["/tmp", "/var/tmp", "/run", "/var/run", "/proc", "/sys", "/dev"];
+const MAX_LABEL_LENGTH: usize = 63;
+/// For one service. Other apps wait while directories are created; further paths only get a warning.
+const MAX_DIRECTORIES: usize = 20;
+
+/// Additional mounts by service.
+pub(super) type ImageMounts = BTreeMap<String, Vec<DataMount>>;
+
+/// Such as `cache@data` for `/data` of the service `cache`.
+pub(super) fn directory_name(service: &Service, path: &str) -> String {
+    format!("{}@{}", service.name, dns_label(path.trim_matches('/'), MAX_LABEL_LENGTH))
+}
+
+pub(super) fn image_mounts(rendering: &Rendering<'_>, children: &Children) -> ImageMounts {
+    let pins = known_image_pins(rendering, children).0;
+    let mounts_of = |service: &Service| {
+        let mut paths = declared_paths(rendering, children, service);
+        // While its image stays, a container keeps its paths. One of an earlier version of Hearth has data in an
+        // anonymous volume, which a new mount would delete.
+        if let Some(stored) = children.container(&rendering.container_name(&service.name))
+            && pins.get(&service.name).is_none_or(|pin| *pin == stored.spec.image.digest)
+        {
+            let kept = stored.spec.mounts.iter().filter(|mount| {
+                paths.contains(&mount.path)
+                    || mount.volume == rendering.volume_name(&directory_name(service, &mount.path))
+            });
+            let folders = stored.spec.folders.iter().map(|folder| &folder.path);
+            let others = folders
+                .chain(stored.spec.tmpfs.iter().map(|tmpfs| &tmpfs.path))
+                .filter(|path| paths.contains(*path));
+            paths = kept.map(|mount| &mount.path).chain(others).cloned().collect();
+        }
+        let unmounted = paths.into_iter().filter(|path| !is_mounted(rendering, service, path));
+        let mount =
+            |target: String| DataMount { source: directory_name(service, &target), target, read_only: false };
+        (service.name.clone(), unmounted.take(MAX_DIRECTORIES).map(mount).collect())
+    };
+    rendering.services().iter().map(mounts_of).collect()
+}
+
+/// Warnings about data that is still in an anonymous volume.
+pub(super) fn unmounted_data(
+    rendering: &Rendering<'_>,
+    children: &Children,
+    service: &Service,
+) -> Vec<String> {
+    let is_kept = |path: &String| {
+        is_mounted(rendering, service, path)
+            || rendering.data_mounts(service).any(|mount| mount.target == *path)
+    };
+    let warning = |path: String| {
+        format!(
+            "services.{}: the image stores data in {path}, but nothing is mounted there, so the data is lost when the \
+             container is recreated; add a volume, for example ./data:{path}",
+            service.name
+        )
+    };
+    declared_paths(rendering, children, service)
+        .into_iter()
+        .filter(|path| !is_kept(path))
+        .map(warning)
+        .collect()
+}
+
+/// The paths at which the image of a service keeps data. A job keeps none.
+fn declared_paths(rendering: &Rendering<'_>, children: &Children, service: &Service) -> BTreeSet<String> {
+    let image = children.image(&rendering.image_name(service)).filter(|_| !service.job);
+    let status = image.and_then(|image| image.status.as_ref());
+    if let Some(pinned) = rendering.version.pinned_image(&service.name)
+        && pinned.digest.as_deref() != status.and_then(ImageStatus::pinned_id)
+    {
+        // The tag names another image by now.
+        return pinned.volumes.iter().cloned().collect();
+    }
+    let declared = status.into_iter().flat_map(|status| &status.volumes);
+    let is_data = |path: &PathBuf| {
+        path.is_absolute()
+            && path.parent().is_some()
+            && path.components().all(|part| part != Component::ParentDir)
+            && !TRANSIENT.iter().any(|transient| path.starts_with(transient))
+    };
+    let paths = declared.map(|path| Path::new(path).components().collect::<PathBuf>());
+    paths.filter(is_data).map(|path| path.display().to_string()).collect()
+}
+
+fn is_mounted(rendering: &Rendering<'_>, service: &Service, path: &str) -> bool {
+    let mounts = service.mounts.iter().map(|mount| &mount.target);
+    let grants = rendering.app().spec.permissions.folders.iter();
+    let folders =
+        grants.filter(|grant| is_for(rendering.admitted, &grant.service, service)).map(|grant| &grant.path);
+    let tmpfs = service.tmpfs.iter().map(|tmpfs| &tmpfs.target);
+    let files = service.files.iter().map(|file| &file.target);
+    mounts.chain(folders).chain(tmpfs).chain(files).any(|target| Path::new(target) == Path::new(path))
+}

@@ -1,0 +1,72 @@
+//! The `.local` name of an app is settled during its installation, and never changed by Hearth afterwards.
+//!
+//! A replacement name is written to `spec.localName`, where it survives a lost store. If another device takes the name
+//! later, the app only gets a warning, because saved addresses must not change.
+
+use hearth_engine::Object;
+use hearth_kinds::AppStatus;
+use hearth_meta::{Reason, SignedDuration, Summary};
+
+use super::children::Children;
+use super::render::Rendering;
+use crate::support::naming::dns_label;
+use crate::support::typed::ResourceExt;
+
+/// Containers that do not know the name start at once, so another device may object after they were created.
+const OBJECTION_PERIOD: SignedDuration = SignedDuration::from_secs(60);
+/// Of one label of a host name.
+const MAX_LENGTH: usize = 63;
+
+/// `<slug>-<machine>`, if the app is being installed and another device has its first name.
+pub(super) fn fallback(rendering: &Rendering<'_>, children: &Children, machine_name: &str) -> Option<String> {
+    let app = rendering.app();
+    let name = children.mdns_names.first()?.current_status()?;
+    let is_taken = name.common.reason == Some(Reason::NameConflict) && name.published.is_none();
+    let age = app
+        .metadata
+        .creation_timestamp
+        .as_ref()
+        .map(|created| rendering.desired.now.duration_since(created.0));
+    let is_installing = children.containers.is_empty() || age.is_some_and(|age| age < OBJECTION_PERIOD);
+    if !is_taken || !is_installing || app.spec.local_name.is_some() {
+        return None;
+    }
+    let words =
+        machine_name.split(|letter: char| !letter.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
+    let name = words.fold(app.spec.slug.clone()?, |name, word| format!("{name}-{word}"));
+    Some(dns_label(&name, MAX_LENGTH))
+}
+
+/// Whether the first containers would get a name that may still change.
+pub(super) fn is_awaited(rendering: &Rendering<'_>, children: &Children, containers: &[Object]) -> bool {
+    let is_used =
+        |host: String| containers.iter().any(|container| container.spec().to_string().contains(&host));
+    children.containers.is_empty()
+        && children.of_kind("MdnsName").any(|name| !children.is_name_settled(name))
+        && rendering.app().spec.host().is_some_and(is_used)
+}
+
+/// Adds the port to the status, and a warning for each address that does not work.
+pub(super) fn report(status: &mut AppStatus, rendering: &Rendering<'_>, children: &Children) {
+    let url = status.url.clone().unwrap_or_default();
+    let names = children.of_kind("MdnsName").filter_map(|name| name.status.as_ref());
+    let mut unpublished = names
+        .filter(|name| matches!(name.summary, Some(Summary::Degraded | Summary::NeedsYou | Summary::Failed)));
+    let problem = unpublished.next().map(|name| name.message.as_deref().unwrap_or_default());
+    status.name_unpublished = problem.is_some();
+    status.warnings.extend(problem.map(|problem| format!("Other devices cannot open {url}: {problem}")));
+    let route = children.routes.first().and_then(|route| route.status.as_ref());
+    status.port = route.and_then(|route| route.port);
+    let Some(route) = route else { return };
+    if rendering.settings.is_hosted && route.domain_host.is_none() {
+        status
+            .warnings
+            .push("On a rented server it opens only at a name in your domain; see `hearth domain`".into());
+    }
+    if let Some(problem) = &route.port_problem {
+        let fix = format!("use `hearth set app/{} webPort=PORT`", rendering.desired.name());
+        status.warnings.push(format!("The app answers only at its name, because {problem}, or {fix}"));
+    }
+    let problem = route.https_problem.as_ref().filter(|_| rendering.app().spec.secure_context);
+    status.warnings.extend(problem.map(|problem| format!("{url} does not work: {problem}")));
+}

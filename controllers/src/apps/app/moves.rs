@@ -1,0 +1,46 @@
+//! Reads and names the Moves of an app.
+
+use hearth_engine::controller::spec_hash;
+use hearth_engine::{Object, Query, Store};
+use hearth_kinds::r#move::MovePhase;
+use hearth_kinds::{App, Move, MoveSpec};
+use hearth_meta::node::{ANY, node_of};
+
+/// Annotation on a Move: its App was assigned to a machine without it.
+pub(crate) const ABANDONED: &str = "hearth.dev/abandoned";
+
+/// The machine on which an App should be.
+pub(crate) fn destination(app: &App) -> &str {
+    app.spec.node.as_deref().filter(|node| *node != ANY).unwrap_or(node_of(&app.metadata))
+}
+
+pub(crate) fn is_abandoned(record: &Move) -> bool {
+    record.metadata.annotations.as_ref().is_some_and(|all| all.contains_key(ABANDONED))
+}
+
+/// Whether it is still open on which machine the app ends up.
+pub(crate) fn is_under_way(record: &Move) -> bool {
+    use MovePhase::{Discarding, Done, Releasing, Returned};
+    !record.spec.left_behind
+        && !is_abandoned(record)
+        && !matches!(record.phase(), Releasing | Done | Discarding | Returned)
+}
+
+/// The Move that keeps an app stopped or closed.
+pub(crate) fn find_closing_move(store: &Store, instance: &str) -> Option<Move> {
+    let mut moves = list_moves(store, instance).into_iter().filter(is_under_way);
+    moves.find(|it| !matches!(it.phase(), MovePhase::Preparing | MovePhase::Copying))
+}
+
+pub(crate) fn list_moves(store: &Store, instance: &str) -> Vec<Move> {
+    let all = store.list(&Query::of::<Move>()).items;
+    all.iter().filter(|it| it.spec()["instance"] == instance).filter_map(|it| it.typed().ok()).collect()
+}
+
+/// The same occasion gives the same name, so that it is created once.
+pub(crate) fn new_move(namespace: &str, spec: MoveSpec, occasion: Option<i64>) -> Object {
+    let hash = spec_hash(&(&spec.instance, &spec.from, occasion));
+    let mut record = Move::new(&format!("{:.50}-{}", spec.app, &hash[hash.len() - 6..]), spec);
+    record.metadata.namespace = Some(namespace.to_owned());
+    Object::from_typed(&record)
+}

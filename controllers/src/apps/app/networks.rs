@@ -1,0 +1,111 @@
+//! Connects the services of an app.
+//!
+//! They share one Network. If the compose file keeps some of them from the internet, that Network is internal, and the
+//! others also join a second one that leads out. A service that uses the network stack of another has no link at all: its
+//! names, its address and its ports are those of the owner.
+
+use hearth_charts::admit::{AdmittedApp, Service};
+use hearth_engine::Object;
+use hearth_kinds::container::NetworkLink;
+use hearth_kinds::network::Subnet;
+use hearth_kinds::{AppSpec, Network, NetworkSpec};
+
+use super::children::Children;
+use super::grants::is_for;
+use super::render::Rendering;
+use super::step::{AppStep, delete};
+use crate::support::naming::child_name;
+use crate::support::typed::ResourceExt;
+
+/// The services that use the network stack of this one, itself included. None if it has no stack of its own.
+pub(super) fn stack_users<'a>(
+    admitted: &'a AdmittedApp,
+    owner: &'a Service,
+) -> impl Iterator<Item = &'a Service> {
+    admitted
+        .services
+        .iter()
+        .filter(|service| *service.network_of.as_ref().unwrap_or(&service.name) == owner.name)
+}
+
+/// Whether a grant that names this service, or none, is for the network stack of `owner`.
+pub(super) fn is_for_stack(admitted: &AdmittedApp, named: &Option<String>, owner: &Service) -> bool {
+    stack_users(admitted, owner).any(|service| is_for(admitted, named, service))
+}
+
+/// Docker publishes ports only through a network that leads out.
+fn has_port(spec: &AppSpec, admitted: &AdmittedApp, service: &Service) -> bool {
+    spec.permissions.ports.iter().any(|grant| is_for_stack(admitted, &grant.service, service))
+}
+
+fn is_offline(rendering: &Rendering<'_>, service: &Service) -> bool {
+    let spec = &rendering.app().spec;
+    !spec.permissions.internet || service.is_offline && !has_port(spec, rendering.admitted, service)
+}
+
+/// The name of the second Network, if the app has one.
+pub(super) fn uplink_name(rendering: &Rendering<'_>) -> Option<String> {
+    let owners = || rendering.services().iter().filter(|service| service.network_of.is_none());
+    let offline = owners().filter(|service| is_offline(rendering, service)).count();
+    (0 < offline && offline < owners().count()).then(|| child_name(rendering.desired.name(), "to-internet"))
+}
+
+pub(super) fn declared(rendering: &Rendering<'_>) -> Vec<Object> {
+    let network = |name: &str, internal| {
+        let spec = NetworkSpec {
+            internal,
+            overlay: rendering.has_replicas(),
+            subnet: None,
+            drift_policy: rendering.app().spec.drift_policy,
+        };
+        rendering.child(Network::new(name, spec), None)
+    };
+    let is_internal = !rendering.app().spec.permissions.internet
+        || rendering.services().iter().any(|service| is_offline(rendering, service));
+    let uplink = uplink_name(rendering).map(|name| network(&name, false));
+    [network(rendering.desired.name(), is_internal)].into_iter().chain(uplink).collect()
+}
+
+/// The proxy calls the main service at an address that no other container can get.
+pub(super) fn links(rendering: &Rendering<'_>, service: &Service) -> Vec<NetworkLink> {
+    if service.network_of.is_some() {
+        return Vec::new();
+    }
+    let mut aliases = vec![service.name.clone()];
+    for user in stack_users(rendering.admitted, service) {
+        aliases
+            .extend([&user.name].into_iter().chain(&user.aliases).filter(|it| **it != service.name).cloned());
+    }
+    let is_main = is_for_stack(rendering.admitted, &None, service);
+    let address = rendering.subnet.filter(|_| is_main && !rendering.has_replicas()).map(Subnet::main_service);
+    let uplink = uplink_name(rendering).filter(|_| !is_offline(rendering, service));
+    let uplink = uplink.map(|name| NetworkLink { name, aliases: Vec::new(), address: None });
+    [NetworkLink { name: rendering.desired.name().to_owned(), aliases, address }]
+        .into_iter()
+        .chain(uplink)
+        .collect()
+}
+
+/// Deletes the second Network once neither the app nor one of its Containers names it.
+pub(super) fn delete_unused(rendering: &Rendering<'_>, children: &Children) -> Vec<AppStep> {
+    let is_used = |name: &str| {
+        name == rendering.desired.name()
+            || uplink_name(rendering).as_deref() == Some(name)
+            || children.containers.iter().flat_map(|it| &it.spec.networks).any(|link| link.name == name)
+    };
+    let unused =
+        children.networks.iter().filter(|network| !network.is_terminating() && !is_used(network.name()));
+    unused.map(|network| delete("Network", &network.metadata)).collect()
+}
+
+/// Services that get the internet although the compose file keeps them from it.
+pub(super) fn opened_services(rendering: &Rendering<'_>) -> Vec<String> {
+    let opened = rendering.services().iter().filter(|it| it.is_offline && !is_offline(rendering, it));
+    let warning = |service: &Service| {
+        format!(
+            "services.{}: has the internet because it was granted a port; remove the port to cut it off",
+            service.name
+        )
+    };
+    opened.map(warning).collect()
+}

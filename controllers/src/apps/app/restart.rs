@@ -1,0 +1,58 @@
+//! Restarts an app on request: stops all its services, after which the ordinary plan starts them in their order.
+//!
+//! The request is an annotation, and `status.restartedFor` is the answer. Both are stored and the spec is not touched, so
+//! neither a client that disconnects nor a crash leaves the app stopped.
+
+use hearth_engine::Object;
+use hearth_engine::controller::{Desired, Plan, Wait};
+use hearth_kinds::route::Splash;
+use hearth_kinds::{App, Power};
+use hearth_meta::Reason;
+use hearth_meta::labels::RESTART_REQUESTED_AT;
+
+use super::observe::AppObservation;
+use super::step::AppStep;
+use super::stop::{show_page, stop_container};
+use super::teardown::has_dependents;
+use super::{hold, hooks, update};
+use crate::support::typed::ResourceExt;
+
+/// The request that has no answer yet.
+fn pending(app: &App) -> Option<&String> {
+    let answered = app.status.as_ref().and_then(|status| status.restarted_for.as_ref());
+    app.metadata.annotations.as_ref()?.get(RESTART_REQUESTED_AT).filter(|request| Some(*request) != answered)
+}
+
+/// The pending request, once it is its turn. An update or a hook would fail if its services were stopped.
+pub(super) fn active<'a>(desired: &'a Desired<App>, observed: &AppObservation) -> Option<&'a String> {
+    pending(&desired.object).filter(|_| {
+        !desired.deleting
+            && desired.object.spec.state == Power::Running
+            && update::yields(false, desired, observed)
+            && hooks::plan_due(desired, observed).is_none()
+    })
+}
+
+/// Shows a page at the app's address, and stops each service before those that it depends on.
+pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Option<Plan<AppStep>> {
+    active(desired, observed)?;
+    let children = &observed.children;
+    let remaining = Vec::from_iter(children.containers.iter().filter(|it| !hold::has_stopped(it)).cloned());
+    let next = remaining.iter().filter(|it| !has_dependents(it.name(), &remaining));
+    let mut steps = show_page(children, Splash::Starting);
+    steps.extend(next.filter_map(|container| stop_container(container)));
+    // It also waits once all have stopped: nothing may start them before the answer is stored.
+    let awaited = remaining.iter().map(|container| container.reference()).collect();
+    let wait = Wait::new(Reason::Applying, "Stopping its services for a restart").on(awaited);
+    Some(if steps.is_empty() { Plan::wait(wait) } else { Plan::steps(steps) })
+}
+
+/// The new value of `status.restartedFor`. A stop for another reason, such as a backup, answers the request too.
+pub(super) fn answer(app: &App, observed: &AppObservation) -> Option<String> {
+    pending(app).filter(|_| observed.children.containers.iter().all(|it| hold::has_stopped(it))).cloned()
+}
+
+/// A change of its own status does not otherwise trigger the App.
+pub(super) fn has_new_answer(old: &Object, new: &Object) -> bool {
+    old.status()["restartedFor"] != new.status()["restartedFor"]
+}

@@ -1,0 +1,182 @@
+//! The settings of this server that apps depend on, and the variables that pass them to compose files.
+
+use std::sync::Arc;
+
+use hearth_engine::{Key, Store};
+use hearth_kinds::network::Pool;
+use hearth_kinds::{App, Machine};
+use hearth_meta::node::node_of;
+use hearth_meta::oidc::ISSUER_PATH;
+
+use crate::network::served_domain::ServedDomain;
+use crate::support::typed::ResourceExt;
+
+/// The name of the dashboard at which apps find the issuer of OpenID Connect.
+const ISSUER_HOST: &str = "hearth.local";
+
+/// The defaults are those of a simulated machine.
+#[derive(Clone, Debug)]
+pub struct AppSettings {
+    /// The first part of the machine's host name.
+    pub machine_name: String,
+    /// Such as `Europe/Paris`.
+    pub time_zone: String,
+    /// The zone file of that name, if the machine has it.
+    pub zone_file: Option<Arc<[u8]>>,
+    pub http_port: u16,
+    pub https_port: u16,
+    pub network_pool: Pool,
+    /// Whether this is a rented server, where only the names in the Domain answer.
+    pub is_hosted: bool,
+    /// Read from the store for each reconcile.
+    pub domain: Option<ServedDomain>,
+    /// The address of the app's machine, if that is a joined one. Also read for each reconcile.
+    pub machine_address: Option<String>,
+}
+
+impl Default for AppSettings {
+    fn default() -> Self {
+        let (machine_name, time_zone) = ("home".into(), "Etc/UTC".into());
+        Self {
+            machine_name,
+            time_zone,
+            zone_file: None,
+            http_port: 80,
+            https_port: 443,
+            network_pool: Pool::DEFAULT,
+            is_hosted: false,
+            domain: None,
+            machine_address: None,
+        }
+    }
+}
+
+impl AppSettings {
+    /// These settings with what the store says now.
+    pub(super) fn for_app(&self, store: &Store, app: &App) -> Self {
+        let machine = store.get(&Key::of::<Machine>("", node_of(&app.metadata)));
+        let machine_address = machine.and_then(|it| it.status()["address"].as_str().map(str::to_owned));
+        Self { domain: crate::network::served_domain::find_served(store), machine_address, ..self.clone() }
+    }
+
+    /// The address of an app, once its slug is chosen.
+    pub fn url(&self, app: &App) -> Option<String> {
+        Some(self.origin(scheme(app), &app.spec.host()?))
+    }
+
+    fn origin(&self, scheme: &str, host: &str) -> String {
+        let (port, usual) = if scheme == "https" { (self.https_port, 443) } else { (self.http_port, 80) };
+        if port == usual { format!("{scheme}://{host}") } else { format!("{scheme}://{host}:{port}") }
+    }
+
+    /// The origins of all names at which the proxy serves an app, its main address first.
+    pub fn origins(&self, app: &App) -> Vec<String> {
+        let local = app.spec.host().map(|host| [self.origin("http", &host), self.origin("https", &host)]);
+        let further = app.spec.host_names.iter().map(|host| self.origin("http", host));
+        let mut origins = Vec::from_iter(self.domain_url(app).filter(|_| self.uses_domain()));
+        for origin in self
+            .url(app)
+            .into_iter()
+            .chain(self.domain_url(app))
+            .chain(local.into_iter().flatten())
+            .chain(further)
+        {
+            if !origins.contains(&origin) {
+                origins.push(origin);
+            }
+        }
+        origins
+    }
+
+    fn uses_domain(&self) -> bool {
+        self.domain.as_ref().is_some_and(|domain| domain.is_in_use)
+    }
+
+    fn issuer_domain_host(&self) -> Option<String> {
+        self.domain.as_ref()?.alias(ISSUER_HOST, &[])
+    }
+
+    /// The issuer of OpenID Connect. Without a Domain it has no HTTPS, since no image trusts the household's authority.
+    pub fn issuer(&self) -> String {
+        let origin = match self.issuer_domain_host().filter(|_| self.uses_domain()) {
+            Some(host) => self.origin("https", &host),
+            None => self.origin("http", ISSUER_HOST),
+        };
+        format!("{origin}{ISSUER_PATH}")
+    }
+
+    /// The names under which the app may know the issuer. An app that was configured by hand keeps the one it was given.
+    pub(super) fn issuer_hosts(&self, app: &App) -> impl Iterator<Item = String> {
+        let hosts = [ISSUER_HOST.to_owned()].into_iter().chain(self.issuer_domain_host());
+        app.spec.enabled_oidc().map(|_| hosts).into_iter().flatten()
+    }
+
+    fn domain_host(&self, app: &App) -> Option<String> {
+        self.domain.as_ref()?.alias(&app.spec.host()?, &app.spec.host_names)
+    }
+
+    pub fn domain_url(&self, app: &App) -> Option<String> {
+        Some(self.origin("https", &self.domain_host(app)?))
+    }
+
+    /// The variables that Hearth defines for every app.
+    pub(super) fn variables(&self, app: &App) -> impl Iterator<Item = (String, String)> {
+        let proxy_network = match app.spec.permissions.host_network {
+            true => "127.0.0.1/32".to_owned(),
+            // The proxy connects from the gateway of the app's subnet. That may change after an app has saved it.
+            false => self.network_pool.to_string(),
+        };
+        // An app that redirects to its main address would stop working if that did not work yet.
+        let in_domain = self.domain_host(app);
+        let (url, host, other_host, scheme) = match in_domain.filter(|_| self.uses_domain()) {
+            Some(host) => (self.domain_url(app), Some(host), app.spec.host(), "https"),
+            None => (self.url(app), app.spec.host(), None, scheme(app)),
+        };
+        let host_names = Vec::from_iter(app.spec.host_names.iter().cloned().chain(other_host));
+        let uid = app.metadata.uid.clone().unwrap_or_default();
+        let (issuer, client_id) =
+            app.spec.enabled_oidc().map(|_| (self.issuer(), uid.clone())).unwrap_or_default();
+        let variables = [
+            ("TZ", Some(self.time_zone.clone())),
+            ("HEARTH_INSTANCE_ID", Some(uid)),
+            ("HEARTH_APP_URL", url),
+            // The names of an app lead to the proxy, which is on the first machine.
+            ("HEARTH_PORTS_HOST", self.machine_address.clone().or(host.clone())),
+            ("HEARTH_APP_HOST", host),
+            ("HEARTH_APP_HOST_NAMES", Some(host_names.join(" "))),
+            ("HEARTH_APP_SCHEME", Some(scheme.to_owned())),
+            ("HEARTH_PROXY_NETWORK", Some(proxy_network)),
+            ("HEARTH_OIDC_ISSUER", Some(issuer)),
+            ("HEARTH_OIDC_CLIENT_ID", Some(client_id)),
+        ];
+        let of_databases = app.spec.databases.iter().flat_map(|database| database.variables(app.uid()));
+        variables.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?))).chain(of_databases)
+    }
+}
+
+fn scheme(app: &App) -> &'static str {
+    if app.spec.secure_context { "https" } else { "http" }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeMap;
+
+    use hearth_charts::package::PROVIDED_VARIABLES;
+    use serde_json::json;
+
+    use super::{App, AppSettings};
+
+    #[test]
+    fn defines_every_variable_that_packages_may_use() {
+        for (spec, expected) in [
+            (json!({"slug": "a", "secureContext": true}), ["https://a.local", "10.89.0.0/16"]),
+            (json!({"slug": "a", "permissions": {"hostNetwork": true}}), ["http://a.local", "127.0.0.1/32"]),
+        ] {
+            let app = App::new("a", serde_json::from_value(spec).unwrap());
+            let variables: BTreeMap<_, _> = AppSettings::default().variables(&app).collect();
+            assert!(PROVIDED_VARIABLES.iter().all(|(name, _)| variables.contains_key(*name)));
+            assert_eq!([&variables["HEARTH_APP_URL"], &variables["HEARTH_PROXY_NETWORK"]], expected);
+        }
+    }
+}

@@ -1,0 +1,346 @@
+//! The status of an app: a summary of its children, of which the worst decides.
+
+use std::collections::BTreeSet;
+
+use hearth_charts::admit::Service;
+use hearth_engine::Object;
+use hearth_engine::controller::{Desired, Outcome, StatusReport, Unavailable, join_problems};
+use hearth_kinds::app::{Permissions, ServiceStatus};
+use hearth_kinds::container::ContainerType;
+use hearth_kinds::container::OUT_OF_MEMORY;
+use hearth_kinds::{App, AppStatus, Container, Power};
+use hearth_meta::{CommonStatus, Condition, ConditionStatus, Progress, Reason, Summary, Unit};
+
+use super::AppStep;
+use super::address::MainPort;
+use super::admission::admission_warnings;
+use super::children::{Child, Children};
+use super::image_pins::{ImagePins, image_pins};
+use super::image_volumes::unmounted_data;
+use super::observe::AppObservation;
+use super::render::Rendering;
+use super::teardown::must_revert_update;
+use super::update::machine::Stage;
+use super::{hold, local_name, restart, update};
+use crate::support::typed::ResourceExt;
+
+/// The stages of an installation: pull, start, route.
+const STAGES: i32 = 3;
+
+pub(super) fn report(
+    desired: &Desired<App>,
+    observed: Result<&AppObservation, &Unavailable>,
+    outcome: &Outcome<AppStep>,
+) -> StatusReport<App> {
+    let before = desired.object.status.clone().unwrap_or_default();
+    let is_stopped = desired.object.spec.state == Power::Stopped;
+    let ready_reason = if is_stopped { Reason::Stopped } else { Reason::AllServicesHealthy };
+    let mut common = outcome.common_status(desired.deleting, observed.map(|_| ()), ready_reason);
+    let Ok(observed) = observed else {
+        let conditions =
+            vec![Condition::new("Ready", ConditionStatus::Unknown, Reason::BackendUnavailable, "")];
+        return StatusReport { status: AppStatus { common, ..before }, conditions };
+    };
+    if let Outcome::Failed { error, .. } = outcome
+        && error.reason == Reason::Removing
+        && !desired.deleting
+    {
+        // A child of the same name is still being deleted. That is no failure; it only takes time.
+        common.summary = Some(Summary::Progressing);
+    }
+    let mut status =
+        AppStatus { common: CommonStatus::default(), url: observed.settings.url(&desired.object), ..before };
+    if let Some(rendering) = observed.rendering() {
+        let children = &observed.children;
+        status.url = status.url.filter(|_| rendering.has_route());
+        if common.summary == Some(Summary::Ready) {
+            common.message = common.message.or_else(|| missing_port(&rendering));
+        }
+        // Access to the internet is no grant.
+        status.granted =
+            Permissions { internet: true, ..rendering.app().spec.permissions.clone() }.sentences();
+        status.services = services(&rendering, children);
+        status.replicas = super::replicas::report(&rendering, children);
+        status.warnings = warnings(&rendering, children);
+        local_name::report(&mut status, &rendering, children);
+        if let Ok(pins) = image_pins(&rendering, children) {
+            let containers = rendering.containers(&pins);
+            let version = (&pins, containers.as_slice());
+            status.revision = current_revision(&rendering, children, version).or(status.revision);
+        }
+        match outcome {
+            Outcome::Waiting(_)
+                if hold::active(observed).is_some() || observed.storage.keeps_app_stopped() => {}
+            Outcome::Waiting(_) if restart::active(desired, observed).is_some() => {}
+            Outcome::Waiting(_) if common.reason == Some(Reason::DiskMissing) => {}
+            Outcome::Waiting(_) => match observed.updates.journal.transaction.as_ref().map(|it| it.stage) {
+                None => summarize(&mut common, &rendering, children),
+                Some(stage) => summarize_update(&mut common, stage, observed),
+            },
+            // The last valid version keeps running although the new spec is rejected.
+            Outcome::Blocked(_) if is_main_service_ready(&rendering, children) => {
+                common.summary = Some(Summary::Degraded);
+            }
+            _ => {}
+        }
+    }
+    status.storage = observed.storage.placement.place.disk().map(str::to_owned);
+    status.domain_url = observed.settings.domain_url(&desired.object).filter(|_| status.url.is_some());
+    if observed.settings.is_hosted && status.domain_url.is_some() {
+        status.url.clone_from(&status.domain_url);
+    }
+    status.stopped_for = hold::stopped_for(observed);
+    status.restarted_for = restart::answer(&desired.object, observed).or(status.restarted_for);
+    update::report::add_to_status(&mut status, observed);
+    if desired.deleting && !must_revert_update(desired, observed) {
+        // Snapshots are not deleted while the status shows an unfinished update.
+        status.update = None;
+    }
+    status.common = common;
+    let admitted = admitted_condition(desired, observed).into_iter();
+    let conditions = admitted.chain(conditions(&status, &observed.children));
+    StatusReport { conditions: conditions.collect(), status }
+}
+
+fn warnings(rendering: &Rendering<'_>, children: &Children) -> Vec<String> {
+    let mut warnings = admission_warnings(rendering.admitted);
+    warnings.extend(missing_port(rendering));
+    warnings.extend(rendering.app().spec.sign_in_bypass());
+    warnings.extend(super::exposure::warning(rendering.app(), children));
+    warnings.extend(super::grants::unstable_devices(&rendering.app().spec));
+    warnings.extend(super::networks::opened_services(rendering));
+    warnings.extend(rendering.services().iter().filter_map(|service| {
+        let container = children.container(&rendering.container_name(&service.name))?;
+        completed_service(service, container)
+    }));
+    warnings
+        .extend(rendering.services().iter().flat_map(|service| unmounted_data(rendering, children, service)));
+    let statuses = children.containers.iter().filter_map(|container| container.status.as_ref());
+    warnings.extend(statuses.flat_map(|status| status.warnings.clone()).collect::<BTreeSet<_>>());
+    warnings
+}
+
+/// A service that nobody declared as a job, and that completed like one.
+fn completed_service(service: &Service, container: &Container) -> Option<String> {
+    let is_completed = container.status.as_ref().is_some_and(|status| status.completed_at.is_some());
+    (!service.job && is_completed).then(|| {
+        format!(
+            "services.{}: it exited with code 0, has no port and no health check, and no service depends on it, so it \
+             counts as a job that has completed; if it should always run, add `restart: unless-stopped`",
+            service.name
+        )
+    })
+}
+
+/// Says why an app has no address, and how it gets one.
+fn missing_port(rendering: &Rendering<'_>) -> Option<String> {
+    let (name, main) = (rendering.desired.name(), rendering.main()?);
+    let message = || {
+        format!(
+            "No address, because neither the compose file nor the image names a port of {}; if it has a web page, use \
+             `hearth set app/{name} mainPort=PORT`",
+            main.name
+        )
+    };
+    // A game server needs no web page.
+    (rendering.main_port() == MainPort::Missing && rendering.app().spec.permissions.ports.is_empty())
+        .then(message)
+}
+
+/// Says whether the current spec was admitted.
+fn admitted_condition(desired: &Desired<App>, observed: &AppObservation) -> Option<Condition> {
+    match observed.problems.as_slice() {
+        _ if desired.deleting => None,
+        [] => Some(Condition::new("Admitted", true, Reason::InSync, "")),
+        problems => Some(Condition::new("Admitted", false, Reason::InvalidSpec, join_problems(problems))),
+    }
+}
+
+/// The Revision of the current version, once it is applied.
+fn current_revision(
+    rendering: &Rendering<'_>,
+    children: &Children,
+    (pins, containers): (&ImagePins, &[Object]),
+) -> Option<String> {
+    let name = rendering.revision_name(pins, containers);
+    let is_applied = children.are_applied(containers);
+    children.find("Revision", &name).filter(|_| is_applied).map(|_| name)
+}
+
+fn is_main_service_ready(rendering: &Rendering<'_>, children: &Children) -> bool {
+    let container =
+        rendering.main().and_then(|main| children.container(&rendering.container_name(&main.name)));
+    rendering.app().spec.state == Power::Running
+        && container.is_some_and(|container| container.summary() == Some(Summary::Ready))
+}
+
+/// Takes summary, reason and message from the worst child.
+fn summarize(common: &mut CommonStatus, rendering: &Rendering<'_>, children: &Children) {
+    if common.reason == Some(Reason::WaitingForInstallSlot) {
+        return;
+    }
+    let unready = children.unready(rendering);
+    let Some(worst) =
+        unready.iter().min_by_key(|child| (severity(summary_of(child)), !waits_for_hardware(child)))
+    else {
+        return;
+    };
+    common.summary = Some(match summary_of(worst) {
+        Some(Summary::NeedsYou | Summary::Paused) => Summary::NeedsYou,
+        Some(Summary::Failed) if is_main_service_ready(rendering, children) => Summary::Degraded,
+        Some(Summary::Failed) => Summary::Failed,
+        Some(Summary::Degraded) => Summary::Degraded,
+        _ if waits_for_hardware(worst) => Summary::Waiting,
+        _ => Summary::Progressing,
+    });
+    common.reason = match summary_of(worst) {
+        // Its status is about an older spec.
+        None => common.reason,
+        Some(Summary::Removing) => Some(Reason::Removing),
+        Some(_) => worst.status.as_ref().and_then(|status| status.reason).or(common.reason),
+    };
+    common.message = Some(message_of(worst));
+    common.blocked_by = unready.iter().map(|child| child.object.key().reference()).collect();
+    if common.summary == Some(Summary::Progressing) {
+        common.progress = Some(progress(rendering, children));
+    }
+}
+
+/// While an update can still be undone, a service that fails is no failure of the app.
+fn summarize_update(common: &mut CommonStatus, stage: Stage, observed: &AppObservation) {
+    let children = &observed.children;
+    let source = if stage == Stage::Pulling { &observed.updates.target } else { &observed.source };
+    let Some(rendering) = source.as_ref().map(|source| observed.render(source)) else { return };
+    let mut awaited = common.blocked_by.iter().filter(|awaited| awaited.kind == "Snapshot");
+    if let Some(status) = awaited.find_map(|awaited| children.find("Snapshot", &awaited.name)?.status.clone())
+    {
+        common.progress = status.progress;
+        if matches!(status.summary, Some(Summary::NeedsYou | Summary::Failed | Summary::Degraded)) {
+            (common.summary, common.reason, common.message) = (status.summary, status.reason, status.message);
+        }
+        return;
+    }
+    let mut worst = common.clone();
+    summarize(&mut worst, &rendering, children);
+    let is_failing = matches!(worst.summary, Some(Summary::Failed | Summary::Degraded));
+    if is_failing
+        && !matches!(
+            worst.reason,
+            Some(
+                Reason::BackendUnavailable
+                    | Reason::AgentUnavailable
+                    | Reason::ImagePullFailed
+                    | Reason::Stalled
+            )
+        )
+    {
+        (common.message, common.blocked_by) = (worst.message, worst.blocked_by);
+    } else if worst.summary != Some(Summary::Progressing) || matches!(stage, Stage::Pulling | Stage::Starting)
+    {
+        *common = worst;
+    }
+}
+
+fn waits_for_hardware(child: &Child) -> bool {
+    let reason = child.status.as_ref().and_then(|status| status.reason);
+    matches!(reason, Some(Reason::DeviceMissing | Reason::FolderMissing))
+}
+
+/// The summary of a child that is not ready. One that is still needed but being deleted may have reported
+/// `Ready` last.
+fn summary_of(child: &Child) -> Option<Summary> {
+    match child.summary() {
+        None | Some(Summary::Ready) if child.object.is_terminating() => Some(Summary::Removing),
+        summary => summary,
+    }
+}
+
+fn message_of(child: &Child) -> String {
+    let (kind, name) = (&child.object.kind, child.object.name());
+    let message = child.status.as_ref().and_then(|status| status.message.as_deref()).unwrap_or_default();
+    match summary_of(child) {
+        Some(Summary::Removing) => format!("{kind} {name} is being deleted"),
+        Some(_) if !message.is_empty() => format!("{kind} {name}: {message}"),
+        _ => format!("{kind} {name} is not ready yet"),
+    }
+}
+
+/// Lower is worse.
+fn severity(summary: Option<Summary>) -> u8 {
+    match summary {
+        Some(Summary::NeedsYou | Summary::Paused) => 0,
+        Some(Summary::Failed) => 1,
+        Some(Summary::Degraded) => 2,
+        Some(Summary::Progressing) => 3,
+        None | Some(Summary::Removing) => 4,
+        Some(Summary::Waiting) => 5,
+        Some(Summary::Ready) => 6,
+    }
+}
+
+fn progress(rendering: &Rendering<'_>, children: &Children) -> Progress {
+    let stage = |step: &str, index: i32, unit: Unit, done: i64, of: i64| Progress {
+        step: step.to_owned(),
+        index,
+        total: STAGES,
+        unit: Some(unit),
+        done: Some(done),
+        of: Some(of),
+        started_at: None,
+        last_advance_at: None,
+    };
+    let is_pulling = children.of_kind("Image").any(|image| image.summary() == Some(Summary::Progressing));
+    if is_pulling || image_pins(rendering, children).is_err() {
+        let images =
+            children.images.iter().filter_map(|image| image.status.as_ref()?.common.progress.as_ref());
+        let (done, of) = images.fold((0, 0), |(done, of), progress| {
+            (done + progress.done.unwrap_or(0), of + progress.of.unwrap_or(0))
+        });
+        return stage("Pulling", 1, Unit::Bytes, done, of);
+    }
+    let is_ready = |container: &&Child| container.summary() == Some(Summary::Ready);
+    let ready = children.of_kind("Container").filter(is_ready).count();
+    let all = rendering.services().len();
+    let count = |n: usize| i64::try_from(n).unwrap_or(i64::MAX);
+    let (step, index) = if ready == all { ("Routing", 3) } else { ("Starting", 2) };
+    stage(step, index, Unit::Items, count(ready), count(all))
+}
+
+fn services(rendering: &Rendering<'_>, children: &Children) -> Vec<ServiceStatus> {
+    let status = |service: &Service| {
+        let name = rendering.container_name(&service.name);
+        let container = children.container(&name);
+        let completed_at = container.and_then(|container| container.status.as_ref()?.completed_at.clone());
+        let is_job = service.job || completed_at.is_some();
+        ServiceStatus {
+            name: service.name.clone(),
+            r#type: if is_job { ContainerType::Job } else { ContainerType::Service },
+            summary: container.and_then(ResourceExt::summary).unwrap_or(Summary::Progressing),
+            completed_at,
+            container: name,
+        }
+    };
+    rendering.services().iter().map(status).collect()
+}
+
+fn conditions(status: &AppStatus, children: &Children) -> Vec<Condition> {
+    let reason = status.common.reason.unwrap_or(Reason::InSync);
+    let message = status.common.message.clone().unwrap_or_default();
+    let is_ready = status.common.summary == Some(Summary::Ready);
+    let mut conditions = vec![Condition::new("Ready", is_ready, reason, message)];
+    for (condition, kind) in [("Pulled", "Image"), ("Healthy", "Container"), ("Routed", "Route")] {
+        if children.of_kind(kind).next().is_some() {
+            let all_ready = children.of_kind(kind).all(|child| child.summary() == Some(Summary::Ready));
+            let reason = if all_ready { Reason::InSync } else { Reason::DependencyNotReady };
+            conditions.push(Condition::new(condition, all_ready, reason, ""));
+        }
+    }
+    let mut containers = children.of_kind("Container").filter_map(|child| child.status.as_ref());
+    // Only if that is the problem which the App reports.
+    if containers
+        .any(|it| it.reason == Some(reason) && it.conditions.iter().any(|it| it.type_ == OUT_OF_MEMORY))
+    {
+        conditions.push(Condition::new(OUT_OF_MEMORY, true, reason, ""));
+    }
+    conditions
+}

@@ -1,0 +1,123 @@
+//! The steps of the App controller.
+
+use std::time::Duration;
+
+use hearth_backends::moves::MoveWork;
+use hearth_engine::Object;
+use hearth_engine::controller::{DEFAULT_STEP_TIMEOUT, Step};
+use hearth_meta::{ObjectMeta, Resource};
+
+use super::update::journal::Journal;
+use super::update::report::activity;
+
+/// It reads every file, which may be millions on a slow disk.
+const MEASURE_TIMEOUT: Duration = Duration::from_hours(6);
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum AppStep {
+    /// Writes the app's files into its instance folder.
+    SaveFiles,
+    /// Writes the list of children into the recovery record. The hash makes a new record a new step.
+    SaveRecord { hash: String },
+    /// Marks the app as deleted in the recovery record, so that recovery does not bring it back.
+    RecordDeletion,
+    /// Writes `spec.localName`, because another device has the first name of the app.
+    Rename { local_name: String },
+    /// Saves the journal with the next stage of an update.
+    Decide(Box<Journal>),
+    /// Saves the journal with the result of a hook.
+    RecordHook(Box<Journal>),
+    /// Measures whether these data directories can be copied, and copies most of them while the app still runs.
+    CheckSpace { paths: Vec<String> },
+    /// Creates or updates these children, in this order.
+    Apply(Vec<Object>),
+    /// Deletes a child if it still has this uid.
+    Delete { kind: String, name: String, uid: String },
+    /// Deletes the app's files from its instance folder.
+    RemoveFiles,
+    /// A step of the move of its data to another disk.
+    Move(MoveWork),
+}
+
+pub(super) fn delete(kind: &str, metadata: &ObjectMeta) -> AppStep {
+    let name = metadata.name.clone().unwrap_or_default();
+    AppStep::Delete { kind: kind.to_owned(), name, uid: metadata.uid.clone().unwrap_or_default() }
+}
+
+pub(super) fn apply_one<K: Resource>(child: &K) -> AppStep {
+    AppStep::Apply(vec![Object::from_typed(child)])
+}
+
+fn names(children: &[Object]) -> String {
+    children.iter().map(|child| format!("{} {}", child.kind, child.name())).collect::<Vec<_>>().join(", ")
+}
+
+impl Step for AppStep {
+    fn description(&self) -> String {
+        match self {
+            Self::SaveFiles => "Save the app's files".into(),
+            Self::SaveRecord { .. } => "Record the app's resources for recovery".into(),
+            Self::RecordDeletion => "Record the deletion of the app".into(),
+            Self::Rename { local_name } => format!("Change the address to {local_name}.local"),
+            Self::Decide(journal) => {
+                activity(journal).map_or("End the update".into(), |it| format!("Begin {it}"))
+            }
+            Self::RecordHook(_) => "Record the result of the hook".into(),
+            Self::CheckSpace { .. } => "Check the disk space for the update".into(),
+            Self::Apply(children) => format!("Apply {}", names(children)),
+            Self::Delete { kind, name, .. } => format!("Delete {kind} {name}"),
+            Self::RemoveFiles => "Delete the app's files".into(),
+            Self::Move(work) => crate::storage::moves::describe(work).0,
+        }
+    }
+
+    fn is_slow(&self) -> bool {
+        matches!(self, Self::CheckSpace { .. } | Self::Move(_))
+    }
+
+    fn timeout(&self) -> Duration {
+        match self {
+            Self::CheckSpace { .. } => MEASURE_TIMEOUT,
+            Self::Move(_) => crate::storage::moves::TIMEOUT,
+            _ => DEFAULT_STEP_TIMEOUT,
+        }
+    }
+
+    fn writes(&self) -> &[Object] {
+        match self {
+            Self::Apply(children) => children,
+            _ => &[],
+        }
+    }
+
+    fn event(&self) -> (&'static str, String) {
+        match self {
+            Self::SaveFiles => ("FilesSaved", "Saved the app's files".into()),
+            Self::SaveRecord { .. } => ("Recorded", "Recorded the app's resources for recovery".into()),
+            Self::RecordDeletion => ("DeletionRecorded", "Recorded the deletion of the app".into()),
+            Self::Rename { local_name } => (
+                "Renamed",
+                format!(
+                    "Changed the address to {local_name}.local, because another device has the first name"
+                ),
+            ),
+            Self::Decide(journal) => {
+                ("Updating", activity(journal).map_or("Ended the update".into(), |it| format!("Began {it}")))
+            }
+            Self::RecordHook(journal) => {
+                match journal.last_hook.as_ref().and_then(super::hooks::describe_failure) {
+                    Some(failure) => ("HookFailed", failure),
+                    None => ("HookEnded", "Recorded the end of a hook".into()),
+                }
+            }
+            Self::CheckSpace { .. } => ("Updating", "Checked the disk space for the update".into()),
+            Self::Apply(children) => ("Applied", format!("Applied {}", names(children))),
+            Self::Delete { kind, name, .. } => ("Deleted", format!("Deleted {kind} {name}")),
+            Self::RemoveFiles => ("FilesDeleted", "Deleted the app's files".into()),
+            Self::Move(work) => {
+                let (_, reason, message) = crate::storage::moves::describe(work);
+                (reason, message)
+            }
+        }
+    }
+}

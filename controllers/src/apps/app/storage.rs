@@ -1,0 +1,173 @@
+//! Moves the data of an app to the Disk in its `spec.storage`, and stops the app while that Disk is missing.
+//!
+//! The data is copied while the app runs, and the app stops for the last changes. Updates, backups and restores go first,
+//! since they keep files of their own beside the data.
+
+use hearth_backends::moves::{MoveWork, Moved};
+use hearth_backends::placement::{Place, Placement};
+use hearth_engine::controller::{Desired, Plan, StepContext, StepError, Unavailable, Wait};
+use hearth_engine::{Key, Object, Query, Store};
+use hearth_kinds::route::Splash;
+use hearth_kinds::{App, Disk};
+use hearth_meta::{ObjectRef, Reason};
+
+use super::observe::AppObservation;
+use super::stop::{show_page, stop_container};
+use super::teardown::has_dependents;
+use super::{AppController, AppStep, hold};
+use crate::storage::disk::is_usable;
+use crate::support::errors::unavailable;
+use crate::support::typed::ResourceExt;
+
+#[derive(Debug, Default)]
+pub(super) struct StorageObservation {
+    pub(super) placement: Placement,
+    /// Those of its places whose Disk cannot be used.
+    unusable: Vec<Place>,
+    /// Whether a person has removed the Disk that has its data.
+    is_disk_removed: bool,
+    /// Whether a backup or a restore works on its data.
+    is_in_use: bool,
+}
+
+/// While the app leaves its machine, `spec.storage` names a Disk of the other one.
+fn desired_place(app: &App, placement: &Placement) -> Place {
+    if super::moving::is_leaving(app) {
+        placement.place.clone()
+    } else {
+        Place::of(app.spec.storage.as_deref())
+    }
+}
+
+/// The Apps that are on a Disk, or are meant to be.
+pub(super) fn apps_of_disk(disk: &Object, store: &Store) -> Vec<Key> {
+    let apps = store.list(&Query::of::<App>()).items;
+    let uses_it = |app: &Object| [app.spec(), app.status()].iter().any(|it| it["storage"] == disk.name());
+    apps.iter().filter(|app| uses_it(app)).map(|app| app.key()).collect()
+}
+
+impl AppController {
+    pub(super) async fn observe_storage(
+        &self,
+        desired: &Desired<App>,
+    ) -> Result<StorageObservation, Unavailable> {
+        let placement = self.moves.find_placement(desired.uid()).await.map_err(unavailable)?;
+        let mut unusable =
+            [&[placement.place.clone(), desired_place(&desired.object, &placement)], &placement.copies[..]]
+                .concat();
+        unusable.retain(|place| place.disk().is_some_and(|disk| !is_usable(&self.store, disk)));
+        let is_disk_removed =
+            placement.place.disk().is_some_and(|it| self.store.get(&Key::of::<Disk>("", it)).is_none());
+        // After the placement: a run that begins later finds the data closed.
+        let is_in_use = hold::is_in_use(&self.store, desired.uid());
+        Ok(StorageObservation { placement, unusable, is_disk_removed, is_in_use })
+    }
+
+    pub(super) async fn move_data(
+        &self,
+        work: &MoveWork,
+        instance: &str,
+        cx: &StepContext,
+    ) -> Result<(), StepError> {
+        let must_yield = || matches!(work, MoveWork::Copy(_)) && hold::is_in_use(&self.store, instance);
+        crate::storage::moves::act(&*self.moves, &Moved::AppData(instance.to_owned()), work, cx, must_yield)
+            .await
+    }
+}
+
+fn step(work: MoveWork) -> Plan<AppStep> {
+    Plan::steps(vec![AppStep::Move(work)])
+}
+
+fn wait_for(place: &Place, purpose: &str) -> Plan<AppStep> {
+    let wait = Wait::new(Reason::DiskMissing, format!("Waiting for {place}, {purpose}"));
+    Plan::wait(wait.on(place.disk().map(|name| ObjectRef::cluster("Disk", name)).into_iter().collect()))
+}
+
+impl StorageObservation {
+    /// The place that the data can be moved to now.
+    fn destination(&self, desired: &Desired<App>) -> Option<Place> {
+        let to =
+            Some(desired_place(&desired.object, &self.placement)).filter(|to| *to != self.placement.place);
+        to.filter(|to| !desired.deleting && !self.unusable.contains(to) && !self.is_in_use)
+    }
+
+    /// Whether the app is stopped, or not started yet, because of its data.
+    pub(super) fn keeps_app_stopped(&self) -> bool {
+        self.placement.closed_for.is_some() || self.unusable.contains(&self.placement.place)
+    }
+
+    fn find_obsolete_copy(&self, desired: &Desired<App>) -> Option<&Place> {
+        let is_needed = |copy: &Place| {
+            !desired.deleting
+                && *copy == desired_place(&desired.object, &self.placement)
+                && *copy != self.placement.place
+        };
+        let is_free = !self.is_in_use && !self.keeps_app_stopped();
+        self.placement.copies.iter().find(|copy| is_free && !self.unusable.contains(copy) && !is_needed(copy))
+    }
+}
+
+/// What precedes the deletion of the app's children. Its data would otherwise be waited for without an end.
+pub(super) fn plan_deletion(desired: &Desired<App>, observed: &AppObservation) -> Option<Plan<AppStep>> {
+    let storage = &observed.storage;
+    let work = match storage.find_obsolete_copy(desired) {
+        _ if storage.placement.closed_for.is_some() => MoveWork::Reopen,
+        _ if storage.is_disk_removed => MoveWork::Forget,
+        copy => MoveWork::RemoveCopy(copy?.clone()),
+    };
+    Some(step(work))
+}
+
+/// What goes before everything else that the app does.
+pub(super) fn plan_urgent(desired: &Desired<App>, observed: &AppObservation) -> Option<Plan<AppStep>> {
+    let (storage, to) = (&observed.storage, desired_place(&desired.object, &observed.storage.placement));
+    let Placement { place, closed_for, is_empty, .. } = &storage.placement;
+    let when_stopped = |plan| Some(stop(observed).unwrap_or(plan));
+    match closed_for {
+        Some(_) if *closed_for == storage.destination(desired) && !storage.unusable.contains(place) => {
+            when_stopped(step(MoveWork::Switch { to, shares: Vec::new() }))
+        }
+        Some(_) => Some(step(MoveWork::Reopen)),
+        // The data is then reported as missing, and can be restored. It stays on the Disk, should that return.
+        None if storage.is_disk_removed && to != *place => when_stopped(step(MoveWork::Forget)),
+        None if storage.unusable.contains(place) => when_stopped(wait_for(place, "which has its data")),
+        // A new app starts in the right place.
+        None if *is_empty && storage.unusable.contains(&to) => Some(wait_for(&to, "on which it is to be")),
+        None => storage.destination(desired).filter(|_| *is_empty).map(|to| step(MoveWork::Copy(to))),
+    }
+}
+
+/// Continues a move when the app has nothing else to do, so that one that fails holds nothing up.
+pub(super) fn plan_idle(
+    desired: &Desired<App>,
+    observed: &AppObservation,
+    plan: Plan<AppStep>,
+) -> Plan<AppStep> {
+    let (storage, to) = (&observed.storage, desired_place(&desired.object, &observed.storage.placement));
+    if !plan.steps.is_empty() || plan.holds_slot || observed.updates.journal.transaction.is_some() {
+        return plan;
+    }
+    match (storage.find_obsolete_copy(desired), storage.destination(desired)) {
+        (Some(copy), _) => step(MoveWork::RemoveCopy(copy.clone())),
+        (None, Some(to)) => step(MoveWork::Copy(to)),
+        _ if to == storage.placement.place || plan != Plan::nothing() => plan,
+        _ if storage.unusable.contains(&to) => wait_for(&to, "which its data is moved to"),
+        _ => Plan::wait(Wait::new(Reason::Applying, "Its data is moved after the backup or the restore")),
+    }
+}
+
+/// Stops each service before those that it depends on. `None` once all have stopped.
+fn stop(observed: &AppObservation) -> Option<Plan<AppStep>> {
+    let containers = observed.children.containers.iter();
+    let remaining = Vec::from_iter(containers.filter(|it| !hold::has_stopped(it)).cloned());
+    let next = remaining.iter().filter(|it| !has_dependents(it.name(), &remaining));
+    let steps = Vec::from_iter(next.filter_map(|container| stop_container(container)));
+    match (remaining.is_empty(), steps.is_empty()) {
+        (true, _) => None,
+        (false, true) => Some(Plan::wait(Wait::new(Reason::Applying, "Waiting for its services to stop"))),
+        (false, false) => {
+            Some(Plan::steps([show_page(&observed.children, Splash::Starting), steps].concat()))
+        }
+    }
+}

@@ -1,0 +1,117 @@
+//! Which data directories an update copies, and which a rollback puts back.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use hearth_charts::admit::AdmittedApp;
+use hearth_charts::package::{self, PackageFile};
+use hearth_kinds::app::{AppData, DataClass};
+use hearth_kinds::{App, AppSpec, Revision, Snapshot, Volume};
+use hearth_meta::Time;
+
+use super::journal::Transaction;
+use crate::apps::app::AppSettings;
+use crate::apps::app::admission::{admit_app, inline_files};
+use crate::apps::app::children::Children;
+use crate::support::typed::ResourceExt;
+
+/// Ends the name of a Snapshot with what a failed version has left.
+pub(super) const FAILED: &str = "failed";
+
+/// What the compose file of an App declares.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct AppOutline {
+    /// Image references by service.
+    pub images: BTreeMap<String, String>,
+    pub data: Vec<AppData>,
+}
+
+/// `None` unless the App has a valid inline compose file.
+pub fn outline(app: &App) -> Option<AppOutline> {
+    let admitted = admit_app(app, &inline_files(app.spec.compose.as_ref()?), &AppSettings::default()).ok()?;
+    let classes = declared_classes(&app.spec, &admitted, None);
+    Some(AppOutline {
+        images: admitted.services.into_iter().map(|service| (service.name, service.image)).collect(),
+        data: classes.into_iter().map(|(path, class)| AppData::new(path, class)).collect(),
+    })
+}
+
+/// The class of each directory: that in the spec, else that in the package, else State.
+pub(super) fn declared_classes(
+    spec: &AppSpec,
+    admitted: &AdmittedApp,
+    package: Option<&PackageFile>,
+) -> BTreeMap<String, DataClass> {
+    let mounts = admitted.services.iter().flat_map(|service| &service.mounts);
+    let of_package = package.into_iter().flat_map(|package| &package.spec.data).map(|data| {
+        let class = match data.class {
+            package::DataClass::State => DataClass::State,
+            package::DataClass::Files => DataClass::Files,
+            package::DataClass::Cache => DataClass::Cache,
+        };
+        (&data.path, class)
+    });
+    let of_spec = spec.data.iter().map(|data| (&data.path, data.class));
+    let all = mounts.map(|mount| (&mount.source, DataClass::State)).chain(of_package).chain(of_spec);
+    all.map(|(path, class)| (volume_path(path).to_owned(), class)).collect()
+}
+
+pub(in crate::apps::app) fn volume_path(mount_source: &str) -> &str {
+    mount_source.trim_start_matches("./").trim_end_matches('/')
+}
+
+/// The existing directories of class State that either version uses.
+pub(super) fn state_paths(transaction: &Transaction, children: &Children) -> Vec<String> {
+    only_state(transaction, existing_volumes(children).map(|volume| &volume.spec.path))
+}
+
+/// The directories that a restore replaces: those in the snapshot, and newer ones, which it empties.
+pub(super) fn restored_paths(
+    transaction: &Transaction,
+    source: &Snapshot,
+    children: &Children,
+) -> Vec<String> {
+    let newer = existing_volumes(children).filter(|volume| made_at(volume) >= taken_at(source));
+    only_state(transaction, newer.map(|volume| &volume.spec.path).chain(&source.spec.paths))
+}
+
+fn existing_volumes(children: &Children) -> impl Iterator<Item = &Arc<Volume>> {
+    let has_data = |volume: &&Arc<Volume>| made_at(volume).is_some() && volume.spec.folder.is_none();
+    children.volumes.iter().filter(|volume| !volume.is_terminating()).filter(has_data)
+}
+
+pub(super) fn only_state<'a>(
+    transaction: &Transaction,
+    paths: impl Iterator<Item = &'a String>,
+) -> Vec<String> {
+    let versions = [&transaction.declared, &transaction.from, &transaction.to];
+    let has_class =
+        |path: &String, class| versions.iter().any(|version| version.data.get(path) == Some(&class));
+    // If the versions disagree, people's files are still never rolled back, and State is still never lost.
+    let paths: BTreeSet<_> = paths
+        .filter(|path| has_class(path, DataClass::State) && !has_class(path, DataClass::Files))
+        .collect();
+    paths.into_iter().cloned().collect()
+}
+
+fn made_at(volume: &Volume) -> Option<&Time> {
+    volume.status.as_ref()?.made_at.as_ref()
+}
+
+fn taken_at(snapshot: &Snapshot) -> Option<&Time> {
+    snapshot.status.as_ref()?.taken_at.as_ref()
+}
+
+/// The newest data that the images of a Revision have left, preferably not when they failed.
+/// `revisions` and `snapshots` are those of its App.
+pub fn snapshot_for_rollback<'a>(
+    target: &Revision,
+    revisions: impl IntoIterator<Item = &'a Revision>,
+    snapshots: impl IntoIterator<Item = &'a Snapshot>,
+) -> Option<&'a Snapshot> {
+    let alike = revisions.into_iter().filter(|revision| revision.spec.images == target.spec.images);
+    let alike: Vec<&str> = alike.map(ResourceExt::name).collect();
+    let usable =
+        snapshots.into_iter().filter(|it| it.is_usable() && alike.contains(&it.spec.revision.as_str()));
+    usable.max_by_key(|snapshot| (!snapshot.name().ends_with(FAILED), taken_at(snapshot), snapshot.name()))
+}

@@ -1,0 +1,117 @@
+//! The databases of a transaction: their hazards, and the stage that dumps and restores them.
+//!
+//! Until the new version starts, the stored Containers are those of the old one.
+
+use hearth_backends::images::ObservedImage;
+use hearth_charts::admit::Service;
+use hearth_engine::controller::{Plan, Wait};
+use hearth_kinds::app::UpdateHazard;
+use hearth_kinds::{Container, ContainerSpec, ContainerStatus, Power};
+use hearth_meta::{Reason, Summary};
+
+use super::data::only_state;
+use super::journal::Transaction;
+use super::stages::Work;
+use crate::apps::app::children::Children;
+use crate::apps::app::plan::apply_changed;
+use crate::apps::app::render::Rendering;
+use crate::apps::app::service::container;
+use crate::apps::database::{DatabaseUpdate, Server, find_database, migration};
+use crate::support::typed::ResourceExt;
+
+/// The known dangers of replacing the stored Containers with those of the target.
+pub(super) fn hazards(
+    transaction: &Transaction,
+    target: &Rendering<'_>,
+    children: &Children,
+) -> Vec<UpdateHazard> {
+    let paths = only_state(transaction, transaction.from.data.keys().chain(transaction.to.data.keys()));
+    let is_state = |volume: &str| paths.iter().any(|path| target.volume_name(path) == volume);
+    let hazard = |service: &Service| {
+        let update = find_update(transaction, target, &service.name, children)?;
+        Some(update.hazard(is_state)?.for_service(&service.name))
+    };
+    target.services().iter().filter_map(hazard).collect()
+}
+
+/// Runs one job at a time. The next stage deletes them, like every Container that the app does not declare.
+pub(super) fn migrate(transaction: &Transaction, target: &Rendering<'_>, children: &Children) -> Work {
+    for UpdateHazard { service, .. } in &transaction.hazards {
+        let update = find_update(transaction, target, service, children);
+        let jobs =
+            update.filter(|it| it.old.spec.power == Power::Stopped).and_then(|it| migration::jobs(&it));
+        let Some(jobs) = jobs else {
+            return failure(service, "its container or image was changed meanwhile");
+        };
+        for job in jobs {
+            match run_job(service, job, target, children) {
+                Work::Done => {}
+                unfinished => return unfinished,
+            }
+        }
+    }
+    Work::Done
+}
+
+fn run_job(
+    service: &str,
+    (action, spec): (&str, ContainerSpec),
+    target: &Rendering<'_>,
+    children: &Children,
+) -> Work {
+    // No service can have this name.
+    let name = target.container_name(&format!("{service}@{action}"));
+    let mut objects = target.volumes();
+    objects.retain(|volume| spec.mounts.iter().any(|mount| mount.volume == volume.name()));
+    // First, because its image decides how a new data directory is created.
+    let spec =
+        ContainerSpec { migration_deadline_seconds: target.app().spec.migration_deadline_seconds, ..spec };
+    objects.insert(0, target.child(Container::new(&name, spec), None));
+    let steps = apply_changed(&objects, children);
+    let Some(job) = children.container(&name).filter(|_| steps.is_empty()) else {
+        return Work::Pending(Plan::steps(steps));
+    };
+    let has_failed = |status: &ContainerStatus| status.common.reason == Some(Reason::JobFailed);
+    match job.current_status().filter(|_| !job.is_terminating()) {
+        Some(status) if status.completed_at.is_some() => Work::Done,
+        Some(status) if has_failed(status) && status.state.as_deref() != Some("running") => {
+            failure(service, migration::describe_failure(status.exit_code))
+        }
+        Some(status) if has_failed(status) || status.common.summary == Some(Summary::NeedsYou) => {
+            failure(service, status.common.message.as_deref().unwrap_or_default())
+        }
+        _ => {
+            let wait = Wait::new(Reason::Applying, format!("Migrating the database of {service} ({action})"));
+            Work::Pending(Plan::wait(wait.on(vec![job.reference()])))
+        }
+    }
+}
+
+fn failure(service: &str, cause: &str) -> Work {
+    Work::Failed(format!("The database of {service} could not be migrated: {cause}"))
+}
+
+/// `None` unless the service is a known database before and after the update.
+fn find_update(
+    transaction: &Transaction,
+    target: &Rendering<'_>,
+    name: &str,
+    children: &Children,
+) -> Option<DatabaseUpdate> {
+    let service = target.services().iter().find(|service| service.name == name && !service.job)?;
+    let stored = children.container(&target.container_name(name))?;
+    let by_tag = |reference: &str| find_database(reference, &ObservedImage::default());
+    let observed = stored.status.as_ref().and_then(|status| status.database.clone());
+    let old = observed.or_else(|| by_tag(&transaction.from.images.get(name)?.reference))?;
+
+    let digest = transaction.to.pinned_image(name)?.digest.clone()?;
+    let images = children.images.iter().filter_map(|image| image.status.as_ref());
+    let pulled = images.filter(|it| it.pinned_id() == Some(&digest)).find_map(|it| it.database.clone());
+    let unchanged = (stored.spec.image.digest == digest).then(|| old.clone());
+    let new = unchanged.or(pulled).or_else(|| by_tag(&service.image))?;
+    Some(DatabaseUpdate {
+        old: Server { database: old, spec: stored.spec.clone() },
+        new: Server { database: new, spec: container(target, service, digest).spec },
+        new_reference: service.image.clone(),
+    })
+}

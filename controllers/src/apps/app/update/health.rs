@@ -1,0 +1,186 @@
+//! Decides whether a new version works.
+
+use hearth_kinds::container::{ContainerType, DependencyCondition};
+use hearth_kinds::{Container, ContainerSpec, ContainerStatus};
+use hearth_meta::{Reason, SignedDuration, Summary, Timestamp};
+
+use super::journal::Transaction;
+use crate::apps::app::children::Children;
+use crate::apps::app::render::Rendering;
+use crate::support::typed::ResourceExt;
+
+/// How long a new image without a health check has to run. Most that reject their data or settings exit sooner.
+const PROBATION: SignedDuration = SignedDuration::from_secs(5);
+
+/// What Docker gets to create and start the containers, however short their deadline is.
+const TIME_TO_CREATE: SignedDuration = SignedDuration::from_secs(60);
+
+/// A container that is still working reports the end of its own deadline, which triggers a reconcile. This is in case it
+/// does not.
+const RECHECK: SignedDuration = SignedDuration::from_secs(600);
+
+#[derive(Debug, PartialEq, Eq)]
+pub(super) enum Health {
+    Healthy,
+    Failed(String),
+    /// It has to be judged again at this time at the latest.
+    Open(Timestamp),
+}
+
+/// Whether the statuses of the containers say nothing about the version, because Hearth cannot see or start them.
+pub(super) fn is_suspended(children: &Children) -> bool {
+    let children = ["Container", "Volume", "Network"].into_iter().flat_map(|kind| children.of_kind(kind));
+    children.filter_map(|child| child.status.as_ref()?.reason).any(|reason| {
+        matches!(
+            reason,
+            Reason::BackendUnavailable | Reason::AgentUnavailable | Reason::Paused | Reason::ObserveOnly
+        )
+    })
+}
+
+/// When the last service has had its time, even if each has to wait for the one before.
+pub(super) fn final_deadline(rendering: &Rendering<'_>, since: Timestamp) -> Timestamp {
+    let all = SignedDuration::from_secs(rendering.app().spec.health_deadline_seconds) * count(rendering);
+    after(since, all.max(TIME_TO_CREATE))
+}
+
+/// Judges the applied containers, which Hearth has watched without interruption `since`.
+pub(super) fn judge(
+    transaction: &Transaction,
+    rendering: &Rendering<'_>,
+    children: &Children,
+    since: Timestamp,
+) -> Health {
+    let clock = Deadlines::new(rendering, children, since);
+    let mut open = Vec::new();
+    for service in rendering.services().iter().filter(|it| !transaction.failing_before.contains(&it.name)) {
+        let is_new = transaction.to.changed_services(&transaction.from).any(|name| *name == service.name);
+        match judge_container(children.container(&rendering.container_name(&service.name)), is_new, &clock) {
+            Health::Healthy => {}
+            Health::Failed(message) => {
+                return Health::Failed(format!("Service {}: {message}", service.name));
+            }
+            Health::Open(until) => open.push(until),
+        }
+    }
+    open.into_iter().min().map_or(Health::Healthy, Health::Open)
+}
+
+/// Whether a container is starting or a job is running, within its own deadline.
+pub(super) fn is_any_working(children: &Children) -> bool {
+    children.containers.iter().filter_map(|container| container.status.as_ref()).any(is_working)
+}
+
+fn is_working(status: &ContainerStatus) -> bool {
+    status.common.reason == Some(Reason::Starting) && status.state.as_deref() == Some("running")
+}
+
+struct Deadlines {
+    now: Timestamp,
+    since: Timestamp,
+    crash_loop: Timestamp,
+    /// For a container that has another problem.
+    own: Timestamp,
+    /// For one that waits for another, or starts again and again.
+    last: Timestamp,
+}
+
+impl Deadlines {
+    /// The time that one container takes, for example to migrate, is not taken from those that wait for it.
+    fn new(rendering: &Rendering<'_>, children: &Children, since: Timestamp) -> Self {
+        let now = rendering.desired.now;
+        let health = SignedDuration::from_secs(rendering.app().spec.health_deadline_seconds);
+        // One that crashes again and again would get its time again after each restart.
+        let is_steady = |status: &ContainerStatus| {
+            status.restarts.unwrap_or_default() == 0
+                || status.started_at.as_ref().is_some_and(|at| at.0 <= after(since, health))
+        };
+        let (mut services_done, mut all_done) = (since, since);
+        let is_awaited = |job: &Container| {
+            let mut dependencies = children.containers.iter().flat_map(|other| &other.spec.depends_on);
+            dependencies.any(|it| it.container == job.name() && it.condition != DependencyCondition::Started)
+        };
+        for container in
+            children.containers.iter().filter(|it| it.spec.r#type != ContainerType::Job || is_awaited(it))
+        {
+            let Some(status) = container.status.as_ref().filter(|status| is_steady(status)) else { continue };
+            let (spec, is_job) = (&container.spec, container.spec.r#type == ContainerType::Job);
+            let allowed = if is_job { spec.job_deadline_seconds() } else { spec.start_deadline_seconds() };
+            let done = match ready_since(status) {
+                _ if is_working(status) => now,
+                // With a limit, because its health may come and go.
+                Some(at) => at.min(after(since, SignedDuration::from_secs(allowed) * count(rendering))),
+                None => continue,
+            };
+            all_done = all_done.max(done);
+            if !is_job && spec.migration_deadline_seconds.is_some() {
+                services_done = services_done.max(done);
+            }
+        }
+        let own = after(services_done, health);
+        // Many services exit again and again until another one answers.
+        let crash_loop = if count(rendering) > 1 { own } else { after(since, PROBATION) };
+        Self { now, since, crash_loop, own, last: final_deadline(rendering, all_done) }
+    }
+}
+
+fn count(rendering: &Rendering<'_>) -> i32 {
+    i32::try_from(rendering.services().len()).unwrap_or(1)
+}
+
+fn ready_since(status: &ContainerStatus) -> Option<Timestamp> {
+    let ready = status.common.conditions.iter().find(|condition| condition.type_ == "Ready")?;
+    (status.common.summary == Some(Summary::Ready)).then_some(ready.last_transition_time.0)
+}
+
+fn judge_container(container: Option<&Container>, is_new: bool, clock: &Deadlines) -> Health {
+    let unknown = ContainerStatus::default();
+    let status = container.and_then(ResourceExt::current_status).unwrap_or(&unknown);
+    let failed = || Health::Failed(describe_failure(status));
+    let wait = |until: Timestamp, then| match clock.now < until {
+        true => Health::Open(until.min(after(clock.now, RECHECK))),
+        false => then,
+    };
+    let after_start = |seconds| after(clock.since, SignedDuration::from_secs(seconds));
+    let is_running = status.state.as_deref() == Some("running");
+    let spec = container.map(|container| &container.spec);
+    let job = spec.filter(|spec| spec.r#type == ContainerType::Job);
+    // A check that Hearth ran at once says as little about the next seconds as an open port.
+    let is_unproven = status.health.is_none() || status.early_check.is_some();
+    match (status.common.summary, status.common.reason, job) {
+        (Some(Summary::Ready), ..) if is_new && is_running && is_unproven => {
+            let started_at = status.started_at.as_ref().map_or(clock.since, |time| time.0.max(clock.since));
+            wait(after(started_at, PROBATION), Health::Healthy)
+        }
+        (Some(Summary::Ready), ..) => Health::Healthy,
+        (_, Some(Reason::CrashLoopBackOff), _) if has_recovered(status) => Health::Healthy,
+        (_, Some(Reason::CrashLoopBackOff), _) => wait(clock.crash_loop, failed()),
+        (_, Some(Reason::JobFailed | Reason::InvalidSpec | Reason::DataNotWritable), _) => failed(),
+        (_, Some(Reason::HealthDeadlineExceeded), _) => {
+            wait(after_start(spec.map_or(0, ContainerSpec::start_deadline_seconds)), failed())
+        }
+        (Some(Summary::Failed | Summary::Degraded | Summary::NeedsYou), ..) => wait(clock.own, failed()),
+        // The update does not wait long for a job that no service waits for.
+        (.., Some(job)) if is_running => wait(after_start(job.health_deadline_seconds), Health::Healthy),
+        _ => wait(clock.last, failed()),
+    }
+}
+
+/// Names the port also if the container happens to be restarting at the deadline.
+fn describe_failure(status: &ContainerStatus) -> String {
+    let message = status.common.message.clone().unwrap_or_else(|| "It did not start".to_owned());
+    let has_crashed = matches!(status.common.reason, Some(Reason::Restarting | Reason::CrashLoopBackOff));
+    match status.port.and_then(|port| port.awaited()).filter(|_| has_crashed) {
+        Some(port) => format!("{message}, and port {port} does not answer"),
+        None => message,
+    }
+}
+
+fn has_recovered(status: &ContainerStatus) -> bool {
+    status.crash_loop.as_ref().is_some_and(|crash_loop| crash_loop.recovering)
+        && status.health.as_deref().is_none_or(|health| health == "healthy")
+}
+
+fn after(time: Timestamp, duration: SignedDuration) -> Timestamp {
+    time.saturating_add(duration).unwrap_or(Timestamp::MAX)
+}

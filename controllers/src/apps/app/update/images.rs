@@ -1,0 +1,129 @@
+//! The images of a transaction, and pinned images that their tag no longer names.
+
+use hearth_charts::admit::Service;
+use hearth_engine::Object;
+use hearth_kinds::app::UpdateTrigger;
+use hearth_kinds::{Image, ImageStatus};
+use hearth_meta::labels::PULL_REQUESTED_AT;
+use hearth_meta::{Reason, Summary};
+
+use super::journal::Transaction;
+use super::version::Version;
+use crate::apps::app::children::Children;
+use crate::apps::app::image_pins::{has_lost_image, has_moving_tag};
+use crate::apps::app::observe::AppObservation;
+use crate::apps::app::render::Rendering;
+use crate::apps::image::{pinned, pull_result};
+use crate::support::typed::ResourceExt;
+
+/// The Images of the spec, and those of the kept versions that run or may run next.
+pub(in crate::apps::app) fn needed_images(observed: &AppObservation) -> Vec<Object> {
+    let (children, updates) = (&observed.children, &observed.updates);
+    let is_rollback = updates.journal.transaction.as_ref().is_some_and(Transaction::is_rollback);
+    let sources = [
+        (&updates.declared, false),
+        (&observed.source, false),
+        (&updates.fallback, false),
+        (&updates.target, is_rollback),
+    ];
+    let mut images: Vec<Object> = Vec::new();
+    for (source, needs_exact) in sources {
+        let Some(source) = source else { continue };
+        let rendering = observed.render(source);
+        for service in rendering.services() {
+            let exact = exact_service(&rendering, service, children).filter(|exact| {
+                needs_exact
+                    || has_lost_image(&rendering, service, children)
+                    || children.image(&rendering.image_name(exact)).is_some()
+            });
+            // Only the tags in the spec are pulled again.
+            let tagged = rendering.image(service, !source.is_kept);
+            for image in [tagged].into_iter().chain(exact.map(|exact| rendering.image(&exact, false))) {
+                if !images.iter().any(|known| known.name() == image.name()) {
+                    images.push(image);
+                }
+            }
+        }
+    }
+    images
+}
+
+/// The service with a reference to its pinned image, if its tag names another one on this machine.
+pub(super) fn exact_service(
+    rendering: &Rendering<'_>,
+    service: &Service,
+    children: &Children,
+) -> Option<Service> {
+    let digest = rendering.version.pinned_image(&service.name)?.digest.as_ref()?;
+    let tagged = children.image(&rendering.image_name(service))?.status.as_ref()?;
+    // An image that was never pushed is known only by its id.
+    let image = if tagged.digest.is_some() { pinned(&service.image, digest) } else { digest.clone() };
+    (tagged.pinned_id()? != digest).then(|| Service { image, ..service.clone() })
+}
+
+/// Whether a pinned image is neither on this machine nor in its registry. Only an update can then run the app.
+pub(super) fn has_lost_image_for_good(observed: &AppObservation) -> bool {
+    let (Some(rendering), children) = (observed.rendering(), &observed.children) else { return false };
+    let lost = rendering.services().iter().filter(|service| has_lost_image(&rendering, service, children));
+    lost.filter_map(|service| {
+        children.image(&rendering.image_name(&exact_service(&rendering, service, children)?))
+    })
+    .any(|image| pull_failure(image).is_some())
+}
+
+/// The target with the digest of each image; `None` until all are on this machine.
+///
+/// # Errors
+/// Why an image cannot be pulled.
+pub(super) fn resolve(
+    transaction: &Transaction,
+    target: &Rendering<'_>,
+    children: &Children,
+) -> Result<Option<Version>, String> {
+    let mut version = transaction.to.clone();
+    let mut is_complete = true;
+    for service in target.services() {
+        let exact = exact_service(target, service, children).filter(|_| transaction.is_rollback());
+        let image = children.image(&target.image_name(exact.as_ref().unwrap_or(service)));
+        let pulled = image.map(|image| pulled_image(transaction, service, image)).transpose()?.flatten();
+        let (Some(pulled), Some(pin)) = (pulled, version.images.get_mut(&service.name)) else {
+            is_complete = false;
+            continue;
+        };
+        let follows_tag = pin.digest.is_none()
+            || !transaction.requests.is_empty()
+            || has_lost_image(target, service, children);
+        if follows_tag && !transaction.is_rollback() {
+            pin.digest = pulled.pinned_id().map(str::to_owned);
+        }
+    }
+    Ok(is_complete.then_some(version))
+}
+
+fn pulled_image<'a>(
+    transaction: &Transaction,
+    service: &Service,
+    image: &'a Image,
+) -> Result<Option<&'a ImageStatus>, String> {
+    // A new spec waits for its images. An automatic update must not begin hours after its window.
+    if let Some(failure) = pull_failure(image).filter(|_| transaction.trigger != UpdateTrigger::Manual) {
+        return Err(failure.clone());
+    }
+    let request = transaction.requests.get(PULL_REQUESTED_AT);
+    if let Some(request) = request.filter(|_| has_moving_tag(service) && !transaction.is_rollback()) {
+        let is_new_reference = transaction.to.pinned_image(&service.name).is_none();
+        match pull_result(image, request) {
+            None => return Ok(None),
+            Some(Err(error)) if !is_new_reference => return Err(error.clone()),
+            Some(_) => {}
+        }
+    }
+    Ok(image.current_status().filter(|status| !image.is_terminating() && status.pinned_id().is_some()))
+}
+
+fn pull_failure(image: &Image) -> Option<&String> {
+    let status = &image.current_status()?.common;
+    let has_failed = status.summary == Some(Summary::Failed)
+        && matches!(status.reason, Some(Reason::ImagePullFailed | Reason::Stalled));
+    status.message.as_ref().filter(|_| has_failed)
+}

@@ -1,0 +1,232 @@
+//! What the controller remembers about the versions of an app.
+//!
+//! The journal is a file in the instance folder, not a status. It says which version the data belongs to, so it has to
+//! stay with the data when the store is lost or an older copy of it is restored.
+
+use std::collections::BTreeMap;
+
+use hearth_kinds::App;
+use hearth_kinds::app::{HookEvent, HookResult, ImageUpdate, UpdateHazard, UpdateStatus, UpdateTrigger};
+use hearth_meta::Time;
+use hearth_meta::labels::{MIGRATION_REQUESTED_AT, PULL_REQUESTED_AT, RETRY_REQUESTED_AT, ROLLBACK};
+use serde::{Deserialize, Serialize};
+
+use super::machine::{Cancellation, Event, Stage};
+use super::sources::{SOURCES_DIR, Sources};
+use super::version::Version;
+use crate::apps::app::observe::Files;
+
+/// Files are saved in the order of their paths, so the journal is saved after the sources that it names.
+const JOURNAL_FILE: &str = ".hearth/updates.json";
+const REQUEST_ANNOTATIONS: [&str; 4] =
+    [PULL_REQUESTED_AT, RETRY_REQUESTED_AT, MIGRATION_REQUESTED_AT, ROLLBACK];
+/// An old copy of the App, from a file or a restored store, must not repeat its rollback.
+const REMEMBERED_REQUESTS: usize = 20;
+
+/// Values by annotation.
+pub(super) type Requests = BTreeMap<String, String>;
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub struct Journal {
+    /// The version that the data belongs to; `None` until the app has containers.
+    pub(in crate::apps::app) current: Option<Version>,
+    /// The version of each kept Revision, by its name.
+    pub(in crate::apps::app) revisions: BTreeMap<String, Version>,
+    pub(in crate::apps::app) transaction: Option<Transaction>,
+    /// How many transactions have begun.
+    pub(in crate::apps::app) transactions: u64,
+    pub(in crate::apps::app) hold: Option<Hold>,
+    pub(in crate::apps::app) last: Option<UpdateStatus>,
+    pub(in crate::apps::app) image_update: Option<ImageUpdate>,
+    /// The values that were carried out, by annotation, newest first.
+    pub(in crate::apps::app) closed_requests: BTreeMap<String, Vec<String>>,
+    /// The hook that has to run once the app does, with its occasion.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(in crate::apps::app) due_hook: Option<(HookEvent, String)>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(in crate::apps::app) last_hook: Option<HookResult>,
+}
+
+/// An update or a rollback that is in progress.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(in crate::apps::app) struct Transaction {
+    pub(in crate::apps::app) stage: Stage,
+    pub(super) trigger: UpdateTrigger,
+    /// The requests that it carries out.
+    pub(super) requests: Requests,
+    pub(super) from: Version,
+    pub(super) to: Version,
+    /// What the spec declared when it began.
+    pub(super) declared: Version,
+    pub(super) started_at: Time,
+    /// When the app stopped serving.
+    pub(super) closed_at: Option<Time>,
+    /// The Snapshot with the data of `from`; `None` if no State is at stake.
+    pub(super) snapshot: Option<String>,
+    /// The Snapshot that a rollback restores.
+    pub(super) restore_from: Option<String>,
+    pub(super) hazards: Vec<UpdateHazard>,
+    /// Unchanged services that were failing before, and so say nothing about the new version.
+    pub(super) failing_before: Vec<String>,
+    /// Whether the pull found only what runs already or is held back.
+    pub(super) is_needless: bool,
+    pub(super) cancellation: Option<Cancellation>,
+    pub(super) message: Option<String>,
+}
+
+/// A version that failed or was undone, and is not installed again until it changes or a retry is requested.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(in crate::apps::app) struct Hold {
+    pub(super) version: Version,
+    /// The source in the spec; `None` if that runs and only newer digests of its tags are held.
+    pub(super) source: Option<String>,
+    pub(super) is_undone: bool,
+    pub(super) failures: i32,
+}
+
+impl Transaction {
+    pub(super) fn new(trigger: UpdateTrigger, from: &Version, declared: &Version, started_at: Time) -> Self {
+        Self {
+            stage: Stage::Pulling,
+            trigger,
+            requests: Requests::new(),
+            from: from.clone(),
+            to: declared.clone().with_digests_of(from),
+            declared: declared.clone(),
+            started_at,
+            closed_at: None,
+            snapshot: None,
+            restore_from: None,
+            hazards: Vec::new(),
+            failing_before: Vec::new(),
+            is_needless: false,
+            cancellation: None,
+            message: None,
+        }
+    }
+
+    pub(super) fn record(&mut self, event: Event) {
+        match event {
+            Event::Done => {}
+            Event::Failed(message) => self.message = Some(message),
+            Event::Cancelled(cause) => {
+                let message = match cause {
+                    Cancellation::Deleted => "The app was deleted",
+                    Cancellation::Undone => "A rollback was requested",
+                    Cancellation::Edited => "The app was changed during the update",
+                };
+                (self.cancellation, self.message) = (Some(cause), Some(message.to_owned()));
+            }
+        }
+    }
+
+    pub(super) fn is_rollback(&self) -> bool {
+        self.trigger == UpdateTrigger::Rollback
+    }
+
+    pub(super) fn is_retry(&self) -> bool {
+        self.requests.contains_key(RETRY_REQUESTED_AT) || self.may_migrate()
+    }
+
+    /// Whether a person agreed to dump and restore the app's databases.
+    pub(super) fn may_migrate(&self) -> bool {
+        self.requests.contains_key(MIGRATION_REQUESTED_AT)
+    }
+}
+
+impl Journal {
+    /// # Errors
+    /// The file is damaged, so it is unknown which version may run on the data.
+    pub(crate) fn parse(files: &Files) -> Result<Self, String> {
+        let Some(bytes) = files.get(JOURNAL_FILE) else { return Ok(Self::default()) };
+        serde_json::from_slice(bytes).map_err(|error| {
+            format!(
+                "{JOURNAL_FILE} in the instance folder is not valid: {error}; repair it, or delete it to run the \
+                 version in the spec on the present data"
+            )
+        })
+    }
+
+    /// Puts the journal and the sources that it names into the files of an instance.
+    pub(in crate::apps::app) fn write(&self, sources: &Sources, files: &mut Files) {
+        files.retain(|path, _| !is_journal_file(path));
+        if self.current.is_none() {
+            return;
+        }
+        let in_transaction = self.transaction.iter().flat_map(|it| [&it.from, &it.to, &it.declared]);
+        let versions = self.current.iter().chain(self.revisions.values()).chain(in_transaction);
+        let held = self.hold.iter().flat_map(|hold| &hold.source);
+        sources.copy(versions.map(|version| &version.source).chain(held).collect(), files);
+        files.insert(JOURNAL_FILE.to_owned(), serde_json::json!(self).to_string().into_bytes());
+    }
+
+    /// The requests on the App that were not carried out yet.
+    pub(super) fn open_requests(&self, app: &App) -> Requests {
+        let open = |name: &str| {
+            let value = app.metadata.annotations.as_ref()?.get(name)?;
+            let is_closed = self.closed_requests.get(name).is_some_and(|closed| closed.contains(value));
+            (!is_closed).then(|| (name.to_owned(), value.clone()))
+        };
+        REQUEST_ANNOTATIONS.into_iter().filter_map(open).collect()
+    }
+
+    pub(super) fn close_requests(&mut self, requests: Requests) {
+        for (name, value) in requests {
+            let closed = self.closed_requests.entry(name).or_default();
+            closed.insert(0, value);
+            closed.truncate(REMEMBERED_REQUESTS);
+        }
+    }
+
+    pub(in crate::apps::app) fn holds_source(&self, declared: &Version) -> bool {
+        self.hold.as_ref().is_some_and(|hold| hold.source.as_ref() == Some(&declared.source))
+    }
+
+    /// The only image with which a service may use the app's data now.
+    pub(crate) fn required_digest(&self, service: &str) -> Option<&String> {
+        match &self.transaction {
+            // One job reads the database with the old image, and another writes it with the new one.
+            Some(Transaction { stage: Stage::Migrating, .. }) => None,
+            Some(Transaction { stage: Stage::Starting, to, .. }) => to.digest(service),
+            _ => self.current.as_ref()?.digest(service),
+        }
+    }
+
+    /// Whether people are kept out, because the data may still be put back.
+    pub(in crate::apps::app) fn keeps_app_closed(&self) -> bool {
+        self.transaction.as_ref().is_some_and(|it| it.closed_at.is_some() && it.stage.ending().is_none())
+    }
+
+    /// Whether a new version starts for the first time.
+    pub(in crate::apps::app) fn is_migrating(&self) -> bool {
+        self.transaction.as_ref().is_some_and(|it| it.stage == Stage::Starting && !it.is_rollback())
+    }
+
+    /// Adjusts the hold to an edit of the spec.
+    pub(super) fn follow_edit(&mut self, declared: &Version, sources: &mut Sources) {
+        let (Some(hold), Some(current)) = (&mut self.hold, &mut self.current) else { return };
+        let Some(held) = hold.source.as_ref().filter(|held| **held != declared.source) else { return };
+        let is_held_release = !declared.is_other_release(&hold.version);
+        if !declared.is_other_release(current) {
+            // The spec names the release that runs. Newer digests of its tags stay held.
+            hold.source = None;
+            if !is_held_release || hold.version.has_same_images(current) {
+                self.hold = None;
+            }
+        } else if is_held_release && hold.is_undone {
+            // A new setting is no reason to install what a person has undone. It may well repair what has failed.
+            if let Some(edited) = sources.repeat_edit((held, &declared.source), &current.source) {
+                current.source = edited;
+            }
+            hold.source = Some(declared.source.clone());
+        }
+    }
+}
+
+/// Whether a path in the instance folder is the journal or a kept source.
+pub(in crate::apps::app) fn is_journal_file(path: &str) -> bool {
+    path == JOURNAL_FILE || path.starts_with(SOURCES_DIR)
+}

@@ -1,0 +1,179 @@
+//! The status and the events of updates.
+
+use hearth_engine::controller::StatusEvent;
+use hearth_engine::store::EventKind;
+use hearth_kinds::AppStatus;
+use hearth_kinds::app::{AppData, ImageUpdate, UpdatePhase, UpdateStatus, UpdateTrigger};
+use hearth_meta::{Time, Timestamp};
+
+use super::data::volume_path;
+use super::journal::{Journal, Transaction};
+use super::machine::{Ending, Stage};
+use crate::apps::app::data_folders;
+use crate::apps::app::observe::AppObservation;
+
+/// Adds the update, the requests and the data classes to a status.
+pub(in crate::apps::app) fn add_to_status(status: &mut AppStatus, observed: &AppObservation) {
+    let journal = &observed.updates.journal;
+    let hold = journal.hold.as_ref();
+    status.update = journal.transaction.as_ref().map(in_progress).or_else(|| journal.last.clone());
+    if let Some(update) = &mut status.update {
+        let snapshot = update.snapshot.as_ref().and_then(|name| observed.children.snapshot(name));
+        let usable =
+            snapshot.filter(|snapshot| snapshot.is_usable() && update.phase == UpdatePhase::Succeeded);
+        update.undo_until = usable.and_then(|snapshot| snapshot.status.as_ref()?.expires_at.clone());
+        update.held = hold.is_some() && update.phase.is_finished();
+        update.held_images = hold.and_then(|hold| hold.version.pinned_images()).unwrap_or_default();
+        update.failures = hold.map_or(0, |hold| hold.failures);
+    }
+    status.image_update = journal.image_update.clone().or(status.image_update.take());
+    let closed = journal.closed_requests.iter().filter_map(|(name, values)| Some((name, values.first()?)));
+    let accepted = closed.chain(journal.transaction.iter().flat_map(|transaction| &transaction.requests));
+    status.observed_requests = accepted.map(|(name, value)| (name.clone(), value.clone())).collect();
+    status.last_hook.clone_from(&journal.last_hook);
+    status.warnings.extend(journal.last_hook.as_ref().and_then(crate::apps::app::hooks::describe_failure));
+    add_data(status, observed);
+}
+
+fn add_data(status: &mut AppStatus, observed: &AppObservation) {
+    let Some(rendering) = observed.rendering() else { return };
+    let (journal, declared) = (&observed.updates.journal, observed.updates.declared.as_ref());
+    let class =
+        |path: &str| declared.and_then(|it| it.version.data.get(path)).or(rendering.version.data.get(path));
+    let paths = rendering.data_paths();
+    let data = |path: &&str| AppData {
+        folder: data_folders::find(rendering.app(), path).cloned(),
+        ..AppData::new(*path, class(path).copied().unwrap_or_default())
+    };
+    status.data = paths.iter().map(data).collect();
+    if journal.transaction.is_some() {
+        return;
+    }
+    if declared.is_some_and(|declared| journal.holds_source(&declared.version)) {
+        status.warnings.push("The declared version is held back, and an earlier one runs".to_owned());
+    } else if journal.current.is_some() {
+        let unknown =
+            rendering.app().spec.data.iter().filter(|data| !paths.contains(volume_path(&data.path)));
+        let warning =
+            |data: &AppData| format!("spec.data: {} has no effect, because no service mounts it", data.path);
+        status.warnings.extend(unknown.map(warning));
+    }
+}
+
+fn in_progress(transaction: &Transaction) -> UpdateStatus {
+    let Transaction { from, to, .. } = transaction;
+    let service = to.changed_services(from).find(|service| from.images.contains_key(*service));
+    UpdateStatus {
+        phase: phase(transaction.stage),
+        trigger: transaction.trigger,
+        from_revision: from.revision.clone().unwrap_or_default(),
+        to_revision: to.revision.clone(),
+        from_version: from.label(service),
+        to_version: to.label(service),
+        started_at: transaction.started_at.clone(),
+        finished_at: None,
+        downtime_seconds: None,
+        snapshot: transaction.snapshot.clone(),
+        undo_until: None,
+        held: false,
+        held_images: Vec::new(),
+        failures: 0,
+        message: transaction.message.clone(),
+        hazards: transaction.hazards.clone(),
+    }
+}
+
+pub(super) fn finished(transaction: &Transaction, now: Timestamp) -> UpdateStatus {
+    let downtime_seconds =
+        transaction.closed_at.as_ref().map(|closed| now.duration_since(closed.0).as_secs().max(0));
+    UpdateStatus { finished_at: Some(Time(now)), downtime_seconds, ..in_progress(transaction) }
+}
+
+fn phase(stage: Stage) -> UpdatePhase {
+    match stage {
+        Stage::Pulling => UpdatePhase::Pulling,
+        Stage::Checking => UpdatePhase::Checking,
+        Stage::Stopping => UpdatePhase::Stopping,
+        Stage::Snapshotting => UpdatePhase::Snapshotting,
+        Stage::Migrating => UpdatePhase::Migrating,
+        Stage::Starting | Stage::Reopening(Ending::Succeeded) => UpdatePhase::Starting,
+        Stage::Restoring | Stage::Reverting | Stage::Reopening(_) => UpdatePhase::Restoring,
+        Stage::Finished(Ending::Succeeded) => UpdatePhase::Succeeded,
+        Stage::Finished(Ending::RolledBack) => UpdatePhase::RolledBack,
+        Stage::Finished(Ending::Aborted | Ending::Dropped) => UpdatePhase::Aborted,
+    }
+}
+
+/// The answer to a request to pull the images again.
+pub(super) fn image_update(transaction: &Transaction, request: &str, ending: Ending) -> ImageUpdate {
+    let changed = transaction.to.changed_services(&transaction.from).filter(|_| ending == Ending::Succeeded);
+    ImageUpdate {
+        requested_at: request.to_owned(),
+        services: changed.cloned().collect(),
+        error: transaction.message.clone(),
+    }
+}
+
+/// What begins with a decision, to follow "Begin" and "Began"; `None` if it ends the transaction.
+pub(in crate::apps::app) fn activity(journal: &Journal) -> Option<&'static str> {
+    Some(match journal.transaction.as_ref()?.stage {
+        Stage::Pulling => "pulling the images of the update",
+        Stage::Checking => "checking the update",
+        Stage::Stopping => "stopping the app",
+        Stage::Snapshotting => "copying the app's data",
+        Stage::Migrating => "converting the app's databases",
+        Stage::Restoring | Stage::Reverting => "restoring the app's data",
+        Stage::Starting => "switching the version",
+        Stage::Reopening(_) | Stage::Finished(_) => "opening the app",
+    })
+}
+
+/// The event that reports how a transaction has ended.
+pub(in crate::apps::app) fn event(before: Option<&AppStatus>, after: &AppStatus) -> Option<StatusEvent> {
+    let before = before?;
+    if let Some(update) =
+        after.update.as_ref().filter(|update| has_just_ended(before.update.as_ref(), update))
+    {
+        return Some(ending_event(update));
+    }
+    let pull = after.image_update.as_ref().filter(|_| after.image_update != before.image_update)?;
+    (pull.services.is_empty() && pull.error.is_none()).then(|| StatusEvent {
+        kind: EventKind::Normal,
+        reason: "ImagesUpToDate",
+        message: "All images are up to date".to_owned(),
+    })
+}
+
+/// After a transaction with nothing to do, the status shows an older one again.
+fn has_just_ended(known: Option<&UpdateStatus>, update: &UpdateStatus) -> bool {
+    let is_newer = |known: &UpdateStatus| {
+        known.started_at < update.started_at
+            || known.started_at == update.started_at && known.phase != update.phase
+    };
+    update.phase.is_finished() && known.is_none_or(is_newer)
+}
+
+fn ending_event(update: &UpdateStatus) -> StatusEvent {
+    let version = update.to_version.as_ref().filter(|_| update.to_version != update.from_version);
+    let target = match (version, &update.to_revision) {
+        (Some(version), _) => format!(" to version {version}"),
+        (None, Some(revision)) => format!(" to revision {revision}"),
+        (None, None) => String::new(),
+    };
+    let is_rollback = update.trigger == UpdateTrigger::Rollback;
+    let change = if is_rollback { "rollback" } else { "update" };
+    let cause = update.message.as_deref().unwrap_or_default();
+    let (kind, reason, message) = match update.phase {
+        UpdatePhase::Succeeded if is_rollback => {
+            (EventKind::Normal, "RolledBack", format!("Rolled back{target}"))
+        }
+        UpdatePhase::Succeeded => (EventKind::Normal, "Updated", format!("Updated{target}")),
+        UpdatePhase::RolledBack => {
+            (EventKind::Warning, "UpdateRolledBack", format!("Undid the {change}{target}. {cause}"))
+        }
+        _ => {
+            (EventKind::Warning, "UpdateAborted", format!("Did not carry out the {change}{target}. {cause}"))
+        }
+    };
+    StatusEvent { kind, reason, message }
+}

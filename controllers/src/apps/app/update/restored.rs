@@ -1,0 +1,86 @@
+//! The files of an instance whose data comes from a backup. They make the app run the version that the data belongs to.
+//!
+//! `saved` are the files of the instance when the backup was made.
+
+use std::sync::Arc;
+
+use hearth_engine::controller::Desired;
+use hearth_kinds::App;
+use hearth_kinds::app::HookEvent;
+use hearth_meta::Timestamp;
+use hearth_meta::labels::PACKAGE_VERSION;
+
+use super::journal::{Hold, Journal};
+use super::sources::Sources;
+use crate::apps::app::AppSettings;
+use crate::apps::app::observe::Files;
+use crate::apps::app::record::{RECORD, record};
+use crate::apps::completed_jobs::COMPLETED_JOBS_FILE;
+
+/// For an App that exists. As after a rollback its spec stays, and what is newer than the backup is held back.
+pub(crate) fn in_place(mut live: Files, saved: &Files) -> Result<Files, String> {
+    let (mut journal, mut sources) = (Journal::parse(&live)?, Sources::read(&live));
+    let Some(restored) = Journal::parse(saved)?.current else { return Ok(live) };
+    sources.extend(Sources::read(saved));
+    // What the spec declares, with the newest digests that are known of it.
+    let updating =
+        journal.transaction.take().map(|transaction| (transaction.declared.source, transaction.to));
+    let running = journal.current.take().map(|version| (version.source.clone(), version));
+    let held = journal
+        .hold
+        .take()
+        .zip(running.clone())
+        .map(|(hold, (source, _))| (hold.source.unwrap_or(source), hold.version));
+    journal.hold = updating.or(held).or(running).and_then(|(source, version)| {
+        let source = version.is_other_release(&restored).then_some(source);
+        let has_newer_digests = version.is_pinned() && !version.has_same_images(&restored);
+        (source.is_some() || has_newer_digests).then_some(Hold {
+            version,
+            source,
+            is_undone: true,
+            failures: 0,
+        })
+    });
+    journal.revisions.extend(restored.revision.clone().map(|name| (name, restored.clone())));
+    journal.current = Some(restored);
+    journal.write(&sources, &mut live);
+    live.remove(COMPLETED_JOBS_FILE);
+    live.extend(saved.get(COMPLETED_JOBS_FILE).map(|jobs| (COMPLETED_JOBS_FILE.to_owned(), jobs.clone())));
+    Ok(live)
+}
+
+/// For an App that is created again.
+pub(crate) fn recreated(app: &App, lineage: &str, mut saved: Files) -> Result<Files, String> {
+    let journal = Journal { transaction: None, last: None, ..Journal::parse(&saved)? };
+    journal.write(&Sources::read(&saved), &mut saved);
+    saved.insert(RECORD.to_owned(), record(app, lineage, &[]));
+    Ok(saved)
+}
+
+/// Makes the hook `afterRestore` due, if the App has one.
+pub(crate) fn request_hook(app: &App, occasion: &str, files: &mut Files) -> Result<(), String> {
+    let has_hook = app.spec.hooks.iter().any(|hook| hook.on == HookEvent::AfterRestore);
+    let due_hook = has_hook.then(|| (HookEvent::AfterRestore, occasion.to_owned()));
+    Journal { due_hook, last_hook: None, ..Journal::parse(files)? }.write(&Sources::read(files), files);
+    Ok(())
+}
+
+/// Gives an App the spec of the version that ran, and returns the files for that alone. It is for a copy, whose spec
+/// changes further, so that it must not depend on a kept version.
+pub(crate) fn as_it_ran(app: &mut App, saved: Files) -> Result<Files, String> {
+    let Some(current) = Journal::parse(&saved)?.current else { return Ok(saved) };
+    let desired = Desired {
+        object: Arc::new(app.clone()),
+        deleting: false,
+        now: Timestamp::UNIX_EPOCH,
+        is_held: false,
+    };
+    let sources = Sources::read(&saved);
+    let (source, mut files) = sources.admit(&current, &desired, &AppSettings::default())?;
+    app.spec = source.desired.object.spec.clone();
+    let annotations = app.metadata.annotations.get_or_insert_default();
+    annotations.remove(PACKAGE_VERSION);
+    annotations.extend(current.package_version.clone().map(|version| (PACKAGE_VERSION.to_owned(), version)));
+    Journal { current: Some(current), ..Journal::default() }.write(&sources, &mut files);
+    Ok(files)
+}

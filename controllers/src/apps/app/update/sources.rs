@@ -1,0 +1,232 @@
+//! The sources of earlier versions, kept in the instance folder. Each file is named by the hash of its content, so
+//! versions share what they have in common and no file is ever rewritten.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
+
+use hearth_charts::package::{PACKAGE_FILE, PackageFile};
+use hearth_engine::controller::{Desired, content_hash, join_problems};
+use hearth_kinds::app::{AppData, AppValue, PackageSource, Permissions};
+use hearth_kinds::fields::Limits;
+use hearth_kinds::permissions::{FolderAccess, FolderGrant, PortGrant};
+use hearth_kinds::{App, AppSpec};
+use hearth_meta::database::DatabaseRequest;
+use hearth_meta::labels::PACKAGE_VERSION;
+use serde::{Deserialize, Serialize};
+
+use super::data::declared_classes;
+use super::version::{ServiceImage, Version};
+use crate::apps::app::AppSettings;
+use crate::apps::app::admission::{admit_app, inline_files};
+use crate::apps::app::observe::{Files, Source};
+
+pub(super) const SOURCES_DIR: &str = ".hearth/sources/";
+
+/// The part of an App that belongs to a version. Its address, access and state always follow the current spec.
+#[derive(Debug, Default, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+struct KeptSource {
+    compose: Option<String>,
+    package: Option<PackageSource>,
+    package_version: Option<String>,
+    /// Hashes of the package's files, by path.
+    files: BTreeMap<String, String>,
+    main_service: Option<String>,
+    main_port: Option<i32>,
+    values: Vec<AppValue>,
+    permissions: Permissions,
+    resources: Limits,
+    health_deadline_seconds: i64,
+    data: Vec<AppData>,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    databases: Vec<DatabaseRequest>,
+}
+
+/// Contents by hash.
+#[derive(Debug, Default)]
+pub(in crate::apps::app) struct Sources(BTreeMap<String, Vec<u8>>);
+
+impl Sources {
+    pub(super) fn read(saved: &Files) -> Self {
+        let kept = |(path, bytes): (&String, &Vec<u8>)| {
+            Some((path.strip_prefix(SOURCES_DIR)?.to_owned(), bytes.clone()))
+        };
+        Self(saved.iter().filter_map(kept).collect())
+    }
+
+    pub(super) fn extend(&mut self, other: Self) {
+        self.0.extend(other.0);
+    }
+
+    /// Copies sources with their files into the files of an instance.
+    pub(super) fn copy(&self, ids: BTreeSet<&String>, files: &mut Files) {
+        for id in ids {
+            let hashes = self.find(id).into_iter().flat_map(|kept| kept.files.into_values());
+            for hash in hashes.chain([id.clone()]) {
+                files.extend(self.0.get(&hash).map(|bytes| (format!("{SOURCES_DIR}{hash}"), bytes.clone())));
+            }
+        }
+    }
+
+    /// Adds an admitted source and returns its version, without digests.
+    pub(super) fn keep(&mut self, source: &Source, files: &Files) -> Version {
+        let app = &source.desired.object;
+        let spec = app.spec.clone();
+        let package =
+            files.get(PACKAGE_FILE).and_then(|text| PackageFile::parse(&String::from_utf8_lossy(text)).ok());
+        let annotated =
+            app.metadata.annotations.as_ref().and_then(|annotations| annotations.get(PACKAGE_VERSION));
+        let package_version = package.as_ref().map(|package| &package.spec.version).or(annotated).cloned();
+        let own_files =
+            files.iter().filter(|(path, _)| app.spec.package.is_some() && !path.starts_with(".hearth/"));
+        let kept = KeptSource {
+            compose: spec.compose,
+            package: spec.package,
+            package_version: package_version.clone(),
+            files: own_files.map(|(path, bytes)| (path.clone(), self.insert(bytes.clone()))).collect(),
+            main_service: spec.main_service,
+            main_port: spec.main_port,
+            values: spec.values,
+            permissions: spec.permissions,
+            resources: spec.resources,
+            health_deadline_seconds: spec.health_deadline_seconds,
+            data: spec.data,
+            databases: spec.databases,
+        };
+        let images = source.admitted.services.iter().map(|service| {
+            let writes =
+                service.mounts.iter().filter(|it| !it.read_only).map(|it| it.source.clone()).collect();
+            (
+                service.name.clone(),
+                ServiceImage { reference: service.image.clone(), writes, ..ServiceImage::default() },
+            )
+        });
+        Version {
+            source: self.insert_source(&kept),
+            package_version,
+            images: images.collect(),
+            data: declared_classes(&app.spec, &source.admitted, package.as_ref()),
+            ..Version::default()
+        }
+    }
+
+    /// Admits a kept version as the source of an app, and returns it with its files.
+    ///
+    /// # Errors
+    /// Why it cannot run any more.
+    pub(super) fn admit(
+        &self,
+        version: &Version,
+        desired: &Desired<App>,
+        settings: &AppSettings,
+    ) -> Result<(Source, Files), String> {
+        let missing = || format!("its files are missing from {SOURCES_DIR} in the instance folder");
+        let kept = self.find(&version.source).ok_or_else(missing)?;
+        let mut files = kept.compose.as_deref().map(inline_files).unwrap_or_default();
+        for (path, hash) in kept.files {
+            files.insert(path, self.0.get(&hash).ok_or_else(missing)?.clone());
+        }
+        let mut app = App::clone(&desired.object);
+        app.spec = AppSpec {
+            compose: kept.compose,
+            package: kept.package,
+            main_service: kept.main_service,
+            main_port: kept.main_port,
+            values: kept.values,
+            permissions: kept.permissions,
+            resources: kept.resources,
+            health_deadline_seconds: kept.health_deadline_seconds,
+            databases: kept.databases,
+            ..app.spec
+        };
+        crate::apps::app::saved_spec::confine(&mut app.spec, &desired.object);
+        let admitted = admit_app(&app, &files, settings).map_err(|problems| join_problems(&problems))?;
+        // After admission, which would reject a compose file that lists a revoked device.
+        app.spec.permissions = still_granted(app.spec.permissions, &desired.object.spec.permissions);
+        let source = Source::new(Desired { object: Arc::new(app), ..desired.clone() }, admitted, settings);
+        Ok((Source { version: version.clone(), is_kept: true, ..source }, files))
+    }
+
+    /// Changes the values and limits of a source as a person changed them in another. Returns the id of the result.
+    pub(super) fn repeat_edit(&mut self, (before, after): (&str, &str), id: &str) -> Option<String> {
+        let (before, after, mut kept) = (self.find(before)?, self.find(after)?, self.find(id)?);
+        let value =
+            |source: &KeptSource, name: &str| source.values.iter().find(|it| it.name == name).cloned();
+        let is_edited = |it: &AppValue| value(&before, &it.name) != value(&after, &it.name);
+        kept.values.retain(|it| !is_edited(it));
+        kept.values.extend(after.values.iter().filter(|it| is_edited(it)).cloned());
+        if before.resources != after.resources {
+            kept.resources = after.resources;
+        }
+        Some(self.insert_source(&kept))
+    }
+
+    fn find(&self, id: &str) -> Option<KeptSource> {
+        serde_json::from_slice(self.0.get(id)?).ok()
+    }
+
+    fn insert_source(&mut self, source: &KeptSource) -> String {
+        self.insert(serde_json::json!(source).to_string().into_bytes())
+    }
+
+    fn insert(&mut self, bytes: Vec<u8>) -> String {
+        let hash = content_hash(&bytes);
+        self.0.insert(hash.clone(), bytes);
+        hash
+    }
+}
+
+/// The grants of an earlier version without those that were revoked since.
+pub(in crate::apps::app) fn still_granted(mut kept: Permissions, now: &Permissions) -> Permissions {
+    let port = |kept: PortGrant| {
+        let is_same = |now: &&PortGrant| {
+            now.name == kept.name || (now.host_port, now.protocol) == (kept.host_port, kept.protocol)
+        };
+        let now = now.ports.iter().find(is_same)?.clone();
+        Some(PortGrant { service: kept.service, container_port: kept.container_port, ..now })
+    };
+    let folder = |kept: FolderGrant| {
+        let mut grants = now.folders.iter().filter(|now| now.folder == kept.folder).peekable();
+        if grants.peek().is_none() {
+            // Without the folder that replaced it, what people save there would be lost with the container.
+            return now
+                .folders
+                .iter()
+                .find(|now| (&now.service, &now.path) == (&kept.service, &kept.path))
+                .cloned();
+        }
+        let is_read_only = grants.all(|now| now.access == FolderAccess::Read);
+        Some(if is_read_only { FolderGrant { access: FolderAccess::Read, ..kept } } else { kept })
+    };
+    kept.devices.retain(|kept| now.devices.iter().any(|now| now.path == kept.path));
+    kept.capabilities.retain(|kept| now.capabilities.iter().any(|now| now.name == kept.name));
+    Permissions {
+        internet: now.internet,
+        ports: kept.ports.into_iter().filter_map(port).collect(),
+        folders: kept.folders.into_iter().filter_map(folder).collect(),
+        devices: kept.devices,
+        capabilities: kept.capabilities,
+        host_network: kept.host_network && now.host_network,
+        apps: now.apps.clone(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::still_granted;
+
+    #[test]
+    fn earlier_version_gets_folder_that_replaced_its_own() {
+        let grant = |folder: &str, path: &str| json!({ "folder": folder, "path": path, "access": "Write" });
+        let with = |folders: Value| serde_json::from_value(json!({ "folders": folders })).unwrap();
+        for (now, expected) in [
+            (json!([grant("pictures", "/upload")]), json!([grant("pictures", "/upload")])),
+            (json!([grant("photos", "/library")]), json!([grant("photos", "/upload")])),
+            (json!([grant("pictures", "/library")]), json!([])),
+        ] {
+            assert_eq!(still_granted(with(json!([grant("photos", "/upload")])), &with(now)), with(expected));
+        }
+    }
+}

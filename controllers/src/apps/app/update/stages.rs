@@ -1,0 +1,397 @@
+//! The work of each stage of a transaction. A stage never chooses the next one.
+
+use hearth_engine::controller::{Desired, Plan, Wait};
+use hearth_kinds::app::{RollbackRequest, UpdateTrigger};
+use hearth_kinds::route::Splash;
+use hearth_kinds::snapshot::SnapshotReason;
+use hearth_kinds::{App, Container, Power, Snapshot, SnapshotSpec};
+use hearth_meta::labels::ROLLBACK;
+use hearth_meta::{Reason, Summary, Timestamp};
+
+use super::data::{FAILED, restored_paths, state_paths};
+use super::databases::{hazards, migrate};
+use super::health::{Health, final_deadline, is_any_working, is_suspended, judge};
+use super::images::{needed_images, resolve};
+use super::journal::Transaction;
+use super::machine::Stage;
+use super::version::Version;
+use crate::apps::app::children::{Child, Children};
+use crate::apps::app::databases::{Unsaved, check_replaceable, find_save_failure, is_job, plan_save};
+use crate::apps::app::image_pins::known_image_pins;
+use crate::apps::app::observe::{AppObservation, Source};
+use crate::apps::app::plan::{apply_changed, plan_source};
+use crate::apps::app::renamed_folders::abandoned_data;
+use crate::apps::app::render::{Rendering, child_metadata, versioned_spec};
+use crate::apps::app::step::{AppStep, apply_one, delete};
+use crate::apps::app::stop::{show_page, stop_container};
+use crate::apps::app::teardown::has_dependents;
+use crate::support::naming::dns_label;
+use crate::support::typed::ResourceExt;
+
+/// Leaves room for the rest of the name of a Snapshot.
+const MAX_APP_NAME: usize = 48;
+
+pub(super) enum Work {
+    Pending(Plan<AppStep>),
+    Done,
+    Failed(String),
+}
+
+/// Plans the current stage. What it notes in the transaction is saved when the stage ends.
+pub(super) fn work(transaction: &mut Transaction, desired: &Desired<App>, observed: &AppObservation) -> Work {
+    match (transaction.stage, &observed.updates.target) {
+        (Stage::Stopping, _) => match stop(desired, &observed.children) {
+            // A restore saves them itself.
+            Work::Done if transaction.restore_from.is_none() => save_databases(&observed.children),
+            work => work,
+        },
+        (Stage::Snapshotting, _) => take_snapshot(transaction, desired, &observed.children),
+        (Stage::Restoring, _) => {
+            let source = transaction.restore_from.as_deref();
+            restore(transaction, source, own_snapshot(transaction, desired), &observed.children)
+        }
+        (Stage::Reverting, _) => revert(transaction, desired, observed),
+        (Stage::Reopening(_) | Stage::Finished(_), _) => reopen(observed),
+        (_, None) => Work::Failed(observed.updates.problem.clone().unwrap_or_default()),
+        (Stage::Pulling, Some(target)) => pull(transaction, target, observed),
+        (Stage::Checking, Some(target)) => check(transaction, &observed.render(target), observed),
+        (Stage::Migrating, Some(target)) => {
+            migrate(transaction, &observed.render(target), &observed.children)
+        }
+        (Stage::Starting, Some(target)) => start(transaction, &observed.render(target), observed),
+    }
+}
+
+fn pull(transaction: &mut Transaction, target: &Source, observed: &AppObservation) -> Work {
+    let children = &observed.children;
+    let rendering = observed.render(target);
+    let abandoned = abandoned_data(&rendering, children);
+    if !abandoned.is_empty() && !transaction.is_rollback() {
+        // The new version would start without the data. The user has to decide.
+        return while_serving(Plan::blocked(Reason::InvalidSpec, abandoned.join("; ")), observed);
+    }
+    let images = apply_changed(&needed_images(observed), children);
+    if !images.is_empty() {
+        return steps(images);
+    }
+    let version = match resolve(transaction, &rendering, children) {
+        Ok(Some(version)) => version,
+        Ok(None) => return while_serving(Plan::wait(Wait::new(Reason::Pulling, "Pulling images")), observed),
+        Err(message) => return Work::Failed(message),
+    };
+    let target = Source { version, ..target.clone() };
+    let rendering = observed.render(&target);
+    let pins = known_image_pins(&rendering, children).0;
+    let revision = rendering.revision_name(&pins, &rendering.containers(&pins));
+    transaction.to = Version::rendered(&rendering, &pins, revision);
+    if transaction.is_rollback() {
+        return Work::Done;
+    }
+    transaction.to = transaction.to.clone().succeeding(&transaction.from);
+    let lifts_hold = transaction.is_retry() && observed.updates.journal.hold.is_some();
+    transaction.is_needless = transaction.to.has_same_images(&transaction.from) && !lifts_hold;
+    if !transaction.is_needless && is_held(transaction, observed) {
+        transaction.is_needless = true;
+        transaction.message =
+            Some("The newest version is held back; request a retry to install it".to_owned());
+    }
+    Work::Done
+}
+
+fn is_held(transaction: &Transaction, observed: &AppObservation) -> bool {
+    observed.updates.journal.hold.as_ref().is_some_and(|hold| {
+        let is_released =
+            transaction.is_retry() && !(hold.is_undone && transaction.trigger == UpdateTrigger::Auto);
+        let is_same_source = hold.source.as_ref() == Some(&transaction.to.source)
+            || !transaction.to.is_other_release(&transaction.from);
+        !is_released && is_same_source && hold.version.has_same_images(&transaction.to)
+    })
+}
+
+fn check(transaction: &mut Transaction, target: &Rendering<'_>, observed: &AppObservation) -> Work {
+    let children = &observed.children;
+    let serving = plan_source(observed);
+    if !serving.steps.is_empty() {
+        return Work::Pending(serving);
+    }
+    if is_suspended(children) || children.of_kind("Volume").any(|volume| volume.status.is_none()) {
+        // It is unknown which data exists, or the app could be closed but not stopped.
+        return Work::Pending(wait_for(
+            children.unready(target).into_iter(),
+            "Waiting for the state of the app",
+        ));
+    }
+    let paths = state_paths(transaction, children);
+    let restores = transaction.restore_from.is_some();
+    let is_same_code = transaction.to.has_same_images(&transaction.from)
+        || transaction.to.revision == transaction.from.revision;
+    let copies = !restores && !paths.is_empty() && !is_same_code;
+    let is_deliberate =
+        transaction.is_rollback() || transaction.is_retry() && transaction.trigger == UpdateTrigger::Manual;
+    if let Some(service) =
+        transaction.to.downgraded_service(&transaction.from).filter(|_| copies && !is_deliberate)
+    {
+        return Work::Failed(format!(
+            "Service {service} would run an earlier image on data that a newer one has changed; roll back to restore \
+             the data too, or retry to run it anyway"
+        ));
+    }
+    if !restores {
+        transaction.hazards = hazards(transaction, target, children);
+    }
+    let may_migrate = transaction.may_migrate() && copies;
+    if let Some(hazard) = transaction.hazards.iter().find(|hazard| !(hazard.can_migrate && may_migrate)) {
+        return Work::Failed(hazard.message.clone());
+    }
+    match &observed.updates.notes.space {
+        None if copies => return steps(vec![AppStep::CheckSpace { paths }]),
+        Some(Err(shortage)) => return Work::Failed(shortage.clone()),
+        None | Some(Ok(())) => {}
+    }
+    transaction.snapshot = (copies || restores).then(|| snapshot_name(target.desired, observed, "before"));
+    transaction.failing_before = failing_services(transaction, target, children);
+    Work::Done
+}
+
+fn failing_services(transaction: &Transaction, target: &Rendering<'_>, children: &Children) -> Vec<String> {
+    let is_excused = |service: &&String| {
+        let summary = children.container(&target.container_name(service)).and_then(ResourceExt::summary);
+        matches!(summary, Some(Summary::Failed | Summary::Degraded | Summary::NeedsYou))
+            && target.admitted.main_service.as_ref() != Some(service)
+            && !transaction.to.changed_services(&transaction.from).any(|changed| changed == *service)
+    };
+    transaction.to.images.keys().filter(is_excused).cloned().collect()
+}
+
+/// Closes the address, then stops each service before those that it depends on.
+fn stop(desired: &Desired<App>, children: &Children) -> Work {
+    let page = show_page(children, Splash::Updating);
+    if desired.object.spec.state == Power::Running && !page.is_empty() {
+        return steps(page);
+    }
+    if !children.of_kind("Route").all(is_settled) {
+        // The proxy would lead people to the new version while its data may still be put back.
+        return Work::Pending(wait_for(children.of_kind("Route"), "Waiting for the maintenance page"));
+    }
+    let running: Vec<_> =
+        children.containers.iter().filter(|it| !is_stopped(it) && !is_job(it)).cloned().collect();
+    let next = running.iter().filter(|container| !has_dependents(container.name(), &running));
+    match next.filter_map(|container| stop_container(container)).collect::<Vec<_>>() {
+        _ if running.is_empty() => Work::Done,
+        stops if stops.is_empty() => {
+            Work::Pending(wait_for(children.of_kind("Container"), "Stopping the app"))
+        }
+        stops => steps(stops),
+    }
+}
+
+fn save_databases(children: &Children) -> Work {
+    match plan_save(children, Unsaved::Keep) {
+        Some(plan) => Work::Pending(plan),
+        None => {
+            find_save_failure(children.containers.iter().map(AsRef::as_ref)).map_or(Work::Done, Work::Failed)
+        }
+    }
+}
+
+fn is_stopped(container: &Container) -> bool {
+    container.spec.power == Power::Stopped
+        && !container.is_terminating()
+        && container.current_status().is_some_and(|status| status.common.reason == Some(Reason::Stopped))
+}
+
+fn is_settled(route: &Child) -> bool {
+    matches!(route.summary(), Some(Summary::Ready))
+        || route.status.as_ref().is_some_and(|status| status.reason == Some(Reason::NameConflict))
+}
+
+fn take_snapshot(transaction: &Transaction, desired: &Desired<App>, children: &Children) -> Work {
+    let mut snapshot = own_snapshot(transaction, desired);
+    snapshot.spec.paths = state_paths(transaction, children);
+    ensure_taken(&snapshot, children, "Copying the app's data")
+}
+
+/// Replaces the data with that of `source`, and keeps it in `aside`. The Containers are deleted first, so that nothing
+/// can start them on data of another version.
+fn restore(
+    transaction: &Transaction,
+    source: Option<&str>,
+    mut aside: Snapshot,
+    children: &Children,
+) -> Work {
+    let services = || children.containers.iter().filter(|container| !is_job(container));
+    let existing = services().filter(|container| !container.is_terminating());
+    let deletions: Vec<_> = existing.map(|container| delete("Container", &container.metadata)).collect();
+    if !deletions.is_empty() {
+        return steps(deletions);
+    }
+    if services().next().is_some() {
+        return Work::Pending(wait_for(children.of_kind("Container"), "Stopping the app"));
+    }
+    let is_requested = transaction.stage == Stage::Restoring;
+    let request = transaction.requests.get(ROLLBACK).filter(|_| is_requested);
+    let has_agreed = request.is_some_and(|request| RollbackRequest::parse(request).discard_database);
+    if let Some(saving) = plan_save(children, if has_agreed { Unsaved::Discard } else { Unsaved::Keep }) {
+        return Work::Pending(saving);
+    }
+    // A failed update has to go back in any case. Its job then keeps the app closed until the database is saved.
+    if is_requested
+        && children.snapshot(aside.name()).is_none()
+        && let Err(refusal) = check_replaceable(children.containers.iter().map(AsRef::as_ref))
+    {
+        return Work::Failed(refusal);
+    }
+    let source = source.unwrap_or_default();
+    match children.snapshot(source) {
+        Some(source) => aside.spec.paths = restored_paths(transaction, source, children),
+        None if children.snapshot(aside.name()).is_some() => {}
+        None => return Work::Failed(format!("Snapshot {source} no longer exists")),
+    }
+    aside.spec.reason = SnapshotReason::BeforeRollback;
+    aside.spec.restore_from = Some(source.to_owned());
+    ensure_taken(&aside, children, "Restoring the app's data")
+}
+
+fn restore_own_snapshot(
+    transaction: &Transaction,
+    desired: &Desired<App>,
+    observed: &AppObservation,
+) -> Work {
+    let aside = new_snapshot(&snapshot_name(desired, observed, FAILED), &transaction.to, desired);
+    restore(transaction, transaction.snapshot.as_deref(), aside, &observed.children)
+}
+
+/// Whether the data that the transaction began with cannot be put back.
+pub(super) fn has_lost_snapshot(
+    transaction: &Transaction,
+    desired: &Desired<App>,
+    observed: &AppObservation,
+) -> bool {
+    matches!(restore_own_snapshot(transaction, desired, observed), Work::Failed(_))
+}
+
+fn revert(transaction: &Transaction, desired: &Desired<App>, observed: &AppObservation) -> Work {
+    match restore_own_snapshot(transaction, desired, observed) {
+        // The old version must not run on what the new one left, unless a person says so.
+        Work::Failed(problem) => {
+            let message = format!(
+                "The update failed, and the earlier data cannot be restored: {problem}; roll back to another \
+                 snapshot, or with keep-data to run a revision on the present data"
+            );
+            Work::Pending(Plan::blocked(Reason::DataMissing, message))
+        }
+        work => work,
+    }
+}
+
+fn start(transaction: &Transaction, target: &Rendering<'_>, observed: &AppObservation) -> Work {
+    let children = &observed.children;
+    let mut containers = target.containers(&known_image_pins(target, children).0);
+    let since = observed.updates.notes.since;
+    let is_running = target.app().spec.state == Power::Running;
+    if !children.are_applied(&containers) {
+        if target.desired.now >= final_deadline(target, since) && !is_any_working(children) {
+            return Work::Failed("The containers of the new version could not be created".to_owned());
+        }
+        // All get their new spec before any starts, or a service could take the old run of a job for the new one.
+        containers.retain(|new| {
+            let stored =
+                children.find("Container", new.name()).filter(|stored| !stored.object.is_terminating());
+            stored.is_some_and(|stored| versioned_spec(&stored.object) != versioned_spec(new))
+                && children
+                    .container(new.name())
+                    .is_some_and(|it| crate::apps::app::replicas::can_become(it, new))
+        });
+        if transaction.snapshot.is_some()
+            && !containers.is_empty()
+            && target.services().iter().any(|it| it.job)
+        {
+            containers.iter_mut().for_each(|container| container.body["spec"]["power"] = "Stopped".into());
+            return steps(vec![AppStep::Apply(containers)]);
+        }
+        return Work::Pending(plan_source(observed));
+    }
+    if !is_running {
+        // An earlier version has proven itself. A new one does so when the app is started.
+        return if transaction.is_rollback() { Work::Done } else { Work::Pending(plan_source(observed)) };
+    }
+    match judge(transaction, target, children, since) {
+        Health::Healthy => Work::Done,
+        Health::Failed(message) => Work::Failed(message),
+        Health::Open(until) => wait_until(until, "Checking that the new version works", observed),
+    }
+}
+
+/// Ends when the app answers again, or evidently will not.
+fn reopen(observed: &AppObservation) -> Work {
+    let (Some(rendering), children) = (observed.rendering(), &observed.children) else { return Work::Done };
+    // A copy that is still being made would contain what the app writes next.
+    let unfinished = children.snapshots.iter().filter(|it| !it.is_taken() && !it.is_terminating());
+    let deletions: Vec<_> = unfinished.map(|snapshot| delete("Snapshot", &snapshot.metadata)).collect();
+    if !deletions.is_empty() {
+        return steps(deletions);
+    }
+    let deadline = final_deadline(&rendering, observed.updates.notes.since);
+    let is_busy = !plan_source(observed).steps.is_empty()
+        || children.any_container_starting()
+        || !children.of_kind("Route").all(is_settled);
+    if is_busy && rendering.desired.now < deadline {
+        wait_until(deadline, "Opening the app", observed)
+    } else {
+        Work::Done
+    }
+}
+
+/// Such as `photos-3-before`, for the third transaction.
+fn snapshot_name(desired: &Desired<App>, observed: &AppObservation, purpose: &str) -> String {
+    format!("{}-{}-{purpose}", dns_label(desired.name(), MAX_APP_NAME), observed.updates.journal.transactions)
+}
+
+/// The number in a [`snapshot_name`].
+pub(super) fn transaction_number(snapshot: &Snapshot) -> Option<u64> {
+    snapshot.name().rsplit('-').nth(1)?.parse().ok()
+}
+
+/// The Snapshot for the data that the transaction began with.
+fn own_snapshot(transaction: &Transaction, desired: &Desired<App>) -> Snapshot {
+    new_snapshot(transaction.snapshot.as_deref().unwrap_or_default(), &transaction.from, desired)
+}
+
+fn new_snapshot(name: &str, version: &Version, desired: &Desired<App>) -> Snapshot {
+    let spec = SnapshotSpec {
+        app: desired.name().to_owned(),
+        instance: desired.uid().to_owned(),
+        revision: version.revision.clone().unwrap_or_default(),
+        ..SnapshotSpec::default()
+    };
+    Snapshot { metadata: child_metadata(desired, name), spec, status: None }
+}
+
+fn ensure_taken(snapshot: &Snapshot, children: &Children, activity: &str) -> Work {
+    let Some(stored) = children.snapshot(snapshot.name()) else { return steps(vec![apply_one(snapshot)]) };
+    match stored.failure() {
+        Some(failure) => Work::Failed(failure.to_owned()),
+        None if stored.is_taken() => Work::Done,
+        None => Work::Pending(Plan::wait(Wait::new(Reason::Applying, activity).on(vec![stored.reference()]))),
+    }
+}
+
+fn steps(steps: Vec<AppStep>) -> Work {
+    Work::Pending(Plan::steps(steps))
+}
+
+/// The version that runs is still created and repaired while the transaction waits.
+fn while_serving(waiting: Plan<AppStep>, observed: &AppObservation) -> Work {
+    let plan = plan_source(observed);
+    Work::Pending(if plan.steps.is_empty() { waiting } else { plan })
+}
+
+fn wait_until(until: Timestamp, activity: &str, observed: &AppObservation) -> Work {
+    while_serving(Plan::wait(Wait::new(Reason::Starting, activity).until(until)), observed)
+}
+
+fn wait_for<'a>(children: impl Iterator<Item = &'a Child>, activity: &str) -> Plan<AppStep> {
+    Plan::wait(
+        Wait::new(Reason::Applying, activity).on(children.map(|it| it.object.key().reference()).collect()),
+    )
+}

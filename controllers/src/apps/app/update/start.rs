@@ -1,0 +1,118 @@
+//! When a transaction begins, and what cancels it.
+
+use hearth_engine::controller::Desired;
+use hearth_kinds::App;
+use hearth_kinds::app::{RollbackRequest, UpdateTrigger};
+use hearth_meta::Time;
+use hearth_meta::labels::{AUTOMATIC_REQUEST_PREFIX, ROLLBACK};
+
+use super::data::{snapshot_for_rollback, state_paths};
+use super::images::has_lost_image_for_good;
+use super::journal::{Journal, Transaction};
+use super::machine::{Cancellation, Event, Stage, advance};
+use super::stages::{has_lost_snapshot, transaction_number};
+use crate::apps::app::observe::AppObservation;
+use crate::support::typed::ResourceExt;
+
+/// The journal with a new transaction, if one is due.
+pub(super) fn begin(desired: &Desired<App>, observed: &AppObservation) -> Option<Journal> {
+    let journal = &observed.updates.journal;
+    let current = journal.current.as_ref().filter(|_| !desired.deleting)?;
+    let declared = observed.updates.declared.as_ref().map_or(current, |declared| &declared.version);
+    let requests = journal.open_requests(&desired.object);
+    let is_due = !requests.is_empty()
+        || declared.is_other_release(current) && !journal.holds_source(declared)
+        || journal.hold.is_none() && has_lost_image_for_good(observed);
+    if !is_due {
+        return None;
+    }
+    let is_automatic =
+        !requests.is_empty() && requests.values().all(|it| it.starts_with(AUTOMATIC_REQUEST_PREFIX));
+    let rollback = requests.get(ROLLBACK).cloned();
+    let trigger = match rollback {
+        Some(_) => UpdateTrigger::Rollback,
+        None if is_automatic => UpdateTrigger::Auto,
+        None => UpdateTrigger::Manual,
+    };
+    let mut transaction =
+        Transaction { requests, ..Transaction::new(trigger, current, declared, Time(desired.now)) };
+    if let Some(Err(refusal)) = rollback.map(|request| aim_rollback(&mut transaction, &request, observed)) {
+        return Some(advance(journal, transaction, Event::Failed(refusal), desired.now));
+    }
+    // The journal may have been deleted. An old Snapshot with the same name would be taken for the new copy.
+    let used = observed.children.snapshots.iter().filter_map(|snapshot| transaction_number(snapshot));
+    let transactions = used.fold(journal.transactions, u64::max).saturating_add(1);
+    Some(Journal { transaction: Some(transaction), transactions, ..journal.clone() })
+}
+
+/// Sets the version and the data that a rollback returns to.
+///
+/// # Errors
+/// Why it is refused.
+fn aim_rollback(
+    transaction: &mut Transaction,
+    request: &str,
+    observed: &AppObservation,
+) -> Result<(), String> {
+    let RollbackRequest { target, keep_data, .. } = RollbackRequest::parse(request);
+    let children = &observed.children;
+    let named = children.snapshot(&target);
+    let name = named.map_or(&target, |snapshot| &snapshot.spec.revision);
+    let version = observed.updates.journal.revisions.get(name);
+    transaction.to =
+        version.cloned().ok_or_else(|| format!("{name} is not a kept revision or snapshot of this app"))?;
+    let needs_data =
+        !transaction.to.has_same_images(&transaction.from) && !state_paths(transaction, children).is_empty();
+    if keep_data || named.is_none() && !needs_data {
+        return Ok(());
+    }
+    let revisions = || children.revisions.iter().map(AsRef::as_ref);
+    let newest = || {
+        let revision = children.revisions.iter().find(|revision| revision.name() == name)?;
+        snapshot_for_rollback(revision, revisions(), children.snapshots.iter().map(AsRef::as_ref))
+    };
+    let snapshot = named.or_else(newest).filter(|snapshot| snapshot.is_usable()).ok_or_else(|| {
+        format!(
+            "The data of {name} is no longer kept, and that version may not understand the present data; to try it \
+             anyway, roll back with keep-data"
+        )
+    })?;
+    transaction.restore_from = Some(snapshot.name().to_owned());
+    Ok(())
+}
+
+/// Why the transaction should not go on.
+pub(super) fn cancellation(
+    transaction: &Transaction,
+    desired: &Desired<App>,
+    observed: &AppObservation,
+) -> Option<Cancellation> {
+    let requests = observed.updates.journal.open_requests(&desired.object);
+    let new_rollback =
+        requests.get(ROLLBACK).filter(|request| transaction.requests.get(ROLLBACK) != Some(request));
+    let is_possible = |request: &String| {
+        aim_rollback(&mut transaction.clone(), request, observed).is_ok()
+            && (transaction.stage != Stage::Reverting || names_other_data(transaction, request, observed))
+    };
+    let declared = observed.updates.declared.as_ref();
+    let is_edited = declared.is_some_and(|declared| declared.version.source != transaction.declared.source);
+    match transaction.stage {
+        // Half of a restore belongs to neither version.
+        Stage::Restoring => None,
+        Stage::Reverting if !has_lost_snapshot(transaction, desired, observed) => None,
+        _ if desired.deleting => Some(Cancellation::Deleted),
+        _ if new_rollback.is_some_and(is_possible) => Some(Cancellation::Undone),
+        Stage::Reverting | Stage::Reopening(_) => None,
+        _ if transaction.is_rollback() => None,
+        _ if is_edited => Some(Cancellation::Edited),
+        Stage::Pulling if requests != transaction.requests => Some(Cancellation::Edited),
+        _ => None,
+    }
+}
+
+/// Whether a rollback says what to do without the transaction's own Snapshot. Any other would fail after the
+/// transaction was dropped, and so open the failed version, or restore older data that nobody asked for.
+fn names_other_data(transaction: &Transaction, request: &str, observed: &AppObservation) -> bool {
+    let RollbackRequest { target, keep_data, .. } = RollbackRequest::parse(request);
+    keep_data || observed.children.snapshot(&target).is_some() && transaction.snapshot != Some(target)
+}

@@ -1,0 +1,198 @@
+//! The CatalogSource controller keeps a copy of the packages of each source, so that the catalogue works offline.
+//!
+//! - **Reads** when and for which spec the copy was made.
+//! - **Owns** the copy. Installed apps do not depend on it.
+//! - **Triggered by** changes of the CatalogSource, a requested reconcile, and the resync once the copy is old.
+//! - **When the source cannot be read** the last copy stays in use, and the status is Degraded.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use async_trait::async_trait;
+use hearth_backends::BackendError;
+use hearth_engine::controller::{
+    Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step, StepContext,
+    StepError, Unavailable, spec_hash,
+};
+use hearth_kinds::catalog_source::RejectedPackage;
+use hearth_kinds::{CatalogSource, CatalogSourceSpec, CatalogSourceStatus};
+use hearth_meta::labels::RECONCILE_REQUESTED_AT;
+use hearth_meta::{Reason, Summary, Time};
+use serde::{Deserialize, Serialize};
+
+use crate::support::errors::{step_error, unavailable};
+use crate::support::ready::ready_condition;
+
+/// Keeps the status small if a whole source is invalid.
+const MAX_REPORTED_ENTRIES: usize = 50;
+/// The largest archive takes this long at 4 Mbit/s.
+const REFRESH_TIMEOUT: Duration = Duration::from_mins(20);
+
+/// The server's copies of sources, by the uid of their CatalogSource.
+#[async_trait]
+pub trait CatalogCopies: Send + Sync {
+    async fn find(&self, uid: &str) -> Result<Option<CopySummary>, BackendError>;
+
+    /// Reads the source and replaces the copy in one step. After an error the copy is unchanged.
+    async fn refresh(&self, uid: &str, spec: &CatalogSourceSpec, stamp: CopyStamp) -> Result<(), String>;
+
+    async fn remove(&self, uid: &str) -> Result<(), BackendError>;
+}
+
+/// When and for which desired state a copy was made.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct CopyStamp {
+    desired_hash: String,
+    synced_at: Time,
+}
+
+#[derive(Clone, Debug)]
+pub struct CopySummary {
+    pub stamp: CopyStamp,
+    pub packages: usize,
+    pub rejected: Vec<RejectedPackage>,
+}
+
+pub struct CatalogSourceController {
+    copies: Arc<dyn CatalogCopies>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum CatalogSourceStep {
+    /// With the hash, a changed spec cancels the step.
+    Refresh {
+        desired_hash: String,
+    },
+    Remove,
+}
+
+impl CatalogSourceController {
+    pub fn new(copies: Arc<dyn CatalogCopies>) -> Self {
+        Self { copies }
+    }
+}
+
+#[async_trait]
+impl Controller for CatalogSourceController {
+    type Kind = CatalogSource;
+    type Subject = Desired<CatalogSource>;
+    type Observed = Option<CopySummary>;
+    type Step = CatalogSourceStep;
+
+    const NAME: &'static str = "catalogsource";
+
+    async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
+        // A copy without its object is never read.
+        Ok(Vec::new())
+    }
+
+    async fn observe(&self, desired: &Desired<CatalogSource>) -> Result<Self::Observed, Unavailable> {
+        self.copies.find(desired.uid()).await.map_err(unavailable)
+    }
+
+    fn desired_hash(&self, desired: &Desired<CatalogSource>, _: &Self::Observed) -> Option<String> {
+        Some(desired_hash(desired))
+    }
+
+    /// An old copy is no difference, because nobody changed it.
+    fn diff(&self, _: &Desired<CatalogSource>, observed: &Self::Observed) -> Comparison {
+        observed.as_ref().map_or(Comparison::Absent, |_| Comparison::Owned(Vec::new()))
+    }
+
+    fn plan(&self, desired: &Desired<CatalogSource>, observed: &Self::Observed) -> Plan<Self::Step> {
+        match observed {
+            Some(_) if desired.deleting => Plan::steps(vec![CatalogSourceStep::Remove]),
+            None if desired.deleting => Plan::nothing(),
+            Some(copy) if is_current(desired, &copy.stamp) => Plan::nothing(),
+            _ => Plan::steps(vec![CatalogSourceStep::Refresh { desired_hash: desired_hash(desired) }]),
+        }
+    }
+
+    async fn act(
+        &self,
+        step: &Self::Step,
+        desired: &Desired<CatalogSource>,
+        cx: &StepContext,
+    ) -> Result<(), StepError> {
+        match step.clone() {
+            CatalogSourceStep::Refresh { desired_hash } => {
+                let stamp = CopyStamp { desired_hash, synced_at: Time(cx.store.clock().now()) };
+                let refreshed = self.copies.refresh(desired.uid(), &desired.object.spec, stamp).await;
+                refreshed.map_err(|message| StepError::new(Reason::StepFailed, message))
+            }
+            CatalogSourceStep::Remove => self.copies.remove(desired.uid()).await.map_err(step_error),
+        }
+    }
+
+    fn status(
+        &self,
+        desired: &Desired<CatalogSource>,
+        observed: Result<&Self::Observed, &Unavailable>,
+        outcome: &Outcome<Self::Step>,
+    ) -> StatusReport<CatalogSource> {
+        let mut status = match observed {
+            Ok(copy) => copy.as_ref().map(status_of).unwrap_or_default(),
+            Err(_) => desired.object.status.clone().unwrap_or_default(),
+        };
+        let mut common = outcome.common_status(desired.deleting, observed.map(|_| ()), Reason::InSync);
+        match (outcome, observed) {
+            (Outcome::Failed { .. }, Ok(Some(_))) if !desired.deleting => {
+                common.summary = Some(Summary::Degraded);
+                common.message = common.message.map(|message| format!("{message}; the last copy is used"));
+            }
+            (Outcome::InSync, Ok(Some(copy))) if !copy.rejected.is_empty() => {
+                common.message =
+                    Some(format!("Rejected {} of its entries; see status.rejected", copy.rejected.len()));
+            }
+            _ => {}
+        }
+        let conditions =
+            vec![ready_condition(observed.map(|_| common.summary == Some(Summary::Ready)), &common)];
+        status.common = common;
+        StatusReport { status, conditions }
+    }
+}
+
+fn desired_hash(desired: &Desired<CatalogSource>) -> String {
+    let annotations = desired.object.metadata.annotations.as_ref();
+    spec_hash(&(&desired.object.spec, annotations.and_then(|all| all.get(RECONCILE_REQUESTED_AT))))
+}
+
+fn is_current(desired: &Desired<CatalogSource>, stamp: &CopyStamp) -> bool {
+    // The clock may have been set back.
+    let age = desired.now.duration_since(stamp.synced_at.0).abs();
+    stamp.desired_hash == desired_hash(desired) && age.as_mins() < desired.object.spec.refresh_minutes
+}
+
+fn status_of(copy: &CopySummary) -> CatalogSourceStatus {
+    CatalogSourceStatus {
+        packages: copy.packages.try_into().ok(),
+        rejected: copy.rejected.iter().take(MAX_REPORTED_ENTRIES).cloned().collect(),
+        synced_at: Some(copy.stamp.synced_at.clone()),
+        ..CatalogSourceStatus::default()
+    }
+}
+
+impl Step for CatalogSourceStep {
+    fn description(&self) -> String {
+        match self {
+            Self::Refresh { .. } => "Read the packages".into(),
+            Self::Remove => "Remove the packages from the catalogue".into(),
+        }
+    }
+
+    fn event(&self) -> (&'static str, String) {
+        match self {
+            Self::Refresh { .. } => ("Synced", "Updated the copy of the packages".into()),
+            Self::Remove => ("Removed", "Removed the packages from the catalogue".into()),
+        }
+    }
+
+    fn is_slow(&self) -> bool {
+        matches!(self, Self::Refresh { .. })
+    }
+
+    fn timeout(&self) -> Duration {
+        REFRESH_TIMEOUT
+    }
+}

@@ -1,0 +1,200 @@
+//! The Container controller keeps one Docker container per Container object: exactly as declared, running or
+//! stopped.
+//!
+//! - **Reads** the container as inspected, its Image, Secrets, Volumes, Networks and dependencies in the
+//!   store, its data directories and mounted files on the disk, and which of them it still has mounted.
+//! - **Owns** the container, its mounted files and its connections to networks.
+//! - **Triggered by** changes of the Container and of the objects it refers to, and by Docker events.
+//! - **Restarts** a container whose data directory was replaced, once a person says that the copy is complete,
+//!   and one whose network stack has ended with its owner. It runs an interrupted job again.
+//! - **Stops** a container while one of its folders or devices is missing.
+//! - **Accepts** what Docker makes of a request, unless the sandbox is weaker than declared.
+//! - **Never** restarts a container that Docker itself restarts, starts one whose data is missing, runs a
+//!   completed job again, or removes a container before its replacement can be created.
+//! - **When it cannot continue** the status says what the container waits for. It is `NeedsYou` if a secret,
+//!   the data or the name is the problem, `Degraded` with the last log lines in a crash loop, and `Failed` if
+//!   the container did not become healthy or answer in time, or a job exited with an error or did not end in time.
+
+use std::sync::OnceLock;
+
+use async_trait::async_trait;
+use futures::stream::BoxStream;
+use hearth_backends::containers::HostInfo;
+use hearth_backends::{BackendEvent, Backends};
+use hearth_engine::Store;
+use hearth_engine::controller::{
+    Comparison, Controller, Desired, ExternalResource, Guarantee, Outcome, Plan, StatusEvent, StatusReport,
+    StepContext, StepError, Trigger, Unavailable, Watches,
+};
+use hearth_kinds::{Container, ContainerStatus};
+use hearth_meta::{FieldDiff, labels};
+use serde_json::Value;
+
+use crate::support::backend_events;
+use crate::support::errors::{step_error, unavailable};
+use crate::support::naming::{Naming, store_version};
+
+mod watches;
+mod observe;
+mod known_images;
+mod mounted_files;
+mod mounts;
+mod grants;
+mod stack;
+mod user;
+mod limits;
+mod crashes;
+mod last_exit;
+mod runs;
+mod readiness;
+mod deadlines;
+mod diff;
+mod sandbox;
+mod deviations;
+mod accept_change;
+mod plan;
+mod act;
+mod status;
+mod replicas;
+
+pub use observe::ContainerObservation;
+pub(crate) use observe::secret_value;
+pub use plan::{ContainerAction, ContainerStep};
+pub use replicas::WithReplicas;
+
+pub struct ContainerController {
+    store: Store,
+    backends: Backends,
+    naming: Naming,
+    host: OnceLock<HostInfo>,
+    known_images: known_images::KnownImages,
+}
+
+impl ContainerController {
+    pub fn new(store: Store, backends: Backends, naming: Naming) -> Self {
+        Self { store, backends, naming, host: OnceLock::new(), known_images: Default::default() }
+    }
+
+    fn backend_name(&self, desired: &Desired<Container>) -> String {
+        self.naming.backend_name(desired.namespace(), desired.name())
+    }
+}
+
+#[async_trait]
+impl Controller for ContainerController {
+    type Kind = Container;
+    type Subject = Desired<Container>;
+    type Observed = ContainerObservation;
+    type Step = ContainerStep;
+
+    const NAME: &'static str = "container";
+    const RECORDS_STORE_VERSION: bool = true;
+    /// A container that takes long to stop needs no resources of the machine meanwhile.
+    const GUARANTEE: Guarantee = Guarantee::OnePerOwner;
+
+    fn watches(&self) -> Watches {
+        watches::watches()
+    }
+
+    fn backend_events(&self) -> Option<BoxStream<'static, Trigger>> {
+        let (naming, store) = (self.naming.clone(), self.store.clone());
+        Some(backend_events::triggers(&self.backends.events, move |event| match event {
+            BackendEvent::Container { name, uid, .. } => {
+                let by_name = naming.key("Container", &name).map(Trigger::Key);
+                uid.map(Trigger::Uid).into_iter().chain(by_name).collect()
+            }
+            // Events of Hearth's own networks arrive through their Network objects.
+            BackendEvent::Network { name, container: Some(id), .. }
+                if naming.key("Network", &name).is_none() =>
+            {
+                watches::container_with_id(&store, &id).map(Trigger::Key).into_iter().collect()
+            }
+            _ => Vec::new(),
+        }))
+    }
+
+    async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
+        let containers = self.backends.containers.list().await.map_err(unavailable)?;
+        let resources = containers.into_iter().map(|container| ExternalResource {
+            uid: container.labels.get(labels::UID).cloned().unwrap_or_default(),
+            lineage: container.labels.get(labels::LINEAGE).cloned().unwrap_or_default(),
+            store_version: store_version(&container.labels),
+            name: container.name,
+            fingerprint: format!("{} {}", container.id, container.state),
+            keep_until: None,
+        });
+        let mut resources: Vec<ExternalResource> = resources.collect();
+        for resource in &mut resources {
+            resource.fingerprint.extend(self.host_fingerprint(&resource.uid).await);
+        }
+        Ok(resources)
+    }
+
+    async fn observe(&self, desired: &Desired<Container>) -> Result<ContainerObservation, Unavailable> {
+        self.observe_container(desired).await
+    }
+
+    fn desired_hash(&self, desired: &Desired<Container>, observed: &ContainerObservation) -> Option<String> {
+        Some(diff::desired_hash(desired, observed))
+    }
+
+    fn is_diff_complete(&self, desired: &Desired<Container>, observed: &ContainerObservation) -> bool {
+        diff::is_complete(desired, observed)
+    }
+
+    fn diff(&self, desired: &Desired<Container>, observed: &ContainerObservation) -> Comparison {
+        diff::compare(desired, observed)
+    }
+
+    fn accept_change(&self, spec: &mut Value, difference: &FieldDiff) -> Result<(), String> {
+        accept_change::accept_change(spec, difference)
+    }
+
+    fn plan(&self, desired: &Desired<Container>, observed: &ContainerObservation) -> Plan<ContainerStep> {
+        let Plan { steps, wait, blocked, holds_slot } = plan::plan(desired, observed);
+        Plan { steps: ContainerStep::for_container(desired, steps), wait, blocked, holds_slot }
+    }
+
+    fn preview(&self, desired: &Desired<Container>, observed: &ContainerObservation) -> Vec<ContainerStep> {
+        ContainerStep::for_container(desired, plan::preview(desired, observed))
+    }
+
+    async fn act(
+        &self,
+        step: &ContainerStep,
+        desired: &Desired<Container>,
+        _cx: &StepContext,
+    ) -> Result<(), StepError> {
+        self.execute(&step.action, desired).await
+    }
+
+    fn status(
+        &self,
+        desired: &Desired<Container>,
+        observed: Result<&ContainerObservation, &Unavailable>,
+        outcome: &Outcome<ContainerStep>,
+    ) -> StatusReport<Container> {
+        status::report(desired, observed, outcome)
+    }
+
+    fn status_events(&self, before: Option<&ContainerStatus>, after: &ContainerStatus) -> Vec<StatusEvent> {
+        last_exit::status_event(before, after)
+            .into_iter()
+            .chain(crashes::status_events(before, after))
+            .collect()
+    }
+
+    async fn remove_orphan(&self, orphan: &ExternalResource) -> Result<(), StepError> {
+        let container = self.backends.containers.inspect(&orphan.name).await.map_err(step_error)?;
+        match container {
+            // Since the orphan was listed, a new container may have taken its name.
+            Some(container) if container.labels.get(labels::UID) == Some(&orphan.uid) => {
+                self.remove_with_files(&container).await
+            }
+            _ => Ok(()),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests;

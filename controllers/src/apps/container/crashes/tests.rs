@@ -1,0 +1,218 @@
+//! Crash loops are detected from Docker's restart count alone.
+
+use std::sync::Arc;
+
+use hearth_backends::containers::{Health, ObservedContainer};
+use hearth_engine::controller::Desired;
+use hearth_kinds::container::CrashLoop;
+use hearth_kinds::{Container, ContainerStatus, Power};
+use hearth_meta::{SignedDuration, Time, Timestamp};
+
+use super::{CrashHistory, crash_history, status_events};
+use crate::apps::container::tests::{desired, observed, spec};
+
+fn at(seconds: f64) -> Timestamp {
+    Timestamp::UNIX_EPOCH + SignedDuration::from_secs_f64(1_000_000.0 + seconds)
+}
+
+/// A container that is observed from time to time, and its status.
+struct Sample {
+    desired: Desired<Container>,
+    container: ObservedContainer,
+    lacks_grant: bool,
+}
+
+impl Sample {
+    fn new() -> Self {
+        let mut container = observed().container.unwrap();
+        container.state.started_at = Some(at(0.0));
+        Self { desired: desired(spec()), container, lacks_grant: false }
+    }
+
+    /// It crashes at this time, and Docker has counted this many restarts.
+    fn crash(&mut self, seconds: f64, restarts: i64) -> &mut Self {
+        let state = &mut self.container.state;
+        (state.running, state.status) = (false, "restarting".into());
+        (state.finished_at, state.restarts) = (Some(at(seconds)), restarts);
+        self
+    }
+
+    fn run(&mut self, seconds: f64) -> &mut Self {
+        let state = &mut self.container.state;
+        (state.running, state.status) = (true, "running".into());
+        state.started_at = Some(at(seconds));
+        self
+    }
+
+    /// Observes the container and updates the status.
+    fn observe(&mut self, seconds: f64) -> CrashHistory {
+        self.desired.now = at(seconds);
+        let history = crash_history(&self.desired, &self.container, self.lacks_grant);
+        let status = ContainerStatus {
+            container_id: Some(self.container.id.clone()),
+            restarts: Some(self.container.state.restarts),
+            started_at: self.container.state.started_at.map(Time),
+            recent_deaths: history.recent.iter().copied().map(Time).collect(),
+            crash_loop: history
+                .looping_since
+                .map(|since| CrashLoop { since: Some(Time(since)), ..CrashLoop::default() }),
+            ..ContainerStatus::default()
+        };
+        let mut object = Container::clone(&self.desired.object);
+        object.status = Some(status);
+        self.desired.object = Arc::new(object);
+        history
+    }
+}
+
+#[test]
+fn sixth_crash_within_a_minute_is_a_crash_loop() {
+    let mut sample = Sample::new();
+    sample.observe(0.0);
+    for number in 1..=5 {
+        assert_eq!(
+            sample
+                .crash(f64::from(number) * 11.0, number.into())
+                .observe(f64::from(number) * 11.0)
+                .looping_since,
+            None
+        );
+    }
+    let sixth = sample.crash(60.0, 6).observe(60.1);
+    assert_eq!(sixth.looping_since, Some(at(60.0)));
+    assert_eq!(sixth.recent.len(), 6);
+}
+
+#[test]
+fn rare_crashes_are_no_crash_loop() {
+    let mut sample = Sample::new();
+    sample.observe(0.0);
+    for number in 1..=50 {
+        let now = f64::from(number) * 13.0;
+        assert_eq!(
+            sample.crash(now, number.into()).run(now + 0.1).observe(now + 0.2).looping_since,
+            None,
+            "{number}"
+        );
+    }
+    // The same with ten crashes between two observations.
+    let mut sample = Sample::new();
+    sample.observe(0.0);
+    for number in (10..=50).step_by(10) {
+        let now = f64::from(number) * 13.0;
+        assert_eq!(
+            sample.crash(now, number.into()).run(now + 0.1).observe(now + 0.2).looping_since,
+            None,
+            "{number}"
+        );
+    }
+}
+
+#[test]
+fn counts_crashes_without_events() {
+    let mut sample = Sample::new();
+    sample.observe(0.0);
+    assert_eq!(sample.crash(25.0, 8).observe(26.0).looping_since, Some(at(25.0)));
+}
+
+#[test]
+fn detects_crash_loop_from_restart_delay() {
+    // A crash loop after a week, with and without an earlier observation.
+    for has_status in [true, false] {
+        let mut sample = Sample::new();
+        if has_status {
+            sample.observe(0.0);
+        }
+        let week = 604_800.0;
+        let soon = sample.crash(week, 8).observe(week + 1.0);
+        assert!(soon.looping_since.is_none(), "the restart delay is still short");
+        sample.crash(week + 14.0, 9);
+        assert!(sample.observe(week + 18.0).looping_since.is_some(), "{has_status}");
+    }
+    // Few crashes, or many with short delays, are no crash loop.
+    let mut sample = Sample::new();
+    sample.crash(100.0, 4);
+    assert_eq!(sample.observe(160.0).looping_since, None);
+    assert_eq!(sample.crash(900.0, 9).run(900.1).observe(901.0).looping_since, None);
+}
+
+#[test]
+fn crash_loop_ends_after_recovery_recreation_or_stop() {
+    let looping = || {
+        let mut sample = Sample::new();
+        sample.observe(0.0);
+        assert!(sample.crash(10.0, 6).observe(10.1).looping_since.is_some());
+        sample
+    };
+    let mut sample = looping();
+    // Docker's delays make crashes rare, but the loop continues.
+    for (index, now) in [60.0, 130.0, 200.0, 400.0].into_iter().enumerate() {
+        sample.crash(now, 7 + i64::try_from(index).unwrap()).observe(now);
+        assert_eq!(sample.run(now + 55.0).observe(now + 56.0).looping_since, Some(at(10.0)));
+    }
+    assert!(sample.observe(455.0 + 299.0).looping_since.is_some());
+    assert_eq!(sample.observe(455.0 + 300.0).looping_since, None);
+    assert_eq!(sample.crash(800.0, 11).observe(800.0).looping_since, None, "one more crash is no crash loop");
+
+    let mut sample = looping();
+    sample.container.id = "c2".into();
+    sample.container.state.restarts = 0;
+    assert_eq!(sample.observe(11.0).looping_since, None);
+
+    let mut sample = looping();
+    let mut object = Container::clone(&sample.desired.object);
+    object.spec.power = Power::Stopped;
+    sample.desired.object = Arc::new(object);
+    assert_eq!(sample.observe(11.0).looping_since, None);
+}
+
+#[test]
+fn crashes_without_its_disk_are_forgotten() {
+    let mut sample = Sample::new();
+    sample.observe(0.0);
+    assert!(sample.crash(10.0, 6).observe(10.1).looping_since.is_some());
+    sample.lacks_grant = true;
+    sample.crash(14.0, 7).observe(14.1);
+    (sample.lacks_grant, sample.container.state.restarts) = (false, 0);
+    assert_eq!(sample.run(30.0).observe(30.1).looping_since, None);
+}
+
+#[test]
+fn manual_start_does_not_end_crash_loop() {
+    let mut sample = Sample::new();
+    sample.observe(0.0);
+    sample.crash(10.0, 6).observe(10.1);
+    let history = sample.crash(12.0, 1).observe(12.0);
+    assert_eq!(history.looping_since, Some(at(10.0)));
+}
+
+#[test]
+fn recovering_container_is_usable_when_healthy_or_stable() {
+    let mut sample = Sample::new();
+    sample.observe(0.0);
+    sample.crash(10.0, 6).observe(10.1);
+    assert!(!sample.run(20.0).observe(25.0).is_recovering);
+    assert!(sample.observe(30.0).is_recovering);
+    for (health, is_usable) in
+        [(Health::Starting, false), (Health::Unhealthy, false), (Health::Healthy, true)]
+    {
+        sample.container.state.health = Some(health);
+        assert_eq!(sample.observe(31.0).is_recovering, is_usable, "{health:?}");
+    }
+}
+
+#[test]
+fn crash_loop_has_one_event_for_start_and_end() {
+    let stable = ContainerStatus::default();
+    let looping = ContainerStatus { crash_loop: Some(CrashLoop::default()), ..stable.clone() };
+    let reasons = |before: Option<&ContainerStatus>, after: &ContainerStatus| {
+        status_events(before, after).into_iter().map(|event| event.reason).collect::<Vec<_>>()
+    };
+    assert_eq!(reasons(None, &stable), Vec::<&str>::new());
+    assert_eq!(reasons(Some(&stable), &looping), ["CrashLoopBackOff"]);
+    assert_eq!(reasons(Some(&looping), &looping), Vec::<&str>::new());
+    assert_eq!(reasons(Some(&looping), &stable), ["CrashLoopOver"]);
+    let mut deleted = stable.clone();
+    deleted.common.summary = Some(hearth_meta::Summary::Removing);
+    assert_eq!(reasons(Some(&looping), &deleted), Vec::<&str>::new());
+}

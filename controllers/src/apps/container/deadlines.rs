@@ -1,0 +1,132 @@
+//! Waits for a running container: for a service to work, and for a job to end. One that misses its deadline is reported
+//! but keeps running, because it may still succeed.
+
+use hearth_backends::containers::{Health, ObservedContainer};
+use hearth_engine::clock::MAX_STRETCH;
+use hearth_engine::controller::{Desired, Plan, Wait};
+use hearth_kinds::Container;
+use hearth_kinds::app::default_health_deadline;
+use hearth_kinds::container::ContainerType;
+use hearth_meta::{Reason, SignedDuration, Timestamp};
+
+use super::ContainerAction;
+use super::readiness::{Readiness, age, was_healthy};
+use super::runs::requested_at;
+use crate::apps::database::migration::is_migration;
+
+/// A job that runs longer may be a service that was declared with `restart: "no"`.
+const LONG_JOB: SignedDuration = SignedDuration::from_secs(600);
+
+pub(super) fn wait_for_service(
+    desired: &Desired<Container>,
+    readiness: &Readiness,
+    container: &ObservedContainer,
+) -> Plan<ContainerAction> {
+    let seconds = desired.object.spec.start_deadline_seconds();
+    let (waiting, failure) = match (container.state.health, readiness.awaited_port()) {
+        (None, None) | (Some(Health::Healthy), _) => return Plan::nothing(),
+        (Some(Health::Unhealthy), _) if desired.object.status.as_ref().is_some_and(was_healthy) => {
+            // Docker does not restart unhealthy containers, and neither does Hearth: it may be busy.
+            return Plan::wait(Wait::new(Reason::HealthCheckFailing, "The health check is failing"));
+        }
+        (Some(_), _) => (
+            "Waiting for the health check to pass".to_owned(),
+            format!("The container is not healthy after {seconds} s"),
+        ),
+        (None, Some(port)) => (
+            format!("Waiting for port {port} to answer"),
+            format!(
+                "The container does not answer on port {port} after {seconds} s; if it listens on another port, set \
+                 mainPort of the app"
+            ),
+        ),
+    };
+    let (_, deadline) = start_period(desired, container);
+    Plan::wait(match desired.now < deadline {
+        true => Wait::new(Reason::Starting, waiting).until(deadline),
+        false if readiness.is_unchecked => Wait::new(Reason::Starting, waiting).until(after(desired.now, 5)),
+        false if readiness.is_excused => {
+            Wait::new(Reason::Starting, format!("{waiting}; the machine is busy"))
+                .until(after(desired.now, 10))
+        }
+        false => Wait::new(Reason::HealthDeadlineExceeded, failure),
+    })
+}
+
+/// The beginning and the end of the time that a service has for its start.
+fn start_period(desired: &Desired<Container>, container: &ObservedContainer) -> (Timestamp, Timestamp) {
+    // From `waitingSince` in the status, so that a restart of the server does not extend the deadline.
+    let since = desired.object.status.as_ref().and_then(|status| status.waiting_since.as_ref());
+    let since = since.map_or(desired.now, |time| time.0);
+    // The author of the check expects it to fail during its start period.
+    let check = container.health_check.as_ref().filter(|check| check.is_enabled());
+    let seconds = desired.object.spec.start_deadline_seconds();
+    (since, after(since, seconds.max(check.map_or(0, |check| check.start_period_seconds))))
+}
+
+/// Whether an overloaded machine would extend a deadline that has passed. One that a person has shortened is exact, one
+/// that was reported as missed stays so, and a container that has crashed is not merely slow.
+pub(super) fn may_be_excused(desired: &Desired<Container>, container: &ObservedContainer) -> bool {
+    let (spec, (since, deadline)) = (&desired.object.spec, start_period(desired, container));
+    let ceiling = after(since, spec.health_deadline_seconds.saturating_mul(MAX_STRETCH.into()));
+    spec.r#type == ContainerType::Service
+        && container.state.restarts == 0
+        && spec.health_deadline_seconds >= default_health_deadline()
+        && desired.object.status.as_ref().is_some_and(|status| status.common.reason == Some(Reason::Starting))
+        && (deadline..ceiling).contains(&desired.now)
+}
+
+/// A job that has missed its deadline runs again if a person requests a reconcile after that.
+pub(super) fn wait_for_job(
+    desired: &Desired<Container>,
+    container: &ObservedContainer,
+    run_again: impl FnOnce() -> Plan<ContainerAction>,
+) -> Plan<ContainerAction> {
+    let spec = &desired.object.spec;
+    let seconds = spec.job_deadline_seconds();
+    let deadline = after(container.state.started_at.unwrap_or(desired.now), seconds);
+    let advice = match is_migration(spec) {
+        true => "",
+        false => "; if it never ends, it is a service: set `restart: unless-stopped`",
+    };
+    if desired.now < deadline {
+        let message = match age(desired, container) < LONG_JOB || advice.is_empty() {
+            true => "The job is running".to_owned(),
+            false => format!("The job is still running{advice}"),
+        };
+        return Plan::wait(Wait::new(Reason::Starting, message).until(deadline));
+    }
+    if requested_at(desired).is_some_and(|at| (deadline..=desired.now).contains(&at)) {
+        return run_again();
+    }
+    let message = format!(
+        "The job has not ended after {seconds} s; if it needs longer, raise migrationDeadlineSeconds of the app{advice}"
+    );
+    Plan::blocked(Reason::JobFailed, message)
+}
+
+/// Ends the wait of a plan in time for the next probe.
+pub(super) fn probe_again(
+    mut plan: Plan<ContainerAction>,
+    desired: &Desired<Container>,
+    container: &ObservedContainer,
+) -> Plan<ContainerAction> {
+    let next = desired.now.checked_add(probe_interval(desired, container)).ok();
+    if let Some(wait) = &mut plan.wait {
+        wait.until = wait.until.into_iter().chain(next).min();
+    }
+    plan
+}
+
+/// The pause between two probes grows with the time for which the container has run.
+pub(super) fn probe_interval(desired: &Desired<Container>, container: &ObservedContainer) -> SignedDuration {
+    match age(desired, container).as_secs() {
+        ..10 => SignedDuration::from_millis(500),
+        10..120 => SignedDuration::from_secs(2),
+        120.. => SignedDuration::from_secs(5),
+    }
+}
+
+fn after(time: Timestamp, seconds: i64) -> Timestamp {
+    time.saturating_add(SignedDuration::from_secs(seconds)).unwrap_or(Timestamp::MAX)
+}

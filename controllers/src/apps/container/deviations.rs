@@ -1,0 +1,151 @@
+//! Reads a container back after it was created or started, and records how Docker changed the request. See
+//! [`crate::support::baseline`].
+
+use hearth_backends::containers::ObservedContainer;
+use hearth_engine::controller::{Desired, StepError, spec_hash};
+use hearth_kinds::Container;
+use hearth_kinds::baseline::{Baseline, Deviation};
+use hearth_meta::FieldDiff;
+use hearth_meta::difference::SECRET;
+use hearth_meta::labels::{APPLIED_HASH, ULIMITS};
+
+use super::observe::ContainerObservation;
+use super::{ContainerController, diff, sandbox};
+use crate::support::baseline;
+
+impl ContainerController {
+    /// `requested` is the hash of the desired state that the container was created from.
+    pub(super) async fn record_creation(
+        &self,
+        desired: &Desired<Container>,
+        id: &str,
+        requested: &str,
+    ) -> Result<(), StepError> {
+        let Some(mut observed) = self.read_back(desired, id).await else { return Ok(()) };
+        if diff::desired_hash(desired, &observed) != requested {
+            // A secret or a device changed meanwhile, so the differences are not Docker's.
+            return Ok(());
+        }
+        let has_default_ulimits =
+            observed.container.as_mut().is_some_and(|container| remove_default_ulimits(desired, container));
+        let deviations = find_deviations(desired, &observed);
+        let after_start = baseline::load(&self.store, desired).unwrap_or_default().after_start;
+        let is_needed = has_default_ulimits || !deviations.is_empty() || !after_start.is_empty();
+        let baseline = Baseline {
+            id: id.to_owned(),
+            secrets_hash: deviations.iter().any(is_secret).then(|| diff::secrets_hash(&observed)),
+            reconcile_request: baseline::reconcile_request(desired),
+            deviations,
+            after_start,
+        };
+        baseline::save(&self.store, desired, is_needed.then_some(baseline)).await
+    }
+
+    /// A start takes long enough for a person to change the container meanwhile. So a new difference counts as
+    /// Docker's only if it also appeared with the start of the previous container.
+    pub(super) async fn record_start(&self, desired: &Desired<Container>, id: &str) -> Result<(), StepError> {
+        let Some(observed) = self.read_back(desired, id).await else { return Ok(()) };
+        let stored = baseline::load(&self.store, desired);
+        let mut found = find_deviations(desired, &observed);
+        found.retain(|deviation| !is_secret(deviation));
+        if stored.is_none() && found.is_empty() {
+            return Ok(());
+        }
+        let previous = stored.unwrap_or_default().after_start;
+        let mut baseline =
+            observed.baseline.unwrap_or_else(|| Baseline { id: id.to_owned(), ..Baseline::default() });
+        found.retain(|deviation| previous.contains(deviation) || !baseline.deviations.contains(deviation));
+        let repeated = found.iter().filter(|it| previous.contains(it) && !baseline.deviations.contains(it));
+        baseline.deviations.extend(repeated.cloned().collect::<Vec<_>>());
+        baseline.after_start = found;
+        baseline.reconcile_request = baseline::reconcile_request(desired);
+        baseline::save(&self.store, desired, Some(baseline)).await
+    }
+
+    /// `None` if the container cannot be read. The step has succeeded all the same.
+    async fn read_back(&self, desired: &Desired<Container>, id: &str) -> Option<ContainerObservation> {
+        let observed = self.observe_container(desired).await.ok()?;
+        let is_same = observed.container.as_ref().is_some_and(|container| container.id == id);
+        (is_same && diff::is_complete(desired, &observed) && observed.grants.problems.is_empty())
+            .then_some(observed)
+    }
+
+    /// Returns the baseline of the observed container, and removes Docker's default ulimits from the container.
+    ///
+    /// Docker adds its current defaults whenever it describes a container, and nobody can change the ulimits of an
+    /// existing one. Undeclared ulimits are therefore a difference only for a container that somebody else created.
+    pub(super) fn apply_baseline(
+        &self,
+        desired: &Desired<Container>,
+        container: &mut ObservedContainer,
+    ) -> Option<Baseline> {
+        let baseline = baseline::load(&self.store, desired).filter(|baseline| baseline.id == container.id);
+        let had_declared_ulimits = self.store.get(&baseline::key(desired)).is_some_and(|stored| {
+            let mut differences = stored.status()["differences"].as_array().into_iter().flatten();
+            stored.status()["containerId"] == container.id.as_str()
+                && differences.all(|difference| difference["field"] != "spec.runtimeOptions")
+        });
+        if baseline.is_some() || had_declared_ulimits {
+            remove_default_ulimits(desired, container);
+        }
+        baseline
+    }
+}
+
+/// Removes the ulimits that the spec does not have now and did not have when the container was created. Returns whether
+/// there were any.
+fn remove_default_ulimits(desired: &Desired<Container>, container: &mut ObservedContainer) -> bool {
+    let (spec, labels) = (&desired.object.spec, &container.labels);
+    let was_requested = |name: &str| match labels.get(ULIMITS) {
+        Some(names) => names.split(' ').any(|requested| requested == name),
+        // Containers of earlier versions lack the label.
+        None => labels.get(APPLIED_HASH) != Some(&spec_hash(spec)),
+    };
+    let is_declared = |name: &str| spec.runtime_options.ulimits.iter().any(|limit| limit.name == name);
+    let ulimits = &mut container.runtime_options.ulimits;
+    let before = ulimits.len();
+    ulimits.retain(|limit| is_declared(&limit.name) || was_requested(&limit.name));
+    ulimits.len() < before
+}
+
+/// The differences that Docker may have caused, including those that are already accepted.
+fn find_deviations(desired: &Desired<Container>, observed: &ContainerObservation) -> Vec<Deviation> {
+    let Some(container) = &observed.container else { return Vec::new() };
+    let mut differences = diff::setting_differences(desired, observed, container);
+    differences.retain(|difference| !matches!(difference.field.as_str(), "spec.files" | "spec.power"));
+    // A missing or an additional network is corrected without a new container.
+    let links = diff::link_differences(desired, observed, container).into_iter();
+    differences.extend(links.filter(|it| it.field.ends_with("].aliases") || it.field.ends_with("].address")));
+    let deviation = |difference: FieldDiff| {
+        let is_weaker = sandbox::is_weaker(&difference, &desired.object.spec, observed, container);
+        Deviation::new(difference, is_weaker)
+    };
+    differences.into_iter().map(deviation).collect()
+}
+
+fn is_secret(deviation: &Deviation) -> bool {
+    deviation.desired.as_deref() == Some(SECRET)
+}
+
+/// Leaves out the differences that the baseline accepts. A difference does not show the value of a secret, so it is
+/// accepted only until a secret changes.
+pub(super) fn without_accepted(
+    observed: &ContainerObservation,
+    mut differences: Vec<FieldDiff>,
+) -> Vec<FieldDiff> {
+    let baseline = observed.baseline.as_ref();
+    let has_same_secrets =
+        || baseline.and_then(|it| it.secrets_hash.clone()) == Some(diff::secrets_hash(observed));
+    differences.retain(|difference| {
+        !baseline::is_accepted(baseline, difference)
+            || difference.desired.as_deref() == Some(SECRET) && !has_same_secrets()
+    });
+    differences
+}
+
+/// One sentence for each accepted deviation.
+pub(super) fn warnings(desired: &Desired<Container>, observed: &ContainerObservation) -> Vec<String> {
+    let deviations = observed.baseline.iter().flat_map(|baseline| &baseline.deviations);
+    let accepted = deviations.filter(|deviation| !deviation.weakens_sandbox);
+    accepted.map(|deviation| format!("Docker changed container {}: {deviation}", desired.name())).collect()
+}

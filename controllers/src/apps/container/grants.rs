@@ -1,0 +1,265 @@
+//! Finds the folders, devices and ports of a container on the machine.
+
+use std::collections::BTreeSet;
+use std::net::IpAddr;
+
+use hearth_backends::BackendError;
+use hearth_backends::containers::{BindMount, ObservedContainer};
+use hearth_backends::folders::{FolderRef, FolderState};
+use hearth_engine::controller::{Desired, Unavailable, Wait};
+use hearth_kinds::container::{PublishedPort, RuntimeOptions};
+use hearth_kinds::paths::split_reference;
+use hearth_kinds::{Container, Folder, HOUSEHOLD, Power, SYSTEM};
+use hearth_meta::{APP_CAPABILITIES, Reason, Summary, Timestamp, labels};
+
+use super::ContainerController;
+use crate::apps::host_ports::{check_firewall, check_listeners};
+use crate::storage::folder::{find_folder, find_problem, folder_ref};
+use crate::support::errors::unavailable;
+use crate::support::triggers::wait_for_machine;
+use crate::support::typed::ResourceExt;
+
+/// The grants of a container in the terms of this machine.
+#[derive(Debug, Default)]
+pub(super) struct ResolvedGrants {
+    pub(super) mounts: Vec<BindMount>,
+    /// The ports to publish, sorted, with one for each address on a local network instead of `Lan`.
+    pub(super) ports: Vec<PublishedPort>,
+    device_groups: Vec<u32>,
+    device_numbers: Vec<u64>,
+    /// Why the container cannot be created or started.
+    pub(super) problems: Vec<Wait>,
+    /// Whether a folder or device that the existing container has is missing.
+    pub(super) is_lost: bool,
+}
+
+impl ResolvedGrants {
+    /// Adds the groups that a user other than root needs for the devices.
+    pub(super) fn with_groups(&self, options: &RuntimeOptions) -> RuntimeOptions {
+        let mut options = options.clone();
+        for group in self.device_groups.iter().map(u32::to_string) {
+            if !options.groups.contains(&group) {
+                options.groups.push(group);
+                options.groups.sort();
+            }
+        }
+        options
+    }
+
+    /// A container keeps the numbers that its devices had when it started.
+    pub(super) fn device_label(&self) -> Option<String> {
+        let numbers: Vec<String> = self.device_numbers.iter().map(u64::to_string).collect();
+        (!numbers.is_empty()).then(|| numbers.join(" "))
+    }
+
+    /// Everything that can change although the spec does not; `None` without grants.
+    pub(super) fn fingerprint(&self) -> Option<String> {
+        let Self { mounts, ports, device_groups, device_numbers, problems, .. } = self;
+        let is_empty =
+            mounts.is_empty() && ports.is_empty() && device_numbers.is_empty() && problems.is_empty();
+        (!is_empty)
+            .then(|| format!("{mounts:?} {ports:?} {device_groups:?} {device_numbers:?} {}", problems.len()))
+    }
+}
+
+impl ContainerController {
+    pub(super) async fn resolve_grants(
+        &self,
+        desired: &Desired<Container>,
+        container: Option<&ObservedContainer>,
+    ) -> Result<ResolvedGrants, Unavailable> {
+        let mut grants = ResolvedGrants::default();
+        // A dead disk must not keep a container from being stopped.
+        if !desired.deleting && desired.object.spec.power == Power::Running {
+            grants.problems.extend(self.find_missing_approval(desired).await?);
+            self.add_folders(&mut grants, desired, container).await?;
+            self.add_devices(&mut grants, desired, container).await?;
+            self.add_ports(&mut grants, desired).await?;
+            grants.problems.extend(self.find_taken_port(&grants.ports, desired, container).await?);
+        }
+        if desired.object.spec.ports_closed {
+            // They were checked all the same, so that an update fails if its ports could not be opened.
+            grants.ports.clear();
+        }
+        Ok(grants)
+    }
+
+    /// Changes with the devices, the addresses and the firewall of the machine, for which there are no events.
+    pub(super) async fn host_fingerprint(&self, uid: &str) -> Option<String> {
+        let object = self.store.by_uid(uid)?;
+        object.spec().get("devices").or(object.spec().get("ports"))?;
+        let object = object.typed::<Container>().ok()?.into();
+        let desired = Desired { object, deleting: false, now: Timestamp::UNIX_EPOCH, is_held: false };
+        let mut grants = ResolvedGrants::default();
+        self.add_devices(&mut grants, &desired, None).await.ok()?;
+        self.add_ports(&mut grants, &desired).await.ok()?;
+        grants.fingerprint()
+    }
+
+    async fn find_missing_approval(&self, desired: &Desired<Container>) -> Result<Option<Wait>, Unavailable> {
+        let spec = &desired.object.spec;
+        let has_capability = spec.capabilities.iter().any(|name| !APP_CAPABILITIES.contains(&name.as_str()));
+        if desired.namespace() == SYSTEM || !spec.host_network && !has_capability && spec.devices.is_empty() {
+            return Ok(None);
+        }
+        match self.backends.host.check_approval(desired.uid()).await {
+            Err(BackendError::ApprovalRequired(message)) => {
+                Ok(Some(wait_for_machine(Reason::ApprovalRequired, message, desired.now)))
+            }
+            other => other.map(|()| None).map_err(unavailable),
+        }
+    }
+
+    async fn add_folders(
+        &self,
+        grants: &mut ResolvedGrants,
+        desired: &Desired<Container>,
+        container: Option<&ObservedContainer>,
+    ) -> Result<(), Unavailable> {
+        for mount in &desired.object.spec.folders {
+            let (name, subfolder) = split_reference(&mount.folder);
+            let stored = find_folder(&self.store, desired.namespace(), name);
+            let (folder, problem) =
+                match stored.map(|folder| folder.typed::<Folder>()).transpose().map_err(Unavailable)? {
+                    Some(folder) => {
+                        (folder_ref(&folder), self.check_folder(&folder, subfolder, desired.now).await?)
+                    }
+                    None => (
+                        FolderRef { namespace: HOUSEHOLD.into(), name: name.into(), path: None },
+                        Some(Wait::new(
+                            Reason::FolderMissing,
+                            crate::storage::folder::describe_absence(&self.store, desired.namespace(), name),
+                        )),
+                    ),
+                };
+            let host_path = self.backends.folders.mount_path(&folder, subfolder);
+            let mut mounted = container.iter().flat_map(|container| &container.mounts);
+            grants.is_lost |= problem.is_some() && mounted.any(|mounted| mounted.host_path == host_path);
+            grants.problems.extend(problem);
+            grants.mounts.push(BindMount { host_path, path: mount.path.clone(), read_only: mount.read_only });
+        }
+        Ok(())
+    }
+
+    /// Reads the machine, because the status of the Folder may be from before a reboot.
+    async fn check_folder(
+        &self,
+        folder: &Folder,
+        subfolder: &str,
+        now: Timestamp,
+    ) -> Result<Option<Wait>, Unavailable> {
+        let subfolders = BTreeSet::from([subfolder.to_owned()]);
+        let observed =
+            self.backends.folders.inspect(&folder_ref(folder), &subfolders).await.map_err(unavailable)?;
+        // Until the status has the path, a lost directory would be created again.
+        let is_recorded =
+            folder.status.as_ref().is_some_and(|status| status.path.as_ref() == Some(&observed.path));
+        let problem = find_problem(folder, &observed).map(|problem| problem.reason);
+        let reason = if problem == Some(Reason::DependencyNotReady) {
+            Reason::DependencyNotReady
+        } else if problem.is_some() || folder.is_terminating() {
+            Reason::FolderMissing
+        } else if is_recorded && observed.mounts.get(subfolder) == Some(&true) {
+            return Ok(None);
+        } else if observed.state != FolderState::Absent && observed.subfolders.is_empty() {
+            let message =
+                format!("Waiting for the directory {}/{subfolder}, which is absent or a link", observed.path);
+            return Ok(Some(wait_for_machine(Reason::FolderMissing, message, now)));
+        } else if folder.summary() == Some(Summary::Failed) {
+            Reason::FolderMissing
+        } else {
+            Reason::DependencyNotReady
+        };
+        let message = format!("Waiting for folder {} at {}", folder.name(), observed.path);
+        Ok(Some(wait_for_machine(reason, message, now).on(vec![folder.reference()])))
+    }
+
+    async fn add_devices(
+        &self,
+        grants: &mut ResolvedGrants,
+        desired: &Desired<Container>,
+        container: Option<&ObservedContainer>,
+    ) -> Result<(), Unavailable> {
+        for path in &desired.object.spec.devices {
+            let Some(device) = self.backends.host.find_devices(path).await.map_err(unavailable)?.pop() else {
+                let message = format!("Waiting for device {path} to be plugged in");
+                grants.problems.push(wait_for_machine(Reason::DeviceMissing, message, desired.now));
+                // Earlier versions also allowed disks, which are never found. Their containers have no label.
+                grants.is_lost |= container.is_some_and(|container| {
+                    container.devices.contains(path) && container.labels.contains_key(labels::DEVICE_NUMBERS)
+                });
+                continue;
+            };
+            grants.device_groups.extend(device.groups);
+            grants.device_numbers.extend(device.numbers);
+        }
+        Ok(())
+    }
+
+    /// On the network of the host nothing is published, and the firewall applies by itself.
+    async fn add_ports(
+        &self,
+        grants: &mut ResolvedGrants,
+        desired: &Desired<Container>,
+    ) -> Result<(), Unavailable> {
+        let (spec, host) = (&desired.object.spec, &*self.backends.host);
+        if spec.host_network {
+            return Ok(());
+        }
+        let wait = |message| wait_for_machine(Reason::PortUnavailable, message, desired.now);
+        for port in &spec.ports {
+            let closed = check_firewall(host, number(port), port.protocol).await?;
+            grants.problems.extend(closed.map(|problem| wait(problem.message)));
+            if port.host_ip.as_deref() != Some(PublishedPort::LAN) {
+                grants.ports.push(port.clone());
+                continue;
+            }
+            let addresses = host.lan_addresses().await.map_err(unavailable)?;
+            if addresses.is_empty() {
+                let message = format!(
+                    "Port {} needs an address on a local network; connect this machine to one",
+                    port.host_port
+                );
+                grants.problems.push(wait(message));
+            }
+            let addresses = addresses.iter().map(|address| Some(address.to_string()));
+            grants.ports.extend(addresses.map(|host_ip| PublishedPort { host_ip, ..port.clone() }));
+        }
+        grants.ports.sort();
+        Ok(())
+    }
+
+    async fn find_taken_port(
+        &self,
+        published: &[PublishedPort],
+        desired: &Desired<Container>,
+        container: Option<&ObservedContainer>,
+    ) -> Result<Option<Wait>, Unavailable> {
+        let spec = &desired.object.spec;
+        let active =
+            container.filter(|container| container.state.running || container.state.status == "restarting");
+        for port in if spec.host_network { &spec.ports } else { published } {
+            let is_same =
+                |own: &PublishedPort| (own.host_port, own.protocol) == (port.host_port, port.protocol);
+            let may_be_own =
+                active.is_some_and(|container| container.host_network || container.ports.iter().any(is_same));
+            // Programs share UDP ports for discovery.
+            if may_be_own || spec.host_network && !port.protocol.is_tcp() {
+                continue;
+            }
+            let address: Option<IpAddr> = port.host_ip.as_ref().and_then(|address| address.parse().ok());
+            let host = &*self.backends.host;
+            if let Some(problem) =
+                check_listeners(&self.store, host, number(port), port.protocol, address.as_slice()).await?
+            {
+                return Ok(Some(wait_for_machine(Reason::PortUnavailable, problem.message, desired.now)));
+            }
+        }
+        Ok(None)
+    }
+}
+
+/// The schema allows only ports that fit.
+fn number(port: &PublishedPort) -> u16 {
+    u16::try_from(port.host_port).unwrap_or_default()
+}

@@ -1,0 +1,110 @@
+//! Limits of memory, processes and CPU: those of the spec, else defaults, as far as the kernel supports them.
+//!
+//! The defaults are chosen when a container is created, and recorded in its labels. So neither another amount of memory
+//! nor a new version of Hearth recreates a container.
+
+use std::collections::BTreeMap;
+
+use hearth_backends::containers::{HostInfo, LimitKind, ObservedContainer};
+use hearth_engine::controller::Unavailable;
+use hearth_kinds::ContainerSpec;
+use hearth_kinds::fields::Limits;
+use hearth_meta::FieldDiff;
+use hearth_meta::labels::{DEFAULT_MEMORY_LIMIT, DEFAULT_PROCESS_LIMIT};
+use hearth_meta::quantity::{parse_bytes, parse_millicpus};
+
+use super::ContainerController;
+use crate::support::errors::unavailable;
+
+/// Threads count too. Large Java servers use about a thousand; a machine with 1 GB has room for about 7,000.
+const DEFAULT_PROCESSES: u64 = 4096;
+/// Share of the machine's memory. A lower one would kill apps that work today, such as face recognition on 4 GB.
+const DEFAULT_MEMORY_PERCENT: u64 = 75;
+const MEBIBYTE: i64 = 1 << 20;
+
+type Labels = BTreeMap<String, String>;
+
+impl ContainerController {
+    /// Read once, since the kernel changes only with a reboot.
+    pub(super) async fn host_info(&self) -> Result<HostInfo, Unavailable> {
+        if let Some(host) = self.host.get() {
+            return Ok(host.clone());
+        }
+        let host = self.backends.containers.engine_info().await.map_err(unavailable)?.host;
+        Ok(self.host.get_or_init(|| host).clone())
+    }
+}
+
+/// The labels that record the defaults of a new container.
+pub(super) fn default_labels(host: &HostInfo) -> Labels {
+    let memory = host.memory_bytes.map(|bytes| format!("{}Mi", (bytes >> 20) * DEFAULT_MEMORY_PERCENT / 100));
+    let mut labels = Labels::from([(DEFAULT_PROCESS_LIMIT.to_owned(), DEFAULT_PROCESSES.to_string())]);
+    labels.extend(memory.map(|memory| (DEFAULT_MEMORY_LIMIT.to_owned(), memory)));
+    labels
+}
+
+/// In bytes, processes or thousandths of a core.
+fn requested(kind: LimitKind, spec: &ContainerSpec, labels: &Labels) -> Option<i64> {
+    let Limits { memory_limit, cpu_limit, process_limit } = &spec.resources;
+    match kind {
+        LimitKind::Memory => parse_bytes(memory_limit.as_ref().or(labels.get(DEFAULT_MEMORY_LIMIT))?).ok(),
+        LimitKind::Cpu => parse_millicpus(cpu_limit.as_ref()?).ok(),
+        LimitKind::Processes => process_limit
+            .or(spec.runtime_options.pids_limit)
+            .or_else(|| labels.get(DEFAULT_PROCESS_LIMIT)?.parse().ok()),
+    }
+}
+
+/// The limit to create a container with.
+pub(super) fn effective(
+    kind: LimitKind,
+    spec: &ContainerSpec,
+    labels: &Labels,
+    host: &HostInfo,
+) -> Option<i64> {
+    requested(kind, spec, labels).filter(|_| !host.unsupported_limits.contains(&kind))
+}
+
+pub(super) fn compare_limits(
+    spec: &ContainerSpec,
+    host: &HostInfo,
+    container: &ObservedContainer,
+    differences: &mut Vec<FieldDiff>,
+) {
+    let limits = [
+        (LimitKind::Memory, "spec.resources.memoryLimit", container.memory_bytes),
+        (LimitKind::Cpu, "spec.resources.cpuLimit", container.millicpus),
+        (LimitKind::Processes, "spec.resources.processLimit", container.runtime_options.pids_limit),
+    ];
+    for (kind, field, observed) in limits {
+        if !host.unsupported_limits.contains(&kind) {
+            FieldDiff::compare_json(differences, field, &requested(kind, spec, &container.labels), &observed);
+        }
+    }
+}
+
+pub(super) fn observed_limits(container: &ObservedContainer) -> Limits {
+    let quantity = |bytes: i64| {
+        if bytes % MEBIBYTE == 0 { format!("{}Mi", bytes / MEBIBYTE) } else { bytes.to_string() }
+    };
+    Limits {
+        memory_limit: container.memory_bytes.map(quantity),
+        cpu_limit: container.millicpus.map(|millicpus| format!("{millicpus}m")),
+        process_limit: container.runtime_options.pids_limit,
+    }
+}
+
+/// One sentence for each limit that has no effect on this machine.
+pub(super) fn warnings(spec: &ContainerSpec, host: &HostInfo, container: &ObservedContainer) -> Vec<String> {
+    let warning = |kind: &LimitKind| match kind {
+        LimitKind::Memory => {
+            "The kernel of this machine cannot limit memory; on Raspberry Pi OS, add `cgroup_enable=memory` to \
+             /boot/firmware/cmdline.txt and reboot"
+        }
+        LimitKind::Cpu => "The kernel of this machine cannot limit the use of the CPU",
+        LimitKind::Processes => "The kernel of this machine cannot limit the number of processes",
+    };
+    let ignored =
+        host.unsupported_limits.iter().filter(|kind| requested(**kind, spec, &container.labels).is_some());
+    ignored.map(warning).map(str::to_owned).collect()
+}

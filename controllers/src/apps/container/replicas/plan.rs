@@ -1,0 +1,201 @@
+//! Plans the next step for a service with replicas.
+
+use hearth_backends::services::{ObservedService, Task, TaskState};
+use hearth_engine::controller::{Comparison, Desired, Plan, Wait, spec_hash};
+use hearth_kinds::{Container, Power};
+use hearth_meta::labels::APPLIED_HASH;
+use hearth_meta::{FieldDiff, Reason, SignedDuration, Timestamp};
+
+use super::observe::ServiceObservation;
+use crate::apps::container::plan::wait_for_dependencies;
+use crate::apps::container::{ContainerAction, ContainerStep};
+use crate::support::typed::ResourceExt;
+
+/// No task changes when the port of a replica opens.
+const RECHECK_SECONDS: i64 = 3;
+/// A replica that exits this often within that time crashes repeatedly.
+const CRASH_LOOP: (usize, i64) = (3, 60);
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum ServiceAction {
+    Apply,
+    /// The note identifies the last uneven spread that Hearth has tried to correct.
+    Scale {
+        replicas: i32,
+        note: String,
+    },
+    Remove,
+}
+
+impl ServiceAction {
+    pub(in crate::apps::container) fn description(&self, name: &str) -> String {
+        match self {
+            Self::Apply => format!("Roll out the replicas of {name}"),
+            Self::Scale { replicas, .. } => format!("Set the replicas of {name} to {replicas}"),
+            Self::Remove => format!("Remove the service {name}"),
+        }
+    }
+
+    pub(in crate::apps::container) fn event(&self, name: &str) -> (&'static str, String) {
+        match self {
+            Self::Apply => ("Updated", format!("Began to roll out the replicas of {name}")),
+            Self::Scale { replicas, .. } => ("Scaled", format!("Set the replicas of {name} to {replicas}")),
+            Self::Remove => ("Removed", format!("Removed the service {name}")),
+        }
+    }
+}
+
+/// How many replicas should run.
+fn desired_count(desired: &Desired<Container>) -> i32 {
+    let spec = &desired.object.spec;
+    spec.replicas.filter(|_| !desired.deleting && spec.power == Power::Running).unwrap_or(0)
+}
+
+pub(super) fn is_active(task: &Task) -> bool {
+    matches!(task.state, TaskState::Starting | TaskState::Running | TaskState::Stopping)
+}
+
+pub(super) fn desired_hash(desired: &Desired<Container>, observed: &ServiceObservation) -> String {
+    spec_hash(&(observed.hash.as_ref().ok(), desired_count(desired)))
+}
+
+pub(super) fn compare(desired: &Desired<Container>, observed: &ServiceObservation) -> Comparison {
+    let (count, mut differences) = (desired_count(desired), Vec::new());
+    let Some(service) = &observed.service else {
+        return if count == 0 && !desired.deleting {
+            Comparison::Owned(differences)
+        } else {
+            Comparison::Absent
+        };
+    };
+    if count > 0 && is_outdated(service, observed) {
+        differences.push(FieldDiff::new("spec", Some("as declared".into()), Some("other settings".into())));
+    }
+    if !is_spreading(service, count) {
+        FieldDiff::compare(&mut differences, "spec.replicas", &count, &service.replicas);
+    }
+    Comparison::Owned(differences)
+}
+
+fn is_outdated(service: &ObservedService, observed: &ServiceObservation) -> bool {
+    service.is_edited || observed.hash.as_ref().is_ok_and(|hash| hash != service.label(APPLIED_HASH))
+}
+
+fn is_spreading(service: &ObservedService, count: i32) -> bool {
+    count > 0 && service.replicas == count + 1 && !service.note.is_empty()
+}
+
+pub(super) fn plan(desired: &Desired<Container>, observed: &ServiceObservation) -> Plan<ContainerStep> {
+    let Plan { steps, wait, blocked, holds_slot } = plan_service(desired, observed);
+    Plan { steps: ContainerStep::for_container(desired, steps), wait, blocked, holds_slot }
+}
+
+fn step(action: ServiceAction) -> Plan<ContainerAction> {
+    Plan::steps(vec![ContainerAction::Replicas(action)])
+}
+
+fn scale(replicas: i32, note: &str) -> Plan<ContainerAction> {
+    step(ServiceAction::Scale { replicas, note: note.into() })
+}
+
+fn plan_service(desired: &Desired<Container>, observed: &ServiceObservation) -> Plan<ContainerAction> {
+    let count = desired_count(desired);
+    match (&observed.service, &observed.hash) {
+        (Some(service), _) if count == 0 && service.replicas > 0 => scale(0, ""),
+        // Its database is copied next, or its network is removed.
+        (Some(service), _) if count == 0 && service.tasks.iter().any(is_active) => {
+            Plan::wait(Wait::new(Reason::Applying, "Stopping the replicas"))
+        }
+        (Some(_), _) if desired.deleting => step(ServiceAction::Remove),
+        _ if count == 0 => Plan::nothing(),
+        // The old replicas keep running until the new ones have all that they need.
+        (_, Err(missing)) => Plan::wait(missing.clone()),
+        (Some(service), _) if service.replicas > 0 && !is_outdated(service, observed) => {
+            plan_running(desired, observed, service)
+        }
+        _ => wait_for_dependencies(desired.namespace(), &observed.unmet_dependencies)
+            .unwrap_or_else(|| step(ServiceAction::Apply)),
+    }
+}
+
+fn plan_running(
+    desired: &Desired<Container>,
+    observed: &ServiceObservation,
+    service: &ObservedService,
+) -> Plan<ContainerAction> {
+    let (count, hash) = (desired_count(desired), service.label(APPLIED_HASH));
+    if service.replicas != count && !is_spreading(service, count) {
+        return scale(count, "");
+    }
+    let ready = observed.replicas.iter().filter(|(task, replica)| replica.ready && task.hash == hash);
+    let ready = Vec::from_iter(ready.map(|(task, _)| task));
+    let is_current =
+        |task: &&Task| task.hash == hash && matches!(task.state, TaskState::Starting | TaskState::Running);
+    let are_all_ready = ready.len() == service.tasks.iter().filter(is_current).count();
+    let has_old = service.tasks.iter().any(|task| task.hash != hash && is_active(task));
+    let is_complete = !has_old && i32::try_from(ready.len()) == Ok(service.replicas);
+    let wait = wait_for_replicas(desired, service, &ready);
+    if is_spreading(service, count) && (is_complete || wait.reason != Reason::Starting) {
+        // Also in a crash loop, since the extra replica may be the one that cannot run on its machine.
+        scale(count, &service.note)
+    } else if wait.reason == Reason::CrashLoopBackOff {
+        Plan::wait(wait)
+    } else if is_complete {
+        find_uneven_spread(service, &ready).map_or_else(Plan::nothing, |note| scale(count + 1, &note))
+    } else if service.is_paused && are_all_ready && has_settled(&ready, desired.now) {
+        // What paused the update has passed, such as the loss of a machine.
+        scale(count, "")
+    } else {
+        Plan::wait(wait)
+    }
+}
+
+/// Whether there are replicas, and they have run for longer than one that crashes at its start.
+fn has_settled(ready: &[&Task], now: Timestamp) -> bool {
+    ready.iter().map(|task| task.since.0).max().is_some_and(|newest| after(newest, CRASH_LOOP.1 / 3) <= now)
+}
+
+/// Swarm moves nothing to a machine that joins or returns. But it adds a replica where the fewest are and removes one where
+/// the most are, so Hearth requests one more for a moment. Each uneven spread gets one such attempt.
+fn find_uneven_spread(service: &ObservedService, ready: &[&Task]) -> Option<String> {
+    let load = |node| ready.iter().filter(|task| task.node_id.as_ref() == Some(node)).count();
+    let mut loads = Vec::from_iter(service.nodes.keys().map(load));
+    loads.sort_unstable();
+    let note = spec_hash(&(&service.nodes, &loads));
+    (loads.last()? - loads.first()? > 1 && note != service.note).then_some(note)
+}
+
+fn wait_for_replicas(desired: &Desired<Container>, service: &ObservedService, ready: &[&Task]) -> Wait {
+    let own = || service.tasks.iter().filter(|task| task.hash == service.label(APPLIED_HASH));
+    let exits =
+        || own().filter(|it| it.state == TaskState::Exited && desired.now < after(it.since.0, CRASH_LOOP.1));
+    let is_crashing =
+        exits().any(|task| exits().filter(|other| other.slot == task.slot).count() >= CRASH_LOOP.0);
+    // Each replica gets the whole time, since an update starts one after the other.
+    let waiting_since = desired.object.current_status().and_then(|status| status.waiting_since.as_ref());
+    let since = ready
+        .iter()
+        .map(|task| task.since.0)
+        .fold(waiting_since.map_or(desired.now, |it| it.0), Timestamp::max);
+    let counts = format!("{} of {} replicas are ready", ready.len(), service.replicas);
+    let (reason, message) = if is_crashing {
+        (Reason::CrashLoopBackOff, "A replica crashes repeatedly".into())
+    } else if after(since, desired.object.spec.start_deadline_seconds()) <= desired.now {
+        (Reason::HealthDeadlineExceeded, format!("Only {counts} in time"))
+    } else {
+        (Reason::Starting, counts)
+    };
+    let error = own()
+        .filter(|task| is_crashing || task.since.0 >= since)
+        .filter_map(|task| task.error.as_ref())
+        .next_back();
+    let cause = error.map(|error| format!(": {error}")).unwrap_or_default();
+    Wait::new(reason, format!("{message}{cause}")).until(after(desired.now, RECHECK_SECONDS))
+}
+
+fn after(time: Timestamp, seconds: i64) -> Timestamp {
+    time.saturating_add(SignedDuration::from_secs(seconds)).unwrap_or(Timestamp::MAX)
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,182 @@
+//! How a run of a container ended that may complete: whether it completed, failed or was interrupted.
+//!
+//! The exit code alone does not tell. A program that handles the stop signal may exit with 0, and after a power
+//! failure Docker reports 255 for what it finds dead. What Docker still knows about the end is kept in the
+//! status, because Docker forgets it.
+
+use hearth_backends::containers::{ContainerState, ObservedContainer};
+use hearth_engine::controller::{Desired, Plan, Unavailable, Wait};
+use hearth_kinds::container::{ContainerType, ExitCause, LastRun, Restart};
+use hearth_kinds::{Container, ContainerSpec};
+use hearth_meta::labels::RECONCILE_REQUESTED_AT;
+use hearth_meta::{Reason, SignedDuration, Time, Timestamp};
+
+use super::observe::ContainerObservation;
+use super::{ContainerAction, ContainerController};
+use crate::support::errors::unavailable;
+
+/// Exit codes of processes killed by SIGINT, SIGKILL and SIGTERM, which programs do not send to themselves.
+const KILLED: [i64; 3] = [130, 137, 143];
+/// Docker's exit code for a container that it finds dead after a power failure. Programs use it too.
+const FOUND_DEAD: i64 = 255;
+
+/// How often a job runs again after interruptions in a row. Something that always kills it must not keep the
+/// machine busy for ever.
+const MAX_INTERRUPTIONS: i64 = 5;
+/// Delay after the first interruption, and the factor for each further one.
+const MIN_DELAY: SignedDuration = SignedDuration::from_secs(1);
+const DELAY_FACTOR: i32 = 8;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum RunResult {
+    Completed,
+    /// It was stopped or killed from outside, or the machine lost power.
+    Interrupted,
+    /// It failed by itself.
+    Failed,
+}
+
+/// Whether the container is done once it exits with code 0.
+pub(super) fn may_complete(spec: &ContainerSpec) -> bool {
+    spec.r#type == ContainerType::Job || spec.restart == Restart::OnFailure
+}
+
+/// `None` while it runs, and for a service that always runs.
+pub(super) fn run_result(
+    desired: &Desired<Container>,
+    observed: &ContainerObservation,
+    container: &ObservedContainer,
+) -> Option<RunResult> {
+    let spec = &desired.object.spec;
+    if container.state.status != "exited" || !may_complete(spec) {
+        return None;
+    }
+    let cause = observed.last_run.as_ref().map_or(ExitCause::Unknown, |run| run.cause);
+    Some(classify(spec.r#type, &container.state, cause))
+}
+
+fn classify(kind: ContainerType, state: &ContainerState, cause: ExitCause) -> RunResult {
+    match (state.exit_code, cause) {
+        (_, ExitCause::Stopped) => RunResult::Interrupted,
+        // A service is started again when in doubt: it may have been stopped with the machine.
+        (0, ExitCause::Unknown) if kind == ContainerType::Service => RunResult::Interrupted,
+        (0, _) => RunResult::Completed,
+        _ if state.out_of_memory => RunResult::Failed,
+        (FOUND_DEAD, ExitCause::Unknown) => RunResult::Interrupted,
+        (code, _) if KILLED.contains(&code) => RunResult::Interrupted,
+        _ => RunResult::Failed,
+    }
+}
+
+impl ContainerController {
+    /// How the last run ended: from the status if it is known there, or else from Docker.
+    pub(super) async fn last_run(
+        &self,
+        desired: &Desired<Container>,
+        container: Option<&ObservedContainer>,
+    ) -> Result<Option<LastRun>, Unavailable> {
+        let known = known_run(desired);
+        let Some(container) = container.filter(|container| container.state.status == "exited") else {
+            return Ok(known);
+        };
+        let Some(ended_at) = container.state.finished_at.filter(|_| may_complete(&desired.object.spec))
+        else {
+            return Ok(known);
+        };
+        if known.as_ref().is_some_and(|run| is_same_time(&run.ended_at, ended_at)) {
+            return Ok(known);
+        }
+        let cause = self.backends.events.exit_cause(container).await.map_err(unavailable)?;
+        let is_interrupted =
+            classify(desired.object.spec.r#type, &container.state, cause) == RunResult::Interrupted;
+        let before = known.map_or(0, |run| run.interruptions);
+        let interruptions = if is_interrupted { before + 1 } else { 0 };
+        Ok(Some(LastRun { ended_at: Time(ended_at), cause, interruptions }))
+    }
+}
+
+/// The last run in the status. A new spec and a person's request start from the beginning.
+fn known_run(desired: &Desired<Container>) -> Option<LastRun> {
+    let status = desired.object.status.as_ref()?;
+    let run = status.last_run.clone()?;
+    let is_current = status.common.observed_generation == desired.object.metadata.generation
+        && requested_at(desired).is_none_or(|at| at <= run.ended_at.0);
+    is_current.then_some(run)
+}
+
+/// Statuses contain whole seconds.
+fn is_same_time(stored: &Time, observed: Timestamp) -> bool {
+    stored.0.as_second() == observed.as_second()
+}
+
+pub(super) fn requested_at(desired: &Desired<Container>) -> Option<Timestamp> {
+    desired.object.metadata.annotations.as_ref()?.get(RECONCILE_REQUESTED_AT)?.parse().ok()
+}
+
+/// Runs an interrupted job again after a delay. First the interruption is recorded in the status, so that it is
+/// counted even if the server dies.
+pub(super) fn plan_interrupted_job(
+    desired: &Desired<Container>,
+    observed: &ContainerObservation,
+    container: &ObservedContainer,
+    run_again: impl FnOnce() -> Plan<ContainerAction>,
+) -> Plan<ContainerAction> {
+    let interruptions = observed.last_run.as_ref().map_or(1, |run| run.interruptions);
+    let code = container.state.exit_code;
+    if interruptions > MAX_INTERRUPTIONS {
+        let message = format!(
+            "The job was interrupted {interruptions} times in a row, last with exit code {code}; run it again with \
+             `hearth reconcile container/{}`",
+            desired.name()
+        );
+        return Plan::blocked(Reason::JobFailed, message);
+    }
+    let ended_at = container.state.finished_at.unwrap_or(desired.now);
+    let is_recorded = known_run(desired).is_some_and(|run| is_same_time(&run.ended_at, ended_at));
+    let delay = (1..interruptions).fold(MIN_DELAY, |delay, _| delay.saturating_mul(DELAY_FACTOR));
+    let start = if is_recorded { ended_at } else { desired.now };
+    let retry_at = start.saturating_add(delay).unwrap_or(Timestamp::MAX);
+    if is_recorded && desired.now >= retry_at {
+        return run_again();
+    }
+    let message = format!("The job was interrupted (exit code {code}) and runs again");
+    Plan::wait(Wait::new(Reason::Applying, message).until(retry_at))
+}
+
+#[cfg(test)]
+mod tests {
+    use hearth_backends::containers::ContainerState;
+    use hearth_kinds::container::{ContainerType, ExitCause};
+
+    use super::{RunResult, classify};
+
+    #[test]
+    fn distinguishes_interruption_from_failure() {
+        use ExitCause::{Program, Stopped, Unknown};
+        use RunResult::{Completed, Failed, Interrupted};
+        let cases = [
+            (0, Program, Completed),
+            (0, Unknown, Completed),
+            (0, Stopped, Interrupted),
+            (1, Program, Failed),
+            (1, Unknown, Failed),
+            (1, Stopped, Interrupted),
+            (137, Program, Interrupted),
+            (137, Unknown, Interrupted),
+            (143, Stopped, Interrupted),
+            (255, Unknown, Interrupted),
+            (255, Program, Failed),
+        ];
+        for (exit_code, cause, result) in cases {
+            let state = ContainerState { exit_code, ..ContainerState::default() };
+            assert_eq!(classify(ContainerType::Job, &state, cause), result, "{exit_code} {cause:?}");
+        }
+        let out_of_memory =
+            ContainerState { exit_code: 137, out_of_memory: true, ..ContainerState::default() };
+        assert_eq!(classify(ContainerType::Job, &out_of_memory, Program), Failed);
+        // It may have been stopped with the machine.
+        let state = ContainerState::default();
+        assert_eq!(classify(ContainerType::Service, &state, Unknown), Interrupted);
+        assert_eq!(classify(ContainerType::Service, &state, Program), Completed);
+    }
+}

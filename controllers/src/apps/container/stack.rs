@@ -1,0 +1,82 @@
+//! A container that uses the network stack of another, such as a downloader behind a VPN.
+//!
+//! Docker binds it to the ID of the owner, and at each start to the owner's current stack. So it is created again for a new
+//! owner, and restarted after the owner has restarted. Until then it has no network at all.
+
+use hearth_backends::containers::ObservedContainer;
+use hearth_engine::controller::{Desired, Unavailable, Wait};
+use hearth_kinds::Container;
+use hearth_meta::{FieldDiff, ObjectRef, Reason, Timestamp, labels};
+use serde::Serialize;
+
+use super::ContainerController;
+use super::observe::{ContainerObservation, find_object};
+use crate::support::errors::unavailable;
+
+const FIELD: &str = "spec.networkOf";
+
+/// The container that `spec.networkOf` names.
+#[derive(Clone, Debug, Serialize)]
+pub(super) struct StackOwner {
+    pub(super) id: String,
+    /// `None` while it does not run.
+    pub(super) running_since: Option<Timestamp>,
+}
+
+impl ContainerController {
+    /// `None` if the container has a stack of its own, or if the owner is absent.
+    pub(super) async fn find_stack_owner(
+        &self,
+        desired: &Desired<Container>,
+    ) -> Result<Option<StackOwner>, Unavailable> {
+        let Some(name) = &desired.object.spec.network_of else { return Ok(None) };
+        let owner = find_object::<Container>(&self.store, desired.namespace(), name)?;
+        let Some(uid) = owner.and_then(|owner| owner.metadata.uid) else { return Ok(None) };
+        let name = self.naming.backend_name(desired.namespace(), name);
+        let container = self.backends.containers.inspect(&name).await.map_err(unavailable)?;
+        let usable = container.filter(|container| {
+            container.labels.get(labels::UID) == Some(&uid)
+                && !container.host_network
+                && container.network_of.is_none()
+        });
+        Ok(usable.map(|container| StackOwner {
+            running_since: container.state.started_at.filter(|_| container.state.status == "running"),
+            id: container.id,
+        }))
+    }
+}
+
+/// Whether it has to be created again.
+pub(super) fn creation_difference(
+    desired: &Desired<Container>,
+    observed: &ContainerObservation,
+    container: &ObservedContainer,
+) -> Option<FieldDiff> {
+    let name = &desired.object.spec.network_of;
+    let is_same = match (name, &observed.stack_owner) {
+        (None, _) => container.network_of.is_none(),
+        (Some(_), Some(owner)) => container.network_of.as_ref() == Some(&owner.id),
+        (Some(_), None) => false,
+    };
+    (!is_same).then(|| FieldDiff::new(FIELD, name.clone(), container.network_of.clone()))
+}
+
+/// Whether it has to be restarted.
+pub(super) fn restart_difference(
+    observed: &ContainerObservation,
+    container: &ObservedContainer,
+) -> Option<FieldDiff> {
+    let owner_since = observed.stack_owner.as_ref()?.running_since?;
+    let is_older = container.state.status == "running" && container.state.started_at? < owner_since;
+    is_older.then(|| {
+        FieldDiff::new(FIELD, Some("the current network".into()), Some("the network before a restart".into()))
+    })
+}
+
+pub(super) fn wait_for_owner(desired: &Desired<Container>, observed: &ContainerObservation) -> Option<Wait> {
+    let name = desired.object.spec.network_of.as_ref()?;
+    let is_running = observed.stack_owner.as_ref().is_some_and(|owner| owner.running_since.is_some());
+    let wait =
+        Wait::new(Reason::DependencyNotReady, format!("Waiting for {name} to start, whose network it uses"));
+    (!is_running).then(|| wait.on(vec![ObjectRef::namespaced("Container", desired.namespace(), name)]))
+}

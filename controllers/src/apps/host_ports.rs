@@ -1,0 +1,102 @@
+//! Whether an app can have a port of the machine. Plans ask before an App is stored, and the Container controller before
+//! it creates or starts a container.
+//!
+//! Hearth reads the rules of ufw and changes none. A rule that allows a port to some devices counts for all, and other
+//! firewalls are not read.
+
+use std::net::IpAddr;
+
+use hearth_backends::Host;
+use hearth_backends::host::Listener;
+use hearth_engine::controller::Unavailable;
+use hearth_engine::{Key, Store};
+use hearth_kinds::permissions::{PortGrant, Protocol, port_claim_on};
+use hearth_meta::node::MAIN;
+
+use crate::support::errors::unavailable;
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct PortProblem {
+    /// What is wrong and what to do.
+    pub message: String,
+    /// The next free port, if another port would help.
+    pub free_port: Option<u16>,
+}
+
+/// Why `app` cannot have a port of the machine whose view of the store is given. The message may name any object or
+/// program, so it is for admins only.
+///
+/// # Errors
+/// If the machine cannot be read.
+pub async fn check_port(
+    store: &Store,
+    host: &dyn Host,
+    grant: &PortGrant,
+    app: &Key,
+) -> Result<Option<PortProblem>, Unavailable> {
+    let (port, protocol) = (grant.host_port, grant.protocol);
+    let problem = match claim_holder(store, port, protocol) {
+        Some(holder) if holder == *app => None,
+        Some(holder) => {
+            let listeners = host.listeners().await.map_err(unavailable)?;
+            Some(taken(store, &listeners, port, protocol, &holder.to_string()))
+        }
+        None if grant.is_lan_only() => {
+            let addresses = host.lan_addresses().await.map_err(unavailable)?;
+            let addresses: Vec<IpAddr> = addresses.into_iter().map(IpAddr::from).collect();
+            check_listeners(store, host, port, protocol, &addresses).await?
+        }
+        None => check_listeners(store, host, port, protocol, &[]).await?,
+    };
+    if problem.is_some() { Ok(problem) } else { check_firewall(host, port, protocol).await }
+}
+
+/// Finds a program that has the port at one of these addresses; without addresses, at any.
+pub(crate) async fn check_listeners(
+    store: &Store,
+    host: &dyn Host,
+    port: u16,
+    protocol: Protocol,
+    addresses: &[IpAddr],
+) -> Result<Option<PortProblem>, Unavailable> {
+    let listeners = host.listeners().await.map_err(unavailable)?;
+    let overlaps =
+        |other: IpAddr| addresses.is_empty() || other.is_unspecified() || addresses.contains(&other);
+    if !listeners
+        .iter()
+        .any(|other| (other.port, other.protocol) == (port, protocol) && overlaps(other.address))
+    {
+        return Ok(None);
+    }
+    let program = host.find_program(port, protocol).await.unwrap_or_default();
+    Ok(Some(taken(store, &listeners, port, protocol, program.as_deref().unwrap_or("another program"))))
+}
+
+/// Docker would publish the port whatever the firewall says.
+pub(crate) async fn check_firewall(
+    host: &dyn Host,
+    port: u16,
+    protocol: Protocol,
+) -> Result<Option<PortProblem>, Unavailable> {
+    let message = format!(
+        "The firewall does not allow port {port}/{protocol}, and Docker bypasses it; run `ufw allow {port}/{protocol}`, \
+         or remove the port from the app"
+    );
+    let is_closed = host.is_firewalled(port, protocol).await.map_err(unavailable)?;
+    Ok(is_closed.then_some(PortProblem { message, free_port: None }))
+}
+
+fn taken(store: &Store, listeners: &[Listener], port: u16, protocol: Protocol, user: &str) -> PortProblem {
+    let is_free = |port: &u16| {
+        !listeners.iter().any(|other| (other.port, other.protocol) == (*port, protocol))
+            && claim_holder(store, *port, protocol).is_none()
+    };
+    let free_port = (port..=u16::MAX).find(is_free);
+    let proposal = free_port.map(|free| format!("; the next free port is {free}")).unwrap_or_default();
+    PortProblem { message: format!("Port {port}/{protocol} is used by {user}{proposal}"), free_port }
+}
+
+fn claim_holder(store: &Store, port: u16, protocol: Protocol) -> Option<Key> {
+    let node = store.joined_node().unwrap_or(MAIN);
+    store.holder(&port_claim_on(node, port, protocol, "")).map(|holder| holder.key())
+}

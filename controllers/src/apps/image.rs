@@ -1,0 +1,382 @@
+//! The Image controller pulls container images and removes those that nobody needs any more.
+//!
+//! - **Reads** the images in Docker, and all Image and Container objects.
+//! - **Owns** only images that Hearth pulled. An image that was present before is never removed.
+//! - **Triggered by** changes of Images and Containers, and by Docker's image events.
+//! - **Never** pulls an image that is present, unless a person requests it, or removes one that another Image
+//!   object needs. An earlier version of a tag stays while an app keeps it for a rollback (`retention`).
+//! - **When a pull fails** the status shows `ImagePullFailed` and the pull is retried with increasing delays.
+//!   A pull without progress is cancelled and retried; a pull whose Image object is deleted is cancelled.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use futures::stream::BoxStream;
+use hearth_backends::images::PullProgress;
+use hearth_backends::{BackendError, BackendEvent, Events, Images};
+use hearth_engine::controller::{
+    Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step, StepContext,
+    StepError, Trigger, Unavailable, Wait, Watch, Watches,
+};
+use hearth_engine::{Key, Object, Query, Store};
+use hearth_kinds::image::Pull;
+use hearth_kinds::{Container, Image, ImageStatus};
+use hearth_meta::labels::OWNER_UID;
+use hearth_meta::{Condition, Progress, Reason, Time, Unit};
+
+use self::canonical::canonical;
+
+use crate::apps::database::find_database;
+use crate::support::backend_events;
+use crate::support::errors::{step_error, unavailable};
+use crate::support::typed::TypedObjects;
+
+pub use crate::support::naming::image_name;
+pub use credentials::{find_credentials, pull_secrets};
+pub use observe::ImageObservation;
+pub(crate) use pin::{find_image, pinned};
+pub(crate) use refresh::pull_result;
+pub(crate) use retention::History;
+
+mod canonical;
+mod credentials;
+mod observe;
+mod pin;
+mod refresh;
+mod retention;
+
+pub struct ImageController {
+    store: Store,
+    typed: TypedObjects,
+    images: Arc<dyn Images>,
+    events: Arc<dyn Events>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum ImageStep {
+    Pull {
+        reference: String,
+    },
+    /// Pulls the tag again, although the image is present.
+    PullAgain {
+        reference: String,
+        request: String,
+    },
+    /// Records that pulling the tag again has stalled, which ends the request.
+    AbandonPull {
+        reference: String,
+        request: String,
+    },
+    Remove {
+        reference: String,
+    },
+}
+
+impl ImageController {
+    pub fn new(store: Store, images: Arc<dyn Images>, events: Arc<dyn Events>) -> Self {
+        Self { store, typed: TypedObjects::default(), images, events }
+    }
+}
+
+#[async_trait]
+impl Controller for ImageController {
+    type Kind = Image;
+    type Subject = Desired<Image>;
+    type Observed = ImageObservation;
+    type Step = ImageStep;
+
+    const NAME: &'static str = "image";
+    /// More pulls at once would only share the same network connection.
+    const MAX_SLOW_STEPS: usize = 3;
+
+    fn watches(&self) -> Watches {
+        let containers = Watch::of::<Container>(images_of_container).if_changed(|old, new| {
+            let has_new_status = |field: &str| old.status()[field] != new.status()[field];
+            old.spec()["image"] != new.spec()["image"]
+                || has_new_status("imageId")
+                || has_new_status("observedGeneration")
+        });
+        Watches { owned: Vec::new(), related: [containers].into_iter().chain(retention::watches()).collect() }
+    }
+
+    fn backend_events(&self) -> Option<BoxStream<'static, Trigger>> {
+        // An event names an image by its id or by one of its names, so every Image is checked. That is cheap.
+        Some(backend_events::triggers(&self.events, |event| match event {
+            BackendEvent::Image { .. } => vec![Trigger::All],
+            _ => Vec::new(),
+        }))
+    }
+
+    async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
+        let (mut resources, mut ids) = (Vec::new(), BTreeMap::new());
+        for image in self.store.list(&Query::of::<Image>()).items {
+            let reference = image.spec()["reference"].as_str().unwrap_or_default().to_owned();
+            // Many apps use the same image of a database.
+            if !ids.contains_key(&reference) {
+                let observed = self.images.inspect(&reference).await.map_err(unavailable)?;
+                ids.insert(reference.clone(), observed.map(|observed| observed.id).unwrap_or_default());
+            }
+            resources.push(ExternalResource {
+                uid: image.uid().to_owned(),
+                lineage: self.store.lineage().to_owned(),
+                fingerprint: ids[&reference].clone(),
+                name: reference,
+                store_version: 0,
+                keep_until: None,
+            });
+        }
+        Ok(resources)
+    }
+
+    async fn observe(&self, desired: &Desired<Image>) -> Result<ImageObservation, Unavailable> {
+        let image = self.images.inspect(&desired.object.spec.reference).await.map_err(unavailable)?;
+        // Only a removal depends on all other Images and Containers.
+        let status = desired.object.status.as_ref();
+        let may_remove = desired.deleting || status.is_some_and(|status| !status.superseded.is_empty());
+        let is_pulled = status.is_some_and(|status| status.pulled_at.is_some());
+        let name = canonical(&desired.object.spec.reference);
+        let has_same_name =
+            |other: &Object| other.spec()["reference"].as_str().is_some_and(|it| canonical(it) == name);
+        let images = self
+            .typed
+            .select::<Image>(&self.store, |other| may_remove || !is_pulled && has_same_name(other))?;
+        let containers = self.typed.select::<Container>(&self.store, |container| {
+            may_remove || container.spec()["image"]["ref"] == desired.name()
+        })?;
+        let mut superseded = refresh::find_superseded(&*self.images, desired, &containers).await?;
+        if !superseded.is_empty() {
+            let kept = retention::kept_digests(&self.store, &self.typed)?;
+            superseded.iter_mut().for_each(|image| image.is_used |= kept.contains(&image.digest));
+        }
+        Ok(ImageObservation { superseded, ..ImageObservation::new(image, desired, &images, &containers) })
+    }
+
+    fn diff(&self, desired: &Desired<Image>, observed: &ImageObservation) -> Comparison {
+        let is_owned = !desired.deleting || may_remove(desired, observed);
+        if observed.image.is_some() && is_owned { Comparison::Owned(Vec::new()) } else { Comparison::Absent }
+    }
+
+    fn plan(&self, desired: &Desired<Image>, observed: &ImageObservation) -> Plan<ImageStep> {
+        plan(desired, observed)
+    }
+
+    async fn act(
+        &self,
+        step: &ImageStep,
+        desired: &Desired<Image>,
+        cx: &StepContext,
+    ) -> Result<(), StepError> {
+        match step {
+            ImageStep::PullAgain { request, .. } => {
+                refresh::pull_again(&*self.images, desired, request, cx).await
+            }
+            ImageStep::AbandonPull { reference, request } => {
+                let error = format!("{reference}: the download made no progress");
+                refresh::record_result(desired, request, Some(error), cx).await
+            }
+            ImageStep::Pull { reference } => {
+                let pulled = pull(&*self.images, &desired.object, cx).await;
+                pulled
+                    .map_err(|error| StepError::new(Reason::ImagePullFailed, format!("{reference}: {error}")))
+            }
+            ImageStep::Remove { reference } => self.images.remove(reference).await.map_err(removal_error),
+        }
+    }
+
+    fn status(
+        &self,
+        desired: &Desired<Image>,
+        observed: Result<&ImageObservation, &Unavailable>,
+        outcome: &Outcome<ImageStep>,
+    ) -> StatusReport<Image> {
+        report(desired, observed, outcome)
+    }
+}
+
+fn plan(desired: &Desired<Image>, observed: &ImageObservation) -> Plan<ImageStep> {
+    let spec = &desired.object.spec;
+    let reference = spec.reference.clone();
+    let remove_superseded =
+        refresh::removable(desired, observed).map(|reference| ImageStep::Remove { reference });
+    if desired.deleting {
+        if let Some(step) = remove_superseded {
+            return Plan::steps(vec![step]);
+        }
+        if observed.image.is_none() || !may_remove(desired, observed) {
+            // The object is deleted and the image stays.
+            return Plan::nothing();
+        }
+        if !observed.outdated_containers.is_empty() {
+            // Docker would refuse the removal, which would be reported as use by an unmanaged container.
+            let wait =
+                Wait::new(Reason::Removing, "Waiting for the replacement of containers that use the image");
+            return Plan::wait(wait.on(observed.outdated_containers.clone()));
+        }
+        return Plan::steps(vec![ImageStep::Remove { reference }]);
+    }
+    if let Some(request) = refresh::open_request(&desired.object) {
+        return Plan::steps(vec![refresh::step(&desired.object, request)]);
+    }
+    match (&observed.image, spec.pull) {
+        (Some(_), _) => Plan::steps(remove_superseded.into_iter().collect()),
+        (None, Pull::IfAbsent) => Plan::steps(vec![ImageStep::Pull { reference }]),
+        // Only a person can load the image or change the policy.
+        (None, Pull::Never) => Plan::blocked(
+            Reason::ImageNotPresent,
+            format!("Image {reference} is not present, and its pull policy is Never"),
+        ),
+    }
+}
+
+fn report(
+    desired: &Desired<Image>,
+    observed: Result<&ImageObservation, &Unavailable>,
+    outcome: &Outcome<ImageStep>,
+) -> StatusReport<Image> {
+    let before = desired.object.status.clone().unwrap_or_default();
+    let mut common = outcome.common_status(desired.deleting, observed.map(|_| ()), Reason::InSync);
+    if matches!(
+        outcome,
+        Outcome::InProgress { step: ImageStep::Pull { .. } | ImageStep::PullAgain { .. }, .. }
+    ) {
+        common.reason = Some(Reason::Pulling);
+    }
+    let Ok(observed) = observed else {
+        return StatusReport { status: ImageStatus { common, ..before }, conditions: Vec::new() };
+    };
+    let image = observed.image.as_ref();
+    let status = ImageStatus {
+        digest: image.and_then(|image| image.digest.clone()),
+        image_id: image.map(|image| image.id.clone()),
+        size_bytes: image.map(|image| image.size_bytes),
+        present: image.is_some(),
+        volumes: image.map(|image| image.volumes.clone()).unwrap_or_default(),
+        // Kept after the image was lost, so that the apps that use it keep their address.
+        exposed_ports: match image {
+            Some(image) => image.exposed_ports.iter().copied().map(i32::from).collect(),
+            None => before.exposed_ports.clone(),
+        },
+        has_health_check: image.map_or(before.has_health_check, |image| image.has_health_check),
+        database: image.and_then(|image| find_database(&desired.object.spec.reference, image)),
+        used_by: Some(observed.container_count),
+        pulled_at: pulled_at(&before, observed, desired, outcome),
+        superseded: refresh::superseded(&before, observed, desired, outcome),
+        common,
+    };
+    let reason = status.common.reason.unwrap_or(Reason::InSync);
+    let pulled = Condition::new("Pulled", image.is_some(), reason, "");
+    StatusReport { status, conditions: vec![pulled] }
+}
+
+impl Step for ImageStep {
+    fn description(&self) -> String {
+        match self {
+            Self::Pull { reference } => format!("Pull image {reference}"),
+            Self::PullAgain { reference, .. } => format!("Pull image {reference} again"),
+            Self::AbandonPull { reference, .. } => format!("Stop pulling image {reference}"),
+            Self::Remove { reference } => format!("Remove image {reference}"),
+        }
+    }
+
+    fn event(&self) -> (&'static str, String) {
+        match self {
+            Self::Pull { reference } => ("Pulled", format!("Pulled image {reference}")),
+            // The pull may have failed, which the app reports.
+            Self::PullAgain { reference, .. } => {
+                ("Checked", format!("Checked for a newer version of image {reference}"))
+            }
+            Self::AbandonPull { reference, .. } => {
+                ("PullStopped", format!("Stopped pulling image {reference}"))
+            }
+            Self::Remove { reference } => ("Removed", format!("Removed image {reference}")),
+        }
+    }
+
+    fn is_slow(&self) -> bool {
+        matches!(self, Self::Pull { .. } | Self::PullAgain { .. })
+    }
+}
+
+/// Only an image that Hearth pulled is removed, and only with the last Image object that needs it.
+fn may_remove(desired: &Desired<Image>, observed: &ImageObservation) -> bool {
+    let is_pulled = desired.object.status.as_ref().is_some_and(|status| status.pulled_at.is_some());
+    is_pulled && !observed.is_shared && !observed.is_used
+}
+
+/// When Hearth pulled the image; `None` if somebody else did or uses it.
+fn pulled_at(
+    before: &ImageStatus,
+    observed: &ImageObservation,
+    desired: &Desired<Image>,
+    outcome: &Outcome<ImageStep>,
+) -> Option<Time> {
+    if is_used_elsewhere(outcome, &desired.object.spec.reference) {
+        return None;
+    }
+    let is_present = observed.image.is_some();
+    // An image that was absent and is now present was pulled for this object. The count of containers shows
+    // that Docker was really observed before.
+    let was_absent = before.used_by.is_some() && !before.present;
+    if is_present && was_absent {
+        return Some(Time(desired.now));
+    }
+    let pulled_for_other = observed.pulled_for_other.clone().filter(|_| is_present && !desired.deleting);
+    before.pulled_at.clone().or(pulled_for_other)
+}
+
+/// Whether Docker refused to remove an image because a container that Hearth does not manage uses it.
+fn is_used_elsewhere(outcome: &Outcome<ImageStep>, reference: &str) -> bool {
+    matches!(
+        outcome,
+        Outcome::Failed { step: ImageStep::Remove { reference: removed }, error, .. }
+            if error.reason == Reason::NotManaged && removed == reference
+    )
+}
+
+/// With the reason `NotManaged` the object is deleted and the image stays.
+fn removal_error(error: BackendError) -> StepError {
+    match error {
+        BackendError::Conflict(message) => {
+            StepError::new(Reason::NotManaged, format!("the image is still in use: {message}"))
+        }
+        error => step_error(error),
+    }
+}
+
+async fn pull(images: &dyn Images, image: &Image, cx: &StepContext) -> Result<(), BackendError> {
+    let credentials = find_credentials(&cx.store, &image.spec.pull_secrets, &image.spec.reference)?;
+    let report = |progress: PullProgress| (cx.progress)(pull_progress(progress));
+    images.pull(&image.spec.reference, credentials.as_ref(), &report).await
+}
+
+fn pull_progress(progress: PullProgress) -> Progress {
+    Progress {
+        step: "Pulling".into(),
+        index: 1,
+        total: 1,
+        unit: Some(Unit::Bytes),
+        done: Some(progress.done_bytes),
+        of: Some(progress.total_bytes),
+        started_at: None,
+        last_advance_at: None,
+    }
+}
+
+/// The Image that a Container refers to, and the Images that wait for its replacement before they are
+/// deleted. Compares stored JSON, because this runs for every change of a Container.
+fn images_of_container(container: &Object, store: &Store) -> Vec<Key> {
+    let referenced = container.spec()["image"]["ref"].as_str().map(|name| Key::of::<Image>("", name));
+    let image_id = &container.status()["imageId"];
+    let owner_uid = |object: &Object| object.metadata.labels.as_ref()?.get(OWNER_UID).cloned();
+    let owner = owner_uid(container);
+    let may_wait = |image: &&Arc<Object>| {
+        let is_current_image = image_id.is_string() && image.status()["imageId"] == *image_id;
+        image.is_terminating() && (is_current_image || owner.is_some() && owner_uid(image) == owner)
+    };
+    let images = store.list(&Query::of::<Image>()).items;
+    referenced.into_iter().chain(images.iter().filter(may_wait).map(|image| image.key())).collect()
+}
+
+#[cfg(test)]
+mod tests;

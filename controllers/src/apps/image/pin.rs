@@ -1,0 +1,53 @@
+//! The image that a container is pinned to.
+
+use hearth_backends::Images;
+use hearth_backends::images::ObservedImage;
+use hearth_engine::controller::Unavailable;
+use hearth_engine::{Key, Store};
+use hearth_kinds::Image;
+use hearth_kinds::container::ImagePin;
+
+use crate::support::errors::unavailable;
+
+/// The pinned image, `None` if it is not present, and the reference of its Image object.
+pub(crate) async fn find_image(
+    store: &Store,
+    images: &dyn Images,
+    pin: &ImagePin,
+) -> Result<(Option<ObservedImage>, String), Unavailable> {
+    let object = store.get(&Key::of::<Image>("", &pin.image));
+    let image = object.map(|object| object.typed::<Image>()).transpose().map_err(Unavailable)?;
+    let reference = image.map(|image| image.spec.reference).unwrap_or_default();
+    let image = match images.inspect(&pinned(&reference, &pin.digest)).await.map_err(unavailable)? {
+        Some(image) => Some(image),
+        // An image that was never pushed has no digest and is pinned by its id.
+        None => images.inspect(&pin.digest).await.map_err(unavailable)?,
+    };
+    Ok((image, reference))
+}
+
+/// `repository@digest`, the exact address of an image.
+pub(crate) fn pinned(reference: &str, digest: &str) -> String {
+    if reference.contains('@') {
+        return reference.to_owned();
+    }
+    // A colon after the last slash starts the tag; a colon before it starts the port of the registry.
+    let repository = match reference.rsplit_once(':') {
+        Some((repository, tag)) if !tag.contains('/') => repository,
+        _ => reference,
+    };
+    format!("{repository}@{digest}")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::pinned;
+
+    #[test]
+    fn pinned_reference_has_repository_and_digest() {
+        assert_eq!(pinned("postgres:17", "sha256:a"), "postgres@sha256:a");
+        assert_eq!(pinned("localhost:5000/a/b", "sha256:a"), "localhost:5000/a/b@sha256:a");
+        assert_eq!(pinned("localhost:5000/a/b:2", "sha256:a"), "localhost:5000/a/b@sha256:a");
+        assert_eq!(pinned("b@sha256:c", "sha256:c"), "b@sha256:c");
+    }
+}

@@ -1,0 +1,142 @@
+//! Which images of earlier revisions stay on the machine, so that a rollback needs no registry.
+//!
+//! The App controller keeps their Image objects, and the Image controller keeps those that their tag no longer names.
+//!
+//! The budget is for each app, so that the updates of one app never cost another its way back.
+
+use std::cmp::Reverse;
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use hearth_engine::controller::{Unavailable, Watch};
+use hearth_engine::{Key, Object, Query, Store};
+use hearth_kinds::revision::RevisionImage;
+use hearth_kinds::{App, Image, Revision, Snapshot};
+use hearth_meta::labels::OWNER_UID;
+
+use crate::support::typed::{ResourceExt, TypedObjects};
+
+/// For each app, beyond the images that it needs in any case. Shared layers count for every image that has them.
+const BUDGET_BYTES: i64 = 1 << 30;
+
+/// An App and the children that decide which images it keeps.
+pub(crate) struct History<'a> {
+    pub(crate) app: &'a App,
+    pub(crate) revisions: &'a [Arc<Revision>],
+    pub(crate) snapshots: &'a [Arc<Snapshot>],
+    pub(crate) images: &'a [Arc<Image>],
+}
+
+impl<'a> History<'a> {
+    /// The images of the required revisions, and of as many others as fit into the budget, newest first.
+    pub(crate) fn kept_images(&self) -> Vec<&'a RevisionImage> {
+        let mut revisions: Vec<&'a Revision> = self.revisions.iter().map(AsRef::as_ref).collect();
+        revisions.sort_by_key(|revision| (!self.is_required(revision), Reverse(revision.spec.number)));
+        let (mut kept, mut digests, mut bytes) = (Vec::new(), BTreeSet::new(), 0);
+        for revision in revisions {
+            let added = revision.spec.images.iter().filter(|image| digests.insert(image.digest.clone()));
+            let size: i64 = added.map(|image| self.size(image)).sum();
+            bytes += if self.is_required(revision) { 0 } else { size };
+            if bytes > BUDGET_BYTES {
+                break;
+            }
+            kept.extend(&revision.spec.images);
+        }
+        kept
+    }
+
+    /// Nothing is dropped during an update, and a snapshot is useless without the images that can read it.
+    fn is_required(&self, revision: &Revision) -> bool {
+        let Some(status) = &self.app.status else { return true };
+        let name = revision.name();
+        let is_part_of_update = status.update.as_ref().is_some_and(|update| {
+            !update.phase.is_finished()
+                || update.from_revision == name
+                || update.to_revision.as_deref() == Some(name)
+        });
+        is_part_of_update
+            || status.revision.as_ref().is_none_or(|current| current == name)
+            || self.snapshots.iter().any(|snapshot| snapshot.spec.revision == name)
+    }
+
+    /// An earlier version of a tag is assumed to be as large as the present one.
+    fn size(&self, kept: &RevisionImage) -> i64 {
+        let mut images = self.images.iter().filter(|image| image.spec.reference == kept.reference);
+        images.find_map(|image| image.status.as_ref()?.size_bytes).unwrap_or_default()
+    }
+}
+
+/// The digests that any app keeps, since several may use the same tag.
+pub(super) fn kept_digests(store: &Store, typed: &TypedObjects) -> Result<BTreeSet<String>, Unavailable> {
+    let mut digests = BTreeSet::new();
+    for app in typed.list::<App>(store, &Query::of::<App>())?.iter().filter(|app| !app.is_terminating()) {
+        let owned = |kind: &str| Query::of_kind(kind).with_label(OWNER_UID, app.uid());
+        let history = History {
+            app,
+            revisions: &typed.list(store, &owned("Revision"))?,
+            snapshots: &typed.list(store, &owned("Snapshot"))?,
+            images: &typed.list(store, &owned("Image"))?,
+        };
+        digests.extend(history.kept_images().iter().map(|image| image.digest.clone()));
+    }
+    Ok(digests)
+}
+
+/// The changes after which [`kept_digests`] may be fewer.
+pub(super) fn watches() -> [Watch; 3] {
+    let watch = |kind| Watch::new(kind, images_with_earlier_versions).if_changed(|_, _| false);
+    let app = watch("App").if_changed(|old, new| {
+        ["revision", "update"].iter().any(|field| old.status()[field] != new.status()[field])
+    });
+    [app, watch("Revision"), watch("Snapshot")]
+}
+
+fn images_with_earlier_versions(_changed: &Object, store: &Store) -> Vec<Key> {
+    let images = store.list(&Query::of::<Image>()).items;
+    images.iter().filter(|image| image.status()["superseded"].is_array()).map(|image| image.key()).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use hearth_kinds::{Snapshot, SnapshotSpec};
+    use serde_json::{Value, from_value, json};
+
+    use super::{BUDGET_BYTES, History};
+
+    fn object<K: serde::de::DeserializeOwned>(name: &str, spec: &Value, status: &Value) -> Arc<K> {
+        Arc::new(from_value(json!({ "metadata": { "name": name }, "spec": spec, "status": status })).unwrap())
+    }
+
+    #[test]
+    fn keeps_required_images_and_newest_within_budget() {
+        // Six revisions of one tag; the last update led from 5 to 6.
+        let revisions = [1, 2, 3, 4, 5, 6].map(|number| {
+            let images = [json!({ "service": "web", "reference": "web", "digest": number.to_string() })];
+            let spec = json!({ "app": "a", "number": number, "composeDigest": "", "images": images });
+            object(&number.to_string(), &spec, &json!({}))
+        });
+        for (size, phase, copied, expected) in [
+            (BUDGET_BYTES / 2, "Succeeded", "5", "6543"),
+            (BUDGET_BYTES * 2, "Succeeded", "5", "65"),
+            (BUDGET_BYTES * 2, "Succeeded", "1", "651"),
+            (BUDGET_BYTES * 2, "Restoring", "5", "654321"),
+        ] {
+            let update = json!({
+                "phase": phase, "trigger": "Manual", "fromRevision": "5", "startedAt": "2026-01-01T00:00:00Z",
+            });
+            let app = object("a", &json!({}), &json!({ "revision": "6", "update": update }));
+            let snapshot =
+                Snapshot::new("s", SnapshotSpec { revision: copied.into(), ..SnapshotSpec::default() });
+            let history = History {
+                app: Arc::as_ref(&app),
+                revisions: &revisions,
+                snapshots: &[Arc::new(snapshot)],
+                images: &[object("web", &json!({ "reference": "web" }), &json!({ "sizeBytes": size }))],
+            };
+            let kept: String = history.kept_images().iter().map(|image| image.digest.as_str()).collect();
+            assert_eq!(kept, expected);
+        }
+    }
+}

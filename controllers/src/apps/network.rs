@@ -1,0 +1,439 @@
+//! The Network controller creates one Docker network per Network object, with the subnet that the store assigned: a
+//! bridge, or an overlay once the swarm exists.
+//!
+//! - **Reads** the network as inspected and, before it creates one, all address ranges that are in use.
+//! - **Owns** the network. Containers connect themselves.
+//! - **Triggered by** changes of the Network, and by Docker's network events.
+//! - **Never** changes a network that Hearth did not create, or that belongs to another server, and never
+//!   changes the subnet of an existing network.
+//! - **When the subnet is in use** by another network or by the host, an app gets the next free one. A subnet
+//!   that a person declared stays, and the status shows who uses it.
+//! - **When the name is taken** by such a network, the status is `NeedsYou` with the reason `NotManaged`.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use futures::stream::BoxStream;
+use hearth_backends::networks::{NewNetwork, ObservedNetwork, RangeUser, UsedRange};
+use hearth_backends::sandbox::weakens_sandbox;
+use hearth_backends::{BackendEvent, Events, Networks};
+use hearth_engine::accept_change::{CANNOT_ACCEPT, accept_field};
+use hearth_engine::controller::{
+    Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step, StepContext,
+    StepError, Trigger, Unavailable, Wait, Watch, Watches, spec_hash,
+};
+use hearth_engine::{Key, Object, Query, Store, WriteOptions};
+use hearth_kinds::baseline::{Baseline, Deviation};
+use hearth_kinds::network::{Pool, Subnet};
+use hearth_kinds::{Network, NetworkStatus, SwarmMember};
+use hearth_meta::{FieldDiff, Reason, labels};
+use serde_json::Value;
+
+use crate::support::errors::{step_error, unavailable};
+use crate::support::naming::{Naming, Ownership, ownership, store_version};
+use crate::support::ready::ready_condition;
+use crate::support::{backend_events, baseline};
+
+pub struct NetworkController {
+    store: Store,
+    networks: Arc<dyn Networks>,
+    events: Arc<dyn Events>,
+    naming: Naming,
+    pool: Pool,
+}
+
+/// Observed state of a network.
+pub struct NetworkObservation {
+    network: Option<ObservedNetwork>,
+    /// `Current` if the network does not exist.
+    ownership: Ownership,
+    /// How Docker changed the request for this very network.
+    baseline: Option<Baseline>,
+    /// If the network does not exist and its subnet is in use.
+    subnet_change: Option<SubnetChange>,
+    /// If it is an overlay and there is no swarm.
+    missing_swarm: Option<Wait>,
+}
+
+/// The subnet to use instead of one that is in use.
+#[derive(Clone, Debug, PartialEq)]
+pub struct SubnetChange {
+    old: String,
+    new: String,
+    /// Who uses the old one.
+    user: String,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum NetworkStep {
+    Create {
+        network: String,
+    },
+    /// Writes another subnet into the spec.
+    ChangeSubnet(SubnetChange),
+    /// Disconnects a container, by its name in Docker.
+    Disconnect {
+        container: String,
+    },
+    Remove {
+        network: String,
+        id: String,
+    },
+}
+
+impl NetworkController {
+    pub fn new(
+        store: Store,
+        networks: Arc<dyn Networks>,
+        events: Arc<dyn Events>,
+        naming: Naming,
+        pool: Pool,
+    ) -> Self {
+        Self { store, networks, events, naming, pool }
+    }
+
+    fn backend_name(&self, desired: &Desired<Network>) -> String {
+        self.naming.backend_name(desired.namespace(), desired.name())
+    }
+
+    /// `None` if nobody else uses the subnet, if a person declared it, or if no other one is free.
+    async fn find_subnet_change(
+        &self,
+        desired: &Desired<Network>,
+    ) -> Result<Option<SubnetChange>, Unavailable> {
+        let network = &desired.object;
+        let belongs_to_app =
+            network.metadata.owner_references.as_ref().is_some_and(|owners| !owners.is_empty());
+        let Some(old) = network.spec.subnet.clone().filter(|_| belongs_to_app) else { return Ok(None) };
+        let mut used = self.networks.used_ranges().await.map_err(unavailable)?;
+        let own_name = RangeUser::Network(self.backend_name(desired));
+        used.retain(|used| used.user != own_name);
+        let mut assigned = self.store.list(&Query::of::<Network>()).items;
+        assigned.extend(self.store.on_all_nodes().list(&Query::of::<SwarmMember>()).items);
+        let assigned = assigned.iter().filter_map(|network| network.spec()["subnet"].as_str());
+        Ok(subnet_change(old, self.pool, &assigned.collect(), &used))
+    }
+
+    /// Records how Docker changed the request. The step has succeeded even if the network cannot be read.
+    async fn record_creation(&self, desired: &Desired<Network>, id: String) -> Result<(), StepError> {
+        let network = self.networks.inspect(&self.backend_name(desired)).await.ok().flatten();
+        let Some(network) = network.filter(|network| network.id == id) else { return Ok(()) };
+        let deviation = |difference: FieldDiff| {
+            let is_weaker = match difference.field.as_str() {
+                "sandbox" => difference.observed.as_deref().is_some_and(weakens_sandbox),
+                "spec.internal" => !network.internal,
+                field => field == "driver",
+            };
+            Deviation::new(difference, is_weaker)
+        };
+        let deviations: Vec<_> =
+            creation_differences(&desired.object, &network, None).into_iter().map(deviation).collect();
+        let reconcile_request = baseline::reconcile_request(desired);
+        let baseline = Baseline { id, deviations, reconcile_request, ..Baseline::default() };
+        baseline::save(&self.store, desired, Some(baseline).filter(|it| !it.deviations.is_empty())).await
+    }
+
+    async fn change_subnet(
+        &self,
+        desired: &Desired<Network>,
+        change: &SubnetChange,
+    ) -> Result<(), StepError> {
+        let SubnetChange { old, new, .. } = change.clone();
+        let edit = move |stored: &Object| {
+            let mut edited = stored.clone();
+            if let Some(spec) = edited.body.get_mut("spec").filter(|spec| spec["subnet"] == old.as_str()) {
+                spec["subnet"] = new.clone().into();
+            }
+            Ok(edited)
+        };
+        let key = Key::of::<Network>(desired.namespace(), desired.name());
+        let written = self.store.update(&key, &WriteOptions::controller("network"), edit).await;
+        written.map(drop).map_err(|error| StepError::new(Reason::StepFailed, error.to_string()))
+    }
+}
+
+#[async_trait]
+impl Controller for NetworkController {
+    type Kind = Network;
+    type Subject = Desired<Network>;
+    type Observed = NetworkObservation;
+    type Step = NetworkStep;
+
+    const NAME: &'static str = "network";
+    const RECORDS_STORE_VERSION: bool = true;
+
+    fn watches(&self) -> Watches {
+        Watches {
+            owned: Vec::new(),
+            related: vec![Watch::of::<SwarmMember>(crate::support::triggers::all_keys::<Network>)],
+        }
+    }
+
+    fn backend_events(&self) -> Option<BoxStream<'static, Trigger>> {
+        let naming = self.naming.clone();
+        Some(backend_events::triggers(&self.events, move |event| match event {
+            BackendEvent::Network { name, .. } => {
+                naming.key("Network", &name).map(Trigger::Key).into_iter().collect()
+            }
+            _ => Vec::new(),
+        }))
+    }
+
+    async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
+        let networks = self.networks.list().await.map_err(unavailable)?;
+        let resources = networks.into_iter().map(|network| ExternalResource {
+            uid: network.labels.get(labels::UID).cloned().unwrap_or_default(),
+            lineage: network.labels.get(labels::LINEAGE).cloned().unwrap_or_default(),
+            store_version: store_version(&network.labels),
+            fingerprint: network.id,
+            name: network.name,
+            keep_until: None,
+        });
+        Ok(resources.collect())
+    }
+
+    async fn observe(&self, desired: &Desired<Network>) -> Result<NetworkObservation, Unavailable> {
+        let network = self.networks.inspect(&self.backend_name(desired)).await.map_err(unavailable)?;
+        let ownership = network
+            .as_ref()
+            .map_or(Ownership::Current, |network| ownership(&network.labels, desired.uid(), &self.store));
+        let subnet_change = match network {
+            None if !desired.deleting => self.find_subnet_change(desired).await?,
+            _ => None,
+        };
+        let baseline = baseline::load(&self.store, desired)
+            .filter(|baseline| network.as_ref().is_some_and(|network| network.id == baseline.id));
+        let missing_swarm =
+            desired.object.spec.overlay.then(|| crate::machine::swarm::wait_for_swarm(&self.store)).flatten();
+        Ok(NetworkObservation { network, ownership, baseline, subnet_change, missing_swarm })
+    }
+
+    /// That it is absent after a move to another machine is no drift.
+    fn desired_hash(&self, desired: &Desired<Network>, _: &NetworkObservation) -> Option<String> {
+        let node = desired.object.metadata.labels.as_ref()?.get(hearth_meta::labels::NODE)?;
+        Some(spec_hash(&(&desired.object.spec, node)))
+    }
+
+    fn diff(&self, desired: &Desired<Network>, observed: &NetworkObservation) -> Comparison {
+        compare(desired, observed)
+    }
+
+    fn accept_change(&self, spec: &mut Value, difference: &FieldDiff) -> Result<(), String> {
+        match difference.field.as_str() {
+            "spec.internal" | "spec.subnet" => accept_field(spec, difference),
+            _ => Err(CANNOT_ACCEPT.into()),
+        }
+    }
+
+    fn plan(&self, desired: &Desired<Network>, observed: &NetworkObservation) -> Plan<NetworkStep> {
+        plan(desired, observed)
+    }
+
+    async fn act(
+        &self,
+        step: &NetworkStep,
+        desired: &Desired<Network>,
+        _cx: &StepContext,
+    ) -> Result<(), StepError> {
+        let name = self.backend_name(desired);
+        match step {
+            NetworkStep::Create { .. } => {
+                let spec = &desired.object.spec;
+                let applied_hash = spec_hash(&(&spec.subnet, spec.internal));
+                let new = NewNetwork {
+                    labels: self.naming.labels(desired, &self.store, &applied_hash),
+                    subnet: spec.subnet.clone().unwrap_or_default(),
+                    internal: spec.internal,
+                    overlay: spec.overlay,
+                    name,
+                };
+                let id = self.networks.create(&new).await.map_err(step_error)?;
+                return self.record_creation(desired, id).await;
+            }
+            NetworkStep::ChangeSubnet(change) => return self.change_subnet(desired, change).await,
+            NetworkStep::Disconnect { container } => self.networks.disconnect(&name, container).await,
+            NetworkStep::Remove { id, .. } => self.networks.remove(id).await,
+        }
+        .map_err(step_error)
+    }
+
+    fn status(
+        &self,
+        desired: &Desired<Network>,
+        observed: Result<&NetworkObservation, &Unavailable>,
+        outcome: &Outcome<NetworkStep>,
+    ) -> StatusReport<Network> {
+        report(desired, observed, outcome)
+    }
+
+    async fn remove_orphan(&self, orphan: &ExternalResource) -> Result<(), StepError> {
+        let network = self.networks.inspect(&orphan.name).await.map_err(step_error)?;
+        // Since the orphan was listed, a new network may have taken its name.
+        let is_orphan = |network: &ObservedNetwork| network.labels.get(labels::UID) == Some(&orphan.uid);
+        let Some(network) = network.filter(is_orphan) else { return Ok(()) };
+        for container in &network.attached {
+            self.networks.disconnect(&network.name, container).await.map_err(step_error)?;
+        }
+        self.networks.remove(&network.id).await.map_err(step_error)
+    }
+}
+
+impl Step for NetworkStep {
+    fn description(&self) -> String {
+        match self {
+            Self::Create { network } => format!("Create network {network}"),
+            Self::ChangeSubnet(SubnetChange { new, .. }) => format!("Change the subnet to {new}"),
+            Self::Disconnect { container } => format!("Disconnect container {container}"),
+            Self::Remove { network, .. } => format!("Remove network {network}"),
+        }
+    }
+
+    fn event(&self) -> (&'static str, String) {
+        match self {
+            Self::Create { network } => ("Created", format!("Created network {network}")),
+            Self::ChangeSubnet(SubnetChange { old, new, user }) => {
+                ("SubnetChanged", format!("Changed the subnet to {new}, because {user} uses {old}"))
+            }
+            Self::Disconnect { container } => ("Disconnected", format!("Disconnected container {container}")),
+            Self::Remove { network, .. } => ("Removed", format!("Removed network {network}")),
+        }
+    }
+}
+
+fn compare(desired: &Desired<Network>, observed: &NetworkObservation) -> Comparison {
+    let Some(network) = &observed.network else { return Comparison::Absent };
+    match observed.ownership {
+        Ownership::Foreign => {
+            let name = &network.name;
+            Comparison::Foreign(format!(
+                "Network {name} exists and is not managed by Hearth; `docker network rm {name}` removes it"
+            ))
+        }
+        Ownership::OtherServer => {
+            Comparison::Foreign(format!("Network {} belongs to another Hearth server", network.name))
+        }
+        Ownership::Previous if desired.deleting => Comparison::Absent,
+        Ownership::Previous => Comparison::Owned(vec![FieldDiff::new(
+            "metadata.uid",
+            Some("this object".into()),
+            Some("an earlier object".into()),
+        )]),
+        Ownership::Current => {
+            Comparison::Owned(creation_differences(&desired.object, network, observed.baseline.as_ref()))
+        }
+    }
+}
+
+fn plan(desired: &Desired<Network>, observed: &NetworkObservation) -> Plan<NetworkStep> {
+    let name = desired.name().to_owned();
+    let create = || Plan::steps(vec![NetworkStep::Create { network: name.clone() }]);
+    let Some(network) = &observed.network else {
+        return match &observed.subnet_change {
+            _ if desired.deleting => Plan::nothing(),
+            Some(change) => Plan::steps(vec![NetworkStep::ChangeSubnet(change.clone())]),
+            None => observed.missing_swarm.clone().map_or_else(create, Plan::wait),
+        };
+    };
+    let differences = creation_differences(&desired.object, network, observed.baseline.as_ref());
+    let is_outdated = match observed.ownership {
+        Ownership::Current if desired.deleting => true,
+        Ownership::Current => match baseline::refusal(desired, observed.baseline.as_ref(), &differences) {
+            Some(refusal) => return refusal,
+            None => !differences.is_empty(),
+        },
+        Ownership::Previous => !desired.deleting,
+        // The engine reports the name conflict instead of carrying this out.
+        Ownership::Foreign | Ownership::OtherServer => {
+            return if desired.deleting { Plan::nothing() } else { create() };
+        }
+    };
+    if is_outdated {
+        // Docker removes only networks without connected containers.
+        let attached = network.attached.iter().cloned();
+        let disconnects = attached.map(|container| NetworkStep::Disconnect { container });
+        let remove = NetworkStep::Remove { network: name.clone(), id: network.id.clone() };
+        return Plan::steps(disconnects.chain([remove]).collect());
+    }
+    // If the object is being deleted, the network belongs to an earlier one and is removed as its orphan.
+    Plan::nothing()
+}
+
+fn report(
+    desired: &Desired<Network>,
+    observed: Result<&NetworkObservation, &Unavailable>,
+    outcome: &Outcome<NetworkStep>,
+) -> StatusReport<Network> {
+    let before = desired.object.status.clone().unwrap_or_default();
+    let common = outcome.common_status(desired.deleting, observed.map(|_| ()), Reason::InSync);
+    let status = match observed {
+        Ok(observed) => {
+            // Containers connect to the network with this id, so it must not be the id of another network, or of
+            // one that is too open.
+            let network = observed.network.as_ref().filter(|network| {
+                observed.ownership == Ownership::Current
+                    && !is_too_open(desired, network, observed.baseline.as_ref())
+            });
+            NetworkStatus {
+                baseline: before.baseline,
+                network_id: network.map(|network| network.id.clone()),
+                attached: network.map(|network| network.attached.clone()).unwrap_or_default(),
+                common,
+            }
+        }
+        Err(_) => NetworkStatus { common, ..before },
+    };
+    let is_ready = observed.map(|_| matches!(outcome, Outcome::InSync));
+    let conditions = vec![ready_condition(is_ready, &status.common)];
+    StatusReport { status, conditions }
+}
+
+fn is_too_open(desired: &Desired<Network>, network: &ObservedNetwork, baseline: Option<&Baseline>) -> bool {
+    let differences = creation_differences(&desired.object, network, baseline);
+    // Accepted deviations are no differences.
+    let mut deviations = baseline.iter().flat_map(|baseline| &baseline.deviations);
+    deviations.any(|deviation| differences.iter().any(|difference| deviation.matches(difference)))
+}
+
+/// The first subnet of the pool that neither a Network object nor anybody else has.
+fn subnet_change(
+    old: String,
+    pool: Pool,
+    assigned: &BTreeSet<&str>,
+    used: &[UsedRange],
+) -> Option<SubnetChange> {
+    // Such as a VPN for 10.0.0.0/8. No subnet is better than another, and narrower routes take precedence.
+    let whole_pool: Subnet = pool.to_string().parse().ok()?;
+    let used: Vec<&UsedRange> = used.iter().filter(|used| !used.range.includes(whole_pool)).collect();
+    let user_of = |subnet: &str| {
+        let subnet: Subnet = subnet.parse().ok()?;
+        used.iter().find(|used| used.range.overlaps(subnet))
+    };
+    let user = user_of(&old)?.user.to_string();
+    let new =
+        pool.subnets().find(|subnet| !assigned.contains(subnet.as_str()) && user_of(subnet).is_none())?;
+    Some(SubnetChange { old, new, user })
+}
+
+/// Differences that can only be corrected by creating the network again.
+fn creation_differences(
+    desired: &Network,
+    observed: &ObservedNetwork,
+    baseline: Option<&Baseline>,
+) -> Vec<FieldDiff> {
+    let mut differences = Vec::new();
+    FieldDiff::compare(&mut differences, "spec.internal", &desired.spec.internal, &observed.internal);
+    if let Some(subnet) = &desired.spec.subnet {
+        FieldDiff::compare(&mut differences, "spec.subnet", subnet, &observed.subnet);
+    }
+    let driver = if desired.spec.overlay { "overlay" } else { "bridge" };
+    FieldDiff::compare(&mut differences, "driver", &driver.to_owned(), &observed.driver);
+    for setting in &observed.unmanaged_settings {
+        differences.push(FieldDiff::new("sandbox", None, Some(setting.clone())));
+    }
+    differences.retain(|difference| !baseline::is_accepted(baseline, difference));
+    differences
+}
+
+#[cfg(test)]
+mod tests;

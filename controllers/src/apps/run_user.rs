@@ -1,0 +1,36 @@
+//! What the user of a container's first process can do with a data directory.
+
+use hearth_backends::images::RunUser;
+use hearth_backends::volumes::ObservedDataDir;
+use hearth_kinds::{Container, ContainerSpec};
+
+use crate::support::typed::ResourceExt;
+
+/// Whether the owner of a directory does not matter. Root needs a capability to ignore, change or become the owner.
+pub(crate) fn can_take_over_data(spec: &ContainerSpec, user: RunUser) -> bool {
+    let is_enough = |name: &String| matches!(name.as_str(), "DAC_OVERRIDE" | "CHOWN" | "SETUID");
+    user.uid == 0 && spec.capabilities.iter().any(is_enough)
+}
+
+pub(crate) fn can_write(spec: &ContainerSpec, user: RunUser, directory: &ObservedDataDir) -> bool {
+    let is_member =
+        user.gid == directory.gid || spec.runtime_options.groups.contains(&directory.gid.to_string());
+    let write_and_enter = match (user.uid == directory.uid, is_member) {
+        (true, _) => 0o300,
+        (false, true) => 0o030,
+        (false, false) => 0o003,
+    };
+    can_take_over_data(spec, user) || directory.mode & write_and_enter == write_and_enter
+}
+
+pub(crate) fn describe_unknown_user(container: &Container, problem: &str) -> String {
+    let name = container.name();
+    match &container.spec.user {
+        Some(user) => format!(
+            "user {user:?} of {name}: {problem}; set `user` to a name that the image has, or to numbers such as \"1000:1000\""
+        ),
+        None => format!(
+            "{name}: {problem}, although the image declares it; set `user`, for example to \"1000:1000\""
+        ),
+    }
+}

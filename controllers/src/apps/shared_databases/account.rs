@@ -1,0 +1,66 @@
+//! What a Database needs of its server.
+
+use hearth_engine::controller::{Wait, spec_hash};
+use hearth_engine::{Key, Store};
+use hearth_kinds::container::NetworkLink;
+use hearth_kinds::network::Subnet;
+use hearth_kinds::{DataPolicy, Database, Network, Power};
+use hearth_meta::Reason;
+
+use crate::apps::container::secret_value;
+use crate::support::typed::ResourceExt;
+
+const MAX_PASSWORD_LENGTH: usize = 256;
+
+pub(super) struct Account {
+    pub(super) name: String,
+    pub(super) need: Need,
+    /// Changes with everything that the server's job has to apply.
+    pub(super) hash: String,
+}
+
+pub(super) enum Need {
+    Access { password: String, subnet: Subnet, link: NetworkLink },
+    Deletion,
+}
+
+/// `None` if its data is only kept.
+///
+/// # Errors
+/// What is missing. The account is then closed, and the others are not held up.
+pub(super) fn read(store: &Store, database: &Database) -> Result<Option<Account>, Wait> {
+    let (spec, namespace) = (&database.spec, database.metadata.namespace.as_deref().unwrap_or_default());
+    let name = spec.account.clone();
+    if database.is_terminating() {
+        let deletion = Account { name, need: Need::Deletion, hash: spec_hash(&database.uid()) };
+        return Ok((spec.data_policy == DataPolicy::Delete).then_some(deletion));
+    }
+    if spec.state == Power::Stopped {
+        return Ok(None);
+    }
+    let password = secret_value(store, namespace, &spec.password).and_then(|password| {
+        let is_plain = password.chars().all(|c| c.is_ascii_graphic() || c == ' ');
+        let is_valid = is_plain && (1..=MAX_PASSWORD_LENGTH).contains(&password.len());
+        is_valid.then_some(password).ok_or_else(|| {
+            let (secret, key) = (&spec.password.name, &spec.password.key);
+            format!("Secret {secret} key {key} must be 1 to {MAX_PASSWORD_LENGTH} printable ASCII characters")
+        })
+    });
+    let password = password.map_err(|message| Wait::new(Reason::SecretNotFound, message))?;
+    let key = Key::of::<Network>(namespace, &spec.network);
+    let network = store.get(&key).filter(|it| !it.is_terminating() && it.status()["networkId"].is_string());
+    // The parts of an app arrive on another machine one after the other.
+    let network = network.filter(|it| it.node() == hearth_meta::node::node_of(&database.metadata));
+    let subnet: Option<Subnet> = network.and_then(|it| it.spec()["subnet"].as_str()?.parse().ok());
+    let subnet = subnet.ok_or_else(|| {
+        Wait::new(Reason::DependencyNotReady, format!("Waiting for network {}", spec.network))
+            .on(vec![key.reference()])
+    })?;
+    let link = NetworkLink {
+        name: format!("{namespace}/{}", spec.network),
+        aliases: vec![spec.host.clone()],
+        address: None,
+    };
+    let hash = spec_hash(&(database.uid(), store.keyed_hash(password.as_bytes()), subnet.to_string(), &link));
+    Ok(Some(Account { name, need: Need::Access { password, subnet, link }, hash }))
+}

@@ -1,0 +1,178 @@
+//! The Database controller creates the server for its first user, and reports whether the account is set up.
+//!
+//! - **Reads** its password, its Network and the status of its DatabaseServer; for Valkey, its Container.
+//! - **Owns** nothing on the machine. A deletion with `dataPolicy: Delete` waits until the server has dropped the data.
+//! - **Triggered by** changes of all of those.
+
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use hearth_engine::controller::{
+    Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step, StepContext,
+    StepError, Unavailable, Wait, Watch, Watches,
+};
+use hearth_engine::{Key, Object, Query, Store, WriteOptions};
+use hearth_kinds::core::Secret;
+use hearth_kinds::{Container, Database, DatabaseServer, DatabaseServerSpec, DatabaseStatus, Network, Power};
+use hearth_meta::node::{MAIN, node_of};
+use hearth_meta::{Reason, Summary};
+
+use super::account;
+use crate::support::ready::ready_condition;
+use crate::support::triggers::all_keys;
+use crate::support::typed::ResourceExt;
+
+pub(super) struct DatabaseController {
+    pub(super) store: Store,
+}
+
+pub(super) enum DatabaseState {
+    AsDeclared,
+    NoServer,
+    Waiting(Wait),
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub(super) struct CreateServer(String);
+
+/// The Databases that name an object as their password, their network or their instance.
+pub(super) fn find_users(object: &Object, store: &Store) -> Vec<Arc<Object>> {
+    let field = match object.kind.as_str() {
+        "Secret" => "/password/name",
+        "Network" => "/network",
+        _ => "/container",
+    };
+    let mut databases = store.list(&Query::of::<Database>().in_namespace(&object.key().namespace)).items;
+    databases.retain(|database| database.spec().pointer(field).is_some_and(|name| name == object.name()));
+    databases
+}
+
+impl DatabaseController {
+    fn observe_instance(
+        &self,
+        desired: &Desired<Database>,
+        name: &str,
+    ) -> Result<DatabaseState, Unavailable> {
+        let key = Key::of::<Container>(desired.namespace(), name);
+        let container =
+            self.store.get(&key).map(|it| it.typed::<Container>()).transpose().map_err(Unavailable)?;
+        if desired.deleting || container.is_some_and(|it| it.summary() == Some(Summary::Ready)) {
+            return Ok(DatabaseState::AsDeclared);
+        }
+        let wait = Wait::new(Reason::DependencyNotReady, format!("Waiting for {name} to become healthy"));
+        Ok(DatabaseState::Waiting(wait.on(vec![key.reference()])))
+    }
+}
+
+#[async_trait]
+impl Controller for DatabaseController {
+    type Kind = Database;
+    type Subject = Desired<Database>;
+    type Observed = DatabaseState;
+    type Step = CreateServer;
+
+    const NAME: &'static str = "database";
+
+    fn watches(&self) -> Watches {
+        let users =
+            |object: &Object, store: &Store| find_users(object, store).iter().map(|it| it.key()).collect();
+        let related = vec![
+            Watch::of::<DatabaseServer>(all_keys::<Database>),
+            Watch::of::<Secret>(users),
+            Watch::of::<Network>(users),
+            Watch::of::<Container>(users),
+        ];
+        Watches { owned: Vec::new(), related }
+    }
+
+    async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
+        // A database without an object is kept data, and never an orphan.
+        Ok(Vec::new())
+    }
+
+    async fn observe(&self, desired: &Desired<Database>) -> Result<DatabaseState, Unavailable> {
+        let spec = &desired.object.spec;
+        let Some(name) = desired.object.server() else {
+            return self.observe_instance(desired, spec.container.as_deref().unwrap_or_default());
+        };
+        let account = match account::read(&self.store, &desired.object) {
+            Ok(Some(account)) => account,
+            Ok(None) => return Ok(DatabaseState::AsDeclared),
+            Err(wait) => return Ok(DatabaseState::Waiting(wait)),
+        };
+        let key = Key::of::<DatabaseServer>("", &name);
+        let Some(server) = self.store.get(&key) else { return Ok(DatabaseState::NoServer) };
+        if server.status()["running"] == true && server.status()["accounts"][&account.name] == account.hash {
+            return Ok(DatabaseState::AsDeclared);
+        }
+        let cause = server.status()["message"].as_str().map(|it| format!(": {it}")).unwrap_or_default();
+        let wait =
+            Wait::new(Reason::DependencyNotReady, format!("Waiting for the database server {name}{cause}"));
+        Ok(DatabaseState::Waiting(wait.on(vec![key.reference()])))
+    }
+
+    fn is_diff_complete(&self, _: &Desired<Database>, observed: &DatabaseState) -> bool {
+        matches!(observed, DatabaseState::AsDeclared)
+    }
+
+    fn diff(&self, desired: &Desired<Database>, observed: &DatabaseState) -> Comparison {
+        match (observed, desired.deleting) {
+            (DatabaseState::AsDeclared, true) | (DatabaseState::NoServer, false) => Comparison::Absent,
+            _ => Comparison::Owned(Vec::new()),
+        }
+    }
+
+    fn plan(&self, desired: &Desired<Database>, observed: &DatabaseState) -> Plan<CreateServer> {
+        match observed {
+            DatabaseState::AsDeclared => Plan::nothing(),
+            DatabaseState::NoServer => {
+                Plan::steps(desired.object.server().map(CreateServer).into_iter().collect())
+            }
+            DatabaseState::Waiting(wait) => Plan::wait(wait.clone()),
+        }
+    }
+
+    async fn act(
+        &self,
+        step: &CreateServer,
+        desired: &Desired<Database>,
+        _: &StepContext,
+    ) -> Result<(), StepError> {
+        let (engine, version) = (desired.object.spec.engine, desired.object.spec.version);
+        let node = Some(node_of(&desired.object.metadata)).filter(|node| *node != MAIN).map(str::to_owned);
+        let server =
+            DatabaseServer::new(&step.0, DatabaseServerSpec { engine, version, node, ..Default::default() });
+        let server = Object::from_typed(&server);
+        let key = server.key();
+        match self.store.create(server, &WriteOptions::controller(Self::NAME)).await {
+            // Another Database may have been faster.
+            Err(error) if self.store.get(&key).is_none() => {
+                Err(StepError::new(Reason::StepFailed, error.to_string()))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn status(
+        &self,
+        desired: &Desired<Database>,
+        observed: Result<&DatabaseState, &Unavailable>,
+        outcome: &Outcome<CreateServer>,
+    ) -> StatusReport<Database> {
+        let spec = &desired.object.spec;
+        let ready = if spec.state == Power::Stopped { Reason::Stopped } else { Reason::InSync };
+        let common = outcome.common_status(desired.deleting, observed.map(|_| ()), ready);
+        let conditions = vec![ready_condition(observed.map(|_| matches!(outcome, Outcome::InSync)), &common)];
+        StatusReport { status: DatabaseStatus { common, server: desired.object.server() }, conditions }
+    }
+}
+
+impl Step for CreateServer {
+    fn description(&self) -> String {
+        format!("Create the database server {}", self.0)
+    }
+
+    fn event(&self) -> (&'static str, String) {
+        ("Created", format!("Created the database server {}", self.0))
+    }
+}

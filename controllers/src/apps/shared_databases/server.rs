@@ -1,0 +1,276 @@
+//! The DatabaseServer controller runs one server while any Database uses it, and keeps the accounts of all of them.
+//!
+//! - **Reads** the Databases of its engine, version and machine, with their passwords and networks.
+//! - **Owns** an Image, a Network, a Secret and two Containers in the namespace `system`: the server, and the job that
+//!   sets up the accounts. It creates a Volume once, and never deletes it.
+//! - **Triggered by** changes of all of those.
+//! - **When the server or the job fails** the status has their message. Accounts that work keep working, and a database
+//!   that cannot be dropped keeps no other from being opened.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use hearth_engine::controller::{
+    Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step, StepContext,
+    StepError, Unavailable, Wait, Watch, Watches,
+};
+use hearth_engine::store::{Deletion, Preconditions};
+use hearth_engine::{Key, Object, Query, Store, WriteError, WriteOptions};
+use hearth_kinds::core::Secret;
+use hearth_kinds::{
+    Container, Database, DatabaseServer, DatabaseServerStatus, Image, Network, SYSTEM, Volume,
+};
+use hearth_meta::Reason;
+
+use super::account::{self, Account, Need};
+use super::database::find_users;
+use super::render::Rendering;
+use crate::apps::app::{matches_declared, with_declared_fields};
+use crate::support::ready::ready_condition;
+use crate::support::triggers::all_keys;
+use crate::support::typed::ResourceExt;
+
+/// The exit code of a job that has failed although every account exists.
+const ONLY_OPENED: i64 = 20;
+
+pub(super) struct DatabaseServerController {
+    pub(super) store: Store,
+}
+
+pub(super) struct ServerObservation {
+    accounts: Vec<Account>,
+    /// Its dependents and its Volume.
+    objects: Vec<Arc<Object>>,
+    /// The image on this machine, so that a pull for any app also updates the server.
+    digest: Option<String>,
+}
+
+#[derive(Clone, PartialEq)]
+pub(super) enum ServerStep {
+    Apply(Box<Object>),
+    Delete(Key),
+}
+
+impl ServerObservation {
+    fn find(&self, key: &Key) -> Option<&Object> {
+        self.objects.iter().map(AsRef::as_ref).find(|object| object.key() == *key)
+    }
+
+    fn is_applied(&self, declared: &Object) -> bool {
+        self.find(&declared.key()).is_some_and(|stored| {
+            matches_declared(declared, stored) && declared.body.get("data") == stored.body.get("data")
+        })
+    }
+
+    /// Whether the job for the present accounts has opened them all, although it has failed.
+    fn has_only_opened(&self, desired: &Desired<DatabaseServer>) -> bool {
+        let rendering = Rendering { server: desired, accounts: &self.accounts };
+        let Some((digest, volume)) = self.digest.as_ref().zip(self.find(&rendering.volume().key())) else {
+            return false;
+        };
+        let declared = rendering.job(digest, volume.uid());
+        let job = self.find(&declared.key()).and_then(|job| job.typed::<Container>().ok());
+        self.is_applied(&declared)
+            && job.is_some_and(|job| job.current_status().is_some_and(|it| it.exit_code == Some(ONLY_OPENED)))
+    }
+
+    /// `None` if the object is Ready for its present spec.
+    fn wait_for(&self, key: &Key) -> Option<Wait> {
+        let current = |it: &&Object| it.status()["observedGeneration"].as_i64() == it.metadata.generation;
+        let status = self.find(key).filter(|it| !it.is_terminating()).filter(current).map(Object::status);
+        if status.is_some_and(|status| status["summary"] == "Ready") {
+            return None;
+        }
+        let message = status.and_then(|status| status["message"].as_str());
+        let message = message.map_or_else(|| format!("Waiting for {}", key.name), str::to_owned);
+        Some(Wait::new(Reason::DependencyNotReady, message).on(vec![key.reference()]))
+    }
+}
+
+fn plan(desired: &Desired<DatabaseServer>, observed: &ServerObservation) -> Plan<ServerStep> {
+    let rendering = Rendering { server: desired, accounts: &observed.accounts };
+    let apply = |declared: Object| Plan::steps(vec![ServerStep::Apply(Box::new(declared))]);
+    let (server, job) = (container_key(desired.name()), container_key(&rendering.job_name()));
+    if let Some(terminating) = observed.objects.iter().find(|object| object.is_terminating()) {
+        // It is created again afterwards.
+        let wait = Wait::new(Reason::Removing, format!("Waiting for the deletion of {}", terminating.key()));
+        return Plan::wait(wait.on(vec![terminating.key().reference()]));
+    }
+    if let Some(missing) = rendering.prerequisites().into_iter().find(|it| !observed.is_applied(it)) {
+        return apply(missing);
+    }
+    let Some(digest) = &observed.digest else {
+        let wait = Wait::new(Reason::Pulling, "Pulling the image");
+        return Plan::wait(observed.wait_for(&Key::of::<Image>("", rendering.image_name())).unwrap_or(wait));
+    };
+    // The Container first, because its image decides how the data directory is created.
+    if let Some(changed) =
+        [rendering.container(digest), rendering.secret()].into_iter().find(|it| !observed.is_applied(it))
+    {
+        return apply(changed);
+    }
+    let Some(volume) = observed.find(&rendering.volume().key()) else { return apply(rendering.volume()) };
+    let declared_job = rendering.job(digest, volume.uid());
+    match observed.accounts.is_empty() {
+        true if observed.find(&job).is_some() => Plan::steps(vec![ServerStep::Delete(job)]),
+        true => observed.wait_for(&server).map_or_else(Plan::nothing, Plan::wait),
+        false if !observed.is_applied(&declared_job) => apply(declared_job),
+        false => observed
+            .wait_for(&server)
+            .or_else(|| observed.wait_for(&job))
+            .map_or_else(Plan::nothing, Plan::wait),
+    }
+}
+
+fn container_key(name: &str) -> Key {
+    Key::of::<Container>(SYSTEM, name)
+}
+
+#[async_trait]
+impl Controller for DatabaseServerController {
+    type Kind = DatabaseServer;
+    type Subject = Desired<DatabaseServer>;
+    type Observed = ServerObservation;
+    type Step = ServerStep;
+
+    const NAME: &'static str = "databaseserver";
+
+    fn watches(&self) -> Watches {
+        let if_used = |object: &Object, store: &Store| match find_users(object, store).is_empty() {
+            true => Vec::new(),
+            false => all_keys::<DatabaseServer>(object, store),
+        };
+        let of_volume = |volume: &Object, store: &Store| {
+            let key = Key::of::<DatabaseServer>("", volume.name());
+            Vec::from_iter(store.get(&key).map(|_| key))
+        };
+        let related = vec![
+            Watch::of::<Database>(all_keys::<DatabaseServer>),
+            Watch::of::<Secret>(if_used),
+            Watch::of::<Network>(if_used),
+            Watch::of::<Volume>(of_volume),
+        ];
+        Watches { owned: vec!["Image", "Network", "Container", "Secret"], related }
+    }
+
+    async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
+        // The controllers of its dependents list what exists in Docker.
+        Ok(Vec::new())
+    }
+
+    async fn observe(&self, desired: &Desired<DatabaseServer>) -> Result<ServerObservation, Unavailable> {
+        let mut accounts = BTreeMap::new();
+        for object in self.store.list(&Query::of::<Database>()).items {
+            let database: Database = object.typed().map_err(Unavailable)?;
+            if database.server().as_deref() == Some(desired.name())
+                && let Ok(Some(account)) = account::read(&self.store, &database)
+            {
+                // Of two Databases that name one account, the one that uses it wins over its deletion.
+                if !object.is_terminating() || !accounts.contains_key(&account.name) {
+                    accounts.insert(account.name.clone(), account);
+                }
+            }
+        }
+        let mut objects = self.store.dependents(desired.uid());
+        objects.extend(self.store.get(&Key::of::<Volume>(SYSTEM, desired.name())));
+        let image = objects.iter().find(|object| object.is::<Image>()).map(|image| image.typed::<Image>());
+        let status = image.transpose().map_err(Unavailable)?.and_then(|image| image.status);
+        let digest = status.and_then(|status| status.pinned_id().map(str::to_owned));
+        Ok(ServerObservation { accounts: accounts.into_values().collect(), objects, digest })
+    }
+
+    /// Its dependents follow the Databases, so their changes are no drift.
+    fn diff(&self, desired: &Desired<DatabaseServer>, _: &ServerObservation) -> Comparison {
+        if desired.deleting { Comparison::Absent } else { Comparison::Owned(Vec::new()) }
+    }
+
+    fn plan(&self, desired: &Desired<DatabaseServer>, observed: &ServerObservation) -> Plan<ServerStep> {
+        if desired.deleting { Plan::nothing() } else { plan(desired, observed) }
+    }
+
+    async fn act(
+        &self,
+        step: &ServerStep,
+        _: &Desired<DatabaseServer>,
+        _: &StepContext,
+    ) -> Result<(), StepError> {
+        let (store, options) = (&self.store, WriteOptions::controller(Self::NAME));
+        let written = match step.clone() {
+            ServerStep::Apply(declared) if store.get(&declared.key()).is_none() => {
+                store.create(*declared, &options).await.map(drop)
+            }
+            ServerStep::Apply(declared) => {
+                let key = declared.key();
+                let change = move |stored: &Object| {
+                    let mut new = with_declared_fields(stored, &declared);
+                    new.body.remove("data");
+                    new.body.extend(declared.body.get("data").map(|data| ("data".to_owned(), data.clone())));
+                    Ok(new)
+                };
+                store.update(&key, &options, change).await.map(drop)
+            }
+            ServerStep::Delete(key) => store
+                .delete(Deletion { key, preconditions: Preconditions::default() }, &options)
+                .await
+                .map(drop),
+        };
+        match written {
+            Ok(()) | Err(WriteError::NotFound(_)) => Ok(()),
+            Err(error) => Err(StepError::new(Reason::StepFailed, error.to_string())),
+        }
+    }
+
+    fn status(
+        &self,
+        desired: &Desired<DatabaseServer>,
+        observed: Result<&ServerObservation, &Unavailable>,
+        outcome: &Outcome<ServerStep>,
+    ) -> StatusReport<DatabaseServer> {
+        let mut status = desired.object.status.clone().unwrap_or_default();
+        let (mut ready, is_in_sync) = (Reason::InSync, matches!(outcome, Outcome::InSync));
+        if let Ok(observed) = observed {
+            let container = observed.find(&container_key(desired.name())).map(Object::status);
+            status.running =
+                container.is_some_and(|it| it["state"] == "running" && it["health"] == "healthy");
+            // While the job sets up one account, the others stay as they are.
+            let is_opened = !is_in_sync && observed.has_only_opened(desired);
+            let is_set_up = |it: &&Account| {
+                is_in_sync
+                    || is_opened && matches!(it.need, Need::Access { .. })
+                    || status.accounts.get(&it.name) == Some(&it.hash)
+            };
+            let accounts = observed.accounts.iter().filter(is_set_up);
+            status.accounts = accounts.map(|it| (it.name.clone(), it.hash.clone())).collect();
+            if observed.accounts.is_empty() {
+                ready = Reason::Stopped;
+            }
+        }
+        let common = outcome.common_status(desired.deleting, observed.map(|_| ()), ready);
+        let conditions = vec![ready_condition(observed.map(|_| is_in_sync), &common)];
+        StatusReport { status: DatabaseServerStatus { common, ..status }, conditions }
+    }
+}
+
+/// Without the object, which may hold passwords.
+impl std::fmt::Debug for ServerStep {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        f.write_str(&self.description())
+    }
+}
+
+impl Step for ServerStep {
+    fn description(&self) -> String {
+        match self {
+            Self::Apply(object) => format!("Apply {} {}", object.kind, object.name()),
+            Self::Delete(key) => format!("Delete {} {}", key.kind, key.name),
+        }
+    }
+
+    fn event(&self) -> (&'static str, String) {
+        match self {
+            Self::Apply(object) => ("Applied", format!("Applied {} {}", object.kind, object.name())),
+            Self::Delete(key) => ("Deleted", format!("Deleted {} {}", key.kind, key.name)),
+        }
+    }
+}

@@ -1,0 +1,244 @@
+//! The Snapshot controller copies the data of an app, restores such a copy, and deletes it after seven days.
+//!
+//! - **Reads** the copy on the disk, the update in the App's status, and the other Snapshots of the namespace.
+//! - **Owns** the copy. The App controller creates the Snapshots, and keeps the app stopped until they are taken.
+//! - **Triggered by** changes of Snapshots and of the App's update, and by the periodic listing once it has expired.
+//! - **Never** takes or restores a Snapshot twice, since the data is newer by then, and never deletes one that a
+//!   running update or restore needs. A copy that has lost its object is kept until it expires.
+//! - **When a copy fails** `status.failure` says why, and the app can run again. A restore is retried until it
+//!   succeeds, unless its source is absent or damaged, or a rollback on request fails before it has changed any data.
+
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use hearth_backends::Snapshots;
+use hearth_backends::snapshots::{
+    CopyProgress, Creation, NewSnapshot, ObservedSnapshot, RestoreSource, SnapshotId, SnapshotState,
+};
+use hearth_engine::controller::{
+    Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, StepContext, StepError,
+    Unavailable, Watch, Watches,
+};
+use hearth_engine::store::{Deletion, Preconditions};
+use hearth_engine::{Key, Object, Query, Store, WriteOptions};
+use hearth_kinds::{App, Snapshot};
+use hearth_meta::labels::ROLLBACK;
+use hearth_meta::{ObjectRef, Progress, Reason, Time, Unit};
+
+use crate::support::errors::{step_error, unavailable};
+use crate::support::typed::{ResourceExt, TypedObjects};
+
+pub use plan::SnapshotStep;
+
+mod plan;
+
+pub struct SnapshotController {
+    store: Store,
+    typed: TypedObjects,
+    snapshots: Arc<dyn Snapshots>,
+}
+
+/// Observed state of a Snapshot, and of the objects that use it.
+#[derive(Default)]
+pub struct SnapshotObservation {
+    state: Option<SnapshotState>,
+    /// Whether an update or rollback of the App is running, or a rollback is requested.
+    is_app_updating: bool,
+    /// Whether this Snapshot is to hold the data as it was when that update or rollback began.
+    is_starting_point: bool,
+    /// The App whose running update uses it, and the Snapshots that are about to restore it.
+    needed_by: Vec<ObjectRef>,
+}
+
+impl SnapshotController {
+    pub fn new(store: Store, snapshots: Arc<dyn Snapshots>) -> Self {
+        Self { store, typed: TypedObjects::default(), snapshots }
+    }
+
+    async fn take(&self, desired: &Desired<Snapshot>, cx: &StepContext) -> Result<(), StepError> {
+        let spec = &desired.object.spec;
+        let source_of = |name: &String| match self.store.get(&Key::of::<Snapshot>(desired.namespace(), name))
+        {
+            Some(source) => RestoreSource::Uid(source.uid().to_owned()),
+            None => RestoreSource::Deleted,
+        };
+        let new = NewSnapshot {
+            id: id(desired),
+            paths: spec.paths.clone(),
+            restore_from: spec.restore_from.as_ref().map(source_of),
+            taken_at: Time(desired.now),
+        };
+        loop {
+            match self.snapshots.create(&new).await {
+                Ok(Creation::Running(copied)) => (cx.progress)(progress(&new, copied)),
+                Ok(Creation::Complete) => return Ok(()),
+                Ok(Creation::NoSpace(estimate)) => {
+                    return Err(StepError::new(Reason::DiskFull, estimate.shortage().unwrap_or_default()));
+                }
+                Ok(Creation::SourceUnusable(why)) => return Err(StepError::new(Reason::DataMissing, why)),
+                Err(error) => return Err(self.classify_failure(&new, step_error(error)).await),
+            }
+        }
+    }
+
+    /// A restore that has left nothing on the disk has changed no data. Only then may it be given up.
+    async fn classify_failure(&self, new: &NewSnapshot, error: StepError) -> StepError {
+        let is_refused_restore = new.restore_from.is_some() && error.reason == Reason::StepFailed;
+        if is_refused_restore && self.snapshots.inspect(&new.id).await == Ok(None) {
+            return StepError::new(Reason::DataNotWritable, error.message);
+        }
+        error
+    }
+
+    fn has_expired(&self, copy: &ObservedSnapshot) -> bool {
+        plan::expiry(&copy.taken_at).0 <= self.store.clock().now()
+    }
+
+    async fn expire(&self, desired: &Desired<Snapshot>) -> Result<(), StepError> {
+        let deletion = Deletion {
+            key: Key::of::<Snapshot>(desired.namespace(), desired.name()),
+            preconditions: Preconditions { uid: Some(desired.uid().to_owned()), resource_version: None },
+        };
+        let deleted = self.store.delete(deletion, &WriteOptions::controller(Self::NAME)).await;
+        deleted.map(drop).map_err(|error| StepError::new(Reason::StepFailed, error.to_string()))
+    }
+}
+
+/// After a crash, the status may not show yet that the rollback has begun.
+fn awaits_rollback(app: &App) -> bool {
+    let request = app.metadata.annotations.as_ref().and_then(|annotations| annotations.get(ROLLBACK));
+    request.is_some()
+        && request != app.status.as_ref().and_then(|status| status.observed_requests.get(ROLLBACK))
+}
+
+#[async_trait]
+impl Controller for SnapshotController {
+    type Kind = Snapshot;
+    type Subject = Desired<Snapshot>;
+    type Observed = SnapshotObservation;
+    type Step = SnapshotStep;
+
+    const NAME: &'static str = "snapshot";
+
+    fn watches(&self) -> Watches {
+        let of_app = |app: &Object, store: &Store| {
+            let query =
+                Query::of::<Snapshot>().in_namespace(app.metadata.namespace.as_deref().unwrap_or_default());
+            let snapshots = store.list(&query).items.into_iter();
+            snapshots
+                .filter(|snapshot| snapshot.spec()["app"] == app.name())
+                .map(|snapshot| snapshot.key())
+                .collect()
+        };
+        let source = |snapshot: &Object, _: &Store| {
+            let namespace = snapshot.metadata.namespace.as_deref().unwrap_or_default();
+            Vec::from_iter(
+                snapshot.spec()["restoreFrom"].as_str().map(|name| Key::of::<Snapshot>(namespace, name)),
+            )
+        };
+        let apps = Watch::of::<App>(of_app).if_changed(|old, new| {
+            ["update", "observedRequests"].iter().any(|field| old.status()[field] != new.status()[field])
+        });
+        Watches { owned: Vec::new(), related: vec![apps, Watch::of::<Snapshot>(source)] }
+    }
+
+    async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
+        let resource = |(SnapshotId { instance, uid }, state)| {
+            let copy = if let SnapshotState::Complete(copy) = &state { Some(copy) } else { None };
+            ExternalResource {
+                name: format!("{instance}/snapshots/{uid}"),
+                uid,
+                lineage: self.store.lineage().to_owned(),
+                fingerprint: copy.is_some_and(|copy| !self.has_expired(copy)).to_string(),
+                store_version: 0,
+                keep_until: copy.map(|copy| plan::expiry(&copy.taken_at).0),
+            }
+        };
+        Ok(self.snapshots.list().await.map_err(unavailable)?.into_iter().map(resource).collect())
+    }
+
+    async fn observe(&self, desired: &Desired<Snapshot>) -> Result<SnapshotObservation, Unavailable> {
+        let state = self.snapshots.inspect(&id(desired)).await.map_err(unavailable)?;
+        let app_key = Key::of::<App>(desired.namespace(), &desired.object.spec.app);
+        let app = self.store.get(&app_key).map(|app| self.typed.read::<App>(&app)).transpose()?;
+        let update = app.as_ref().and_then(|app| app.status.as_ref()?.update.as_ref());
+        let update = update.filter(|update| !update.phase.is_finished());
+        let is_this = |name: &Option<String>| name.as_deref() == Some(desired.name());
+        let others = self
+            .typed
+            .list::<Snapshot>(&self.store, &Query::of::<Snapshot>().in_namespace(desired.namespace()))?;
+        let restores =
+            others.iter().filter(|other| is_this(&other.spec.restore_from) && plan::is_pending(other));
+        let mut needed_by = Vec::from_iter(restores.map(|restore| restore.reference()));
+        let is_starting_point = update.is_some_and(|update| is_this(&update.snapshot));
+        // The App learns that its data was restored only from the Snapshot of the restore.
+        let is_restore = desired.object.spec.restore_from.is_some();
+        needed_by.extend(update.filter(|_| is_restore || is_starting_point).map(|_| app_key.reference()));
+        let is_app_updating = update.is_some() || app.as_deref().is_some_and(awaits_rollback);
+        Ok(SnapshotObservation { state, is_app_updating, is_starting_point, needed_by })
+    }
+
+    fn diff(&self, desired: &Desired<Snapshot>, observed: &SnapshotObservation) -> Comparison {
+        match observed.state {
+            Some(SnapshotState::Complete(_)) => Comparison::Owned(Vec::new()),
+            Some(_) if desired.deleting => Comparison::Owned(Vec::new()),
+            _ => Comparison::Absent,
+        }
+    }
+
+    fn plan(&self, desired: &Desired<Snapshot>, observed: &SnapshotObservation) -> Plan<SnapshotStep> {
+        plan::plan(desired, observed)
+    }
+
+    async fn act(
+        &self,
+        step: &SnapshotStep,
+        desired: &Desired<Snapshot>,
+        cx: &StepContext,
+    ) -> Result<(), StepError> {
+        match step {
+            SnapshotStep::Copy | SnapshotStep::Restore { .. } => self.take(desired, cx).await,
+            SnapshotStep::Expire => self.expire(desired).await,
+            SnapshotStep::Cancel => self.snapshots.cancel(&id(desired)).await.map_err(step_error),
+            SnapshotStep::Delete => self.snapshots.remove(&id(desired)).await.map_err(step_error),
+        }
+    }
+
+    fn status(
+        &self,
+        desired: &Desired<Snapshot>,
+        observed: Result<&SnapshotObservation, &Unavailable>,
+        outcome: &Outcome<SnapshotStep>,
+    ) -> StatusReport<Snapshot> {
+        plan::status(desired, observed, outcome)
+    }
+
+    async fn remove_orphan(&self, orphan: &ExternalResource) -> Result<(), StepError> {
+        let instance = orphan.name.split('/').next().unwrap_or_default().to_owned();
+        let id = SnapshotId { instance, uid: orphan.uid.clone() };
+        match self.snapshots.inspect(&id).await.map_err(step_error)? {
+            Some(SnapshotState::Complete(copy)) if self.has_expired(&copy) => {
+                self.snapshots.remove(&id).await
+            }
+            _ => self.snapshots.cancel(&id).await,
+        }
+        .map_err(step_error)
+    }
+}
+
+fn id(desired: &Desired<Snapshot>) -> SnapshotId {
+    SnapshotId { instance: desired.object.spec.instance.clone(), uid: desired.uid().to_owned() }
+}
+
+fn progress(new: &NewSnapshot, copied: CopyProgress) -> Progress {
+    Progress {
+        step: if new.restore_from.is_some() { "Restoring" } else { "Copying" }.into(),
+        index: 1,
+        total: 1,
+        unit: Some(Unit::Bytes),
+        done: copied.done_bytes.try_into().ok(),
+        of: copied.total_bytes.try_into().ok().filter(|total| *total > 0),
+        started_at: None,
+        last_advance_at: None,
+    }
+}

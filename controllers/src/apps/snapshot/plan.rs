@@ -1,0 +1,151 @@
+//! Plan and status of a Snapshot.
+
+use std::time::Duration;
+
+use hearth_backends::snapshots::SnapshotState;
+use hearth_engine::controller::{
+    DEFAULT_STEP_TIMEOUT, Desired, Outcome, Plan, StatusReport, Step, Unavailable, Wait,
+};
+use hearth_kinds::snapshot::RETENTION;
+use hearth_kinds::{Snapshot, SnapshotStatus};
+use hearth_meta::{Reason, Time, Timestamp};
+
+use super::SnapshotObservation;
+use crate::support::ready::ready_condition;
+
+/// A deletion reports no progress, and may have millions of files.
+const DELETE_TIMEOUT: Duration = Duration::from_mins(15);
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum SnapshotStep {
+    Copy,
+    /// Moves the app's data into the Snapshot, and puts that of another one in its place.
+    Restore {
+        source: String,
+    },
+    /// Unlike `Delete` it keeps what a restore has replaced since the observation.
+    Cancel,
+    /// Deletes the object.
+    Expire,
+    /// Deletes the copy.
+    Delete,
+}
+
+pub(super) fn plan(desired: &Desired<Snapshot>, observed: &SnapshotObservation) -> Plan<SnapshotStep> {
+    let snapshot = &desired.object;
+    let is_complete = matches!(observed.state, Some(SnapshotState::Complete(_)));
+    let is_needed = !observed.needed_by.is_empty();
+    let expires_at = snapshot.status.as_ref().and_then(|status| status.expires_at.as_ref());
+    let has_expired = expires_at.is_some_and(|time| time.0 <= desired.now);
+    let step = match snapshot.failure() {
+        // It may be the only intact copy of the app's data.
+        None if desired.deleting && is_complete && is_needed => {
+            let wait = Wait::new(Reason::Removing, "Waiting for the update or rollback that needs it");
+            return Plan::wait(wait.on(observed.needed_by.clone()));
+        }
+        failure if observed.state.is_some() && (desired.deleting || failure.is_some()) => {
+            if is_complete {
+                SnapshotStep::Delete
+            } else {
+                SnapshotStep::Cancel
+            }
+        }
+        _ if desired.deleting => return Plan::nothing(),
+        _ if has_expired && !is_needed && !observed.is_app_updating => SnapshotStep::Expire,
+        None if is_complete => return Plan::nothing(),
+        // In both cases the app may be running again, so it is too late for another attempt.
+        Some(failure) => return Plan::blocked(Reason::StepFailed, failure),
+        None if snapshot.is_taken() => {
+            return Plan::blocked(
+                Reason::DataMissing,
+                "The copy is no longer on the disk and cannot be restored",
+            );
+        }
+        None => snapshot
+            .spec
+            .restore_from
+            .clone()
+            .map_or(SnapshotStep::Copy, |source| SnapshotStep::Restore { source }),
+    };
+    Plan::steps(vec![step])
+}
+
+pub(super) fn status(
+    desired: &Desired<Snapshot>,
+    observed: Result<&SnapshotObservation, &Unavailable>,
+    outcome: &Outcome<SnapshotStep>,
+) -> StatusReport<Snapshot> {
+    let common = outcome.common_status(desired.deleting, observed.map(drop), Reason::InSync);
+    let mut status = SnapshotStatus { common, ..desired.object.status.clone().unwrap_or_default() };
+    if let Outcome::Failed { step, error, .. } = outcome
+        && step.is_final_failure(error.reason, observed.is_ok_and(|observed| observed.is_starting_point))
+    {
+        status.failure = Some(error.message.clone());
+        status.expires_at = Some(expiry(&Time(desired.now)));
+    }
+    match observed.map(|observed| &observed.state) {
+        Ok(Some(SnapshotState::Complete(copy))) if status.failure.is_none() => {
+            status.bytes = copy.bytes.try_into().ok();
+            status.method = Some(copy.method);
+            status.verified = true;
+            status.taken_at = Some(copy.taken_at.clone());
+            status.expires_at = Some(expiry(&copy.taken_at));
+        }
+        Ok(_) => status.verified = false,
+        Err(_) => {}
+    }
+    let conditions = vec![ready_condition(observed.map(|_| *outcome == Outcome::InSync), &status.common)];
+    StatusReport { status, conditions }
+}
+
+pub(super) fn expiry(taken_at: &Time) -> Time {
+    Time(taken_at.0.checked_add(RETENTION).unwrap_or(Timestamp::MAX))
+}
+
+pub(super) fn is_pending(snapshot: &Snapshot) -> bool {
+    !snapshot.is_taken() && snapshot.failure().is_none()
+}
+
+impl SnapshotStep {
+    /// A step is given up at once if the app can run without it. After a failed update it cannot run without its restore.
+    fn is_final_failure(&self, reason: Reason, is_starting_point: bool) -> bool {
+        match (self, reason) {
+            (Self::Copy, Reason::StepFailed | Reason::DiskFull)
+            | (Self::Restore { .. }, Reason::DataMissing) => true,
+            (Self::Restore { .. }, Reason::DiskFull | Reason::DataNotWritable) => is_starting_point,
+            _ => false,
+        }
+    }
+}
+
+impl Step for SnapshotStep {
+    fn description(&self) -> String {
+        match self {
+            Self::Copy => "Copy the app's data".into(),
+            Self::Restore { source } => format!("Restore snapshot {source}"),
+            Self::Cancel => "End the unfinished copy".into(),
+            Self::Expire => "Delete the expired snapshot".into(),
+            Self::Delete => "Delete the copy of the app's data".into(),
+        }
+    }
+
+    fn event(&self) -> (&'static str, String) {
+        match self {
+            Self::Copy => ("DataCopied", "Copied the app's data".into()),
+            Self::Restore { source } => {
+                ("DataRestored", format!("Restored snapshot {source} and kept the replaced data"))
+            }
+            Self::Cancel => ("Cancelled", "Ended the unfinished copy".into()),
+            Self::Expire => ("Expired", "The snapshot expired".into()),
+            Self::Delete => ("Deleted", "Deleted the copy of the app's data".into()),
+        }
+    }
+
+    fn is_slow(&self) -> bool {
+        *self != Self::Expire
+    }
+
+    fn timeout(&self) -> Duration {
+        if matches!(self, Self::Cancel | Self::Delete) { DELETE_TIMEOUT } else { DEFAULT_STEP_TIMEOUT }
+    }
+}

@@ -1,0 +1,370 @@
+//! The Volume controller creates the data directory of an app, with the declared owner and mode.
+//!
+//! - **Reads** the data directory without following symbolic links, the free space of its disk and, before it
+//!   creates it, the Containers that mount it.
+//! - **Owns** the directory and its marker, which contains the uid of the Volume. A new directory starts as a
+//!   copy of the image's; after that the controller never changes files in it.
+//!   With `spec.folder`, that Folder takes the directory over.
+//! - **Triggered by** changes of the Volume, of Containers that mount it and of its Folder or Disk, and by the periodic resync.
+//! - **Never** creates a directory a second time: an empty directory must not replace lost data. It deletes
+//!   data only if the Volume is deleted with `dataPolicy: Delete`.
+//! - **When the directory is unusable** the status is `NeedsYou`: `DataMissing` if the data is lost,
+//!   `UnsafePath` if a link or file is in its place, `NotManaged` if another directory is, and `DiskFull` if
+//!   its disk is nearly full. If the directory was replaced by a copy, the changed status makes its containers
+//!   mount the new one.
+
+use async_trait::async_trait;
+use disk_space::LowSpace;
+use first_owner::FirstOwner;
+use hearth_backends::Backends;
+use hearth_backends::volumes::{DataDir, DataDirState, ObservedDataDir};
+use hearth_engine::accept_change::{CANNOT_ACCEPT, accept_field};
+use hearth_engine::controller::{
+    Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step, StepContext,
+    StepError, Unavailable, Watch, Watches,
+};
+use hearth_engine::{Key, Object, Query, Store};
+use hearth_kinds::paths::split_reference;
+use hearth_kinds::volume::Owner;
+use hearth_kinds::{App, Container, DataPolicy, Disk, Folder, Volume, VolumeStatus};
+use hearth_meta::{FieldDiff, ObjectRef, Reason, Time};
+use serde_json::Value;
+
+use crate::support::errors::{step_error, unavailable};
+use crate::support::ready::ready_condition;
+use crate::support::triggers::wait_for_machine;
+use take_over::Destination;
+
+pub use first_owner::ImageDirectory;
+
+pub(crate) mod disk_space;
+mod first_owner;
+mod take_over;
+
+pub struct VolumeController {
+    store: Store,
+    backends: Backends,
+}
+
+/// Observed state of a data directory.
+pub struct VolumeObservation {
+    data_dir: DataDirState,
+    /// Only read while the directory does not exist.
+    first_owner: FirstOwner,
+    /// Set while the disk of the directory is nearly full.
+    low_space: Option<LowSpace>,
+    /// Set if the Volume names a Folder.
+    destination: Option<Destination>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum VolumeStep {
+    /// Creates the directory, which happens only once. It is a copy of the first source that exists, or else
+    /// empty and root's with mode 0755. `owner` and `mode` take precedence.
+    Create { path: String, owner: Option<Owner>, mode: Option<u32>, sources: Vec<ImageDirectory> },
+    /// Sets the declared owner and mode.
+    SetPermissions { path: String },
+    /// Makes the directory a Folder, or a directory in one.
+    TakeOver { path: String, folder: String },
+    /// Deletes the directory and all data in it.
+    Delete { path: String },
+}
+
+impl VolumeController {
+    pub fn new(store: Store, backends: &Backends) -> Self {
+        Self { store, backends: backends.clone() }
+    }
+}
+
+#[async_trait]
+impl Controller for VolumeController {
+    type Kind = Volume;
+    type Subject = Desired<Volume>;
+    type Observed = VolumeObservation;
+    type Step = VolumeStep;
+
+    const NAME: &'static str = "volume";
+
+    fn watches(&self) -> Watches {
+        // Reads stored JSON, because this runs for every change of a Container.
+        let mounted_volumes = |container: &Object, _: &Store| {
+            let namespace = container.metadata.namespace.as_deref().unwrap_or_default();
+            let mounts = container.spec()["mounts"].as_array().into_iter().flatten();
+            let names = mounts.filter_map(|mount| mount["volume"].as_str());
+            names.map(|name| Key::of::<Volume>(namespace, name)).collect()
+        };
+        let containers =
+            Watch::of::<Container>(mounted_volumes).if_changed(|old, new| old.spec() != new.spec());
+        let folders = Watch::of::<Folder>(|folder, store| {
+            let names_it = |volume: &Object| {
+                volume.spec()["folder"].as_str().is_some_and(|it| split_reference(it).0 == folder.name())
+            };
+            store
+                .list(&Query::of::<Volume>())
+                .items
+                .iter()
+                .filter(|it| names_it(it))
+                .map(|it| it.key())
+                .collect()
+        });
+        let of_app = |app: &Object, store: &Store| {
+            store.dependents(app.uid()).iter().filter(|it| it.is::<Volume>()).map(|it| it.key()).collect()
+        };
+        let apps = Watch::of::<App>(of_app)
+            .if_changed(|old, new| old.status()["storage"] != new.status()["storage"]);
+        let disks = Watch::of::<Disk>(crate::support::triggers::all_keys::<Volume>)
+            .if_changed(|old, new| old.status()["mountPoint"] != new.status()["mountPoint"]);
+        Watches { owned: Vec::new(), related: vec![containers, folders, apps, disks] }
+    }
+
+    async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
+        let mut resources = Vec::new();
+        for listed in self.backends.volumes.list().await.map_err(unavailable)? {
+            let state = self.backends.volumes.inspect(&listed.data_dir).await.map_err(unavailable)?;
+            let has_low_space = self.low_space(&listed.data_dir.instance, &state, false).await.is_some();
+            // A directory without a Volume is retained data. Without a lineage it is never removed as an
+            // orphan.
+            let has_volume = self.store.by_uid(&listed.marker).is_some();
+            resources.push(ExternalResource {
+                uid: listed.marker,
+                lineage: if has_volume { self.store.lineage().to_owned() } else { String::new() },
+                name: format!("{}/{}", listed.data_dir.instance, listed.data_dir.path),
+                fingerprint: format!("{state:?} {has_low_space}"),
+                store_version: 0,
+                keep_until: None,
+            });
+        }
+        Ok(resources)
+    }
+
+    async fn observe(&self, desired: &Desired<Volume>) -> Result<VolumeObservation, Unavailable> {
+        let data_dir =
+            self.backends.volumes.inspect(&data_dir(&desired.object)).await.map_err(unavailable)?;
+        let destination = self.observe_destination(desired, &data_dir).await?;
+        let is_new = data_dir == DataDirState::Absent
+            && !desired.deleting
+            && !was_created(desired)
+            && destination.is_none();
+        let first_owner = if is_new { self.first_owner(desired).await? } else { FirstOwner::default() };
+        let was_low =
+            desired.object.status.as_ref().is_some_and(|s| s.common.reason == Some(Reason::DiskFull));
+        let low_space = self.low_space(&desired.object.spec.instance, &data_dir, was_low).await;
+        Ok(VolumeObservation { data_dir, first_owner, low_space, destination })
+    }
+
+    fn diff(&self, desired: &Desired<Volume>, observed: &VolumeObservation) -> Comparison {
+        match observed.destination {
+            Some(_) => Comparison::Owned(Vec::new()),
+            None => compare(desired, &observed.data_dir),
+        }
+    }
+
+    fn accept_change(&self, spec: &mut Value, difference: &FieldDiff) -> Result<(), String> {
+        match difference.field.as_str() {
+            "spec.owner.uid" | "spec.owner.gid" | "spec.mode" => accept_field(spec, difference),
+            _ => Err(CANNOT_ACCEPT.into()),
+        }
+    }
+
+    fn plan(&self, desired: &Desired<Volume>, observed: &VolumeObservation) -> Plan<VolumeStep> {
+        plan(desired, observed)
+    }
+
+    async fn act(
+        &self,
+        step: &VolumeStep,
+        desired: &Desired<Volume>,
+        _cx: &StepContext,
+    ) -> Result<(), StepError> {
+        let (data_dir, marker, spec) = (data_dir(&desired.object), desired.uid(), &desired.object.spec);
+        let ids = |Owner { uid, gid }: Owner| Some((u32::try_from(uid).ok()?, u32::try_from(gid).ok()?));
+        match step {
+            VolumeStep::Create { owner, mode, sources, .. } => {
+                let content = self.first_content(sources).await.map_err(step_error)?;
+                self.backends.volumes.create(&data_dir, marker, owner.and_then(ids), *mode, content).await
+            }
+            VolumeStep::SetPermissions { .. } => {
+                let owner = spec.owner.and_then(ids);
+                self.backends.volumes.set_permissions(&data_dir, marker, owner, spec.mode_bits()).await
+            }
+            VolumeStep::TakeOver { folder, .. } => self.take_over(desired, folder).await,
+            VolumeStep::Delete { .. } => self.backends.volumes.remove(&data_dir, marker).await,
+        }
+        .map_err(step_error)
+    }
+
+    fn status(
+        &self,
+        desired: &Desired<Volume>,
+        observed: Result<&VolumeObservation, &Unavailable>,
+        outcome: &Outcome<VolumeStep>,
+    ) -> StatusReport<Volume> {
+        let before = desired.object.status.clone().unwrap_or_default();
+        let common = outcome.common_status(desired.deleting, observed.map(|_| ()), Reason::InSync);
+        let mut status = VolumeStatus { common, ..before };
+        if let Ok(VolumeObservation { data_dir: DataDirState::Present(dir), .. }) = observed
+            && has_marker(dir, desired)
+        {
+            status.host_path = Some(dir.host_path.clone());
+            status.directory_id = Some(dir.id.clone());
+            status.owner = Some(Owner { uid: dir.uid.into(), gid: dir.gid.into() });
+            status.mode = Some(format!("{:04o}", dir.mode));
+            status.made_at = status.made_at.or(Some(Time(desired.now)));
+        }
+        if let Ok(VolumeObservation {
+            data_dir: DataDirState::Absent,
+            destination: Some(Destination::Present),
+            ..
+        }) = observed
+        {
+            let (common, made_at) = (status.common, status.made_at.or(Some(Time(desired.now))));
+            status = VolumeStatus {
+                common,
+                made_at,
+                folder: desired.object.spec.folder.clone(),
+                ..VolumeStatus::default()
+            };
+        }
+        let is_ready = observed.map(|_| matches!(outcome, Outcome::InSync));
+        let conditions = vec![ready_condition(is_ready, &status.common)];
+        StatusReport { status, conditions }
+    }
+}
+
+fn compare(desired: &Desired<Volume>, data_dir: &DataDirState) -> Comparison {
+    let path_difference = |desired: &str, observed: &str| {
+        Comparison::Owned(vec![FieldDiff::new("spec.path", Some(desired.into()), Some(observed.into()))])
+    };
+    match (data_dir, desired.deleting) {
+        (DataDirState::Absent, _) => Comparison::Absent,
+        (DataDirState::DiskMissing(_), true) if is_retained(desired) => Comparison::Absent,
+        (DataDirState::DiskMissing(_), _) => Comparison::Owned(Vec::new()),
+        (DataDirState::Present(dir), true) if may_delete(desired, dir) => Comparison::Owned(Vec::new()),
+        // Retained data, and directories of others, do not keep the Volume from being deleted.
+        (DataDirState::Present(_) | DataDirState::Unsafe(_), true) => Comparison::Absent,
+        (DataDirState::Unsafe(found), false) => path_difference("a directory", found),
+        (DataDirState::Present(dir), false) if has_marker(dir, desired) => {
+            Comparison::Owned(permission_differences(&desired.object, dir))
+        }
+        (DataDirState::Present(_), false) if was_created(desired) => {
+            path_difference("the original data directory", "another directory")
+        }
+        (DataDirState::Present(_), false) => Comparison::Foreign(FOREIGN_DIRECTORY.into()),
+    }
+}
+
+const FOREIGN_DIRECTORY: &str = "Another directory exists at the path of this volume";
+
+const STILL_WRITING: &str =
+    "containers that use it are not started, and running ones still write to the old directory";
+
+fn plan(desired: &Desired<Volume>, observed: &VolumeObservation) -> Plan<VolumeStep> {
+    let is_reachable = !matches!(observed.data_dir, DataDirState::DiskMissing(_));
+    if let Some(destination) = observed.destination.as_ref().filter(|_| is_reachable) {
+        return take_over::plan(&desired.object, destination, &observed.data_dir);
+    }
+    let path = desired.object.spec.path.clone();
+    let taken_by = desired.object.status.as_ref().and_then(|status| status.folder.as_ref());
+    match &observed.data_dir {
+        DataDirState::Present(dir) if desired.deleting && may_delete(desired, dir) => {
+            Plan::steps(vec![VolumeStep::Delete { path }])
+        }
+        DataDirState::DiskMissing(_) if desired.deleting && is_retained(desired) => Plan::nothing(),
+        DataDirState::DiskMissing(disk) => {
+            let wait =
+                wait_for_machine(Reason::DiskMissing, format!("Waiting for the disk {disk}"), desired.now);
+            Plan::wait(wait.on(vec![ObjectRef::cluster("Disk", disk)]))
+        }
+        _ if desired.deleting => Plan::nothing(),
+        // In the following cases only a person can bring the data back or decide that it is lost.
+        DataDirState::Unsafe(found) => Plan::blocked(
+            Reason::UnsafePath,
+            format!("The data directory cannot be used: {found}; containers that use it are not started"),
+        ),
+        DataDirState::Absent if was_created(desired) => Plan::blocked(
+            Reason::DataMissing,
+            match taken_by {
+                Some(folder) => {
+                    format!("Its files are in the folder {folder}; name that in spec.data of the app again")
+                }
+                None => format!("The data directory is missing; {STILL_WRITING}"),
+            },
+        ),
+        DataDirState::Present(dir) if !has_marker(dir, desired) && was_created(desired) => Plan::blocked(
+            Reason::DataMissing,
+            format!("The data directory was replaced by another one; {STILL_WRITING}"),
+        ),
+        DataDirState::Present(dir) if !has_marker(dir, desired) => {
+            Plan::blocked(Reason::NotManaged, FOREIGN_DIRECTORY)
+        }
+        DataDirState::Absent => observed.first_owner.plan(desired),
+        DataDirState::Present(dir) if !permission_differences(&desired.object, dir).is_empty() => {
+            Plan::steps(vec![VolumeStep::SetPermissions { path }])
+        }
+        DataDirState::Present(_) => match &observed.low_space {
+            Some(low_space) => Plan::blocked(Reason::DiskFull, low_space.to_string()),
+            None => Plan::nothing(),
+        },
+    }
+}
+
+impl Step for VolumeStep {
+    fn description(&self) -> String {
+        match self {
+            Self::Create { path, .. } => format!("Create data directory {path}"),
+            Self::SetPermissions { path } => format!("Set owner and mode of data directory {path}"),
+            Self::TakeOver { path, folder } => format!("Move data directory {path} into folder {folder}"),
+            Self::Delete { path } => format!("Delete data directory {path}"),
+        }
+    }
+
+    fn event(&self) -> (&'static str, String) {
+        match self {
+            Self::Create { path, .. } => ("Created", format!("Created data directory {path}")),
+            Self::SetPermissions { path } => {
+                ("PermissionsSet", format!("Set owner and mode of data directory {path}"))
+            }
+            Self::TakeOver { path, folder } => {
+                ("Moved", format!("Moved data directory {path} into folder {folder}"))
+            }
+            Self::Delete { path } => ("Deleted", format!("Deleted data directory {path}")),
+        }
+    }
+}
+
+pub(crate) fn data_dir(volume: &Volume) -> DataDir {
+    DataDir { instance: volume.spec.instance.clone(), path: volume.spec.path.clone() }
+}
+
+fn has_marker(dir: &ObservedDataDir, desired: &Desired<Volume>) -> bool {
+    dir.marker.as_deref() == Some(desired.uid())
+}
+
+/// Whether the directory has existed before, according to the status.
+fn was_created(desired: &Desired<Volume>) -> bool {
+    desired.object.status.as_ref().is_some_and(|status| status.made_at.is_some())
+}
+
+fn is_retained(desired: &Desired<Volume>) -> bool {
+    desired.object.spec.data_policy != DataPolicy::Delete
+}
+
+fn may_delete(desired: &Desired<Volume>, dir: &ObservedDataDir) -> bool {
+    !is_retained(desired) && has_marker(dir, desired)
+}
+
+fn permission_differences(volume: &Volume, dir: &ObservedDataDir) -> Vec<FieldDiff> {
+    let mut differences = Vec::new();
+    if let Some(owner) = volume.spec.owner {
+        FieldDiff::compare(&mut differences, "spec.owner.uid", &owner.uid, &i64::from(dir.uid));
+        FieldDiff::compare(&mut differences, "spec.owner.gid", &owner.gid, &i64::from(dir.gid));
+    }
+    if let Some(mode) = volume.spec.mode_bits() {
+        let (desired, observed) = (format!("{mode:04o}"), format!("{:04o}", dir.mode));
+        FieldDiff::compare(&mut differences, "spec.mode", &desired, &observed);
+    }
+    differences
+}
+
+#[cfg(test)]
+mod tests;

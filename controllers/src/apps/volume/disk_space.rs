@@ -1,0 +1,64 @@
+//! The free space of the disk that holds a data directory, which may be another one than the server's.
+
+use std::fmt;
+
+use hearth_backends::file_systems::Space;
+use hearth_backends::placement::Place;
+use hearth_backends::volumes::DataDirState;
+use hearth_engine::store::DiskSpace;
+
+use super::VolumeController;
+use crate::storage::disk::is_low;
+
+/// A disk is nearly full. Without the free space itself, which would change the status all the time.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) enum LowSpace {
+    OnDisk(String),
+    /// The disk of this directory, which has no name.
+    AtPath(String),
+}
+
+impl VolumeController {
+    /// `None` if there is enough space, and if nobody knows.
+    pub(super) async fn low_space(
+        &self,
+        instance: &str,
+        data_dir: &DataDirState,
+        was_low: bool,
+    ) -> Option<LowSpace> {
+        let DataDirState::Present(dir) = data_dir else { return None };
+        if !is_low(self.backends.file_systems.space(&dir.host_path).await.ok()?, was_low) {
+            return None;
+        }
+        Some(match self.backends.moves.find_placement(instance).await.map(|found| found.place) {
+            Ok(Place::Disk(name)) => LowSpace::OnDisk(name),
+            _ => LowSpace::AtPath(dir.host_path.clone()),
+        })
+    }
+}
+
+impl fmt::Display for LowSpace {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::OnDisk(name) => write!(f, "The disk {name}")?,
+            Self::AtPath(path) => write!(f, "The disk of {path}")?,
+        }
+        f.write_str(
+            " is nearly full, so the app soon cannot save anything; delete files there or use a larger disk",
+        )
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use hearth_backends::file_systems::Space;
+
+    use crate::storage::disk::is_low;
+
+    #[test]
+    fn low_space_ends_at_twice_the_floor() {
+        let free = |free_mib: u64| Space { free_bytes: free_mib << 20, total_bytes: 100 << 30 };
+        assert_eq!([63, 64, 127].map(|mib| is_low(free(mib), false)), [true, false, false]);
+        assert_eq!([63, 64, 127, 128].map(|mib| is_low(free(mib), true)), [true, true, true, false]);
+    }
+}

@@ -1,0 +1,163 @@
+//! The controllers of HostFile, HostUnit and HostPackage keep the configuration of the machine itself.
+//!
+//! - **Read** one file, systemd unit or Debian package for each object.
+//! - **Own** only the files. Deleting a HostUnit or a HostPackage changes nothing, and nothing is ever an orphan.
+//! - **Triggered by** changes of the object. The machine is checked once a minute.
+//! - **Never** act on anything outside the tables in `hearth_kinds`, whatever the store contains.
+//! - **When dpkg was interrupted** a missing package is `NeedsYou`, until a person requests a reconcile.
+
+use std::fmt::Debug;
+use std::marker::PhantomData;
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use hearth_backends::{BackendError, HostConfig};
+use hearth_engine::accept_change::accept_field;
+use hearth_engine::controller::{
+    Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, StepContext, StepError,
+    Unavailable,
+};
+use hearth_engine::{Engine, Query, Store};
+use hearth_kinds::{HostFile, HostPackage, HostUnit};
+use hearth_meta::{FieldDiff, HasCommonStatus, Problem, Reason, Resource, Summary};
+use serde_json::Value;
+
+use crate::support::errors::{step_error, unavailable};
+use crate::support::ready::ready_condition;
+use crate::support::typed::{ResourceExt, TypedObjects};
+
+mod file;
+mod package;
+mod step;
+mod unit;
+
+use step::HostStep;
+
+pub(crate) fn add_controllers(engine: &mut Engine, store: &Store, config: &Arc<dyn HostConfig>) {
+    engine.add(HostController::<HostFile>::new(store, config));
+    engine.add(HostController::<HostUnit>::new(store, config));
+    engine.add(HostController::<HostPackage>::new(store, config));
+}
+
+/// The parts of a [`Controller`] in which the three kinds differ.
+#[async_trait]
+trait HostKind: Resource<Spec: Sync, Status: Sync> {
+    type Observed: Debug + Send + Sync + 'static;
+
+    const NAME: &'static str;
+    /// Whether deleting the object removes something from the machine.
+    const IS_OWNER: bool = false;
+
+    async fn observe(&self, config: &dyn HostConfig) -> Result<Self::Observed, BackendError>;
+
+    fn diff(&self, observed: &Self::Observed) -> Comparison;
+
+    fn plan(desired: &Desired<Self>, observed: &Self::Observed) -> Plan<HostStep>;
+
+    /// Updates the fields that only this kind's status has.
+    fn report(&self, status: &mut Self::Status, observed: &Self::Observed, outcome: &Outcome<HostStep>);
+}
+
+struct HostController<K> {
+    store: Store,
+    typed: TypedObjects,
+    config: Arc<dyn HostConfig>,
+    kind: PhantomData<K>,
+}
+
+impl<K> HostController<K> {
+    fn new(store: &Store, config: &Arc<dyn HostConfig>) -> Self {
+        Self {
+            store: store.clone(),
+            typed: TypedObjects::default(),
+            config: config.clone(),
+            kind: PhantomData,
+        }
+    }
+}
+
+#[async_trait]
+impl<K: HostKind> Controller for HostController<K> {
+    type Kind = K;
+    type Subject = Desired<K>;
+    /// `None` for a deletion that leaves the machine alone, and so also works without systemd or dpkg.
+    type Observed = Option<K::Observed>;
+    type Step = HostStep;
+
+    const NAME: &'static str = K::NAME;
+    /// Only one apt can run at a time.
+    const MAX_SLOW_STEPS: usize = 1;
+
+    async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
+        let mut resources = Vec::new();
+        for object in self.typed.list::<K>(&self.store, &Query::of_kind(&K::kind(&())))? {
+            let fingerprint = match object.observe(&*self.config).await {
+                // Always new: the same edit may have been repaired and made again since the last listing.
+                Ok(observed) if object.diff(&observed) != Comparison::Owned(Vec::new()) => {
+                    self.store.clock().now().to_string()
+                }
+                observed => format!("{observed:?}"),
+            };
+            let (uid, name) = (object.uid().to_owned(), object.name().to_owned());
+            resources.push(ExternalResource {
+                uid,
+                name,
+                fingerprint,
+                lineage: String::new(),
+                store_version: 0,
+                keep_until: None,
+            });
+        }
+        Ok(resources)
+    }
+
+    async fn observe(&self, desired: &Desired<K>) -> Result<Self::Observed, Unavailable> {
+        if desired.deleting && !K::IS_OWNER {
+            return Ok(None);
+        }
+        desired.object.observe(&*self.config).await.map(Some).map_err(unavailable)
+    }
+
+    fn diff(&self, desired: &Desired<K>, observed: &Self::Observed) -> Comparison {
+        observed.as_ref().map_or(Comparison::Absent, |observed| desired.object.diff(observed))
+    }
+
+    fn plan(&self, desired: &Desired<K>, observed: &Self::Observed) -> Plan<HostStep> {
+        observed.as_ref().map_or_else(Plan::nothing, |observed| K::plan(desired, observed))
+    }
+
+    async fn act(&self, step: &HostStep, _: &Desired<K>, _: &StepContext) -> Result<(), StepError> {
+        match step {
+            HostStep::Write(file) => self.config.write_file(*file).await,
+            HostStep::Remove(file) => self.config.remove_file(*file).await,
+            HostStep::Enable(unit) => self.config.set_unit_enabled(*unit, true).await,
+            HostStep::Disable(unit) => self.config.set_unit_enabled(*unit, false).await,
+            HostStep::Install { package, repair } => self.config.install_package(package, *repair).await,
+        }
+        .map_err(step_error)
+    }
+
+    fn status(
+        &self,
+        desired: &Desired<K>,
+        observed: Result<&Self::Observed, &Unavailable>,
+        outcome: &Outcome<HostStep>,
+    ) -> StatusReport<K> {
+        let mut status = desired.object.status().cloned().unwrap_or_default();
+        if let Ok(Some(observed)) = observed {
+            desired.object.report(&mut status, observed, outcome);
+        }
+        let common = status.common_mut();
+        *common = outcome.common_status(desired.deleting, observed.map(|_| ()), Reason::InSync);
+        let ready = ready_condition(observed.map(|_| common.summary == Some(Summary::Ready)), common);
+        StatusReport { status, conditions: vec![ready] }
+    }
+
+    fn accept_change(&self, spec: &mut Value, difference: &FieldDiff) -> Result<(), String> {
+        accept_field(spec, difference)
+    }
+}
+
+fn allowed<T>(entry: Result<T, Problem>) -> Result<T, BackendError> {
+    entry.map_err(|problem| BackendError::Rejected(problem.to_string()))
+}

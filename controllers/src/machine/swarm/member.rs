@@ -1,0 +1,233 @@
+//! The SwarmMember controller keeps the machine in the swarm that root has approved, and in no other of Hearth.
+//!
+//! - **Reads** the approval, Docker's state, the machine's addresses and its packet filter.
+//! - **Owns** the membership, and the rules that close the swarm's ports to others. The manager also removes workers that
+//!   are no peers any more.
+//! - **Triggered by** the SwarmMember, and by a change of what it reads, within a minute.
+//! - **A machine that cannot take part** says why in `status.obstacle`. That is a failure only on the manager.
+
+use std::collections::BTreeSet;
+use std::net::{IpAddr, Ipv4Addr};
+
+use async_trait::async_trait;
+use hearth_backends::swarm::{Membership, ObservedSwarm, SwarmState, Worker};
+use hearth_backends::{BackendError, Backends};
+use hearth_engine::controller::{
+    Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step, StepContext,
+    StepError, Unavailable, Wait,
+};
+use hearth_engine::{Query, Store};
+use hearth_kinds::home_network::IpNet;
+use hearth_kinds::{SwarmMember, SwarmMemberSpec, SwarmMemberStatus};
+use hearth_meta::{Reason, SignedDuration, Timestamp};
+
+use crate::support::approval::CheckApproval;
+use crate::support::errors::{step_error, unavailable};
+use crate::support::ready::ready_condition;
+use crate::support::triggers::fingerprinted;
+use crate::support::typed::ResourceExt;
+
+const RECHECK_INTERVAL: SignedDuration = SignedDuration::from_secs(3);
+const ELSEWHERE: &str =
+    "It is not in the local network of the first machine, and Docker Swarm does not work through a NAT";
+
+pub(crate) struct SwarmMemberController {
+    pub(crate) store: Store,
+    pub(crate) backends: Backends,
+    pub(crate) check_approval: CheckApproval,
+}
+
+#[derive(Debug)]
+pub(crate) struct MemberObservation {
+    swarm: ObservedSwarm,
+    missing_approval: Option<String>,
+    /// `None` if the machine should be in no swarm.
+    goal: Option<Membership>,
+    /// The addresses that should pass the packet filter, if it differs.
+    new_filter: Option<Vec<Ipv4Addr>>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum MemberStep {
+    Leave,
+    WriteFilter(Vec<Ipv4Addr>),
+    Enter(Membership),
+    RemoveWorker(Worker),
+}
+
+impl SwarmMemberController {
+    async fn observe_member(&self, member: &SwarmMember) -> Result<MemberObservation, Unavailable> {
+        let (spec, missing_approval) = (&member.spec, self.check_approval.find_missing(member)?);
+        let mut swarm = self.backends.swarm.inspect().await.map_err(unavailable)?;
+        let mut goal = None;
+        if !member.is_terminating() && !spec.excluded && swarm.obstacle.is_none() {
+            let address = self.find_address(spec, swarm.membership.as_ref()).await.map_err(unavailable)?;
+            swarm.obstacle = address.is_none().then(|| ELSEWHERE.into());
+            let (subnet, manager) = (spec.subnet.clone().unwrap_or_default(), spec.manager.clone());
+            goal = address.filter(|_| missing_approval.is_none()).map(|address| Membership {
+                address,
+                subnet,
+                manager,
+            });
+        }
+        let members = goal.iter().flat_map(|goal| spec.peers.iter().copied().chain([goal.address]));
+        let members = Vec::from_iter(BTreeSet::from_iter(members));
+        let has_filter = self.backends.perimeter.has_swarm_filter(&members).await.map_err(unavailable)?;
+        Ok(MemberObservation { swarm, missing_approval, goal, new_filter: (!has_filter).then_some(members) })
+    }
+
+    /// The address in the swarm, which stays while the machine has it; `None` if it is in another network than the manager.
+    async fn find_address(
+        &self,
+        spec: &SwarmMemberSpec,
+        present: Option<&Membership>,
+    ) -> Result<Option<Ipv4Addr>, BackendError> {
+        let (mut addresses, present) =
+            (self.backends.host.lan_addresses().await?, present.map(|it| it.address));
+        if addresses.is_empty() {
+            // After a power cut the router may start last, and that must not dissolve the swarm.
+            let unknown = BackendError::Unavailable("this machine has no address on a local network".into());
+            return present.map(Some).ok_or(unknown);
+        }
+        let interfaces = self.backends.perimeter.surroundings().await?.addresses;
+        let is_near = |own: &Ipv4Addr, other: Ipv4Addr| {
+            let own = interfaces.iter().filter(|it| it.address == *own);
+            own.filter_map(|it| IpNet::new(it.address, it.prefix_length).ok())
+                .any(|it| it.contains(&IpAddr::V4(other)))
+        };
+        addresses.retain(|own| spec.manager.as_ref().is_none_or(|manager| is_near(own, manager.address)));
+        Ok(present.filter(|present| addresses.contains(present)).or(addresses.first().copied()))
+    }
+}
+
+fn plan(desired: &Desired<SwarmMember>, observed: &MemberObservation) -> Plan<MemberStep> {
+    let (MemberObservation { swarm, goal, .. }, spec) = (observed, &desired.object.spec);
+    let soon = desired.now.saturating_add(RECHECK_INTERVAL).unwrap_or(Timestamp::MAX);
+    let wait = |reason, message: String| Plan::wait(Wait::new(reason, message).until(soon));
+    let step = |step| Plan::steps(vec![step]);
+    // A worker loses nothing by joining again, for example after its certificate has expired.
+    let is_failed_worker = spec.manager.is_some() && matches!(swarm.state, SwarmState::Failed(_));
+    if swarm.membership.is_some() && (swarm.membership != *goal || is_failed_worker) {
+        return step(MemberStep::Leave);
+    }
+    if let Some(members) = &observed.new_filter {
+        // After leaving and before entering, so that the ports are not open in between.
+        return step(MemberStep::WriteFilter(members.clone()));
+    }
+    let Some(goal) = goal else {
+        return match (&swarm.obstacle, &observed.missing_approval) {
+            _ if desired.deleting => Plan::nothing(),
+            (Some(obstacle), _) if spec.manager.is_none() => Plan::blocked(Reason::InvalidSpec, obstacle),
+            (None, Some(message)) => Plan::wait(Wait::new(Reason::ApprovalRequired, message)),
+            _ => Plan::nothing(),
+        };
+    };
+    match &swarm.state {
+        SwarmState::Outside if spec.manager.is_some() && !swarm.has_token => {
+            wait(Reason::Applying, "Waiting for the token of the swarm".into())
+        }
+        SwarmState::Outside => step(MemberStep::Enter(goal.clone())),
+        SwarmState::Connecting => {
+            wait(Reason::Applying, "Connecting to TCP port 2377 of the first machine".into())
+        }
+        SwarmState::Failed(error) => wait(
+            Reason::StepFailed,
+            format!("The swarm has failed: {error}; `hearth delete swarmmember/main` forms a new one"),
+        ),
+        SwarmState::Active => {
+            // A rebuilt store has not heard of the workers yet.
+            let strangers =
+                swarm.workers.iter().filter(|it| !spec.peers.is_empty() && !spec.peers.contains(&it.address));
+            Plan::steps(strangers.cloned().map(MemberStep::RemoveWorker).collect())
+        }
+    }
+}
+
+#[async_trait]
+impl Controller for SwarmMemberController {
+    type Kind = SwarmMember;
+    type Subject = Desired<SwarmMember>;
+    type Observed = MemberObservation;
+    type Step = MemberStep;
+
+    const NAME: &'static str = "swarmmember";
+
+    async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
+        let mut resources = Vec::new();
+        for member in self.store.list(&Query::of::<SwarmMember>()).items {
+            let observed = self.observe_member(&member.typed().map_err(Unavailable)?).await?;
+            resources.push(fingerprinted(&member, &observed));
+        }
+        Ok(resources)
+    }
+
+    async fn observe(&self, desired: &Desired<SwarmMember>) -> Result<MemberObservation, Unavailable> {
+        self.observe_member(&desired.object).await
+    }
+
+    fn diff(&self, desired: &Desired<SwarmMember>, observed: &MemberObservation) -> Comparison {
+        let has_left = observed.swarm.membership.is_none() && observed.new_filter.is_none();
+        if desired.deleting && has_left { Comparison::Absent } else { Comparison::Owned(Vec::new()) }
+    }
+
+    fn plan(&self, desired: &Desired<SwarmMember>, observed: &MemberObservation) -> Plan<MemberStep> {
+        plan(desired, observed)
+    }
+
+    async fn act(
+        &self,
+        step: &MemberStep,
+        _: &Desired<SwarmMember>,
+        _: &StepContext,
+    ) -> Result<(), StepError> {
+        let Backends { swarm, perimeter, .. } = &self.backends;
+        match step {
+            MemberStep::Leave => swarm.leave().await,
+            MemberStep::WriteFilter(members) => perimeter.write_swarm_filter(members).await,
+            MemberStep::Enter(membership) => swarm.enter(membership).await,
+            MemberStep::RemoveWorker(worker) => swarm.remove_worker(&worker.id).await,
+        }
+        .map_err(step_error)
+    }
+
+    fn status(
+        &self,
+        desired: &Desired<SwarmMember>,
+        observed: Result<&MemberObservation, &Unavailable>,
+        outcome: &Outcome<MemberStep>,
+    ) -> StatusReport<SwarmMember> {
+        let mut common = outcome.common_status(desired.deleting, observed.map(|_| ()), Reason::InSync);
+        let conditions = vec![ready_condition(observed.map(|_| matches!(outcome, Outcome::InSync)), &common)];
+        let Ok(MemberObservation { swarm, goal, .. }) = observed else {
+            let status = SwarmMemberStatus { common, ..desired.object.status.clone().unwrap_or_default() };
+            return StatusReport { status, conditions };
+        };
+        let ObservedSwarm { node_id, fingerprint, obstacle, .. } = swarm.clone();
+        common.message = common.message.or_else(|| Some(format!("Left out: {}", obstacle.as_ref()?)));
+        let address = goal.as_ref().map(|goal| goal.address);
+        StatusReport {
+            status: SwarmMemberStatus { common, address, node_id, fingerprint, obstacle },
+            conditions,
+        }
+    }
+}
+
+impl Step for MemberStep {
+    fn description(&self) -> String {
+        match self {
+            Self::Leave => "Leave the swarm".into(),
+            Self::WriteFilter(_) => "Update the packet filter of the swarm".into(),
+            Self::Enter(_) => "Enter the swarm".into(),
+            Self::RemoveWorker(worker) => format!("Remove {} from the swarm", worker.address),
+        }
+    }
+
+    fn event(&self) -> (&'static str, String) {
+        match self {
+            Self::Leave => ("Left", "Left the swarm".into()),
+            Self::WriteFilter(_) => ("Updated", "Updated the packet filter of the swarm".into()),
+            Self::Enter(membership) => ("Joined", format!("Entered the swarm as {}", membership.address)),
+            Self::RemoveWorker(worker) => ("Removed", format!("Removed {} from the swarm", worker.address)),
+        }
+    }
+}

@@ -1,0 +1,249 @@
+//! The Domain controller leads the names of the home's domain to this machine, and keeps a certificate for them.
+//!
+//! - **Reads** the records from the domain's own name servers, what the home's resolver makes of them, the order at the
+//!   certificate authority, and what the proxy serves.
+//! - **Owns** the wildcard record, those of public names, the TXT record during an order, and its `ledger`, a Secret. The Route controller
+//!   gives the certificate in it to the proxy.
+//! - **Triggered by** the Domain, its credentials and the address of the machine, and by the time of the renewal.
+//! - **Never** lets the authority look for a record that the name servers do not show yet, since it limits failures. It
+//!   changes no record while it cannot read it, and removes nothing when the Domain is deleted.
+//! - **When something is wrong**, `record`, `certificate` and `reachability` each say what they have found.
+
+use std::collections::BTreeSet;
+use std::net::Ipv4Addr;
+
+use async_trait::async_trait;
+use hearth_backends::acme::OrderState;
+use hearth_backends::dns::{Published, Zone};
+use hearth_backends::proxy::Wildcard;
+use hearth_backends::{BackendError, Backends};
+use hearth_engine::controller::{
+    Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, StepContext, StepError,
+    Unavailable, Wait, Watch, Watches,
+};
+use hearth_engine::{Object, Query, Store};
+use hearth_kinds::core::Secret;
+use hearth_kinds::domain::{DomainCheck, DomainCheckName, DomainCheckResult, alias};
+use hearth_kinds::{Domain, DomainStatus, Exposure, RemoteAccess, Route, SYSTEM};
+use hearth_meta::{Reason, Summary, Timestamp};
+
+use crate::network::public_names::PublicNames;
+use crate::network::served_domain::ServedDomain;
+use crate::support::ready::ready_condition;
+
+mod act;
+mod certificate;
+mod ledger;
+mod observe;
+mod public_records;
+mod reachability;
+mod record;
+mod remote_record;
+mod step;
+mod unused_records;
+
+use ledger::Ledger;
+pub use step::DomainStep;
+
+pub(crate) fn find_wildcard(store: &Store, served: &ServedDomain) -> Option<Wildcard> {
+    let domain = served.name.clone();
+    Ledger::load(store, &domain).certificate.map(|kept| Wildcard { domain, pem: kept.pem() })
+}
+
+pub struct DomainController {
+    store: Store,
+    backends: Backends,
+    https_port: u16,
+}
+
+/// What could not be read has the reason as its error. That is a finding, and no fault of the machine.
+pub struct DomainObservation {
+    ledger: Ledger,
+    is_hosted: bool,
+    zone: Result<Zone, String>,
+    /// Changes with everything that a person may have corrected, which ends a pause.
+    inputs: String,
+    /// Where the names should lead; `None` while the machine has no address.
+    address: Option<Ipv4Addr>,
+    wildcard: Result<Published, BackendError>,
+    order: Option<Result<OrderState, String>>,
+    /// Only read while the authority waits for it.
+    challenge: Option<Result<Published, String>>,
+    /// Only read once record and certificate exist, since resolvers remember that a name does not.
+    home: Option<reachability::Home>,
+    remote: Option<remote_record::Remote>,
+    public: public_records::PublicRecords,
+    unused: Option<unused_records::UnusedRecord>,
+}
+
+/// The result of one check, and what follows from it.
+struct Finding {
+    check: DomainCheck,
+    step: Option<DomainStep>,
+    /// When it may turn out differently without a trigger.
+    again_at: Option<Timestamp>,
+}
+
+impl Finding {
+    fn new(name: DomainCheckName, expected: String) -> Self {
+        let (result, observed) = (DomainCheckResult::Pending, String::new());
+        Self {
+            check: DomainCheck { name, result, expected, observed, advice: None, is_replaceable: false },
+            step: None,
+            again_at: None,
+        }
+    }
+
+    fn found(mut self, result: DomainCheckResult, observed: impl Into<String>) -> Self {
+        (self.check.result, self.check.observed) = (result, observed.into());
+        self
+    }
+
+    fn advise(mut self, advice: impl Into<String>) -> Self {
+        self.check.advice = Some(advice.into());
+        self
+    }
+
+    fn again_at(self, time: Timestamp) -> Self {
+        Self { again_at: Some(time), ..self }
+    }
+
+    fn then(self, step: DomainStep) -> Self {
+        Self { step: Some(step), ..self }
+    }
+}
+
+fn after(time: Timestamp, seconds: i64) -> Timestamp {
+    time.saturating_add(hearth_meta::SignedDuration::from_secs(seconds)).unwrap_or(Timestamp::MAX)
+}
+
+fn check_all(desired: &Desired<Domain>, observed: &DomainObservation) -> Vec<Finding> {
+    let record = record::check(desired, observed);
+    let certificate = certificate::check(desired, observed, record.check.result == DomainCheckResult::Passed);
+    [record, certificate, reachability::check(desired, observed)]
+        .into_iter()
+        .chain(remote_record::check(desired, observed))
+        .chain(public_records::check_all(desired, observed))
+        .chain(unused_records::check(desired, observed))
+        .collect()
+}
+
+fn plan(desired: &Desired<Domain>, observed: &DomainObservation) -> Plan<DomainStep> {
+    let findings = check_all(desired, observed);
+    if let Some(step) = findings.iter().find_map(|finding| finding.step.clone()) {
+        return Plan::steps(vec![step]);
+    }
+    let with = |result| findings.iter().map(|finding| &finding.check).find(|check| check.result == result);
+    let wait = match (with(DomainCheckResult::Failed), with(DomainCheckResult::Pending)) {
+        (Some(failed), _) => {
+            let reason = match failed.name {
+                DomainCheckName::Record | DomainCheckName::RemoteRecord | DomainCheckName::PublicRecord => {
+                    Reason::DnsRecordWrong
+                }
+                DomainCheckName::Certificate => Reason::CertificateFailed,
+                DomainCheckName::Reachability => Reason::DomainUnreachable,
+            };
+            Wait::new(
+                reason,
+                Vec::from_iter([&failed.observed].into_iter().chain(&failed.advice).cloned()).join(". "),
+            )
+        }
+        (None, Some(pending)) => Wait::new(Reason::Applying, &pending.observed),
+        (None, None) => Wait::new(Reason::InSync, ""),
+    };
+    Plan::wait(Wait { until: findings.iter().filter_map(|finding| finding.again_at).min(), ..wait })
+}
+
+impl DomainController {
+    pub fn new(store: Store, backends: &Backends, https_port: u16) -> Self {
+        Self { store, backends: backends.clone(), https_port }
+    }
+}
+
+#[async_trait]
+impl Controller for DomainController {
+    type Kind = Domain;
+    type Subject = Desired<Domain>;
+    type Observed = DomainObservation;
+    type Step = DomainStep;
+
+    const NAME: &'static str = "domain";
+
+    fn watches(&self) -> Watches {
+        let of_secret = |secret: &Object, store: &Store| {
+            let is_own = secret.metadata.namespace.as_deref() == Some(SYSTEM);
+            if is_own { crate::support::triggers::all_keys::<Domain>(secret, store) } else { Vec::new() }
+        };
+        Watches {
+            owned: Vec::new(),
+            related: vec![
+                Watch::of::<Secret>(of_secret),
+                Watch::of::<Exposure>(crate::support::triggers::all_keys::<Domain>),
+                Watch::of::<RemoteAccess>(crate::support::triggers::all_keys::<Domain>),
+            ],
+        }
+    }
+
+    /// Only the address of the machine and the public names are read every minute, since the rest is on other people's servers.
+    async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
+        let Some(domain) = self.store.list(&Query::of::<Domain>()).items.first().cloned() else {
+            return Ok(Vec::new());
+        };
+        Ok(vec![ExternalResource {
+            uid: domain.uid().to_owned(),
+            lineage: String::new(),
+            name: domain.name().to_owned(),
+            fingerprint: format!(
+                "{:?}",
+                (self.backends.host.lan_addresses().await.ok(), PublicNames::load(&self.store))
+            ),
+            store_version: 0,
+            keep_until: None,
+        }])
+    }
+
+    async fn observe(&self, desired: &Desired<Domain>) -> Result<DomainObservation, Unavailable> {
+        Ok(self.observe_domain(&desired.object).await)
+    }
+
+    fn diff(&self, desired: &Desired<Domain>, _: &DomainObservation) -> Comparison {
+        if desired.deleting { Comparison::Absent } else { Comparison::Owned(Vec::new()) }
+    }
+
+    fn plan(&self, desired: &Desired<Domain>, observed: &DomainObservation) -> Plan<DomainStep> {
+        if desired.deleting { Plan::nothing() } else { plan(desired, observed) }
+    }
+
+    async fn act(
+        &self,
+        step: &DomainStep,
+        desired: &Desired<Domain>,
+        _: &StepContext,
+    ) -> Result<(), StepError> {
+        self.execute(step, &desired.object).await
+    }
+
+    fn status(
+        &self,
+        desired: &Desired<Domain>,
+        observed: Result<&DomainObservation, &Unavailable>,
+        outcome: &Outcome<DomainStep>,
+    ) -> StatusReport<Domain> {
+        let mut common = outcome.common_status(desired.deleting, observed.map(|_| ()), Reason::InSync);
+        if common.reason == Some(Reason::InSync) {
+            common.summary = Some(Summary::Ready);
+        }
+        let conditions =
+            vec![ready_condition(observed.map(|_| common.summary == Some(Summary::Ready)), &common)];
+        let mut status = DomainStatus { common, ..desired.object.status.clone().unwrap_or_default() };
+        if let Ok(observed) = observed {
+            status.checks = check_all(desired, observed).into_iter().map(|finding| finding.check).collect();
+            status.certificate = observed.ledger.certificate.as_ref().map(ledger::Kept::describe);
+            status.in_use |= status.checks.iter().all(|check| {
+                check.result == DomainCheckResult::Passed
+                    || matches!(check.name, DomainCheckName::RemoteRecord | DomainCheckName::PublicRecord)
+            });
+        }
+        StatusReport { status, conditions }
+    }
+}

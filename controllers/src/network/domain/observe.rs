@@ -1,0 +1,143 @@
+//! Reads everything about a Domain. What is not needed yet is not asked for.
+
+use hearth_backends::BackendError;
+use hearth_backends::acme::{Authority, OrderState};
+use hearth_backends::dns::Zone;
+use hearth_engine::Key;
+use hearth_engine::controller::spec_hash;
+use hearth_kinds::core::Secret;
+use hearth_kinds::domain::{DnsProvider, LETS_ENCRYPT};
+use hearth_kinds::home_network::is_private;
+use hearth_kinds::permissions::Protocol;
+use hearth_kinds::{Domain, SYSTEM};
+
+use super::ledger::{Ledger, read_secret};
+use super::reachability::Home;
+use super::{DomainController, DomainObservation, record, remote_record};
+
+pub(super) fn authority(domain: &Domain) -> Authority {
+    let acme = &domain.spec.acme;
+    Authority {
+        directory: acme.server.clone().unwrap_or_else(|| LETS_ENCRYPT.into()),
+        root: acme.root.clone(),
+    }
+}
+
+fn text(error: BackendError) -> String {
+    error.message().to_owned()
+}
+
+impl DomainController {
+    /// Without what belongs to another authority, except for the certificate, which serves until it is replaced.
+    pub(super) fn load_ledger(&self, domain: &Domain) -> Ledger {
+        let (mut ledger, authority) = (Ledger::load(&self.store, &domain.spec.name), authority(domain));
+        match &mut ledger.account {
+            Some(account) if account.authority.directory == authority.directory => {
+                account.authority = authority
+            }
+            Some(_) => (ledger.account, ledger.order, ledger.authority_pause) = (None, None, None),
+            None => {}
+        }
+        ledger
+    }
+
+    /// Also returns the hash of everything that a person may correct. That includes a request to try again.
+    pub(super) fn load_zone(&self, domain: &Domain) -> (Result<Zone, String>, String) {
+        let (spec, name) = (&domain.spec, &domain.spec.dns.credentials);
+        let data = read_secret(&self.store, &Key::of::<Secret>(SYSTEM, name));
+        // A token is usually pasted, or read from a file.
+        let value = |key: &str| {
+            Some(String::from_utf8_lossy(&data.get(key)?.0).trim().to_owned()).filter(|it| !it.is_empty())
+        };
+        let zone = value("token").map(|token| Zone {
+            domain: spec.name.clone(),
+            provider: spec.dns.provider,
+            server: spec.dns.server.clone(),
+            token,
+            key_name: value("keyName"),
+            algorithm: value("algorithm"),
+        });
+        let inputs =
+            self.store.keyed_hash(spec_hash(&(spec, &domain.metadata.annotations, &data)).as_bytes());
+        (zone.ok_or_else(|| format!("The Secret {SYSTEM}/{name} has no key token")), inputs)
+    }
+
+    async fn observe_remote(&self, Domain { spec, .. }: &Domain) -> Option<remote_record::Remote> {
+        let record = remote_record::key(spec);
+        // Duck DNS has one address for all names.
+        let access = crate::network::tunnel::find(&self.store)
+            .filter(|_| spec.dns.provider != DnsProvider::Duckdns)?;
+        (access.spec.wireguard.as_ref()?.endpoint.as_ref() == Some(&record.name)).then_some(())?;
+        let published = self.backends.dns.look_up(&record, &spec.dns.resolver_addresses()).await;
+        Some(remote_record::Remote {
+            public_address: access.status.and_then(|it| it.public_address),
+            published,
+        })
+    }
+
+    pub(super) async fn observe_domain(&self, domain: &Domain) -> DomainObservation {
+        let (spec, backends) = (&domain.spec, &self.backends);
+        let (ledger, (zone, inputs), resolvers) =
+            (self.load_ledger(domain), self.load_zone(domain), spec.dns.resolver_addresses());
+        let own = backends.host.lan_addresses().await.unwrap_or_default();
+        let is_hosted = crate::network::home::is_hosted(&self.store);
+        let usable = own.iter().copied().find(|address| !(is_hosted && is_private((*address).into())));
+        let address = spec.address.as_ref().and_then(|address| address.parse().ok()).or(usable);
+        let read_order = async {
+            let (account, order) = ledger.account.as_ref().zip(ledger.order.as_ref())?;
+            let state = backends.acme.inspect_order(account, order).await.map_err(text);
+            let challenge = match state {
+                Ok(OrderState::Challenged(_)) => {
+                    Some(backends.dns.look_up(&record::challenge(spec), &resolvers).await.map_err(text))
+                }
+                _ => None,
+            };
+            Some((state, challenge))
+        };
+        let (wildcard, order) = futures::join!(
+            async { backends.dns.look_up(&record::wildcard(spec), &resolvers).await },
+            read_order
+        );
+        let (order, challenge) = order.unzip();
+        let is_published = address
+            .zip(wildcard.as_ref().ok())
+            .is_some_and(|(address, found)| record::shows(found, &address.to_string()));
+        // The name of the dashboard may have a public record, or resolvers may remember one.
+        let probe = format!("hearth-check.{}", spec.name);
+        let home = match ledger.certificate.as_ref().filter(|_| is_published) {
+            Some(kept) => Some(Home {
+                resolved: backends.dns.resolve_at_home(&probe).await.map_err(text),
+                own: own.into_iter().chain(address).collect(),
+                is_served: match backends.proxy.read().await {
+                    Ok(proxy) => proxy
+                        .https_problem
+                        .map_or(Ok(proxy.listeners.wildcard.is_some_and(|it| it.pem == kept.pem())), Err),
+                    Err(_) => Ok(false),
+                },
+                blocked_port: backends
+                    .host
+                    .is_firewalled(self.https_port, Protocol::Tcp)
+                    .await
+                    .unwrap_or_default()
+                    .then_some(self.https_port),
+            }),
+            None => None,
+        };
+        let (remote, public) = (self.observe_remote(domain).await, self.observe_public(spec).await);
+        let used = public.records().chain(remote.as_ref().map(|_| remote_record::key(spec))).collect();
+        DomainObservation {
+            unused: self.observe_unused(spec, &ledger, used).await,
+            remote,
+            public,
+            ledger,
+            zone,
+            inputs,
+            is_hosted,
+            address,
+            wildcard,
+            order,
+            challenge: challenge.flatten(),
+            home,
+        }
+    }
+}

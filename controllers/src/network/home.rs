@@ -1,0 +1,33 @@
+//! Reads the HomeNetwork, which says who counts as being at home.
+
+use futures::StreamExt;
+use hearth_engine::{Key, Store};
+use hearth_kinds::home_network::NAME;
+use hearth_kinds::{HomeNetwork, HomeNetworkSpec};
+use hearth_meta::ClaimHolder;
+
+pub fn key() -> Key {
+    Key::of::<HomeNetwork>("", NAME)
+}
+
+/// The stored HomeNetwork. Without one, the defaults apply, so Hearth answers only at home.
+pub fn load(store: &Store) -> HomeNetwork {
+    let stored = store.get(&key()).and_then(|object| object.typed().ok());
+    stored.unwrap_or_else(|| initial(store))
+}
+
+/// The HomeNetwork as the store would create it, which adds the profile of this server.
+pub fn initial(store: &Store) -> HomeNetwork {
+    let default = HomeNetwork::new(NAME, HomeNetworkSpec::default());
+    let mut value = serde_json::json!(default);
+    if let Some(kind) = store.kinds().find(|kind| kind.kind == "HomeNetwork") {
+        (kind.allocate)(&mut value, &|_| ClaimHolder::Nobody);
+    }
+    serde_json::from_value(value).unwrap_or(default)
+}
+
+/// Whether this is a rented server. Reads stored JSON, because this runs for every request.
+pub fn is_hosted(store: &Store) -> bool {
+    let stored = store.get(&key()).map(|home| home.spec()["profile"] == "Hosted");
+    stored.unwrap_or_else(|| initial(store).spec.profile.is_hosted())
+}

@@ -1,0 +1,264 @@
+//! The HomeNetwork controller finds out where the home ends, and keeps visitors from beyond it away from the ports that
+//! do not pass the proxy: those of Samba, and those that apps were granted for the home.
+//!
+//! - **Reads** the machine's addresses and names, the Containers with such ports, and whether there is a Share.
+//! - **Owns** Hearth's rules in the packet filter. The proxy and the server follow the networks in its status.
+//! - **Triggered by** changes of those objects, and of the addresses that names lead to. The rest is checked once a minute.
+//! - **When the filter cannot be used** the ports are open, and the status says so.
+//!
+//! A joined machine runs it for a reduced copy, and also keeps its apps from calling the proxy past the link.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use futures::StreamExt;
+use futures::stream::BoxStream;
+use hearth_backends::perimeter::{FilterState, PortFilter};
+use hearth_backends::{Host, Names, Perimeter};
+use hearth_engine::controller::{
+    Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusEvent, StatusReport, Step,
+    StepContext, StepError, Trigger, Unavailable, Watch, Watches,
+};
+use hearth_engine::store::EventKind;
+use hearth_engine::{Key, Object, Query, Store};
+use hearth_kinds::home_network::{NAME, Reach, VISITOR_REFUSED};
+use hearth_kinds::permissions::{HostPort, Protocol};
+use hearth_kinds::{
+    Container, HomeNetwork, HomeNetworkSpec, HomeNetworkStatus, MediaServer, Power, RemoteAccess, Share,
+};
+use hearth_meta::node::{MAIN, node_of};
+use hearth_meta::{ClaimHolder, Reason, Summary};
+
+use crate::network::home::{key, load};
+use crate::support::errors::{step_error, unavailable};
+use crate::support::ready::ready_condition;
+
+mod machine;
+
+/// SMB, and NetBIOS, over which Samba also answers.
+const SAMBA_PORTS: [(u16, Protocol); 4] =
+    [(445, Protocol::Tcp), (139, Protocol::Tcp), (137, Protocol::Udp), (138, Protocol::Udp)];
+
+pub struct HomeNetworkController {
+    store: Store,
+    perimeter: Arc<dyn Perimeter>,
+    host: Arc<dyn Host>,
+    names: Arc<dyn Names>,
+    server_ports: Vec<u16>,
+}
+
+#[derive(Debug)]
+pub struct HomeObservation {
+    networks: Vec<String>,
+    names: Vec<String>,
+    filter: PortFilter,
+    /// The proxy needs the networks even if the filter cannot be read.
+    state: Result<FilterState, String>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct WriteFilter(PortFilter);
+
+impl HomeNetworkController {
+    /// `server_ports` are those that Docker publishes for the server, which then may not see who connects.
+    pub fn new(
+        store: Store,
+        perimeter: Arc<dyn Perimeter>,
+        host: Arc<dyn Host>,
+        names: Arc<dyn Names>,
+        server_ports: Vec<u16>,
+    ) -> Self {
+        Self { store, perimeter, host, names, server_ports }
+    }
+
+    async fn read(&self, home: &HomeNetwork) -> Result<HomeObservation, Unavailable> {
+        let spec = &home.spec;
+        let surroundings = self.perimeter.surroundings().await.map_err(unavailable)?;
+        let networks = machine::networks(&surroundings.addresses, spec.profile);
+        let mut ports = self.granted_ports().await?;
+        // DLNA has no passwords, so it answers only at home whatever the reach.
+        let media =
+            self.store.get(&crate::storage::offered::key()).and_then(|it| it.typed::<MediaServer>().ok());
+        let media = media.filter(|it| !it.spec.folders.is_empty());
+        ports.extend(media.map(|it| HostPort { port: it.spec.port, protocol: Protocol::Tcp }));
+        if spec.reach == Reach::Home {
+            // A server without Shares leaves Samba alone.
+            let has_shares = !self.store.list(&Query::of::<Share>()).items.is_empty();
+            let own = self.server_ports.iter().map(|port| (*port, Protocol::Tcp));
+            let own = own.chain(SAMBA_PORTS.into_iter().filter(|_| has_shares));
+            ports.extend(own.map(|(port, protocol)| HostPort { port, protocol }));
+        }
+        let filter = PortFilter {
+            ports,
+            networks: spec.all_networks(&networks),
+            blocks_metadata: spec.profile.is_hosted(),
+            remote_proxy: home.proxy_location().filter(|_| node_of(&home.metadata) != MAIN),
+        };
+        let state = self.perimeter.inspect_filter(&filter).await.map_err(|error| error.to_string());
+        let mut names = machine::names(&surroundings);
+        let in_tailnet = crate::network::tunnel::find(&self.store).and_then(|it| it.status?.tailscale?.name);
+        names.extend(in_tailnet.filter(|name| !names.contains(name)));
+        Ok(HomeObservation { networks, names, filter, state })
+    }
+
+    async fn granted_ports(&self) -> Result<BTreeSet<HostPort>, Unavailable> {
+        let mut ports = BTreeSet::new();
+        for object in self.store.list(&Query::of::<Container>()).items.iter().filter(|it| has_home_ports(it))
+        {
+            let container: Container = object.typed().map_err(Unavailable)?;
+            let may_be_taken = container.spec.power == Power::Stopped
+                || object.status()["state"] != "running"
+                || object.status()["reason"] == Reason::PortUnavailable.as_str();
+            for port in container.spec.home_ports {
+                // A grant of the port of SSH must not lock an admin out.
+                if !may_be_taken || !self.has_other_program(port).await {
+                    ports.insert(port);
+                }
+            }
+        }
+        Ok(ports)
+    }
+
+    async fn has_other_program(&self, HostPort { port, protocol }: HostPort) -> bool {
+        let program = self.host.find_program(port, protocol).await.unwrap_or_default();
+        program.is_some_and(|program| !program.starts_with("docker"))
+    }
+}
+
+fn has_home_ports(container: &Object) -> bool {
+    container.spec().get("homePorts").is_some()
+}
+
+#[async_trait]
+impl Controller for HomeNetworkController {
+    type Kind = HomeNetwork;
+    type Subject = Desired<HomeNetwork>;
+    type Observed = HomeObservation;
+    type Step = WriteFilter;
+
+    const NAME: &'static str = "homenetwork";
+
+    fn watches(&self) -> Watches {
+        let home = |_: &Object, store: &Store| Vec::from_iter(store.get(&key()).map(|home| home.key()));
+        let containers = Watch::of::<Container>(home).if_changed(|old, new| {
+            (has_home_ports(old) || has_home_ports(new))
+                && (old.spec() != new.spec()
+                    || ["reason", "state"].iter().any(|field| old.status()[field] != new.status()[field]))
+        });
+        let shares = Watch::of::<Share>(home).if_changed(|_, _| false);
+        let remote = Watch::of::<RemoteAccess>(home)
+            .if_changed(|old, new| old.status()["tailscale"] != new.status()["tailscale"]);
+        let media = Watch::of::<MediaServer>(home).if_changed(|old, new| old.spec() != new.spec());
+        Watches { owned: Vec::new(), related: vec![containers, shares, remote, media] }
+    }
+
+    /// Devices use a new IPv6 prefix as soon as a name leads into it.
+    fn backend_events(&self) -> Option<BoxStream<'static, Trigger>> {
+        Some(self.names.changes().map(|()| Trigger::All).boxed())
+    }
+
+    async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
+        let Some(object) = self.store.get(&key()) else { return Ok(Vec::new()) };
+        let observed = self.read(&load(&self.store)).await?;
+        Ok(vec![ExternalResource {
+            uid: object.uid().to_owned(),
+            // Without a lineage the rules are never removed as an orphan.
+            lineage: String::new(),
+            name: NAME.into(),
+            fingerprint: format!("{observed:?}"),
+            store_version: 0,
+            keep_until: None,
+        }])
+    }
+
+    async fn observe(&self, desired: &Desired<HomeNetwork>) -> Result<HomeObservation, Unavailable> {
+        self.read(&desired.object).await
+    }
+
+    /// Missing rules are no drift, since every restart of the machine removes them.
+    fn diff(&self, desired: &Desired<HomeNetwork>, _observed: &HomeObservation) -> Comparison {
+        if desired.deleting { Comparison::Absent } else { Comparison::Owned(Vec::new()) }
+    }
+
+    fn plan(&self, desired: &Desired<HomeNetwork>, observed: &HomeObservation) -> Plan<WriteFilter> {
+        match &observed.state {
+            // Deleting the setting opens nothing: the rules stay for the default that replaces it.
+            _ if desired.deleting => Plan::nothing(),
+            Ok(state) if state.is_in_effect => Plan::nothing(),
+            Ok(_) => Plan::steps(vec![WriteFilter(observed.filter.clone())]),
+            Err(error) => Plan::blocked(
+                Reason::BackendUnavailable,
+                format!(
+                    "Shares and the ports of apps may answer everybody; check that iptables works: {error}"
+                ),
+            ),
+        }
+    }
+
+    async fn act(
+        &self,
+        step: &WriteFilter,
+        _: &Desired<HomeNetwork>,
+        _: &StepContext,
+    ) -> Result<(), StepError> {
+        self.perimeter.write_filter(&step.0).await.map_err(step_error)
+    }
+
+    fn status(
+        &self,
+        desired: &Desired<HomeNetwork>,
+        observed: Result<&HomeObservation, &Unavailable>,
+        outcome: &Outcome<WriteFilter>,
+    ) -> StatusReport<HomeNetwork> {
+        let mut common = outcome.common_status(desired.deleting, observed.map(|_| ()), Reason::InSync);
+        if common.reason == Some(Reason::BackendUnavailable) && !desired.deleting {
+            common.summary = Some(Summary::Degraded);
+        }
+        let conditions =
+            vec![ready_condition(observed.map(|_| common.summary == Some(Summary::Ready)), &common)];
+        let mut status = HomeNetworkStatus { common, ..desired.object.status.clone().unwrap_or_default() };
+        if let Ok(observed) = observed {
+            status.machine_networks.clone_from(&observed.networks);
+            status.machine_names.clone_from(&observed.names);
+            let refused = observed.state.iter().flat_map(|state| &state.refused_at);
+            status.refused_at = refused.map(ToString::to_string).collect();
+        }
+        StatusReport { status, conditions }
+    }
+
+    fn status_events(
+        &self,
+        before: Option<&HomeNetworkStatus>,
+        after: &HomeNetworkStatus,
+    ) -> Vec<StatusEvent> {
+        let is_new = |port: &&String| before.is_none_or(|before| !before.refused_at.contains(port));
+        let event = |port| {
+            let message = format!(
+                "Refused a visitor at port {port} who is not at home. To admit a network, add it to spec.networks of \
+                 homenetwork/home"
+            );
+            StatusEvent { kind: EventKind::Warning, reason: VISITOR_REFUSED, message }
+        };
+        after.refused_at.iter().filter(is_new).map(event).collect()
+    }
+}
+
+impl Step for WriteFilter {
+    fn description(&self) -> String {
+        "Update the rules for ports that answer only at home".into()
+    }
+
+    fn event(&self) -> (&'static str, String) {
+        let ports = Vec::from_iter(self.0.ports.iter().map(ToString::to_string)).join(", ");
+        let message = match ports.is_empty() {
+            true if self.0.remote_proxy.is_some() => {
+                "Updated the rules for the apps of a joined machine".into()
+            }
+            true if self.0.blocks_metadata => "Blocked the provider's metadata service for apps".into(),
+            true => "Removed the rules for ports that answer only at home".into(),
+            false => format!("Limited these ports to the home: {ports}"),
+        };
+        ("FilterUpdated", message)
+    }
+}

@@ -1,0 +1,148 @@
+//! The NetworkChange controller begins the trial of an address, once.
+//!
+//! - **Reads** the approval, and what the machine has recorded of the trial.
+//! - **Triggered by** the NetworkChange. It looks every few seconds until the trial has ended.
+//! - **Never** keeps an address; a person confirms it through the API. The machine puts the former one back by itself, and
+//!   at once if the object is deleted.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use async_trait::async_trait;
+use hearth_backends::Interfaces;
+use hearth_backends::interfaces::Trial;
+use hearth_engine::controller::{
+    Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step, StepContext,
+    StepError, Unavailable, Wait,
+};
+use hearth_kinds::network_change::NetworkChangePhase;
+use hearth_kinds::{NetworkChange, NetworkChangeStatus};
+use hearth_meta::{Reason, SignedDuration, Summary, Time, Timestamp};
+
+use crate::support::approval::CheckApproval;
+use crate::support::errors::{step_error, unavailable};
+use crate::support::ready::ready_condition;
+
+/// A person is watching.
+const RECHECK_INTERVAL: SignedDuration = SignedDuration::from_secs(2);
+
+pub(crate) struct NetworkChangeController {
+    pub(crate) interfaces: Arc<dyn Interfaces>,
+    pub(crate) check_approval: CheckApproval,
+}
+
+pub(crate) struct ChangeObservation {
+    trial: Trial,
+    missing_approval: Option<String>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum ChangeStep {
+    /// With the description of the address.
+    Begin(String),
+    Revert,
+}
+
+#[async_trait]
+impl Controller for NetworkChangeController {
+    type Kind = NetworkChange;
+    type Subject = Desired<NetworkChange>;
+    type Observed = ChangeObservation;
+    type Step = ChangeStep;
+
+    const NAME: &'static str = "networkchange";
+    /// There is one trial at a time.
+    const MAX_SLOW_STEPS: usize = 1;
+
+    async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
+        Ok(Vec::new())
+    }
+
+    async fn observe(&self, desired: &Desired<NetworkChange>) -> Result<ChangeObservation, Unavailable> {
+        let trial = self.interfaces.inspect_trial(desired.uid()).await.map_err(unavailable)?;
+        Ok(ChangeObservation { trial, missing_approval: self.check_approval.find_missing(&*desired.object)? })
+    }
+
+    fn diff(&self, desired: &Desired<NetworkChange>, observed: &ChangeObservation) -> Comparison {
+        let is_on_trial = matches!(observed.trial, Trial::Switching | Trial::Running { .. });
+        if desired.deleting && !is_on_trial { Comparison::Absent } else { Comparison::Owned(Vec::new()) }
+    }
+
+    fn plan(&self, desired: &Desired<NetworkChange>, observed: &ChangeObservation) -> Plan<ChangeStep> {
+        let soon = desired.now.saturating_add(RECHECK_INTERVAL).unwrap_or(Timestamp::MAX);
+        let wait = |reason, message: String| Plan::wait(Wait::new(reason, message).until(soon));
+        let address = desired.object.spec.describe();
+        match (&observed.trial, &observed.missing_approval) {
+            (Trial::Switching, _) => wait(Reason::Applying, "Changing the address".into()),
+            (Trial::Running { .. }, _) if desired.deleting => Plan::steps(vec![ChangeStep::Revert]),
+            _ if desired.deleting => Plan::nothing(),
+            (Trial::NotBegun, Some(message)) => wait(Reason::ApprovalRequired, message.clone()),
+            (Trial::NotBegun, None) => Plan::steps(vec![ChangeStep::Begin(address)]),
+            (Trial::Running { .. }, _) => {
+                wait(Reason::NetworkUnconfirmed, format!("The machine tries {address}"))
+            }
+            (Trial::Kept, _) => Plan::nothing(),
+            (Trial::Reverted(reason), _) => Plan::blocked(
+                Reason::NetworkReverted,
+                format!("{reason}, so the machine has its former address"),
+            ),
+        }
+    }
+
+    async fn act(
+        &self,
+        step: &ChangeStep,
+        desired: &Desired<NetworkChange>,
+        _: &StepContext,
+    ) -> Result<(), StepError> {
+        match step {
+            ChangeStep::Begin(_) => self.interfaces.begin_trial(desired.uid(), &desired.object.spec).await,
+            ChangeStep::Revert => self.interfaces.revert(desired.uid()).await,
+        }
+        .map_err(step_error)
+    }
+
+    fn status(
+        &self,
+        desired: &Desired<NetworkChange>,
+        observed: Result<&ChangeObservation, &Unavailable>,
+        outcome: &Outcome<ChangeStep>,
+    ) -> StatusReport<NetworkChange> {
+        let common = outcome.common_status(desired.deleting, observed.map(|_| ()), Reason::Completed);
+        let conditions =
+            vec![ready_condition(observed.map(|_| common.summary == Some(Summary::Ready)), &common)];
+        let before = desired.object.status.clone().unwrap_or_default();
+        let (phase, reverts_at) = match observed.map(|it| &it.trial) {
+            Ok(Trial::Running { ends_at }) => (Some(NetworkChangePhase::OnTrial), Some(Time(*ends_at))),
+            Ok(Trial::Kept) => (Some(NetworkChangePhase::Kept), None),
+            Ok(Trial::Reverted(_)) => (Some(NetworkChangePhase::Reverted), None),
+            Ok(Trial::NotBegun | Trial::Switching) | Err(_) => (before.phase, before.reverts_at),
+        };
+        StatusReport { status: NetworkChangeStatus { common, phase, reverts_at }, conditions }
+    }
+}
+
+impl Step for ChangeStep {
+    fn description(&self) -> String {
+        match self {
+            Self::Begin(address) => format!("Try {address}"),
+            Self::Revert => "Put the former address back".into(),
+        }
+    }
+
+    fn event(&self) -> (&'static str, String) {
+        match self {
+            Self::Begin(address) => ("TrialBegan", format!("Began to try {address}")),
+            Self::Revert => ("TrialEnded", "Put the former address back".into()),
+        }
+    }
+
+    /// A DHCP client may wait for a minute.
+    fn is_slow(&self) -> bool {
+        true
+    }
+
+    fn timeout(&self) -> Duration {
+        Duration::from_mins(3)
+    }
+}

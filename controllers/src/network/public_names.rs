@@ -1,0 +1,118 @@
+//! The names that answer the internet now. The proxy, the Domain's records and the server all decide by this.
+//!
+//! An approval only permits. The current App and Route count too, so a name is closed before any controller has run, and
+//! also while one is paused.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::IpAddr;
+
+use hearth_engine::{Object, Query, Store};
+use hearth_kinds::access::{Access, Audience};
+use hearth_kinds::domain::alias;
+use hearth_kinds::exposure::DASHBOARD_HOST;
+use hearth_kinds::home_network::Reach;
+use hearth_kinds::route::host_claim;
+use hearth_kinds::{App, Domain, Exposure, ExposureSpec, Route};
+use hearth_meta::Summary;
+use serde::Deserialize;
+
+use crate::network::served_domain::{ServedDomain, find_served};
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct PublicNames {
+    /// By their name in the Domain.
+    pub hosts: BTreeMap<String, Served>,
+    /// Where their records should lead; `None` if that is unknown, or not Hearth's business.
+    pub address: Option<String>,
+    /// Some routers pass on devices at home that use a public name as if they came from here.
+    pub router_address: Option<IpAddr>,
+    /// On a rented server all other names in the Domain answer too, but only after Hearth's sign-in.
+    pub is_hosted: bool,
+    /// The UIDs of the Routes of `hosts`.
+    routes: BTreeSet<String>,
+}
+
+/// What a visitor from the internet gets at a name.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Served {
+    App,
+    /// Of the dashboard, only what it takes to sign in to an app.
+    SignInPages,
+    Dashboard,
+}
+
+impl PublicNames {
+    pub fn load(store: &Store) -> Self {
+        let objects = store.list(&Query::of::<Exposure>()).items;
+        let mut names = Self { is_hosted: crate::network::home::is_hosted(store), ..Self::default() };
+        let may_serve = !objects.is_empty() && crate::network::home::load(store).spec.reach == Reach::Home;
+        let Some(domain) = may_serve.then(|| find_served(store)).flatten() else { return names };
+        let dashboard =
+            Some(format!("hearth.{}", domain.name)).filter(|it| store.holder(&host_claim(it)).is_none());
+        for object in objects.iter().filter(|object| !object.is_terminating()) {
+            let Some(status) = object.typed::<Exposure>().ok().and_then(|it| it.status) else { continue };
+            let Some(approved) = status.approved else { continue };
+            if approved.host == DASHBOARD_HOST {
+                names.hosts.extend(dashboard.clone().map(|host| (host, Served::Dashboard)));
+            } else if let Some((route, host, needs_sign_in)) = find_app(store, &domain, object, &approved) {
+                names.routes.insert(route);
+                names.hosts.insert(host, Served::App);
+                if let Some(host) = dashboard.clone().filter(|_| needs_sign_in) {
+                    names.hosts.entry(host).or_insert(Served::SignInPages);
+                }
+            }
+            // While the agent is silent, the address may have passed to somebody else.
+            let of_router = status.router_address.filter(|_| status.common.summary == Some(Summary::Ready));
+            names.router_address = names.router_address.or(of_router.and_then(|it| it.parse().ok()));
+            names.address = names.address.or(status.public_address);
+        }
+        names
+    }
+
+    /// Who may open the Route with this UID. On a rented server, nothing is open without an approved Exposure.
+    pub fn restrict(&self, route_uid: &str, access: Access) -> Access {
+        if !self.is_hosted || self.routes.contains(route_uid) {
+            return access;
+        }
+        let who = if access.who == Audience::Everyone { Audience::Household } else { access.who };
+        Access { who, public_paths: Vec::new(), ..access }
+    }
+}
+
+/// The names that may have a public record, as far as the agent knows. Sorted.
+pub(crate) fn list_possible_names(store: &Store) -> Vec<String> {
+    let (exposures, domains) =
+        (store.list(&Query::of::<Exposure>()).items, store.list(&Query::of::<Domain>()).items);
+    let Some(domain) = domains.first().and_then(|domain| domain.spec()["name"].as_str()) else {
+        return Vec::new();
+    };
+    let hosts = exposures.iter().filter_map(|it| it.status()["approved"]["host"].as_str());
+    let names = hosts.flat_map(|host| [host, DASHBOARD_HOST]).filter_map(|host| alias(host, domain));
+    BTreeSet::from_iter(names).into_iter().collect()
+}
+
+/// Returns the UID and the public name of the Route, and whether visitors need the sign-in pages.
+fn find_app(
+    store: &Store,
+    domain: &ServedDomain,
+    exposure: &Object,
+    approved: &ExposureSpec,
+) -> Option<(String, String, bool)> {
+    let is_own = |it: &Object| it.is::<Route>() && it.metadata.namespace == exposure.metadata.namespace;
+    let route = store.holder(&host_claim(&approved.host)).filter(|route| is_own(route))?;
+    let app = route.owners().filter_map(|uid| store.by_uid(uid)).find(|owner| owner.is::<App>());
+    let read_access =
+        |it: &Object| Option::<Access>::deserialize(&it.spec()["access"]).ok().map(Option::unwrap_or_default);
+    let is_covered = |it: &Object| read_access(it).is_some_and(|access| approved.covers(&access));
+    let has_oidc = app.as_deref().is_some_and(uses_issuer);
+    let is_allowed =
+        is_covered(&route) && app.is_none_or(|app| app.spec()["exposure"] == "Internet" && is_covered(&app));
+    let host = domain
+        .alias(&approved.host, &Vec::<String>::deserialize(&route.spec()["hosts"]).ok()?)
+        .filter(|_| is_allowed)?;
+    Some((route.uid().to_owned(), host, has_oidc || read_access(&route)?.needs_sign_in()))
+}
+
+pub(crate) fn uses_issuer(app: &Object) -> bool {
+    app.spec()["oidc"].is_object() && app.spec()["oidc"]["enabled"] != false
+}

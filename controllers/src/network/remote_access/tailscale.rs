@@ -1,0 +1,92 @@
+//! Reads and plans the machine's place in a network of Tailscale. A client that was set up by hand is only shown.
+
+use std::time::Duration;
+
+use hearth_backends::tailnet::{ObservedTailnet, TailnetSettings};
+use hearth_engine::controller::{Unavailable, Wait};
+use hearth_kinds::remote_access::{TailscaleSettings, TailscaleState, TailscaleStatus};
+use hearth_kinds::{RemoteAccess, RemoteAccessSpec};
+use hearth_meta::{Reason, Timestamp};
+
+use super::{Need, RemoteAccessController, RemoteObservation, RemoteStep};
+use crate::support::errors::unavailable;
+
+const POLL_INTERVAL: Duration = Duration::from_secs(5);
+/// Longer than most holidays.
+const WARNING_SECONDS: i64 = 21 * 86_400;
+
+#[derive(Debug)]
+pub(super) struct Observed {
+    unapproved: Option<Wait>,
+    pub(super) tailnet: ObservedTailnet,
+}
+
+impl RemoteAccessController {
+    pub(super) async fn read_tailscale(&self, access: &RemoteAccess) -> Result<Observed, Unavailable> {
+        let part = RemoteAccessSpec { wireguard: None, tailscale: access.spec.tailscale.clone() };
+        let tailnet = self.backends.tailnet.inspect().await.map_err(unavailable)?;
+        Ok(Observed { unapproved: self.find_unapproved(access, part)?, tailnet })
+    }
+}
+
+pub(super) fn plan(spec: Option<&TailscaleSettings>, all: &RemoteObservation, now: Timestamp) -> Need {
+    let Observed { unapproved, tailnet } = &all.tailscale;
+    let Some(spec) = spec.filter(|_| unapproved.is_none()) else {
+        let wait = spec.and(unapproved.clone()).map_or(Need::Nothing, |wait| Need::Wait(wait, None));
+        return if tailnet.is_ours { Need::Step(RemoteStep::Leave) } else { wait };
+    };
+    // Without an address at home, the route stays as it is.
+    let route = all.lan_address.or_else(|| tailnet.settings.as_ref()?.route);
+    let settings = TailnetSettings { login_server: spec.server().to_owned(), route };
+    let is_outdated = tailnet.is_ours && tailnet.settings.as_ref() != Some(&settings);
+    let wait = |reason, message: &str, delay| Need::Wait(Wait::new(reason, message), delay);
+    let blocked = |message| wait(Reason::RemoteAccessBlocked, message, None);
+    let needs_admin = |message| wait(Reason::TailscaleNeedsSignIn, message, Some(POLL_INTERVAL));
+    let TailscaleStatus { state, sign_in_url, key_expires_at, .. } = &tailnet.status;
+    match state {
+        TailscaleState::NotInstalled => {
+            blocked("Tailscale is not installed; get it from tailscale.com/download")
+        }
+        TailscaleState::Unknown => {
+            blocked("Tailscale does not answer; run `systemctl enable --now tailscaled`")
+        }
+        TailscaleState::Stopped if !tailnet.is_ours => {
+            blocked("Tailscale was stopped by hand; run `tailscale up`")
+        }
+        TailscaleState::Stopped => Need::Step(RemoteStep::Join(settings)),
+        TailscaleState::NeedsSignIn if sign_in_url.is_none() => Need::Step(RemoteStep::Join(settings)),
+        _ if is_outdated => Need::Step(RemoteStep::Join(settings)),
+        TailscaleState::NeedsSignIn => {
+            needs_admin("Sign in to Tailscale, so that this machine joins your network")
+        }
+        TailscaleState::NeedsAcceptance => needs_admin("Accept this machine in the console of your network"),
+        TailscaleState::Connecting => wait(Reason::Applying, "Connecting to Tailscale", Some(POLL_INTERVAL)),
+        TailscaleState::Connected => match key_expires_at.as_ref().map(|time| time.0) {
+            Some(end) if end.as_second() - now.as_second() < WARNING_SECONDS => {
+                let day = end.strftime("%Y-%m-%d");
+                let message = format!(
+                    "The key of Tailscale expires on {day}; disable its expiry in the console of your network"
+                );
+                wait(Reason::TailscaleNeedsSignIn, &message, None)
+            }
+            _ => Need::Nothing,
+        },
+    }
+}
+
+pub(super) fn status(all: &RemoteObservation) -> TailscaleStatus {
+    let Observed { unapproved, tailnet } = &all.tailscale;
+    let mut status = tailnet.status.clone();
+    // The link to a sign-in that somebody has started at the machine needs the approval too.
+    status.sign_in_url.take_if(|_| unapproved.is_some());
+    let route =
+        all.lan_address.map(|it| format!("{it}/32")).filter(|it| !tailnet.accepted_routes.contains(it));
+    status.advice.extend(match status.state {
+        TailscaleState::Connected if tailnet.is_ours => route.map(|route| {
+            format!("Accept the route {route} in the console of your network, so that the names of your domain work through it")
+        }),
+        TailscaleState::Connected => Some("Tailscale was set up by hand, so Hearth changes none of its settings".into()),
+        _ => None,
+    });
+    status
+}

@@ -1,0 +1,468 @@
+//! The Route controller configures the proxy (Caddy) to serve exactly the declared routes, and 404 for every
+//! other host. Requests of one app to another are refused unless an admin granted them. For a Route that
+//! needs a sign-in, the proxy asks the server about each request. The HomeNetwork and the Exposures decide who is answered at all.
+//!
+//! - **Reads** the whole configuration of the proxy, once for all routes, and the addresses of the containers
+//!   that Routes lead to. It never uses their names, because apps choose names on their networks themselves.
+//! - **Owns** the whole configuration. All routes are written in one request.
+//! - **Triggered by** changes of Routes, Exposures and the Domain, of the addresses and permissions of apps, and of the proxy's own
+//!   Container, which starts without routes.
+//! - **Never** writes a configuration that is already in place, because reloading may close connections, or
+//!   changes a route that is paused.
+//! - **When another program has a port**, only that port is left out, and the status says so.
+//! - **When the proxy does not answer** the status shows `BackendUnavailable`. The proxy keeps serving its
+//!   last routes.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::Ipv4Addr;
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use hearth_backends::proxy::{Listeners, ObservedProxy, ObservedRoute, ProxyRoute, RouteAction};
+use hearth_backends::{Host, Proxy};
+use hearth_engine::controller::{
+    Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step, StepContext,
+    StepError, Unavailable, Watch, Watches, spec_hash,
+};
+use hearth_engine::{Key, Object, Query, Store};
+use hearth_kinds::network::{Pool, Subnet};
+use hearth_kinds::route::{RouteMode, Upstream};
+use hearth_kinds::{App, Container, Domain, Exposure, HomeNetwork, Network, Route, RouteStatus, SYSTEM};
+use hearth_meta::node::MAIN;
+use hearth_meta::{FieldDiff, ObjectRef, Reason, Time};
+
+use crate::network::home::load;
+use crate::network::home_network;
+use crate::network::public_names::{PublicNames, uses_issuer};
+use crate::support::errors::{step_error, unavailable};
+use crate::support::ready::ready_condition;
+use crate::support::typed::TypedObjects;
+
+mod aliases;
+pub(crate) mod app_access;
+mod describe;
+mod listeners;
+mod proxy_start;
+pub mod remote;
+mod splash;
+
+use describe::{describe, describe_change};
+
+/// The id of the dashboard's route.
+const DASHBOARD: &str = "hearth-dashboard";
+/// Raised when a version of Hearth writes the same Route differently, so that an upgrade is not taken for drift.
+const FORMAT: u32 = 3;
+/// The name of the proxy's own Container, in the namespace `system`.
+pub const PROXY: &str = "caddy";
+
+pub struct RouteController {
+    store: Store,
+    typed: TypedObjects,
+    proxy: Arc<dyn Proxy>,
+    host: Arc<dyn Host>,
+    pool: Pool,
+    dashboard: Option<ProxyRoute>,
+    http_port: u16,
+}
+
+/// The proxy's configuration, and what the routes have to contain.
+pub struct RouteObservation {
+    proxy: ObservedProxy,
+    /// The address that each Route leads to, by its uid. Missing while the container has none.
+    upstreams: BTreeMap<String, Ipv4Addr>,
+    /// The answer of each Route that leads to a joined machine or to replicas, by its uid.
+    remote: BTreeMap<String, RouteAction>,
+    relay_folder: Option<String>,
+    /// The first routes: the issuer if an app uses it, one that keeps apps from calling each other and the dashboard, and
+    /// the dashboard.
+    system_routes: Vec<ProxyRoute>,
+    blocked_ports: listeners::BlockedPorts,
+    home: HomeNetwork,
+    public: PublicNames,
+    aliases: aliases::Aliases,
+    http_port: u16,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum RouteStep {
+    /// Replaces the whole configuration, because something outside the routes differs.
+    Reset { problem: String, routes: Vec<ProxyRoute>, listeners: Listeners },
+    /// Replaces the routes if they still have this etag.
+    Update { routes: Vec<ProxyRoute>, listeners: Listeners, etag: String, change: String },
+}
+
+impl RouteController {
+    /// `pool` contains the addresses of all apps.
+    pub fn new(store: Store, proxy: Arc<dyn Proxy>, host: Arc<dyn Host>, pool: Pool) -> Self {
+        Self { store, typed: TypedObjects::default(), proxy, host, pool, dashboard: None, http_port: 80 }
+    }
+
+    /// For links to the dashboard.
+    #[must_use]
+    pub fn with_http_port(self, http_port: u16) -> Self {
+        Self { http_port, ..self }
+    }
+
+    /// Also serves the dashboard, at these hosts and at every address of the machine. `socket` is the server's
+    /// socket, as a path in the file system of the proxy.
+    #[must_use]
+    pub fn with_dashboard(mut self, hosts: BTreeSet<String>, socket: &str) -> Self {
+        let action = RouteAction::Dashboard { socket: socket.to_owned() };
+        let (id, hosts) = (DASHBOARD.to_owned(), hosts.into_iter().collect());
+        self.dashboard = Some(ProxyRoute { id, hosts, action });
+        self
+    }
+
+    /// The address of a container on a network of its namespace: the one that Hearth assigned to it, or else
+    /// the current one.
+    fn find_address(&self, namespace: &str, upstream: &Upstream) -> Result<Option<Ipv4Addr>, Unavailable> {
+        // The addresses of a joined machine mean nothing here, and it could report any.
+        let store = self.store.on_node(MAIN);
+        let find = |kind: &str, name: &str| store.get(&Key::new(kind, namespace, name));
+        let Some(container) = find("Container", &upstream.container) else { return Ok(None) };
+        let mut container = self.typed.read::<Container>(&container)?;
+        if container.spec.host_network {
+            return Ok(Some(Ipv4Addr::LOCALHOST));
+        }
+        if let Some(owner) = container.spec.network_of.as_ref().and_then(|name| find("Container", name)) {
+            container = self.typed.read::<Container>(&owner)?;
+        }
+        let current = container.status.iter().flat_map(|status| &status.addresses);
+        for link in &container.spec.networks {
+            let Some(network) = find("Network", &link.name) else { continue };
+            let network = self.typed.read::<Network>(&network)?;
+            let subnet = network.spec.subnet.as_ref().and_then(|subnet| subnet.parse::<Subnet>().ok());
+            let mut current = current.clone().filter(|address| address.network == link.name);
+            let address = link.address.or_else(|| current.next()?.ip.parse().ok());
+            // Otherwise a Container could send visitors to any machine that the proxy reaches.
+            let is_own = |address: &Ipv4Addr| subnet.is_some_and(|subnet| subnet.contains(*address));
+            if let Some(address) = address.filter(is_own) {
+                return Ok(Some(address));
+            }
+        }
+        Ok(None)
+    }
+}
+
+fn proxy_route(desired: &Desired<Route>, observed: &RouteObservation) -> ProxyRoute {
+    let spec = &desired.object.spec;
+    let hosts = observed.aliases.extend(&spec.hosts);
+    let upstream = spec.upstream.as_ref().filter(|_| spec.mode == RouteMode::Upstream);
+    let action = match (observed.remote.get(desired.uid()), upstream, observed.upstreams.get(desired.uid())) {
+        (Some(action), ..) => action.clone(),
+        (None, Some(upstream), Some(address)) => {
+            RouteAction::ReverseProxy { address: format!("{address}:{}", upstream.port) }
+        }
+        _ => {
+            let logs = splash::logs_link(&desired.object, observed.http_port);
+            splash::page(spec.title.as_deref().unwrap_or(desired.name()), spec.splash, logs.as_deref())
+        }
+    };
+    ProxyRoute { id: route_id(desired), hosts, action: app_access::protect(action, desired, observed) }
+}
+
+#[async_trait]
+impl Controller for RouteController {
+    type Kind = Route;
+    type Subject = [Desired<Route>];
+    type Observed = RouteObservation;
+    type Step = RouteStep;
+
+    const NAME: &'static str = "route";
+
+    fn watches(&self) -> Watches {
+        let addresses = |old: &Object, new: &Object| {
+            is_proxy(new)
+                || old.node() != new.node()
+                || old.spec()["networks"] != new.spec()["networks"]
+                || old.status()["addresses"] != new.status()["addresses"]
+                || old.status()["replicas"] != new.status()["replicas"]
+        };
+        let related = vec![
+            Watch::of::<Container>(routes_of_container).if_changed(addresses),
+            Watch::of::<Network>(all_routes).if_changed(|old, new| {
+                old.spec()["subnet"] != new.spec()["subnet"] || old.node() != new.node()
+            }),
+            Watch::of::<HomeNetwork>(all_routes),
+            Watch::of::<Exposure>(all_routes),
+            Watch::of::<Domain>(all_routes)
+                .if_changed(|old, new| old.status()["certificate"] != new.status()["certificate"]),
+            Watch::of::<App>(all_routes).if_changed(|old, new| {
+                app_access::has_new_host(old, new)
+                    || ["exposure", "access"].iter().any(|field| old.spec()[field] != new.spec()[field])
+                    || uses_issuer(old) != uses_issuer(new)
+                    || old.spec()["permissions"]["apps"] != new.spec()["permissions"]["apps"]
+            }),
+        ];
+        Watches { owned: Vec::new(), related }
+    }
+
+    async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
+        let observed = self.proxy.read().await.map_err(unavailable)?;
+        let routes = self.typed.list::<Route>(&self.store, &Query::of::<Route>())?;
+        let ports = routes.iter().filter_map(|route| listeners::port(route)).collect();
+        // A port that becomes free and a certificate that becomes due are changes too.
+        let blocked = self.find_blocked_ports(ports, &observed).await?;
+        let https = (&observed.https_problem, observed.listeners.https_hosts.len());
+        let fingerprint = format!("{} {:?} {blocked:?} {https:?}", observed.etag, observed.base_problem);
+        let uids = observed.routes.iter().filter_map(|route| match route {
+            ObservedRoute::Managed(route) => route.id.strip_prefix("route-").map(str::to_owned),
+            ObservedRoute::CatchAll | ObservedRoute::Other { .. } => None,
+        });
+        let resource = |uid: String| ExternalResource {
+            // Without a lineage a route is never removed as an orphan; the next update removes it.
+            lineage: String::new(),
+            name: uid.clone(),
+            fingerprint: fingerprint.clone(),
+            store_version: 0,
+            uid,
+            keep_until: None,
+        };
+        Ok(uids.map(resource).collect())
+    }
+
+    async fn observe(&self, desired: &[Desired<Route>]) -> Result<RouteObservation, Unavailable> {
+        let (mut upstreams, mut remote) = (BTreeMap::new(), BTreeMap::new());
+        for route in desired {
+            let Some(upstream) = &route.object.spec.upstream else { continue };
+            let address = self.find_address(route.namespace(), upstream)?;
+            upstreams.extend(address.map(|address| (route.uid().to_owned(), address)));
+            let action = remote::find_action(&self.store, route);
+            remote.extend(action.map(|action| (route.uid().to_owned(), action)));
+        }
+        let aliases = aliases::Aliases::load(&self.store);
+        let (mut dashboard, home) = (self.dashboard.clone(), load(&self.store));
+        let public = PublicNames::load(&self.store);
+        let mut refusing_route = app_access::refusing_route(&self.store, &self.typed, self.pool, &aliases)?;
+        app_access::admit_tunnels(&mut refusing_route, &home.spec, &public);
+        if let Some(route) = &mut dashboard {
+            route.hosts.extend(home.host_names().cloned());
+            route.hosts.sort();
+            route.hosts.dedup();
+            // An app keeps its address if the machine is renamed to it later.
+            let is_taken = |host: &String| desired.iter().any(|other| other.object.spec.hosts.contains(host));
+            route.hosts.retain(|host| host == "hearth.local" || !is_taken(host));
+            route.hosts = aliases.extend(&route.hosts);
+        }
+        let issuer = dashboard.as_ref().and_then(|route| app_access::issuer_route(&self.store, route));
+        let system_routes = issuer.into_iter().chain([refusing_route]).chain(dashboard).collect();
+        let proxy = self.proxy.read().await.map_err(unavailable)?;
+        let ports = desired.iter().filter_map(|route| listeners::port(&route.object)).collect();
+        let blocked_ports = self.find_blocked_ports(ports, &proxy).await?;
+        Ok(RouteObservation {
+            proxy,
+            upstreams,
+            remote,
+            relay_folder: remote::find_relay_folder(&self.store),
+            system_routes,
+            blocked_ports,
+            home,
+            public,
+            aliases,
+            http_port: self.http_port,
+        })
+    }
+
+    /// Includes the address, so that another one is a new desired state and not drift.
+    fn desired_hash(&self, desired: &Desired<Route>, observed: &RouteObservation) -> Option<String> {
+        if observed.proxy.base_problem.is_some() && observed.proxy.routes.is_empty() {
+            // The proxy starts without routes, so that is no drift either.
+            return Some(spec_hash(&desired.object.spec));
+        }
+        let (spec, action) = (&desired.object.spec, describe(&proxy_route(desired, observed).action));
+        Some(match observed.aliases.find(&spec.hosts) {
+            Some(alias) => spec_hash(&(spec, action, FORMAT, alias)),
+            None => spec_hash(&(spec, action, FORMAT)),
+        })
+    }
+
+    fn diff(&self, desired: &Desired<Route>, observed: &RouteObservation) -> Comparison {
+        compare(&proxy_route(desired, observed), &observed.proxy)
+    }
+
+    fn plan(&self, desired: &[Desired<Route>], observed: &RouteObservation) -> Plan<RouteStep> {
+        plan(desired, observed)
+    }
+
+    async fn act(
+        &self,
+        step: &RouteStep,
+        _desired: &[Desired<Route>],
+        _cx: &StepContext,
+    ) -> Result<(), StepError> {
+        match step {
+            RouteStep::Reset { routes, listeners, .. } => self.proxy.reset(routes, listeners).await,
+            RouteStep::Update { routes, listeners, etag, .. } => {
+                self.proxy.write(routes, listeners, etag).await
+            }
+        }
+        .map_err(step_error)
+    }
+
+    fn status(
+        &self,
+        desired: &Desired<Route>,
+        observed: Result<&RouteObservation, &Unavailable>,
+        outcome: &Outcome<RouteStep>,
+    ) -> StatusReport<Route> {
+        let mut report = report(desired, observed, outcome);
+        proxy_start::excuse(&mut report, desired, &self.store);
+        report
+    }
+}
+
+fn plan(desired: &[Desired<Route>], observed: &RouteObservation) -> Plan<RouteStep> {
+    let mut routes: Vec<ProxyRoute> =
+        desired.iter().filter_map(|desired| planned_route(desired, observed)).collect();
+    routes.sort();
+    routes.splice(0..0, observed.system_routes.iter().cloned());
+    let (proxy, listeners) = (&observed.proxy, listeners::plan(desired, observed));
+    if let Some(problem) = &proxy.base_problem {
+        return Plan::steps(vec![RouteStep::Reset { problem: problem.clone(), routes, listeners }]);
+    }
+    let written = routes.iter().map(|route| match &route.action {
+        RouteAction::Unchanged { .. } => find_route(proxy, &route.id).cloned(),
+        _ => Some(ObservedRoute::Managed(route.clone())),
+    });
+    let complete: Vec<ObservedRoute> = written.flatten().chain([ObservedRoute::CatchAll]).collect();
+    if proxy.routes == complete && proxy.listeners == listeners {
+        return Plan::nothing();
+    }
+    let change = describe_change(&complete, &proxy.routes);
+    Plan::steps(vec![RouteStep::Update { routes, listeners, etag: proxy.etag.clone(), change }])
+}
+
+/// The route to write, if any. One that is held stays as it is in the proxy, or absent, unless the proxy lost all
+/// routes in a restart.
+fn planned_route(desired: &Desired<Route>, observed: &RouteObservation) -> Option<ProxyRoute> {
+    let declared = || (!desired.deleting).then(|| proxy_route(desired, observed));
+    if !desired.is_held {
+        return declared();
+    }
+    match find_route(&observed.proxy, &route_id(desired)) {
+        Some(ObservedRoute::Managed(route)) => Some(route.clone()),
+        Some(ObservedRoute::Other { config, .. }) => Some(ProxyRoute {
+            id: route_id(desired),
+            hosts: Vec::new(),
+            action: RouteAction::Unchanged { config: config.clone() },
+        }),
+        _ => declared().filter(|_| observed.proxy.base_problem.is_some()),
+    }
+}
+
+fn report(
+    desired: &Desired<Route>,
+    observed: Result<&RouteObservation, &Unavailable>,
+    outcome: &Outcome<RouteStep>,
+) -> StatusReport<Route> {
+    let before = desired.object.status.clone().unwrap_or_default();
+    let is_applied = match observed {
+        Ok(observed) => {
+            let comparison = compare(&proxy_route(desired, observed), &observed.proxy);
+            observed.proxy.base_problem.is_none() && comparison == Comparison::Owned(Vec::new())
+        }
+        Err(_) => before.applied,
+    };
+    // A route that is served is ready, even if updating the other routes of the set fails.
+    let is_paused = matches!(outcome, Outcome::Paused { .. });
+    let is_in_sync = is_applied && observed.is_ok() && !desired.deleting && !is_paused;
+    let outcome = if is_in_sync { &Outcome::InSync } else { outcome };
+    let mut common = outcome.common_status(desired.deleting, observed.map(|_| ()), Reason::InSync);
+    if observed.is_err() {
+        // Its own status says why the proxy does not answer.
+        common.blocked_by = vec![ObjectRef::namespaced("Container", SYSTEM, PROXY)];
+    }
+    let since = before.served_since.clone().filter(|_| before.applied).or(Some(Time(desired.now)));
+    let is_ready = observed.map(|_| is_applied && !desired.deleting);
+    let conditions = vec![ready_condition(is_ready, &common)];
+    let mut status =
+        RouteStatus { common, applied: is_applied, served_since: since.filter(|_| is_applied), ..before };
+    if let Ok(observed) = observed {
+        listeners::report(&mut status, &desired.object, observed);
+    }
+    StatusReport { status, conditions }
+}
+
+fn route_id(desired: &Desired<Route>) -> String {
+    format!("route-{}", desired.uid())
+}
+
+fn find_route<'a>(observed: &'a ObservedProxy, id: &str) -> Option<&'a ObservedRoute> {
+    observed.routes.iter().find(|route| match route {
+        ObservedRoute::Managed(route) => route.id == id,
+        ObservedRoute::Other { id: other, .. } => other.as_deref() == Some(id),
+        ObservedRoute::CatchAll => false,
+    })
+}
+
+fn compare(desired: &ProxyRoute, observed: &ObservedProxy) -> Comparison {
+    match find_route(observed, &desired.id) {
+        None | Some(ObservedRoute::CatchAll) => Comparison::Absent,
+        Some(ObservedRoute::Other { description, .. }) => {
+            let action = describe(&desired.action);
+            Comparison::Owned(vec![FieldDiff::new("spec", Some(action), Some(description.clone()))])
+        }
+        Some(ObservedRoute::Managed(route)) => {
+            let mut differences = Vec::new();
+            if !precedes_catch_all(observed, &desired.id) {
+                // The catch-all answers every request, so the route is never reached.
+                let (desired, observed) = ("before the catch-all", "after the catch-all");
+                differences.push(FieldDiff::new("order", Some(desired.into()), Some(observed.into())));
+            }
+            FieldDiff::compare_json(&mut differences, "spec.hosts", &desired.hosts, &route.hosts);
+            if desired.action != route.action {
+                let (desired, observed) = (describe(&desired.action), describe(&route.action));
+                differences.push(FieldDiff::new("spec.mode", Some(desired), Some(observed)));
+            }
+            Comparison::Owned(differences)
+        }
+    }
+}
+
+impl Step for RouteStep {
+    fn description(&self) -> String {
+        match self {
+            Self::Reset { .. } => "Reset proxy configuration".into(),
+            Self::Update { .. } => "Update proxy routes".into(),
+        }
+    }
+
+    fn event(&self) -> (&'static str, String) {
+        match self {
+            Self::Reset { problem, .. } => ("ProxyReset", format!("Reset proxy configuration ({problem})")),
+            Self::Update { change, .. } => ("RoutesUpdated", format!("Updated proxy routes ({change})")),
+        }
+    }
+}
+
+fn precedes_catch_all(observed: &ObservedProxy, id: &str) -> bool {
+    let first = observed.routes.iter().find(|route| match route {
+        ObservedRoute::CatchAll => true,
+        ObservedRoute::Managed(route) => route.id == id,
+        ObservedRoute::Other { .. } => false,
+    });
+    !matches!(first, Some(ObservedRoute::CatchAll))
+}
+
+/// Routes are written as one set, so any key triggers all of them.
+fn all_routes(_changed: &Object, _store: &Store) -> Vec<Key> {
+    vec![Key::of::<Route>("", "*")]
+}
+
+fn routes_of_container(container: &Object, store: &Store) -> Vec<Key> {
+    let namespace = container.metadata.namespace.as_deref().unwrap_or_default();
+    let routes = || store.list(&Query::of::<Route>().in_namespace(namespace)).items;
+    let is_upstream = |route: &Arc<Object>| route.spec()["upstream"]["container"] == container.name();
+    if is_proxy(container) || routes().iter().any(is_upstream) {
+        all_routes(container, store)
+    } else {
+        Vec::new()
+    }
+}
+
+fn is_proxy(container: &Object) -> bool {
+    container.metadata.namespace.as_deref() == Some(SYSTEM) && container.name() == PROXY
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,37 @@
+//! The names in the home's Domain. Each is an alias of a `.local` name, so no Route has to declare it.
+
+use std::collections::BTreeSet;
+
+use hearth_backends::proxy::Wildcard;
+use hearth_engine::Store;
+
+use crate::network::domain::find_wildcard;
+use crate::network::served_domain::{ServedDomain, find_served};
+
+#[derive(Default)]
+pub(super) struct Aliases {
+    /// `None` without a Domain, and until it has a certificate.
+    pub(super) wildcard: Option<Wildcard>,
+    domain: Option<ServedDomain>,
+}
+
+impl Aliases {
+    pub(super) fn load(store: &Store) -> Self {
+        let domain = find_served(store);
+        let wildcard = domain.as_ref().and_then(|domain| find_wildcard(store, domain));
+        Self { domain: domain.filter(|_| wildcard.is_some()), wildcard }
+    }
+
+    fn list<'a>(&'a self, hosts: &'a [String]) -> impl Iterator<Item = String> + 'a {
+        hosts.iter().filter_map(|host| self.domain.as_ref()?.alias(host, hosts))
+    }
+
+    pub(super) fn find(&self, hosts: &[String]) -> Option<String> {
+        self.list(hosts).next()
+    }
+
+    /// The hosts with their aliases, sorted.
+    pub(super) fn extend(&self, hosts: &[String]) -> Vec<String> {
+        hosts.iter().cloned().chain(self.list(hosts)).collect::<BTreeSet<_>>().into_iter().collect()
+    }
+}

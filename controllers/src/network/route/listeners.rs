@@ -1,0 +1,171 @@
+//! Where Routes answer besides the HTTP port: over HTTPS, and each at a port of its own.
+//!
+//! The proxy rejects all routes if it cannot listen on one port, so ports of other programs are left out.
+//!
+//! A Route's own port is not the app's usual one, which a later app may need as a grant. It refuses the host names of
+//! other routes, because browsers would send it their cookies.
+
+use std::collections::BTreeSet;
+
+use hearth_backends::proxy::{HomeOnly, Listeners, ObservedProxy, PortRoute, RouteAction};
+use hearth_engine::controller::{Comparison, Desired, Unavailable};
+use hearth_kinds::exposure::DASHBOARD_HOST;
+use hearth_kinds::home_network::{IpNet, parse_network};
+use hearth_kinds::permissions::Protocol;
+use hearth_kinds::{Route, RouteStatus};
+
+use super::{RouteController, RouteObservation, app_access, compare, proxy_route};
+use crate::support::errors::unavailable;
+
+/// The ports of Routes at which other devices do not reach the proxy.
+#[derive(Debug, Default)]
+pub(super) struct BlockedPorts {
+    /// Other programs listen on them.
+    pub(super) taken: Vec<u16>,
+    firewalled: Vec<u16>,
+}
+
+impl RouteController {
+    pub(super) async fn find_blocked_ports(
+        &self,
+        mut ports: Vec<u16>,
+        proxy: &ObservedProxy,
+    ) -> Result<BlockedPorts, Unavailable> {
+        let mut firewalled = Vec::new();
+        for port in &ports {
+            // It only leads to a warning, so an unreadable firewall must not stop the routes.
+            if matches!(self.host.is_firewalled(*port, Protocol::Tcp).await, Ok(true)) {
+                firewalled.push(*port);
+            }
+        }
+        ports.retain(|port| find(proxy, *port).is_none());
+        Ok(BlockedPorts {
+            taken: self.proxy.find_taken_ports(&ports).await.map_err(unavailable)?,
+            firewalled,
+        })
+    }
+}
+
+pub(super) fn port(route: &Route) -> Option<u16> {
+    u16::try_from(route.spec.port?).ok().filter(|port| *port > 0)
+}
+
+fn find(proxy: &ObservedProxy, port: u16) -> Option<&PortRoute> {
+    proxy.listeners.ports.iter().find(|route| route.port == port)
+}
+
+pub(super) fn plan(desired: &[Desired<Route>], observed: &RouteObservation) -> Listeners {
+    let routes = || desired.iter().filter(|route| !route.deleting || route.is_held);
+    let of_routes =
+        Vec::from_iter(routes().flat_map(|route| observed.aliases.extend(&route.object.spec.hosts)));
+    let mut hosts: BTreeSet<&String> = of_routes.iter().collect();
+    // These ports have no HTTPS.
+    let mut ports: Vec<PortRoute> = routes()
+        .filter(|_| !observed.public.is_hosted)
+        .filter_map(|route| port_route(route, &hosts, observed))
+        .collect();
+    ports.sort_by_key(|route| route.port);
+    hosts.extend(observed.system_routes.iter().flat_map(|route| &route.hosts));
+    // The household's authority is valid for no other names.
+    let has_https = |host: &&String| host.ends_with(".local") && observed.proxy.https_problem.is_none();
+    Listeners {
+        https_hosts: hosts.into_iter().filter(has_https).cloned().collect(),
+        wildcard: observed.aliases.wildcard.clone().filter(|_| observed.proxy.https_problem.is_none()),
+        ports,
+        home_only: home_only(desired, observed),
+        underscore_headers: observed.home.spec.underscore_headers.clone(),
+        relay_folder: observed.relay_folder.clone(),
+    }
+}
+
+fn home_only(desired: &[Desired<Route>], observed: &RouteObservation) -> Option<HomeOnly> {
+    let mut networks = Vec::from_iter(observed.home.admitted_networks()?.iter().map(ToString::to_string));
+    networks.extend(observed.public.router_address.map(|address| address.to_string()));
+    // A paused route stays as it is, which may be without its sign-in.
+    let is_outdated = |route: &&Desired<Route>| {
+        route.is_held
+            && compare(&proxy_route(route, observed), &observed.proxy) != Comparison::Owned(Vec::new())
+    };
+    let outdated =
+        desired.iter().filter(is_outdated).flat_map(|it| observed.aliases.extend(&it.object.spec.hosts));
+    let outdated = BTreeSet::from_iter(outdated);
+    if observed.public.is_hosted {
+        return Some(hosted(desired, observed, networks, &outdated));
+    }
+    let public_hosts =
+        observed.public.hosts.keys().filter(|host| !outdated.contains(*host)).cloned().collect();
+    let socket = observed.system_routes.iter().find_map(|route| match &route.action {
+        RouteAction::Dashboard { socket } => Some(socket.clone()),
+        _ => None,
+    });
+    Some(HomeOnly { networks, public_hosts, socket, is_hosted: false })
+}
+
+/// Every name in the Domain answers. Apps still need HTTP and `.local` names for the calls that they were granted.
+fn hosted(
+    desired: &[Desired<Route>],
+    observed: &RouteObservation,
+    mut networks: Vec<String>,
+    outdated: &BTreeSet<String>,
+) -> HomeOnly {
+    for route in &observed.system_routes {
+        if let RouteAction::RefuseApps { ranges, .. } = &route.action {
+            networks.extend_from_slice(ranges);
+        }
+    }
+    let networks = IpNet::aggregate(&networks.iter().filter_map(|it| parse_network(it)).collect());
+    let of_routes = desired.iter().filter_map(|route| observed.aliases.find(&route.object.spec.hosts));
+    let hosts = BTreeSet::from_iter(of_routes.chain(observed.aliases.find(&[DASHBOARD_HOST.into()])));
+    HomeOnly {
+        networks: networks.iter().map(ToString::to_string).collect(),
+        public_hosts: hosts.difference(outdated).cloned().collect(),
+        socket: None,
+        is_hosted: true,
+    }
+}
+
+/// An app may use the port of a route if it may call one of its hosts.
+fn port_route(
+    desired: &Desired<Route>,
+    all_hosts: &BTreeSet<&String>,
+    observed: &RouteObservation,
+) -> Option<PortRoute> {
+    let port = port(&desired.object).filter(|port| !observed.blocked_ports.taken.contains(port))?;
+    let action = match desired.is_held && observed.proxy.base_problem.is_none() {
+        true => find(&observed.proxy, port)?.action.clone(),
+        false => proxy_route(desired, observed).action,
+    };
+    let (ranges, allowed) = observed.system_routes.iter().find_map(|route| match &route.action {
+        RouteAction::RefuseApps { ranges, allowed } => Some((ranges, allowed)),
+        _ => None,
+    })?;
+    let hosts = &observed.aliases.extend(&desired.object.spec.hosts);
+    Some(PortRoute {
+        port,
+        action,
+        refused: ranges.clone(),
+        allowed: app_access::callers(allowed, hosts),
+        other_hosts: all_hosts.iter().copied().filter(|host| !hosts.contains(host)).cloned().collect(),
+    })
+}
+
+pub(super) fn report(status: &mut RouteStatus, route: &Route, observed: &RouteObservation) {
+    let port = port(route).filter(|_| !observed.public.is_hosted);
+    let BlockedPorts { taken, firewalled } = &observed.blocked_ports;
+    status.port_problem = match port {
+        Some(port) if taken.contains(&port) => Some(format!("another program uses port {port}; stop it")),
+        Some(port) if firewalled.contains(&port) => {
+            Some(format!("the firewall blocks port {port}; run `ufw allow {port}/tcp`"))
+        }
+        _ => None,
+    };
+    let is_served = |port: &u16| status.port_problem.is_none() && find(&observed.proxy, *port).is_some();
+    status.port = port.filter(is_served).map(i32::from);
+    status.domain_host =
+        observed.aliases.find(&route.spec.hosts).filter(|_| observed.proxy.listeners.wildcard.is_some());
+    let home_only = observed.proxy.listeners.home_only.as_ref();
+    let host = status.domain_host.as_ref().filter(|host| observed.public.hosts.contains_key(*host));
+    status.exposed = home_only.zip(host).is_some_and(|(it, host)| it.public_hosts.contains(host));
+    status.at_home_only = home_only.is_some_and(|it| !it.is_hosted) && !status.exposed;
+    status.https_problem.clone_from(&observed.proxy.https_problem);
+}

@@ -1,0 +1,44 @@
+//! Tells a proxy that is starting from one that is broken. The first app of a new machine is often faster than the proxy.
+
+use hearth_engine::controller::{Desired, StatusReport};
+use hearth_engine::{Key, Object, Query, Store};
+use hearth_kinds::{Container, Image, Route, SYSTEM};
+use hearth_meta::{Reason, SignedDuration, Summary};
+
+use super::PROXY;
+use crate::support::naming::image_name;
+use crate::support::ready::ready_condition;
+
+/// How long Caddy may take to open its socket after its container has started.
+const SOCKET_DELAY: SignedDuration = SignedDuration::from_secs(20);
+
+/// Corrects the report of a new Route whose proxy did not answer.
+pub(super) fn excuse(report: &mut StatusReport<Route>, desired: &Desired<Route>, store: &Store) {
+    let common = &mut report.status.common;
+    let is_unanswered = common.reason == Some(Reason::BackendUnavailable);
+    if is_unanswered && !report.status.applied && !desired.deleting && is_starting(desired, store) {
+        (common.summary, common.reason) = (Some(Summary::Progressing), Some(Reason::Starting));
+        common.message = Some("Waiting for the proxy to start".to_owned());
+        report.conditions = vec![ready_condition(Ok(false), common)];
+    }
+}
+
+fn is_starting(desired: &Desired<Route>, store: &Store) -> bool {
+    let images = store.list(&Query::of::<Image>()).items;
+    let image = images.iter().find(|image| {
+        let reference = image.spec()["reference"].as_str().unwrap_or_default();
+        image.name() == image_name(SYSTEM, PROXY, PROXY, reference)
+    });
+    if image.is_none_or(|image| has_problem(image)) {
+        return false;
+    }
+    // The Container is created when its image is present.
+    let Some(container) = store.get(&Key::of::<Container>(SYSTEM, PROXY)) else { return true };
+    let started_at = container.typed::<Container>().ok().and_then(|container| container.status?.started_at);
+    !has_problem(&container) && started_at.is_none_or(|at| desired.now.duration_since(at.0) < SOCKET_DELAY)
+}
+
+fn has_problem(object: &Object) -> bool {
+    let summary = serde_json::from_value(object.status()["summary"].clone()).ok();
+    !matches!(summary, None | Some(Summary::Progressing | Summary::Waiting | Summary::Ready))
+}

@@ -1,0 +1,48 @@
+//! [`ServedDomain`]: the home's domain, as Routes and apps use it.
+
+use std::collections::BTreeSet;
+
+use hearth_engine::{Object, Query, Store};
+use hearth_kinds::domain::alias;
+use hearth_kinds::{Domain, Route};
+
+/// The home's domain, once it has a certificate.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ServedDomain {
+    pub name: String,
+    /// Whether apps take it for their main address.
+    pub is_in_use: bool,
+    /// The names in it that a Route or the dashboard has declared.
+    declared: BTreeSet<String>,
+}
+
+impl ServedDomain {
+    /// Returns the alias of a `.local` name, unless another object has declared it. `own` are the names of the caller.
+    pub(crate) fn alias(&self, host: &str, own: &[String]) -> Option<String> {
+        alias(host, &self.name).filter(|alias| own.contains(alias) || !self.declared.contains(alias))
+    }
+}
+
+pub fn find_served(store: &Store) -> Option<ServedDomain> {
+    let served = read_served(store.list(&Query::of::<Domain>()).items.first()?)?;
+    let routes = store.list(&Query::of::<Route>()).items;
+    let of_routes = routes.iter().filter_map(|route| route.spec()["hosts"].as_array()).flatten();
+    let home = crate::network::home::load(store);
+    let hosts = of_routes.filter_map(|host| host.as_str()).chain(home.host_names().map(String::as_str));
+    let declared = hosts.filter(|host| host.ends_with(&served.name)).map(str::to_owned).collect();
+    Some(ServedDomain { declared, ..served })
+}
+
+pub(crate) fn has_new_names(old: &Object, new: &Object) -> bool {
+    read_served(old) != read_served(new)
+}
+
+/// Reads stored JSON, because this runs for every App.
+fn read_served(domain: &Object) -> Option<ServedDomain> {
+    let name = domain.spec()["name"].as_str().filter(|_| domain.status()["certificate"].is_object())?;
+    Some(ServedDomain {
+        name: name.to_owned(),
+        is_in_use: domain.status()["inUse"] == true,
+        declared: BTreeSet::new(),
+    })
+}

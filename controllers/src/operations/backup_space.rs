@@ -1,0 +1,236 @@
+//! The BackupSpace controller runs a receiver for the backups of another home.
+//!
+//! - **Reads** the receiver with what it holds, its Disk, and the approval of its port.
+//! - **Owns** the receiver. Its files are deleted only with the object, and only with `dataPolicy: Delete`.
+//! - **Triggered by** the BackupSpace, its approval and Disks. The receiver is checked once a minute.
+//! - **When the Disk is missing or ejected** nothing is received, and the space is `Waiting`.
+
+use std::time::Duration;
+
+use async_trait::async_trait;
+use hearth_backends::Backends;
+use hearth_backends::receivers::{ObservedReceiver, ReceiverSettings};
+use hearth_engine::controller::{
+    Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step, StepContext,
+    StepError, Unavailable, Wait, Watch, Watches,
+};
+use hearth_engine::{Query, Store};
+use hearth_kinds::backup_space::DELETION_DELAY_DAYS;
+use hearth_kinds::permissions::Protocol;
+use hearth_kinds::{BackupSpace, BackupSpaceSpec, BackupSpaceStatus, DataPolicy, Disk};
+use hearth_meta::quantity::parse_bytes;
+use hearth_meta::{ObjectRef, Reason, Summary};
+
+use crate::storage::disk::is_usable;
+use crate::support::approval::CheckApproval;
+use crate::support::errors::{step_error, unavailable};
+use crate::support::ready::ready_condition;
+use crate::support::triggers::all_keys;
+
+pub(crate) struct BackupSpaceController {
+    pub(crate) store: Store,
+    pub(crate) backends: Backends,
+    pub(crate) check_approval: CheckApproval,
+}
+
+pub(crate) struct SpaceObservation {
+    receiver: Option<ObservedReceiver>,
+    missing_approval: Option<Wait>,
+    missing_disk: Option<Wait>,
+    /// Whether it is deleted with its files, and may still have some.
+    has_files_to_remove: bool,
+    advice: Vec<String>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) enum SpaceStep {
+    Start(ReceiverSettings),
+    Stop,
+    RemoveFiles,
+}
+
+fn settings(spec: &BackupSpaceSpec) -> ReceiverSettings {
+    ReceiverSettings {
+        disk: spec.disk.clone(),
+        address: spec.address.clone(),
+        port: spec.port.unwrap_or_default(),
+        quota_bytes: parse_bytes(&spec.quota).unwrap_or_default().unsigned_abs(),
+        password_sha256: spec.password_sha256.clone(),
+        return_to: spec.return_to.clone(),
+    }
+}
+
+impl BackupSpaceController {
+    /// It is only advice, so what cannot be read is left out.
+    async fn advise(&self, port: u16) -> Vec<String> {
+        let host = &self.backends.host;
+        let own = host.lan_addresses().await.unwrap_or_default().into_iter().find(|it| it.is_private());
+        let own = own.filter(|_| !crate::network::home::is_hosted(&self.store));
+        let router = own.map(|address| format!("In your router, forward TCP port {port} to {address}"));
+        let is_firewalled = host.is_firewalled(port, Protocol::Tcp).await.unwrap_or_default();
+        let firewall =
+            is_firewalled.then(|| format!("The firewall blocks port {port}; run `ufw allow {port}/tcp`"));
+        router.into_iter().chain(firewall).collect()
+    }
+}
+
+fn plan(desired: &Desired<BackupSpace>, observed: &SpaceObservation) -> Plan<SpaceStep> {
+    let (spec, step) = (&desired.object.spec, |step| Plan::steps(vec![step]));
+    let obstacle = observed.missing_approval.as_ref().or(observed.missing_disk.as_ref());
+    match (&observed.receiver, obstacle) {
+        (Some(_), _) if desired.deleting || obstacle.is_some() => step(SpaceStep::Stop),
+        (None, _) if desired.deleting && !observed.has_files_to_remove => Plan::nothing(),
+        // Deleting needs no approval, only the disk.
+        (None, _) if desired.deleting => {
+            observed.missing_disk.clone().map_or_else(|| step(SpaceStep::RemoveFiles), Plan::wait)
+        }
+        (_, Some(wait)) => Plan::wait(wait.clone()),
+        (Some(running), None) if running.settings == Some(settings(spec)) => {
+            let message = format!(
+                "Nothing was undone, because spec.returnTo is not in the last {DELETION_DELAY_DAYS} days; correct or remove it"
+            );
+            match running.report.returned_to == spec.return_to {
+                true => Plan::nothing(),
+                false => Plan::blocked(Reason::InvalidSpec, message),
+            }
+        }
+        (_, None) => step(SpaceStep::Start(settings(spec))),
+    }
+}
+
+#[async_trait]
+impl Controller for BackupSpaceController {
+    type Kind = BackupSpace;
+    type Subject = Desired<BackupSpace>;
+    type Observed = SpaceObservation;
+    type Step = SpaceStep;
+
+    const NAME: &'static str = "backupspace";
+
+    fn watches(&self) -> Watches {
+        Watches { owned: Vec::new(), related: vec![Watch::of::<Disk>(all_keys::<BackupSpace>)] }
+    }
+
+    async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
+        let mut resources = Vec::new();
+        for space in self.store.list(&Query::of::<BackupSpace>()).items {
+            let port = space.typed::<BackupSpace>().map_err(Unavailable)?.spec.port.unwrap_or_default();
+            let observed = (self.backends.receivers.inspect(space.name()).await, self.advise(port).await);
+            resources.push(ExternalResource {
+                uid: space.uid().to_owned(),
+                name: space.name().to_owned(),
+                fingerprint: format!("{observed:?}"),
+                // Without a lineage it is never an orphan.
+                lineage: String::new(),
+                store_version: 0,
+                keep_until: None,
+            });
+        }
+        Ok(resources)
+    }
+
+    async fn observe(&self, desired: &Desired<BackupSpace>) -> Result<SpaceObservation, Unavailable> {
+        let (spec, receivers) = (&desired.object.spec, &self.backends.receivers);
+        let missing_disk = spec.disk.as_deref().filter(|name| !is_usable(&self.store, name)).map(|name| {
+            Wait::new(Reason::DiskMissing, format!("Waiting for the disk {name}"))
+                .on(vec![ObjectRef::cluster("Disk", name)])
+        });
+        let has_files_to_remove = desired.deleting
+            && spec.data_policy == DataPolicy::Delete
+            && (missing_disk.is_some()
+                || receivers.has_files(desired.name(), spec.disk.as_deref()).await.map_err(unavailable)?);
+        let missing_approval = self.check_approval.find_missing(&*desired.object)?;
+        Ok(SpaceObservation {
+            receiver: receivers.inspect(desired.name()).await.map_err(unavailable)?,
+            missing_approval: missing_approval.map(|message| Wait::new(Reason::ApprovalRequired, message)),
+            missing_disk,
+            has_files_to_remove,
+            advice: self.advise(spec.port.unwrap_or_default()).await,
+        })
+    }
+
+    /// A receiver ends with each restart of the agent, which is no drift.
+    fn diff(&self, desired: &Desired<BackupSpace>, observed: &SpaceObservation) -> Comparison {
+        let is_removed = desired.deleting && observed.receiver.is_none() && !observed.has_files_to_remove;
+        if is_removed { Comparison::Absent } else { Comparison::Owned(Vec::new()) }
+    }
+
+    fn plan(&self, desired: &Desired<BackupSpace>, observed: &SpaceObservation) -> Plan<SpaceStep> {
+        plan(desired, observed)
+    }
+
+    async fn act(
+        &self,
+        step: &SpaceStep,
+        desired: &Desired<BackupSpace>,
+        _: &StepContext,
+    ) -> Result<(), StepError> {
+        let (receivers, name) = (&self.backends.receivers, desired.name());
+        match step {
+            SpaceStep::Start(settings) => receivers.start(name, settings).await,
+            SpaceStep::Stop => receivers.stop(name).await,
+            SpaceStep::RemoveFiles => receivers.remove_files(name, desired.object.spec.disk.as_deref()).await,
+        }
+        .map_err(step_error)
+    }
+
+    fn status(
+        &self,
+        desired: &Desired<BackupSpace>,
+        observed: Result<&SpaceObservation, &Unavailable>,
+        outcome: &Outcome<SpaceStep>,
+    ) -> StatusReport<BackupSpace> {
+        let mut status = desired.object.status.clone().unwrap_or_default();
+        if let Ok(observed) = observed {
+            describe(&mut status, &desired.object.spec, observed);
+        }
+        status.common = outcome.common_status(desired.deleting, observed.map(|_| ()), Reason::InSync);
+        let is_ready = observed.map(|_| status.common.summary == Some(Summary::Ready));
+        StatusReport { conditions: vec![ready_condition(is_ready, &status.common)], status }
+    }
+}
+
+/// The sizes stay as they were last seen while no receiver runs.
+fn describe(status: &mut BackupSpaceStatus, spec: &BackupSpaceSpec, observed: &SpaceObservation) {
+    let is_for_address =
+        |it: &&ObservedReceiver| it.settings.as_ref().is_some_and(|it| it.address == spec.address);
+    status.certificate =
+        observed.receiver.as_ref().filter(is_for_address).map(|it| it.report.certificate.clone());
+    status.advice.clone_from(&observed.advice);
+    if let Some(ObservedReceiver { report, .. }) = &observed.receiver {
+        status.used_bytes = report.used_bytes.try_into().ok();
+        status.deleted_bytes = report.deleted_bytes.try_into().ok();
+        status.last_backup_at.clone_from(&report.last_backup_at);
+        status.returned_to.clone_from(&report.returned_to);
+    }
+}
+
+impl Step for SpaceStep {
+    fn description(&self) -> String {
+        match self {
+            Self::Start(_) => "Start receiving backups",
+            Self::Stop => "Stop receiving backups",
+            Self::RemoveFiles => "Delete the received backups",
+        }
+        .into()
+    }
+
+    fn event(&self) -> (&'static str, String) {
+        match self {
+            Self::Start(settings) => {
+                ("ReceiverStarted", format!("Began to receive backups on TCP port {}", settings.port))
+            }
+            Self::Stop => ("ReceiverStopped", "Stopped receiving backups".into()),
+            Self::RemoveFiles => ("BackupsDeleted", "Deleted the received backups".into()),
+        }
+    }
+
+    /// A terabyte has 60,000 files, which are counted or deleted.
+    fn is_slow(&self) -> bool {
+        true
+    }
+
+    fn timeout(&self) -> Duration {
+        Duration::from_mins(30)
+    }
+}

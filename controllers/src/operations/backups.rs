@@ -1,0 +1,136 @@
+//! The controllers of backups.
+//!
+//! - `target` connects a BackupTarget, schedules its Backups and restore tests, and says whether the home is safe.
+//! - `backup` and `restore` are procedures: series of phases that `procedure` drives and records in the status.
+//! - `description` is what an item holds besides its data, and `home` which objects belong to the item `home`.
+//! - `choice` says which backup a restore takes, and `missing_files` keeps what still waits for one out of backups.
+//! - `joined`, `relay` and `lost` are for items on other machines than the first.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex};
+
+use hearth_backends::Backends;
+use hearth_backends::repositories::Target;
+use hearth_backends::saved_item::Series;
+use hearth_engine::{Engine, Key, Store};
+use hearth_kinds::core::Secret;
+use hearth_kinds::{BackupTarget, SYSTEM};
+use k8s_openapi::jiff::tz::TimeZone;
+
+use crate::support::machines::Machines;
+use crate::support::naming::Naming;
+use crate::support::typed::ResourceExt;
+
+mod backup;
+pub mod choice;
+mod description;
+mod home;
+mod joined;
+mod lost;
+mod missing_files;
+pub mod personal;
+mod procedure;
+mod relay;
+mod restore;
+mod target;
+mod waits;
+
+pub use home::request_reconcile;
+pub use joined::find_outage;
+pub use lost::{LostItem, list_lost};
+use procedure::ProcedureController;
+pub use target::describe_findings;
+
+/// The server's own files that belong to the home, such as the certificate authority that phones trust.
+pub trait HomeFiles: Send + Sync {
+    /// By name.
+    fn load(&self) -> Result<BTreeMap<String, Vec<u8>>, String>;
+
+    /// The files come from a backup, so any name and any content must be expected.
+    fn restore(&self, files: &BTreeMap<String, Vec<u8>>) -> Result<(), String>;
+}
+
+/// What the procedures work with.
+#[derive(Clone)]
+struct Home {
+    store: Store,
+    /// Those of the first machine, unless it comes from [`Home::on`].
+    backends: Backends,
+    machines: Arc<dyn Machines>,
+    naming: Naming,
+    sealed: Arc<Mutex<Option<relay::Sealed>>>,
+    files: Arc<dyn HomeFiles>,
+}
+
+pub fn add_controllers(
+    engine: &mut Engine,
+    store: &Store,
+    (backends, machines): (&Backends, Arc<dyn Machines>),
+    naming: Naming,
+    files: Arc<dyn HomeFiles>,
+    time_zone: TimeZone,
+) {
+    let home = Home {
+        store: store.clone(),
+        backends: backends.clone(),
+        machines,
+        naming,
+        sealed: Arc::default(),
+        files,
+    };
+    engine.add(target::TargetController::new(home.clone(), time_zone));
+    engine.add(ProcedureController::new(backup::BackupProcedure(home.clone())));
+    engine.add(ProcedureController::new(restore::RestoreProcedure(home)));
+}
+
+/// The BackupTarget of this name, and the same with its credentials for a backend.
+///
+/// # Errors
+/// What is missing.
+pub fn find_target(store: &Store, name: &str) -> Result<(BackupTarget, Target), String> {
+    let object = store.get(&Key::of::<BackupTarget>("", name));
+    let object: BackupTarget =
+        object.ok_or_else(|| format!("The backup target {name} does not exist"))?.typed()?;
+    let data = match &object.spec.credentials {
+        Some(name) => {
+            let secret = store.get(&Key::of::<Secret>(SYSTEM, name));
+            let secret = secret.ok_or_else(|| format!("Secret {SYSTEM}/{name} does not exist"))?;
+            secret
+                .body
+                .get("data")
+                .cloned()
+                .and_then(|data| serde_json::from_value(data).ok())
+                .unwrap_or_default()
+        }
+        None => BTreeMap::<String, k8s_openapi::ByteString>::new(),
+    };
+    // A file that a Secret was made from usually ends with a line break.
+    let text = |key: &str| {
+        Some(String::from_utf8_lossy(&data.get(key)?.0).trim_end_matches(['\r', '\n']).to_owned())
+    };
+    let target = Target {
+        uid: object.uid().to_owned(),
+        location: object.spec.location.clone(),
+        username: text("username"),
+        password: text("password"),
+        may_create: !object.spec.existing,
+        upload_limit: object.spec.upload_limit_kilobits_per_second.and_then(|limit| limit.try_into().ok()),
+    };
+    Ok((object, target))
+}
+
+/// The backups of the present app or Folder of an item, or of the home; `None` if there is no such object.
+pub fn find_series(store: &Store, item: &str) -> Option<Series> {
+    let object = if item == "home" { None } else { Some(joined::find_object(store, item)?) };
+    Some(Series {
+        home: store.lineage().to_owned(),
+        item: item.to_owned(),
+        uid: object.as_ref().map(|object| object.uid().to_owned()),
+        since: object.and_then(|object| object.metadata.creation_timestamp.clone()),
+    })
+}
+
+/// Everything that a backup can have: the home, each app and each Folder.
+pub fn list_items(store: &Store) -> Vec<String> {
+    backup::all_items(store).iter().map(ToString::to_string).collect()
+}

@@ -1,0 +1,347 @@
+//! The procedure of a Backup: the home, then each app, then each folder.
+//!
+//! ```text
+//! (Preparing: its hook) -> Copying, while it runs -> Stopping: copy the rest -> Uploading, while it runs -> Succeeded
+//!                             \-> without room for a copy: UploadingStopped ------------------------------/
+//! ```
+//!
+//! - **Reads** Apps with their Volumes and Secrets, Folders, and the objects of the home.
+//! - **Triggered by** its own status, by other runs and by the App that it waits for.
+//! - **Surveys** the target before and after, and repairs it if the Backup asks for that; see [`finish`].
+//! - **Waits** for its turn, which [`order`] decides.
+//! - **When an item fails** the others go on, and its older backups are all kept.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use hearth_backends::folders::FolderState;
+use hearth_backends::repositories::Target;
+use hearth_backends::saved_item::ItemLabel;
+use hearth_backends::transfers::{Lane, Report, Seal, Source, Transfer, Work};
+use hearth_engine::controller::{Desired, Wait};
+use hearth_engine::{Key, Object, Query, Store};
+use hearth_kinds::app::DataClass;
+use hearth_kinds::backup::{Item, ItemPhase, ItemStatus, Run, RunPhase};
+use hearth_kinds::{App, Backup, BackupStatus, BackupTarget, Folder, Restore, SYSTEM, Volume};
+use hearth_meta::labels::RESTORE_TEST;
+use hearth_meta::{CommonStatus, ObjectRef, Reason};
+
+use super::description::Description;
+use super::procedure::{Halt, Phase, Procedure};
+use super::waits::{is_stopped, not_stopped, wait_for_stop, wait_for_target};
+use super::{Home, find_target, home, joined, missing_files, relay};
+use crate::apps::app::databases::find_unsaved;
+use crate::storage::folder::{find_problem, folder_ref};
+use crate::support::typed::ResourceExt;
+
+mod app;
+mod finish;
+pub(super) mod order;
+
+use app::AppContents;
+
+pub(super) struct BackupProcedure(pub(super) Home);
+
+#[async_trait]
+impl Procedure for BackupProcedure {
+    type Kind = Backup;
+    const NAME: &'static str = "backup";
+    const LANE: Lane = Lane::Backup;
+    const FAILED: Reason = Reason::BackupFailed;
+
+    fn home(&self) -> &Home {
+        &self.0
+    }
+
+    fn run_of(backup: &Backup) -> Run {
+        backup.status.as_ref().map(|status| status.run.clone()).unwrap_or_default()
+    }
+
+    fn status(common: CommonStatus, run: Run) -> BackupStatus {
+        BackupStatus { common, run }
+    }
+
+    fn describe(run: &Run) -> String {
+        match (run.phase, run.current()) {
+            (RunPhase::Pending, _) => "Open the target".into(),
+            (_, Some((_, item))) if item.phase == ItemPhase::Stopping => {
+                format!("Copy {} while it is stopped", item.item)
+            }
+            (_, Some((_, item)))
+                if matches!(item.phase, ItemPhase::Pending | ItemPhase::Preparing | ItemPhase::Copying) =>
+            {
+                format!("Back up {}", item.item)
+            }
+            (_, Some((_, item))) => format!("Send {} to the target", item.item),
+            (_, None) => "Remove old backups".into(),
+        }
+    }
+
+    fn wait(&self, desired: &Desired<Backup>, run: &Run) -> Option<Wait> {
+        let store = &self.0.store;
+        let waiting_for =
+            |other: ObjectRef| Wait::new(Reason::DependencyNotReady, format!("Waiting for {other} to end"));
+        if joined::is_cut_off(store, run) {
+            return None;
+        }
+        if let Some(other) = order::find_earlier(store, &desired.object) {
+            return Some(waiting_for(other));
+        }
+        if run.phase != RunPhase::Pending {
+            return wait_for_stop(store, run, &desired.object.reference(), desired.now)
+                .or_else(|| app::wait_for_hook(store, desired, run));
+        }
+        // A repair moves data that a restore reads.
+        let is_in_the_way = |it: &Arc<Object>| has_begun(it) && desired.object.spec.repair;
+        match unfinished::<Restore>(store).find(is_in_the_way) {
+            Some(restore) => Some(waiting_for(restore.key().reference())),
+            None => super::restore::wait_for_home(store, desired.now)
+                .or_else(|| wait_for_target(store, &desired.object.spec.target)),
+        }
+    }
+
+    /// A new limit also applies to an upload that would otherwise go on for days.
+    fn settings(&self, backup: &Backup) -> String {
+        let limit =
+            find_target(&self.0.store, &backup.spec.target).ok().and_then(|(_, target)| target.upload_limit);
+        limit.map(|limit| limit.to_string()).unwrap_or_default()
+    }
+
+    async fn advance(&self, backup: &Backup, phase: &mut Phase<'_>) -> Result<(), Halt> {
+        let (settings, target) =
+            find_target(&self.0.store, &backup.spec.target).map_err(Halt::TargetFailed)?;
+        match phase.run.phase {
+            RunPhase::Pending => {
+                finish::begin(backup, &settings, target, phase).await?;
+                (phase.run.items, phase.run.left_out) = self.choose_items(backup, &settings).await?;
+                phase.run.phase = RunPhase::Running;
+                Ok(())
+            }
+            RunPhase::Running => {
+                let label = ItemLabel {
+                    home: self.0.store.lineage().to_owned(),
+                    backup: backup.name().to_owned(),
+                    item: phase.item.item.clone(),
+                    uid: super::find_series(&self.0.store, &phase.item.item).and_then(|series| series.uid),
+                    machine: super::home::machine_name(&self.0).await,
+                    has_failed_hook: app::find_hook_failure(&phase.item).is_some(),
+                };
+                self.back_up_item(backup, Upload { target, label }, phase).await
+            }
+            _ => finish::clean_up(backup, &settings, target, phase).await,
+        }
+    }
+
+    async fn abandon(&self, backup: &Backup, phase: &mut Phase<'_>) -> Result<(), Halt> {
+        // Otherwise the lane belongs to another backup.
+        if order::find_earlier(&self.0.store, backup).is_none() {
+            let lane = if phase.run.phase == RunPhase::Pending { Lane::Survey } else { Lane::Backup };
+            self.0.backends.transfers.cancel(lane).await?;
+        }
+        Ok(())
+    }
+}
+
+/// Where an item goes.
+struct Upload {
+    target: Target,
+    label: ItemLabel,
+}
+
+impl BackupProcedure {
+    /// The items, and what is left out.
+    async fn choose_items(
+        &self,
+        backup: &Backup,
+        target: &BackupTarget,
+    ) -> Result<(Vec<ItemStatus>, Vec<String>), Halt> {
+        let store = &self.0.store;
+        let parse =
+            |items: &[String]| BTreeSet::from_iter(items.iter().filter_map(|item| item.parse::<Item>().ok()));
+        let (mut items, mut left_out) = (parse(&backup.spec.items), Vec::new());
+        if items.is_empty() {
+            let (all, excluded) = (all_items(store), parse(&target.spec.exclude));
+            items = &all - &excluded;
+            left_out.extend((&all & &excluded).iter().map(|item| format!("{item}: it is excluded")));
+            let volumes = store.list(&Query::of::<Volume>()).items;
+            let loose =
+                volumes.iter().filter(|it| it.owners().next().is_none() && it.key().namespace != SYSTEM);
+            left_out.extend(loose.map(|volume| format!("{}: it belongs to no app", volume.key())));
+            let kept = self
+                .0
+                .backends
+                .volumes
+                .list()
+                .await?
+                .into_iter()
+                .filter(|it| store.by_uid(&it.marker).is_none());
+            if kept.count() > 0 {
+                left_out.push("the data that was kept of removed apps".into());
+            }
+        }
+        let mut items = Vec::from_iter(items);
+        // Apps are stopped close to the scheduled time, and folders may take days.
+        items.sort_by_key(|item| matches!(item, Item::Folder { .. }));
+        Ok((
+            items.iter().map(|item| ItemStatus { item: item.to_string(), ..ItemStatus::default() }).collect(),
+            left_out,
+        ))
+    }
+
+    fn find_machine(&self, item: &mut ItemStatus) -> Result<Home, Halt> {
+        let Some(object) = joined::find_object(&self.0.store, &item.item) else { return Ok(self.0.clone()) };
+        let machine = self.0.place(item, object.node())?;
+        // Both would write to the first machine's copy.
+        let restores_it = |restore: Arc<Object>| {
+            let is_copy = restore.spec()["test"] == true || restore.spec()["as"].is_string();
+            !is_copy
+                && joined::current_item(&restore)
+                    .is_some_and(|it| it.item == item.item && joined::is_downloading(&it))
+        };
+        match item.node.is_some() && unfinished::<Restore>(&self.0.store).any(restores_it) {
+            true => Err("It is being restored".to_owned().into()),
+            false => Ok(machine),
+        }
+    }
+
+    async fn back_up_item(&self, backup: &Backup, upload: Upload, phase: &mut Phase<'_>) -> Result<(), Halt> {
+        let absent = || "It does not exist".to_owned();
+        let machine = self.find_machine(&mut phase.item)?;
+        missing_files::check(&self.0, &upload.target, &phase.item.item).await?;
+        let source = match phase.item.item.parse()? {
+            Item::Home => {
+                let mut description = home::describe(&self.0)?;
+                description.items = all_items(&self.0.store).iter().map(Item::to_string).collect();
+                Source::Home { description: description.render() }
+            }
+            Item::Folder { namespace, name } => {
+                let object = self.0.store.get(&Key::of::<Folder>(&namespace, &name)).ok_or_else(absent)?;
+                let (folder, description) =
+                    (object.typed::<Folder>()?, Description::new([&*object], [].into()).render());
+                let observed = machine
+                    .backends
+                    .folders
+                    .inspect(&folder_ref(&folder), &BTreeSet::new())
+                    .await
+                    .map_err(Halt::of_item)?;
+                match find_problem(&folder, &observed) {
+                    Some(problem) => return Err(problem.message.into()),
+                    None if observed.state == FolderState::Absent => return Err(absent().into()),
+                    None => Source::Folder { folder: folder_ref(&folder), description },
+                }
+            }
+            Item::App { namespace, name } => {
+                let app = self.0.store.get(&Key::of::<App>(&namespace, &name));
+                let is_same =
+                    |app: &Arc<Object>| phase.item.instance.as_deref().is_none_or(|uid| uid == app.uid());
+                let app = app.filter(|app| is_same(app) && !app.is_terminating()).ok_or_else(absent)?;
+                if phase.item.phase.stops_app()
+                    && !is_stopped(&self.0.store, &phase.item, &backup.reference())
+                {
+                    return Err(not_stopped());
+                }
+                if let Some(failure) =
+                    find_unsaved(&self.0.store, app.uid()).filter(|_| phase.item.phase.stops_app())
+                {
+                    return Err(failure.into());
+                }
+                if app::run_hook(&app.typed()?, backup, &mut phase.item) {
+                    return Ok(());
+                }
+                let contents = AppContents::read(&machine, &app).await.map_err(Halt::of_item)?;
+                match copy_state(contents, backup, phase).await? {
+                    Some(source) => source,
+                    None => return Ok(()),
+                }
+            }
+        };
+        match phase.transfer(Work::Upload { target: upload.target, label: upload.label, source }).await? {
+            Transfer::Done(report) => note_upload(phase, report),
+            _ => {
+                phase.item.phase = ItemPhase::Copying;
+                Ok(())
+            }
+        }
+    }
+}
+
+/// Does the phases of an app before its upload. Returns what to upload once that is due.
+async fn copy_state(
+    app: AppContents,
+    backup: &Backup,
+    phase: &mut Phase<'_>,
+) -> Result<Option<Source>, Halt> {
+    let AppContents { instance, description, left_out } = app;
+    let (state, files) = (description.paths(DataClass::State), description.paths(DataClass::Files));
+    (phase.item.instance, phase.item.left_out) = (Some(instance.clone()), left_out);
+    let seal = match phase.item.phase {
+        ItemPhase::Uploading => return Ok(Some(Source::SealedApp { instance, live_paths: files })),
+        ItemPhase::Stopping => {
+            Some(Seal { backup: backup.name().to_owned(), description: description.render() })
+        }
+        ItemPhase::Pending | ItemPhase::Copying if !state.is_empty() => None,
+        _ => {
+            return Ok(Some(Source::LiveApp {
+                instance,
+                live_paths: [state, files].concat(),
+                description: description.render(),
+            }));
+        }
+    };
+    let next = match (phase.transfer(Work::Copy { instance, paths: state, seal }).await?, phase.item.phase) {
+        (Transfer::Done(_), ItemPhase::Pending | ItemPhase::Copying) => ItemPhase::Stopping,
+        (Transfer::Done(_), _) => ItemPhase::Uploading,
+        _ => {
+            let message = "It was stopped for the whole upload, because the disk has no room for a copy";
+            phase.item.message.get_or_insert(message.into());
+            ItemPhase::UploadingStopped
+        }
+    };
+    end_phase(phase, next);
+    Ok(None)
+}
+
+fn end_phase(phase: &mut Phase<'_>, next: ItemPhase) {
+    if let Some(since) = phase.item.since.as_ref().filter(|_| phase.item.phase.stops_app()) {
+        let stopped = i64::try_from(phase.now().duration_since(since.0).as_millis()).unwrap_or_default();
+        *phase.item.stopped_milliseconds.get_or_insert(0) += stopped.max(0);
+    }
+    phase.item.phase = next;
+}
+
+fn note_upload(phase: &mut Phase<'_>, report: Report) -> Result<(), Halt> {
+    end_phase(phase, ItemPhase::Succeeded);
+    let item = &mut phase.item;
+    item.changes = report.changes;
+    (item.snapshot, item.bytes, item.added_bytes) =
+        (report.snapshot, report.bytes.try_into().ok(), report.added_bytes.try_into().ok());
+    let Some(first) = report.unreadable.first().cloned() else {
+        return app::find_hook_failure(item).map_or(Ok(()), |it| Err(it.clone().into()));
+    };
+    item.left_out = report.unreadable;
+    Err(format!("Some files could not be read and are missing from the backup, such as {first}").into())
+}
+
+pub(super) fn all_items(store: &Store) -> BTreeSet<Item> {
+    let objects = relay::apps_and_folders(store).into_iter();
+    let is_test = |object: &Object| object.metadata.labels.iter().any(|all| all.contains_key(RESTORE_TEST));
+    objects
+        .filter(|it| !it.is_terminating() && !is_test(it))
+        .map(|object| item_of(&object))
+        .chain([Item::Home])
+        .collect()
+}
+
+pub(super) fn item_of(object: &Object) -> Item {
+    let Key { namespace, name, .. } = object.key();
+    if object.is::<App>() { Item::App { namespace, name } } else { Item::Folder { namespace, name } }
+}
+
+pub(super) fn unfinished<K: hearth_meta::Resource>(store: &Store) -> impl Iterator<Item = Arc<Object>> {
+    store.list(&Query::of::<K>()).items.into_iter().filter(|run| run.status()["finishedAt"].is_null())
+}
+
+pub(super) fn has_begun(run: &Object) -> bool {
+    !run.status()["startedAt"].is_null()
+}

@@ -1,0 +1,139 @@
+//! What the backup of an app holds, and the hook that it runs first.
+
+use std::collections::BTreeSet;
+
+use hearth_backends::volumes::{DataDirState, ListedDataDir};
+use hearth_engine::controller::{Desired, Wait};
+use hearth_engine::{Key, Object, Store};
+use hearth_kinds::app::{DataClass, HookEvent, HookResult};
+use hearth_kinds::backup::{ItemPhase, ItemStatus, Run};
+use hearth_kinds::core::Secret;
+use hearth_kinds::{App, Backup, Power, Revision, Volume};
+use hearth_meta::node::MAIN;
+use hearth_meta::{Reason, SignedDuration, Summary};
+
+use crate::apps::app::{RECORD, Record};
+use crate::apps::volume::data_dir;
+use crate::operations::backups::Home;
+use crate::operations::backups::description::{Description, SavedDirectory, find_class};
+use crate::operations::backups::procedure::Halt;
+use crate::support::typed::ResourceExt;
+
+/// How the message of an item begins whose hook has failed.
+const HOOK_FAILURE: &str = "Its data was saved, but its hook beforeBackup failed";
+const HOOK_DEADLINE: SignedDuration = SignedDuration::from_hours(1);
+
+pub(super) struct AppContents {
+    pub(super) instance: String,
+    pub(super) description: Description,
+    pub(super) left_out: Vec<String>,
+}
+
+impl AppContents {
+    /// Fails if any data is missing, so that no empty backup takes the place of a full one.
+    pub(super) async fn read(home: &Home, object: &Object) -> Result<Self, Halt> {
+        let (app, store, namespace) = (object.typed::<App>()?, &home.store, object.key().namespace);
+        let status = app.status.clone().unwrap_or_default();
+        let (mut data, mut left_out) = (Vec::new(), Vec::new());
+        for volume in
+            store.dependents(app.uid()).iter().filter(|child| child.is::<Volume>() && !child.is_terminating())
+        {
+            let volume = volume.typed::<Volume>()?;
+            let path = volume.spec.path.clone();
+            let class = find_class(&app, &path).unwrap_or_default();
+            match home.backends.volumes.inspect(&data_dir(&volume)).await? {
+                _ if class == DataClass::Cache => left_out.push(format!("{path}: the app creates it again")),
+                DataDirState::Absent if volume.spec.folder.is_some() => {
+                    let folder = volume.spec.folder.unwrap_or_default();
+                    left_out.push(format!("{path}: it is backed up with the folder {folder}"));
+                }
+                DataDirState::Present(found) if found.marker.as_deref() == Some(volume.uid()) => data
+                    .push(SavedDirectory { path, class, uid: found.uid, gid: found.gid, mode: found.mode }),
+                DataDirState::DiskMissing(disk) => {
+                    return Err(format!("Its data is on the disk {disk}, which is not mounted").into());
+                }
+                DataDirState::Absent
+                    if volume.status.as_ref().is_none_or(|status| status.made_at.is_none()) => {}
+                _ => return Err(format!(
+                    "Its data directory {path} is missing or was replaced; mount its disk, or restore the app"
+                )
+                .into()),
+            }
+        }
+        // A restored app has its data before it has its Volumes.
+        let is_loose =
+            |it: &ListedDataDir| it.data_dir.instance == app.uid() && store.by_uid(&it.marker).is_none();
+        for loose in home.backends.volumes.list().await?.into_iter().filter(is_loose) {
+            if app.summary() != Some(Summary::Ready) {
+                return Err(
+                    format!("It has not taken over its data directory {} yet", loose.data_dir.path).into()
+                );
+            }
+            left_out.push(format!("{}: the app does not use it", loose.data_dir.path));
+        }
+        data.sort_by(|one, other| one.path.cmp(&other.path));
+        let files = home.backends.instance_files.load_files(app.uid()).await?.unwrap_or_default();
+        // The record may also have containers of another version, but a joined machine must not choose the Secrets.
+        let recorded = files.get(RECORD).filter(|_| object.node() == MAIN);
+        let mut children = Vec::from_iter(store.dependents(app.uid()).iter().map(|it| Object::clone(it)));
+        children
+            .extend(recorded.into_iter().flat_map(|bytes| Record::parse(bytes)).flat_map(|it| it.children));
+        let record = Record { app: object.clone(), lineage: None, is_deleted: false, children };
+        let used = record.secrets().into_iter().map(|(name, _)| name);
+        let names = BTreeSet::from_iter(
+            used.chain(app.spec.image_pull_secrets.iter().map(|secret| secret.name.clone())),
+        );
+        let secrets =
+            Vec::from_iter(names.iter().filter_map(|name| store.get(&Key::of::<Secret>(&namespace, name))));
+        let mut description =
+            Description::new([object].into_iter().chain(secrets.iter().map(AsRef::as_ref)), files);
+        let revision = status.revision.and_then(|name| store.get(&Key::of::<Revision>(&namespace, name)));
+        description.images =
+            revision.and_then(|it| it.typed::<Revision>().ok()).map(|it| it.spec.images).unwrap_or_default();
+        description.data = data;
+        Ok(Self { instance: app.uid().to_owned(), description, left_out })
+    }
+}
+
+/// The result of the hook `beforeBackup` for this backup.
+fn find_hook_result<'a>(app: &'a App, backup: &Backup) -> Option<&'a HookResult> {
+    app.status.as_ref()?.last_hook.as_ref().filter(|last| last.occasion == backup.uid())
+}
+
+pub(super) fn find_hook_failure(item: &ItemStatus) -> Option<&String> {
+    item.message.as_ref().filter(|message| message.starts_with(HOOK_FAILURE))
+}
+
+/// `None` also after the deadline.
+pub(super) fn wait_for_hook(store: &Store, desired: &Desired<Backup>, run: &Run) -> Option<Wait> {
+    let (_, item) = run.current().filter(|(_, item)| item.phase == ItemPhase::Preparing)?;
+    let app: App = store.by_uid(item.instance.as_ref()?)?.typed().ok()?;
+    let deadline =
+        item.since.as_ref()?.0.checked_add(HOOK_DEADLINE).ok().filter(|deadline| desired.now < *deadline)?;
+    let wait = Wait::new(Reason::Applying, format!("Waiting for the hook of {}", item.item)).until(deadline);
+    find_hook_result(&app, &desired.object).is_none().then_some(wait)
+}
+
+/// The phases of the hook. Returns whether it has ended one of them.
+pub(super) fn run_hook(app: &App, backup: &Backup, item: &mut ItemStatus) -> bool {
+    let is_ready = app.summary() == Some(Summary::Ready) && app.spec.state == Power::Running;
+    match item.phase {
+        ItemPhase::Pending if app.spec.hooks.iter().all(|hook| hook.on != HookEvent::BeforeBackup) => {
+            return false;
+        }
+        ItemPhase::Pending if is_ready => item.phase = ItemPhase::Preparing,
+        ItemPhase::Pending => {
+            (item.phase, item.message) =
+                (ItemPhase::Copying, Some("Its hook did not run, because the app was not ready".into()))
+        }
+        ItemPhase::Preparing => {
+            let failure = find_hook_result(app, backup)
+                .map_or(Some("it did not end within an hour"), |it| it.failure.as_deref());
+            (item.phase, item.message) =
+                (ItemPhase::Copying, failure.map(|failure| format!("{HOOK_FAILURE}: {failure}")));
+        }
+        _ => return false,
+    }
+    item.instance = Some(app.uid().to_owned());
+    true
+}

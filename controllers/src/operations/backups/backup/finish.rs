@@ -1,0 +1,126 @@
+//! What a Backup does with its target before the first item and after the last one.
+
+use hearth_backends::repositories::Target;
+use hearth_backends::transfers::{Lane, TARGET_FULL, Work};
+use hearth_engine::Query;
+use hearth_kinds::backup::{Item, ItemPhase, ItemStatus, RunPhase};
+use hearth_kinds::backup_target::MassChange;
+use hearth_kinds::{Backup, BackupTarget, Restore};
+
+use super::{has_begun, item_of, unfinished};
+use crate::operations::backups::procedure::{Halt, Phase};
+use crate::operations::backups::{find_series, relay};
+use crate::support::typed::ResourceExt;
+
+fn survey(backup: &Backup, target: &Target, phase: &Phase<'_>) -> Work {
+    let home = phase.home.store.lineage().to_owned();
+    Work::Survey { target: target.clone(), home, backup: backup.name().to_owned() }
+}
+
+pub(super) async fn begin(
+    backup: &Backup,
+    settings: &BackupTarget,
+    target: Target,
+    phase: &Phase<'_>,
+) -> Result<(), Halt> {
+    if backup.spec.repair && settings.spec.append_only {
+        return Err("A target that refuses deletions cannot be repaired; add another one".to_owned().into());
+    }
+    let backends = &phase.home.backends;
+    phase.run_in(Lane::Survey, backends, survey(backup, &target, phase)).await?;
+    if backup.spec.repair {
+        phase.run_in(Lane::Survey, backends, Work::Repair { target }).await?;
+    }
+    Ok(())
+}
+
+pub(super) async fn clean_up(
+    backup: &Backup,
+    settings: &BackupTarget,
+    target: Target,
+    phase: &mut Phase<'_>,
+) -> Result<(), Halt> {
+    let store = &phase.home.store;
+    let is_full = phase.run.failure.as_ref().is_some_and(|failure| failure.starts_with(TARGET_FULL));
+    let is_reachable = is_full || !phase.run.target_failed;
+    remove_copies(phase).await?;
+    if is_reachable {
+        phase.complete(survey(backup, &target, phase)).await?;
+    }
+    if backup.spec.repair && phase.run.failure.is_none() {
+        match salvage(&target, phase).await {
+            Err(Halt::Failed(failure) | Halt::TargetFailed(failure)) => phase.run.failure = Some(failure),
+            result => result?,
+        }
+    }
+    note_findings(&target, phase).await?;
+    // A restore takes no lock, so nothing may be removed meanwhile.
+    if is_reachable && !settings.spec.append_only && !unfinished::<Restore>(store).any(|it| has_begun(&it)) {
+        let is_due = |item: &&ItemStatus| is_full || item.snapshot.is_some();
+        let series =
+            phase.run.items.iter().filter(is_due).filter_map(|it| find_series(store, &it.item)).collect();
+        // The next backup of another item continues its interrupted upload.
+        let removes_waste = is_full || backup.spec.items.is_empty();
+        phase.complete(Work::Prune { target, series, keep: settings.spec.keep, removes_waste }).await?;
+    }
+    phase.run.phase = RunPhase::Succeeded;
+    Ok(())
+}
+
+/// An item whose new snapshot uses damaged data has failed, although its upload has worked.
+async fn note_findings(target: &Target, phase: &mut Phase<'_>) -> Result<(), Halt> {
+    let contents = phase.home.backends.repositories.inspect(&target.uid).await?.contents.unwrap_or_default();
+    for item in phase.run.items.iter_mut().filter(|item| item.phase == ItemPhase::Succeeded) {
+        let is_good = contents.newest.iter().any(|good| Some(&good.snapshot) == item.snapshot.as_ref());
+        let change = contents.mass_changes.iter().find(|change| change.item == item.item);
+        if contents.damage.is_some() && !is_good {
+            let message = "It uses data that is damaged on the target; run `hearth backup now --repair`";
+            (item.phase, item.message) = (ItemPhase::Failed, Some(message.into()));
+        } else if let Some(MassChange { kept_backup, .. }) = change {
+            let message =
+                format!("Most of its files have changed or vanished since {kept_backup}, which is kept");
+            item.message.get_or_insert(message);
+        }
+    }
+    Ok(())
+}
+
+/// Gives up data only after every item that still has it was sent again.
+async fn salvage(target: &Target, phase: &mut Phase<'_>) -> Result<(), Halt> {
+    let is_unsent = |item: &&ItemStatus| item.phase == ItemPhase::Failed && item.snapshot.is_none();
+    if let Some(ItemStatus { item, message, .. }) = phase.run.items.iter().find(is_unsent) {
+        let cause = message.as_deref().unwrap_or_default();
+        return Err(format!("The repair needs {item}, which has failed ({cause}); correct that or exclude it, and repair again").into());
+    }
+    let home = phase.home.store.lineage().to_owned();
+    let lost = phase.complete(Work::Salvage { target: target.clone(), home }).await?.lost_snapshots;
+    if lost > 0 {
+        phase.run.warning = Some(format!(
+            "{lost} older backups of single items stay incomplete, because this machine no longer has the damaged data"
+        ));
+    }
+    Ok(())
+}
+
+/// Removes the local copies that no target needs.
+async fn remove_copies(phase: &Phase<'_>) -> Result<(), Halt> {
+    let store = &phase.home.store;
+    let targets = store.list(&Query::of::<BackupTarget>()).items;
+    let targets = Vec::from_iter(targets.iter().filter_map(|target| target.typed::<BackupTarget>().ok()));
+    let excludes = |target: &BackupTarget, item: &Item| {
+        target.spec.exclude.iter().any(|it| it.parse().as_ref() == Ok(item))
+    };
+    let mut included = relay::apps_and_folders(store);
+    included.retain(|it| !targets.iter().all(|target| excludes(target, &item_of(it))));
+    // A restore on a joined machine may use a copy of an item that is not there yet.
+    let is_restoring = unfinished::<Restore>(store).any(|it| has_begun(&it));
+    if !is_restoring || phase.home.list_joined().is_empty() {
+        phase
+            .complete(Work::RemoveCopies { except: included.iter().map(|it| relay::copy_name(it)).collect() })
+            .await?;
+    }
+    let on =
+        |node: &str| included.iter().filter(|it| it.node() == node).map(|it| it.uid().to_owned()).collect();
+    relay::clean_up(phase.home, Lane::Backup, |node| Work::RemoveCopies { except: on(node) }).await;
+    Ok(())
+}

@@ -1,0 +1,76 @@
+//! Which Backup works when there are several. They share the copies of apps, so only one works at a time.
+//!
+//! A backup to a disk or a folder interrupts one that goes off site, which may take days. That one continues afterwards
+//! with what it has sent, but is never interrupted while an app is stopped for it.
+
+use hearth_engine::{Key, Store};
+use hearth_kinds::backup::{ItemPhase, RunPhase};
+use hearth_kinds::{Backup, BackupTarget};
+use hearth_meta::{ObjectRef, Time};
+
+use super::unfinished;
+use crate::operations::backups::waits::is_stopped;
+use crate::support::typed::ResourceExt;
+
+/// Sorts the backup first whose turn it is.
+#[derive(PartialEq, Eq, PartialOrd, Ord)]
+struct Turn {
+    stage: Stage,
+    is_off_site: bool,
+    since: Option<Time>,
+    name: String,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
+enum Stage {
+    /// An app has stopped for it. Two that ask at once must not wait for each other.
+    HoldsApp,
+    /// It has asked an app to stop or to run its hook, or it removes data.
+    Critical,
+    Working,
+    /// It still has to reach its target.
+    Pending,
+}
+
+fn is_off_site(target: &BackupTarget) -> bool {
+    target.spec.location.disk.is_none() && target.spec.location.folder.is_none()
+}
+
+fn find_turn(store: &Store, backup: &Backup) -> Turn {
+    let run = backup.status.as_ref().map(|status| status.run.clone()).unwrap_or_default();
+    let stage = match (run.phase, run.current().map(|(_, item)| item)) {
+        (RunPhase::Pending, _) => Stage::Pending,
+        (_, Some(item)) if item.phase.stops_app() && is_stopped(store, item, &backup.reference()) => {
+            Stage::HoldsApp
+        }
+        (_, Some(item)) if !item.phase.stops_app() && item.phase != ItemPhase::Preparing => Stage::Working,
+        _ => Stage::Critical,
+    };
+    let target = store.get(&Key::of::<BackupTarget>("", &backup.spec.target)).and_then(|it| it.typed().ok());
+    Turn {
+        stage,
+        is_off_site: target.as_ref().is_some_and(is_off_site),
+        since: run.started_at.or_else(|| backup.metadata.creation_timestamp.clone()),
+        name: backup.name().to_owned(),
+    }
+}
+
+fn list_turns(store: &Store) -> impl Iterator<Item = Turn> {
+    unfinished::<Backup>(store).filter_map(|object| Some(find_turn(store, &object.typed().ok()?)))
+}
+
+/// The Backup that this one has to wait for.
+pub(super) fn find_earlier(store: &Store, backup: &Backup) -> Option<ObjectRef> {
+    let own = find_turn(store, backup);
+    // Reaching a target disturbs no upload, so a disk that is unplugged interrupts nothing.
+    let may_pass = |other: &Turn| {
+        own.stage == Stage::Pending && !own.is_off_site && other.is_off_site && other.stage != Stage::Pending
+    };
+    let first =
+        list_turns(store).filter(|other| other.name != own.name && *other < own && !may_pass(other)).min();
+    first.map(|first| ObjectRef::cluster("Backup", &first.name))
+}
+
+pub(in crate::operations::backups) fn would_interrupt(store: &Store, target: &BackupTarget) -> bool {
+    !is_off_site(target) && list_turns(store).any(|other| other.is_off_site && other.stage != Stage::Pending)
+}

@@ -1,0 +1,224 @@
+//! Chooses the backup of a restore. The restore, its dry run and every screen that names a backup use [`choose`].
+//!
+//! A name that a person gives always counts. Without one, these rules apply in turn, and then the newest one wins:
+//!
+//! 1. For a folder, a backup with files goes before an empty one, which would restore nothing.
+//! 2. This installation goes before others, and the same app or Folder before another one of its name.
+//! 3. A backup from before a mass change that no admin has accepted goes before later ones.
+//! 4. One that is not known to be damaged goes first.
+//! 5. One that lacks more than a tenth of the files goes last. With a smaller gap, the newer files matter more.
+
+use std::cmp::Reverse;
+use std::collections::BTreeMap;
+
+use hearth_backends::saved_item::{SavedItem, Series};
+use hearth_engine::Store;
+use hearth_kinds::RestoreSpec;
+use hearth_kinds::backup::Item;
+use hearth_kinds::restore_source::{PassOverCause, PassedOver, RestoreSource};
+
+#[cfg(test)]
+mod tests;
+
+const INSTALLATION_ID_LENGTH: usize = 8;
+
+/// What this installation knows about itself.
+#[derive(Clone, Debug, Default)]
+pub struct Installation {
+    pub lineage: String,
+    /// The present app or Folder of the item.
+    pub series: Option<Series>,
+    /// The ID of the installation whose home has begun to return here, and is not complete.
+    pub returning: Option<String>,
+}
+
+impl Installation {
+    pub fn read(store: &Store, item: &str) -> Self {
+        Self {
+            lineage: store.lineage().to_owned(),
+            series: super::find_series(store, item),
+            returning: super::home::find_returning(store),
+        }
+    }
+}
+
+/// The snapshot of one item.
+#[derive(Clone, Debug, PartialEq)]
+pub struct Chosen<'a> {
+    pub saved: &'a SavedItem,
+    pub source: RestoreSource,
+}
+
+/// The short form of a lineage, for people.
+pub fn installation_id(lineage: &str) -> String {
+    lineage.chars().take(INSTALLATION_ID_LENGTH).collect()
+}
+
+/// The item of the Restore, followed by the others of a whole home. `saved` is sorted by time.
+///
+/// # Errors
+/// A sentence, if no backup fits.
+pub fn choose<'a>(
+    spec: &RestoreSpec,
+    saved: &'a [SavedItem],
+    own: &Installation,
+) -> Result<Vec<Chosen<'a>>, String> {
+    let item = spec.item.parse::<Item>()?;
+    if spec.snapshots.iter().any(|id| saved.iter().all(|it| it.snapshot != *id)) {
+        return Err("The chosen backup is no longer on the target; restore again to choose another".into());
+    }
+    let name = item.to_string();
+    let is_candidate = |it: &&SavedItem| {
+        it.label.item == name
+            && spec.backup.as_ref().is_none_or(|name| *name == it.label.backup)
+            && spec.installation.as_ref().is_none_or(|id| *id == installation_id(&it.label.home))
+    };
+    let rules = Rules {
+        preferred: if spec.is_whole_home() { find_home(saved, own) } else { Some(&own.lineage) },
+        series: own.series.as_ref(),
+        // A test must show whether the newest backup works, and no name is overruled.
+        is_default: spec.backup.is_none() && !spec.test,
+        skips_empty: matches!(item, Item::Folder { .. }),
+        lineage: &own.lineage,
+    };
+    let first = rules.pick(&Vec::from_iter(saved.iter().filter(is_candidate)), &spec.snapshots);
+    let first = first.ok_or_else(|| describe_absence(spec, &name))?;
+    let others =
+        if spec.is_whole_home() { choose_rest_of_home(spec, first.saved, saved, own) } else { Vec::new() };
+    Ok([first].into_iter().chain(others).collect())
+}
+
+fn describe_absence(spec: &RestoreSpec, item: &str) -> String {
+    let maker = spec.installation.as_ref().map(|id| format!(" of the installation {id}")).unwrap_or_default();
+    match &spec.backup {
+        Some(name) => {
+            format!("There is no backup {name}{maker} with {item}; `hearth backup show` lists them")
+        }
+        None => format!("No backup{maker} has {item}; `hearth backup show` lists them"),
+    }
+}
+
+/// Whose home returns. A new machine may have made a backup of its own empty one already.
+fn find_home<'a>(saved: &'a [SavedItem], own: &'a Installation) -> Option<&'a str> {
+    let homes = || saved.iter().filter(|it| it.label.item == "home").map(|it| it.label.home.as_str());
+    let has_data = |lineage: &&str| {
+        let is_data =
+            |it: &SavedItem| it.label.item.starts_with("app/") || it.label.item != "home" && it.files > 0;
+        saved.iter().any(|it| it.label.home == *lineage && is_data(it))
+    };
+    let returning = homes().find(|it| own.returning == Some(installation_id(it)));
+    returning
+        .or_else(|| homes().find(|it| *it == own.lineage).filter(has_data))
+        .or_else(|| homes().rfind(has_data))
+        .or_else(|| homes().rfind(|it| *it != own.lineage))
+}
+
+/// Each item as it was before the next backup of the home. One that failed in the chosen backup, or that this did not
+/// reach, so comes from an earlier one. The home says later which of them it still had.
+fn choose_rest_of_home<'a>(
+    spec: &RestoreSpec,
+    home: &SavedItem,
+    saved: &'a [SavedItem],
+    own: &Installation,
+) -> Vec<Chosen<'a>> {
+    let of_home = || saved.iter().filter(|it| it.label.home == home.label.home);
+    let is_later = |it: &&SavedItem| it.label.item == "home" && it.time > home.time;
+    // Only a person's choice of an earlier backup ends the list.
+    let next = of_home().find(is_later).filter(|_| spec.backup.is_some());
+    let is_in_time =
+        |it: &&SavedItem| next.is_none_or(|next| it.time < next.time) || it.label.backup == home.label.backup;
+    let mut items = BTreeMap::<Item, Vec<&SavedItem>>::new();
+    for it in of_home().filter(|it| is_in_time(it) || spec.snapshots.contains(&it.snapshot)) {
+        if let Ok(item @ (Item::App { .. } | Item::Folder { .. })) = it.label.item.parse() {
+            items.entry(item).or_default().push(it);
+        }
+    }
+    let pick = |(item, all): (Item, Vec<&'a SavedItem>)| {
+        let uid = &all.last()?.label.uid;
+        // A folder that people have emptied stays empty, unlike one that was created again and never got its files.
+        let is_unused = all.iter().all(|it| it.label.uid != *uid || it.files == 0);
+        let series =
+            Series { home: home.label.home.clone(), item: item.to_string(), uid: uid.clone(), since: None };
+        let rules = Rules {
+            preferred: Some(&home.label.home),
+            series: Some(&series),
+            is_default: next.is_none(),
+            skips_empty: is_unused && matches!(item, Item::Folder { .. }),
+            lineage: &own.lineage,
+        };
+        rules.pick(&all, &spec.snapshots)
+    };
+    items.into_iter().filter_map(pick).collect()
+}
+
+struct Rules<'a> {
+    /// The lineage whose backups go first.
+    preferred: Option<&'a str>,
+    series: Option<&'a Series>,
+    /// Whether the contents of the backups count, and not only who made them.
+    is_default: bool,
+    skips_empty: bool,
+    lineage: &'a str,
+}
+
+/// The weightiest first.
+const CAUSES: [PassOverCause; 6] = [
+    PassOverCause::Empty,
+    PassOverCause::OtherInstallation,
+    PassOverCause::OtherObject,
+    PassOverCause::AfterMassChange,
+    PassOverCause::Damaged,
+    PassOverCause::Incomplete,
+];
+
+impl Rules<'_> {
+    /// `all` are the backups of one item, sorted by time. With `pinned`, only one of those is taken.
+    fn pick<'a>(&self, all: &[&'a SavedItem], pinned: &[String]) -> Option<Chosen<'a>> {
+        let flaws =
+            Vec::from_iter((0..all.len()).map(|at| CAUSES.map(|it| self.has(it, all[at], &all[..at]))));
+        let allowed = (0..all.len()).filter(|at| pinned.is_empty() || pinned.contains(&all[*at].snapshot));
+        let best = allowed.min_by_key(|at| (flaws[*at], Reverse(*at)))?;
+        let mut passed_over = BTreeMap::new();
+        for at in (best + 1..all.len()).filter(|at| self.is_default && flaws[*at] > flaws[best]) {
+            let cause = CAUSES[(0..CAUSES.len()).find(|it| flaws[at][*it] != flaws[best][*it])?];
+            let count = passed_over.get(&cause).map_or(0, |it: &PassedOver| it.count) + 1;
+            passed_over.insert(cause, PassedOver { cause, backup: all[at].label.backup.clone(), count });
+        }
+        let saved @ SavedItem { label, .. } = all[best];
+        let source = RestoreSource {
+            backup: label.backup.clone(),
+            time: saved.time.clone(),
+            machine: label.machine.clone(),
+            installation: installation_id(&label.home),
+            is_own: label.home == self.lineage,
+            is_incomplete: saved.is_incomplete,
+            is_damaged: saved.is_damaged,
+            passed_over: passed_over.into_values().collect(),
+        };
+        Some(Chosen { saved, source })
+    }
+
+    fn has(&self, cause: PassOverCause, it: &SavedItem, earlier: &[&SavedItem]) -> bool {
+        let mut before = earlier.iter().filter(|other| {
+            other.label.home == it.label.home
+                && (other.label.uid.is_none() || other.label.uid == it.label.uid)
+        });
+        match cause {
+            PassOverCause::OtherInstallation => self.preferred.is_some_and(|home| home != it.label.home),
+            // An app keeps its UID on a new machine.
+            PassOverCause::OtherObject => self.series.is_some_and(|series| {
+                !series.contains(it) && (it.label.uid.is_none() || it.label.uid != series.uid)
+            }),
+            PassOverCause::Damaged => it.is_damaged,
+            _ if !self.is_default => false,
+            PassOverCause::Empty => self.skips_empty && it.files == 0,
+            PassOverCause::AfterMassChange => before.any(|other| other.is_held),
+            PassOverCause::Incomplete => {
+                it.is_incomplete
+                    && before
+                        .rfind(|other| other.is_good())
+                        .is_some_and(|good| it.files * 10 < good.files * 9)
+            }
+        }
+    }
+}

@@ -1,0 +1,115 @@
+use hearth_backends::saved_item::{ItemLabel, SavedItem, Series};
+use hearth_kinds::RestoreSpec;
+use hearth_meta::{Time, Timestamp};
+use serde_json::{Value, json};
+
+use super::{Installation, choose};
+
+/// Each line is `INSTALLATION/BACKUP ITEM` with flags, the oldest first. The ID of a snapshot is its position.
+fn list(lines: &str) -> Vec<SavedItem> {
+    let parse = |(at, line): (usize, &str)| {
+        let words = Vec::from_iter(line.split_whitespace());
+        let ((home, backup), has) = (words[0].split_once('/').unwrap(), |flag| words.contains(&flag));
+        let item = words.iter().skip(1).find(|it| it.contains('/') || **it == "home");
+        let uid = if has("earlier") { "earlier" } else { "present" };
+        SavedItem {
+            label: ItemLabel {
+                home: home.into(),
+                backup: backup.into(),
+                item: (*item.unwrap_or(&"folder/photos")).into(),
+                uid: (!has("home") && !has("released")).then(|| uid.into()),
+                machine: Some("hearth".into()),
+                has_failed_hook: false,
+            },
+            snapshot: at.to_string(),
+            time: Time(Timestamp::from_second(at as i64).unwrap()),
+            bytes: 1,
+            files: [("empty", 0), ("half", 50), ("gap", 99)]
+                .iter()
+                .find(|it| has(it.0))
+                .map_or(100, |it| it.1),
+            is_incomplete: has("half") || has("gap"),
+            is_damaged: has("damaged"),
+            is_held: has("held"),
+            changes: None,
+            utc_offset_seconds: 0,
+        }
+    };
+    lines.split(',').enumerate().map(parse).collect()
+}
+
+fn describe(lines: &str, mut spec: Value, returning: Option<&str>) -> String {
+    spec["target"] = "usb".into();
+    let spec: RestoreSpec = serde_json::from_value(spec).unwrap();
+    let uid = (spec.item != "home").then(|| "present".into());
+    let series = Some(Series { home: "own".into(), item: spec.item.clone(), uid, since: None });
+    let own = Installation { lineage: "own".into(), series, returning: returning.map(Into::into) };
+    let saved = list(lines);
+    let words = |it: super::Chosen<'_>| {
+        let causes = it.source.passed_over.iter().map(|it| format!(" {:?}*{}", it.cause, it.count));
+        format!("{}/{}{}", it.source.installation, it.source.backup, String::from_iter(causes))
+    };
+    choose(&spec, &saved, &own)
+        .map_or_else(|it| it, |all| Vec::from_iter(all.into_iter().map(words)).join(", "))
+}
+
+#[test]
+fn default_is_the_best_backup_and_names_newer_ones() {
+    for (lines, expected) in [
+        ("own/a, own/b", "own/b"),
+        ("own/a, other/b, other/c", "own/a OtherInstallation*2"),
+        ("own/a, other/a", "own/a OtherInstallation*1"),
+        ("other/a", "other/a"),
+        ("other/a, third/b earlier", "other/a OtherObject*1"),
+        ("own/a, own/b earlier", "own/a OtherObject*1"),
+        ("own/a released, own/b", "own/b"),
+        ("own/a earlier, own/b empty", "own/a Empty*1"),
+        ("other/a earlier, own/b empty", "other/a Empty*1"),
+        ("own/a empty, own/b empty", "own/b"),
+        ("own/a, own/b held, own/c held, own/d", "own/b AfterMassChange*2"),
+        ("own/a, own/b held damaged, own/c", "own/a AfterMassChange*1 Damaged*1"),
+        ("own/a earlier held, own/b", "own/b"),
+        ("own/a, own/b damaged", "own/a Damaged*1"),
+        ("other/a, own/b damaged", "own/b"),
+        ("own/a, own/b gap", "own/b"),
+        ("own/a, own/b half", "own/a Incomplete*1"),
+    ] {
+        assert_eq!(describe(lines, json!({ "item": "folder/photos" }), None), expected, "{lines}");
+    }
+}
+
+#[test]
+fn name_installation_and_snapshot_are_obeyed() {
+    let lines = "own/a held, own/b empty damaged, other/b, own/c";
+    for (mut spec, expected) in [
+        (json!({ "backup": "b" }), "own/b"),
+        (json!({ "backup": "b", "installation": "other" }), "other/b"),
+        (json!({ "installation": "other" }), "other/b"),
+        (json!({ "snapshots": ["2"] }), "other/b"),
+        (json!({ "snapshots": ["9"] }), "The chosen backup is no longer"),
+        (json!({ "backup": "a", "installation": "other" }), "There is no backup a of the installation other"),
+        (json!({ "test": true }), "own/c"),
+    ] {
+        spec["item"] = "folder/photos".into();
+        let chosen = describe(lines, spec.clone(), None);
+        assert!(chosen.starts_with(expected), "{spec}: {chosen}");
+    }
+}
+
+#[test]
+fn whole_home_is_that_of_one_installation() {
+    let both = "old/a home, old/a, own/b home, own/b, other/c home, other/c";
+    for (lines, mut spec, returning, expected) in [
+        (both, json!({}), None, "own/b OtherInstallation*1, own/b"),
+        (both, json!({}), Some("old"), "old/a OtherInstallation*2, old/a"),
+        ("old/a home, old/a, own/b home, own/b empty", json!({}), None, "old/a OtherInstallation*1, old/a"),
+        ("old/a home, old/a held, old/b home, old/b", json!({}), None, "old/b, old/a AfterMassChange*1"),
+        ("old/a home, old/a earlier, old/b home, old/b empty", json!({}), None, "old/b, old/a Empty*1"),
+        ("old/a home, old/a, old/b home, old/b empty", json!({}), None, "old/b, old/b"),
+        ("old/a home, old/a, old/b, old/c home, old/c", json!({ "backup": "a" }), None, "old/a, old/b"),
+        ("old/a home, old/a, old/b, old/c home", json!({ "snapshots": ["0", "1"] }), None, "old/a, old/a"),
+    ] {
+        spec["item"] = "home".into();
+        assert_eq!(describe(lines, spec, returning), expected, "{lines}");
+    }
+}

@@ -1,0 +1,280 @@
+//! The item `home`: all that people have declared besides apps, the server's own files, and people's passwords.
+//!
+//! A restore adds those objects to the running store, so it needs no restart and is never mistaken for an older copy.
+//! Tokens and sessions are left out, since one that was revoked after the backup must not return.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+use std::time::Duration;
+
+use hearth_backends::transfers::{Saved, Work};
+use hearth_engine::{Key, Object, Query, Store, WriteError};
+use hearth_kinds::backup::{ItemStatus, Run};
+use hearth_kinds::core::{Event, Namespace, Secret};
+use hearth_kinds::registry::Entry;
+use hearth_kinds::{
+    App, BackupTarget, Container, DatabaseServer, Disk, Folder, HomeNetwork, Image, Restore, SYSTEM, Share,
+    Token, User, Volume,
+};
+use hearth_meta::Summary;
+use hearth_meta::labels::{OWNER_UID, RECONCILE_REQUESTED_AT};
+
+use super::backup::item_of;
+use super::description::{Description, portable};
+use super::procedure::{Halt, Phase, write_options};
+use super::restore::relocate;
+use super::{Home, missing_files};
+use crate::support::naming::dns_label;
+use crate::support::typed::ResourceExt;
+
+/// Creating an account takes about a second.
+const ACCOUNTS_DEADLINE: Duration = Duration::from_mins(5);
+const MAX_LEFT_OUT: usize = 20;
+/// Annotation on a BackupTarget in a description, whose status is left out.
+const REPOSITORY_ID: &str = "hearth.dev/repository-id";
+/// Annotation on the Namespace `system`: the UIDs of the Disks that a restore has brought back, separated by commas.
+const RESTORED_DISKS: &str = "hearth.dev/restored-disks";
+/// Annotation on the Namespace `system`: the installation whose home has begun to return, until all of it has.
+const RETURNING_HOME: &str = "hearth.dev/returning-home";
+
+pub(super) fn describe(home: &Home) -> Result<Description, String> {
+    let objects =
+        home.store.all().into_iter().filter(|it| belongs_to_home(it) && !is_proxy_image(it, &home.store));
+    let objects = Vec::from_iter(objects.map(Arc::unwrap_or_clone).map(|mut object| {
+        if let Some(id) = object.status()["repositoryId"].as_str().map(str::to_owned) {
+            object.metadata.annotations.get_or_insert_default().insert(REPOSITORY_ID.into(), id);
+        }
+        object
+    }));
+    Ok(Description::new(&objects, home.files.load()?))
+}
+
+/// A Volume must not return without its data.
+fn belongs_to_home(object: &Object) -> bool {
+    let has_owner = object.owners().next().is_some()
+        || object.metadata.labels.iter().any(|all| all.contains_key(OWNER_UID));
+    let is_own = object.metadata.namespace.as_deref() == Some(SYSTEM) && !object.is::<Secret>();
+    let is_derived = Entry::find(&object.kind).is_some_and(|kind| kind.not_exported.is_some());
+    let is_left_out =
+        object.is::<App>() || object.is::<Volume>() || object.is::<Token>() || object.is::<Event>();
+    !(has_owner || is_own || is_derived || is_left_out || object.is_terminating())
+}
+
+fn is_proxy_image(object: &Object, store: &Store) -> bool {
+    let containers = || store.list(&Query::of::<Container>().in_namespace(SYSTEM)).items;
+    object.is::<Image>()
+        && containers().iter().any(|container| container.spec()["image"]["ref"] == object.name())
+}
+
+pub(super) async fn restore(
+    home: &Home,
+    request: &Restore,
+    (from, description): (Saved, Description),
+    phase: &mut Phase<'_>,
+) -> Result<(), Halt> {
+    let store = &home.store;
+    let is_new = store.list(&Query::of::<App>()).items.is_empty()
+        && store
+            .list(&Query::of::<User>())
+            .items
+            .iter()
+            .all(|user| description.objects.iter().any(|it| it.uid() == user.uid()));
+    let objects = select_objects(store, &description, &phase.item);
+    let own_target = super::find_target(store, &request.spec.target)?.0;
+    let source = phase.item.source.as_ref().filter(|it| !it.is_own);
+    annotate_system(store, RETURNING_HOME, source.map(|it| it.installation.clone())).await?;
+    for object in &objects {
+        let written = match store.get(&object.key()) {
+            _ if is_same_target(object, &own_target) => {
+                take_over_target(store, object, &own_target).await.map_err(Halt::from)
+            }
+            _ if object.is::<Folder>() => restore_folder(home, (request, &phase.run), object, is_new).await,
+            // Hearth creates it by itself.
+            Some(_) if is_new && object.is::<HomeNetwork>() => {
+                replace_spec(store, object).await.map_err(Halt::from)
+            }
+            Some(_) => Ok(()),
+            None => store.restore(object.clone(), &write_options()).await.map(drop).map_err(Halt::from),
+        };
+        match written {
+            Err(Halt::Failed(problem)) if phase.item.left_out.len() < MAX_LEFT_OUT => {
+                phase.item.left_out.push(format!("{}: {problem}", object.key()))
+            }
+            Ok(()) | Err(Halt::Failed(_)) => {}
+            Err(halt) => return Err(halt),
+        }
+    }
+    record_disks(store, &objects).await?;
+    let users =
+        Vec::from_iter(objects.iter().filter(|it| it.is::<User>() && store.by_uid(it.uid()).is_some()));
+    let has_account = |user: &&Object| store.by_uid(user.uid()).is_none_or(|user| is_settled(&user));
+    phase.wait_for(ACCOUNTS_DEADLINE, || users.iter().all(has_account).then_some(())).await;
+    let absent = users
+        .iter()
+        .filter_map(|user| store.by_uid(user.uid()))
+        .filter(|user| user.status()["uid"].is_null());
+    let absent = Vec::from_iter(
+        absent.map(|user| format!("{}: it has no account, and so gets no password", user.key())),
+    );
+    phase.item.left_out.extend(absent);
+    match phase.complete(Work::RestorePasswords { from, restore: request.uid().to_owned() }).await {
+        Err(Halt::Failed(problem)) => phase.item.left_out.push(format!("a password: {problem}")),
+        other => drop(other?),
+    }
+    // This ends the first run, so it comes after the passwords.
+    if is_new {
+        home.files.restore(&description.files())?;
+    }
+    for user in users {
+        request_reconcile(store, &user.key()).await?;
+    }
+    match phase.item.left_out.first() {
+        Some(first) => Err(format!("Some settings were not restored, such as {first}").into()),
+        None => Ok(()),
+    }
+}
+
+/// The objects that return, in the order in which they are created.
+fn select_objects(store: &Store, description: &Description, item: &ItemStatus) -> Vec<Object> {
+    let mut objects =
+        Vec::from_iter(description.objects.iter().filter(|it| belongs_to_home(it)).map(portable));
+    if crate::network::home::is_hosted(store) {
+        objects.retain(|object| !object.is::<Share>());
+    }
+    // Its first app creates it again, once it is known which data it has on that machine.
+    objects.retain(|object| !object.is::<DatabaseServer>() || object.node() == hearth_meta::node::MAIN);
+    // A Disk that this installation has had and has no more was removed on purpose.
+    let (is_own, restored) = (item.source.as_ref().is_some_and(|it| it.is_own), list_restored_disks(store));
+    objects.retain(|it| !it.is::<Disk>() || !is_own && !restored.contains(it.uid()));
+    // Its disk may not be mounted yet, and its mount point must stay empty.
+    for target in objects.iter_mut().filter(|it| it.is::<BackupTarget>() && it.spec().is_object()) {
+        target.body["spec"]["existing"] = true.into();
+    }
+    // A new User would create its own Folder and Share.
+    objects.sort_by_key(|it| (!it.is::<Namespace>(), !it.is::<Secret>(), !it.is::<Disk>(), it.is::<User>()));
+    objects
+}
+
+/// A Folder that is new or empty waits for its files from now on, whatever becomes of the restore.
+async fn restore_folder(
+    home: &Home,
+    (request, run): (&Restore, &Run),
+    saved: &Object,
+    is_new: bool,
+) -> Result<(), Halt> {
+    let (store, item, mut folder) = (&home.store, item_of(saved).to_string(), saved.clone());
+    let is_here = folder.node() == hearth_meta::node::MAIN;
+    let gets_files = is_here && run.items.iter().any(|it| it.item == item && it.bytes != Some(0));
+    let has_lost_disk =
+        is_here && folder.body.get_mut("spec").is_some_and(|spec| relocate(store, request, spec));
+    let Some(live) = store.get(&folder.key()) else {
+        if gets_files {
+            missing_files::mark_new(&mut folder);
+        }
+        return Ok(store.restore(folder, &write_options()).await.map(drop)?);
+    };
+    // Hearth creates some Folders by itself. A person may have given one a place since its disk was lost.
+    let gets_spec = is_new && !has_lost_disk && live.spec() != folder.spec();
+    if gets_files
+        && (gets_spec || live.node() == folder.node() && missing_files::is_empty(home, &live).await?)
+    {
+        missing_files::mark(store, &item).await?;
+    }
+    if gets_spec {
+        replace_spec(store, &folder).await?;
+    }
+    Ok(())
+}
+
+fn read_system(store: &Store, annotation: &str) -> Option<String> {
+    store.get(&Key::of::<Namespace>("", SYSTEM))?.annotation(annotation).map(str::to_owned)
+}
+
+async fn annotate_system(store: &Store, name: &'static str, value: Option<String>) -> Result<(), WriteError> {
+    if read_system(store, name) == value {
+        return Ok(());
+    }
+    let change = move |old: &Object| {
+        let mut new = old.clone();
+        let annotations = new.metadata.annotations.get_or_insert_default();
+        annotations.remove(name);
+        annotations.extend(value.clone().map(|value| (name.to_owned(), value)));
+        Ok(new)
+    };
+    store.update(&Key::of::<Namespace>("", SYSTEM), &write_options(), change).await.map(drop)
+}
+
+fn list_restored_disks(store: &Store) -> BTreeSet<String> {
+    read_system(store, RESTORED_DISKS).iter().flat_map(|uids| uids.split(',')).map(str::to_owned).collect()
+}
+
+async fn record_disks(store: &Store, objects: &[Object]) -> Result<(), WriteError> {
+    let mut uids = list_restored_disks(store);
+    let disks = objects.iter().filter(|it| it.is::<Disk>() && store.by_uid(it.uid()).is_some());
+    uids.extend(disks.map(|disk| disk.uid().to_owned()));
+    annotate_system(store, RESTORED_DISKS, (!uids.is_empty()).then(|| Vec::from_iter(uids).join(","))).await
+}
+
+/// The ID of the installation whose home has begun to return. A repeated restore continues with that home, although
+/// this machine may have backups of its own by then.
+pub(super) fn find_returning(store: &Store) -> Option<String> {
+    read_system(store, RETURNING_HOME)
+}
+
+pub(super) async fn finish_return(store: &Store) -> Result<(), WriteError> {
+    annotate_system(store, RETURNING_HOME, None).await
+}
+
+/// The ID of an account is reserved before the account is complete. An SSH key that waits for its approval is reported
+/// before that ID is, although the account exists.
+fn is_settled(user: &Object) -> bool {
+    let summary = user.typed::<User>().ok().and_then(|user| user.summary());
+    let is_early = user.status()["uid"].is_null() && user.status()["reason"] == "ApprovalRequired";
+    matches!(summary, Some(Summary::Ready | Summary::NeedsYou | Summary::Failed)) && !is_early
+}
+
+/// On a new machine, the same repository may have another address.
+fn is_same_target(object: &Object, own: &BackupTarget) -> bool {
+    let id = own.status.as_ref().and_then(|status| status.repository_id.as_deref());
+    object.is::<BackupTarget>() && object.annotation(REPOSITORY_ID) == id
+}
+
+/// A target that was added only for the restore gets the schedule of the one in the backup.
+async fn take_over_target(store: &Store, saved: &Object, own: &BackupTarget) -> Result<(), WriteError> {
+    let Some(mut spec) =
+        saved.typed::<BackupTarget>().ok().map(|saved| saved.spec).filter(|_| own.spec.suspend)
+    else {
+        return Ok(());
+    };
+    (spec.location, spec.credentials, spec.existing) =
+        (own.spec.location.clone(), own.spec.credentials.clone(), true);
+    replace_spec(store, &Object::from_typed(&BackupTarget { spec, ..own.clone() })).await
+}
+
+async fn replace_spec(store: &Store, saved: &Object) -> Result<(), WriteError> {
+    let spec = saved.spec().clone();
+    let change = move |stored: &Object| {
+        let mut new = stored.clone();
+        new.body.insert("spec".into(), spec.clone());
+        Ok(new)
+    };
+    store.update(&saved.key(), &write_options(), change).await.map(drop)
+}
+
+/// Makes the controller of an object notice a change that no event reports.
+pub async fn request_reconcile(store: &Store, key: &Key) -> Result<(), WriteError> {
+    let now = store.clock().now().to_string();
+    let request = move |old: &Object| {
+        let mut new = old.clone();
+        new.metadata.annotations.get_or_insert_default().insert(RECONCILE_REQUESTED_AT.into(), now.clone());
+        Ok(new)
+    };
+    store.update(key, &write_options(), request).await.map(drop)
+}
+
+/// What people call the first machine, as a DNS label. A backup does without it.
+pub(super) async fn machine_name(home: &Home) -> Option<String> {
+    let host_name = home.backends.system.read().await.ok()?.host_name.to_ascii_lowercase();
+    let name = host_name.split('.').next().filter(|name| !name.is_empty())?;
+    Some(dns_label(name, 63)).filter(|label| hearth_meta::name::check_dns_label(label).is_ok())
+}

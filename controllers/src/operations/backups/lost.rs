@@ -1,0 +1,236 @@
+//! Takes the apps and folders of a lost machine to another one, for a Restore with `spec.node`.
+//!
+//! An App changes its machine only after its data is complete there, so a failed attempt leaves it where it was. A Folder
+//! has to exist before it can get files, so it carries [`RECOVERING_FROM`] until it has them all.
+
+use std::sync::Arc;
+
+use hearth_backends::transfers::Saved;
+use hearth_backends::volumes::DataDirState;
+use hearth_engine::store::{Deletion, Preconditions};
+use hearth_engine::{Key, Object, Store, WriteError, WriteOptions};
+use hearth_kinds::app::DataClass;
+use hearth_kinds::backup::{ItemPhase, ItemStatus};
+use hearth_kinds::r#move::MovePhase;
+use hearth_kinds::paths::split_reference;
+use hearth_kinds::{App, Container, Folder, HOUSEHOLD, Move, Volume};
+use hearth_meta::node::{MAIN, node_of};
+
+use super::Home;
+use super::backup::{all_items, item_of};
+use super::description::{Description, find_class};
+use super::joined::{find_object, find_outage, node_of_item};
+use super::missing_files::is_given_up;
+use super::procedure::{Halt, write_options};
+use crate::apps::volume::data_dir;
+use crate::operations::move_machine::{assign_app, find_move_with_original, is_original_complete};
+use crate::storage::disk::is_usable;
+use crate::support::typed::ResourceExt;
+
+/// Annotation on a Folder, with the name of the lost machine.
+pub(super) const RECOVERING_FROM: &str = "hearth.dev/recovering-from";
+
+/// An app or a folder that is not recovered yet.
+pub struct LostItem {
+    pub item: String,
+    /// The items of the folders that have to be recovered first.
+    pub folders: Vec<String>,
+    /// Why the other machine cannot take it.
+    pub obstacle: Option<String>,
+    /// The machine that an app has moved away from, if its data there is not deleted yet.
+    pub original_on: Option<String>,
+}
+
+/// With folders first.
+pub async fn list_lost(store: &Store, lost: &str, to: &str) -> Vec<LostItem> {
+    let mut items = Vec::new();
+    for item in all_items(store).iter().map(ToString::to_string).collect::<Vec<_>>() {
+        let is_lost =
+            |it: &Arc<Object>| it.node() == lost || it.is::<Folder>() && recovering_from(it) == Some(lost);
+        let Some(object) = find_object(store, &item).filter(is_lost) else { continue };
+        items.push(match object.typed::<App>().ok().filter(|_| object.is::<App>()) {
+            Some(app) => LostItem {
+                item,
+                folders: missing_folders(store, &app, to),
+                obstacle: check_claims(store, &app, to).await.err(),
+                original_on: find_move_with_original(store, &app)
+                    .map(|it| it.spec.from)
+                    .filter(|from| from != lost),
+            },
+            None => LostItem { item, folders: Vec::new(), obstacle: None, original_on: None },
+        });
+    }
+    items
+}
+
+/// The machine whose files a Folder still waits for. Once a person has given them up, the Folder is in use where it is.
+pub(super) fn recovering_from(folder: &Object) -> Option<&str> {
+    folder.annotation(RECOVERING_FROM).filter(|_| !is_given_up(folder))
+}
+
+/// The Folders that an app uses.
+pub(super) fn list_folders(store: &Store, app: &App) -> Vec<Arc<Object>> {
+    let granted = app.spec.permissions.folders.iter().map(|grant| &grant.folder);
+    let references = granted.chain(app.spec.data.iter().filter_map(|data| data.folder.as_ref()));
+    let find = |reference: &String| {
+        let namespaces = [app.metadata.namespace.as_deref()?, HOUSEHOLD];
+        namespaces.into_iter().find_map(|it| store.get(&Key::of::<Folder>(it, split_reference(reference).0)))
+    };
+    references.filter_map(find).collect()
+}
+
+fn missing_folders(store: &Store, app: &App, node: &str) -> Vec<String> {
+    let missing =
+        list_folders(store, app).into_iter().filter(|it| it.node() != node || recovering_from(it).is_some());
+    missing.map(|folder| item_of(&folder).to_string()).collect()
+}
+
+async fn check_claims(store: &Store, app: &App, node: &str) -> Result<(), String> {
+    let (key, options) = (Object::from_typed(app).key(), WriteOptions { dry_run: true, ..write_options() });
+    let assigned = store.assign_node((&key, app.uid()), node, &options).await;
+    assigned.map(drop).map_err(|error| format!("It cannot run on {node}: {error}"))
+}
+
+pub(super) fn check_is_lost(store: &Store, node: &str) -> Result<(), String> {
+    let refusal = || {
+        format!(
+            "It is on the machine {node}, which is connected; restore it there, or move it with its present data"
+        )
+    };
+    find_outage(store, node).map(drop).ok_or_else(refusal)
+}
+
+pub(super) async fn check_app(
+    store: &Store,
+    live: &App,
+    saved: &Description,
+    node: &str,
+) -> Result<(), String> {
+    check_is_lost(store, node_of(&live.metadata))?;
+    if saved.find::<App>()?.uid() != live.uid() {
+        return Err(
+            "The backup is of another installation with this name; to use it, remove this app first".into()
+        );
+    }
+    let had_data = |it: &Arc<Object>| {
+        it.is::<Volume>()
+            && !is_cache(live, it)
+            && it.status()["madeAt"].is_string()
+            && it.spec()["folder"].is_null()
+    };
+    if saved.data.is_empty() && store.dependents(live.uid()).iter().any(had_data) {
+        return Err("The backup was made before the app had any data".into());
+    }
+    match missing_folders(store, live, node).first() {
+        Some(folder) => Err(format!("It uses {folder}, which is not restored on {node}")),
+        None => check_claims(store, live, node).await,
+    }
+}
+
+fn is_cache(app: &App, child: &Object) -> bool {
+    child.is::<Volume>()
+        && child.spec()["path"].as_str().and_then(|path| find_class(app, path)) == Some(DataClass::Cache)
+}
+
+/// Returns an app to the machine that it was leaving when the other one was lost, if the original there is complete and
+/// newer than the backup. The result says whether it did.
+pub(super) async fn return_to_original(
+    home: &Home,
+    app: &App,
+    backup: &Saved,
+    item: &ItemStatus,
+) -> Result<bool, Halt> {
+    let (store, node) = (&home.store, node_of_item(item));
+    let record = find_move_with_original(store, app);
+    let Some(record) = record.filter(|it| it.spec.from == node && item.phase == ItemPhase::Pending) else {
+        return Ok(false);
+    };
+    let is_back = node_of(&app.metadata) == node;
+    if !is_back {
+        check_is_lost(store, node_of(&app.metadata))?;
+    }
+    let disk = home.backends.moves.find_placement(app.uid()).await?.place.disk().map(str::to_owned);
+    if !is_back && record.phase() == MovePhase::Releasing {
+        if is_after_move(home, backup, &record).await? {
+            return Ok(false);
+        }
+        if let Some(disk) = disk.as_deref().filter(|disk| !is_usable(&store.on_node(node), disk)) {
+            return Err(
+                format!("It may have newer data on the disk {disk} of {node}; mount that first").into()
+            );
+        }
+        if !is_original_complete(&home.backends, &record).await? {
+            return Ok(false);
+        }
+        check_claims(store, app, node).await?;
+        // The app may have been updated on the lost machine.
+        for child in store.dependents(app.uid()) {
+            if child.is::<Container>() {
+                forget(store, &child).await?;
+            }
+        }
+    }
+    reassign(store, app, node, disk).await.map(|()| true)
+}
+
+/// Whether a backup was made after the app had opened on its new machine. The Move must be in `Releasing`.
+async fn is_after_move(home: &Home, backup: &Saved, record: &Move) -> Result<bool, Halt> {
+    let first = home.on(MAIN)?;
+    let saved = first.backends.repositories.list(&backup.target).await?;
+    let opened_at = record.status.as_ref().and_then(|status| status.since.as_ref());
+    Ok(saved.iter().any(|it| it.snapshot == backup.snapshot && opened_at.is_some_and(|at| at.0 < it.time.0)))
+}
+
+/// Its Containers may be those of a newer version than the restored data, and its Cache is created again.
+pub(super) async fn forget_parts(store: &Store, app: &App) -> Result<(), Halt> {
+    for child in store.dependents(app.uid()) {
+        if child.is::<Container>() || is_cache(app, &child) {
+            forget(store, &child).await?;
+        }
+    }
+    Ok(())
+}
+
+/// No backup has the Cache. The app would wait for one that was lost with its disk, instead of creating it again.
+pub(super) async fn forget_lost_caches(home: &Home, app: &App) -> Result<(), Halt> {
+    for child in home.store.dependents(app.uid()).iter().filter(|child| is_cache(app, child)) {
+        if home.backends.volumes.inspect(&data_dir(&child.typed()?)).await? == DataDirState::Absent {
+            forget(&home.store, child).await?;
+        }
+    }
+    Ok(())
+}
+
+/// `storage` is the Disk that has the restored data.
+pub(super) async fn reassign(
+    store: &Store,
+    app: &App,
+    node: &str,
+    storage: Option<String>,
+) -> Result<(), Halt> {
+    assign_app(store, app.uid(), node).await?;
+    let change = move |stored: &Object| {
+        let mut new = stored.clone();
+        if let Some(spec) = new.body["spec"].as_object_mut() {
+            spec.remove("storage");
+            spec.extend(storage.clone().map(|disk| ("storage".to_owned(), disk.into())));
+        }
+        Ok(new)
+    };
+    Ok(store.update(&Object::from_typed(app).key(), &write_options(), change).await.map(drop)?)
+}
+
+/// Deletes an object without waiting for its machine. No data is deleted with it.
+pub(super) async fn forget(store: &Store, object: &Object) -> Result<(), WriteError> {
+    let preconditions = Preconditions { uid: Some(object.uid().to_owned()), resource_version: None };
+    match store.delete(Deletion { key: object.key(), preconditions }, &write_options()).await {
+        Ok(_) | Err(WriteError::NotFound(_)) => {}
+        Err(error) => return Err(error),
+    }
+    for finalizer in
+        store.by_uid(object.uid()).and_then(|it| it.metadata.finalizers.clone()).unwrap_or_default()
+    {
+        store.remove_finalizer(&object.key(), object.uid(), &finalizer).await?;
+    }
+    Ok(())
+}

@@ -1,0 +1,160 @@
+//! Keeps an app or a Folder that still waits for its files out of backups.
+//!
+//! A backup of it would count as good, and hide the one that has the files. The annotation [`AWAITS_FILES`] outlives the
+//! Restore that has set it. A complete restore sets it to `restored`, and a person who does not want the files to `false`.
+
+use std::collections::BTreeSet;
+
+use hearth_backends::repositories::Target;
+use hearth_backends::saved_item::SavedItem;
+use hearth_engine::{Key, Object, Store, WriteError};
+use hearth_kinds::paths::split_path;
+use hearth_kinds::{Disk, Folder};
+use hearth_meta::labels::AWAITS_FILES;
+use serde_json::Value;
+
+use super::joined::find_object;
+use super::procedure::{Halt, write_options};
+use super::{Home, find_series, lost};
+use crate::storage::folder::folder_ref;
+
+/// Annotation on a Folder of a combined disk: that disk and the UUIDs of its parts at the last backup or restore, such as
+/// `big:UUID,UUID`.
+const PARTS: &str = "hearth.dev/parts";
+
+/// Fails if the item must not be backed up yet.
+pub(super) async fn check(home: &Home, target: &Target, item: &str) -> Result<(), Halt> {
+    note_parts(&home.store, item).await?;
+    let Some(object) = find_object(&home.store, item) else { return Ok(()) };
+    let is_waiting = match object.annotation(AWAITS_FILES) {
+        Some("false") => false,
+        _ if is_recovering(&object) => true,
+        Some(value) => value == "true",
+        None => object.is::<Folder>() && replaces_lost_folder(home, target, &object, item).await?,
+    };
+    if !is_waiting {
+        return Ok(());
+    }
+    mark(&home.store, item).await?;
+    let origin =
+        object.annotation(lost::RECOVERING_FROM).map(|node| format!(" from {node}")).unwrap_or_default();
+    Err(format!(
+        "It still waits for its files{origin}; get them back with `hearth backup restore {item}`, or do without them with \
+         `hearth backup give-up {item}`"
+    )
+    .into())
+}
+
+/// A combined disk that goes on without a part shows no sign of the files that were on it.
+async fn note_parts(store: &Store, item: &str) -> Result<(), WriteError> {
+    let Some(folder) = find_object(store, item).filter(|it| it.is::<Folder>()) else { return Ok(()) };
+    let Some(parts) =
+        describe_parts(store, &folder).filter(|it| folder.annotation(PARTS) != Some(it.as_str()))
+    else {
+        return Ok(());
+    };
+    let (before, now) = (folder.annotation(PARTS).and_then(|it| it.split_once(':')), parts.split_once(':'));
+    let has_lost_part = before.zip(now).is_some_and(|((disk, before), (same, now))| {
+        disk == same && before.split(',').any(|part| !now.contains(part))
+    });
+    let change = move |stored: &Object| {
+        let mut new = stored.clone();
+        new.metadata.annotations.get_or_insert_default().insert(PARTS.into(), parts.clone());
+        if has_lost_part {
+            mark_new(&mut new);
+        }
+        Ok(new)
+    };
+    store.update(&folder.key(), &write_options(), change).await.map(drop)
+}
+
+/// `None` on another sort of disk, and while a part has no Disk.
+fn describe_parts(store: &Store, folder: &Object) -> Option<String> {
+    let find = |name: &str| store.get(&Key::of::<Disk>("", name))?.typed::<Disk>().ok();
+    let name = find_disk_of(folder.status()).or_else(|| find_disk_of(folder.spec()))?;
+    let parts: Option<Vec<_>> = find(name)?.spec.combine.iter().map(|part| find(part)?.spec.uuid).collect();
+    parts.filter(|all| !all.is_empty()).map(|all| format!("{name}:{}", all.join(",")))
+}
+
+/// The Disk that the spec or the status of a Folder names.
+pub(super) fn find_disk_of(fields: &Value) -> Option<&str> {
+    fields["storage"].as_str().or_else(|| Some(split_path(fields["path"].as_str()?)?.0))
+}
+
+/// Whether a Folder was deleted and added again without its files, which only the backups of the earlier one have.
+async fn replaces_lost_folder(
+    home: &Home,
+    target: &Target,
+    folder: &Object,
+    item: &str,
+) -> Result<bool, Halt> {
+    let store = &home.store;
+    let mut history = store.history(&folder.key()).await?;
+    history.sort_by_key(|row| row.resource_version);
+    let Some(deletion) = history.iter().rposition(|row| row.verb == "delete") else { return Ok(false) };
+    let spec = history[..=deletion].iter().map(|row| &row.spec).rfind(|spec| spec.is_object());
+    let disk = spec.and_then(find_disk_of);
+    // A new drive may have the name of the lost one.
+    let since = history[..deletion].last().map(|row| row.at);
+    let is_lost = |name: &str| {
+        let created =
+            store.get(&Key::of::<Disk>("", name)).and_then(|it| it.metadata.creation_timestamp.clone());
+        created.is_none_or(|created| Some(created.0) > since)
+    };
+    if !disk.is_some_and(is_lost) && !is_empty(home, folder).await? {
+        return Ok(false);
+    }
+    let (saved, series) = (home.backends.repositories.list(target).await?, find_series(store, item));
+    let has_files =
+        |it: &&SavedItem| it.label.item == item && it.label.home == store.lineage() && it.files > 0;
+    let last = saved.iter().rfind(has_files);
+    Ok(last.zip(series).is_some_and(|(last, series)| !series.contains(last)))
+}
+
+/// It is only known on the disk of Hearth's data.
+pub(super) async fn is_empty(home: &Home, folder: &Object) -> Result<bool, Halt> {
+    let (folders, folder) = (home.on(folder.node())?.backends.folders, folder_ref(&folder.typed()?));
+    Ok(folders.inspect(&folder, &BTreeSet::new()).await.map_err(Halt::of_item)?.placement.is_empty)
+}
+
+/// The Folder of a lost machine has a mark of its own, which people may remove instead.
+fn is_recovering(object: &Object) -> bool {
+    object.is::<Folder>() && object.annotation(lost::RECOVERING_FROM).is_some()
+}
+
+pub(super) fn is_given_up(object: &Object) -> bool {
+    object.annotation(AWAITS_FILES) == Some("false")
+}
+
+/// For an object that is about to be created.
+pub(super) fn mark_new(object: &mut Object) {
+    if !is_recovering(object) {
+        object.metadata.annotations.get_or_insert_default().insert(AWAITS_FILES.into(), "true".into());
+    }
+}
+
+pub(super) async fn mark(store: &Store, item: &str) -> Result<(), WriteError> {
+    let Some(object) = find_object(store, item) else { return Ok(()) };
+    let change = |stored: &Object| {
+        let mut new = stored.clone();
+        mark_new(&mut new);
+        Ok(new)
+    };
+    store.update(&object.key(), &write_options(), change).await.map(drop)
+}
+
+/// Records that an item has all of its files.
+pub(super) async fn release(store: &Store, item: &str) -> Result<(), WriteError> {
+    let is_marked = |it: &Object| it.is::<Folder>() || it.annotation(AWAITS_FILES).is_some();
+    let Some(object) = find_object(store, item).filter(|it| is_marked(it)) else { return Ok(()) };
+    let parts = describe_parts(store, &object);
+    let change = move |stored: &Object| {
+        let mut new = stored.clone();
+        let annotations = new.metadata.annotations.get_or_insert_default();
+        annotations.insert(AWAITS_FILES.into(), "restored".into());
+        annotations.remove(lost::RECOVERING_FROM);
+        annotations.extend(parts.clone().map(|parts| (PARTS.to_owned(), parts)));
+        Ok(new)
+    };
+    store.update(&object.key(), &write_options(), change).await.map(drop)
+}

@@ -1,0 +1,148 @@
+//! One phase of a Backup or a Restore: what its work can use, and how it ends early.
+
+use std::time::Duration;
+
+use hearth_backends::snapshots::CopyProgress;
+use hearth_backends::transfers::{Lane, Report, Transfer, Work};
+use hearth_backends::{BackendError, Backends};
+use hearth_engine::WriteError;
+use hearth_engine::controller::{StepContext, StepError};
+use hearth_kinds::backup::{ItemStatus, Run};
+use hearth_meta::{Progress, Reason, Timestamp, Unit};
+
+use crate::operations::backups::{Home, relay};
+use crate::support::errors::step_error;
+
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
+
+/// Why a phase ended early.
+pub(in crate::operations::backups) enum Halt {
+    /// The current item has failed, or the run if it has none.
+    Failed(String),
+    /// No further item is tried.
+    TargetFailed(String),
+    /// The phase is repeated.
+    Retry(StepError),
+}
+
+impl Halt {
+    /// For the answers of a joined machine, which must not end the run for the other items.
+    pub(in crate::operations::backups) fn of_item(error: impl Into<Self>) -> Self {
+        match error.into() {
+            Self::TargetFailed(message) => Self::Failed(message),
+            other => other,
+        }
+    }
+}
+
+impl From<String> for Halt {
+    fn from(message: String) -> Self {
+        Self::Failed(message)
+    }
+}
+
+impl From<BackendError> for Halt {
+    fn from(error: BackendError) -> Self {
+        match error {
+            BackendError::Unavailable(_) => Self::Retry(step_error(error)),
+            BackendError::ApprovalRequired(message) => Self::TargetFailed(message),
+            other => Self::Failed(other.message().to_owned()),
+        }
+    }
+}
+
+impl From<WriteError> for Halt {
+    fn from(error: WriteError) -> Self {
+        match error {
+            WriteError::Invalid(_)
+            | WriteError::AlreadyExists(_)
+            | WriteError::Conflict(_)
+            | WriteError::NotFound(_) => Self::Failed(error.to_string()),
+            _ => Self::Retry(StepError::new(Reason::StepFailed, error.to_string())),
+        }
+    }
+}
+
+/// One phase of a run, while its work is done.
+pub(in crate::operations::backups) struct Phase<'a> {
+    pub(in crate::operations::backups) run: Run,
+    /// The current item. It is written back to the run.
+    pub(in crate::operations::backups) item: ItemStatus,
+    pub(in crate::operations::backups) home: &'a Home,
+    pub(super) lane: Lane,
+    pub(super) progress: Progress,
+    pub(super) context: &'a StepContext,
+}
+
+impl Phase<'_> {
+    pub(in crate::operations::backups) fn now(&self) -> Timestamp {
+        self.home.store.clock().now()
+    }
+
+    /// Returns [`Transfer::Done`], [`Transfer::NoRoom`] or [`Transfer::CopyLost`].
+    pub(in crate::operations::backups) async fn transfer(&self, work: Work) -> Result<Transfer, Halt> {
+        match &self.item.node {
+            Some(node) => Box::pin(relay::transfer(self, node, work)).await,
+            None => self.run_on(&self.home.backends, work).await,
+        }
+    }
+
+    pub(in crate::operations::backups) fn report(&self, copied: CopyProgress) {
+        (self.context.progress)(Progress {
+            unit: Some(Unit::Bytes),
+            done: copied.done_bytes.try_into().ok(),
+            of: copied.total_bytes.try_into().ok().filter(|total| *total > 0),
+            ..self.progress.clone()
+        });
+    }
+
+    pub(in crate::operations::backups) async fn run_on(
+        &self,
+        backends: &Backends,
+        work: Work,
+    ) -> Result<Transfer, Halt> {
+        self.run_in(self.lane, backends, work).await
+    }
+
+    pub(in crate::operations::backups) async fn run_in(
+        &self,
+        lane: Lane,
+        backends: &Backends,
+        work: Work,
+    ) -> Result<Transfer, Halt> {
+        loop {
+            match backends.transfers.run(lane, &work).await? {
+                Transfer::Running(copied) => self.report(copied),
+                Transfer::Failed(message) => return Err(Halt::Failed(message)),
+                Transfer::TargetFailed(message) => return Err(Halt::TargetFailed(message)),
+                ended => return Ok(ended),
+            }
+        }
+    }
+
+    /// For work that does not depend on a local copy.
+    pub(in crate::operations::backups) async fn complete(&self, work: Work) -> Result<Report, Halt> {
+        match self.transfer(work).await? {
+            Transfer::Done(report) => Ok(report),
+            _ => Err(Halt::Failed("the transfer ended without a result".into())),
+        }
+    }
+
+    /// Waits for other controllers. `None` after the time limit.
+    pub(in crate::operations::backups) async fn wait_for<T>(
+        &self,
+        limit: Duration,
+        find: impl Fn() -> Option<T>,
+    ) -> Option<T> {
+        let clock = self.home.store.clock();
+        let found = async {
+            loop {
+                match find() {
+                    Some(found) => return found,
+                    None => clock.sleep(POLL_INTERVAL).await,
+                }
+            }
+        };
+        clock.timeout(limit, found).await
+    }
+}

@@ -1,0 +1,329 @@
+//! The procedure of a Restore: files, an app, the whole home, or a test.
+//!
+//! - **Reads** the repository, and the objects that it restores into.
+//! - **Triggered by** its own status, by other runs and by the App that it waits for.
+//! - **Never** removes a file, and changes an app only once its State is complete on the disk; see [`app`].
+//! - **Waits** for the disks and folders of a whole home; see [`parking`].
+//! - **When an item fails** the others go on. A restore of the home can be repeated: it adds what is still missing.
+
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use hearth_backends::BackendError;
+use hearth_backends::repositories::Target;
+use hearth_backends::saved_item::SavedItem;
+use hearth_backends::transfers::{Lane, Saved, Work};
+use hearth_engine::controller::{Desired, Wait};
+use hearth_engine::{Key, Object};
+use hearth_kinds::backup::{Item, ItemPhase, ItemStatus, Run, RunPhase};
+use hearth_kinds::{App, Backup, Restore, RestoreSpec, RestoreStatus};
+use hearth_meta::{CommonStatus, Reason};
+
+use super::backup::{has_begun, unfinished};
+use super::choice::{self, Chosen, Installation};
+use super::description::Description;
+use super::procedure::{Halt, Phase, Procedure};
+use super::waits::{wait_for_stop, wait_for_target};
+use super::{Home, find_target, home, joined, missing_files, relay};
+use crate::support::errors::step_error;
+use crate::support::typed::ResourceExt;
+
+mod app;
+mod copy;
+mod exchange;
+mod files;
+mod first_backup;
+mod lost_disks;
+mod machine;
+mod parking;
+mod secrets;
+mod storage;
+mod start;
+mod superseded;
+mod survivor;
+
+pub(super) use first_backup::wait_for_home;
+pub(super) use lost_disks::relocate;
+pub(super) use parking::is_parked;
+pub(super) use superseded::list_superseded;
+
+/// The first item of a test.
+pub(super) const REPOSITORY: &str = "repository";
+
+pub(super) struct RestoreProcedure(pub(super) Home);
+
+#[async_trait]
+impl Procedure for RestoreProcedure {
+    type Kind = Restore;
+    const NAME: &'static str = "restore";
+    const LANE: Lane = Lane::Restore;
+    const FAILED: Reason = Reason::RestoreFailed;
+
+    fn home(&self) -> &Home {
+        &self.0
+    }
+
+    fn run_of(restore: &Restore) -> Run {
+        restore.status.as_ref().map(|status| status.run.clone()).unwrap_or_default()
+    }
+
+    fn status(common: CommonStatus, run: Run) -> RestoreStatus {
+        RestoreStatus { common, run }
+    }
+
+    fn describe(run: &Run) -> String {
+        let Some((_, ItemStatus { item, phase, .. })) = run.current() else {
+            return if run.phase == RunPhase::Pending { "Find the backup" } else { "Remove temporary files" }
+                .into();
+        };
+        match phase {
+            _ if item == REPOSITORY => "Read back a share of the repository".into(),
+            ItemPhase::RestoringFiles => format!("Restore the files of {item}"),
+            ItemPhase::Replacing => format!("Put the restored data of {item} in place"),
+            ItemPhase::Starting => format!("Check that {item} runs"),
+            _ => format!("Restore {item}"),
+        }
+    }
+
+    fn wait(&self, desired: &Desired<Restore>, run: &Run) -> Option<Wait> {
+        let store = &self.0.store;
+        let current = run.current().map(|(_, item)| item);
+        if current.is_some_and(|item| machine::is_suspended(store, item)) {
+            return None;
+        }
+        let is_parked = current.is_some_and(|item| item.waiting_for.is_some());
+        if let Some(wait) = is_parked.then(|| parking::wait(store, &desired.object, run)).flatten() {
+            return Some(wait);
+        }
+        let pruning = || unfinished::<Backup>(store).find(|it| it.status()["phase"] == "CleaningUp");
+        let other =
+            if run.phase == RunPhase::Pending { pruning() } else { self.find_earlier(&desired.object) };
+        let other = other.or_else(|| machine::find_prior(store, &desired.object, run));
+        match other.map(|other| other.key().reference()) {
+            Some(other) => Some(Wait::new(Reason::DependencyNotReady, format!("Waiting for {other} to end"))),
+            None if run.phase == RunPhase::Pending => wait_for_target(store, &desired.object.spec.target),
+            None if joined::is_cut_off(store, run)
+                || current.is_some_and(|it| machine::is_elsewhere(store, it)) =>
+            {
+                None
+            }
+            None => wait_for_stop(store, run, &desired.object.reference(), desired.now)
+                .or_else(|| start::wait_for_start(store, run, desired.now)),
+        }
+    }
+
+    async fn advance(&self, restore: &Restore, phase: &mut Phase<'_>) -> Result<(), Halt> {
+        // These need no target, which may be away by then.
+        match (phase.run.phase, phase.item.phase) {
+            (RunPhase::CleaningUp, _) => {
+                if restore.spec.is_whole_home() {
+                    first_backup::request(&self.0.store, restore, &phase.run).await?;
+                    if phase.run.problem().is_none() {
+                        home::finish_return(&self.0.store).await?;
+                    }
+                }
+                self.clean_up(restore, phase).await?;
+                phase.run.phase = RunPhase::Succeeded;
+                return Ok(());
+            }
+            _ if phase.item.waiting_for.is_some() => return parking::resume(&self.0, restore, phase).await,
+            (_, ItemPhase::Replacing) => return exchange::replace(&self.0, restore, phase).await,
+            (_, ItemPhase::Starting) => return start::judge(&self.0.store, restore, phase),
+            _ => {}
+        }
+        super::personal::check_right(&self.0.store, restore)?;
+        let (settings, target) =
+            find_target(&self.0.store, &restore.spec.target).map_err(Halt::TargetFailed)?;
+        if phase.run.phase == RunPhase::Pending {
+            return self.choose_items(restore, &target, phase).await;
+        }
+        if phase.item.item == REPOSITORY {
+            phase
+                .complete(Work::Check {
+                    target,
+                    percent: settings.spec.restore_test.read_percent,
+                    every_days: settings.spec.restore_test.every_days,
+                })
+                .await?;
+            phase.item.phase = ItemPhase::Succeeded;
+            return Ok(());
+        }
+        self.restore_item(
+            restore,
+            Saved { target, snapshot: phase.item.snapshot.clone().unwrap_or_default() },
+            phase,
+        )
+        .await
+    }
+
+    async fn abandon(&self, restore: &Restore, phase: &mut Phase<'_>) -> Result<(), Halt> {
+        match phase.run.phase == RunPhase::Pending || self.find_earlier(restore).is_some() {
+            // The lane belongs to another restore.
+            true => Ok(()),
+            false => self.clean_up(restore, phase).await,
+        }
+    }
+}
+
+impl RestoreProcedure {
+    /// The restore whose turn it is instead.
+    fn find_earlier(&self, restore: &Restore) -> Option<Arc<Object>> {
+        let is_suspended = |it: &Object| {
+            is_parked(it)
+                || joined::current_item(it).is_some_and(|item| machine::is_suspended(&self.0.store, &item))
+        };
+        let begun = unfinished::<Restore>(&self.0.store).filter(|it| has_begun(it) && !is_suspended(it));
+        let first = begun.min_by_key(|it| {
+            (it.status()["startedAt"].to_string(), it.status()["items"][0]["since"].is_null(), it.key())
+        });
+        first.filter(|first| first.uid() != restore.uid())
+    }
+
+    async fn choose_items(
+        &self,
+        restore: &Restore,
+        target: &Target,
+        phase: &mut Phase<'_>,
+    ) -> Result<(), Halt> {
+        match self.0.backends.host.check_approval(restore.uid()).await {
+            Err(error @ BackendError::ApprovalRequired(_)) => return Err(Halt::Retry(step_error(error))),
+            other => other?,
+        }
+        let saved = match self.0.backends.repositories.list(target).await {
+            Err(BackendError::Failed(message)) => return Err(Halt::TargetFailed(message)),
+            other => other?,
+        };
+        phase.run.items =
+            list_items(&restore.spec, &saved, &Installation::read(&self.0.store, &restore.spec.item))?;
+        phase.run.phase = RunPhase::Running;
+        Ok(())
+    }
+
+    async fn restore_item(&self, restore: &Restore, from: Saved, phase: &mut Phase<'_>) -> Result<(), Halt> {
+        let description = match describe(restore, phase).await {
+            // Without the home, it is unknown which other items belong to it.
+            Err(Halt::Failed(problem)) if phase.item.item == "home" => {
+                return Err(Halt::TargetFailed(problem));
+            }
+            parsed => parsed?,
+        };
+        app::check_fits_replicas(&self.0, restore, &description, &phase.item)?;
+        let on = &machine::choose(&self.0, restore, &description, &mut phase.item)?;
+        if !restore.spec.is_whole_home() {
+            lost_disks::apply_answers_now(&on.store, restore).await?;
+        }
+        if Box::pin(parking::park(on, restore, &description, phase)).await? {
+            return Ok(());
+        }
+        match phase.item.item.parse()? {
+            Item::Home => {
+                self.narrow_items(&description.items, &mut phase.run);
+                let restored = home::restore(on, restore, (from, description), phase).await;
+                machine::wait_for_return(&on.store, phase).await;
+                restored?
+            }
+            Item::Folder { .. } if restore.spec.is_whole_home() && phase.item.node.is_some() => {
+                let node = joined::node_of_item(&phase.item);
+                phase.item.message = Some(format!(
+                    "Its files on {node} are left as they are; if any are missing, restore it on its own"
+                ));
+            }
+            Item::Folder { .. } => {
+                let folder = Box::pin(files::ensure_folder(on, restore, &description, phase)).await?;
+                files::restore_folder(folder, restore, from, phase).await?;
+                if restore.spec.paths.is_empty() && files::has_all_files(&phase.item) {
+                    missing_files::release(&on.store, &phase.item.item).await?;
+                }
+            }
+            Item::App { .. } if restore.spec.paths.is_empty() => {
+                return Box::pin(app::prepare(on, restore, (from, description), phase)).await;
+            }
+            Item::App { namespace, name } => {
+                let app = self.0.store.get(&Key::of::<App>(namespace, name));
+                let app = app.ok_or_else(|| "The app does not exist; restore it as a whole".to_owned())?;
+                // The files could arrive after the last copy, and would be deleted with the original.
+                if crate::apps::app::moves::find_closing_move(&self.0.store, app.uid()).is_some() {
+                    return Err("The app is moving to another machine; restore again afterwards"
+                        .to_owned()
+                        .into());
+                }
+                files::restore_app_paths(app.uid(), restore, (from, &description), phase).await?
+            }
+        }
+        files::finish(phase)
+    }
+
+    /// Keeps the items that the home had and this machine lacks, and names the others. The home itself stays the first.
+    fn narrow_items(&self, had: &[String], run: &mut Run) {
+        run.items.retain(|status| status.item == "home" || had.contains(&status.item));
+        let absent = had.iter().filter(|item| run.items.iter().all(|status| status.item != **item));
+        run.left_out = absent.map(|item| format!("{item}: no backup has it")).collect();
+        let exists = |status: &mut ItemStatus| match status.item.parse() {
+            Ok(Item::App { namespace, name }) => self.0.store.get(&Key::of::<App>(namespace, name)).is_some(),
+            _ => false,
+        };
+        let existing = run.items.extract_if(.., exists);
+        run.left_out.extend(
+            existing.map(|it| format!("{}: it exists; restore it on its own to replace it", it.item)),
+        );
+    }
+
+    async fn clean_up(&self, restore: &Restore, phase: &mut Phase<'_>) -> Result<(), Halt> {
+        phase.complete(Work::RemoveDownload).await?;
+        relay::clean_up(&self.0, Lane::Restore, |_| Work::RemoveDownload).await;
+        if restore.spec.test { copy::remove(&self.0, restore, phase).await } else { Ok(()) }
+    }
+}
+
+/// The description of the current item. Only its first phase needs the target, unless another restore has run since.
+async fn describe(restore: &Restore, phase: &Phase<'_>) -> Result<Description, Halt> {
+    let snapshot = phase.item.snapshot.clone().unwrap_or_default();
+    let kept = match phase.item.phase {
+        ItemPhase::Pending => None,
+        _ => Some(phase.complete(Work::DescribeAgain { snapshot: snapshot.clone() }).await),
+    };
+    let report = match kept {
+        None | Some(Err(Halt::Failed(_))) => {
+            let (_, target) = find_target(&phase.home.store, &restore.spec.target)?;
+            phase.complete(Work::Describe { from: Saved { target, snapshot } }).await?
+        }
+        Some(kept) => kept?,
+    };
+    Ok(Description::parse(&report.description.unwrap_or_default())?)
+}
+
+/// The items of a restore with their snapshots.
+fn list_items(
+    spec: &RestoreSpec,
+    saved: &[SavedItem],
+    own: &Installation,
+) -> Result<Vec<ItemStatus>, String> {
+    let is_whole = spec.paths.is_empty() && spec.r#as.is_none() && !spec.test;
+    let status = |Chosen { saved: it, source }| ItemStatus {
+        item: it.label.item.clone(),
+        snapshot: Some(it.snapshot.clone()),
+        source: Some(source),
+        bytes: it.bytes.try_into().ok(),
+        left_out: Vec::from_iter(describe_gap(it, saved).filter(|_| is_whole)),
+        ..ItemStatus::default()
+    };
+    let items = choice::choose(spec, saved, own)?.into_iter().map(status);
+    if spec.test {
+        let repository = ItemStatus { item: REPOSITORY.into(), ..ItemStatus::default() };
+        return Ok([repository].into_iter().chain(items.filter(|it| it.item != "home")).collect());
+    }
+    Ok(items.collect())
+}
+
+/// An incomplete snapshot is still restored, since the last complete one may be months older.
+fn describe_gap(item: &SavedItem, saved: &[SavedItem]) -> Option<String> {
+    let is_complete =
+        |it: &&SavedItem| !it.is_incomplete && it.label.is_same_item(&item.label) && it.time < item.time;
+    let advice =
+        saved.iter().rfind(is_complete).map(|it| format!("; the backup {} is complete", it.label.backup));
+    let gap = match item.label.has_failed_hook {
+        true => "its hook beforeBackup has failed to write",
+        false => "could not be read during the backup",
+    };
+    item.is_incomplete.then(|| format!("those that {gap}{}", advice.unwrap_or_default()))
+}

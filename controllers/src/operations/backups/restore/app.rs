@@ -1,0 +1,227 @@
+//! Restores one app: in place, after it was removed, on a new machine, or as a copy.
+//!
+//! ```text
+//! Pending: download State -> RestoringFiles -> Replacing: exchange State, version and Secrets -> Starting
+//! ```
+//!
+//! The app runs until `Replacing`, which needs no network. Once that has exchanged anything, it only moves forward. An App
+//! that does not exist is created last, so that it never starts without its data.
+
+use std::collections::BTreeMap;
+
+use hearth_backends::snapshots::SnapshotId;
+use hearth_backends::transfers::{Destination, Saved, Work};
+use hearth_backends::volumes::{DataDir, DataDirState};
+use hearth_engine::controller::content_hash;
+use hearth_engine::{Key, Object, WriteOptions};
+use hearth_kinds::app::DataClass;
+use hearth_kinds::backup::{Item, ItemPhase, ItemStatus};
+use hearth_kinds::{App, Restore, Volume};
+use hearth_meta::node::{ANY, MAIN, node_of, set_node};
+
+use super::{copy, files, lost_disks, machine, secrets, storage, survivor};
+use crate::apps::app::{data_folders, database_directory, restored};
+use crate::operations::backups::description::{Description, SavedDirectory, portable};
+use crate::operations::backups::joined::{find_object, node_of_item};
+use crate::operations::backups::procedure::{Halt, Phase, write_options};
+use crate::operations::backups::{Home, lost, missing_files};
+use crate::support::typed::ResourceExt;
+
+type Files = BTreeMap<String, Vec<u8>>;
+
+/// The App that a restore leads to, as it is created if it does not exist.
+pub(super) struct Restored {
+    pub(super) app: App,
+    pub(super) files: Files,
+    pub(super) secrets: Vec<Object>,
+}
+
+/// A UID that stays the same when a phase is repeated.
+pub(super) fn derive_uid(restore: &Restore, purpose: &str) -> String {
+    let hash = content_hash(format!("{} {purpose}", restore.uid()).as_bytes());
+    format!("{}-{}-8{}-8{}-{}", &hash[..8], &hash[8..12], &hash[13..16], &hash[17..20], &hash[20..])
+}
+
+pub(super) fn snapshot_id(restore: &Restore, instance: &str) -> SnapshotId {
+    SnapshotId { instance: instance.to_owned(), uid: derive_uid(restore, &format!("snapshot of {instance}")) }
+}
+
+pub(super) fn read(
+    restore: &Restore,
+    status: &ItemStatus,
+    description: &Description,
+) -> Result<Restored, String> {
+    let (item, node) = (&status.item, node_of_item(status));
+    let Item::App { namespace, name } = item.parse()? else { return Err(format!("{item} is no app")) };
+    let mut app: App = portable(&Object::from_typed(&description.find::<App>()?)).typed()?;
+    (app.metadata.name, app.metadata.namespace) = (Some(name), Some(namespace.clone()));
+    let restored =
+        Restored { app, files: description.files(), secrets: secrets::of(description, &namespace) };
+    let mut restored = if copy::is_copy(restore) { copy::make(restore, restored)? } else { restored };
+    let App { metadata, spec, .. } = &mut restored.app;
+    if spec.replica_count().is_some() && node != MAIN {
+        return Err(format!("It cannot be restored on {node}, because only {MAIN} manages replicas"));
+    }
+    set_node(metadata, node);
+    spec.node = spec.node.take().filter(|it| it == node || it == ANY).or_else(|| status.node.clone());
+    Ok(restored)
+}
+
+/// Refuses the backup of an app on one machine that could not run in the app with `node: Any` that has its name now.
+pub(super) fn check_fits_replicas(
+    home: &Home,
+    restore: &Restore,
+    description: &Description,
+    item: &ItemStatus,
+) -> Result<(), String> {
+    let live = find_object(&home.store, &item.item).filter(|it| it.is::<App>() && it.spec()["node"] == ANY);
+    let Some(live) = live.filter(|_| !copy::is_copy(restore)) else { return Ok(()) };
+    let (mut app, saved) = (live.typed::<App>()?, description.find::<App>()?);
+    if saved.spec.replica_count().is_some() {
+        return Ok(());
+    }
+    // The description has no caches, which the compose file of the saved version may mount.
+    let refusal = restored::as_it_ran(&mut app, description.files()).err();
+    let databases =
+        Vec::from_iter(saved.spec.databases.iter().chain(&app.spec.databases).map(database_directory));
+    let reason = match (description.data.iter().find(|it| !databases.contains(&it.path)), refusal) {
+        (Some(data), _) => format!("its replicas cannot have the backup's data directory {}", data.path),
+        (None, Some(refusal)) => format!("cannot run the backup's version ({refusal})"),
+        (None, None) => return Ok(()),
+    };
+    Err(format!(
+        "The app has node: Any, and {reason}; restore a copy with `--as NAME`, or delete the app first"
+    ))
+}
+
+/// The phases in which the app still runs.
+pub(super) async fn prepare(
+    home: &Home,
+    restore: &Restore,
+    (from, mut description): (Saved, Description),
+    phase: &mut Phase<'_>,
+) -> Result<(), Halt> {
+    let saved = read(restore, &phase.item, &description)?;
+    let (app, node) = (saved.app.clone(), node_of_item(&phase.item).to_owned());
+    let live = home.store.get(&Object::from_typed(&app).key()).map(|it| it.typed::<App>()).transpose()?;
+    if phase.item.phase == ItemPhase::Pending
+        && !copy::is_copy(restore)
+        && Box::pin(survivor::take_back(home, restore, saved, &mut phase.item)).await?
+    {
+        return files::finish(phase);
+    }
+    let lost = live.as_ref().filter(|_| machine::is_recovery(restore));
+    if let Some(lost) = lost {
+        if Box::pin(lost::return_to_original(home, lost, &from, &phase.item)).await? {
+            phase.item.message = Some(format!("It keeps the newer data that it has on {node}"));
+            return files::finish(phase);
+        }
+        lost::check_app(&home.store, lost, &description, &node).await?;
+    }
+    if let Some(live) = &live {
+        description.keep_files_of(live);
+        for moved in description.data.extract_if(.., |it| data_folders::find(live, &it.path).is_some()) {
+            phase.item.message =
+                Some(format!("{} has become a Folder since, which is left as it is", moved.path));
+        }
+    }
+    let Some(instance) = phase.item.instance.clone() else {
+        let disk = lost_disks::find_place_of_app(&home.store, restore, app.spec.storage.as_deref());
+        let app = Object::from_typed(&app);
+        let instance = match home.store.get(&app.key()) {
+            Some(_) if copy::is_copy(restore) => {
+                return Err(format!("{} exists; choose another name", app.key()).into());
+            }
+            Some(live) if lost.is_some() => {
+                storage::place(home, live.uid(), live.spec()["storage"].as_str(), phase).await?;
+                live.uid().to_owned()
+            }
+            Some(live) => {
+                storage::leave_lost_disk(home, restore, &live, phase).await?;
+                live.uid().to_owned()
+            }
+            None => {
+                let instance = check_new(home, app, &description).await?;
+                storage::place(home, &instance, disk.as_deref(), phase).await?;
+                instance
+            }
+        };
+        let (id, paths) = (snapshot_id(restore, &instance), description.paths(DataClass::State));
+        phase.complete(Work::Download { from, id, paths }).await?;
+        (phase.item.instance, phase.item.phase) = (Some(instance), ItemPhase::RestoringFiles);
+        return Ok(());
+    };
+    for SavedDirectory { path, uid, gid, mode, .. } in
+        description.data.iter().filter(|it| it.class == DataClass::Files)
+    {
+        let data_dir = DataDir { instance: instance.clone(), path: path.clone() };
+        // From here on, the app has a directory that looks sound and may lack its files.
+        if !copy::is_copy(restore) && home.backends.volumes.inspect(&data_dir).await? == DataDirState::Absent
+        {
+            missing_files::mark(&home.store, &phase.item.item).await?;
+        }
+        let marker = claim(home, restore, &data_dir).await?;
+        home.backends.volumes.create(&data_dir, &marker, Some((*uid, *gid)), Some(*mode), None).await?;
+        let selection = if copy::is_copy(restore) {
+            files::select(&app.spec.needed_files, path)
+        } else {
+            Some(files::everything(restore))
+        };
+        if let Some(selection) = selection {
+            files::restore_into(Destination::DataDir(data_dir), selection, (restore, from.clone()), phase)
+                .await?;
+        }
+    }
+    // It may have returned during the download.
+    lost.map(|app| lost::check_is_lost(&home.store, node_of(&app.metadata))).transpose()?;
+    // Whether a copy has what it needs shows when it starts.
+    phase.item.left_out.retain(|_| !copy::is_copy(restore));
+    phase.item.phase = ItemPhase::Replacing;
+    Ok(())
+}
+
+/// Finds a conflict of its address or its ports before the download, and returns its UID.
+async fn check_new(home: &Home, app: Object, description: &Description) -> Result<String, Halt> {
+    let app = home.store.restore(app, &WriteOptions { dry_run: true, ..write_options() }).await?;
+    // Without its record it is on the Disk of an earlier installation, and cannot be adopted.
+    let is_recorded = home.backends.instance_files.load_files(app.uid()).await?.is_some();
+    let is_at_home = home.backends.moves.find_placement(app.uid()).await?.place.disk().is_none();
+    for path in description.paths(DataClass::State).into_iter().filter(|_| is_recorded || is_at_home) {
+        // That State may be newer, and without an App no Snapshot could bring it back.
+        if matches!(
+            home.backends.volumes.inspect(&DataDir { instance: app.uid().to_owned(), path }).await?,
+            DataDirState::Present(_)
+        ) {
+            let Key { namespace, name, .. } = app.key();
+            let command = format!("hearth recover adopt app/{namespace}/{name}");
+            return Err(format!(
+                "Its data was kept when it was removed; bring it back with `{command}`, and then restore it"
+            )
+            .into());
+        }
+    }
+    Ok(app.uid().to_owned())
+}
+
+/// The marker that a data directory must have. A directory that has lost it gets it back.
+pub(super) async fn claim(home: &Home, restore: &Restore, data_dir: &DataDir) -> Result<String, Halt> {
+    let is_its_volume =
+        |child: &&std::sync::Arc<Object>| child.is::<Volume>() && child.spec()["path"] == data_dir.path;
+    let volume =
+        home.store.dependents(&data_dir.instance).iter().find(is_its_volume).map(|it| it.uid().to_owned());
+    let new = || derive_uid(restore, &data_dir.to_string());
+    match home.backends.volumes.inspect(data_dir).await? {
+        DataDirState::Present(found) => {
+            let marker = volume.or(found.marker.clone()).unwrap_or_else(new);
+            if found.marker.as_ref() != Some(&marker) {
+                home.backends.volumes.adopt(data_dir, found.marker.as_deref(), &marker).await?;
+            }
+            Ok(marker)
+        }
+        DataDirState::Absent => Ok(volume.unwrap_or_else(new)),
+        DataDirState::DiskMissing(disk) => Err(storage::not_mounted(&disk)),
+        DataDirState::Unsafe(found) => {
+            Err(format!("Its data directory {} cannot be used: {found}; remove that", data_dir.path).into())
+        }
+    }
+}

@@ -1,0 +1,105 @@
+//! A copy of an app beside the original, for a person or for a restore test.
+//!
+//! It has the identity of the original, such as its keys and its accounts elsewhere. So it gets no internet and no
+//! grants, and the copy of a test not even an address.
+
+use std::time::Duration;
+
+use hearth_engine::WriteError;
+use hearth_engine::store::{Deletion, Preconditions};
+use hearth_kinds::app::Permissions;
+use hearth_kinds::{AppSpec, DataPolicy, Power, Restore};
+use hearth_meta::ObjectMeta;
+use hearth_meta::labels::{PACKAGE_VERSION, RESTORE_TEST};
+use hearth_meta::node::MAIN;
+
+use super::app::{Restored, derive_uid, snapshot_id};
+use crate::apps::app::{owner, restored};
+use crate::operations::backups::Home;
+use crate::operations::backups::joined::{find_outage, node_of_item};
+use crate::operations::backups::procedure::{Halt, Phase, write_options};
+use crate::support::naming::dns_label;
+use crate::support::typed::ResourceExt;
+
+const REMOVAL_DEADLINE: Duration = Duration::from_mins(20);
+
+pub(super) fn is_copy(restore: &Restore) -> bool {
+    restore.spec.test || restore.spec.r#as.is_some()
+}
+
+fn instance(restore: &Restore) -> String {
+    derive_uid(restore, "copy")
+}
+
+pub(super) fn make(
+    restore: &Restore,
+    Restored { mut app, files, mut secrets }: Restored,
+) -> Result<Restored, String> {
+    let files = restored::as_it_ran(&mut app, files)?;
+    let uid = instance(restore);
+    let name = restore
+        .spec
+        .r#as
+        .clone()
+        .unwrap_or_else(|| format!("{}-test-{}", dns_label(app.name(), 20), &uid[..4]));
+    let secret_name = |original: &str| format!("{name}-{original}");
+    for secret in &mut secrets {
+        let (name, owner_references) = (Some(secret_name(secret.name())), Some(vec![owner(&name, &uid)]));
+        secret.metadata = ObjectMeta {
+            name,
+            owner_references,
+            namespace: secret.metadata.namespace.take(),
+            ..ObjectMeta::default()
+        };
+    }
+    let sources = app.spec.values.iter_mut().filter_map(|value| value.value_from.as_mut());
+    let names = sources.map(|source| &mut source.secret_key_ref.name);
+    names
+        .chain(app.spec.image_pull_secrets.iter_mut().map(|pull| &mut pull.name))
+        .for_each(|name| *name = secret_name(name));
+    app.spec = AppSpec {
+        slug: None,
+        preferred_slugs: vec![name.clone()],
+        local_name: None,
+        host_names: Vec::new(),
+        web_port: None,
+        exposure: hearth_kinds::exposure::AppExposure::Home,
+        state: Power::Running,
+        permissions: Permissions { internet: false, ..Permissions::default() },
+        updates: None,
+        data_policy: if restore.spec.test { DataPolicy::Delete } else { DataPolicy::Retain },
+        ..app.spec
+    };
+    // Replicas cannot be cut off from the internet, so a copy runs as single containers.
+    app.spec.node.take_if(|node| node == hearth_meta::node::ANY);
+    app.spec.replicas = None;
+    app.spec.data.iter_mut().for_each(|data| data.folder = None);
+    app.metadata.annotations.iter_mut().for_each(|all| all.retain(|name, _| name == PACKAGE_VERSION));
+    app.metadata.labels =
+        restore.spec.test.then(|| [(RESTORE_TEST.to_owned(), dns_label(restore.name(), 63))].into());
+    (app.metadata.name, app.metadata.uid) = (Some(name), Some(uid));
+    Ok(Restored { app, files, secrets })
+}
+
+/// Removes the copy of a test, however far it got.
+pub(super) async fn remove(home: &Home, restore: &Restore, phase: &Phase<'_>) -> Result<(), Halt> {
+    let (store, instance) = (&home.store, instance(restore));
+    let node = phase.run.items.last().map_or(MAIN, node_of_item);
+    if let Some(app) = store.by_uid(&instance) {
+        let preconditions = Preconditions { uid: Some(instance.clone()), resource_version: None };
+        match store.delete(Deletion { key: app.key(), preconditions }, &write_options()).await {
+            Ok(_) | Err(WriteError::NotFound(_)) => {}
+            Err(error) => return Err(error.into()),
+        }
+        let has_ended = || store.by_uid(&instance).is_none() || find_outage(store, node).is_some();
+        let removed = phase.wait_for(REMOVAL_DEADLINE, || has_ended().then_some(())).await;
+        removed.ok_or_else(|| format!("{} is still being deleted", app.key()))?;
+    }
+    let backends = home.on(node)?.backends;
+    backends.snapshots.remove(&snapshot_id(restore, &instance)).await?;
+    for left in backends.volumes.list().await?.iter().filter(|it| it.data_dir.instance == instance) {
+        backends.volumes.remove(&left.data_dir, &left.marker).await?;
+        store.release_uid(&left.marker).await?;
+    }
+    Ok(backends.instance_files.remove_files(&instance).await?)
+}

@@ -1,0 +1,185 @@
+//! The phase `Replacing`: puts the downloaded State, its version and its Secrets in place while the app is stopped.
+
+use std::collections::BTreeMap;
+
+use hearth_backends::snapshots::{SnapshotId, SnapshotState};
+use hearth_backends::transfers::Work;
+use hearth_backends::volumes::DataDir;
+use hearth_engine::controller::StepError;
+use hearth_engine::{Key, Object};
+use hearth_kinds::app::DataClass;
+use hearth_kinds::backup::ItemPhase;
+use hearth_kinds::snapshot::SnapshotReason;
+use hearth_kinds::{App, Restore, Snapshot, SnapshotSpec, SnapshotStatus, Volume};
+use hearth_meta::labels::{APP, OWNER_UID};
+use hearth_meta::{Reason, Time};
+
+use super::app::{claim, read, snapshot_id};
+use super::{copy, files, machine, secrets};
+use crate::apps::app::{databases, owner, restored};
+use crate::operations::backups::description::Description;
+use crate::operations::backups::joined::{find_outage, node_of_item};
+use crate::operations::backups::procedure::{Halt, Phase, write_options};
+use crate::operations::backups::waits::{is_stopped, not_stopped};
+use crate::operations::backups::{Home, lost, missing_files};
+use crate::support::naming::{child_name, dns_label};
+use crate::support::typed::ResourceExt;
+
+pub(super) async fn replace(home: &Home, restore: &Restore, phase: &mut Phase<'_>) -> Result<(), Halt> {
+    let id = snapshot_id(restore, phase.item.instance.as_deref().unwrap_or_default());
+    let node = node_of_item(&phase.item);
+    if let Some(outage) =
+        find_outage(&home.store, node).filter(|_| machine::is_suspended(&home.store, &phase.item))
+    {
+        return Err(Halt::Retry(StepError::new(Reason::BackendUnavailable, outage)));
+    }
+    if machine::is_elsewhere(&home.store, &phase.item) && !machine::is_recovery(restore) {
+        return Err(format!("The app has left the machine {node} meanwhile").into());
+    }
+    let home = &home.on(node)?;
+    let result = exchange(home, restore, &id, phase).await;
+    if let Err(Halt::Failed(message) | Halt::TargetFailed(message)) = &result
+        && home.store.by_uid(&id.instance).is_some()
+        && !machine::is_elsewhere(&home.store, &phase.item)
+        && matches!(
+            home.backends.snapshots.inspect(&id).await?,
+            Some(SnapshotState::Replacing | SnapshotState::Complete(_))
+        )
+    {
+        // The app must not run on data of another version.
+        return Err(Halt::Retry(StepError::new(Reason::StepFailed, message)));
+    }
+    result?;
+    files::finish(phase)?;
+    // The data of the next app is more urgent than the start of this one.
+    if !restore.spec.is_whole_home() {
+        phase.item.phase = ItemPhase::Starting;
+    }
+    Ok(())
+}
+
+async fn exchange(
+    home: &Home,
+    restore: &Restore,
+    id: &SnapshotId,
+    phase: &mut Phase<'_>,
+) -> Result<(), Halt> {
+    let (store, backends, instance) = (&home.store, &home.backends, &id.instance);
+    let live = store.by_uid(instance).map(|app| app.typed::<App>()).transpose()?;
+    let (node, lost) =
+        (node_of_item(&phase.item).to_owned(), live.as_ref().filter(|_| machine::is_recovery(restore)));
+    if !machine::is_elsewhere(store, &phase.item) && !is_stopped(store, &phase.item, &restore.reference()) {
+        return Err(not_stopped());
+    }
+    if !machine::is_elsewhere(store, &phase.item) {
+        databases::check_replaceable(&databases::list_containers(store, instance))?;
+    }
+    let mut description = super::describe(restore, phase).await?;
+    live.iter().for_each(|live| description.keep_files_of(live));
+    let mut restored = read(restore, &phase.item, &description)?;
+    restored.app.spec.storage =
+        backends.moves.find_placement(instance).await?.place.disk().map(str::to_owned);
+    let mut files = match live.as_ref().filter(|_| lost.is_none()) {
+        Some(_) => restored::in_place(
+            backends.instance_files.load_files(instance).await?.unwrap_or_default(),
+            &restored.files,
+        )?,
+        None => restored::recreated(&restored.app, store.lineage(), restored.files)?,
+    };
+    if !restore.spec.test {
+        restored::request_hook(live.as_ref().unwrap_or(&restored.app), restore.name(), &mut files)?;
+    }
+    let mut markers = BTreeMap::new();
+    for path in replaced_paths(&description, live.as_ref()) {
+        markers
+            .insert(path.clone(), claim(home, restore, &DataDir { instance: instance.clone(), path }).await?);
+    }
+    let (paths, taken_at) =
+        (Vec::from_iter(markers.keys().cloned()), phase.item.since.clone().unwrap_or(Time(phase.now())));
+    phase.complete(Work::Exchange { id: id.clone(), markers, taken_at: taken_at.clone() }).await?;
+    // A copy exists when this phase is repeated, but has replaced nothing.
+    let replaced = live.as_ref().filter(|_| !copy::is_copy(restore) && lost.is_none());
+    if let Some(snapshot) = replaced.and_then(|app| replaced_data(app, id, paths, taken_at)) {
+        if store.by_uid(&id.uid).is_none() {
+            store.restore(Object::from_typed(&snapshot), &write_options()).await?;
+        }
+        phase.item.message = Some(format!(
+            "The State that it replaced is kept for 7 days, as the snapshot {}",
+            snapshot.name()
+        ));
+    } else if replaced.is_some() || lost.is_some() && has_replaced_data(home, id).await? {
+        phase.item.message = Some(format!(
+            "The State that it replaced is kept for 7 days, in instances/{instance}/snapshots/{}",
+            id.uid
+        ));
+    }
+    backends.instance_files.save_files(instance, &files).await?;
+    if let Some(app) = lost {
+        lost::forget_parts(store, app).await?;
+    } else if let Some(app) = replaced {
+        lost::forget_lost_caches(home, app).await?;
+    }
+    reserve_volumes(home, &restored.app, instance).await?;
+    if let Some(app) = lost {
+        lost::reassign(store, app, &node, restored.app.spec.storage.clone()).await?;
+    }
+    if live.is_none() {
+        let mut app = Object::from_typed(&restored.app);
+        if !files::has_all_files(&phase.item) {
+            missing_files::mark_new(&mut app);
+        }
+        store.restore(app, &write_options()).await?;
+    } else if !copy::is_copy(restore) && files::has_all_files(&phase.item) {
+        missing_files::release(store, &phase.item.item).await?;
+    }
+    secrets::restore(store, restored.secrets, instance, &mut phase.item).await
+}
+
+/// The machine that gets a lost app may have had a copy of it.
+async fn has_replaced_data(home: &Home, id: &SnapshotId) -> Result<bool, Halt> {
+    Ok(
+        matches!(home.backends.snapshots.inspect(id).await?, Some(SnapshotState::Complete(it)) if it.bytes > 0),
+    )
+}
+
+/// The Volumes that the App creates must be those that the markers name.
+async fn reserve_volumes(home: &Home, app: &App, instance: &str) -> Result<(), Halt> {
+    let (store, namespace) = (&home.store, app.metadata.namespace.clone().unwrap_or_default());
+    let mut unowned = home.backends.volumes.list().await?;
+    unowned.retain(|it| it.data_dir.instance == instance && store.by_uid(&it.marker).is_none());
+    let name = |path: &str| Key::of::<Volume>(&namespace, child_name(app.name(), path));
+    Ok(store
+        .reserve_uids(unowned.into_iter().map(|it| (name(&it.data_dir.path), it.marker)).collect())
+        .await?)
+}
+
+/// State that only a newer version has becomes empty, as in a rollback.
+fn replaced_paths(description: &Description, live: Option<&App>) -> Vec<String> {
+    let of_live = live.and_then(|app| app.status.as_ref()).into_iter().flat_map(|status| &status.data);
+    let newer = of_live.filter(|it| {
+        it.class == DataClass::State && description.data.iter().all(|saved| saved.path != it.path)
+    });
+    description.paths(DataClass::State).into_iter().chain(newer.map(|it| it.path.clone())).collect()
+}
+
+/// The Snapshot with which a rollback undoes the restore. An app that never ran has nothing to return to.
+fn replaced_data(app: &App, id: &SnapshotId, paths: Vec<String>, taken_at: Time) -> Option<Snapshot> {
+    let spec = SnapshotSpec {
+        app: app.name().to_owned(),
+        instance: id.instance.clone(),
+        reason: SnapshotReason::BeforeRollback,
+        revision: app.status.as_ref()?.revision.clone()?,
+        paths,
+        restore_from: None,
+    };
+    let mut snapshot =
+        Snapshot::new(&format!("{}-restore-{}", dns_label(app.name(), 44), &id.uid[..8]), spec);
+    snapshot.metadata.namespace.clone_from(&app.metadata.namespace);
+    snapshot.metadata.uid = Some(id.uid.clone());
+    snapshot.metadata.labels = Some(
+        [(APP, app.name()), (OWNER_UID, app.uid())].map(|(name, value)| (name.into(), value.into())).into(),
+    );
+    snapshot.metadata.owner_references = Some(vec![owner(app.name(), app.uid())]);
+    snapshot.status = Some(SnapshotStatus { taken_at: Some(taken_at), ..SnapshotStatus::default() });
+    Some(snapshot)
+}

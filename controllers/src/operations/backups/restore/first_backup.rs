@@ -1,0 +1,56 @@
+//! The backup that follows the restore of a home, so that the new machine does not go without one until the night.
+
+use hearth_engine::controller::Wait;
+use hearth_engine::{Key, Object, Query, Store, WriteError};
+use hearth_kinds::backup::Run;
+use hearth_kinds::{App, Backup, BackupSpec, BackupTarget, Restore};
+use hearth_meta::{Reason, SignedDuration, Summary, Timestamp};
+
+use super::parking::is_parked;
+use crate::operations::backups::backup::has_begun;
+use crate::operations::backups::procedure::write_options;
+use crate::support::naming::dns_label;
+use crate::support::typed::ResourceExt;
+
+/// Time for all restored apps to pull their images.
+const START_ALLOWANCE: SignedDuration = SignedDuration::from_hours(1);
+
+pub(super) async fn request(store: &Store, restore: &Restore, run: &Run) -> Result<(), WriteError> {
+    let target = &restore.spec.target;
+    let is_scheduled =
+        store.get(&Key::of::<BackupTarget>("", target)).is_some_and(|it| it.spec()["suspend"] != true);
+    let is_new = run.items.first().and_then(|home| home.source.as_ref()).is_some_and(|it| !it.is_own);
+    let Some(start) = run.started_at.as_ref().filter(|_| is_scheduled && is_new && run.failure.is_none())
+    else {
+        return Ok(());
+    };
+    let name = format!("{}-{}", dns_label(target, 40), start.0.strftime("%Y%m%d-%H%M%S"));
+    let backup = Backup::new(&name, BackupSpec { target: target.clone(), ..BackupSpec::default() });
+    match store.create(Object::from_typed(&backup), &write_options()).await {
+        Ok(_) | Err(WriteError::AlreadyExists(_)) => Ok(()),
+        Err(error) => Err(error),
+    }
+}
+
+/// A home that is half restored is not worth a backup, and an app that has not started yet cannot have one.
+pub(in crate::operations::backups) fn wait_for_home(store: &Store, now: Timestamp) -> Option<Wait> {
+    let all = store.list(&Query::of::<Restore>()).items;
+    let mut of_home = all.iter().filter(|it| it.spec()["item"] == "home" && has_begun(it) && !is_parked(it));
+    of_home.find_map(|restore| {
+        let run = restore.typed::<Restore>().ok()?.status?.run;
+        let Some(end) = &run.finished_at else {
+            let message = format!("Waiting for {} to end", restore.key().reference());
+            return Some(Wait::new(Reason::DependencyNotReady, message));
+        };
+        let deadline = end.0.checked_add(START_ALLOWANCE).ok().filter(|it| (end.0..*it).contains(&now))?;
+        let is_starting = |uid: &str| {
+            let app = store.by_uid(uid).and_then(|it| it.typed::<App>().ok());
+            app.is_some_and(|app| matches!(app.summary(), None | Some(Summary::Progressing)))
+        };
+        let item = run.items.iter().find(|it| it.instance.as_deref().is_some_and(is_starting))?;
+        Some(
+            Wait::new(Reason::DependencyNotReady, format!("Waiting for {} to start", item.item))
+                .until(deadline),
+        )
+    })
+}

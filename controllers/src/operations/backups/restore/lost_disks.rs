@@ -1,0 +1,113 @@
+//! Gives what was on a lost disk another place.
+//!
+//! A Disk counts as lost once it is removed, by a person or by an entry of `spec.lostDisks`. What was on it then goes
+//! where that entry says, or else to the disk of Hearth's data. Nothing on a drive is changed.
+
+use hearth_engine::store::{Deletion, Preconditions};
+use hearth_engine::{Key, Object, Query, Store, WriteError};
+use hearth_kinds::restore::LostDisk;
+use hearth_kinds::{Disk, Folder, Restore};
+use hearth_meta::node::MAIN;
+use serde_json::{Value, json};
+
+use crate::operations::backups::missing_files::find_disk_of;
+use crate::operations::backups::procedure::{Halt, write_options};
+use crate::storage::disk::is_usable;
+
+pub(in crate::operations::backups) fn exists(store: &Store, name: &str) -> bool {
+    store.get(&Key::of::<Disk>("", name)).is_some_and(|disk| !disk.is_terminating())
+}
+
+/// Where data goes that was on this Disk; `None` for the disk of Hearth's data.
+pub(super) fn find_place(store: &Store, restore: &Restore, disk: Option<&str>) -> Option<String> {
+    let disk = disk?;
+    let answer = || restore.spec.lost_disks.iter().find(|it| it.name == disk)?.to.clone();
+    if exists(store, disk) { Some(disk.to_owned()) } else { answer().filter(|to| exists(store, to)) }
+}
+
+/// Databases do not work on a combined disk.
+pub(super) fn find_place_of_app(store: &Store, restore: &Restore, disk: Option<&str>) -> Option<String> {
+    let is_single =
+        |name: &String| store.get(&Key::of::<Disk>("", name)).is_some_and(|it| it.spec()["uuid"].is_string());
+    find_place(store, restore, disk).filter(is_single)
+}
+
+/// Takes the spec of a Folder off a removed Disk, and returns whether it was on one.
+pub(in crate::operations::backups) fn relocate(store: &Store, restore: &Restore, spec: &mut Value) -> bool {
+    let Some(disk) = find_disk_of(spec).filter(|disk| !exists(store, disk)) else { return false };
+    set_storage(spec, find_place(store, restore, Some(disk)));
+    true
+}
+
+pub(super) fn set_storage(spec: &mut Value, disk: Option<String>) {
+    if let Some(spec) = spec.as_object_mut() {
+        spec.retain(|field, _| field != "path" && field != "storage");
+        spec.extend(disk.map(|disk| ("storage".to_owned(), disk.into())));
+    }
+}
+
+/// A disk that has turned up is not given away, and nothing goes to one that is not mounted.
+fn list_due<'a>(store: &'a Store, restore: &'a Restore) -> impl Iterator<Item = &'a LostDisk> {
+    restore.spec.lost_disks.iter().filter(|LostDisk { name, to }| {
+        exists(store, name) && !is_usable(store, name) && to.as_ref().is_none_or(|to| is_usable(store, to))
+    })
+}
+
+pub(super) fn has_answer_to_apply(store: &Store, restore: &Restore) -> bool {
+    list_due(store, restore).next().is_some()
+}
+
+/// Removes the Disks that were declared lost, and takes removed ones out of combined disks. Each Folder gets its new
+/// place when its turn comes.
+pub(super) async fn apply_answers(store: &Store, restore: &Restore) -> Result<(), Halt> {
+    for lost in Vec::from_iter(list_due(store, restore)) {
+        remove(store, Key::of::<Disk>("", &lost.name)).await?;
+    }
+    for whole in store.list(&Query::of::<Disk>()).items.into_iter().filter(|it| it.node() == MAIN) {
+        let before = whole.typed::<Disk>()?.spec.combine;
+        let find = |part: &String| {
+            find_place_of_app(store, restore, Some(part)).filter(|to| to == part || !before.contains(to))
+        };
+        match Vec::from_iter(before.iter().filter_map(find)) {
+            parts if parts == before => {}
+            parts if parts.is_empty() => remove(store, whole.key()).await?,
+            parts => change_spec(store, &whole.key(), move |spec| spec["combine"] = json!(parts)).await?,
+        }
+    }
+    Ok(())
+}
+
+/// For a single item, which waits for no disk.
+pub(super) async fn apply_answers_now(store: &Store, restore: &Restore) -> Result<(), Halt> {
+    let mut places = restore.spec.lost_disks.iter().filter_map(|it| it.to.as_ref());
+    match places.find(|to| !is_usable(store, to)) {
+        Some(to) => Err(format!("There is no mounted disk {to}; `hearth disk list` shows the disks").into()),
+        None if restore.spec.lost_disks.is_empty() => Ok(()),
+        None => apply_answers(store, restore).await,
+    }
+}
+
+pub(super) async fn remove(store: &Store, key: Key) -> Result<(), WriteError> {
+    match store.delete(Deletion { key, preconditions: Preconditions::default() }, &write_options()).await {
+        Ok(_) | Err(WriteError::NotFound(_)) => Ok(()),
+        Err(error) => Err(error),
+    }
+}
+
+pub(super) async fn change_spec(
+    store: &Store,
+    key: &Key,
+    change: impl Fn(&mut Value) + Send + Sync + 'static,
+) -> Result<(), WriteError> {
+    let change = move |stored: &Object| {
+        let mut new = stored.clone();
+        new.body.get_mut("spec").into_iter().for_each(&change);
+        Ok(new)
+    };
+    store.update(key, &write_options(), change).await.map(drop)
+}
+
+/// Whether the files of a Folder were on a Disk that is removed.
+pub(super) fn has_lost_files(store: &Store, folder: &Folder) -> bool {
+    folder.status.as_ref().and_then(|it| it.storage.as_deref()).is_some_and(|disk| !exists(store, disk))
+}

@@ -1,0 +1,92 @@
+//! Which machine a restore writes to, and what it waits for when there are several.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use hearth_engine::{Key, Object, Query, Store};
+use hearth_kinds::backup::{ItemPhase, ItemStatus, Run, RunPhase};
+use hearth_kinds::{Backup, Machine, Restore};
+use hearth_meta::node::MAIN;
+
+use super::copy::is_copy;
+use crate::operations::backups::Home;
+use crate::operations::backups::backup::unfinished;
+use crate::operations::backups::description::Description;
+use crate::operations::backups::joined::{
+    current_item, find_object, find_outage, is_downloading, node_of_item,
+};
+use crate::operations::backups::procedure::{Halt, Phase};
+
+/// Joined machines try again and again to reach the server, which knows them once the item `home` is restored.
+const RETURN_DEADLINE: Duration = Duration::from_secs(90);
+
+/// The machine that the Restore names, or else the item's present one, or else that of the backup if the home has it.
+pub(super) fn choose(
+    home: &Home,
+    restore: &Restore,
+    saved: &Description,
+    item: &mut ItemStatus,
+) -> Result<Home, Halt> {
+    if item.item == "home" || item.phase != ItemPhase::Pending {
+        return home.on(node_of_item(item));
+    }
+    let live = find_object(&home.store, &item.item);
+    let former = saved.objects.first().map(Object::node).filter(|node| has_machine(&home.store, node));
+    let node = restore.spec.node.as_deref().or(live.as_deref().map(Object::node)).or(former).unwrap_or(MAIN);
+    home.place(item, node).map_err(|halt| match halt {
+        Halt::Failed(outage) if restore.spec.node.is_none() && !restore.spec.test => Halt::Failed(format!(
+            "{outage}; restore again once it is back. If it is lost, run `hearth backup restore {} --node {MAIN}`",
+            item.item
+        )),
+        other => other,
+    })
+}
+
+fn has_machine(store: &Store, node: &str) -> bool {
+    store.get(&Key::of::<Machine>("", node)).is_some()
+}
+
+/// Whether it takes its item from a lost machine, if that item exists.
+pub(super) fn is_recovery(restore: &Restore) -> bool {
+    restore.spec.node.is_some() && !is_copy(restore)
+}
+
+/// Whether the App of an item is on another machine than the one that gets the data.
+pub(super) fn is_elsewhere(store: &Store, item: &ItemStatus) -> bool {
+    item.instance
+        .as_ref()
+        .and_then(|uid| store.by_uid(uid))
+        .is_some_and(|app| app.node() != node_of_item(item))
+}
+
+/// An exchange that may be half done waits for its machine and keeps its app stopped, while other restores go ahead.
+pub(super) fn is_suspended(store: &Store, item: &ItemStatus) -> bool {
+    let node = node_of_item(item);
+    let is_there =
+        item.instance.as_ref().and_then(|uid| store.by_uid(uid)).is_some_and(|app| app.node() == node);
+    item.phase == ItemPhase::Replacing
+        && is_there
+        && has_machine(store, node)
+        && find_outage(store, node).is_some()
+}
+
+/// The recovery of a folder that an app may need, or a backup that uses the first machine's copy of the same item.
+pub(super) fn find_prior(store: &Store, restore: &Restore, run: &Run) -> Option<Arc<Object>> {
+    if run.phase == RunPhase::Pending && is_recovery(restore) && restore.spec.item.starts_with("app/") {
+        let is_folder =
+            |it: &Object| it.spec()["item"].as_str().is_some_and(|item| item.starts_with("folder/"));
+        return unfinished::<Restore>(store).find(|it| it.spec()["node"].is_string() && is_folder(it));
+    }
+    let (_, item) = run.current().filter(|(_, item)| is_downloading(item) && !is_copy(restore))?;
+    find_object(store, &item.item).filter(|live| live.node() != MAIN)?;
+    unfinished::<Backup>(store).find(|backup| current_item(backup).is_some_and(|it| it.item == item.item))
+}
+
+pub(super) async fn wait_for_return(store: &Store, phase: &Phase<'_>) {
+    let is_back =
+        |machine: &Arc<Object>| machine.name() == MAIN || machine.status()["connection"] == "Connected";
+    let are_back = || store.list(&Query::of::<Machine>()).items.iter().all(is_back).then_some(());
+    if are_back().is_none() {
+        phase.wait_for(RETURN_DEADLINE, are_back).await;
+    }
+}

@@ -1,0 +1,62 @@
+//! The phase `Starting`: whether a restored app, or a copy of it, becomes healthy.
+
+use hearth_engine::Store;
+use hearth_engine::controller::Wait;
+use hearth_kinds::backup::{ItemPhase, Run};
+use hearth_kinds::{App, Restore};
+use hearth_meta::{Reason, SignedDuration, Summary, Timestamp};
+
+use crate::apps::app::databases::{is_save, list_containers};
+use crate::apps::app::hooks::describe_failure;
+use crate::operations::backups::procedure::{Halt, Phase};
+use crate::support::typed::ResourceExt;
+
+/// Time to pull its images, and to wait for other installations.
+const START_ALLOWANCE: SignedDuration = SignedDuration::from_mins(10);
+
+fn find_started(store: &Store, instance: Option<&str>) -> Option<App> {
+    store.by_uid(instance?)?.typed().ok()
+}
+
+/// An app on a nearly full disk needs a person whether it runs or not. Its containers tell which.
+fn summarize_start(store: &Store, app: &App) -> Option<Summary> {
+    let status = app.current_status()?;
+    if status.common.reason != Some(Reason::DiskFull) {
+        return app.summary();
+    }
+    let containers = list_containers(store, app.uid());
+    let summaries = Vec::from_iter(containers.iter().filter(|it| !is_save(it)).map(ResourceExt::summary));
+    if !summaries.is_empty()
+        && summaries.iter().all(|it| *it == Some(Summary::Ready))
+        && status.stopped_for.is_none()
+    {
+        return Some(Summary::Ready);
+    }
+    summaries.into_iter().flatten().find(|it| matches!(it, Summary::Failed | Summary::NeedsYou))
+}
+
+/// `None` once it is clear whether the app works.
+pub(super) fn wait_for_start(store: &Store, run: &Run, now: Timestamp) -> Option<Wait> {
+    let (_, item) = run.current().filter(|(_, item)| item.phase == ItemPhase::Starting)?;
+    let app = find_started(store, item.instance.as_deref())?;
+    let allowance =
+        START_ALLOWANCE.saturating_add(SignedDuration::from_secs(app.spec.health_deadline_seconds));
+    let deadline = item.since.as_ref()?.0.checked_add(allowance).ok().filter(|deadline| now < *deadline)?;
+    let is_decided =
+        matches!(summarize_start(store, &app), Some(Summary::Ready | Summary::Failed | Summary::NeedsYou));
+    (!is_decided)
+        .then(|| Wait::new(Reason::Starting, format!("Waiting for {} to start", item.item)).until(deadline))
+}
+
+pub(super) fn judge(store: &Store, restore: &Restore, phase: &mut Phase<'_>) -> Result<(), Halt> {
+    let app = find_started(store, phase.item.instance.as_deref());
+    let app = app.ok_or_else(|| "The app was deleted".to_owned())?;
+    let (is_ready, status) =
+        (summarize_start(store, &app) == Some(Summary::Ready), app.status.unwrap_or_default());
+    let hook = status.last_hook.filter(|hook| hook.occasion == restore.name());
+    let news = if is_ready { hook.as_ref().and_then(describe_failure) } else { status.common.message };
+    let sentences = Vec::from_iter(news.into_iter().chain(phase.item.message.take()));
+    phase.item.message = (!sentences.is_empty()).then(|| sentences.join(". "));
+    phase.item.phase = if is_ready { ItemPhase::Succeeded } else { ItemPhase::NotStarted };
+    Ok(())
+}

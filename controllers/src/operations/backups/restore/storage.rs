@@ -1,0 +1,76 @@
+//! Puts an app that a restore creates on its Disk before anything is downloaded, since no other disk may have the room.
+
+use hearth_backends::moves::{MoveWork, Moved};
+use hearth_backends::placement::Place;
+use hearth_engine::Object;
+use hearth_kinds::Restore;
+
+use super::lost_disks;
+use crate::operations::backups::joined::node_of_item;
+use crate::operations::backups::procedure::{Halt, Phase};
+use crate::operations::backups::{Home, missing_files};
+
+pub(super) fn not_mounted(disk: &str) -> Halt {
+    format!(
+        "Its data belongs on the disk {disk}, which is not mounted; restore it again once that is mounted, or remove \
+         the disk if it is lost"
+    )
+    .into()
+}
+
+/// Gives an app whose Disk was removed the place in its spec or in the Restore, or else the disk of Hearth's own data.
+pub(super) async fn leave_lost_disk(
+    home: &Home,
+    restore: &Restore,
+    app: &Object,
+    phase: &mut Phase<'_>,
+) -> Result<(), Halt> {
+    let (store, placement) = (&home.store, home.backends.moves.find_placement(app.uid()).await?);
+    let (desired, is_removed) =
+        (app.spec()["storage"].as_str(), |disk: &str| !lost_disks::exists(store, disk));
+    match placement.place.disk() {
+        Some(disk) if is_removed(disk) => missing_files::mark(store, &phase.item.item).await?,
+        Some(disk) if !crate::storage::disk::is_usable(store, disk) => return Err(not_mounted(disk)),
+        None if placement.is_empty => {}
+        _ => return Ok(()),
+    }
+    let to = lost_disks::find_place_of_app(store, restore, desired);
+    if desired.is_some_and(is_removed) {
+        let to = to.clone();
+        lost_disks::change_spec(store, &app.key(), move |spec| lost_disks::set_storage(spec, to.clone()))
+            .await?;
+    }
+    place(home, app.uid(), to.as_deref(), phase).await
+}
+
+/// Without a Disk of that name, the app gets the disk of Hearth's own data.
+pub(super) async fn place(
+    home: &Home,
+    instance: &str,
+    disk: Option<&str>,
+    phase: &mut Phase<'_>,
+) -> Result<(), Halt> {
+    let (moves, moved) = (&home.backends.moves, Moved::AppData(instance.to_owned()));
+    let store = home.store.on_node(node_of_item(&phase.item));
+    let exists = |disk: &&str| lost_disks::exists(&store, disk);
+    // The app was removed before its disk was.
+    if moves.find_placement(instance).await?.place.disk().is_some_and(|disk| !exists(&disk)) {
+        while moves.run(&moved, &MoveWork::Forget).await?.is_some() {}
+    }
+    let Some(disk) = disk.filter(exists) else { return Ok(()) };
+    if !crate::storage::disk::is_usable(&home.store, disk) {
+        return Err(not_mounted(disk));
+    }
+    let to = Place::Disk(disk.to_owned());
+    let switch = MoveWork::Switch { to: to.clone(), shares: Vec::new() };
+    for work in [MoveWork::Copy(to), switch, MoveWork::RemoveCopy(Place::DataDirectory)] {
+        while moves.run(&moved, &work).await?.is_some() {}
+    }
+    if home.backends.volumes.list().await?.iter().any(|it| it.data_dir.instance == instance) {
+        phase.item.message = Some(format!(
+            "Its files on the disk {disk} were kept. The State that was there stays for 7 days in \
+             hearth-data/apps/{instance}/snapshots on that disk"
+        ));
+    }
+    Ok(())
+}

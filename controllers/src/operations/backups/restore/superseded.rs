@@ -1,0 +1,112 @@
+//! Which failed restores a later one has made good, on any target.
+
+use std::path::Path;
+
+use hearth_engine::{Key, Query, Store};
+use hearth_kinds::Restore;
+use hearth_kinds::backup::{Item, ItemPhase, Run, RunPhase};
+use hearth_meta::Time;
+
+use crate::support::typed::ResourceExt;
+
+pub(in crate::operations::backups) fn list_superseded(store: &Store) -> Vec<Key> {
+    let mut all = store.list(&Query::of::<Restore>()).items;
+    // Those of members raise no issue, and their results are still being read.
+    all.retain(|it| !crate::operations::backups::personal::is_personal(it));
+    let all =
+        Vec::from_iter(all.iter().filter_map(|it| it.typed::<Restore>().ok()).filter(|it| !it.spec.test));
+    all.iter().filter(|it| is_superseded(it, &all)).map(|it| Key::of::<Restore>("", it.name())).collect()
+}
+
+fn run_of(restore: &Restore) -> Option<&Run> {
+    restore.status.as_ref().map(|status| &status.run)
+}
+
+/// Times have whole seconds.
+fn order(restore: &Restore) -> (Option<&Time>, Option<u64>) {
+    let version = restore.metadata.resource_version.as_ref().and_then(|it| it.parse().ok());
+    (run_of(restore).and_then(|run| run.finished_at.as_ref()), version)
+}
+
+/// Whether each item that has failed was restored later.
+fn is_superseded(restore: &Restore, all: &[Restore]) -> bool {
+    let Some(run) = run_of(restore).filter(|run| run.phase == RunPhase::Failed) else { return false };
+    let is_restored = |item: &str, other: &Restore| {
+        let Some(later) = run_of(other).filter(|it| it.is_finished() && order(other) > order(restore)) else {
+            return false;
+        };
+        let has_item = later
+            .items
+            .iter()
+            .any(|it| it.item == item && it.phase != ItemPhase::Failed && it.snapshot.is_some());
+        if restore.spec.is_whole_home() && other.spec.is_whole_home() && later.phase == RunPhase::Succeeded {
+            return true;
+        }
+        // A home that has failed before it knew its items needs all of them.
+        has_item && !(item == "home" && run.items.is_empty()) && covers(other, restore, run.not_found)
+    };
+    let failed = run.items.iter().filter(|it| it.phase == ItemPhase::Failed).map(|it| it.item.clone());
+    let mut failed = Vec::from_iter(failed);
+    if failed.is_empty() {
+        failed.extend(restore.spec.item.parse::<Item>().map(|it| it.to_string()));
+    }
+    failed.iter().all(|item| all.iter().any(|other| is_restored(item, other)))
+}
+
+/// One file or a copy does not make up for a whole item. A mistyped name needs no making up.
+fn covers(later: &Restore, failed: &Restore, was_mistyped: bool) -> bool {
+    let (later, failed) = (&later.spec, &failed.spec);
+    let is_included = |path: &String| later.paths.iter().any(|above| Path::new(path).starts_with(above));
+    match (later.paths.is_empty(), later.r#as.is_some()) {
+        _ if was_mistyped => true,
+        (_, true) => failed.r#as.is_some(),
+        (true, false) => true,
+        (false, false) => !failed.paths.is_empty() && failed.paths.iter().all(is_included),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use hearth_kinds::Restore;
+    use serde_json::{Value, json};
+
+    use super::is_superseded;
+
+    fn restore(day: u8, mut spec: Value, items: &[(&str, &str)]) -> Restore {
+        let time = format!("2026-12-0{day}T00:00:00Z");
+        let has_failed = items.is_empty() || items.iter().any(|it| it.1 == "Failed");
+        let items =
+            Vec::from_iter(items.iter().map(|it| json!({ "item": it.0, "phase": it.1, "snapshot": "id" })));
+        spec["target"] = format!("target-{day}").into();
+        let phase = if has_failed { "Failed" } else { "Succeeded" };
+        let status = json!({ "phase": phase, "finishedAt": time, "items": items });
+        serde_json::from_value(json!({ "metadata": {}, "spec": spec, "status": status })).unwrap()
+    }
+
+    #[test]
+    fn failure_ends_once_all_of_it_is_restored() {
+        let of_app = |day, mut spec: Value, phase| {
+            spec["item"] = "app/a".into();
+            restore(day, spec, &[("app/a", phase)])
+        };
+        let (whole, file, copy) = (json!({}), json!({ "paths": ["d/f"] }), json!({ "as": "copy" }));
+        for (failed, later, day, expected) in [
+            (&whole, &whole, 3, true),
+            (&whole, &whole, 1, false),
+            (&whole, &file, 3, false),
+            (&whole, &copy, 3, false),
+            (&file, &whole, 3, true),
+            (&file, &json!({ "paths": ["d"] }), 3, true),
+            (&file, &json!({ "paths": ["e"] }), 3, false),
+            (&copy, &copy, 3, true),
+        ] {
+            let all = [of_app(2, failed.clone(), "Failed"), of_app(day, later.clone(), "Succeeded")];
+            assert_eq!(is_superseded(&all[0], &all), expected, "{failed} {later} {day}");
+        }
+        let items = [("home", "Succeeded"), ("folder/f", "Failed"), ("app/a", "Failed")];
+        let mut all = vec![restore(1, json!({ "item": "home" }), &items), of_app(2, whole, "Succeeded")];
+        assert!(!is_superseded(&all[0], &all));
+        all.push(restore(3, json!({ "item": "folder/f" }), &[("folder/f", "Succeeded")]));
+        assert!(is_superseded(&all[0], &all));
+    }
+}

@@ -1,0 +1,135 @@
+//! An app that has kept running on a joined machine while the first one was lost. Its data is newer than any backup, so it
+//! only gets its objects back.
+//!
+//! The spec comes from the backup, since a joined machine must not choose which Secrets it gets. The machine supplies the
+//! UIDs on its containers and directories, its Volumes and its Snapshots.
+
+use hearth_engine::{Key, Object};
+use hearth_kinds::backup::ItemStatus;
+use hearth_kinds::{Restore, SYSTEM, Snapshot, Volume, database_server};
+use hearth_meta::labels::{LINEAGE, OWNER_UID, UID};
+
+use super::app::Restored;
+use super::secrets;
+use crate::apps::app::{RECORD, Record};
+use crate::operations::backups::Home;
+use crate::operations::backups::joined::node_of_item;
+use crate::operations::backups::procedure::{Halt, write_options};
+use crate::support::naming::child_name;
+use crate::support::typed::ResourceExt;
+
+/// Annotation on an App, with the UID of a Restore.
+const TAKEN_BACK_BY: &str = "hearth.dev/taken-back-by";
+
+/// Returns whether the app has survived, and so needs no data from the backup.
+pub(super) async fn take_back(
+    home: &Home,
+    restore: &Restore,
+    saved: Restored,
+    item: &mut ItemStatus,
+) -> Result<bool, Halt> {
+    if let Some(live) = home.store.by_uid(saved.app.uid()) {
+        // This phase has created it, and is repeated after a crash.
+        return Ok(live.annotation(TAKEN_BACK_BY) == Some(restore.uid()));
+    }
+    if home.store.get(&Object::from_typed(&saved.app).key()).is_some() {
+        return Ok(false);
+    }
+    if restore.spec.node.is_none() {
+        check_not_moved(home, &saved, item).await?;
+    }
+    let record = if item.node.is_some() { find_record(home, saved.app.uid()).await? } else { None };
+    let Some(record) = record else { return Ok(false) };
+    adopt(home, restore, (saved, record), item).await.map(|()| true)
+}
+
+/// The record that another store has written of an app that is not deleted.
+async fn find_record(home: &Home, instance: &str) -> Result<Option<Record>, Halt> {
+    let files = home.backends.instance_files.load_files(instance).await.map_err(Halt::of_item)?;
+    let record = files.and_then(|files| Record::parse(files.get(RECORD)?).ok());
+    Ok(record.filter(|it| {
+        it.app.uid() == instance && !it.is_deleted && it.lineage.as_deref() != Some(home.store.lineage())
+    }))
+}
+
+/// Refuses to bring back an app on one machine that has moved to another since the backup.
+async fn check_not_moved(home: &Home, saved: &Restored, item: &ItemStatus) -> Result<(), Halt> {
+    let generation = |record: Option<Record>| record?.app.metadata.generation;
+    let at_backup = generation(saved.files.get(RECORD).and_then(|bytes| Record::parse(bytes).ok()));
+    for (node, joined) in home.list_joined() {
+        if node != node_of_item(item)
+            && generation(find_record(&joined, saved.app.uid()).await.ok().flatten()) > at_backup
+        {
+            let command = format!("hearth backup restore {} --node {node}", item.item);
+            return Err(format!(
+                "It has moved to {node} since the backup; `{command}` takes it back with its newer data"
+            )
+            .into());
+        }
+    }
+    Ok(())
+}
+
+async fn adopt(
+    home: &Home,
+    restore: &Restore,
+    (saved, record): (Restored, Record),
+    item: &mut ItemStatus,
+) -> Result<(), Halt> {
+    let (store, mut app, node) = (&home.store, saved.app, node_of_item(item).to_owned());
+    app.spec.storage = home.backends.moves.find_placement(app.uid()).await?.place.disk().map(str::to_owned);
+    app.metadata.annotations.get_or_insert_default().insert(TAKEN_BACK_BY.into(), restore.uid().into());
+    let app = Object::from_typed(&app);
+    reserve_uids(home, &app, &node).await?;
+    secrets::restore(store, saved.secrets, app.uid(), item).await?;
+    store.restore(app.clone(), &write_options()).await?;
+    let mut parts = record.children;
+    // Not its Network, whose subnet would count in the proxy's rules. A record makes the App the only owner of each part.
+    parts.retain(|it| it.is::<Volume>() || it.is::<Snapshot>());
+    parts.retain(|it| is_part(&it.key(), &app) && it.spec()["instance"] == app.uid());
+    // The App's controller may have been faster, and creates what is refused here.
+    let options = write_options();
+    futures::future::join_all(Vec::from_iter(parts.into_iter().map(|part| store.restore(part, &options))))
+        .await;
+    let settings =
+        if record.app.spec() == app.spec() { "" } else { ", but its settings are those of the backup" };
+    item.message = Some(format!("It keeps the newer data that it has on {node}{settings}"));
+    Ok(())
+}
+
+fn is_part(key: &Key, app: &Object) -> bool {
+    Some(&key.namespace) == app.metadata.namespace.as_ref() && key.name.starts_with(app.name())
+}
+
+/// Those of the app's resources, and of the database servers of its machine.
+async fn reserve_uids(home: &Home, app: &Object, node: &str) -> Result<(), Halt> {
+    let (store, backends, mut uids) = (&home.store, &home.backends, Vec::new());
+    let is_of_server = |key: &Key| key.namespace == SYSTEM && key.name.contains(&format!("-on-{node}"));
+    let (containers, networks) = (backends.containers.list().await?, backends.networks.list().await?);
+    let mut resources =
+        Vec::from_iter(containers.into_iter().map(|it| (home.naming.key("Container", &it.name), it.labels)));
+    resources.extend(networks.into_iter().map(|it| (home.naming.key("Network", &it.name), it.labels)));
+    for (key, labels) in resources {
+        let (Some(key), Some(uid), Some(lineage)) = (key, labels.get(UID), labels.get(LINEAGE)) else {
+            continue;
+        };
+        if is_of_server(&key) || is_part(&key, app) && labels.get(OWNER_UID).is_some_and(|it| it == app.uid())
+        {
+            if lineage != store.lineage() && !store.is_adopted(lineage) {
+                store.adopt_lineage(lineage).await?;
+            }
+            uids.push((key, uid.clone()));
+        }
+    }
+    for listed in backends.volumes.list().await? {
+        let (instance, path) = (listed.data_dir.instance, listed.data_dir.path);
+        let of_server = Key::of::<Volume>(SYSTEM, &path);
+        if instance == app.uid() {
+            uids.push((Key::of::<Volume>(app.key().namespace, child_name(app.name(), &path)), listed.marker));
+        } else if instance == database_server::INSTANCE && is_of_server(&of_server) {
+            uids.push((of_server, listed.marker));
+        }
+    }
+    uids.retain(|(key, uid)| store.get(key).is_none() && store.by_uid(uid).is_none());
+    Ok(store.reserve_uids(uids).await?)
+}

@@ -1,0 +1,257 @@
+//! The BackupTarget controller connects a repository, schedules backups and restore tests, and reports how safe the home is.
+//!
+//! - **Reads** what the machine remembers of the repository, the Secret with the credentials, and the target's Backups and
+//!   Restores. It reaches the target itself only to connect it, so a disk can sleep between backups.
+//! - **Owns** the Backups and tests that it creates. It never removes anything from a repository.
+//! - **Triggered by** changes of those objects, and by the periodic listing once something is due.
+//! - **When something is wrong** the status is `NeedsYou`: the backups are damaged or have vanished, most files of an item
+//!   have changed, the last backup or test has failed, a backup is overdue, or the key may exist only on this machine.
+
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use hearth_backends::BackendError;
+use hearth_backends::repositories::{Connection, RepositoryState};
+use hearth_backends::saved_item::Series;
+use hearth_backends::transfers::{Lane, Transfer, Work};
+use hearth_engine::controller::{
+    Blocked, Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, StepContext,
+    StepError, Unavailable, Watch, Watches,
+};
+use hearth_engine::store::{Deletion, Preconditions};
+use hearth_engine::{Key, Object, Query, Store, WriteError, WriteOptions};
+use hearth_kinds::core::Secret;
+use hearth_kinds::{Backup, BackupTarget, Restore};
+use hearth_meta::{Reason, Time};
+use k8s_openapi::jiff::tz::TimeZone;
+
+use super::backup::{all_items, order};
+use super::{Home, find_series, find_target};
+use crate::support::errors::{step_error, unavailable};
+use crate::support::ready::ready_condition;
+use crate::support::typed::TypedObjects;
+
+mod contents;
+mod history;
+mod plan;
+#[cfg(test)]
+mod tests;
+
+pub use contents::describe_findings;
+use plan::TargetStep;
+
+pub(super) struct TargetController {
+    home: Home,
+    typed: TypedObjects,
+    time_zone: TimeZone,
+}
+
+#[derive(Default)]
+pub(super) struct TargetObservation {
+    repository: RepositoryState,
+    /// A missing approval or Secret.
+    obstacle: Option<Blocked>,
+    backups: Vec<Arc<Backup>>,
+    restores: Vec<Arc<Restore>>,
+    /// One for each item that exists.
+    series: Vec<Series>,
+    /// Whether a backup to this target would interrupt the upload to another one.
+    would_interrupt: bool,
+    /// The failed Restores that a later one has made good.
+    superseded: Vec<Key>,
+}
+
+impl TargetController {
+    pub(super) fn new(home: Home, time_zone: TimeZone) -> Self {
+        Self { home, typed: TypedObjects::default(), time_zone }
+    }
+
+    async fn connect(&self, name: &str) -> Result<(), StepError> {
+        let (_, target) =
+            find_target(&self.home.store, name).map_err(|it| StepError::new(Reason::SecretNotFound, it))?;
+        match self.home.backends.repositories.connect(&target, None).await {
+            Ok(Connection::Open) => Ok(()),
+            Ok(Connection::KeyRequired | Connection::WrongKey) => Err(StepError::new(
+                Reason::BackupKeyRequired,
+                "This place holds backups already; enter their key",
+            )),
+            Err(BackendError::Failed(message)) => {
+                Err(StepError::new(Reason::BackupTargetUnavailable, message))
+            }
+            Err(error) => Err(step_error(error)),
+        }
+    }
+
+    async fn remove_copies(&self) -> Result<(), StepError> {
+        let is_last =
+            self.home.store.list(&Query::of::<BackupTarget>()).items.iter().all(|it| it.is_terminating());
+        let work = Work::RemoveCopies { except: Vec::new() };
+        while is_last
+            && matches!(
+                self.home.backends.transfers.run(Lane::Backup, &work).await.map_err(step_error)?,
+                Transfer::Running(_)
+            )
+        {}
+        if is_last {
+            super::relay::clean_up(&self.home, Lane::Backup, |_| work.clone()).await;
+        }
+        Ok(())
+    }
+
+    async fn delete(&self, keys: &[Key]) -> Result<(), StepError> {
+        for key in keys.iter().cloned() {
+            let deletion =
+                Deletion { key, preconditions: Preconditions { uid: None, resource_version: None } };
+            match self.home.store.delete(deletion, &WriteOptions::controller(Self::NAME)).await {
+                Ok(_) | Err(WriteError::NotFound(_)) => {}
+                Err(error) => return Err(StepError::new(Reason::StepFailed, error.to_string())),
+            }
+        }
+        Ok(())
+    }
+}
+
+#[async_trait]
+impl Controller for TargetController {
+    type Kind = BackupTarget;
+    type Subject = Desired<BackupTarget>;
+    type Observed = TargetObservation;
+    type Step = TargetStep;
+
+    const NAME: &'static str = "backuptarget";
+
+    fn watches(&self) -> Watches {
+        // The backup of one target may wait for that of another.
+        let of_run = |_: &Object, store: &Store| {
+            Vec::from_iter(store.list(&Query::of::<BackupTarget>()).items.iter().map(|target| target.key()))
+        };
+        let has_new_phase = |old: &Object, new: &Object| old.status()["phase"] != new.status()["phase"];
+        let of_secret = |secret: &Object, store: &Store| {
+            let targets = store.list(&Query::of::<BackupTarget>()).items;
+            targets
+                .iter()
+                .filter(|target| target.spec()["credentials"] == secret.name())
+                .map(|it| it.key())
+                .collect()
+        };
+        let runs = [
+            Watch::of::<Backup>(of_run),
+            Watch::of::<Restore>(crate::support::triggers::all_keys::<BackupTarget>),
+        ]
+        .map(|watch| watch.if_changed(has_new_phase));
+        let erasures = Watch::of::<hearth_kinds::Erasure>(crate::support::triggers::all_keys::<BackupTarget>);
+        Watches {
+            owned: Vec::new(),
+            related: runs.into_iter().chain([Watch::of::<Secret>(of_secret), erasures]).collect(),
+        }
+    }
+
+    /// The fingerprint changes when a backup is due. Unlike a timer, that also holds if the clock jumps.
+    async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
+        let (store, now) = (&self.home.store, Time(self.home.store.clock().now()));
+        let resource = |target: Arc<BackupTarget>| ExternalResource {
+            uid: target.metadata.uid.clone().unwrap_or_default(),
+            lineage: store.lineage().to_owned(),
+            name: target.metadata.name.clone().unwrap_or_default(),
+            fingerprint: target
+                .status
+                .as_ref()
+                .and_then(|it| it.next_backup_at.as_ref())
+                .is_some_and(|next| *next <= now)
+                .to_string(),
+            store_version: 0,
+            keep_until: None,
+        };
+        Ok(self
+            .typed
+            .list::<BackupTarget>(store, &Query::of::<BackupTarget>())?
+            .into_iter()
+            .map(resource)
+            .collect())
+    }
+
+    async fn observe(&self, desired: &Desired<BackupTarget>) -> Result<TargetObservation, Unavailable> {
+        let Home { store, backends, .. } = &self.home;
+        let approval =
+            if desired.deleting { Ok(()) } else { backends.host.check_approval(desired.uid()).await };
+        let obstacle = match (approval, find_target(store, desired.name())) {
+            (Err(BackendError::ApprovalRequired(message)), _) => {
+                Some(Blocked { reason: Reason::ApprovalRequired, message })
+            }
+            (Err(error), _) => return Err(unavailable(error)),
+            (Ok(()), found) => found.err().map(|message| Blocked { reason: Reason::SecretNotFound, message }),
+        };
+        let obstacle = crate::storage::erasure::find_awaited(store, &desired.object).or(obstacle);
+        let repository = backends.repositories.inspect(desired.uid()).await.map_err(unavailable)?;
+        let is_own = |run: &Object| run.spec()["target"] == desired.name();
+        Ok(TargetObservation {
+            repository,
+            obstacle,
+            backups: self.typed.select(store, is_own)?,
+            restores: self.typed.select(store, is_own)?,
+            series: all_items(store)
+                .iter()
+                .filter_map(|item| find_series(store, &item.to_string()))
+                .collect(),
+            would_interrupt: order::would_interrupt(store, &desired.object),
+            superseded: super::restore::list_superseded(store),
+        })
+    }
+
+    fn diff(&self, desired: &Desired<BackupTarget>, observed: &TargetObservation) -> Comparison {
+        let exists = match desired.deleting {
+            true => !observed.backups.is_empty() || !observed.restores.is_empty(),
+            false => plan::is_connected(&desired.object, observed),
+        };
+        if exists { Comparison::Owned(Vec::new()) } else { Comparison::Absent }
+    }
+
+    fn plan(&self, desired: &Desired<BackupTarget>, observed: &TargetObservation) -> Plan<TargetStep> {
+        plan::plan(desired, observed, &self.time_zone)
+    }
+
+    async fn act(
+        &self,
+        step: &TargetStep,
+        desired: &Desired<BackupTarget>,
+        _: &StepContext,
+    ) -> Result<(), StepError> {
+        match step {
+            TargetStep::Connect { .. } => self.connect(desired.name()).await,
+            TargetStep::Create(run) => {
+                let created =
+                    self.home.store.create(Object::clone(run), &WriteOptions::controller(Self::NAME)).await;
+                created.map(drop).map_err(|error| StepError::new(Reason::StepFailed, error.to_string()))
+            }
+            TargetStep::Accept(ids) => {
+                self.home.backends.repositories.accept(desired.uid(), ids).await.map_err(step_error)
+            }
+            TargetStep::Delete(keys) => self.delete(keys).await,
+            TargetStep::Remove(keys) => self.remove_copies().await.and(self.delete(keys).await),
+        }
+    }
+
+    fn status(
+        &self,
+        desired: &Desired<BackupTarget>,
+        observed: Result<&TargetObservation, &Unavailable>,
+        outcome: &Outcome<TargetStep>,
+    ) -> StatusReport<BackupTarget> {
+        let mut status = match observed {
+            Ok(observed) => history::read(desired, observed, &self.time_zone),
+            Err(_) => desired.object.status.clone().unwrap_or_default(),
+        };
+        status.common = outcome.common_status(desired.deleting, observed.map(drop), Reason::InSync);
+        match outcome {
+            Outcome::Failed { step: TargetStep::Connect { .. }, error, .. } => {
+                status.common.message = Some(error.message.clone())
+            }
+            Outcome::InSync if status.last_success.is_none() => {
+                status.common.message = Some("Nothing is backed up yet".into())
+            }
+            _ => {}
+        }
+        let conditions = vec![ready_condition(observed.map(|_| *outcome == Outcome::InSync), &status.common)];
+        StatusReport { status, conditions }
+    }
+}

@@ -1,0 +1,124 @@
+//! What a target holds and what is wrong with that, from the machine's record of it.
+
+use hearth_backends::saved_item::Series;
+use hearth_backends::target_record::Contents;
+use hearth_engine::controller::Desired;
+use hearth_kinds::backup::{Item, ItemPhase};
+use hearth_kinds::backup_target::{LatestBackup, MassChange, TestResult};
+use hearth_kinds::{BackupTarget, BackupTargetStatus};
+use hearth_meta::labels::ACCEPTED;
+use hearth_meta::{Reason, SignedDuration, Time};
+use k8s_openapi::jiff::tz::TimeZone;
+
+use super::TargetObservation;
+use super::history::{later, next_scheduled};
+use super::plan::is_connected;
+use crate::support::typed::ResourceExt;
+
+/// How late a backup may be.
+const GRACE: SignedDuration = SignedDuration::from_hours(24);
+
+pub(super) fn add_to_status(
+    status: &mut BackupTargetStatus,
+    desired: &Desired<BackupTarget>,
+    observed: &TargetObservation,
+    zone: &TimeZone,
+) {
+    let (target, contents) = (&desired.object, observed.repository.contents.clone().unwrap_or_default());
+    let has_failed_test =
+        status.last_restore_test.as_ref().is_some_and(|test| test.result == TestResult::Failed);
+    let find_latest = |series: &Series| {
+        let (backup, snapshot, time) = match contents.is_surveyed {
+            true => find_in_record(&contents, series)?,
+            false => find_in_runs(observed, series).filter(|_| !has_failed_test)?,
+        };
+        // A backup from a clock that was ahead would never be overdue.
+        let due = next_scheduled(&target.spec.schedule, time.0, zone)
+            .filter(|_| time.0 < later(desired.now, GRACE));
+        let overdue_at = due.map_or_else(
+            || target.metadata.creation_timestamp.clone(),
+            |due| Some(Time(later(due, GRACE))),
+        )?;
+        Some(LatestBackup {
+            item: series.item.clone(),
+            uid: series.uid.clone(),
+            backup,
+            snapshot,
+            time,
+            overdue_at,
+        })
+    };
+    // The backups at an earlier location are out of reach.
+    if is_connected(target, observed) {
+        status.latest = observed.series.iter().filter_map(find_latest).collect();
+    }
+    let Contents { unusable, damage, vanished, mut mass_changes, .. } = contents;
+    mass_changes.retain(|change| !is_expected(target, change));
+    (status.unusable, status.damage, status.vanished, status.mass_changes) =
+        (unusable, damage, vanished, mass_changes);
+}
+
+fn find_in_record(contents: &Contents, series: &Series) -> Option<(String, String, Time)> {
+    let newest =
+        contents.newest.iter().filter(|item| series.contains(item)).max_by_key(|item| item.time.0)?;
+    Some((newest.label.backup.clone(), newest.snapshot.clone(), newest.time.clone()))
+}
+
+/// Between an upgrade and the next backup, only the Backups say what was saved.
+fn find_in_runs(observed: &TargetObservation, series: &Series) -> Option<(String, String, Time)> {
+    let saved = observed.backups.iter().filter_map(|backup| {
+        let items = &backup.status.as_ref()?.run.items;
+        let item =
+            items.iter().find(|item| item.item == series.item && item.phase == ItemPhase::Succeeded)?;
+        let time =
+            item.since.clone().filter(|time| series.since.as_ref().is_none_or(|since| since <= time))?;
+        Some((backup.name().to_owned(), item.snapshot.clone()?, time))
+    });
+    saved.max_by_key(|(_, _, time)| time.0)
+}
+
+fn is_expected(target: &BackupTarget, change: &MassChange) -> bool {
+    target.spec.expect_changes.iter().any(|item| item.parse::<Item>() == change.item.parse())
+}
+
+/// The IDs of the findings that the machine still has, although an admin has accepted them or expects them.
+pub(super) fn find_accepted(target: &BackupTarget, observed: &TargetObservation) -> Vec<String> {
+    let Some(contents) = &observed.repository.contents else { return Vec::new() };
+    let answer = target.metadata.annotations.as_ref().and_then(|all| all.get(ACCEPTED));
+    let is_accepted = |id: &str| answer.is_some_and(|ids| ids.split(',').any(|it| it.trim() == id));
+    let changes =
+        contents.mass_changes.iter().filter(|change| is_accepted(&change.id) || is_expected(target, change));
+    let vanished = contents.vanished.iter().map(|vanished| &vanished.id).filter(|id| is_accepted(id));
+    changes.map(|change| &change.id).chain(vanished).cloned().collect()
+}
+
+/// The reason and the message of each finding: damage, then vanished backups, then each of `mass_changes`.
+pub fn describe_findings(status: &BackupTargetStatus) -> Vec<(Reason, String)> {
+    let damage = status.damage.iter().map(|damage| {
+        let message = match (damage.files.as_slice(), damage.file_count) {
+            ([], _) => format!("The backups are damaged: {}", damage.cause),
+            ([only], _) => format!("The backup of {only} is damaged"),
+            (files, count) => {
+                format!(
+                    "The backups of {count} files may be damaged, such as {}",
+                    files[..files.len().min(3)].join(", ")
+                )
+            }
+        };
+        (Reason::BackupDamaged, message)
+    });
+    let vanished = status.vanished.iter().map(|vanished| {
+        let items = vanished.items[..vanished.items.len().min(5)].join(", ");
+        let message = format!(
+            "Backups that Hearth has not removed are gone: {} of single items, such as {items}",
+            vanished.snapshots
+        );
+        (Reason::BackupsVanished, message)
+    });
+    let changes = status.mass_changes.iter().map(|MassChange { item, directory, files, files_before, kept_backup, .. }| {
+        let place = directory.as_ref().map_or_else(|| item.clone(), |directory| format!("{item}/{directory}"));
+        let message = format!("{files} of {files_before} files in {place} have changed or vanished; the backup {kept_backup} from before is kept");
+        (Reason::FilesChanged, message)
+    });
+    damage.chain(vanished).chain(changes).collect()
+}

@@ -1,0 +1,308 @@
+//! What a target does next, and what a person has to know about it.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use hearth_engine::controller::{Blocked, Desired, Plan, Step, Wait, spec_hash};
+use hearth_engine::{Key, Object};
+use hearth_kinds::backup::{ItemPhase, Run, RunPhase};
+use hearth_kinds::backup_target::{BackupRecord, TestResult};
+use hearth_kinds::{Backup, BackupSpec, BackupTarget, BackupTargetStatus, Restore, RestoreSpec};
+use hearth_meta::{Reason, Resource, SignedDuration, Time, Timestamp};
+use k8s_openapi::jiff::tz::TimeZone;
+
+use super::TargetObservation;
+use super::contents::{describe_findings, find_accepted};
+use super::history::{self, later, next_scheduled};
+use crate::support::naming::dns_label;
+use crate::support::triggers::wait_for_machine;
+use crate::support::typed::ResourceExt;
+
+const DAY: SignedDuration = SignedDuration::from_hours(24);
+const KEY_CONFIRMATION_INTERVAL: SignedDuration = SignedDuration::from_hours(183 * 24);
+/// The first test follows the first backup soon, but not while a person is still watching that.
+const FIRST_TEST_DELAY: SignedDuration = SignedDuration::from_hours(1);
+/// A target at home that is backed up every hour must leave an off-site upload the time to make progress.
+const LEAST_TIME_BETWEEN_INTERRUPTIONS: SignedDuration = SignedDuration::from_hours(6);
+/// How many finished Backups, and how many finished Restores, are kept as objects.
+const MAX_FINISHED_RUNS: usize = 10;
+
+#[derive(Clone, Debug, PartialEq)]
+pub(in crate::operations::backups) enum TargetStep {
+    /// With the hash, a changed spec cancels the step.
+    Connect { spec_hash: String },
+    /// Creates a Backup or a restore test.
+    Create(Box<Object>),
+    /// Ends the findings with these IDs.
+    Accept(Vec<String>),
+    /// Deletes Backups and Restores.
+    Delete(Vec<Key>),
+    /// Deletes the last of them, and the local copies of apps if no other target needs those.
+    Remove(Vec<Key>),
+}
+
+/// A Backup or a Restore.
+struct RunObject {
+    key: Key,
+    run: Run,
+    is_terminating: bool,
+    /// Whether a later run of the same sort replaces its result.
+    is_routine: bool,
+}
+
+fn list<K: Resource>(objects: &[Arc<K>], describe: impl Fn(&K) -> (Option<&Run>, bool)) -> Vec<RunObject> {
+    let mut runs = Vec::from_iter(objects.iter().map(|object| {
+        let (run, is_routine) = describe(object);
+        RunObject {
+            key: Key::of::<K>("", object.name()),
+            run: run.cloned().unwrap_or_default(),
+            is_terminating: object.is_terminating(),
+            is_routine,
+        }
+    }));
+    runs.sort_by_key(|it| std::cmp::Reverse((it.run.started_at.clone(), it.key.clone())));
+    runs
+}
+
+pub(super) fn is_connected(target: &BackupTarget, observed: &TargetObservation) -> bool {
+    observed.repository.id.is_some() && observed.repository.location == Some(target.spec.location.describe())
+}
+
+pub(super) fn plan(
+    desired: &Desired<BackupTarget>,
+    observed: &TargetObservation,
+    zone: &TimeZone,
+) -> Plan<TargetStep> {
+    let backups = list(&observed.backups, |it| (it.status.as_ref().map(|it| &it.run), true));
+    let restores = list(&observed.restores, |it| (it.status.as_ref().map(|it| &it.run), it.spec.test));
+    let step = |step| Plan::steps(vec![step]);
+    if desired.deleting {
+        return plan_removal(Vec::from_iter(backups.iter().chain(&restores)));
+    }
+    if let Some(Blocked { reason, message }) = observed.obstacle.clone() {
+        return Plan::wait(wait_for_machine(reason, message, desired.now));
+    }
+    if !is_connected(&desired.object, observed) {
+        return step(TargetStep::Connect { spec_hash: spec_hash(&desired.object.spec) });
+    }
+    let accepted = find_accepted(&desired.object, observed);
+    if !accepted.is_empty() {
+        return step(TargetStep::Accept(accepted));
+    }
+    let is_running = |it: &RunObject| !it.run.is_finished();
+    let is_person_waiting = restores.iter().any(|it| is_running(it) && !it.is_routine);
+    let interrupted = restores.iter().filter(|it| is_person_waiting && is_running(it) && it.is_routine);
+    let superseded = restores.iter().filter(|it| observed.superseded.contains(&it.key));
+    let obsolete = outdated(&backups).chain(outdated(&restores)).chain(interrupted).chain(superseded);
+    let obsolete = Vec::from_iter(obsolete.filter(|it| !it.is_terminating).map(|it| it.key.clone()));
+    if !obsolete.is_empty() {
+        return step(TargetStep::Delete(obsolete));
+    }
+    let (mut status, target) = (history::read(desired, observed, zone), desired.name().to_owned());
+    let name = |purpose: &str| {
+        format!("{}-{purpose}{}", dns_label(&target, 40), desired.now.strftime("%Y%m%d-%H%M%S"))
+    };
+    let is_backing_up = backups.iter().any(is_running);
+    let is_recent = |last: &BackupRecord| desired.now < later(last.time.0, LEAST_TIME_BETWEEN_INTERRUPTIONS);
+    let is_put_off = observed.would_interrupt && status.last_success.as_ref().is_some_and(is_recent);
+    if !is_backing_up
+        && !is_put_off
+        && status.next_backup_at.as_ref().is_some_and(|next| next.0 <= desired.now)
+    {
+        let backup = Backup::new(&name(""), BackupSpec { target: target.clone(), ..BackupSpec::default() });
+        return step(TargetStep::Create(Box::new(Object::from_typed(&backup))));
+    }
+    status
+        .last_restore_test
+        .take_if(|test| test.result == TestResult::Failed && is_repaired_since(observed, &test.time));
+    if !is_backing_up && !restores.iter().any(is_running) && is_test_due(desired, &status, &restores) {
+        let spec = RestoreSpec {
+            target: target.clone(),
+            item: next_tested_item(&backups, &status),
+            test: true,
+            ..RestoreSpec::default()
+        };
+        return step(TargetStep::Create(Box::new(Object::from_typed(&Restore::new(&name("test-"), spec)))));
+    }
+    report(desired, observed, find_problem(desired, &status, zone))
+}
+
+/// Backups go on while a lower `keep` waits for its approval, so their failures come first.
+fn report(
+    desired: &Desired<BackupTarget>,
+    observed: &TargetObservation,
+    problem: Option<(Reason, String)>,
+) -> Plan<TargetStep> {
+    let approved = observed.repository.approved_keep.filter(|it| !desired.object.spec.keep.covers(*it));
+    match (problem, approved) {
+        (None | Some((Reason::BackupKeyUnconfirmed, _)), Some(approved)) => {
+            let message = format!(
+                "Hearth keeps at least {} backups until an admin approves fewer, in the dashboard or with `sudo \
+                 hearth agent approve` on the server",
+                approved.describe()
+            );
+            Plan::wait(wait_for_machine(Reason::ApprovalRequired, message, desired.now))
+        }
+        (Some((reason, message)), _) => Plan::blocked(reason, message),
+        (None, None) => Plan::nothing(),
+    }
+}
+
+fn plan_removal(runs: Vec<&RunObject>) -> Plan<TargetStep> {
+    let keys = |is_finished: bool| {
+        Vec::from_iter(
+            runs.iter()
+                .filter(|it| it.run.is_finished() == is_finished && !it.is_terminating)
+                .map(|it| it.key.clone()),
+        )
+    };
+    match (keys(false), keys(true)) {
+        _ if runs.is_empty() => Plan::nothing(),
+        (running, _) if !running.is_empty() => Plan::steps(vec![TargetStep::Delete(running)]),
+        (_, finished) if runs.iter().all(|it| !it.is_terminating) => {
+            Plan::steps(vec![TargetStep::Remove(finished)])
+        }
+        _ => Plan::wait(Wait::new(Reason::Removing, "Waiting for its backups and restores to end")),
+    }
+}
+
+/// `runs` begins with the newest. A failure stays until a later run has taken its place, or a person deletes it.
+fn outdated(runs: &[RunObject]) -> impl Iterator<Item = &RunObject> {
+    let finished = || runs.iter().filter(|it| it.run.is_finished());
+    let replaced =
+        finished().filter(|it| it.is_routine).skip(1).filter(|it| it.run.phase == RunPhase::Failed);
+    replaced.chain(finished().filter(|it| it.run.phase == RunPhase::Succeeded).skip(MAX_FINISHED_RUNS))
+}
+
+/// A test that has failed before a repair says nothing about the repository any more, so another one follows at once.
+fn is_repaired_since(observed: &TargetObservation, time: &Time) -> bool {
+    let repairs =
+        observed.backups.iter().filter(|backup| backup.spec.repair).filter_map(|it| it.status.as_ref());
+    repairs
+        .map(|it| &it.run)
+        .any(|run| run.phase == RunPhase::Succeeded && run.started_at.as_ref() >= Some(time))
+}
+
+fn is_test_due(desired: &Desired<BackupTarget>, status: &BackupTargetStatus, restores: &[RunObject]) -> bool {
+    let (spec, days) = (&desired.object.spec, desired.object.spec.restore_test.every_days);
+    let due = match (&status.last_restore_test, &desired.object.metadata.creation_timestamp) {
+        (Some(test), _) => later(test.time.0, DAY * if test.result == TestResult::Failed { 1 } else { days }),
+        (None, created) => later(created.as_ref().map_or(Timestamp::MIN, |time| time.0), FIRST_TEST_DELAY),
+    };
+    // Once a backup or a test has found the target away, the test waits for a backup that reaches it.
+    let has_missed_it = |since: &Time| {
+        restores
+            .iter()
+            .any(|it| it.is_routine && it.run.target_failed && it.run.started_at.as_ref() >= Some(since))
+    };
+    let is_reachable = status
+        .last_attempt
+        .as_ref()
+        .is_some_and(|attempt| !attempt.target_failed && !has_missed_it(&attempt.time));
+    days > 0 && !spec.suspend && is_reachable && due <= desired.now
+}
+
+/// The apps take turns. One that has failed gets a second try first, and another one after a repair.
+fn next_tested_item(backups: &[RunObject], status: &BackupTargetStatus) -> String {
+    let last_test = status.last_restore_test.as_ref();
+    let failed =
+        status.failed_tests.iter().find(|it| last_test.is_none_or(|last| last.restore == it.restore));
+    if let Some(item) = failed.and_then(|test| test.item.clone()) {
+        return item;
+    }
+    let last =
+        backups.iter().find(|it| status.last_attempt.as_ref().is_some_and(|last| last.backup == it.key.name));
+    let saved = last.into_iter().flat_map(|it| &it.run.items).filter(|it| it.phase == ItemPhase::Succeeded);
+    let apps = saved.map(|it| &it.item).filter(|item| item.starts_with("app/"));
+    let previous = last_test.and_then(|test| test.item.as_ref());
+    apps.min_by_key(|item| (Some(*item) <= previous, *item)).cloned().unwrap_or_else(|| "home".into())
+}
+
+/// The worst first.
+fn find_problem(
+    desired: &Desired<BackupTarget>,
+    status: &BackupTargetStatus,
+    zone: &TimeZone,
+) -> Option<(Reason, String)> {
+    let spec = &desired.object.spec;
+    let since = status.last_success.as_ref().map(|it| it.time.0).or(desired
+        .object
+        .metadata
+        .creation_timestamp
+        .as_ref()
+        .map(|it| it.0))?;
+    let is_overdue = !spec.suspend
+        && next_scheduled(&spec.schedule, since, zone).is_some_and(|due| later(due, DAY) < desired.now);
+    let failure = status
+        .last_attempt
+        .as_ref()
+        .and_then(|attempt| Some((attempt.target_failed, attempt.failure.as_ref()?)));
+    let failed_test = status.last_restore_test.as_ref().filter(|test| test.result == TestResult::Failed);
+    let failed_test = failed_test.or(status.failed_tests.first());
+    let is_key_confirmed = status
+        .key_confirmed_at
+        .as_ref()
+        .is_some_and(|time| desired.now < later(time.0, KEY_CONFIRMATION_INTERVAL));
+    let finding = describe_findings(status).into_iter().next();
+    Some(match (failure, failed_test) {
+        (Some((true, failure)), _) => (Reason::BackupTargetUnavailable, failure.clone()),
+        _ if status.unusable.is_some() => (Reason::BackupTargetUnavailable, status.unusable.clone()?),
+        // The overview shows the other findings as issues of their own, so they must not hide a failure.
+        _ if status.damage.is_some() => finding?,
+        (Some((false, failure)), _) => {
+            (Reason::BackupFailed, format!("The last backup is incomplete: {failure}"))
+        }
+        _ if is_overdue => {
+            (Reason::BackupOverdue, format!("No backup has succeeded since {}", since.strftime("%Y-%m-%d")))
+        }
+        (_, Some(test)) => (
+            Reason::BackupFailed,
+            format!(
+                "The restore test failed: {}; test again with `hearth backup restore {} --test`",
+                test.message.as_deref().unwrap_or_default(),
+                test.item.as_deref().unwrap_or("home")
+            ),
+        ),
+        _ if finding.is_some() => finding?,
+        _ if is_key_confirmed => return None,
+        _ => (
+            Reason::BackupKeyUnconfirmed,
+            "Without their key nobody can open the backups; confirm that you have it outside this machine"
+                .into(),
+        ),
+    })
+}
+
+impl Step for TargetStep {
+    fn description(&self) -> String {
+        match self {
+            Self::Connect { .. } => "Open the repository".into(),
+            Self::Accept(_) => "End the findings that were accepted".into(),
+            Self::Create(run) => format!("Start {}", run.key()),
+            Self::Delete(_) | Self::Remove(_) => "Delete the objects of earlier backups and restores".into(),
+        }
+    }
+
+    fn event(&self) -> (&'static str, String) {
+        match self {
+            Self::Connect { .. } => ("Connected", "Opened the repository".into()),
+            Self::Accept(ids) => ("Accepted", format!("Accepted {}", ids.join(", "))),
+            Self::Create(run) => (
+                "Started",
+                format!("Started a {}", if run.is::<Backup>() { "backup" } else { "restore test" }),
+            ),
+            Self::Delete(_) | Self::Remove(_) => {
+                ("Deleted", "Deleted the objects of earlier backups and restores".into())
+            }
+        }
+    }
+
+    fn is_slow(&self) -> bool {
+        matches!(self, Self::Connect { .. } | Self::Remove(_))
+    }
+
+    /// Removing the copies reports no progress.
+    fn timeout(&self) -> Duration {
+        Duration::from_mins(if self.is_slow() { 30 } else { 3 })
+    }
+}

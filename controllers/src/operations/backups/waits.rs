@@ -1,0 +1,68 @@
+//! What a Backup or a Restore waits for: the stop of an app, the test of its target, and an update of the machine.
+
+use std::sync::Arc;
+
+use hearth_engine::controller::{Desired, Wait};
+use hearth_engine::{Key, Object, Store};
+use hearth_kinds::backup::{ItemStatus, Run};
+use hearth_kinds::{BackupTarget, Container};
+use hearth_meta::{ObjectRef, Reason, Resource, SignedDuration, Timestamp};
+
+use super::Home;
+use super::procedure::Halt;
+use crate::apps::app::databases::is_save;
+use crate::apps::app::hold;
+
+/// How long an app may take to stop, including an update or a job that it completes first.
+const STOP_DEADLINE: SignedDuration = SignedDuration::from_mins(30);
+/// An installation that hangs must not end the backups.
+const INSTALLATION_DEADLINE: SignedDuration = SignedDuration::from_hours(1);
+/// The end of an installation changes no object.
+const INSTALLATION_POLL_INTERVAL: SignedDuration = SignedDuration::from_secs(10);
+
+/// Whether the App of an item has answered this holder. An App that does not exist has nothing to stop.
+pub(super) fn is_stopped(store: &Store, item: &ItemStatus, holder: &ObjectRef) -> bool {
+    let app = item.instance.as_deref().and_then(|uid| store.by_uid(uid));
+    // After a crash, the status may still have the answer to an earlier request.
+    let should_run = |child: &Arc<Object>| {
+        child.is::<Container>()
+            && child.spec()["power"] != "Stopped"
+            && !child.typed().is_ok_and(|it| is_save(&it))
+    };
+    app.is_none_or(|app| {
+        app.status()["stoppedFor"] == hold::name_of(holder)
+            && !store.dependents(app.uid()).iter().any(should_run)
+    })
+}
+
+/// `None` also after the deadline, when the phase fails.
+pub(super) fn wait_for_stop(store: &Store, run: &Run, holder: &ObjectRef, now: Timestamp) -> Option<Wait> {
+    let (_, item) =
+        run.current().filter(|(_, item)| item.phase.stops_app() && !is_stopped(store, item, holder))?;
+    let deadline =
+        item.since.as_ref()?.0.checked_add(STOP_DEADLINE).ok().filter(|deadline| now < *deadline)?;
+    Some(Wait::new(Reason::Applying, format!("Waiting for {} to stop", item.item)).until(deadline))
+}
+
+/// A target that was declared together with the run is tested first.
+pub(super) fn wait_for_target(store: &Store, name: &str) -> Option<Wait> {
+    let target = store.get(&Key::of::<BackupTarget>("", name))?;
+    let (status, message) = (target.status(), format!("Waiting for the test of {}", target.key()));
+    let has_failed = ["NeedsYou", "Failed", "Paused"].iter().any(|summary| status["summary"] == *summary);
+    let is_new = status["repositoryId"].is_null() && !has_failed;
+    is_new.then(|| Wait::new(Reason::DependencyNotReady, message))
+}
+
+pub(super) fn not_stopped() -> Halt {
+    Halt::Failed("The app did not stop within 30 minutes; it may be paused, or in an update or a job".into())
+}
+
+/// An installation restarts the agent, and a version that fails puts back a store that knows nothing of this run.
+///
+/// A damaged record of updates stops no run, since it also keeps every installation from beginning.
+pub(super) async fn wait_for_installation<K: Resource>(home: &Home, desired: &Desired<K>) -> Option<Wait> {
+    let age = desired.now.duration_since(desired.object.meta().creation_timestamp.as_ref()?.0);
+    let must_wait = age < INSTALLATION_DEADLINE && home.backends.releases.inspect().await.ok()?.is_changing();
+    let wait = Wait::new(Reason::DependencyNotReady, "Waiting for the update of the machine to end");
+    must_wait.then_some(wait.until(desired.now.checked_add(INSTALLATION_POLL_INTERVAL).ok()?))
+}

@@ -1,0 +1,311 @@
+//! The Import controller moves an app that runs without Hearth into a stopped App that was installed for it.
+//!
+//! ```text
+//! Preparing -> Copying -> Starting -> Done
+//!                 |          |         | spec.undo
+//!                 +----------+---------+--> Returning -> Returned
+//! ```
+//!
+//! - **Reads** the App with its children, and the Folders of the plan.
+//! - **Changes** the power and the restart policy of the original, the App's `state` and `webPort`, and its new data
+//!   directories. It never changes or removes the original's data.
+//! - **Each phase is recorded before its work begins**, and one side is stopped before the other starts. So after a crash
+//!   at any point, exactly one of the two ends up running.
+//! - **When the copy or the start fails**, or the Import is deleted midway, the original runs again. The App stays, stopped,
+//!   so that a person can read its log.
+
+use std::time::Duration;
+
+use async_trait::async_trait;
+use hearth_backends::volumes::DataDir;
+use hearth_backends::{BackendError, Backends};
+use hearth_engine::controller::{
+    Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step, StepContext,
+    StepError, Unavailable, Watch, Watches,
+};
+use hearth_engine::{Key, Object, Store, WriteOptions};
+use hearth_kinds::import::{ImportPhase, Original};
+use hearth_kinds::{App, Container, Folder, Import, ImportStatus, Power};
+use hearth_meta::labels::IMPORTED_BY;
+use hearth_meta::{Progress, Reason, Time, Unit};
+use serde_json::json;
+
+use crate::support::errors::{step_error, unavailable};
+use crate::support::ready::ready_condition;
+use crate::support::triggers::all_keys;
+
+mod plan;
+
+/// A few terabytes from a USB disk.
+const COPY_TIMEOUT: Duration = Duration::from_hours(72);
+
+pub struct ImportController {
+    pub store: Store,
+    pub backends: Backends,
+}
+
+pub struct ImportObservation {
+    /// As stored now, since steps write it.
+    status: ImportStatus,
+    missing_approval: Option<String>,
+    /// Only the App that was installed for this Import.
+    app: Option<App>,
+    /// Whether a container of that App runs, or may be about to.
+    is_app_running: bool,
+    unready_folder: Option<Key>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum ImportStep {
+    /// Records how the original runs, and enters `Copying`.
+    Begin,
+    /// Stops the original, copies its data, and enters `Starting` or `Returning`.
+    Copy,
+    SetApp {
+        state: Power,
+        web_port: Option<i32>,
+    },
+    /// Lets the original run, and enters `Returned`.
+    Resume,
+    Enter {
+        phase: ImportPhase,
+        failure: Option<String>,
+    },
+}
+
+impl ImportController {
+    fn find_app(&self, desired: &Desired<Import>) -> Option<std::sync::Arc<Object>> {
+        let plan = desired.object.spec.plan.as_ref()?;
+        let is_its = |app: &Object| {
+            app.metadata
+                .annotations
+                .iter()
+                .any(|all| all.get(IMPORTED_BY).is_some_and(|it| it == desired.uid()))
+        };
+        self.store.get(&Key::of::<App>(&plan.namespace, &plan.app)).filter(|app| is_its(app))
+    }
+
+    fn load_status(&self, desired: &Desired<Import>) -> Result<ImportStatus, String> {
+        let stored = self.store.by_uid(desired.uid()).map(|stored| stored.typed::<Import>()).transpose()?;
+        Ok(stored.and_then(|stored| stored.status).unwrap_or_default())
+    }
+
+    async fn enter(
+        &self,
+        desired: &Desired<Import>,
+        phase: ImportPhase,
+        change: impl FnOnce(&mut ImportStatus),
+    ) -> Result<(), StepError> {
+        let since = Some(Time(self.store.clock().now()));
+        let mut status = ImportStatus { phase, since, ..self.load_status(desired).map_err(failed)? };
+        change(&mut status);
+        let (key, options) = (Key::of::<Import>("", desired.name()), WriteOptions::default());
+        self.store.change_status(&key, &options, move |_| Ok(json!(status))).await.map(drop).map_err(failed)
+    }
+
+    async fn copy(&self, desired: &Desired<Import>, cx: &StepContext) -> Result<(), BackendError> {
+        let (source, app) = (&desired.object.spec.source, self.find_app(desired));
+        let app = app.ok_or_else(|| BackendError::NotFound("the app was deleted".into()))?;
+        let Backends { other_containers, other_files, .. } = &self.backends;
+        other_containers.stop(source).await?;
+        let copies = desired.object.spec.plan.as_ref().map_or(&[][..], |plan| &plan.copies);
+        for (index, copy) in (1..).zip(copies) {
+            let data_dir = DataDir { instance: app.uid().to_owned(), path: copy.to.clone() };
+            while let Some(progress) = other_files.copy(source, &copy.from, &data_dir).await? {
+                if cx.cancel.is_cancelled() {
+                    return Err(BackendError::Unavailable("it was cancelled".into()));
+                }
+                let amount = |bytes: u64| i64::try_from(bytes).ok().filter(|_| progress.total_bytes > 0);
+                (cx.progress)(Progress {
+                    step: "copy".into(),
+                    index,
+                    total: copies.len().try_into().unwrap_or(index),
+                    unit: Some(Unit::Bytes),
+                    done: amount(progress.done_bytes),
+                    of: amount(progress.total_bytes),
+                    started_at: None,
+                    last_advance_at: None,
+                });
+            }
+        }
+        match other_containers.inspect(source).await?.iter().map(|it| it.state()).find(|state| state.running)
+        {
+            Some(state) => {
+                Err(BackendError::Failed(format!("something started {} again during the copy", state.name)))
+            }
+            None => Ok(()),
+        }
+    }
+
+    async fn set_app(
+        &self,
+        desired: &Desired<Import>,
+        state: Power,
+        web_port: Option<i32>,
+    ) -> Result<(), StepError> {
+        let Some(app) = self.find_app(desired) else { return Ok(()) };
+        let change = move |stored: &Object| {
+            let mut new = stored.clone();
+            if let Some(spec) = new.body.get_mut("spec").and_then(|spec| spec.as_object_mut()) {
+                spec.insert("state".into(), json!(state));
+                spec.extend(web_port.map(|port| ("webPort".to_owned(), port.into())));
+            }
+            Ok(new)
+        };
+        self.store
+            .update(&app.key(), &WriteOptions::controller(Self::NAME), change)
+            .await
+            .map(drop)
+            .map_err(failed)
+    }
+}
+
+fn failed(error: impl ToString) -> StepError {
+    StepError::new(Reason::StepFailed, error.to_string())
+}
+
+#[async_trait]
+impl Controller for ImportController {
+    type Kind = Import;
+    type Subject = Desired<Import>;
+    type Observed = ImportObservation;
+    type Step = ImportStep;
+
+    const NAME: &'static str = "import";
+
+    fn watches(&self) -> Watches {
+        let related =
+            [Watch::of::<App>, Watch::of::<Container>, Watch::of::<Folder>].map(|of| of(all_keys::<Import>));
+        Watches { owned: Vec::new(), related: related.into() }
+    }
+
+    async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
+        // The original is not Hearth's.
+        Ok(Vec::new())
+    }
+
+    async fn observe(&self, desired: &Desired<Import>) -> Result<ImportObservation, Unavailable> {
+        let status = self.load_status(desired).map_err(Unavailable)?;
+        let missing_approval = match status.phase {
+            ImportPhase::Preparing if !desired.deleting => {
+                match self.backends.host.check_approval(desired.uid()).await {
+                    Err(BackendError::ApprovalRequired(message)) => Some(message),
+                    other => other.map(|()| None).map_err(unavailable)?,
+                }
+            }
+            _ => None,
+        };
+        let app = self.find_app(desired);
+        let is_app_running = app.iter().flat_map(|app| self.store.dependents(app.uid())).any(|child| {
+            child.is::<Container>()
+                && !child.typed().is_ok_and(|container| crate::apps::app::hold::has_stopped(&container))
+        });
+        let plan = desired.object.spec.plan.iter();
+        let mut folders =
+            plan.flat_map(|plan| plan.folders.iter().map(|name| Key::of::<Folder>(&plan.namespace, name)));
+        let unready_folder =
+            folders.find(|key| self.store.get(key).is_none_or(|it| it.status()["summary"] != "Ready"));
+        let app = app.map(|app| app.typed()).transpose().map_err(Unavailable)?;
+        Ok(ImportObservation { status, missing_approval, app, is_app_running, unready_folder })
+    }
+
+    fn diff(&self, desired: &Desired<Import>, observed: &ImportObservation) -> Comparison {
+        let is_at_rest = matches!(
+            observed.status.phase,
+            ImportPhase::Preparing | ImportPhase::Done | ImportPhase::Returned
+        );
+        if desired.deleting && is_at_rest { Comparison::Absent } else { Comparison::Owned(Vec::new()) }
+    }
+
+    fn plan(&self, desired: &Desired<Import>, observed: &ImportObservation) -> Plan<ImportStep> {
+        plan::plan(desired, observed)
+    }
+
+    async fn act(
+        &self,
+        step: &ImportStep,
+        desired: &Desired<Import>,
+        cx: &StepContext,
+    ) -> Result<(), StepError> {
+        let (source, containers) = (&desired.object.spec.source, &self.backends.other_containers);
+        match step.clone() {
+            ImportStep::Begin => {
+                let states = Vec::from_iter(
+                    containers.inspect(source).await.map_err(step_error)?.iter().map(|it| it.state()),
+                );
+                if states.is_empty() && !matches!(Original::parse(source), Some(Original::Installation(..))) {
+                    return Err(failed("the original has no containers any more"));
+                }
+                let port =
+                    self.find_app(desired).and_then(|app| app.status()["port"].as_i64()?.try_into().ok());
+                self.enter(desired, ImportPhase::Copying, |it| {
+                    (it.containers, it.earlier_port) = (states, port)
+                })
+                .await
+            }
+            ImportStep::Copy => match self.copy(desired, cx).await {
+                Ok(()) => self.enter(desired, ImportPhase::Starting, |_| {}).await,
+                Err(error @ BackendError::Unavailable(_)) => Err(step_error(error)),
+                Err(error) => {
+                    self.enter(desired, ImportPhase::Returning, |it| it.failure = Some(error.to_string()))
+                        .await
+                }
+            },
+            ImportStep::SetApp { state, web_port } => self.set_app(desired, state, web_port).await,
+            ImportStep::Resume => {
+                let before = self.load_status(desired).map_err(failed)?.containers;
+                containers.resume(source, &before).await.map_err(step_error)?;
+                self.enter(desired, ImportPhase::Returned, |_| {}).await
+            }
+            ImportStep::Enter { phase, failure } => {
+                self.enter(desired, phase, |it| it.failure = failure).await
+            }
+        }
+    }
+
+    fn status(
+        &self,
+        desired: &Desired<Import>,
+        observed: Result<&ImportObservation, &Unavailable>,
+        outcome: &Outcome<ImportStep>,
+    ) -> StatusReport<Import> {
+        // A step may have entered another phase since the observation.
+        let recorded =
+            self.load_status(desired).unwrap_or_else(|_| desired.object.status.clone().unwrap_or_default());
+        let common = outcome.common_status(desired.deleting, observed.map(|_| ()), Reason::Completed);
+        let conditions = vec![ready_condition(observed.map(|_| matches!(outcome, Outcome::InSync)), &common)];
+        StatusReport { status: ImportStatus { common, ..recorded }, conditions }
+    }
+}
+
+impl Step for ImportStep {
+    fn description(&self) -> String {
+        match self {
+            Self::Begin => "Record how the original runs".into(),
+            Self::Copy => "Stop the original and copy its data".into(),
+            Self::SetApp { state: Power::Running, .. } => "Start the app".into(),
+            Self::SetApp { .. } => "Stop the app".into(),
+            Self::Resume => "Start the original again".into(),
+            Self::Enter { phase, .. } => format!("Enter the phase {phase:?}"),
+        }
+    }
+
+    fn event(&self) -> (&'static str, String) {
+        match self {
+            Self::Begin => ("Recorded", "Recorded how the original runs".into()),
+            Self::Copy => ("CopyEnded", "Ended the attempt to copy the data".into()),
+            Self::SetApp { state: Power::Running, .. } => ("Started", "Started the app".into()),
+            Self::SetApp { .. } => ("Stopped", "Stopped the app".into()),
+            Self::Resume => ("Returned", "Started the original again".into()),
+            Self::Enter { phase, .. } => ("PhaseEntered", format!("Entered the phase {phase:?}")),
+        }
+    }
+
+    fn is_slow(&self) -> bool {
+        matches!(self, Self::Copy)
+    }
+
+    fn timeout(&self) -> Duration {
+        if self.is_slow() { COPY_TIMEOUT } else { hearth_engine::controller::DEFAULT_STEP_TIMEOUT }
+    }
+}

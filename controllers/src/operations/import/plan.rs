@@ -1,0 +1,123 @@
+//! The next step of an Import, from its recorded phase.
+
+use hearth_engine::controller::{Desired, Plan, Wait};
+use hearth_kinds::import::{ImportPhase, ImportPlan};
+use hearth_kinds::{App, Import, Power};
+use hearth_meta::{Reason, SignedDuration, Summary};
+
+use super::{ImportObservation, ImportStep};
+use crate::support::triggers::wait_for_machine;
+use crate::support::typed::ResourceExt;
+
+/// Beyond the App's own deadline: time to approve its grants, during which neither of the two runs.
+const START_ALLOWANCE: SignedDuration = SignedDuration::from_mins(5);
+
+fn step(step: ImportStep) -> Plan<ImportStep> {
+    Plan::steps(vec![step])
+}
+
+fn give_up(failure: Option<String>) -> Plan<ImportStep> {
+    step(ImportStep::Enter { phase: ImportPhase::Returning, failure })
+}
+
+pub(super) fn plan(desired: &Desired<Import>, observed: &ImportObservation) -> Plan<ImportStep> {
+    let spec = &desired.object.spec;
+    let app = observed.app.as_ref().filter(|app| !app.is_terminating());
+    match (observed.status.phase, app.zip(spec.plan.as_ref())) {
+        (ImportPhase::Preparing | ImportPhase::Done | ImportPhase::Returned, _) if desired.deleting => {
+            Plan::nothing()
+        }
+        (ImportPhase::Preparing, _) if spec.undo => Plan::nothing(),
+        (ImportPhase::Preparing, planned) => prepare(desired, observed, planned.map(|(app, _)| app)),
+        (ImportPhase::Returning, _) => stop_app(observed).unwrap_or_else(|| step(ImportStep::Resume)),
+        (ImportPhase::Returned, _) => match &observed.status.failure {
+            Some(failure) => Plan::blocked(
+                Reason::ImportFailed,
+                format!("Hearth went back to the original, because {failure}"),
+            ),
+            None => Plan::nothing(),
+        },
+        _ if spec.undo || desired.deleting => give_up(None),
+        (ImportPhase::Done, _) => Plan::nothing(),
+        (_, None) => give_up(Some("the app was deleted".into())),
+        (ImportPhase::Copying, Some((app, _))) if app.spec.state == Power::Running => {
+            give_up(Some("the app was started before its data was copied".into()))
+        }
+        (ImportPhase::Copying, _) => step(ImportStep::Copy),
+        (ImportPhase::Starting, Some((app, plan))) => start(desired, observed, app, plan),
+    }
+}
+
+/// All that can take long happens while the original still runs.
+fn prepare(desired: &Desired<Import>, observed: &ImportObservation, app: Option<&App>) -> Plan<ImportStep> {
+    if let Some(message) = &observed.missing_approval {
+        return Plan::wait(wait_for_machine(Reason::ApprovalRequired, message.clone(), desired.now));
+    }
+    let Some(app) = app else {
+        return Plan::wait(Wait::new(Reason::DependencyNotReady, "Waiting for a person to confirm its plan"));
+    };
+    if app.spec.state == Power::Running {
+        // Its data would be replaced.
+        return Plan::blocked(Reason::ImportFailed, "The app was started before it had the original's data");
+    }
+    let unready = observed.unready_folder.as_ref().map(|folder| folder.reference());
+    let unready = unready.or_else(|| {
+        (app.summary() != Some(Summary::Ready) || observed.is_app_running).then(|| app.reference())
+    });
+    match unready {
+        Some(object) => {
+            let message = format!(
+                "Waiting for {} {}; the original still runs",
+                object.kind.to_lowercase(),
+                object.name
+            );
+            Plan::wait(Wait::new(Reason::DependencyNotReady, message).on(vec![object]))
+        }
+        None => step(ImportStep::Begin),
+    }
+}
+
+fn start(
+    desired: &Desired<Import>,
+    observed: &ImportObservation,
+    app: &App,
+    plan: &ImportPlan,
+) -> Plan<ImportStep> {
+    let since = observed.status.since.as_ref().map_or(desired.now, |since| since.0);
+    let deadline = since + START_ALLOWANCE + SignedDuration::from_secs(app.spec.health_deadline_seconds);
+    let status =
+        app.current_status().filter(|_| app.spec.state == Power::Running).map(|status| &status.common);
+    let (summary, reason) = status.map(|status| (status.summary, status.reason)).unwrap_or_default();
+    let has_failed = matches!(summary, Some(Summary::Failed | Summary::NeedsYou))
+        && reason != Some(Reason::ApprovalRequired);
+    if summary == Some(Summary::Ready) {
+        step(ImportStep::Enter { phase: ImportPhase::Done, failure: None })
+    } else if has_failed || desired.now >= deadline {
+        let cause = status.and_then(|status| status.message.as_deref()).unwrap_or("it took too long");
+        give_up(Some(format!("the app did not start: {cause}")))
+    } else if app.spec.state == Power::Stopped {
+        step(ImportStep::SetApp { state: Power::Running, web_port: plan.web_port })
+    } else {
+        Plan::wait(
+            Wait::new(Reason::Starting, "Checking that the app works")
+                .on(vec![app.reference()])
+                .until(deadline),
+        )
+    }
+}
+
+/// `None` once nothing of the App runs.
+fn stop_app(observed: &ImportObservation) -> Option<Plan<ImportStep>> {
+    let app = observed.app.as_ref()?;
+    // Without a port in its spec, the App would keep that of the original.
+    let web_port = observed.status.earlier_port.filter(|_| app.spec.web_port.is_some());
+    if !app.is_terminating()
+        && (app.spec.state == Power::Running || web_port.is_some() && web_port != app.spec.web_port)
+    {
+        return Some(step(ImportStep::SetApp { state: Power::Stopped, web_port }));
+    }
+    // A status for an earlier spec may be followed by one more start.
+    let is_settled = app.current_status().is_some() && !observed.is_app_running;
+    (!is_settled)
+        .then(|| Plan::wait(Wait::new(Reason::Applying, "Stopping the app").on(vec![app.reference()])))
+}

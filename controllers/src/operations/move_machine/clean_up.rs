@@ -1,0 +1,91 @@
+//! Removes what an app has on a machine that it is not on.
+
+use std::time::Duration;
+
+use futures::future::try_join_all;
+use hearth_backends::volumes::DataDir;
+use hearth_backends::{BackendError, Backends};
+use hearth_engine::Query;
+use hearth_kinds::r#move::MOVE_LABEL;
+use hearth_kinds::{Container, Image, Move};
+use hearth_meta::labels::OWNER_UID;
+
+use super::copy::list_directories;
+use super::{MoveController, Presence, parts, presence};
+use crate::apps::app::moves::list_moves;
+use crate::support::typed::ResourceExt;
+
+/// Lets a database of an old copy close its files.
+const GRACE: Duration = Duration::from_secs(10);
+
+/// Docker might start a container that is only stopped when the machine boots.
+pub(super) async fn remove_containers(machine: &Backends, instance: &str) -> Result<(), BackendError> {
+    let mut containers = machine.containers.list().await?;
+    containers.retain(|container| container.labels.get(OWNER_UID).is_some_and(|owner| owner == instance));
+    let removals = containers.into_iter().map(|container| async move {
+        if container.state == "running" {
+            machine.containers.stop(&container.id, GRACE).await?;
+        }
+        machine.containers.remove(&container.id).await
+    });
+    try_join_all(removals).await.map(drop)
+}
+
+/// Deletes only the data directories in the status of the Move.
+async fn clear(machine: &Backends, record: &Move) -> Result<(), BackendError> {
+    let instance = &record.spec.instance;
+    remove_containers(machine, instance).await?;
+    for (path, marker) in record.status.iter().flat_map(|status| &status.directories) {
+        match machine
+            .volumes
+            .remove(&DataDir { instance: instance.clone(), path: path.clone() }, marker)
+            .await
+        {
+            // Something else is in its place, and stays.
+            Err(BackendError::Conflict(_) | BackendError::Rejected(_)) => {}
+            other => other?,
+        }
+    }
+    if list_directories(machine, instance).await?.is_empty() {
+        for (snapshot, _) in machine.snapshots.list().await? {
+            if snapshot.instance == *instance {
+                machine.snapshots.remove(&snapshot).await?;
+            }
+        }
+        machine.instance_files.remove_files(instance).await?;
+    }
+    for network in machine.networks.list().await? {
+        if network.labels.get(OWNER_UID) == Some(instance) {
+            machine.networks.remove(&network.id).await?;
+        }
+    }
+    Ok(())
+}
+
+impl MoveController {
+    pub(super) async fn vacate(&self, record: &Move, node: &str) -> Result<(), BackendError> {
+        let store = &self.store;
+        // A restore may have brought the app here meanwhile, and even have left a copy again.
+        let is_here = store.by_uid(&record.spec.instance).is_some_and(|app| app.node() == node);
+        if presence(store, node) != Presence::Removed {
+            let machine = self.machines.backends(node)?;
+            machine.relay.discard_arrivals(&record.spec.instance).await?;
+            let is_kept = |it: &Move| it.spec.left_behind && it.spec.from == node && !it.spec.discard;
+            if !is_here && !list_moves(store, &record.spec.instance).iter().any(is_kept) {
+                clear(&machine, record).await?;
+            }
+        }
+        for query in [Query::of::<Container>(), Query::of::<Image>()] {
+            for placeholder in store.list(&query.with_label(MOVE_LABEL, record.uid())).items {
+                // Only the images of the machine that the app is not on have to be removed.
+                let is_unused = placeholder.is::<Image>() && placeholder.node() == node && !is_here;
+                match is_unused && presence(store, node) == Presence::Connected {
+                    true => parts::delete(store, placeholder.uid()).await,
+                    false => parts::forget(store, &placeholder).await,
+                }
+                .map_err(parts::store_error)?;
+            }
+        }
+        Ok(())
+    }
+}

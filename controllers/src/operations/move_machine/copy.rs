@@ -1,0 +1,164 @@
+//! Copies the data directories and the files of an app to its new machine.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use hearth_backends::moves::{MoveWork, Moved};
+use hearth_backends::placement::Place;
+use hearth_backends::relay::{Copied, Tree, copy_tree};
+use hearth_backends::snapshots::{CopyProgress, rounded_up};
+use hearth_backends::volumes::DataDir;
+use hearth_backends::{BackendError, Backends};
+use hearth_engine::controller::StepContext;
+use hearth_kinds::{Move, MoveSpec, Volume};
+use hearth_meta::{Progress, Unit};
+
+use super::{MoveController, clean_up, parts};
+use crate::support::typed::ResourceExt;
+
+/// Markers by path.
+pub(super) type Directories = BTreeMap<String, String>;
+
+/// Each pass has less to copy than the one before, unless the app writes faster than the network carries.
+const MAX_PASSES: usize = 3;
+/// The app may as well be stopped for a pass that is this short.
+const SHORT_PASS: Duration = Duration::from_secs(2);
+/// How long a stopped app waits for a machine that may be restarting.
+const PATIENCE: Duration = Duration::from_mins(2);
+const RETRY_DELAY: Duration = Duration::from_secs(2);
+
+pub(super) async fn list_directories(
+    machine: &Backends,
+    instance: &str,
+) -> Result<Directories, BackendError> {
+    let all = machine.volumes.list().await?.into_iter();
+    Ok(all.filter(|it| it.data_dir.instance == instance).map(|it| (it.data_dir.path, it.marker)).collect())
+}
+
+/// An old copy has the same markers, so nothing else would tell it from the new one.
+pub(super) async fn check_vacant(
+    machine: &Backends,
+    MoveSpec { app, to, instance, .. }: &MoveSpec,
+) -> Result<(), BackendError> {
+    if list_directories(machine, instance).await?.is_empty() {
+        return Ok(());
+    }
+    Err(BackendError::Rejected(format!(
+        "The machine {to} has an old copy of its data; once you no longer need that, delete it with `hearth move {app} {to} --discard-copy`"
+    )))
+}
+
+/// An instance without data changes its disk at once.
+async fn place(machine: &Backends, instance: &str, to: Place) -> Result<(), BackendError> {
+    let from = machine.moves.find_placement(instance).await?.place;
+    if from != to {
+        let moved = Moved::AppData(instance.to_owned());
+        for work in [
+            MoveWork::Copy(to.clone()),
+            MoveWork::Switch { to, shares: Vec::new() },
+            MoveWork::RemoveCopy(from),
+        ] {
+            while machine.moves.run(&moved, &work).await?.is_some() {}
+        }
+    }
+    Ok(())
+}
+
+impl MoveController {
+    pub(super) async fn copy_while_running(
+        &self,
+        record: &Move,
+        cx: &StepContext,
+    ) -> Result<(), BackendError> {
+        let clock = self.store.clock();
+        for _ in 0..MAX_PASSES {
+            let started_at = clock.elapsed();
+            self.copy_once(record, true, cx).await?;
+            if clock.elapsed() < started_at + SHORT_PASS {
+                break;
+            }
+        }
+        Ok(())
+    }
+
+    /// The app is down, so a machine that stays away is a failure.
+    pub(super) async fn copy_rest(
+        &self,
+        record: &Move,
+        cx: &StepContext,
+    ) -> Result<Directories, BackendError> {
+        let (clock, instance, mut deadline) = (self.store.clock(), &record.spec.instance, None);
+        loop {
+            let attempt = async {
+                let (from, to) = self.backends(record)?;
+                clean_up::remove_containers(&from, instance).await?;
+                let directories = self.copy_once(record, false, cx).await?;
+                if let Some(files) = from.instance_files.load_files(instance).await? {
+                    to.instance_files.save_files(instance, &files).await?;
+                }
+                Ok(directories)
+            };
+            match attempt.await {
+                Err(BackendError::Unavailable(why)) => {
+                    match clock.elapsed() < *deadline.get_or_insert(clock.elapsed() + PATIENCE) {
+                        true => clock.sleep(RETRY_DELAY).await,
+                        false => return Err(BackendError::Failed(why)),
+                    }
+                }
+                other => return other,
+            }
+        }
+    }
+
+    async fn copy_once(
+        &self,
+        record: &Move,
+        is_in_use: bool,
+        cx: &StepContext,
+    ) -> Result<Directories, BackendError> {
+        let ((from, to), spec) = (self.backends(record)?, &record.spec);
+        let app = self.store.by_uid(&spec.instance);
+        place(&to, &spec.instance, Place::of(app.as_ref().and_then(|app| app.spec()["storage"].as_str())))
+            .await?;
+        check_vacant(&to, spec).await?;
+        let volumes: Vec<Volume> = parts::list_typed(&self.store, &spec.instance)?;
+        let directories = list_directories(&from, &spec.instance).await?;
+        let mut created =
+            volumes.iter().filter(|it| it.status.as_ref().is_some_and(|status| status.made_at.is_some()));
+        if let Some(lost) =
+            created.find(|it| directories.get(&it.spec.path).is_none_or(|marker| marker != it.uid()))
+        {
+            return Err(BackendError::Rejected(format!(
+                "Its data directory {} is missing or was replaced; mount its disk, or restore the app",
+                lost.spec.path
+            )));
+        }
+        for (index, path) in (1..).zip(directories.keys()) {
+            let report = |CopyProgress { done_bytes, total_bytes }| {
+                let amount = |bytes: u64| i64::try_from(bytes).ok().filter(|_| total_bytes > 0);
+                (cx.progress)(Progress {
+                    step: "Copying".into(),
+                    index,
+                    total: directories.len().try_into().unwrap_or(index),
+                    unit: Some(Unit::Bytes),
+                    done: amount(done_bytes),
+                    of: amount(total_bytes),
+                    started_at: None,
+                    last_advance_at: None,
+                });
+            };
+            let data_dir = DataDir { instance: spec.instance.clone(), path: path.clone() };
+            let (source, copy) = (Tree::Data(data_dir.clone()), Tree::Arriving(data_dir));
+            if let Copied::NoRoom { missing_bytes } =
+                copy_tree((&from, &source), (&to, &copy), is_in_use, &report).await?
+            {
+                return Err(BackendError::Rejected(format!(
+                    "The machine {} has no room for another {} and a reserve; free some space, or choose another disk",
+                    spec.to,
+                    rounded_up(missing_bytes)
+                )));
+            }
+        }
+        Ok(directories)
+    }
+}

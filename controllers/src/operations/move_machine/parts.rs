@@ -1,0 +1,97 @@
+//! The objects that belong to a moving app, and their assignment to a machine.
+
+use std::sync::Arc;
+
+use futures::future::join_all;
+use hearth_backends::BackendError;
+use hearth_engine::controller::spec_hash;
+use hearth_engine::store::{Deletion, Preconditions};
+use hearth_engine::{Object, Query, Store, WriteError, WriteOptions};
+use hearth_kinds::r#move::MovePhase;
+use hearth_kinds::{App, Image, Move, MoveSpec, Snapshot};
+use hearth_meta::Resource;
+use hearth_meta::labels::OWNER_UID;
+use hearth_meta::node::{ANY, node_of};
+
+pub(super) fn options() -> WriteOptions {
+    WriteOptions::controller("move")
+}
+
+pub(super) fn store_error(error: WriteError) -> BackendError {
+    match error {
+        WriteError::Invalid(_) => BackendError::Rejected(error.to_string()),
+        _ => BackendError::Unavailable(error.to_string()),
+    }
+}
+
+pub(super) fn label<'a>(object: &'a Object, name: &str) -> Option<&'a str> {
+    object.metadata.labels.as_ref()?.get(name).map(String::as_str)
+}
+
+pub(super) async fn ensure(store: &Store, object: &Object) -> Result<(), WriteError> {
+    match store.create(object.clone(), &options()).await {
+        Err(error) if store.get(&object.key()).is_none() => Err(error),
+        _ => Ok(()),
+    }
+}
+
+/// Images have no owner, only its label.
+fn list(store: &Store, instance: &str) -> Vec<Arc<Object>> {
+    [store.list(&Query::of::<Image>().with_label(OWNER_UID, instance)).items, store.dependents(instance)]
+        .concat()
+}
+
+pub(super) fn list_typed<K: Resource>(store: &Store, instance: &str) -> Result<Vec<K>, BackendError> {
+    store
+        .dependents(instance)
+        .iter()
+        .filter(|it| it.is::<K>())
+        .map(|it| it.typed().map_err(BackendError::Unavailable))
+        .collect()
+}
+
+/// The App goes first, since its claims may be refused and new parts follow it. Snapshots stay with the data that they copy.
+pub(super) async fn assign(store: &Store, instance: &str, node: &str) -> Result<(), WriteError> {
+    let assign = |object: Arc<Object>| async move {
+        match store.assign_node((&object.key(), object.uid()), node, &options()).await {
+            Err(WriteError::NotFound(_)) => Ok(()),
+            other => other.map(drop),
+        }
+    };
+    let Some(app) = store.by_uid(instance) else { return Ok(()) };
+    assign(app).await?;
+    let parts = list(store, instance).into_iter().filter(|part| !part.is::<Snapshot>());
+    join_all(parts.map(assign)).await.into_iter().collect()
+}
+
+pub(super) async fn delete(store: &Store, uid: &str) -> Result<(), WriteError> {
+    let Some(object) = store.by_uid(uid) else { return Ok(()) };
+    let preconditions = Preconditions { uid: Some(uid.to_owned()), resource_version: None };
+    match store.delete(Deletion { key: object.key(), preconditions }, &options()).await {
+        Err(WriteError::NotFound(_) | WriteError::Conflict(_)) => Ok(()),
+        other => other.map(drop),
+    }
+}
+
+/// Deletes an object without waiting for its machine.
+pub(super) async fn forget(store: &Store, object: &Object) -> Result<(), WriteError> {
+    delete(store, object.uid()).await?;
+    for finalizer in object.metadata.finalizers.iter().flatten() {
+        store.remove_finalizer(&object.key(), object.uid(), finalizer).await?;
+    }
+    Ok(())
+}
+
+/// No rollback can use the Snapshots of another machine.
+pub(super) async fn forget_snapshots(
+    store: &Store,
+    instance: &str,
+    except_on: &str,
+) -> Result<(), WriteError> {
+    for part in store.dependents(instance) {
+        if part.is::<Snapshot>() && part.node() != except_on {
+            forget(store, &part).await?;
+        }
+    }
+    Ok(())
+}

@@ -1,0 +1,225 @@
+//! The next step of a Move, from its recorded phase.
+
+use hearth_engine::controller::{Desired, Plan, Wait};
+use hearth_kinds::container::ContainerType;
+use hearth_kinds::r#move::MovePhase;
+use hearth_kinds::{App, Container, Move, MoveSpec};
+use hearth_meta::node::node_of;
+use hearth_meta::{Reason, SignedDuration, Summary, Timestamp};
+
+use super::prepare::Readiness;
+use super::{MoveObservation, MoveStep, Presence};
+use crate::apps::app::moves::{destination, is_abandoned, is_under_way};
+use crate::apps::app::{databases, hold, moving};
+use crate::support::typed::ResourceExt;
+
+/// How long a stopped app waits for the new machine, which may be restarting.
+const PATIENCE: SignedDuration = SignedDuration::from_mins(2);
+/// How long a service has to run whose health nothing checks.
+const PROBATION: SignedDuration = SignedDuration::from_secs(5);
+/// Beyond the deadlines of the services, for a database server that starts for the first time.
+const START_ALLOWANCE: SignedDuration = SignedDuration::from_mins(3);
+/// How long a Move is kept after its end.
+const RETENTION: SignedDuration = SignedDuration::from_hours(24);
+
+fn step(step: MoveStep) -> Plan<MoveStep> {
+    Plan::steps(vec![step])
+}
+
+fn fail(failure: String) -> Plan<MoveStep> {
+    step(MoveStep::GiveUp(Some(failure)))
+}
+
+fn wait(message: impl Into<String>) -> Wait {
+    Wait::new(Reason::Applying, message.into())
+}
+
+fn wait_for(node: &str) -> Wait {
+    Wait::new(Reason::DependencyNotReady, format!("Waiting for the machine {node}, which does not answer"))
+}
+
+fn wait_to_discard(desired: &Desired<Move>, observed: &MoveObservation) -> Wait {
+    let MoveSpec { app, from, to, .. } = &desired.object.spec;
+    // A machine cannot be removed while an App names it.
+    let cancel = find_willing_app(desired, observed).map(|_| format!("hearth move {app} {from}; "));
+    let command = format!("`{}hearth machine remove {to}`", cancel.unwrap_or_default());
+    Wait::new(
+        Reason::DependencyNotReady,
+        format!(
+            "Waiting to clean up on the machine {to}, which does not answer. If it is lost, run {command}"
+        ),
+    )
+}
+
+fn after(time: Timestamp, duration: SignedDuration) -> Timestamp {
+    time.saturating_add(duration).unwrap_or(Timestamp::MAX)
+}
+
+/// The App, if it is still meant to go where the Move leads.
+fn find_willing_app<'a>(desired: &Desired<Move>, observed: &'a MoveObservation) -> Option<&'a App> {
+    let app = observed.app.as_ref().filter(|app| !app.is_terminating() && !desired.deleting);
+    app.filter(|app| destination(app) == desired.object.spec.to)
+}
+
+pub(super) fn can_prepare(desired: &Desired<Move>, observed: &MoveObservation) -> bool {
+    is_under_way(&desired.object)
+        && find_willing_app(desired, observed).is_some()
+        && [observed.from, observed.to] == [Presence::Connected; 2]
+}
+
+pub(super) fn plan(desired: &Desired<Move>, observed: &MoveObservation) -> Plan<MoveStep> {
+    let spec = &desired.object.spec;
+    let has_lost_app = observed.app.as_ref().is_none_or(ResourceExt::is_terminating);
+    let when_there = |(node, presence): (&str, Presence), next| match presence {
+        Presence::Away => Plan::wait(wait_for(node)),
+        _ if observed.is_in_use => Plan::wait(wait("Waiting for the backup or the restore of the app")),
+        _ => step(next),
+    };
+    match observed.status.phase {
+        phase if observed.has_result => step(MoveStep::Leave(phase)),
+        MovePhase::Done | MovePhase::Returned => plan_ended(desired, observed),
+        _ if spec.left_behind => plan_left_copy(desired, observed),
+        MovePhase::Discarding if observed.to == Presence::Away => {
+            Plan::wait(wait_to_discard(desired, observed))
+        }
+        MovePhase::Discarding => when_there((&spec.to, observed.to), MoveStep::Discard),
+        // A recovery that is repeated after a crash finds the original by the phase.
+        _ if is_abandoned(&desired.object) && observed.is_in_use => {
+            Plan::wait(wait("Waiting for the backup or the restore of the app"))
+        }
+        _ if is_abandoned(&desired.object) => step(MoveStep::Abandon),
+        // Neither copy is deleted while the machine of the other may be dead.
+        MovePhase::Releasing if observed.to == Presence::Away => Plan::wait(wait_for(&spec.to)),
+        MovePhase::Releasing if observed.to == Presence::Removed => step(MoveStep::Abandon),
+        MovePhase::Releasing => when_there((&spec.from, observed.from), MoveStep::Release),
+        _ if has_lost_app => step(MoveStep::Abandon),
+        // Nothing leads back, so a person has to repair the app where it is.
+        MovePhase::Returning if observed.from == Presence::Removed => step(MoveStep::Abandon),
+        MovePhase::Returning if observed.from == Presence::Away => Plan::wait(wait_for(&spec.from)),
+        MovePhase::Returning if observed.status.started && !is_stopped(desired, observed) => {
+            Plan::wait(wait(format!("Waiting for the app to stop on {}", spec.to)))
+        }
+        MovePhase::Returning => step(MoveStep::Return),
+        _ => match find_willing_app(desired, observed) {
+            None => step(MoveStep::GiveUp(None)),
+            Some(_) if observed.to == Presence::Removed => fail(format!("There is no machine {}", spec.to)),
+            Some(app) => plan_forward(desired, observed, app),
+        },
+    }
+}
+
+fn plan_forward(desired: &Desired<Move>, observed: &MoveObservation, app: &App) -> Plan<MoveStep> {
+    let spec = &desired.object.spec;
+    let update = app.status.as_ref().and_then(|status| status.update.as_ref());
+    match (observed.status.phase, &observed.readiness) {
+        (MovePhase::Starting, _) => judge(desired, observed, app),
+        (MovePhase::Switching, _) if desired.now < after(observed.since, PATIENCE) => step(MoveStep::Switch),
+        (MovePhase::Switching, _) => fail(format!("The machine {} stopped answering", spec.to)),
+        _ if node_of(&app.metadata) != spec.from => step(MoveStep::GiveUp(None)),
+        (MovePhase::Finishing, _) => step(MoveStep::Finish),
+        (MovePhase::Stopping, _) if is_stopped(desired, observed) => {
+            match databases::find_save_failure(&observed.containers) {
+                Some(failure) => fail(failure),
+                None => step(MoveStep::Enter(MovePhase::Finishing)),
+            }
+        }
+        (MovePhase::Stopping, _) => Plan::wait(wait("Waiting for the app to stop").on(vec![app.reference()])),
+        // The app runs meanwhile, so there is no hurry.
+        _ if observed.to == Presence::Away => Plan::wait(wait_for(&spec.to)),
+        _ if observed.from != Presence::Connected => Plan::wait(wait_for(&spec.from)),
+        _ if observed.is_in_use || update.is_some_and(|update| !update.phase.is_finished()) => {
+            Plan::wait(wait("Waiting for the update, the backup or the restore of the app"))
+        }
+        (_, Some(Readiness::Undeclared(objects))) => step(MoveStep::CreatePlaceholders(objects.clone())),
+        (_, Some(Readiness::Waiting(wait))) => Plan::wait(wait.clone()),
+        (_, Some(Readiness::Refused(failure))) => fail(failure.clone()),
+        (_, Some(Readiness::Ready)) => step(MoveStep::Enter(MovePhase::Copying)),
+        (_, None) => step(MoveStep::Copy),
+    }
+}
+
+fn is_stopped(desired: &Desired<Move>, observed: &MoveObservation) -> bool {
+    let answer = observed.app.as_ref().and_then(|app| app.status.as_ref()?.stopped_for.clone());
+    answer == Some(hold::name_of(&moving::holder(&desired.object)))
+}
+
+/// An App that is held is never Ready, so a status that is comes from the new machine.
+fn judge(desired: &Desired<Move>, observed: &MoveObservation, app: &App) -> Plan<MoveStep> {
+    let checking = Wait::new(Reason::Starting, "Checking that the app works").on(vec![app.reference()]);
+    let statuses = || observed.containers.iter().filter_map(ResourceExt::current_status);
+    let unchecked = statuses()
+        .filter(|it| it.state.as_deref() == Some("running") && it.health.is_none() && it.port.is_none());
+    let proven_at = unchecked.filter_map(|it| it.common.conditions.iter().find(|it| it.type_ == "Ready"));
+    let proven_at = proven_at.map(|ready| after(ready.last_transition_time.0, PROBATION)).max();
+    let allowed = |it: &Container| match it.spec.r#type {
+        // Loading a large dump takes long.
+        ContainerType::Job if hold::is_running(it) => it.spec.job_deadline_seconds(),
+        _ => it.spec.start_deadline_seconds(),
+    };
+    let since =
+        statuses().filter_map(|it| Some(it.completed_at.as_ref()?.0)).fold(observed.since, Timestamp::max);
+    let deadline = after(
+        since,
+        START_ALLOWANCE + SignedDuration::from_secs(observed.containers.iter().map(allowed).sum()),
+    );
+    let is_final = |reason| {
+        matches!(reason, Some(Reason::JobFailed | Reason::HealthDeadlineExceeded | Reason::DataNotWritable))
+    };
+    let failed = statuses().map(|status| &status.common).find(|common| is_final(common.reason));
+    match (app.summary(), proven_at.filter(|at| desired.now < *at)) {
+        (Some(Summary::Ready), None) => step(MoveStep::Enter(MovePhase::Releasing)),
+        (Some(Summary::Ready), Some(proven_at)) => Plan::wait(checking.until(proven_at)),
+        _ if failed.is_none() && desired.now < deadline => Plan::wait(checking.until(deadline)),
+        _ => {
+            let cause =
+                failed.or(app.status.as_ref().map(|it| &it.common)).and_then(|it| it.message.as_deref());
+            fail(format!(
+                "It did not start on {}: {}",
+                desired.object.spec.to,
+                cause.unwrap_or("it took too long")
+            ))
+        }
+    }
+}
+
+fn plan_ended(desired: &Desired<Move>, observed: &MoveObservation) -> Plan<MoveStep> {
+    let from = &desired.object.spec.from;
+    let is_still_due = find_willing_app(desired, observed).is_some_and(|app| node_of(&app.metadata) == from);
+    let has_expired =
+        observed.status.since.as_ref().is_some_and(|since| after(since.0, RETENTION) <= desired.now);
+    match &observed.status.failure {
+        _ if desired.deleting => Plan::nothing(),
+        // Every attempt may stop the app, so only a person starts another.
+        Some(failure) if is_still_due => {
+            Plan::blocked(Reason::MoveFailed, format!("The app stays on {from}. {failure}"))
+        }
+        None if !has_expired && observed.app.is_some() && !desired.object.spec.left_behind => Plan::nothing(),
+        _ => step(MoveStep::Expire),
+    }
+}
+
+fn plan_left_copy(desired: &Desired<Move>, observed: &MoveObservation) -> Plan<MoveStep> {
+    let (spec, status) = (&desired.object.spec, &observed.status);
+    match observed.from {
+        _ if desired.deleting => Plan::nothing(),
+        Presence::Removed => step(MoveStep::Expire),
+        // The copy is recorded before the App is assigned.
+        _ if observed.app.as_ref().is_some_and(|app| node_of(&app.metadata) == spec.from) => {
+            Plan::wait(wait(format!("The app is still on {}", spec.from)))
+        }
+        _ if status.phase == MovePhase::LeftBehind && !spec.discard => Plan::blocked(
+            Reason::CopyLeftBehind,
+            format!(
+                "{from} has a stopped copy of {app}, which may hold changes that no backup has: {}. Delete it with \
+                 `hearth move {app} {from} --discard-copy`",
+                status.host_paths.join(", "),
+                from = spec.from,
+                app = spec.app,
+            ),
+        ),
+        Presence::Away => Plan::wait(wait_for(&spec.from)),
+        _ if status.phase != MovePhase::LeftBehind => step(MoveStep::StopCopy),
+        _ if observed.is_in_use => Plan::wait(wait("Waiting for the backup or the restore of the app")),
+        _ => step(MoveStep::Release),
+    }
+}

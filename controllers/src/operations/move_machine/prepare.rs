@@ -1,0 +1,289 @@
+//! Finds out whether the new machine can run the app, while that still runs on the old one.
+//!
+//! An agent pulls and approves only what is declared to it. So each machine gets *placeholders*: an Image for each image,
+//! and a stopped Container for each one with grants. Those of the old machine keep its approvals for a return, and its
+//! images are removed with them.
+
+use std::collections::BTreeMap;
+
+use hearth_backends::{BackendError, Backends};
+use hearth_engine::controller::{Unavailable, Wait, spec_hash};
+use hearth_engine::{Key, Object, Query, WriteOptions};
+use hearth_kinds::container::{ImagePin, PublishedPort};
+use hearth_kinds::image::Pull;
+use hearth_kinds::r#move::{MOVE_LABEL, MovePhase, PLACEHOLDER_FOR};
+use hearth_kinds::{Container, ContainerSpec, Image, ImageSpec, Machine, Move, Power, Volume};
+use hearth_meta::labels::OWNER_UID;
+use hearth_meta::{APP_CAPABILITIES, Reason, Summary};
+
+use super::{MoveController, parts};
+use crate::apps::app::moves::{is_under_way, list_moves};
+use crate::apps::host_ports::{check_firewall, check_listeners};
+use crate::apps::image::{find_image, pinned};
+use crate::storage::folder::find_folder;
+use crate::support::triggers::wait_for_machine;
+use crate::support::typed::ResourceExt;
+
+/// More copies at once would only share the server's network connection.
+const MAX_COPIES: usize = 2;
+
+pub(super) enum Readiness {
+    Undeclared(Vec<Object>),
+    Waiting(Wait),
+    Refused(String),
+    Ready,
+}
+
+/// Why the checks end early.
+struct Halt(Result<Readiness, BackendError>);
+
+impl From<BackendError> for Halt {
+    fn from(error: BackendError) -> Self {
+        Self(if let BackendError::Rejected(why) = error { Ok(Readiness::Refused(why)) } else { Err(error) })
+    }
+}
+
+impl From<Unavailable> for Halt {
+    fn from(error: Unavailable) -> Self {
+        Self(Err(BackendError::Unavailable(error.0)))
+    }
+}
+
+fn refuse<T>(why: String) -> Result<T, Halt> {
+    Err(Halt(Ok(Readiness::Refused(why))))
+}
+
+struct Check<'a> {
+    store: &'a hearth_engine::Store,
+    record: &'a Move,
+    from: Backends,
+    to: Backends,
+}
+
+impl MoveController {
+    pub(super) async fn check_readiness(&self, record: &Move) -> Result<Readiness, BackendError> {
+        let (from, to) = self.backends(record)?;
+        let check = Check { store: &self.store, record, from, to };
+        check.run().await.map_or_else(|halt| halt.0, |()| Ok(Readiness::Ready))
+    }
+}
+
+impl Check<'_> {
+    async fn run(&self) -> Result<(), Halt> {
+        self.check_other_moves()?;
+        self.check_data().await?;
+        let mut containers: Vec<Container> = parts::list_typed(self.store, &self.record.spec.instance)?;
+        containers.retain(|container| !container.is_terminating());
+        for container in &containers {
+            self.check_grants(&container.spec).await?;
+        }
+        for container in &containers {
+            self.check_image(&container.spec.image).await?;
+        }
+        self.check_approvals(&containers).await
+    }
+
+    fn wait<T>(&self, reason: Reason, message: String) -> Result<T, Halt> {
+        Err(Halt(Ok(Readiness::Waiting(wait_for_machine(reason, message, self.store.clock().now())))))
+    }
+
+    fn check_other_moves(&self) -> Result<(), Halt> {
+        let spec = &self.record.spec;
+        let is_in_the_way = |other: &Move| match other.phase() {
+            MovePhase::Preparing => is_under_way(other) && other.name() < self.record.name(),
+            MovePhase::Releasing => other.spec.from == spec.to,
+            MovePhase::LeftBehind => other.spec.from == spec.to && other.spec.discard,
+            MovePhase::Discarding => other.spec.to == spec.to,
+            _ => is_under_way(other) && other.uid() != self.record.uid(),
+        };
+        let all = self.store.list(&Query::of::<Move>()).items;
+        let is_copying =
+            |it: &Object| it.status()["phase"] == "Copying" && it.status()["summary"] != "Waiting";
+        let is_busy = self.record.phase() == MovePhase::Preparing
+            && all.iter().filter(|it| is_copying(it)).count() >= MAX_COPIES;
+        match is_busy || list_moves(self.store, &spec.instance).iter().any(is_in_the_way) {
+            true => self.wait(Reason::Applying, "Waiting for another move".into()),
+            false => Ok(()),
+        }
+    }
+
+    async fn check_data(&self) -> Result<(), Halt> {
+        let (spec, store) = (&self.record.spec, self.store);
+        let app = store.by_uid(&spec.instance).ok_or_else(|| Unavailable("the app was deleted".into()))?;
+        let dry_run = WriteOptions { dry_run: true, ..parts::options() };
+        store.assign_node((&app.key(), app.uid()), &spec.to, &dry_run).await.map_err(parts::store_error)?;
+        if let Some(disk) = app.spec()["storage"]
+            .as_str()
+            .filter(|disk| !crate::storage::disk::is_usable(&store.on_node(&spec.to), disk))
+        {
+            return refuse(format!(
+                "The disk {disk} is not mounted on {}; mount it, or change spec.storage",
+                spec.to
+            ));
+        }
+        if let Some(folder) =
+            parts::list_typed::<Volume>(store, &spec.instance)?.into_iter().find_map(|it| it.spec.folder)
+        {
+            return refuse(format!(
+                "It keeps files in the folder {folder}, and folders do not move between machines"
+            ));
+        }
+        Ok(super::copy::check_vacant(&self.to, spec).await?)
+    }
+
+    async fn check_grants(&self, container: &ContainerSpec) -> Result<(), Halt> {
+        let (to, host) = (&self.record.spec.to, &*self.to.host);
+        let (view, namespace) =
+            (self.store.on_node(to), self.record.metadata.namespace.as_deref().unwrap_or_default());
+        for mount in &container.folders {
+            let (name, _) = hearth_kinds::paths::split_reference(&mount.folder);
+            if find_folder(&view, namespace, name).is_none() {
+                return refuse(format!("The folder {name} is not on {to}; remove it from the app first"));
+            }
+        }
+        for path in &container.devices {
+            if host.find_devices(path).await?.is_empty() {
+                return refuse(format!(
+                    "The device {path} is not on {to}; plug it in there, or remove it from the app"
+                ));
+            }
+        }
+        // On the network of the host, programs share UDP ports, and the firewall applies by itself.
+        for port in container.ports.iter().filter(|port| !container.host_network || port.protocol.is_tcp()) {
+            let number = u16::try_from(port.host_port).unwrap_or_default();
+            let addresses = match port.host_ip.as_deref() {
+                Some(PublishedPort::LAN) => host.lan_addresses().await?.into_iter().map(Into::into).collect(),
+                other => Vec::from_iter(other.and_then(|address| address.parse().ok())),
+            };
+            let closed =
+                check_firewall(host, number, port.protocol).await?.filter(|_| !container.host_network);
+            if let Some(problem) =
+                check_listeners(&view, host, number, port.protocol, &addresses).await?.or(closed)
+            {
+                return refuse(format!("On {to}: {}", problem.message));
+            }
+        }
+        Ok(())
+    }
+
+    /// The store places an object with its owner, which is why that is the Machine.
+    fn placeholder(&self, node: &str, (prefix, identity): (&str, &str), mut object: Object) -> Object {
+        let hash = spec_hash(&(self.record.uid(), node, identity, object.spec()));
+        let machine = self.store.get(&Key::of::<Machine>("", node));
+        let labels = [
+            (MOVE_LABEL, self.record.uid()),
+            (OWNER_UID, machine.as_deref().map_or(self.record.uid(), Object::uid)),
+        ];
+        object.metadata.name = Some(format!("{prefix:.40}-move-{}", &hash[hash.len() - 8..]));
+        object.metadata.labels = Some(labels.map(|(name, value)| (name.to_owned(), value.to_owned())).into());
+        object
+    }
+
+    fn require_declared(&self, mut objects: Vec<Object>) -> Result<(), Halt> {
+        objects.retain(|object| self.store.get(&object.key()).is_none());
+        if objects.is_empty() { Ok(()) } else { Err(Halt(Ok(Readiness::Undeclared(objects)))) }
+    }
+
+    fn require_image(&self, node: &str, spec: ImageSpec) -> Result<(), Halt> {
+        let (reference, is_pulled) = (spec.reference.clone(), spec.pull == Pull::IfAbsent);
+        let image =
+            self.placeholder(node, (&self.record.spec.app, ""), Object::from_typed(&Image::new("", spec)));
+        self.require_declared(vec![image.clone()])?;
+        let stored = self.store.get(&image.key()).and_then(|stored| stored.typed::<Image>().ok());
+        match stored.as_ref().and_then(ResourceExt::current_status) {
+            Some(status) if status.present || !is_pulled => Ok(()),
+            Some(status) if status.common.summary == Some(Summary::Failed) => {
+                // The pull is tried again by itself, and the app runs meanwhile.
+                let cause = status.common.message.as_deref().unwrap_or(&reference);
+                self.wait(Reason::ImagePullFailed, format!("The machine {node} cannot get an image: {cause}"))
+            }
+            _ => self.wait(Reason::Pulling, format!("Pulling {reference} on {node}")),
+        }
+    }
+
+    async fn check_image(&self, pin: &ImagePin) -> Result<(), Halt> {
+        let (store, to) = (self.store, &self.record.spec.to);
+        let Some(image) = store.get(&Key::of::<Image>("", &pin.image)) else {
+            return self.wait(Reason::Pulling, "Waiting for the images of the app".into());
+        };
+        let tagged =
+            ImageSpec { pull_requested_at: None, ..image.typed::<Image>().map_err(Unavailable)?.spec };
+        let (old, reference) = find_image(store, &*self.from.images, pin).await?;
+        self.require_image(&self.record.spec.from, ImageSpec { pull: Pull::Never, ..tagged.clone() })?;
+        self.require_image(to, tagged.clone())?;
+        let (mut new, _) = find_image(store, &*self.to.images, pin).await?;
+        if new.is_none() && old.as_ref().is_none_or(|old| old.digest.is_some()) {
+            self.require_image(to, ImageSpec { reference: pinned(&reference, &pin.digest), ..tagged })?;
+            (new, _) = find_image(store, &*self.to.images, pin).await?;
+        }
+        let Some(new) = new else {
+            return refuse(format!(
+                "{reference} is another image on {to}; copy it there with `docker save` and `docker load`"
+            ));
+        };
+        // Docker pulls an image of a single platform on any machine. An ID that is no digest names one platform.
+        let is_same_code = old.is_some_and(|old| old.id == new.id) && new.digest.as_ref() != Some(&new.id);
+        match (self.from.host.architecture().await?, self.to.host.architecture().await?) {
+            (old, new) if is_same_code && old != new => refuse(format!(
+                "The image {reference} is made for {old} processors, and {to} has {new}; choose another machine"
+            )),
+            _ => Ok(()),
+        }
+    }
+
+    /// All are declared at once, so that a person is asked once.
+    async fn check_approvals(&self, containers: &[Container]) -> Result<(), Halt> {
+        let has_grants = |spec: &ContainerSpec| {
+            spec.host_network
+                || !spec.devices.is_empty()
+                || spec.capabilities.iter().any(|it| !APP_CAPABILITIES.contains(&it.as_str()))
+        };
+        let spec = &self.record.spec;
+        for (node, backends) in [(&spec.from, &self.from), (&spec.to, &self.to)] {
+            let placeholders = Vec::from_iter(
+                containers.iter().filter(|it| has_grants(&it.spec)).map(|it| self.stand_in(node, it)),
+            );
+            self.require_declared(placeholders.clone())?;
+            for stored in placeholders.iter().filter_map(|it| self.store.get(&it.key())) {
+                match backends.host.check_approval(stored.uid()).await {
+                    Err(BackendError::ApprovalRequired(_)) if *node == spec.to => {
+                        let message = format!(
+                            "The app's grants need an approval; run `sudo hearth agent approve` on {node}"
+                        );
+                        return self.wait(Reason::ApprovalRequired, message);
+                    }
+                    Err(BackendError::ApprovalRequired(_)) => {}
+                    other => other?,
+                }
+            }
+        }
+        Ok(())
+    }
+
+    fn stand_in(&self, node: &str, container: &Container) -> Object {
+        let ContainerSpec { mut image, host_network, devices, capabilities, health_deadline_seconds, .. } =
+            container.spec.clone();
+        // It never runs, but has to refer to an Image of its machine.
+        let images =
+            self.store.on_node(node).list(&Query::of::<Image>().with_label(MOVE_LABEL, self.record.uid()));
+        image.image = images.items.first().map_or(image.image, |first| first.name().to_owned());
+        let spec = ContainerSpec {
+            image,
+            host_network,
+            devices,
+            capabilities,
+            health_deadline_seconds,
+            power: Power::Stopped,
+            ..ContainerSpec::default()
+        };
+        let mut stopped = Container::new("", spec);
+        stopped.metadata.namespace.clone_from(&container.metadata.namespace);
+        stopped.metadata.annotations =
+            Some(BTreeMap::from([(PLACEHOLDER_FOR.into(), container.uid().into())]));
+        self.placeholder(
+            node,
+            (&container.name().replace('.', "-"), container.uid()),
+            Object::from_typed(&stopped),
+        )
+    }
+}

@@ -1,0 +1,4 @@
+//! People and their shares.
+
+pub mod user;
+pub mod share;

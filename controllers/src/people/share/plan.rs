@@ -1,0 +1,119 @@
+//! Plans the section of a Share.
+
+use hearth_backends::folders::share_path;
+use hearth_backends::shares::{SambaState, ShareConfig};
+use hearth_engine::controller::{Comparison, Desired, Plan, Step};
+use hearth_kinds::Share;
+use hearth_meta::Reason;
+
+use super::ShareObservation;
+use super::diff::{compare, join};
+use crate::support::triggers::wait_for_machine;
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum ShareStep {
+    Write { name: String, config: ShareConfig, only_revokes: bool },
+    Remove { name: String, uid: String },
+}
+
+/// The section is written even while Samba or the disk is away, so that neither returns with old rights.
+pub(super) fn plan(desired: &Desired<Share>, observed: &ShareObservation) -> Plan<ShareStep> {
+    let name = desired.name().to_owned();
+    let current = observed.machine.shares.get(&name);
+    let is_unfinished =
+        current.is_some_and(|share| !share.is_in_effect) || observed.machine.has_outdated_guest_rules;
+    match compare(desired, observed) {
+        Comparison::Owned(_) if desired.deleting => {
+            Plan::steps(vec![ShareStep::Remove { name, uid: desired.uid().to_owned() }])
+        }
+        _ if desired.deleting => Plan::nothing(),
+        Comparison::Foreign(message) => {
+            Plan::wait(wait_for_machine(Reason::NotManaged, message, desired.now))
+        }
+        Comparison::Owned(differences) if differences.is_empty() && !is_unfinished => {
+            wait_until_usable(desired, observed)
+        }
+        _ => {
+            let write = |config, only_revokes| ShareStep::Write { name: name.clone(), config, only_revokes };
+            let reduced = current.and_then(|share| without_new_rights(&share.config, &observed.config));
+            let rest = (reduced.as_ref() != Some(&observed.config)).then(|| observed.config.clone());
+            let steps = reduced.map(|config| write(config, true)).into_iter();
+            Plan::steps(steps.chain(rest.map(|config| write(config, false))).collect())
+        }
+    }
+}
+
+/// The new share with only those rights that the old one has too; `None` unless somebody loses a right.
+///
+/// It is written first, so that a new right, which waits for a pause, does not hold back the end of another.
+fn without_new_rights(old: &ShareConfig, new: &ShareConfig) -> Option<ShareConfig> {
+    let people = |config: &ShareConfig| &config.read | &config.write;
+    if old.write.is_subset(&new.write) && people(old).is_subset(&people(new)) {
+        return None;
+    }
+    let is_same_directory = old.path == new.path || share_path(&old.path) == new.path;
+    let (mut kept, mut write) = (&people(old) & &people(new), &old.write & &new.write);
+    if !is_same_directory {
+        kept.clear();
+        write.clear();
+    }
+    Some(ShareConfig { read: &kept - &write, write, ..new.clone() })
+}
+
+fn wait_until_usable(desired: &Desired<Share>, observed: &ShareObservation) -> Plan<ShareStep> {
+    let message = match observed.machine.samba {
+        SambaState::NotInstalled => "Samba is not installed; install it with `apt-get install samba`",
+        SambaState::Stopped => "Samba does not run; start it with `systemctl start smbd`",
+        SambaState::Running if desired.object.spec.time_machine && !observed.machine.has_time_machine => {
+            "Samba lacks the modules for Time Machine; install them with `apt-get install samba-vfs-modules`"
+        }
+        SambaState::Running
+            if desired.object.spec.has_recycle_bin() && !observed.machine.has_time_machine =>
+        {
+            "Samba lacks the modules for the recycle bin and for iPhones; install them with `apt-get install \
+             samba-vfs-modules`"
+        }
+        SambaState::Running => return observed.folder_wait.clone().map_or_else(Plan::nothing, Plan::wait),
+    };
+    Plan::wait(wait_for_machine(Reason::BackendUnavailable, message.to_owned(), desired.now))
+}
+
+pub(super) fn find_missing_package(
+    desired: &Desired<Share>,
+    observed: &ShareObservation,
+) -> Option<&'static str> {
+    let (spec, machine) = (&desired.object.spec, &observed.machine);
+    if machine.samba == SambaState::NotInstalled {
+        return Some("samba");
+    }
+    ((spec.time_machine || spec.has_recycle_bin()) && !machine.has_time_machine)
+        .then_some("samba-vfs-modules")
+}
+
+impl Step for ShareStep {
+    fn description(&self) -> String {
+        match self {
+            Self::Write { name, config, .. } => format!("Share {name} ({})", describe_rights(config)),
+            Self::Remove { name, .. } => format!("Stop sharing {name}"),
+        }
+    }
+
+    fn revokes_access(&self) -> bool {
+        matches!(self, Self::Write { only_revokes: true, .. } | Self::Remove { .. })
+    }
+
+    fn event(&self) -> (&'static str, String) {
+        match self {
+            Self::Write { name, config, .. } => {
+                ("Shared", format!("Shared {name} ({})", describe_rights(config)))
+            }
+            Self::Remove { name, .. } => ("Unshared", format!("Stopped sharing {name}; its files stay")),
+        }
+    }
+}
+
+fn describe_rights(config: &ShareConfig) -> String {
+    let [read, write] =
+        [&config.read, &config.write].map(|people| join(people).unwrap_or_else(|| "nobody".into()));
+    format!("write: {write}; read: {read}")
+}

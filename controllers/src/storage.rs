@@ -1,0 +1,8 @@
+//! Disks, people's folders on them, and the folders that televisions play.
+
+pub(crate) mod disk;
+pub mod erasure;
+pub(crate) mod moves;
+pub(crate) mod offered;
+pub mod folder;
+pub(crate) mod media_server;

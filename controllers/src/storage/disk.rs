@@ -1,0 +1,217 @@
+//! The Disk controller keeps a file system mounted for Folders, and looks after mirrors.
+//!
+//! - **Reads** the drives and the mount, the Disks that it combines, and the Erasure that prepares it.
+//! - **Owns** the mount. It starts the monthly scrub of a mirror, and its repair after a drive was missing.
+//! - **Triggered by** changes of Disks and Erasures. Drives are checked once a minute, and every few seconds while it waits.
+//! - **Never** writes a file system. Only an Erasure does.
+//! - **When it is full** the Disk is `NeedsYou`, and stays in use.
+//! - **When it is missing** the Disk is `Waiting`, and so are its Folders and their apps.
+
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use hearth_backends::disks::{DiskRef, DiskSource, DiskState, ObservedDisk};
+use hearth_backends::file_systems::Space;
+use hearth_backends::{Disks, FileSystems};
+use hearth_engine::controller::{
+    Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, StepContext, StepError,
+    Unavailable, Wait, Watch, Watches,
+};
+use hearth_engine::store::DiskSpace;
+use hearth_engine::{Key, Object, Query, Store};
+use hearth_kinds::disk::{DiskLayout, Upkeep};
+use hearth_kinds::paths::mount_point;
+use hearth_kinds::{Disk, DiskStatus, Erasure};
+use hearth_meta::{ObjectRef, Reason, Summary, Time};
+
+use crate::support::approval::CheckApproval;
+use crate::support::errors::{step_error, unavailable};
+use crate::support::ready::ready_condition;
+use crate::support::triggers::all_keys;
+use crate::support::typed::ResourceExt;
+
+mod plan;
+
+use plan::DiskStep;
+
+pub(crate) struct DiskController {
+    pub(crate) store: Store,
+    pub(crate) disks: Arc<dyn Disks>,
+    pub(crate) file_systems: Arc<dyn FileSystems>,
+    pub(crate) check_approval: CheckApproval,
+}
+
+impl DiskController {
+    async fn is_full(&self, disk: &Disk) -> bool {
+        let was_full = disk.status.as_ref().is_some_and(|it| it.common.reason == Some(Reason::DiskFull));
+        // Without an answer it is as it was.
+        self.file_systems.space(&mount_point(disk.name())).await.map_or(was_full, |it| is_low(it, was_full))
+    }
+}
+
+pub(crate) struct DiskObservation {
+    disk: ObservedDisk,
+    /// What to do, if no approver has agreed to it.
+    missing_approval: Option<String>,
+    /// Its Erasure that is not complete.
+    erasure: Option<ObjectRef>,
+    /// The Disks that it combines and that are not mounted.
+    missing_parts: Vec<String>,
+    /// The combined Disk that it is a part of.
+    whole: Option<String>,
+    /// Meaningless while it is not mounted.
+    is_full: bool,
+}
+
+/// Whether the Disk was mounted when it was last observed, and is meant to stay so.
+pub(crate) fn is_usable(store: &Store, name: &str) -> bool {
+    store.get(&Key::of::<Disk>("", name)).is_some_and(|disk| {
+        disk.status()["mountPoint"].is_string() && disk.spec()["ejected"] != true && !disk.is_terminating()
+    })
+}
+
+fn disk_ref(disk: &Disk) -> DiskRef {
+    let combined = || DiskSource::Combined(disk.spec.combine.clone());
+    let source = disk.spec.uuid.clone().map_or_else(combined, DiskSource::Uuid);
+    DiskRef { uid: disk.uid().to_owned(), name: disk.name().to_owned(), source }
+}
+
+#[async_trait]
+impl Controller for DiskController {
+    type Kind = Disk;
+    type Subject = Desired<Disk>;
+    type Observed = DiskObservation;
+    type Step = DiskStep;
+
+    const NAME: &'static str = "disk";
+
+    fn watches(&self) -> Watches {
+        let disks = Watch::of::<Disk>(all_keys::<Disk>).if_changed(|old, new| {
+            old.spec() != new.spec() || old.status()["mountPoint"] != new.status()["mountPoint"]
+        });
+        Watches { owned: Vec::new(), related: vec![disks, Watch::of::<Erasure>(all_keys::<Disk>)] }
+    }
+
+    async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
+        let mut resources = Vec::new();
+        for object in self.store.list(&Query::of::<Disk>()).items {
+            let object = object.typed().map_err(Unavailable)?;
+            let (disk, is_full) = (disk_ref(&object), self.is_full(&object).await);
+            // One unreadable disk does not make the others unavailable.
+            let fingerprint = format!("{:?} {is_full}", self.disks.inspect(&disk).await);
+            // Without a lineage it is never an orphan.
+            let (DiskRef { uid, name, .. }, lineage) = (disk, String::new());
+            resources.push(ExternalResource {
+                uid,
+                name,
+                fingerprint,
+                lineage,
+                store_version: 0,
+                keep_until: None,
+            });
+        }
+        Ok(resources)
+    }
+
+    async fn observe(&self, desired: &Desired<Disk>) -> Result<DiskObservation, Unavailable> {
+        let (spec, name) = (&desired.object.spec, desired.name());
+        let erasures = self.store.list(&Query::of::<Erasure>()).items;
+        let is_pending = |it: &&Arc<Object>| {
+            it.spec()["uuid"].as_str() == spec.uuid.as_deref()
+                && it.status()["reason"] != Reason::Completed.as_str()
+        };
+        let disks = self.store.list(&Query::of::<Disk>()).items;
+        let combines_it =
+            |it: &&Arc<Object>| it.spec()["combine"].as_array().is_some_and(|all| all.contains(&name.into()));
+        Ok(DiskObservation {
+            disk: self.disks.inspect(&disk_ref(&desired.object)).await.map_err(unavailable)?,
+            missing_approval: self.check_approval.find_missing(&*desired.object)?,
+            erasure: erasures.iter().find(is_pending).map(|it| it.key().reference()),
+            missing_parts: spec
+                .combine
+                .iter()
+                .filter(|part| !is_usable(&self.store, part))
+                .cloned()
+                .collect(),
+            whole: disks.iter().find(combines_it).map(|it| it.name().to_owned()),
+            is_full: self.is_full(&desired.object).await,
+        })
+    }
+
+    /// Neither a reboot, which ends all mounts, nor a missing disk is drift.
+    fn diff(&self, desired: &Desired<Disk>, observed: &DiskObservation) -> Comparison {
+        let is_released = desired.deleting && plan::plan(desired, observed) == Plan::nothing();
+        if is_released { Comparison::Absent } else { Comparison::Owned(Vec::new()) }
+    }
+
+    fn plan(&self, desired: &Desired<Disk>, observed: &DiskObservation) -> Plan<DiskStep> {
+        plan::plan(desired, observed)
+    }
+
+    async fn act(&self, step: &DiskStep, desired: &Desired<Disk>, _: &StepContext) -> Result<(), StepError> {
+        let disk = disk_ref(&desired.object);
+        match step {
+            DiskStep::Mount | DiskStep::RecordLoss => self.disks.mount(&disk).await,
+            DiskStep::Unmount => {
+                self.disks.unmount(&disk, desired.deleting || desired.object.spec.ejected).await
+            }
+            DiskStep::Start(task) => self.disks.start_upkeep(&disk, *task, &Time(desired.now)).await,
+        }
+        .map_err(step_error)
+    }
+
+    fn status(
+        &self,
+        desired: &Desired<Disk>,
+        observed: Result<&DiskObservation, &Unavailable>,
+        outcome: &Outcome<DiskStep>,
+    ) -> StatusReport<Disk> {
+        let (spec, mut status) = (&desired.object.spec, desired.object.status.clone().unwrap_or_default());
+        if let Ok(DiskObservation { disk, .. }) = observed {
+            describe(&mut status, desired, disk);
+        }
+        // These plans only look again from time to time.
+        let is_fine = matches!(outcome, Outcome::Waiting(wait) if wait.reason == Reason::InSync);
+        let outcome = if is_fine { &Outcome::InSync } else { outcome };
+        // New files of a combined disk go to its other parts.
+        let is_full =
+            observed.is_ok_and(|it| it.is_full && it.whole.is_none() && it.disk.state == DiskState::Mounted);
+        let full = Outcome::Waiting(Wait::new(
+            Reason::DiskFull,
+            "It is full; delete files, or move some to another disk",
+        ));
+        let outcome = if is_full && matches!(outcome, Outcome::InSync) { &full } else { outcome };
+        let ready = if spec.ejected { Reason::Ejected } else { Reason::InSync };
+        status.common = outcome.common_status(desired.deleting, observed.map(|_| ()), ready);
+        let is_ready = observed.map(|_| status.common.summary == Some(Summary::Ready));
+        StatusReport { conditions: vec![ready_condition(is_ready, &status.common)], status }
+    }
+}
+
+fn describe(status: &mut DiskStatus, desired: &Desired<Disk>, disk: &ObservedDisk) {
+    let is_mounted = disk.state == DiskState::Mounted;
+    status.mount_point = is_mounted.then(|| mount_point(desired.name()));
+    status.devices.clone_from(&disk.devices);
+    status.upkeep = disk.mirror.as_ref().and_then(|mirror| mirror.running);
+    if disk.state != DiskState::Absent {
+        (status.encrypted, status.unlocks_itself) = (disk.is_encrypted, disk.has_tpm_key);
+    }
+    if let Some(mirror) =
+        disk.mirror.as_ref().filter(|it| it.running.is_none_or(|it| it.task != Upkeep::Scrub))
+    {
+        status.scrubbed_at.clone_from(&mirror.scrubbed_at);
+    }
+    status.layout = match disk.mirror {
+        _ if desired.object.spec.uuid.is_none() => Some(DiskLayout::Combined),
+        Some(_) => Some(DiskLayout::Mirrored),
+        None if is_mounted => Some(DiskLayout::Single),
+        None => status.layout,
+    };
+}
+
+/// Once low, it takes twice the free space until it is enough, so that the status does not change back and forth.
+pub(crate) fn is_low(space: Space, was_low: bool) -> bool {
+    let Space { free_bytes, total_bytes } = space;
+    let free_bytes = if was_low { free_bytes / 2 } else { free_bytes };
+    DiskSpace { free_bytes, total_bytes }.is_low()
+}

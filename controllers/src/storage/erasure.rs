@@ -1,0 +1,151 @@
+//! The Erasure controller erases drives once.
+//!
+//! - **Reads** what the machine has recorded of this request, and which file systems Disks and backups need.
+//! - **Triggered by** the Erasure. It looks for the approval every few seconds.
+//! - **Never** tries twice. The machine records the attempt before it writes anything, and refuses drives that are in use
+//!   or no longer what a person has seen.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use async_trait::async_trait;
+use hearth_backends::Disks;
+use hearth_backends::disks::ErasureState;
+use hearth_engine::controller::{
+    Blocked, Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step,
+    StepContext, StepError, Unavailable,
+};
+use hearth_engine::{Query, Store};
+use hearth_kinds::{BackupTarget, Disk, Erasure, ErasureStatus};
+use hearth_meta::{Reason, Summary};
+
+use crate::support::approval::CheckApproval;
+use crate::support::errors::{step_error, unavailable};
+use crate::support::ready::ready_condition;
+use crate::support::triggers::wait_for_machine;
+
+/// Creating a file system on a large disk behind slow USB takes minutes.
+const TIMEOUT: Duration = Duration::from_hours(1);
+
+pub(crate) struct ErasureController {
+    pub(crate) store: Store,
+    pub(crate) disks: Arc<dyn Disks>,
+    pub(crate) check_approval: CheckApproval,
+}
+
+pub(crate) struct ErasureObservation {
+    state: ErasureState,
+    missing_approval: Option<String>,
+}
+
+/// With the description of the drives.
+#[derive(Clone, Debug, PartialEq)]
+pub(crate) struct Erase(String);
+
+/// The UUIDs of all Disks and of the disks with backups. A drive that has left the mirror `repaired` may return to it.
+pub fn needed_file_systems(store: &Store, repaired: Option<&str>) -> Vec<String> {
+    let [disks, targets] =
+        [Query::of::<Disk>(), Query::of::<BackupTarget>()].map(|query| store.list(&query).items);
+    let of_disks =
+        disks.iter().filter_map(|it| it.spec()["uuid"].as_str()).filter(|uuid| Some(*uuid) != repaired);
+    of_disks
+        .chain(targets.iter().filter_map(|it| it.spec()["disk"]["uuid"].as_str()))
+        .map(str::to_owned)
+        .collect()
+}
+
+/// Why a new target cannot be opened yet. Its Erasure says more, also if that has failed.
+pub(crate) fn find_awaited(store: &Store, target: &BackupTarget) -> Option<Blocked> {
+    let is_new = target.status.as_ref().is_none_or(|status| status.repository_id.is_none());
+    let uuid = target.spec.location.disk.as_ref().filter(|_| is_new)?.uuid.as_str();
+    let erasures = store.list(&Query::of::<Erasure>()).items;
+    let mut own = erasures.iter().filter(|it| it.spec()["uuid"] == uuid);
+    own.any(|it| it.status()["reason"] != Reason::Completed.as_str()).then(|| Blocked {
+        reason: Reason::DependencyNotReady,
+        message: "Waiting for its drive to be erased".into(),
+    })
+}
+
+#[async_trait]
+impl Controller for ErasureController {
+    type Kind = Erasure;
+    type Subject = Desired<Erasure>;
+    type Observed = ErasureObservation;
+    type Step = Erase;
+
+    const NAME: &'static str = "erasure";
+
+    async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
+        Ok(Vec::new())
+    }
+
+    async fn observe(&self, desired: &Desired<Erasure>) -> Result<ErasureObservation, Unavailable> {
+        let state = self.disks.inspect_erasure(desired.uid()).await.map_err(unavailable)?;
+        Ok(ErasureObservation {
+            state,
+            missing_approval: self.check_approval.find_missing(&*desired.object)?,
+        })
+    }
+
+    fn diff(&self, desired: &Desired<Erasure>, _: &ErasureObservation) -> Comparison {
+        if desired.deleting { Comparison::Absent } else { Comparison::Owned(Vec::new()) }
+    }
+
+    fn plan(&self, desired: &Desired<Erasure>, observed: &ErasureObservation) -> Plan<Erase> {
+        let drives = desired.object.spec.describe_drives();
+        match (&observed.state, &observed.missing_approval) {
+            _ if desired.deleting => Plan::nothing(),
+            (ErasureState::New, Some(message)) => {
+                Plan::wait(wait_for_machine(Reason::ApprovalRequired, message.clone(), desired.now))
+            }
+            (ErasureState::New | ErasureState::Running, _) => Plan::steps(vec![Erase(drives)]),
+            (ErasureState::Done, _) => Plan::nothing(),
+            (ErasureState::Interrupted, _) => Plan::blocked(
+                Reason::EraseFailed,
+                format!("Erasing {drives} was interrupted, and is not repeated"),
+            ),
+            (ErasureState::Failed(message), _) => Plan::blocked(Reason::EraseFailed, message),
+        }
+    }
+
+    async fn act(&self, _: &Erase, desired: &Desired<Erasure>, _: &StepContext) -> Result<(), StepError> {
+        let spec = &desired.object.spec;
+        let in_use = needed_file_systems(&self.store, spec.replacement.then_some(&spec.uuid));
+        self.disks.erase(desired.uid(), spec, &in_use).await.map_err(step_error)
+    }
+
+    fn status(
+        &self,
+        desired: &Desired<Erasure>,
+        observed: Result<&ErasureObservation, &Unavailable>,
+        outcome: &Outcome<Erase>,
+    ) -> StatusReport<Erasure> {
+        let common = outcome.common_status(desired.deleting, observed.map(|_| ()), Reason::Completed);
+        let conditions =
+            vec![ready_condition(observed.map(|_| common.summary == Some(Summary::Ready)), &common)];
+        StatusReport { status: ErasureStatus { common }, conditions }
+    }
+}
+
+impl Step for Erase {
+    fn description(&self) -> String {
+        format!("Erase {}", self.0)
+    }
+
+    /// The status has the result.
+    fn event(&self) -> (&'static str, String) {
+        ("EraseEnded", format!("Ended the attempt to erase {}", self.0))
+    }
+
+    fn is_slow(&self) -> bool {
+        true
+    }
+
+    fn timeout(&self) -> Duration {
+        TIMEOUT
+    }
+
+    fn is_destructive(&self) -> bool {
+        true
+    }
+}

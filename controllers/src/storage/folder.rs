@@ -1,0 +1,238 @@
+//! The Folder controller makes directories of people's files available to containers and shares.
+//!
+//! - **Reads** the directory, its disk and its mounts, and which Containers and Shares use it.
+//! - **Owns** the mounts. It creates the directory of a Folder without `spec.path`, once, and moves it between Disks.
+//! - **Triggered by** changes of the Folder, of Disks, and of its users. The machine is checked once a minute.
+//! - **Never** deletes a file that it has not copied and verified, changes owners at a `spec.path`, or replaces a missing directory by an empty one.
+//! - **When the directory or its disk is missing** the Folder is `Waiting`, and its apps are stopped until it is back.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use hearth_backends::folders::{FolderRef, FolderState, ObservedFolder};
+use hearth_backends::{Folders, Moves};
+use hearth_engine::controller::{
+    Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, StepContext, StepError,
+    Unavailable, Watch, Watches,
+};
+use hearth_engine::{Key, Object, Query, Store};
+use hearth_kinds::folder::STANDARD_FOLDERS;
+use hearth_kinds::paths::split_reference;
+use hearth_kinds::{Container, Disk, Folder, FolderStatus, HOUSEHOLD, MediaServer, Share};
+use hearth_meta::{Reason, Summary, labels};
+
+use crate::storage::disk::is_usable;
+use crate::storage::offered::{key, offered_folders};
+use crate::support::errors::{step_error, unavailable};
+use crate::support::ready::ready_condition;
+use crate::support::triggers::all_keys;
+use crate::support::typed::{ResourceExt, TypedObjects};
+
+mod moving;
+mod plan;
+
+pub use plan::FolderStep;
+pub(crate) use plan::find_problem;
+
+pub struct FolderController {
+    store: Store,
+    typed: TypedObjects,
+    folders: Arc<dyn Folders>,
+    moves: Arc<dyn Moves>,
+}
+
+pub struct FolderObservation {
+    /// Its subfolders are those that Containers and Shares use.
+    folder: ObservedFolder,
+    used_by: BTreeSet<String>,
+    /// The names of the mounted Disks.
+    usable_disks: BTreeSet<String>,
+}
+
+impl FolderController {
+    pub fn new(store: Store, folders: Arc<dyn Folders>, moves: Arc<dyn Moves>) -> Self {
+        Self { store, typed: TypedObjects::default(), folders, moves }
+    }
+
+    async fn observe_folder(&self, folder: &Folder) -> Result<FolderObservation, Unavailable> {
+        let (mut subfolders, mut used_by) = (BTreeSet::new(), BTreeSet::new());
+        for container in self.store.list(&Query::of::<Container>()).items {
+            let namespace = container.metadata.namespace.as_deref().unwrap_or_default();
+            for (name, subfolder) in used_folders(&container) {
+                if find_folder(&self.store, namespace, name).is_some_and(|used| used.uid() == folder.uid()) {
+                    subfolders.insert(subfolder.to_owned());
+                    // Everybody can read `household`, but not the names of other people's apps.
+                    let is_visible = container.metadata.namespace == folder.metadata.namespace;
+                    let app = container.metadata.labels.as_ref().and_then(|labels| labels.get(labels::APP));
+                    used_by.extend(app.filter(|_| is_visible).map(|app| format!("app/{app}")));
+                }
+            }
+        }
+        let shares = Query { namespace: folder.metadata.namespace.clone(), ..Query::of::<Share>() };
+        for share in self.store.list(&shares).items {
+            for (_, subfolder) in used_folders(&share).filter(|(name, _)| *name == folder.name()) {
+                subfolders.insert(subfolder.to_owned());
+                used_by.insert(format!("share/{}", share.name()));
+            }
+        }
+        let is_shared = folder.metadata.namespace.as_deref() == Some(HOUSEHOLD);
+        if let Some(server) = self.store.get(&key()).filter(|_| is_shared) {
+            for (_, subfolder) in offered_folders(&server).filter(|(name, _)| *name == folder.name()) {
+                subfolders.insert(subfolder.to_owned());
+                used_by.insert(format!("mediaserver/{}", server.name()));
+            }
+        }
+        let folder = self.folders.inspect(&folder_ref(folder), &subfolders).await.map_err(unavailable)?;
+        let disks = self.store.list(&Query::of::<Disk>()).items;
+        let usable_disks =
+            disks.iter().map(|disk| disk.name().to_owned()).filter(|it| is_usable(&self.store, it));
+        Ok(FolderObservation { folder, used_by, usable_disks: usable_disks.collect() })
+    }
+}
+
+/// The Folders that a stored Container or Share uses, each with its subfolder.
+pub fn used_folders(object: &Object) -> impl Iterator<Item = (&str, &str)> {
+    let mounts = object.spec()["folders"].as_array().into_iter().flatten().chain([object.spec()]);
+    mounts.filter_map(|mount| mount["folder"].as_str()).map(split_reference)
+}
+
+/// A Folder in this namespace takes precedence over one in `household`, also if it is on another machine.
+pub fn find_folder(store: &Store, namespace: &str, name: &str) -> Option<Arc<Object>> {
+    let all = store.on_all_nodes();
+    let found =
+        [namespace, HOUSEHOLD].iter().find_map(|namespace| all.get(&Key::of::<Folder>(*namespace, name)));
+    found.filter(|folder| store.is_in_view(folder))
+}
+
+/// Why [`find_folder`] finds none.
+pub(crate) fn describe_absence(store: &Store, namespace: &str, name: &str) -> String {
+    match find_folder(&store.on_all_nodes(), namespace, name) {
+        Some(folder) => {
+            format!("Folder {name} is on the machine {}, and not on that of the app", folder.node())
+        }
+        None => format!("Folder {name} does not exist"),
+    }
+}
+
+pub(crate) fn folder_ref(folder: &Folder) -> FolderRef {
+    let namespace = folder.metadata.namespace.clone().unwrap_or_default();
+    FolderRef { namespace, name: folder.name().to_owned(), path: folder.spec.path.clone() }
+}
+
+#[async_trait]
+impl Controller for FolderController {
+    type Kind = Folder;
+    type Subject = Desired<Folder>;
+    type Observed = FolderObservation;
+    type Step = FolderStep;
+
+    const NAME: &'static str = "folder";
+
+    fn watches(&self) -> Watches {
+        let containers = Watch::of::<Container>(|container, _| {
+            let namespaces = [container.metadata.namespace.as_deref().unwrap_or_default(), HOUSEHOLD];
+            let keys = |(name, _)| namespaces.map(|namespace| Key::of::<Folder>(namespace, name));
+            used_folders(container).flat_map(keys).collect()
+        });
+        // A container may notice first that a directory is missing or back.
+        let containers = containers.if_changed(|old, new| {
+            used_folders(old).ne(used_folders(new)) || old.status()["reason"] != new.status()["reason"]
+        });
+        let disks = Watch::of::<Disk>(all_keys::<Folder>).if_changed(|old, new| {
+            old.status()["mountPoint"] != new.status()["mountPoint"] || old.spec() != new.spec()
+        });
+        let media =
+            Watch::of::<MediaServer>(all_keys::<Folder>).if_changed(|old, new| old.spec() != new.spec());
+        Watches {
+            owned: Vec::new(),
+            related: vec![containers, Watch { kind: "Share", ..containers }, disks, media],
+        }
+    }
+
+    async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
+        let mut resources = Vec::new();
+        for folder in self.typed.list::<Folder>(&self.store, &Query::of::<Folder>())? {
+            // One unreadable disk does not make the others unavailable.
+            let observed = self.observe_folder(&folder).await.map(|observed| observed.folder);
+            resources.push(ExternalResource {
+                uid: folder.uid().to_owned(),
+                name: folder.name().to_owned(),
+                fingerprint: format!("{observed:?}"),
+                // Without a lineage it is never an orphan.
+                lineage: String::new(),
+                store_version: 0,
+                keep_until: None,
+            });
+        }
+        Ok(resources)
+    }
+
+    async fn observe(&self, desired: &Desired<Folder>) -> Result<FolderObservation, Unavailable> {
+        self.observe_folder(&desired.object).await
+    }
+
+    /// Neither a reboot, which ends all mounts, nor a missing disk is drift.
+    fn diff(&self, desired: &Desired<Folder>, observed: &FolderObservation) -> Comparison {
+        let is_absent = match desired.deleting {
+            true => observed.folder.mounts.is_empty() && !moving::has_record(&observed.folder.placement),
+            false => plan::is_new(&desired.object, &observed.folder),
+        };
+        if is_absent { Comparison::Absent } else { Comparison::Owned(Vec::new()) }
+    }
+
+    fn plan(&self, desired: &Desired<Folder>, observed: &FolderObservation) -> Plan<FolderStep> {
+        plan::plan(desired, observed)
+    }
+
+    async fn act(
+        &self,
+        step: &FolderStep,
+        desired: &Desired<Folder>,
+        cx: &StepContext,
+    ) -> Result<(), StepError> {
+        let folder = folder_ref(&desired.object);
+        match step {
+            FolderStep::Move(work) => {
+                let moved = hearth_backends::moves::Moved::Folder(folder);
+                return crate::storage::moves::act(&*self.moves, &moved, work, cx, || false).await;
+            }
+            FolderStep::Create(_) => self.folders.create(&folder, &first_subfolders(&folder.name)).await,
+            FolderStep::HandOver(_) => self.folders.hand_over(&folder).await,
+            FolderStep::Protect(_) => self.folders.protect(&folder).await,
+            FolderStep::Mount(reference) => self.folders.mount(&folder, split_reference(reference).1).await,
+            FolderStep::Unmount(reference) => {
+                self.folders.unmount(&folder, split_reference(reference).1).await
+            }
+        }
+        .map_err(step_error)
+    }
+
+    fn status(
+        &self,
+        desired: &Desired<Folder>,
+        observed: Result<&FolderObservation, &Unavailable>,
+        outcome: &Outcome<FolderStep>,
+    ) -> StatusReport<Folder> {
+        let common = outcome.common_status(desired.deleting, observed.map(|_| ()), Reason::InSync);
+        let conditions =
+            vec![ready_condition(observed.map(|_| common.summary == Some(Summary::Ready)), &common)];
+        let mut status = FolderStatus { common, ..desired.object.status.clone().unwrap_or_default() };
+        if let Ok(FolderObservation { folder, used_by, .. }) = observed {
+            status.storage =
+                folder.placement.place.disk().filter(|_| desired.object.spec.path.is_none()).map(Into::into);
+            status.used_by = used_by.iter().cloned().collect();
+            if let FolderState::Present { disk, .. } = &folder.state
+                && find_problem(&desired.object, folder).is_none()
+            {
+                (status.path, status.disk) = (Some(folder.path.clone()), Some(disk.clone()));
+            }
+        }
+        StatusReport { status, conditions }
+    }
+}
+
+fn first_subfolders(name: &str) -> Vec<String> {
+    let standard = STANDARD_FOLDERS.iter().filter(|standard| standard.name == name);
+    standard.flat_map(|standard| standard.subfolders).map(|name| (*name).to_owned()).collect()
+}

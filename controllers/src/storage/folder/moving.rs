@@ -1,0 +1,51 @@
+//! Plans the move of a Folder to the disk in its `spec.storage`.
+
+use hearth_backends::folders::FolderState;
+use hearth_backends::moves::MoveWork;
+use hearth_backends::placement::{Place, Placement};
+use hearth_engine::controller::{Desired, Plan, Wait};
+use hearth_kinds::Folder;
+use hearth_meta::{ObjectRef, Reason};
+
+use super::{FolderObservation, FolderStep};
+
+pub(super) fn desired_place(folder: &Folder) -> Place {
+    Place::of(folder.spec.storage.as_deref())
+}
+
+/// The files stay where they are while the Folder has a path of its own.
+pub(super) fn is_misplaced(folder: &Folder, placement: &Placement) -> bool {
+    folder.spec.path.is_none() && placement.place != desired_place(folder)
+}
+
+pub(super) fn plan(desired: &Desired<Folder>, observed: &FolderObservation) -> Plan<FolderStep> {
+    let (placement, to) = (&observed.folder.placement, desired_place(&desired.object));
+    let is_usable = |place: &Place| place.disk().is_none_or(|disk| observed.usable_disks.contains(disk));
+    let is_moving = !desired.deleting && is_misplaced(&desired.object, placement);
+    let is_present = matches!(observed.folder.state, FolderState::Present { .. });
+    // The original goes only while the files can be seen in their new place.
+    let is_obsolete = |place: &&Place| is_present && is_usable(place) && !(is_moving && **place == to);
+    let work = match (&placement.closed_for, placement.copies.iter().find(is_obsolete)) {
+        (Some(place), _) if is_moving && *place == to && is_usable(&to) => {
+            let shares = observed.used_by.iter().filter_map(|user| user.strip_prefix("share/"));
+            MoveWork::Switch { to, shares: shares.map(str::to_owned).collect() }
+        }
+        (Some(_), _) => MoveWork::Reopen,
+        (None, Some(place)) => MoveWork::RemoveCopy(place.clone()),
+        (None, None) if desired.deleting && has_record(placement) => MoveWork::Forget,
+        (None, None) if !is_moving || !is_present => return Plan::nothing(),
+        (None, None) if is_usable(&to) => MoveWork::Copy(to),
+        (None, None) => {
+            let wait =
+                Wait::new(Reason::DiskMissing, format!("Waiting for {to}, which its files are moved to"));
+            return Plan::wait(
+                wait.on(to.disk().map(|name| ObjectRef::cluster("Disk", name)).into_iter().collect()),
+            );
+        }
+    };
+    Plan::steps(vec![FolderStep::Move(work)])
+}
+
+pub(super) fn has_record(placement: &Placement) -> bool {
+    placement.place != Place::DataDirectory || !placement.copies.is_empty() || placement.closed_for.is_some()
+}

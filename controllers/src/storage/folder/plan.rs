@@ -1,0 +1,170 @@
+//! Plans the directory and the mounts of a Folder.
+//!
+//! A disk counts as missing if the directory is not below the mount point in the Folder's status. That needs no marker
+//! on people's disks, but accepts another disk at the same mount point.
+
+use std::path::Path;
+use std::time::Duration;
+
+use hearth_backends::folders::{APP_USER, FolderState, ObservedFolder};
+use hearth_backends::moves::MoveWork;
+use hearth_backends::placement::Place;
+use hearth_engine::controller::{Blocked, DEFAULT_STEP_TIMEOUT, Desired, Plan, Step, Wait};
+use hearth_kinds::paths::split_path;
+use hearth_kinds::{Folder, FolderStatus};
+use hearth_meta::{ObjectRef, Reason, SignedDuration, Timestamp};
+
+use super::{FolderObservation, moving};
+use crate::support::triggers::wait_for_machine;
+use crate::support::typed::ResourceExt;
+
+/// Enough for millions of files on a slow disk. The next attempt continues the work.
+const SLOW_TIMEOUT: Duration = Duration::from_secs(2 * 3600);
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum FolderStep {
+    /// Creates the directory at this path.
+    Create(String),
+    /// Gives the files at this path to the user that apps run as.
+    HandOver(String),
+    /// Disables setuid programs at this path.
+    Protect(String),
+    /// Mounts `media` or `media/movies` for containers and shares.
+    Mount(String),
+    Unmount(String),
+    Move(MoveWork),
+}
+
+pub(super) fn plan(desired: &Desired<Folder>, observation: &FolderObservation) -> Plan<FolderStep> {
+    let observed = &observation.folder;
+    let reference =
+        |subfolder: &String| format!("{}/{subfolder}", desired.name()).trim_end_matches('/').to_owned();
+    let problem = find_problem(&desired.object, observed);
+    let is_needed = |subfolder: &String| {
+        !desired.deleting && problem.is_none() && observed.subfolders.contains(subfolder)
+    };
+    let obsolete =
+        observed.mounts.iter().filter(|(subfolder, is_current)| !(**is_current && is_needed(subfolder)));
+    let mut steps: Vec<_> =
+        obsolete.map(|(subfolder, _)| FolderStep::Unmount(reference(subfolder))).collect();
+    if !steps.is_empty() {
+        return Plan::steps(steps);
+    }
+    let moving = moving::plan(desired, observation);
+    // A move may be the reason why it cannot be used.
+    if desired.deleting || problem.is_some() && moving != Plan::nothing() {
+        return moving;
+    }
+    if let Some(problem) = problem {
+        let disk = find_disk(observed).filter(|disk| !observation.usable_disks.contains(*disk));
+        let wait = wait_for_machine(problem.reason, problem.message, desired.now);
+        return Plan::wait(wait.on(disk.map(|name| ObjectRef::cluster("Disk", name)).into_iter().collect()));
+    }
+    match observed.state {
+        FolderState::Absent => steps.push(FolderStep::Create(observed.path.clone())),
+        FolderState::Present { is_protected: false, .. } => {
+            steps.push(FolderStep::Protect(observed.path.clone()))
+        }
+        FolderState::Present { .. } | FolderState::Unsafe(_) | FolderState::Unapproved(_) => {}
+    }
+    let unmounted = observed.subfolders.iter().filter(|subfolder| !observed.mounts.contains_key(*subfolder));
+    steps.extend(unmounted.chain(&observed.incomplete_mounts).map(reference).map(FolderStep::Mount));
+    // Last, because it may take long and no app has to wait for it.
+    steps.extend(observed.needs_hand_over.then(|| FolderStep::HandOver(observed.path.clone())));
+    if steps.is_empty() { moving } else { Plan::steps(steps) }
+}
+
+/// The name of the Disk that it is on.
+fn find_disk(observed: &ObservedFolder) -> Option<&str> {
+    split_path(&observed.path).map(|(name, _)| name)
+}
+
+/// Whether Hearth still has to create the directory.
+pub(super) fn is_new(folder: &Folder, observed: &ObservedFolder) -> bool {
+    observed.state == FolderState::Absent
+        && folder.spec.path.is_none()
+        && observed.placement.place == Place::DataDirectory
+        && last_found(folder, observed).is_none()
+}
+
+/// The status, if the directory was ever found at its current path.
+fn last_found<'a>(folder: &'a Folder, observed: &ObservedFolder) -> Option<&'a FolderStatus> {
+    folder.status.as_ref().filter(|status| status.path.as_ref() == Some(&observed.path))
+}
+
+/// Why apps must not use the directory.
+pub(crate) fn find_problem(folder: &Folder, observed: &ObservedFolder) -> Option<Blocked> {
+    let placement = &observed.placement;
+    let missing = match &observed.state {
+        FolderState::Unsafe(message) => {
+            return Some(Blocked { reason: Reason::UnsafePath, message: message.clone() });
+        }
+        FolderState::Unapproved(message) => {
+            return Some(Blocked { reason: Reason::ApprovalRequired, message: message.clone() });
+        }
+        FolderState::Absent if is_new(folder, observed) => return None,
+        FolderState::Absent => match find_disk(observed) {
+            Some(disk) => format!("its directory on the disk {disk}"),
+            None => format!("the directory {}", observed.path),
+        },
+        // The files of an empty Folder may be on that Disk already, as after a new installation.
+        FolderState::Present { .. }
+            if placement.closed_for.is_some()
+                || placement.is_empty && moving::is_misplaced(folder, placement) =>
+        {
+            let message = format!("Waiting for its move to {}", moving::desired_place(folder));
+            return Some(Blocked { reason: Reason::DependencyNotReady, message });
+        }
+        FolderState::Present { disk, .. } => {
+            let before = last_found(folder, observed)?.disk.as_ref()?;
+            // The mount point of a missing disk is a directory of the disk above it.
+            (!Path::new(disk).starts_with(before)).then(|| format!("the disk at {before}"))?
+        }
+    };
+    let message = format!(
+        "Waiting for {missing}; if it will not return, set another path, or start again with `hearth delete folder/{}`",
+        folder.name()
+    );
+    Some(Blocked { reason: Reason::FolderMissing, message })
+}
+
+impl Step for FolderStep {
+    fn description(&self) -> String {
+        match self {
+            Self::Create(path) => format!("Create directory {path}"),
+            Self::HandOver(path) => format!("Give {path} to user {APP_USER}, which apps run as"),
+            Self::Protect(path) => format!("Disable setuid programs in {path}"),
+            Self::Mount(folder) => format!("Mount folder {folder}"),
+            Self::Unmount(folder) => format!("Unmount folder {folder}"),
+            Self::Move(work) => crate::storage::moves::describe(work).0,
+        }
+    }
+
+    fn is_slow(&self) -> bool {
+        matches!(self, Self::HandOver(_) | Self::Move(_))
+    }
+
+    fn timeout(&self) -> Duration {
+        match self {
+            Self::HandOver(_) => SLOW_TIMEOUT,
+            Self::Move(_) => crate::storage::moves::TIMEOUT,
+            _ => DEFAULT_STEP_TIMEOUT,
+        }
+    }
+
+    fn event(&self) -> (&'static str, String) {
+        match self {
+            Self::Create(path) => ("Created", format!("Created directory {path}")),
+            Self::HandOver(path) => {
+                ("HandedOver", format!("Gave {path} to user {APP_USER}, which apps run as"))
+            }
+            Self::Protect(path) => ("Protected", format!("Disabled setuid programs in {path}")),
+            Self::Mount(folder) => ("Mounted", format!("Mounted folder {folder}")),
+            Self::Unmount(folder) => ("Unmounted", format!("Unmounted folder {folder}")),
+            Self::Move(work) => {
+                let (_, reason, message) = crate::storage::moves::describe(work);
+                (reason, message)
+            }
+        }
+    }
+}

@@ -1,0 +1,72 @@
+//! Carries out and describes a step of a move, for Folders and Apps.
+
+use std::time::Duration;
+
+use hearth_backends::Moves;
+use hearth_backends::moves::{MoveWork, Moved};
+use hearth_engine::controller::{StepContext, StepError};
+use hearth_meta::progress::Unit;
+use hearth_meta::{Progress, Reason};
+
+use crate::support::errors::step_error;
+
+/// Terabytes take days on a slow disk. The next attempt continues the work.
+pub(crate) const TIMEOUT: Duration = Duration::from_hours(7 * 24);
+
+/// Ends early, without an error, once `must_yield`. What was copied stays for the next attempt.
+pub(crate) async fn act(
+    moves: &dyn Moves,
+    moved: &Moved,
+    work: &MoveWork,
+    cx: &StepContext,
+    must_yield: impl Fn() -> bool,
+) -> Result<(), StepError> {
+    let (step, index) = match work {
+        MoveWork::Copy(_) => ("Copying", 1),
+        MoveWork::Switch { .. } => ("Switching", 2),
+        _ => ("Cleaning up", 3),
+    };
+    let mut reported = None;
+    while !cx.cancel.is_cancelled() {
+        let Some(progress) = moves.run(moved, work).await.map_err(step_error)? else { return Ok(()) };
+        if must_yield() {
+            return moves.cancel(moved).await.map_err(step_error);
+        }
+        if reported.replace(progress) != Some(progress) {
+            let amount = |bytes: u64| i64::try_from(bytes).ok().filter(|_| progress.total_bytes > 0);
+            (cx.progress)(Progress {
+                step: step.into(),
+                index,
+                total: 3,
+                unit: Some(Unit::Bytes),
+                done: amount(progress.done_bytes),
+                of: amount(progress.total_bytes),
+                started_at: None,
+                last_advance_at: None,
+            });
+        }
+    }
+    moves.cancel(moved).await.map_err(step_error)?;
+    Err(StepError::new(Reason::StepFailed, "it was cancelled"))
+}
+
+/// In the imperative, and in the past tense with its reason.
+pub(crate) fn describe(work: &MoveWork) -> (String, &'static str, String) {
+    match work {
+        MoveWork::Copy(to) => {
+            (format!("Copy the files to {to}"), "Copied", format!("Copied and verified the files on {to}"))
+        }
+        MoveWork::Switch { to, .. } => {
+            (format!("Switch to {to}"), "Moved", format!("Moved the files to {to}"))
+        }
+        MoveWork::Reopen => ("Give up the move".into(), "MoveCancelled", "Gave up the move".into()),
+        MoveWork::RemoveCopy(place) => (
+            format!("Remove what a move has left on {place}"),
+            "CopyRemoved",
+            format!("Removed what a move had left on {place}"),
+        ),
+        MoveWork::Forget => {
+            ("Forget its disk".into(), "DiskForgotten", "Forgot its disk; the files stay there".into())
+        }
+    }
+}

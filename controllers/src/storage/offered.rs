@@ -1,0 +1,20 @@
+//! The Folders that the MediaServer offers.
+
+use hearth_engine::{Key, Object};
+use hearth_kinds::MediaServer;
+use hearth_kinds::media_server::NAME;
+use hearth_kinds::paths::split_reference;
+
+pub(crate) fn key() -> Key {
+    Key::of::<MediaServer>("", NAME)
+}
+
+/// The Folders of a stored MediaServer, each with its subfolder.
+pub(crate) fn offered_folders(server: &Object) -> impl Iterator<Item = (&str, &str)> {
+    server.spec()["folders"]
+        .as_array()
+        .into_iter()
+        .flatten()
+        .filter_map(|it| it.as_str())
+        .map(split_reference)
+}

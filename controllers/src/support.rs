@@ -1,0 +1,12 @@
+//! What all controllers share.
+
+pub mod naming;
+pub(crate) mod typed;
+pub(crate) mod errors;
+pub(crate) mod ready;
+pub(crate) mod triggers;
+pub(crate) mod backend_events;
+pub(crate) mod baseline;
+pub mod approval;
+pub mod machines;
+pub mod silence;

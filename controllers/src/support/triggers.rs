@@ -1,0 +1,30 @@
+//! What makes a controller reconcile an object again.
+
+use hearth_engine::controller::{ExternalResource, Wait};
+use hearth_engine::{Key, Object, Query, Store};
+use hearth_meta::{Reason, SignedDuration, Timestamp};
+
+use crate::support::typed::ResourceExt;
+
+pub(crate) const RECHECK_INTERVAL: SignedDuration = SignedDuration::from_secs(10);
+
+/// Triggers a reconcile of the object when what is observed changes. Without a lineage, it is never an orphan.
+pub(crate) fn fingerprinted(object: &Object, observed: &impl std::fmt::Debug) -> ExternalResource {
+    ExternalResource {
+        uid: object.uid().to_owned(),
+        name: object.name().to_owned(),
+        fingerprint: format!("{observed:?}"),
+        lineage: String::new(),
+        store_version: 0,
+        keep_until: None,
+    }
+}
+
+pub(crate) fn all_keys<K: hearth_meta::Resource>(_: &Object, store: &Store) -> Vec<Key> {
+    store.list(&Query::of::<K>()).items.iter().map(|object| object.key()).collect()
+}
+
+/// No event reports that a disk, a device or a port is available again.
+pub(crate) fn wait_for_machine(reason: Reason, message: String, now: Timestamp) -> Wait {
+    Wait::new(reason, message).until(now.saturating_add(RECHECK_INTERVAL).unwrap_or(Timestamp::MAX))
+}

@@ -1,0 +1,21 @@
+//! The paths on a Disk, and the references to a part of a Folder.
+
+use hearth_meta::name::check_dns_label;
+
+/// Each Disk is mounted at its name in this directory.
+pub const MOUNT_ROOT: &str = "/mnt/hearth-disks";
+
+pub fn mount_point(name: &str) -> String {
+    format!("{MOUNT_ROOT}/{name}")
+}
+
+/// Splits a path on a Disk into the name of the Disk and the rest, which is empty for its top.
+pub fn split_path(path: &str) -> Option<(&str, &str)> {
+    let below = path.strip_prefix(MOUNT_ROOT)?.strip_prefix('/')?;
+    Some(below.split_once('/').unwrap_or((below, ""))).filter(|(name, _)| check_dns_label(name).is_ok())
+}
+
+/// Splits `media/movies` into the name of the Folder and the subfolder, which is empty for the whole Folder.
+pub fn split_reference(reference: &str) -> (&str, &str) {
+    reference.split_once('/').unwrap_or((reference, ""))
+}
