@@ -1,12 +1,9 @@
 //! The controllers of the machine's own kinds. The agent runs them, or the server if it has no agent.
 
 use std::ops::RangeInclusive;
-use std::sync::Arc;
 
-use hearth_backends::{BackendError, Backends};
-use hearth_engine::controller::{ExternalResource, Unavailable};
-use hearth_engine::{Engine, Object, Store};
-use hearth_meta::Resource;
+use hearth_backends::Backends;
+use hearth_engine::{Engine, Store};
 
 use crate::machine::{host, settings};
 use crate::network::exposure::ExposureController;
@@ -22,7 +19,6 @@ use crate::storage::erasure::ErasureController;
 use crate::storage::folder::FolderController;
 use crate::storage::media_server::MediaServerController;
 use crate::support::approval::CheckApproval;
-use crate::support::errors::unavailable;
 
 /// Where Hearth itself listens.
 pub struct OwnPorts {

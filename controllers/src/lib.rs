@@ -5,6 +5,7 @@
 //! operations                              long work on data: backups, restores, moves, moving in
 //! apps                                    an App and its parts
 //! people   network   machine   storage    what apps and people use
+//! hold                                    which operation has the data of an app
 //! support                                 what all of them share
 //! ```
 //!
@@ -14,6 +15,7 @@
 #![forbid(unsafe_code)]
 
 pub mod support;
+mod hold;
 pub mod storage;
 pub mod machine;
 pub mod network;

@@ -7,6 +7,7 @@ pub(crate) mod ready;
 pub(crate) mod triggers;
 pub(crate) mod backend_events;
 pub(crate) mod baseline;
+pub(crate) mod moves;
 pub mod approval;
 pub mod machines;
 pub mod silence;

@@ -31,7 +31,6 @@ use update::observe::NotesByApp;
 mod admission;
 pub(crate) mod hold;
 pub(crate) mod hooks;
-pub(crate) mod moves;
 pub(crate) mod moving;
 mod address;
 mod exposure;
@@ -140,7 +139,8 @@ impl Controller for AppController {
             .map(|(kind, _)| Watch::new(kind.name(), apps_of_child).if_changed(is_relevant_change));
         let granted = Watch::of::<App>(apps_that_may_call).if_changed(has_new_host);
         let holds = [Watch::of::<Backup>(hold::apps_of_run), Watch::of::<Restore>(hold::apps_of_run)];
-        let holds = holds.map(|watch| watch.if_changed(hold::has_changed));
+        let holds = holds.map(|watch| watch.if_changed(crate::hold::has_changed));
+        let imports = Watch::of::<hearth_kinds::Import>(hold::app_of_import);
         let moves = Watch::of::<hearth_kinds::Move>(moving::app_of_move).if_changed(moving::has_changed);
         let disks = Watch::of::<Disk>(storage::apps_of_disk);
         let domain = Watch::of::<Domain>(crate::support::triggers::all_keys::<App>)
@@ -151,7 +151,10 @@ impl Controller for AppController {
         let restarted = Watch::of::<App>(|app, _| vec![app.key()]).if_changed(restart::has_new_answer);
         Watches {
             owned: Vec::new(),
-            related: related.chain([granted, silent, moves, disks, domain, restarted]).chain(holds).collect(),
+            related: related
+                .chain([granted, silent, moves, imports, disks, domain, restarted])
+                .chain(holds)
+                .collect(),
         }
     }
 

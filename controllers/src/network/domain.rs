@@ -9,7 +9,6 @@
 //!   changes no record while it cannot read it, and removes nothing when the Domain is deleted.
 //! - **When something is wrong**, `record`, `certificate` and `reachability` each say what they have found.
 
-use std::collections::BTreeSet;
 use std::net::Ipv4Addr;
 
 use async_trait::async_trait;
@@ -23,8 +22,8 @@ use hearth_engine::controller::{
 };
 use hearth_engine::{Object, Query, Store};
 use hearth_kinds::core::Secret;
-use hearth_kinds::domain::{DomainCheck, DomainCheckName, DomainCheckResult, alias};
-use hearth_kinds::{Domain, DomainStatus, Exposure, RemoteAccess, Route, SYSTEM};
+use hearth_kinds::domain::{DomainCheck, DomainCheckName, DomainCheckResult};
+use hearth_kinds::{Domain, DomainStatus, Exposure, RemoteAccess, SYSTEM};
 use hearth_meta::{Reason, Summary, Timestamp};
 
 use crate::network::public_names::PublicNames;

@@ -25,9 +25,7 @@ use hearth_kinds::{Exposure, ExposureStatus, HomeNetwork, HomeNetworkSpec};
 use hearth_meta::{Reason, Summary};
 
 use crate::network::home::load;
-use crate::network::public_names::PublicNames;
 use crate::network::tunnel::find;
-use crate::network::{home_network, remote_access};
 use crate::support::approval::CheckApproval;
 use crate::support::errors::{step_error, unavailable};
 use crate::support::ready::ready_condition;

@@ -1,6 +1,5 @@
 //! Reads the HomeNetwork, which says who counts as being at home.
 
-use futures::StreamExt;
 use hearth_engine::{Key, Store};
 use hearth_kinds::home_network::NAME;
 use hearth_kinds::{HomeNetwork, HomeNetworkSpec};

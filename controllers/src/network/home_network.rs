@@ -21,14 +21,12 @@ use hearth_engine::controller::{
     StepContext, StepError, Trigger, Unavailable, Watch, Watches,
 };
 use hearth_engine::store::EventKind;
-use hearth_engine::{Key, Object, Query, Store};
+use hearth_engine::{Object, Query, Store};
 use hearth_kinds::home_network::{NAME, Reach, VISITOR_REFUSED};
 use hearth_kinds::permissions::{HostPort, Protocol};
-use hearth_kinds::{
-    Container, HomeNetwork, HomeNetworkSpec, HomeNetworkStatus, MediaServer, Power, RemoteAccess, Share,
-};
+use hearth_kinds::{Container, HomeNetwork, HomeNetworkStatus, MediaServer, Power, RemoteAccess, Share};
 use hearth_meta::node::{MAIN, node_of};
-use hearth_meta::{ClaimHolder, Reason, Summary};
+use hearth_meta::{Reason, Summary};
 
 use crate::network::home::{key, load};
 use crate::support::errors::{step_error, unavailable};

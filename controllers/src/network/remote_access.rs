@@ -16,11 +16,11 @@ use hearth_backends::Backends;
 use hearth_backends::tailnet::TailnetSettings;
 use hearth_backends::tunnel::TunnelSettings;
 use hearth_backends::uplink::{Purpose, UplinkWatch};
+use hearth_engine::Store;
 use hearth_engine::controller::{
     Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step, StepContext,
     StepError, Unavailable, Wait,
 };
-use hearth_engine::{Key, Store};
 use hearth_kinds::remote_access::NAME;
 use hearth_kinds::{RemoteAccess, RemoteAccessSpec, RemoteAccessStatus};
 use hearth_meta::{Reason, Summary, Timestamp};

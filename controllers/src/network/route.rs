@@ -32,7 +32,6 @@ use hearth_meta::node::MAIN;
 use hearth_meta::{FieldDiff, ObjectRef, Reason, Time};
 
 use crate::network::home::load;
-use crate::network::home_network;
 use crate::network::public_names::{PublicNames, uses_issuer};
 use crate::support::errors::{step_error, unavailable};
 use crate::support::ready::ready_condition;

@@ -25,11 +25,12 @@ use hearth_engine::controller::{
 };
 use hearth_engine::{Key, Object, Store, WriteOptions};
 use hearth_kinds::import::{ImportPhase, Original};
-use hearth_kinds::{App, Container, Folder, Import, ImportStatus, Power};
+use hearth_kinds::{App, Backup, Container, Folder, Import, ImportStatus, Move, Power, Restore};
 use hearth_meta::labels::IMPORTED_BY;
 use hearth_meta::{Progress, Reason, Time, Unit};
 use serde_json::json;
 
+use crate::hold::{Requests, has_changed};
 use crate::support::errors::{step_error, unavailable};
 use crate::support::ready::ready_condition;
 use crate::support::triggers::all_keys;
@@ -53,6 +54,8 @@ pub struct ImportObservation {
     /// Whether a container of that App runs, or may be about to.
     is_app_running: bool,
     unready_folder: Option<Key>,
+    /// Whether any operation asks for the data of that App.
+    is_app_busy: bool,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -174,9 +177,11 @@ impl Controller for ImportController {
     const NAME: &'static str = "import";
 
     fn watches(&self) -> Watches {
-        let related =
-            [Watch::of::<App>, Watch::of::<Container>, Watch::of::<Folder>].map(|of| of(all_keys::<Import>));
-        Watches { owned: Vec::new(), related: related.into() }
+        let related = [Watch::of::<App>, Watch::of::<Container>, Watch::of::<Folder>, Watch::of::<Move>]
+            .map(|of| of(all_keys::<Import>));
+        let runs = [Watch::of::<Backup>, Watch::of::<Restore>]
+            .map(|of| of(all_keys::<Import>).if_changed(has_changed));
+        Watches { owned: Vec::new(), related: related.into_iter().chain(runs).collect() }
     }
 
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
@@ -205,8 +210,9 @@ impl Controller for ImportController {
             plan.flat_map(|plan| plan.folders.iter().map(|name| Key::of::<Folder>(&plan.namespace, name)));
         let unready_folder =
             folders.find(|key| self.store.get(key).is_none_or(|it| it.status()["summary"] != "Ready"));
+        let is_app_busy = app.as_ref().is_some_and(|app| !Requests::load(&self.store, app.uid()).is_empty());
         let app = app.map(|app| app.typed()).transpose().map_err(Unavailable)?;
-        Ok(ImportObservation { status, missing_approval, app, is_app_running, unready_folder })
+        Ok(ImportObservation { status, missing_approval, app, is_app_running, unready_folder, is_app_busy })
     }
 
     fn diff(&self, desired: &Desired<Import>, observed: &ImportObservation) -> Comparison {

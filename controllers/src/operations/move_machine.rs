@@ -29,7 +29,7 @@ use hearth_meta::labels::OWNER_UID;
 use hearth_meta::node::MAIN;
 use hearth_meta::{Reason, Timestamp};
 
-use crate::apps::app::hold;
+use crate::hold::{self, Holder, Requests};
 use crate::support::errors::{step_error, unavailable};
 use crate::support::machines::Machines;
 use crate::support::ready::ready_condition;
@@ -68,8 +68,8 @@ pub struct MoveObservation {
     containers: Vec<Container>,
     from: Presence,
     to: Presence,
-    /// Whether a backup or a restore works on the app's data.
-    is_in_use: bool,
+    /// The operation that works on the app's files.
+    file_user: Option<Holder>,
     /// Whether a slow step has ended, and the next phase is not recorded yet.
     has_result: bool,
     /// Only read in `Preparing`.
@@ -129,6 +129,7 @@ impl Controller for MoveController {
             Watch::of::<Image>(moves_of),
             Watch::of::<Backup>(all_keys::<Move>).if_changed(hold::has_changed),
             Watch::of::<Restore>(all_keys::<Move>).if_changed(hold::has_changed),
+            Watch::of::<hearth_kinds::Import>(all_keys::<Move>),
             Watch::of::<Move>(all_keys::<Move>).if_changed(crate::apps::app::moving::has_changed),
             Watch::of::<Machine>(all_keys::<Move>)
                 .if_changed(|old, new| old.status()["connection"] != new.status()["connection"]),
@@ -156,7 +157,7 @@ impl Controller for MoveController {
             containers: parts::list_typed(store, &spec.instance).map_err(unavailable)?,
             from: presence(store, &spec.from),
             to: presence(store, &spec.to),
-            is_in_use: hold::is_in_use(store, &spec.instance),
+            file_user: Requests::load(store, &spec.instance).find_file_user().cloned(),
             has_result: self.results().contains_key(desired.uid()),
             readiness: None,
         };

@@ -14,8 +14,7 @@ use hearth_engine::controller::{
     Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step, StepContext,
     StepError, Unavailable, Watch, Watches,
 };
-use hearth_engine::{Key, Object, Store};
-use hearth_kinds::media_server::NAME;
+use hearth_engine::{Key, Store};
 use hearth_kinds::paths::split_reference;
 use hearth_kinds::permissions::Protocol;
 use hearth_kinds::{Folder, HOUSEHOLD, MediaServer, MediaServerSpec, MediaServerStatus};

@@ -4,8 +4,6 @@ use hearth_engine::controller::{ExternalResource, Wait};
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_meta::{Reason, SignedDuration, Timestamp};
 
-use crate::support::typed::ResourceExt;
-
 pub(crate) const RECHECK_INTERVAL: SignedDuration = SignedDuration::from_secs(10);
 
 /// Triggers a reconcile of the object when what is observed changes. Without a lineage, it is never an orphan.

@@ -6,7 +6,7 @@ use hearth_backends::other_containers::OtherContainer;
 use hearth_backends::other_files::OtherPath;
 use hearth_backends::{BackendError, Op};
 use hearth_fake::{Behaviour, Machine};
-use hearth_meta::labels::IMPORTED_BY;
+use hearth_meta::labels::{EXPORTING_UNTIL, IMPORTED_BY};
 use hearth_simulation::crash::{self, Change};
 use hearth_simulation::invariants::all_containers;
 use hearth_simulation::settle::key;
@@ -163,5 +163,64 @@ fn move_outlasts_an_outage_and_a_lost_answer() {
         simulation.machine.lose_next_response(op);
     }
     simulation.apply(&import(DATA, false));
+    expect_phase(&mut simulation, "Done");
+}
+
+fn status_of(simulation: &Simulation, kind: &str, name: &str) -> Value {
+    simulation.store().get(&key(kind, name)).unwrap().status().clone()
+}
+
+fn back_up(simulation: &mut Simulation, name: &str) {
+    simulation.apply(&object("BackupTarget", "nas", &json!({ "folder": "/mnt/nas", "suspend": true })));
+    simulation.wait(QUIET).unwrap();
+    simulation.approve_grants().unwrap();
+    simulation.apply(&object("Backup", name, &json!({ "target": "nas", "items": ["app/household/notes"] })));
+    simulation.wait(QUIET).unwrap();
+}
+
+fn export_until(simulation: &mut Simulation, until: &str) {
+    let mut app = json!(*simulation.store().get(&key("App", "notes")).unwrap());
+    app["metadata"]["annotations"][EXPORTING_UNTIL] = until.into();
+    app["metadata"] =
+        json!({ "name": "notes", "namespace": "household", "annotations": app["metadata"]["annotations"] });
+    app.as_object_mut().unwrap().remove("status");
+    simulation.apply(&app);
+    simulation.wait(QUIET).unwrap();
+}
+
+#[test]
+fn nothing_else_gets_the_data_while_it_is_copied() {
+    let mut simulation = approved(57);
+    back_up(&mut simulation, "before");
+    simulation.machine.hang(Op::CopyOtherPath);
+    simulation.apply(&import(DATA, false));
+    simulation.wait(QUIET).unwrap();
+
+    back_up(&mut simulation, "during");
+    simulation.apply(&object("Restore", "back", &json!({ "target": "nas", "item": "app/household/notes" })));
+    export_until(&mut simulation, "2999-01-01T00:00:00Z");
+    for (kind, name) in [("Backup", "/during"), ("Restore", "/back")] {
+        let status = status_of(&simulation, kind, name);
+        assert_eq!(
+            status["items"][0]["message"], "The app is still moving in; try again afterwards",
+            "{status}"
+        );
+    }
+    assert_eq!(status_of(&simulation, "App", "notes")["stoppedFor"], "import/notes");
+
+    simulation.machine.release(Op::CopyOtherPath);
+    simulation.wait(QUIET).unwrap();
+    assert_eq!(status_of(&simulation, "Import", "/notes")["phase"], "Done");
+    assert_eq!(status_of(&simulation, "App", "notes")["stoppedFor"], "export/notes");
+}
+
+#[test]
+fn original_keeps_running_until_an_export_has_ended() {
+    let mut simulation = approved(58);
+    export_until(&mut simulation, "2999-01-01T00:00:00Z");
+    simulation.apply(&import(DATA, false));
+    simulation.wait(QUIET).unwrap();
+    expect_phase(&mut simulation, "Preparing");
+    export_until(&mut simulation, "2000-01-01T00:00:00Z");
     expect_phase(&mut simulation, "Done");
 }

@@ -1,91 +1,62 @@
-//! Keeps an app stopped for a Backup, a Restore, a Move or an export.
-//!
-//! The request is the phase in their status, so it ends with them whatever happens, and the App's spec is not touched.
-//! An export is an annotation with a time, so it ends too.
-//! `status.stoppedFor` is the answer: from then on the controller changes neither the app's containers nor its files.
+//! Keeps an app stopped for the operation that [goes first](crate::hold), without touching the App's spec.
 
 use hearth_engine::controller::{Desired, Plan, Wait};
 use hearth_engine::{Key, Object, Query, Store};
-use hearth_kinds::backup::{Item, ItemPhase};
+use hearth_kinds::backup::ItemPhase;
 use hearth_kinds::container::ContainerType;
 use hearth_kinds::route::Splash;
-use hearth_kinds::{App, Backup, Container, Power, Restore};
-use hearth_meta::labels::EXPORTING_UNTIL;
-use hearth_meta::{ObjectRef, Reason, Timestamp};
-use serde::Deserialize;
+use hearth_kinds::{App, Backup, Container, Import, Power, Restore};
+use hearth_meta::Reason;
 
 use super::databases::{self, Unsaved};
 use super::observe::AppObservation;
 use super::step::{AppStep, delete};
 use super::stop::{show_page, stop_container};
 use super::teardown::has_dependents;
+use super::{restart, update};
+use crate::hold::{Holder, Need, Request, current_item};
 use crate::support::typed::ResourceExt;
 
-/// How `status.stoppedFor` names a Backup or a Restore.
-pub(crate) fn name_of(holder: &ObjectRef) -> String {
-    format!("{}/{}", holder.kind.to_lowercase(), holder.name)
+/// The request that goes first, among those of other controllers and the App controller's own.
+pub(super) fn first_request(desired: &Desired<App>, observed: &AppObservation) -> Option<Request> {
+    let app = &desired.object;
+    let requests = (observed.requests.clone())
+        .with(Holder::Update, update::need(desired, observed))
+        .with(Holder::DiskMove, observed.storage.placement.closed_for.as_ref().map(|_| Need::Share))
+        .with(Holder::Restart, restart::pending(app).map(|_| Need::Stop));
+    let answer = app.status.as_ref().and_then(|status| status.stopped_for.as_deref());
+    requests.first(answer).filter(|_| !desired.deleting).cloned()
 }
 
-/// The UID of the App that a Backup or a Restore needs stopped. It reads stored JSON, since it runs for every App.
-fn held_instance(run: &Object) -> Option<&str> {
-    let mut items = run.status()["items"].as_array()?.iter();
-    items.find(|item| ItemPhase::deserialize(&item["phase"]).is_ok_and(ItemPhase::stops_app))?["instance"]
-        .as_str()
-}
-
-/// The one that has the app already keeps it.
-pub(super) fn find(store: &Store, desired: &Desired<App>) -> Option<ObjectRef> {
-    let runs = [Query::of::<Restore>(), Query::of::<Backup>()]
-        .into_iter()
-        .flat_map(|query| store.list(&query).items);
-    let holders =
-        runs.filter(|run| held_instance(run) == Some(desired.uid())).map(|run| run.key().reference());
-    let present = desired.object.status.as_ref().and_then(|status| status.stopped_for.clone());
-    let annotations = desired.object.metadata.annotations.as_ref();
-    let until = annotations.and_then(|all| all.get(EXPORTING_UNTIL)?.parse::<Timestamp>().ok());
-    let export =
-        until.filter(|until| desired.now < *until).map(|_| ObjectRef::cluster("Export", desired.name()));
-    holders.chain(export).min_by_key(|holder| Some(name_of(holder)) != present)
+/// The operation of another controller for which the app is to be stopped.
+pub(super) fn find(desired: &Desired<App>, observed: &AppObservation) -> Option<Holder> {
+    let request = first_request(desired, observed).filter(Request::stops_app);
+    request.map(|request| request.holder).filter(|holder| *holder != Holder::Restart)
 }
 
 /// What the holder allows for a database that cannot be dumped.
-pub(super) fn find_agreement(store: &Store, holder: Option<&ObjectRef>) -> Unsaved {
+pub(super) fn find_agreement(store: &Store, holder: Option<&Holder>) -> Unsaved {
+    let Some(Holder::Restore(name)) = holder else { return Unsaved::Keep };
     let restore =
-        holder.filter(|it| is_restore(it)).and_then(|it| store.get(&Key::of::<Restore>("", &it.name)));
-    let has_agreed =
-        restore.and_then(|it| it.typed::<Restore>().ok()).is_some_and(|it| it.spec.discard_database);
+        store.get(&Key::of::<Restore>("", name)).and_then(|restore| restore.typed::<Restore>().ok());
+    let has_agreed = restore.is_some_and(|restore| restore.spec.discard_database);
     if has_agreed { Unsaved::Discard } else { Unsaved::Keep }
 }
 
 /// The Backup that waits for the app's hook.
 pub(super) fn find_preparing(store: &Store, desired: &Desired<App>) -> Option<String> {
     let backups = store.list(&Query::of::<Backup>()).items;
-    backups.iter().find(|run| preparing_instance(run) == Some(desired.uid())).map(|run| run.uid().to_owned())
+    let is_preparing = |run: &Object| {
+        current_item(run).is_some_and(|item| {
+            item.phase == ItemPhase::Preparing && item.instance.as_deref() == Some(desired.uid())
+        })
+    };
+    backups.iter().find(|run| is_preparing(run)).map(|run| run.uid().to_owned())
 }
 
-fn preparing_instance(run: &Object) -> Option<&str> {
-    run.status()["items"].as_array()?.iter().find(|item| item["phase"] == "Preparing")?["instance"].as_str()
-}
-
-/// The item that a Backup or a Restore is at. It may download before its phase changes.
-fn current_item(run: &Object) -> Option<&str> {
-    let is_finished =
-        |item: &&serde_json::Value| ItemPhase::deserialize(&item["phase"]).is_ok_and(ItemPhase::is_finished);
-    let mut items = run.status()["items"].as_array().filter(|_| run.status()["finishedAt"].is_null())?.iter();
-    items.find(|item| !is_finished(item))?["item"].as_str()
-}
-
-pub(crate) fn is_in_use(store: &Store, instance: &str) -> bool {
-    let Some(Key { namespace, name, .. }) = store.by_uid(instance).map(|app| app.key()) else { return false };
-    let item = Item::App { namespace, name }.to_string();
-    let mut runs = [Query::of::<Restore>(), Query::of::<Backup>()]
-        .into_iter()
-        .flat_map(|query| store.list(&query).items);
-    runs.any(|run| current_item(&run) == Some(&item))
-}
-
-pub(crate) fn has_changed(old: &Object, new: &Object) -> bool {
-    [held_instance, preparing_instance, current_item].iter().any(|read| read(old) != read(new))
+pub(super) fn app_of_import(import: &Object, _: &Store) -> Vec<Key> {
+    let plan = import.typed::<Import>().ok().and_then(|import| import.spec.plan);
+    Vec::from_iter(plan.map(|plan| Key::of::<App>(&plan.namespace, &plan.app)))
 }
 
 /// Also those that it has just released.
@@ -96,7 +67,7 @@ pub(super) fn apps_of_run(run: &Object, store: &Store) -> Vec<Key> {
 }
 
 /// The holder, once it is its turn. A backup waits for jobs, which may be migrations.
-pub(super) fn active(observed: &AppObservation) -> Option<&ObjectRef> {
+pub(super) fn active(observed: &AppObservation) -> Option<&Holder> {
     let is_running_job =
         |it: &Container| it.spec.r#type == ContainerType::Job && is_running(it) && !databases::is_save(it);
     let has_running_job = || observed.children.containers.iter().any(|container| is_running_job(container));
@@ -122,36 +93,29 @@ pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Option<
         if is_restore(holder) { Some(delete("Container", &it.metadata)) } else { stop_container(it) }
     };
     let steps = Vec::from_iter(next.filter_map(|container| step(container)));
-    let purpose = match holder.kind.as_str() {
-        "Restore" => "its data is restored",
-        "Backup" => "its data is copied for a backup",
-        "Move" => "it moves to another machine",
-        "Return" => "it returns to its old machine",
-        _ => "its data is exported",
-    };
-    let wait = Wait::new(Reason::Applying, format!("Stopped while {purpose}"));
+    let wait = Wait::new(Reason::Applying, format!("Stopped while {}", holder.purpose()));
     Some(if steps.is_empty() { Plan::wait(wait) } else { Plan::steps(steps) })
 }
 
 /// The value of `status.stoppedFor`.
 pub(super) fn stopped_for(observed: &AppObservation) -> Option<String> {
     let children = &observed.children;
-    let is_stopped = |holder: &&ObjectRef| {
+    let is_stopped = |holder: &&Holder| {
         children.containers.iter().all(|it| is_out_of_the_way(it, holder))
             && databases::plan_save(children, observed.unsaved).is_none()
     };
-    active(observed).filter(is_stopped).map(name_of)
+    active(observed).filter(is_stopped).map(Holder::to_string)
 }
 
-pub(super) fn is_restore(holder: &ObjectRef) -> bool {
-    holder.kind == "Restore"
+pub(super) fn is_restore(holder: &Holder) -> bool {
+    matches!(holder, Holder::Restore(_))
 }
 
 pub(crate) fn is_running(container: &Container) -> bool {
     container.status.as_ref().is_some_and(|status| status.state.as_deref() == Some("running"))
 }
 
-fn is_out_of_the_way(container: &Container, holder: &ObjectRef) -> bool {
+fn is_out_of_the_way(container: &Container, holder: &Holder) -> bool {
     databases::is_job(container) || !is_restore(holder) && has_stopped(container)
 }
 

@@ -1,26 +1,18 @@
 //! The App's side of a move to another machine: it creates the Move, and follows its phase.
-//!
-//! From the last copy until the app is open again, the move goes before backups, restores, updates and hooks.
 
 use hearth_engine::controller::{Desired, Plan};
 use hearth_engine::{Key, Object, Store};
 use hearth_kinds::r#move::MovePhase;
 use hearth_kinds::{App, Move, MoveSpec};
-use hearth_meta::ObjectRef;
 use hearth_meta::node::node_of;
 
-use super::moves::{destination, is_under_way, list_moves, new_move};
 use super::step::{AppStep, delete};
+use crate::support::moves::{destination, is_under_way, list_moves, new_move};
 use crate::support::typed::ResourceExt;
 
 /// The Moves of an App.
 #[derive(Debug, Default)]
 pub(super) struct Moving(Vec<Move>);
-
-/// The way back has another name, so that the answer to the first stop does not count for the second.
-pub(crate) fn holder(record: &Move) -> ObjectRef {
-    ObjectRef::cluster(if record.phase() == MovePhase::Returning { "Return" } else { "Move" }, record.name())
-}
 
 pub(crate) fn has_changed(old: &Object, new: &Object) -> bool {
     old.status()["phase"] != new.status()["phase"] || old.metadata.annotations != new.metadata.annotations
@@ -39,31 +31,9 @@ impl Moving {
         Self(list_moves(store, desired.uid()))
     }
 
-    fn current(&self) -> Option<&Move> {
-        self.0.iter().find(|record| is_under_way(record) && record.phase() != MovePhase::Preparing)
-    }
-
-    /// Who keeps the app stopped, given the Backup or Restore that wants to.
-    pub(super) fn choose_holder(&self, app: &App, other: Option<ObjectRef>) -> Option<ObjectRef> {
-        let Some(record) = self.current() else { return other };
-        let answer = app.status.as_ref().and_then(|status| status.stopped_for.clone());
-        match record.phase() {
-            MovePhase::Stopping
-                if other.is_some() && answer != Some(super::hold::name_of(&holder(record))) =>
-            {
-                other
-            }
-            MovePhase::Stopping | MovePhase::Finishing | MovePhase::Switching | MovePhase::Returning => {
-                Some(holder(record))
-            }
-            MovePhase::Starting => None,
-            _ => other,
-        }
-    }
-
     /// Whether the app runs on its new machine, and whatever people added would be lost if it had to return.
     pub(super) fn is_on_trial(&self) -> bool {
-        self.current().is_some_and(|record| record.phase() == MovePhase::Starting)
+        self.0.iter().any(|record| is_under_way(record) && record.phase() == MovePhase::Starting)
     }
 
     /// Begins a move that is due, unless the same one has failed.

@@ -14,7 +14,7 @@ use hearth_engine::{Object, Query, Store};
 use hearth_kinds::core::Secret;
 use hearth_kinds::registry::{Entry, app_parts};
 use hearth_kinds::{App, AppSpec, Container};
-use hearth_meta::{ObjectRef, Problem, labels};
+use hearth_meta::{Problem, labels};
 
 use super::admission::{admit_app, inline_files};
 use super::children::Children;
@@ -28,6 +28,7 @@ use super::update::observe::UpdateObservation;
 use super::update::version::Version;
 use super::{AppController, AppSettings};
 use crate::apps::completed_jobs::{self, COMPLETED_JOBS_FILE, CompletedJob, CompletedJobs};
+use crate::hold::{Holder, Requests};
 use crate::network::route::app_access::granted_hosts;
 use crate::support::errors::unavailable;
 use crate::support::silence::Silence;
@@ -57,8 +58,10 @@ pub struct AppObservation {
     /// The hosts of other apps that this one may call, and those of its issuer.
     pub(super) granted_hosts: Vec<String>,
     pub(super) updates: UpdateObservation,
-    /// The Backup or Restore that needs the app stopped, unless an update goes first.
-    pub(super) holder: Option<ObjectRef>,
+    /// What the operations of other controllers need of the app.
+    pub(super) requests: Requests,
+    /// The one of them for which the app is to be stopped.
+    pub(super) holder: Option<Holder>,
     pub(super) unsaved: Unsaved,
     /// The UID of the Backup that waits for the hook `beforeBackup`.
     pub(super) preparing_for: Option<String>,
@@ -145,9 +148,7 @@ impl AppController {
         }
         // Before the files, which a restore changes until it releases the app.
         let moving = Moving::read(&self.store, desired);
-        let holder = moving
-            .choose_holder(&desired.object, super::hold::find(&self.store, desired))
-            .filter(|_| !desired.deleting);
+        let requests = Requests::load(&self.store, desired.uid());
         let saved = self.files.load_files(desired.uid()).await.map_err(unavailable)?;
         let is_orphaning = is_orphaning(desired);
         let mut objects = list_children(&self.store, desired);
@@ -167,12 +168,11 @@ impl AppController {
             observed.granted_hosts.iter().filter_map(|it| settings.domain.as_ref()?.alias(it, &[])),
         ));
         observed.granted_hosts.extend(settings.issuer_hosts(&desired.object));
-        observed.holder =
-            holder.filter(|it| super::update::yields(super::hold::is_restore(it), desired, &observed));
+        (observed.moving, observed.requests) = (moving, requests);
+        observed.storage = self.observe_storage(desired).await?;
+        observed.holder = super::hold::find(desired, &observed);
         observed.unsaved = super::hold::find_agreement(&self.store, observed.holder.as_ref());
         observed.preparing_for = super::hold::find_preparing(&self.store, desired);
-        observed.moving = moving;
-        observed.storage = self.observe_storage(desired).await?;
         // Orphaned children keep using the files.
         observed.has_files &= !is_orphaning;
         if let Some(source) = &mut observed.source {
@@ -244,6 +244,7 @@ pub(super) fn evaluate(
         settings: settings.clone(),
         granted_hosts: Vec::new(),
         updates: UpdateObservation::default(),
+        requests: Requests::default(),
         holder: None,
         unsaved: Unsaved::Keep,
         preparing_for: None,

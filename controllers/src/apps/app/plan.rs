@@ -87,7 +87,7 @@ pub(super) fn desired_hash(desired: &Desired<App>, observed: &AppObservation) ->
         // What a move, a transaction or a backup does to the children is no drift.
         _ if observed.storage.keeps_app_stopped() => spec_hash(&(&desired.object.spec, rendered, "stopped")),
         (Some(transaction), None) => spec_hash(&(&desired.object.spec, rendered, transaction)),
-        (_, Some(holder)) => spec_hash(&(&desired.object.spec, rendered, holder)),
+        (_, Some(holder)) => spec_hash(&(&desired.object.spec, rendered, holder.to_string())),
         (None, None) => spec_hash(&(&desired.object.spec, rendered)),
     }
 }

@@ -14,21 +14,22 @@ use super::observe::AppObservation;
 use super::step::AppStep;
 use super::stop::{show_page, stop_container};
 use super::teardown::has_dependents;
-use super::{hold, hooks, update};
+use super::{hold, hooks};
+use crate::hold::Holder;
 use crate::support::typed::ResourceExt;
 
 /// The request that has no answer yet.
-fn pending(app: &App) -> Option<&String> {
+pub(super) fn pending(app: &App) -> Option<&String> {
     let answered = app.status.as_ref().and_then(|status| status.restarted_for.as_ref());
     app.metadata.annotations.as_ref()?.get(RESTART_REQUESTED_AT).filter(|request| Some(*request) != answered)
 }
 
-/// The pending request, once it is its turn. An update or a hook would fail if its services were stopped.
+/// The pending request, once it is its turn. A hook would fail if its service were stopped.
 pub(super) fn active<'a>(desired: &'a Desired<App>, observed: &AppObservation) -> Option<&'a String> {
     pending(&desired.object).filter(|_| {
         !desired.deleting
             && desired.object.spec.state == Power::Running
-            && update::yields(false, desired, observed)
+            && hold::first_request(desired, observed).is_some_and(|first| first.holder == Holder::Restart)
             && hooks::plan_due(desired, observed).is_none()
     })
 }

@@ -1,7 +1,7 @@
 //! Moves the data of an app to the Disk in its `spec.storage`, and stops the app while that Disk is missing.
 //!
-//! The data is copied while the app runs, and the app stops for the last changes. Updates, backups and restores go first,
-//! since they keep files of their own beside the data.
+//! The data is copied while the app runs, and the app stops for the last changes. All other operations go first,
+//! since they work on the files where they are.
 
 use hearth_backends::moves::{MoveWork, Moved};
 use hearth_backends::placement::{Place, Placement};
@@ -15,6 +15,7 @@ use super::observe::AppObservation;
 use super::stop::{show_page, stop_container};
 use super::teardown::has_dependents;
 use super::{AppController, AppStep, hold};
+use crate::hold::{Holder, Requests};
 use crate::storage::disk::is_usable;
 use crate::support::errors::unavailable;
 use crate::support::typed::ResourceExt;
@@ -26,8 +27,8 @@ pub(super) struct StorageObservation {
     unusable: Vec<Place>,
     /// Whether a person has removed the Disk that has its data.
     is_disk_removed: bool,
-    /// Whether a backup or a restore works on its data.
-    is_in_use: bool,
+    /// The operation that works on its files.
+    file_user: Option<Holder>,
 }
 
 /// While the app leaves its machine, `spec.storage` names a Disk of the other one.
@@ -59,8 +60,8 @@ impl AppController {
         let is_disk_removed =
             placement.place.disk().is_some_and(|it| self.store.get(&Key::of::<Disk>("", it)).is_none());
         // After the placement: a run that begins later finds the data closed.
-        let is_in_use = hold::is_in_use(&self.store, desired.uid());
-        Ok(StorageObservation { placement, unusable, is_disk_removed, is_in_use })
+        let file_user = Requests::load(&self.store, desired.uid()).find_file_user().cloned();
+        Ok(StorageObservation { placement, unusable, is_disk_removed, file_user })
     }
 
     pub(super) async fn move_data(
@@ -69,7 +70,10 @@ impl AppController {
         instance: &str,
         cx: &StepContext,
     ) -> Result<(), StepError> {
-        let must_yield = || matches!(work, MoveWork::Copy(_)) && hold::is_in_use(&self.store, instance);
+        let must_yield = || {
+            matches!(work, MoveWork::Copy(_))
+                && Requests::load(&self.store, instance).find_file_user().is_some()
+        };
         crate::storage::moves::act(&*self.moves, &Moved::AppData(instance.to_owned()), work, cx, must_yield)
             .await
     }
@@ -89,7 +93,7 @@ impl StorageObservation {
     fn destination(&self, desired: &Desired<App>) -> Option<Place> {
         let to =
             Some(desired_place(&desired.object, &self.placement)).filter(|to| *to != self.placement.place);
-        to.filter(|to| !desired.deleting && !self.unusable.contains(to) && !self.is_in_use)
+        to.filter(|to| !desired.deleting && !self.unusable.contains(to) && self.file_user.is_none())
     }
 
     /// Whether the app is stopped, or not started yet, because of its data.
@@ -103,7 +107,7 @@ impl StorageObservation {
                 && *copy == desired_place(&desired.object, &self.placement)
                 && *copy != self.placement.place
         };
-        let is_free = !self.is_in_use && !self.keeps_app_stopped();
+        let is_free = self.file_user.is_none() && !self.keeps_app_stopped();
         self.placement.copies.iter().find(|copy| is_free && !self.unusable.contains(copy) && !is_needed(copy))
     }
 }
@@ -153,7 +157,10 @@ pub(super) fn plan_idle(
         (None, Some(to)) => step(MoveWork::Copy(to)),
         _ if to == storage.placement.place || plan != Plan::nothing() => plan,
         _ if storage.unusable.contains(&to) => wait_for(&to, "which its data is moved to"),
-        _ => Plan::wait(Wait::new(Reason::Applying, "Its data is moved after the backup or the restore")),
+        _ => {
+            let noun = storage.file_user.as_ref().map_or("present work", Holder::noun);
+            Plan::wait(Wait::new(Reason::Applying, format!("Its data is moved after the {noun}")))
+        }
     }
 }
 

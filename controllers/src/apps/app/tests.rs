@@ -61,6 +61,7 @@ fn observe(desired: &Desired<App>, children: Vec<Object>) -> AppObservation {
         is_recorded: false,
         has_files: true,
         updates: Default::default(),
+        requests: Default::default(),
         holder: None,
         unsaved: super::databases::Unsaved::Keep,
         preparing_for: None,

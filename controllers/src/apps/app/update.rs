@@ -17,6 +17,7 @@ use super::hooks;
 use super::observe::AppObservation;
 use super::plan::plan_source;
 use super::step::AppStep;
+use crate::hold::Need;
 use journal::{Journal, Transaction};
 use machine::{Event, Stage};
 use stages::Work;
@@ -66,13 +67,13 @@ pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Option<
     Some(Plan { holds_slot, ..decide(next) })
 }
 
-/// Whether a backup or a restore may stop the app. It may while an update has changed nothing yet, which can last for
-/// days, and a restore is the way out of one that has lost its snapshot.
-pub(super) fn yields(is_restore: bool, desired: &Desired<App>, observed: &AppObservation) -> bool {
-    observed.updates.journal.transaction.as_ref().is_none_or(|transaction| match transaction.stage {
-        Stage::Pulling => true,
-        Stage::Reverting => is_restore && stages::has_lost_snapshot(transaction, desired, observed),
-        _ => false,
+/// What the transaction needs of the app. It shares the app while it has changed nothing yet, which can last for days.
+pub(super) fn need(desired: &Desired<App>, observed: &AppObservation) -> Option<Need> {
+    let transaction = observed.updates.journal.transaction.as_ref()?;
+    Some(match transaction.stage {
+        Stage::Pulling => Need::Share,
+        Stage::Reverting if stages::has_lost_snapshot(transaction, desired, observed) => Need::Restore,
+        _ => Need::Control,
     })
 }
 

@@ -2,10 +2,8 @@
 
 use std::fmt;
 
-use hearth_backends::file_systems::Space;
 use hearth_backends::placement::Place;
 use hearth_backends::volumes::DataDirState;
-use hearth_engine::store::DiskSpace;
 
 use super::VolumeController;
 use crate::storage::disk::is_low;

@@ -29,9 +29,10 @@ use hearth_meta::{CommonStatus, ObjectRef, Reason};
 
 use super::description::Description;
 use super::procedure::{Halt, Phase, Procedure};
-use super::waits::{is_stopped, not_stopped, wait_for_stop, wait_for_target};
+use super::waits::{check_not_moving_in, is_stopped, not_stopped, wait_for_stop, wait_for_target};
 use super::{Home, find_target, home, joined, missing_files, relay};
 use crate::apps::app::databases::find_unsaved;
+use crate::hold::Holder;
 use crate::storage::folder::{find_problem, folder_ref};
 use crate::support::typed::ResourceExt;
 
@@ -89,7 +90,7 @@ impl Procedure for BackupProcedure {
             return Some(waiting_for(other));
         }
         if run.phase != RunPhase::Pending {
-            return wait_for_stop(store, run, &desired.object.reference(), desired.now)
+            return wait_for_stop(store, run, &Holder::Backup(desired.name().into()), desired.now)
                 .or_else(|| app::wait_for_hook(store, desired, run));
         }
         // A repair moves data that a restore reads.
@@ -236,8 +237,9 @@ impl BackupProcedure {
                 let is_same =
                     |app: &Arc<Object>| phase.item.instance.as_deref().is_none_or(|uid| uid == app.uid());
                 let app = app.filter(|app| is_same(app) && !app.is_terminating()).ok_or_else(absent)?;
+                check_not_moving_in(&self.0.store, &phase.item, app.uid())?;
                 if phase.item.phase.stops_app()
-                    && !is_stopped(&self.0.store, &phase.item, &backup.reference())
+                    && !is_stopped(&self.0.store, &phase.item, &Holder::Backup(backup.name().into()))
                 {
                     return Err(not_stopped());
                 }

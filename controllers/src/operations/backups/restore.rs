@@ -23,8 +23,9 @@ use super::backup::{has_begun, unfinished};
 use super::choice::{self, Chosen, Installation};
 use super::description::Description;
 use super::procedure::{Halt, Phase, Procedure};
-use super::waits::{wait_for_stop, wait_for_target};
+use super::waits::{check_not_moving_in, wait_for_stop, wait_for_target};
 use super::{Home, find_target, home, joined, missing_files, relay};
+use crate::hold::Holder;
 use crate::support::errors::step_error;
 use crate::support::typed::ResourceExt;
 
@@ -107,7 +108,7 @@ impl Procedure for RestoreProcedure {
             {
                 None
             }
-            None => wait_for_stop(store, run, &desired.object.reference(), desired.now)
+            None => wait_for_stop(store, run, &Holder::Restore(desired.name().into()), desired.now)
                 .or_else(|| start::wait_for_start(store, run, desired.now)),
         }
     }
@@ -208,6 +209,10 @@ impl RestoreProcedure {
             parsed => parsed?,
         };
         app::check_fits_replicas(&self.0, restore, &description, &phase.item)?;
+        let is_in_place = restore.spec.r#as.is_none() && !restore.spec.test;
+        if let Some(object) = joined::find_object(&self.0.store, &phase.item.item).filter(|_| is_in_place) {
+            check_not_moving_in(&self.0.store, &phase.item, object.uid())?;
+        }
         let on = &machine::choose(&self.0, restore, &description, &mut phase.item)?;
         if !restore.spec.is_whole_home() {
             lost_disks::apply_answers_now(&on.store, restore).await?;
@@ -242,7 +247,7 @@ impl RestoreProcedure {
                 let app = self.0.store.get(&Key::of::<App>(namespace, name));
                 let app = app.ok_or_else(|| "The app does not exist; restore it as a whole".to_owned())?;
                 // The files could arrive after the last copy, and would be deleted with the original.
-                if crate::apps::app::moves::find_closing_move(&self.0.store, app.uid()).is_some() {
+                if crate::support::moves::find_closing_move(&self.0.store, app.uid()).is_some() {
                     return Err("The app is moving to another machine; restore again afterwards"
                         .to_owned()
                         .into());

@@ -6,12 +6,12 @@ use hearth_engine::controller::{Desired, Wait};
 use hearth_engine::{Key, Object, Store};
 use hearth_kinds::backup::{ItemStatus, Run};
 use hearth_kinds::{BackupTarget, Container};
-use hearth_meta::{ObjectRef, Reason, Resource, SignedDuration, Timestamp};
+use hearth_meta::{Reason, Resource, SignedDuration, Timestamp};
 
 use super::Home;
 use super::procedure::Halt;
 use crate::apps::app::databases::is_save;
-use crate::apps::app::hold;
+use crate::hold::{Holder, Requests};
 
 /// How long an app may take to stop, including an update or a job that it completes first.
 const STOP_DEADLINE: SignedDuration = SignedDuration::from_mins(30);
@@ -21,7 +21,7 @@ const INSTALLATION_DEADLINE: SignedDuration = SignedDuration::from_hours(1);
 const INSTALLATION_POLL_INTERVAL: SignedDuration = SignedDuration::from_secs(10);
 
 /// Whether the App of an item has answered this holder. An App that does not exist has nothing to stop.
-pub(super) fn is_stopped(store: &Store, item: &ItemStatus, holder: &ObjectRef) -> bool {
+pub(super) fn is_stopped(store: &Store, item: &ItemStatus, holder: &Holder) -> bool {
     let app = item.instance.as_deref().and_then(|uid| store.by_uid(uid));
     // After a crash, the status may still have the answer to an earlier request.
     let should_run = |child: &Arc<Object>| {
@@ -30,13 +30,13 @@ pub(super) fn is_stopped(store: &Store, item: &ItemStatus, holder: &ObjectRef) -
             && !child.typed().is_ok_and(|it| is_save(&it))
     };
     app.is_none_or(|app| {
-        app.status()["stoppedFor"] == hold::name_of(holder)
+        holder.is_answered_by(app.status()["stoppedFor"].as_str())
             && !store.dependents(app.uid()).iter().any(should_run)
     })
 }
 
 /// `None` also after the deadline, when the phase fails.
-pub(super) fn wait_for_stop(store: &Store, run: &Run, holder: &ObjectRef, now: Timestamp) -> Option<Wait> {
+pub(super) fn wait_for_stop(store: &Store, run: &Run, holder: &Holder, now: Timestamp) -> Option<Wait> {
     let (_, item) =
         run.current().filter(|(_, item)| item.phase.stops_app() && !is_stopped(store, item, holder))?;
     let deadline =
@@ -51,6 +51,14 @@ pub(super) fn wait_for_target(store: &Store, name: &str) -> Option<Wait> {
     let has_failed = ["NeedsYou", "Failed", "Paused"].iter().any(|summary| status["summary"] == *summary);
     let is_new = status["repositoryId"].is_null() && !has_failed;
     is_new.then(|| Wait::new(Reason::DependencyNotReady, message))
+}
+
+/// Until an Import has ended, the app has only a part of its data. That may take days, so a run goes on without the app.
+pub(super) fn check_not_moving_in(store: &Store, item: &ItemStatus, instance: &str) -> Result<(), Halt> {
+    if !item.phase.stops_app() && Requests::load(store, instance).is_moving_in() {
+        return Err(Halt::Failed("The app is still moving in; try again afterwards".into()));
+    }
+    Ok(())
 }
 
 pub(super) fn not_stopped() -> Halt {

@@ -3,9 +3,12 @@
 use hearth_engine::controller::{Desired, Plan, Wait};
 use hearth_kinds::import::{ImportPhase, ImportPlan};
 use hearth_kinds::{App, Import, Power};
+use hearth_meta::node::MAIN;
 use hearth_meta::{Reason, SignedDuration, Summary};
 
 use super::{ImportObservation, ImportStep};
+use crate::hold::Holder;
+use crate::support::moves::destination;
 use crate::support::triggers::wait_for_machine;
 use crate::support::typed::ResourceExt;
 
@@ -43,7 +46,16 @@ pub(super) fn plan(desired: &Desired<Import>, observed: &ImportObservation) -> P
         (ImportPhase::Copying, Some((app, _))) if app.spec.state == Power::Running => {
             give_up(Some("the app was started before its data was copied".into()))
         }
-        (ImportPhase::Copying, _) => step(ImportStep::Copy),
+        (ImportPhase::Copying, Some((app, _))) => {
+            let answer = app.status.as_ref().and_then(|status| status.stopped_for.as_deref());
+            if Holder::Import(desired.name().into()).is_answered_by(answer) {
+                step(ImportStep::Copy)
+            } else {
+                Plan::wait(
+                    Wait::new(Reason::Applying, "Waiting for the app to stop").on(vec![app.reference()]),
+                )
+            }
+        }
         (ImportPhase::Starting, Some((app, plan))) => start(desired, observed, app, plan),
     }
 }
@@ -60,9 +72,16 @@ fn prepare(desired: &Desired<Import>, observed: &ImportObservation, app: Option<
         // Its data would be replaced.
         return Plan::blocked(Reason::ImportFailed, "The app was started before it had the original's data");
     }
+    if destination(app) != MAIN {
+        // The copy would arrive on this machine, and the app would start empty on the other.
+        let message =
+            format!("The app must be on this machine to move in; run `hearth move {} main`", app.name());
+        return Plan::blocked(Reason::ImportFailed, message);
+    }
     let unready = observed.unready_folder.as_ref().map(|folder| folder.reference());
     let unready = unready.or_else(|| {
-        (app.summary() != Some(Summary::Ready) || observed.is_app_running).then(|| app.reference())
+        (app.summary() != Some(Summary::Ready) || observed.is_app_running || observed.is_app_busy)
+            .then(|| app.reference())
     });
     match unready {
         Some(object) => {

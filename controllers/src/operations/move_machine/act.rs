@@ -15,7 +15,7 @@ use super::left_behind::record_copy;
 use super::parts::{self, store_error};
 use super::prepare::Readiness;
 use super::{MoveController, MoveStep};
-use crate::apps::app::moves::ABANDONED;
+use crate::support::moves::ABANDONED;
 use crate::support::typed::ResourceExt;
 
 impl MoveController {

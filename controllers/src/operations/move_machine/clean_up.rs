@@ -12,7 +12,7 @@ use hearth_meta::labels::OWNER_UID;
 
 use super::copy::list_directories;
 use super::{MoveController, Presence, parts, presence};
-use crate::apps::app::moves::list_moves;
+use crate::support::moves::list_moves;
 use crate::support::typed::ResourceExt;
 
 /// Lets a database of an old copy close its files.

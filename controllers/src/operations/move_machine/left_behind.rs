@@ -10,8 +10,8 @@ use hearth_kinds::{App, Machine, Move, MoveSpec};
 
 use super::parts::{self, options};
 use super::{Presence, presence};
-use crate::apps::app::hold;
-use crate::apps::app::moves::{ABANDONED, is_under_way, list_moves, new_move};
+use crate::hold::Requests;
+use crate::support::moves::{ABANDONED, is_under_way, list_moves, new_move};
 use crate::support::typed::ResourceExt;
 
 const RETRY_DELAY: Duration = Duration::from_secs(30);
@@ -108,7 +108,7 @@ async fn search(store: &Store, node: &str, machine: &Backends) -> Result<(), Bac
         if list_moves(store, &instance).iter().any(explains) {
             continue;
         }
-        if hold::is_in_use(store, &instance) {
+        if Requests::load(store, &instance).find_file_user().is_some() {
             return Err(BackendError::Unavailable("a restore may be bringing the app here".into()));
         }
         record_copy_of(store, &app, (node, app.node())).await.map_err(parts::store_error)?;

@@ -7,7 +7,7 @@ use hearth_kinds::{App, Move};
 use hearth_meta::node::node_of;
 
 use super::copy::list_directories;
-use crate::apps::app::moves::{is_abandoned, list_moves};
+use crate::support::moves::{is_abandoned, list_moves};
 use crate::support::typed::ResourceExt;
 
 /// The Move that has brought an App to its machine, if it has not released the old one yet.

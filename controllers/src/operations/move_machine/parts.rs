@@ -4,14 +4,11 @@ use std::sync::Arc;
 
 use futures::future::join_all;
 use hearth_backends::BackendError;
-use hearth_engine::controller::spec_hash;
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Object, Query, Store, WriteError, WriteOptions};
-use hearth_kinds::r#move::MovePhase;
-use hearth_kinds::{App, Image, Move, MoveSpec, Snapshot};
+use hearth_kinds::{Image, Snapshot};
 use hearth_meta::Resource;
 use hearth_meta::labels::OWNER_UID;
-use hearth_meta::node::{ANY, node_of};
 
 pub(super) fn options() -> WriteOptions {
     WriteOptions::controller("move")

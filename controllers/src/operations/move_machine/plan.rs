@@ -9,8 +9,9 @@ use hearth_meta::{Reason, SignedDuration, Summary, Timestamp};
 
 use super::prepare::Readiness;
 use super::{MoveObservation, MoveStep, Presence};
-use crate::apps::app::moves::{destination, is_abandoned, is_under_way};
-use crate::apps::app::{databases, hold, moving};
+use crate::apps::app::{databases, hold};
+use crate::hold::Holder;
+use crate::support::moves::{destination, is_abandoned, is_under_way};
 use crate::support::typed::ResourceExt;
 
 /// How long a stopped app waits for the new machine, which may be restarting.
@@ -32,6 +33,10 @@ fn fail(failure: String) -> Plan<MoveStep> {
 
 fn wait(message: impl Into<String>) -> Wait {
     Wait::new(Reason::Applying, message.into())
+}
+
+fn wait_for_end(holder: &Holder) -> Plan<MoveStep> {
+    Plan::wait(wait(format!("Waiting for the {} of the app", holder.noun())))
 }
 
 fn wait_for(node: &str) -> Wait {
@@ -72,7 +77,7 @@ pub(super) fn plan(desired: &Desired<Move>, observed: &MoveObservation) -> Plan<
     let has_lost_app = observed.app.as_ref().is_none_or(ResourceExt::is_terminating);
     let when_there = |(node, presence): (&str, Presence), next| match presence {
         Presence::Away => Plan::wait(wait_for(node)),
-        _ if observed.is_in_use => Plan::wait(wait("Waiting for the backup or the restore of the app")),
+        _ if let Some(user) = &observed.file_user => wait_for_end(user),
         _ => step(next),
     };
     match observed.status.phase {
@@ -84,10 +89,9 @@ pub(super) fn plan(desired: &Desired<Move>, observed: &MoveObservation) -> Plan<
         }
         MovePhase::Discarding => when_there((&spec.to, observed.to), MoveStep::Discard),
         // A recovery that is repeated after a crash finds the original by the phase.
-        _ if is_abandoned(&desired.object) && observed.is_in_use => {
-            Plan::wait(wait("Waiting for the backup or the restore of the app"))
+        _ if is_abandoned(&desired.object) => {
+            observed.file_user.as_ref().map_or(step(MoveStep::Abandon), wait_for_end)
         }
-        _ if is_abandoned(&desired.object) => step(MoveStep::Abandon),
         // Neither copy is deleted while the machine of the other may be dead.
         MovePhase::Releasing if observed.to == Presence::Away => Plan::wait(wait_for(&spec.to)),
         MovePhase::Releasing if observed.to == Presence::Removed => step(MoveStep::Abandon),
@@ -127,9 +131,8 @@ fn plan_forward(desired: &Desired<Move>, observed: &MoveObservation, app: &App) 
         // The app runs meanwhile, so there is no hurry.
         _ if observed.to == Presence::Away => Plan::wait(wait_for(&spec.to)),
         _ if observed.from != Presence::Connected => Plan::wait(wait_for(&spec.from)),
-        _ if observed.is_in_use || update.is_some_and(|update| !update.phase.is_finished()) => {
-            Plan::wait(wait("Waiting for the update, the backup or the restore of the app"))
-        }
+        _ if let Some(user) = &observed.file_user => wait_for_end(user),
+        _ if update.is_some_and(|update| !update.phase.is_finished()) => wait_for_end(&Holder::Update),
         (_, Some(Readiness::Undeclared(objects))) => step(MoveStep::CreatePlaceholders(objects.clone())),
         (_, Some(Readiness::Waiting(wait))) => Plan::wait(wait.clone()),
         (_, Some(Readiness::Refused(failure))) => fail(failure.clone()),
@@ -140,7 +143,7 @@ fn plan_forward(desired: &Desired<Move>, observed: &MoveObservation, app: &App) 
 
 fn is_stopped(desired: &Desired<Move>, observed: &MoveObservation) -> bool {
     let answer = observed.app.as_ref().and_then(|app| app.status.as_ref()?.stopped_for.clone());
-    answer == Some(hold::name_of(&moving::holder(&desired.object)))
+    Holder::of_move(&desired.object).is_answered_by(answer.as_deref())
 }
 
 /// An App that is held is never Ready, so a status that is comes from the new machine.
@@ -219,7 +222,7 @@ fn plan_left_copy(desired: &Desired<Move>, observed: &MoveObservation) -> Plan<M
         ),
         Presence::Away => Plan::wait(wait_for(&spec.from)),
         _ if status.phase != MovePhase::LeftBehind => step(MoveStep::StopCopy),
-        _ if observed.is_in_use => Plan::wait(wait("Waiting for the backup or the restore of the app")),
+        _ if let Some(user) = &observed.file_user => wait_for_end(user),
         _ => step(MoveStep::Release),
     }
 }

@@ -17,10 +17,10 @@ use hearth_meta::labels::OWNER_UID;
 use hearth_meta::{APP_CAPABILITIES, Reason, Summary};
 
 use super::{MoveController, parts};
-use crate::apps::app::moves::{is_under_way, list_moves};
 use crate::apps::host_ports::{check_firewall, check_listeners};
 use crate::apps::image::{find_image, pinned};
 use crate::storage::folder::find_folder;
+use crate::support::moves::{is_under_way, list_moves};
 use crate::support::triggers::wait_for_machine;
 use crate::support::typed::ResourceExt;
 

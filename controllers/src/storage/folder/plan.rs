@@ -9,10 +9,10 @@ use std::time::Duration;
 use hearth_backends::folders::{APP_USER, FolderState, ObservedFolder};
 use hearth_backends::moves::MoveWork;
 use hearth_backends::placement::Place;
-use hearth_engine::controller::{Blocked, DEFAULT_STEP_TIMEOUT, Desired, Plan, Step, Wait};
+use hearth_engine::controller::{Blocked, DEFAULT_STEP_TIMEOUT, Desired, Plan, Step};
 use hearth_kinds::paths::split_path;
 use hearth_kinds::{Folder, FolderStatus};
-use hearth_meta::{ObjectRef, Reason, SignedDuration, Timestamp};
+use hearth_meta::{ObjectRef, Reason};
 
 use super::{FolderObservation, moving};
 use crate::support::triggers::wait_for_machine;

@@ -9,6 +9,7 @@ use hearth_kinds::{Backup, BackupTarget};
 use hearth_meta::{ObjectRef, Time};
 
 use super::unfinished;
+use crate::hold::Holder;
 use crate::operations::backups::waits::is_stopped;
 use crate::support::typed::ResourceExt;
 
@@ -40,7 +41,9 @@ fn find_turn(store: &Store, backup: &Backup) -> Turn {
     let run = backup.status.as_ref().map(|status| status.run.clone()).unwrap_or_default();
     let stage = match (run.phase, run.current().map(|(_, item)| item)) {
         (RunPhase::Pending, _) => Stage::Pending,
-        (_, Some(item)) if item.phase.stops_app() && is_stopped(store, item, &backup.reference()) => {
+        (_, Some(item))
+            if item.phase.stops_app() && is_stopped(store, item, &Holder::Backup(backup.name().into())) =>
+        {
             Stage::HoldsApp
         }
         (_, Some(item)) if !item.phase.stops_app() && item.phase != ItemPhase::Preparing => Stage::Working,

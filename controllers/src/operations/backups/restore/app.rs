@@ -193,7 +193,7 @@ async fn check_new(home: &Home, app: Object, description: &Description) -> Resul
             DataDirState::Present(_)
         ) {
             let Key { namespace, name, .. } = app.key();
-            let command = format!("hearth recover adopt app/{namespace}/{name}");
+            let command = format!("hearth configuration adopt app/{namespace}/{name}");
             return Err(format!(
                 "Its data was kept when it was removed; bring it back with `{command}`, and then restore it"
             )

@@ -17,6 +17,7 @@ use hearth_meta::{Reason, Time};
 use super::app::{claim, read, snapshot_id};
 use super::{copy, files, machine, secrets};
 use crate::apps::app::{databases, owner, restored};
+use crate::hold::Holder;
 use crate::operations::backups::description::Description;
 use crate::operations::backups::joined::{find_outage, node_of_item};
 use crate::operations::backups::procedure::{Halt, Phase, write_options};
@@ -68,7 +69,9 @@ async fn exchange(
     let live = store.by_uid(instance).map(|app| app.typed::<App>()).transpose()?;
     let (node, lost) =
         (node_of_item(&phase.item).to_owned(), live.as_ref().filter(|_| machine::is_recovery(restore)));
-    if !machine::is_elsewhere(store, &phase.item) && !is_stopped(store, &phase.item, &restore.reference()) {
+    if !machine::is_elsewhere(store, &phase.item)
+        && !is_stopped(store, &phase.item, &Holder::Restore(restore.name().into()))
+    {
         return Err(not_stopped());
     }
     if !machine::is_elsewhere(store, &phase.item) {

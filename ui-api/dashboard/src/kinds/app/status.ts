@@ -84,9 +84,16 @@ export function appState(app: App, now: Date): AppState {
     return state('wait', { sentence: t.machines.appUnknownSince(time), short: t.machines.unknownSince(time) });
   }
   if (pause) return state('paused', t.app.pausedUntil(clock(pause)));
-  if (/^(move|return)\//.test(status?.stoppedFor ?? '')) return state('busy', t.machines.move.state);
-  if (status?.stoppedFor)
-    return state('busy', status.stoppedFor.startsWith('restore/') ? states.restoring : states.backingUp);
+  if (status?.stoppedFor) {
+    const byOperation: Record<string, Parameters<typeof state>[1]> = {
+      move: t.machines.move.state,
+      return: t.machines.move.state,
+      restore: states.restoring,
+      import: states.movingIn,
+      export: states.exporting,
+    };
+    return state('busy', byOperation[status.stoppedFor.split('/')[0] ?? ''] ?? states.backingUp);
+  }
   const update = updateProgress(app);
   if (update && (status?.summary === 'Ready' || status?.summary === 'Progressing')) return state('busy', update);
   switch (status?.summary) {

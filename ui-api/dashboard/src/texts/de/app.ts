@@ -10,6 +10,8 @@ export const app: Translation['app'] = {
     connecting: { sentence: 'bekommt eine Adresse', short: 'Bekommt eine Adresse' },
     changing: { sentence: 'wird eingerichtet', short: 'Wird eingerichtet' },
     backingUp: { sentence: 'ist für die Sicherung gestoppt', short: 'Wird gesichert' },
+    movingIn: { sentence: 'zieht gerade ein', short: 'Zieht ein' },
+    exporting: { sentence: 'ist für den Export gestoppt', short: 'Wird exportiert' },
     restoring: { sentence: 'wird wiederhergestellt', short: 'Wird wiederhergestellt' },
     unknown: { sentence: 'wurde gerade hinzugefügt', short: 'Gerade hinzugefügt' },
   },

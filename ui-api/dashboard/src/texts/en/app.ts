@@ -9,6 +9,8 @@ export const app = {
     connecting: { sentence: 'gets its address', short: 'Getting its address' },
     changing: { sentence: 'is being set up', short: 'Setting up' },
     backingUp: { sentence: 'is stopped for its backup', short: 'Being backed up' },
+    movingIn: { sentence: 'is moving in', short: 'Moving in' },
+    exporting: { sentence: 'is stopped for its export', short: 'Being exported' },
     restoring: { sentence: 'is being restored', short: 'Being restored' },
     unknown: { sentence: 'was just added', short: 'Just added' },
   },

@@ -10,6 +10,8 @@ export const app: Translation['app'] = {
     connecting: { sentence: 'está recibiendo su dirección', short: 'Recibiendo dirección' },
     changing: { sentence: 'se está preparando', short: 'Preparando' },
     backingUp: { sentence: 'está detenida para su copia de seguridad', short: 'Haciendo la copia' },
+    movingIn: { sentence: 'se está trasladando a Hearth', short: 'Trasladando' },
+    exporting: { sentence: 'está detenida para su exportación', short: 'Exportando' },
     restoring: { sentence: 'se está restaurando', short: 'Restaurando' },
     unknown: { sentence: 'se acaba de añadir', short: 'Recién añadida' },
   },

@@ -12,6 +12,8 @@ export const app: Translation['app'] = {
     connecting: { sentence: 'reçoit son adresse', short: 'Reçoit son adresse' },
     changing: { sentence: 'se met en place', short: 'Mise en place' },
     backingUp: { sentence: 'est à l’arrêt pour sa sauvegarde', short: 'Sauvegarde en cours' },
+    movingIn: { sentence: 'est en cours de transfert vers Hearth', short: 'Transfert' },
+    exporting: { sentence: 'est à l’arrêt pour son export', short: 'Export en cours' },
     restoring: { sentence: 'est en cours de restauration', short: 'Restauration' },
     unknown: { sentence: 'vient d’arriver', short: 'Vient d’arriver' },
   },

@@ -1,0 +1,130 @@
+//! Decides which operation has the data of an app.
+//!
+//! An operation asks by recording its phase, so its request ends with it whatever happens. [`Requests`] reads those of one
+//! app, and [`Request::rank`] is the one table that says which goes first.
+//!
+//! Only the App controller grants a stop. Its answer is `status.stoppedFor`, and from then on it changes neither the app's
+//! containers nor its files. An operation that needs the app stopped waits for that answer, so two never both have it.
+
+use std::fmt;
+
+mod requests;
+#[cfg(test)]
+mod tests;
+
+pub(crate) use requests::{Requests, current_item, has_changed};
+
+/// An operation on the data of an app, with the name of its object. Of two with the same need, the earlier one goes first.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(crate) enum Holder {
+    Import(String),
+    Restore(String),
+    Backup(String),
+    /// It has the name of the App.
+    Export(String),
+    Update,
+    Move(String),
+    /// The way back of a Move has another name, so that the answer to the first stop does not count for the second.
+    Return(String),
+    DiskMove,
+    Restart,
+}
+
+/// What an operation needs in its present phase.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(crate) enum Need {
+    /// It starts and stops the app by itself, and would fail if another did.
+    Control,
+    /// It has begun to work on the stopped app.
+    StayStopped,
+    /// It waits for the app to stop.
+    Stop,
+    /// It cannot go on, and only a restore leads out of that.
+    Restore,
+    /// It works while the app runs, or can begin again.
+    Share,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) struct Request {
+    pub(crate) holder: Holder,
+    pub(crate) need: Need,
+}
+
+impl Request {
+    /// The lowest goes first. `answer` is the present `status.stoppedFor`.
+    fn rank(&self, answer: Option<&str>) -> (u8, &Holder) {
+        let level = match (self.need, &self.holder) {
+            (Need::Control, _) => 0,
+            (Need::StayStopped, _) => 1,
+            // The one that has the app keeps it.
+            (Need::Stop, holder) if holder.is_answered_by(answer) => 2,
+            (Need::Stop, Holder::Import(_) | Holder::Restore(_)) => 3,
+            (Need::Restore, _) => 4,
+            (Need::Stop, _) => 5,
+            (Need::Share, _) => 6,
+        };
+        (level, &self.holder)
+    }
+
+    pub(crate) fn stops_app(&self) -> bool {
+        matches!(self.need, Need::Stop | Need::StayStopped)
+    }
+}
+
+impl Holder {
+    /// Whether this value of `status.stoppedFor` names it.
+    pub(crate) fn is_answered_by(&self, answer: Option<&str>) -> bool {
+        answer.is_some_and(|answer| answer == self.to_string())
+    }
+
+    /// Whether it reads or writes files in the app's directories, which must then stay where they are.
+    fn uses_files(&self) -> bool {
+        matches!(self, Self::Import(_) | Self::Restore(_) | Self::Backup(_) | Self::Export(_))
+    }
+
+    /// Completes "Waiting for the … of the app".
+    pub(crate) fn noun(&self) -> &'static str {
+        match self {
+            Self::Import(_) => "import",
+            Self::Restore(_) => "restore",
+            Self::Backup(_) => "backup",
+            Self::Export(_) => "export",
+            Self::Update => "update",
+            Self::Move(_) | Self::Return(_) | Self::DiskMove => "move",
+            Self::Restart => "restart",
+        }
+    }
+
+    /// Completes "Stopped while …".
+    pub(crate) fn purpose(&self) -> &'static str {
+        match self {
+            Self::Import(_) => "the data of the original is copied",
+            Self::Restore(_) => "its data is restored",
+            Self::Backup(_) => "its data is copied for a backup",
+            Self::Export(_) => "its data is exported",
+            Self::Update => "it is updated",
+            Self::Move(_) => "it moves to another machine",
+            Self::Return(_) => "it returns to its old machine",
+            Self::DiskMove => "its data moves to another disk",
+            Self::Restart => "it restarts",
+        }
+    }
+}
+
+/// The value of `status.stoppedFor`, such as `backup/usb-20261226-0330`.
+impl fmt::Display for Holder {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Return(name) => write!(f, "return/{name}"),
+            Self::Import(name)
+            | Self::Restore(name)
+            | Self::Backup(name)
+            | Self::Export(name)
+            | Self::Move(name) => {
+                write!(f, "{}/{name}", self.noun())
+            }
+            Self::Update | Self::DiskMove | Self::Restart => f.write_str(self.noun()),
+        }
+    }
+}
