@@ -7,12 +7,17 @@ use serde_json::{Value, json};
 use crate::labels::RECONCILE_REQUESTED_AT;
 
 /// A command, the name of one of its arguments, and the former flag of that argument.
-pub const FLAGS: [(&[&str], &str, &str); 4] = [
+pub const FLAGS: [(&[&str], &str, &str); 5] = [
     (&["serve"], "fake", "pretend"),
+    (&["recover", "rebuild"], "fake", "pretend"),
     (&["drift", "put-back"], "id", "seen"),
     (&["drift", "keep"], "id", "seen"),
     (&["token", "create"], "endpoint", "reached-at"),
 ];
+
+/// The commands that are now below `hearth configuration`.
+pub const COMMANDS: [&[&str]; 5] =
+    [&["recover"], &["restore"], &["backup", "create"], &["backup", "list"], &["backup", "verify"]];
 
 /// Now `HEARTH_FAKE`.
 pub const FAKE_VARIABLE: &str = "HEARTH_PRETEND";

@@ -109,15 +109,15 @@ reasons! {
     /// Changes are paused by a person.
     Paused: NeedsInput, "Resume with `hearth resume KIND/NAME`, or with `hearth resume --all` if everything is paused";
     /// The store is an older copy or belongs to another server. Nothing is changed until a person approves it.
-    ObserveOnly: NeedsInput, "Review the differences with `hearth recover status`, then approve with `hearth recover accept`";
+    ObserveOnly: NeedsInput, "Review the differences with `hearth configuration status`, then approve with `hearth configuration accept`";
     /// The host agent refused the object: it is older than the agent's copy, comes from another store, or is not allowed.
     AgentRefused: NeedsInput, "Read the message; if the store was restored or replaced on purpose, run `hearth agent adopt` as root at the machine";
     /// It asks for access to the machine that the host agent allows only after an admin approved it.
     ApprovalRequired: NeedsInput, "Approve it with an admin's password, or run `hearth agent approve` as root at the machine";
     /// A resource with this name exists and is not managed by Hearth.
-    NotManaged was "NotOurs": NeedsInput, "Rename one of the two, or remove the other if nothing needs it; `hearth recover status` lists what can be adopted";
+    NotManaged was "NotOurs": NeedsInput, "Rename one of the two, or remove the other if nothing needs it; `hearth configuration status` lists what can be adopted";
     /// The data directory, or the marker that identifies it, is missing. The disk may not be mounted.
-    DataMissing was "MarkerMissing": NeedsInput, "Mount the disk or restore the data; `hearth recover status` shows how to adopt another directory. To start without the data, remove what is in its place, then use `hearth delete KIND/NAME`: the app creates it again";
+    DataMissing was "MarkerMissing": NeedsInput, "Mount the disk or restore the data; `hearth configuration status` shows how to adopt another directory. To start without the data, remove what is in its place, then use `hearth delete KIND/NAME`: the app creates it again";
     /// The user of a service cannot write to its data directory.
     DataNotWritable: NeedsInput, "Run the command in the message, or set `user` of the service to the owner of the data. If the service only reads the data, mount it with `:ro`";
     /// The disk that holds the data is nearly full.

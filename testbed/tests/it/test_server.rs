@@ -319,7 +319,7 @@ impl TestServer {
         }
     }
 
-    /// `hearth recover rebuild --yes` on this machine.
+    /// `hearth configuration rebuild --yes` on this machine.
     pub(crate) async fn rebuild(&self) -> anyhow::Result<RebuildReport> {
         let clock = Arc::new(self.clock.clone());
         Box::pin(rebuild(&self.config, &self.machine.backends(), clock, None, true)).await

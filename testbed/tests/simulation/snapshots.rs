@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use hearth_backends::Snapshots;
 use hearth_backends::volumes::DataDir;
-use hearth_contracts::snapshots::{finish, request};
+use hearth_contracts::volumes::snapshots::{finish, request};
 use hearth_engine::Clock;
 use hearth_fake::Op;
 use hearth_kinds::Snapshot;

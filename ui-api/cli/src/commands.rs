@@ -22,6 +22,7 @@ mod backup;
 mod catalog;
 pub(crate) mod completion;
 mod compose;
+mod configuration;
 mod confirm_setup;
 mod context;
 mod dashboard;
@@ -146,6 +147,7 @@ enum Command {
     Backup(backup::Backup),
     #[command(flatten)]
     Remote(Remote),
+    Configuration(configuration::Configuration),
     Recover(recover::Recover),
     Doctor(doctor::Doctor),
     Support(support::Support),
@@ -289,17 +291,25 @@ pub fn command() -> clap::Command {
     fn with_template(command: clap::Command) -> clap::Command {
         command.help_template(HELP).mut_subcommands(with_template)
     }
-    fn with_alias(command: clap::Command, path: &[&str], id: &str, alias: &'static str) -> clap::Command {
-        match path.split_first() {
-            Some((verb, rest)) => command.mut_subcommand(verb, |verb| with_alias(verb, rest, id, alias)),
-            None => command.mut_arg(id, |argument| argument.alias(alias)),
-        }
-    }
-    let command =
-        help::with_groups(json_flag::add_to_subcommands(Cli::command().mut_subcommands(with_template), ""));
-    former_names::FLAGS
+    let command = json_flag::add_to_subcommands(Cli::command().mut_subcommands(with_template), "");
+    let command = former_names::COMMANDS
         .iter()
-        .fold(command, |command, (path, id, alias)| with_alias(command, path, id, alias))
+        .fold(command, |command, path| change(command, path, &|verb| verb.hide(true)));
+    former_names::FLAGS.iter().fold(help::with_groups(command), |command, (path, id, alias)| {
+        change(command, path, &|verb| verb.mut_arg(id, |argument| argument.alias(alias)))
+    })
+}
+
+/// Changes the subcommand at a path.
+fn change(
+    command: clap::Command,
+    path: &[&str],
+    edit: &dyn Fn(clap::Command) -> clap::Command,
+) -> clap::Command {
+    match path.split_first() {
+        Some((verb, rest)) => command.mut_subcommand(verb, |verb| change(verb, rest, edit)),
+        None => edit(command),
+    }
 }
 
 pub(crate) fn parse_args(args: impl IntoIterator<Item = OsString>) -> Result<Cli, clap::Error> {
@@ -358,7 +368,8 @@ async fn run_command(cli: Cli, now: Option<Timestamp>, out: &Output) -> Outcome 
         Command::Local(Local::Restore(args)) => restore::run(&args, out).await,
         Command::Local(Local::ApiResources(args)) => version::list(&args, out),
         Command::Local(Local::Completion(args)) => completion::run(&args, out),
-        Command::Recover(args) => recover::run(args, &connection, out).await,
+        Command::Configuration(args) => configuration::run(args, &connection, out).await,
+        Command::Recover(args) => recover::run(args.command, &connection, out).await,
         Command::Doctor(args) => doctor::run(args, &connection, out).await,
         Command::Login(args) => login::run(args, &connection, out).await,
         Command::Context(args) => context::run(&args, &connection, out),

@@ -267,8 +267,7 @@ impl Reconciler {
                 "the manifests folder deletes nothing until a person decides"
             );
             for key in &removal.keys {
-                let message =
-                    "No file declares it any more; it is kept until you decide with `hearth recover`";
+                let message = "No file declares it any more; it is kept until you decide with `hearth configuration status`";
                 self.record_event(key, EventKind::Warning, "RemovalPending", message.to_owned()).await;
             }
         }

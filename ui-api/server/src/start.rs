@@ -52,7 +52,7 @@ pub fn run(options: ServeOptions) -> ExitCode {
                 .downcast_ref::<OpenError>()
                 .is_some_and(|error| !matches!(error, OpenError::DiskFull { .. }))
             {
-                print_error(&format!("  hearth recover status --data-dir {}", data_dir.display()));
+                print_error(&format!("  hearth configuration status --data-dir {}", data_dir.display()));
             }
             ExitCode::FAILURE
         }

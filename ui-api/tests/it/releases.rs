@@ -250,4 +250,6 @@ fn former_flags_annotations_and_fields_work() {
         assert!(metrics.contains(&format!("\n{metric}")), "{metric}");
     }
     assert!(!run(&mut server.hearth(&["serve", "--help"])).contains("pretend"));
+    let rebuild = ["hearth", "recover", "rebuild", "--pretend", "--data-dir", "/srv/hearth", "-o", "json"];
+    hearth_cli::command().try_get_matches_from(rebuild).unwrap();
 }

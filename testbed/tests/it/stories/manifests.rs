@@ -50,7 +50,7 @@ async fn wait_for_level(server: &TestServer, name: &str, level: &str) {
     server.wait_until_ready(name).await;
 }
 
-/// `hearth recover status`, which reports on the manifests directory.
+/// `hearth configuration status`, which reports on the manifests directory.
 async fn recovery_status(server: &TestServer) -> (Exit, String) {
     let output = server.try_cli(&["recover", "status"]).await;
     (output.exit, output.stdout + &output.stderr)
@@ -58,7 +58,7 @@ async fn recovery_status(server: &TestServer) -> (Exit, String) {
 
 async fn wait_for_status(server: &TestServer, part: &str) -> String {
     server
-        .wait_for(&format!("'hearth recover status' prints {part:?}"), async || {
+        .wait_for(&format!("'hearth configuration status' prints {part:?}"), async || {
             Some(recovery_status(server).await.1).filter(|output| output.contains(part))
         })
         .await

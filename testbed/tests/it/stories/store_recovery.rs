@@ -1,5 +1,5 @@
 //! The store is lost, older than the machine, new, or from another server. Nothing on the machine is changed,
-//! `hearth recover status` explains the situation, and recovery recreates no container.
+//! `hearth configuration status` explains the situation, and recovery recreates no container.
 
 use std::collections::BTreeMap;
 use std::fs;
@@ -66,7 +66,7 @@ async fn assert_machine_unchanged(server: &TestServer, case: &str) {
     assert_eq!(changes, Vec::<String>::new(), "{case}");
 }
 
-/// Asserts that the server only observes, and returns the output of `hearth recover status`.
+/// Asserts that the server only observes, and returns the output of `hearth configuration status`.
 async fn observe_only_report(server: &TestServer, case: &str) -> String {
     server.wait_until_idle().await;
     server.resync().await;
@@ -136,7 +136,7 @@ async fn lost_store_is_rebuilt_without_new_containers(server: &TestServer) {
         let output = server.try_cli(&["recover", "status", "--data-dir", &dir]).await;
         assert_eq!(output.exit, Exit::Unhealthy, "{case}");
         assert!(
-            output.stdout.starts_with(state) && output.stdout.contains("hearth recover rebuild"),
+            output.stdout.starts_with(state) && output.stdout.contains("hearth configuration rebuild"),
             "{case}: {}",
             output.stdout
         );
@@ -197,7 +197,7 @@ async fn older_store_changes_nothing_until_accepted(server: &TestServer) {
     server.start().await;
     let screen = observe_only_report(server, "older").await;
     assert!(screen.contains("older copy") && screen.contains("was created at version"), "{screen}");
-    assert!(screen.contains("hearth recover adopt app/household/late"), "{screen}");
+    assert!(screen.contains("hearth configuration adopt app/household/late"), "{screen}");
     server.advance_minutes(5).await;
     assert_machine_unchanged(server, "older store after five minutes").await;
     assert_eq!(server.container_id("trio-web").await, web, "the newer container keeps running");
@@ -345,7 +345,7 @@ async fn retained_data_is_adopted_on_request(server: &TestServer) {
     server.apply(&shelf).await;
     server.wait_for_summary("Volume", "shelf", "NeedsYou").await;
     let output = server.cli(&["recover", "status"]).await;
-    assert!(output.contains("hearth recover adopt volume/household/shelf"), "{output}");
+    assert!(output.contains("hearth configuration adopt volume/household/shelf"), "{output}");
     server.cli(&["recover", "adopt", "volume/shelf"]).await;
     server.wait_for_summary("Volume", "shelf", "Ready").await;
     let missing = server.try_cli(&["recover", "adopt", "volume/nowhere"]).await;

@@ -142,7 +142,7 @@ fn long_kept_data_of_removed_app_is_not_replaced() {
     simulation.delete("App", "ledger");
     wait_until(&mut simulation, "the removal", |it| status(it, "App", "ledger").is_null());
     let message = item(&complete(&mut simulation, &restore_ledger()), "app/ledger")["message"].to_string();
-    assert!(message.contains("hearth recover adopt app/household/ledger"), "{message}");
+    assert!(message.contains("hearth configuration adopt app/household/ledger"), "{message}");
     assert_eq!(simulation.machine.read_data(&rows)[super::NOTE], "changed");
 }
 

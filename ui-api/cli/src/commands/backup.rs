@@ -20,7 +20,7 @@ mod run;
 mod show;
 mod space;
 mod status;
-mod store_file;
+pub(super) mod store_file;
 
 pub(super) use run::follow_run;
 pub(super) use show::seconds;
@@ -35,7 +35,7 @@ const TARGET_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(600);
 /// Back up apps, files and people to a disk or a server, and restore them.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Examples:\n  hearth backup disks\n  hearth backup add usb --disk 3f1c9a52-7b0e-4d6a-9c41-58e2d07a6b13\n  hearth backup now\n  hearth backup status\n  hearth backup show\n  hearth backup restore app/immich\n  hearth backup restore folder/photos 2026/beach.jpg\n  hearth backup create /mnt/usb/home.tar    (only the store)"
+    after_help = "Examples:\n  hearth backup disks\n  hearth backup add usb --disk 3f1c9a52-7b0e-4d6a-9c41-58e2d07a6b13\n  hearth backup now\n  hearth backup status\n  hearth backup show\n  hearth backup restore app/immich\n  hearth backup restore folder/photos 2026/beach.jpg"
 )]
 pub(super) struct Backup {
     #[command(subcommand)]

@@ -240,7 +240,7 @@ fn side_effect(target: &Target, object: &Value) -> Option<String> {
         }
         "User" => Some(format!(
             "{target}: their account, apps and shares are removed. Their files stay in {} and {}; \
-             `hearth recover status` lists the data of their apps",
+             `hearth configuration status` lists the data of their apps",
             status["archivePath"].as_str()?,
             status["home"].as_str()?
         )),

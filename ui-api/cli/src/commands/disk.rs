@@ -188,9 +188,10 @@ fn words(item: &Item) -> (&'static str, &'static str) {
     match item.kind {
         ItemKind::AppData => ("app data", "delete files in the app, or `hearth uninstall NAME --data`"),
         ItemKind::Snapshots => ("snapshots", "`hearth get snapshots -A`, then `hearth delete snapshot/NAME`"),
-        ItemKind::RemovedApp => {
-            ("removed app", "`hearth recover adopt app/NAMESPACE/NAME`, then `hearth uninstall NAME --data`")
-        }
+        ItemKind::RemovedApp => (
+            "removed app",
+            "`hearth configuration adopt app/NAMESPACE/NAME`, then `hearth uninstall NAME --data`",
+        ),
         ItemKind::BackupCopy => ("backup copy", "the next backup removes it if the disk is short of space"),
         ItemKind::Folder => ("folder", "delete files in its share, also those in its recycle bin"),
     }

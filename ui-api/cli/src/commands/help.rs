@@ -18,7 +18,7 @@ const GROUPS: [(&str, &str); 9] = [
     ("People and files", "person files share disk notify"),
     ("Reach it from outside", "domain remote expose"),
     ("Find a problem", "health doctor describe events history top tree support"),
-    ("Repair", "recover restore drift pause resume reconcile"),
+    ("Repair", "configuration drift pause resume reconcile"),
     ("Manifests and scripts", "apply edit diff delete validate wait explain schema api-resources"),
     ("Make packages", "package compose test"),
     ("Connect and run", "machine login context token completion version serve agent"),
@@ -35,7 +35,10 @@ pub(super) fn with_groups(command: Command) -> Command {
     }));
     let is_grouped =
         |verb: &Command| GROUPS.iter().flat_map(|it| it.1.split(' ')).any(|it| it == verb.get_name());
-    groups.push(("Other", Vec::from_iter(command.get_subcommands().filter(|verb| !is_grouped(verb)))));
+    groups.push((
+        "Other",
+        Vec::from_iter(command.get_subcommands().filter(|verb| !is_grouped(verb) && !verb.is_hide_set())),
+    ));
     groups.retain(|(_, verbs)| !verbs.is_empty());
 
     let width = command.get_subcommands().map(|verb| verb.get_name().len()).max().unwrap_or(0);

@@ -1,4 +1,4 @@
-//! `hearth recover`: shows and resolves conflicts between the store and the machine, for example after a data loss.
+//! `hearth configuration`: shows and resolves conflicts between the store and the machine, for example after a data loss.
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
@@ -29,18 +29,15 @@ const ADOPT_PATH: &str = "/hearth/v1/recover/adopt";
 /// An adoption reads every resource on the machine.
 const ADOPTION_TIMEOUT: Duration = Duration::from_secs(300);
 
-/// Recover after a data loss: find out what is missing and how to restore it.
+/// The name that releases have for the repairs of `hearth configuration`.
 #[derive(Debug, Args)]
-#[command(
-    after_help = "Examples:\n  hearth recover status\n  hearth recover status --data-dir /var/lib/hearth\n  hearth recover accept\n  hearth recover keep-orphans containers\n  hearth recover adopt app/photos\n  hearth recover rebuild --data-dir /var/lib/hearth"
-)]
 pub(super) struct Recover {
     #[command(subcommand)]
-    command: RecoverCommand,
+    pub(super) command: RecoverCommand,
 }
 
 #[derive(Debug, Subcommand)]
-enum RecoverCommand {
+pub(super) enum RecoverCommand {
     /// Show what needs a decision or repair, with the command for it.
     Status(Status),
     /// Approve the restored store and enable automatic changes again.
@@ -70,7 +67,7 @@ enum RecoverCommand {
 }
 
 #[derive(Debug, Args)]
-struct Status {
+pub(super) struct Status {
     /// Check this data directory; its server must be stopped.
     #[arg(long, value_name = "DIR")]
     data_dir: Option<PathBuf>,
@@ -85,7 +82,7 @@ enum OutputFormat {
 }
 
 #[derive(Debug, Args)]
-struct Adopt {
+pub(super) struct Adopt {
     /// What to take over: the name of an app, app/NAMESPACE/NAME, volume/NAME, the uid of an instance, or "system".
     #[arg(value_name = "ITEM", required_unless_present = "all")]
     items: Vec<String>,
@@ -95,7 +92,7 @@ struct Adopt {
 }
 
 #[derive(Debug, Args)]
-struct Rebuild {
+pub(super) struct Rebuild {
     #[command(flatten)]
     settings: ServeOptions,
     /// Id of the lost store, if resources of several stores exist on this machine.
@@ -107,15 +104,19 @@ struct Rebuild {
 }
 
 fn suggest_offline_status(failure: Failure) -> Failure {
-    failure.hint("if the server does not start, run `hearth recover status --data-dir DIR`")
+    failure.hint("if the server does not start, run `hearth configuration status --data-dir DIR`")
 }
 
 async fn connect(connection: &ConnectionOptions<'_>) -> Result<Client, Failure> {
     connection.client().await.map_err(suggest_offline_status)
 }
 
-pub(super) async fn run(args: Recover, connection: &ConnectionOptions<'_>, out: &Output) -> Outcome {
-    match args.command {
+pub(super) async fn run(
+    command: RecoverCommand,
+    connection: &ConnectionOptions<'_>,
+    out: &Output,
+) -> Outcome {
+    match command {
         RecoverCommand::Status(Status { data_dir: Some(dir), output }) => {
             let dir = crate::server_dir::resolve(&dir)?;
             print_offline_status(&dir, output, out).await
@@ -220,7 +221,7 @@ async fn rebuild_store(args: Rebuild, out: &Output) -> Outcome {
     let config = crate::server_dir::load_config(args.settings)?;
     let clock: Arc<dyn Clock> = Arc::new(SystemClock::start());
     let failed = |error: anyhow::Error| {
-        let next = format!("hearth recover status --data-dir {}", config.data_dir.display());
+        let next = format!("hearth configuration status --data-dir {}", config.data_dir.display());
         Failure::new(Exit::Rejected, format!("{error:#}")).hint(next)
     };
     let backends = machine::connect_backends(&config, &clock).map_err(failed)?;
@@ -245,9 +246,9 @@ fn print_rebuild(report: &RebuildReport, was_written: bool, config: &Config, out
     if was_written {
         let start = hearth_server::installation::start_command_for(&config.data_dir);
         out.line(&format!("  {start}   (makes no changes yet)"));
-        out.line("  hearth recover status");
-        out.line("  hearth recover accept");
+        out.line("  hearth configuration status");
+        out.line("  hearth configuration accept");
     } else {
-        out.line(&format!("  hearth recover rebuild --data-dir {dir} --yes"));
+        out.line(&format!("  hearth configuration rebuild --data-dir {dir} --yes"));
     }
 }

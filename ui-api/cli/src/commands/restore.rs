@@ -1,4 +1,4 @@
-//! `hearth restore`: replaces the store of a stopped server with a backup or an automatic copy.
+//! `hearth configuration restore`: replaces the store of a stopped server with a backup or an automatic copy.
 
 use std::fs::File;
 use std::io::Read;
@@ -24,13 +24,13 @@ const SQLITE_HEADER: &[u8] = b"SQLite format 3\0";
 ///
 /// It restores only the store; `hearth backup restore` restores apps, files and people. Existing files are moved to another
 /// folder, never deleted. With the package, run it as root: it stops the server, starts it again and accepts the store.
-/// Otherwise the server must be stopped, and then makes no changes until you run `hearth recover accept`.
+/// Otherwise the server must be stopped, and then makes no changes until you run `hearth configuration accept`.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Examples:\n  sudo hearth restore /mnt/usb/home.tar\n  hearth restore home.tar --data-dir /srv/hearth --yes\n  hearth restore /var/lib/hearth/copies/2026-11-29T12-00-00Z-daily-at-1234.db"
+    after_help = "Examples:\n  sudo hearth configuration restore /mnt/usb/home.tar\n  hearth configuration restore home.tar --data-dir /srv/hearth --yes\n  hearth configuration restore /var/lib/hearth/copies/2026-11-29T12-00-00Z-daily-at-1234.db"
 )]
 pub(super) struct Restore {
-    /// Backup file, or an automatic copy from `hearth backup list`.
+    /// Backup file, or an automatic copy from `hearth configuration list`.
     #[arg(value_name = "FILE")]
     file: PathBuf,
     /// Data directory to restore; it is created if it does not exist.
@@ -83,7 +83,7 @@ pub(super) async fn run(args: &Restore, out: &Output) -> Outcome {
         out.note(&format!("the previous files were moved to {}", aside.display()));
     }
     out.note(&format!(
-        "start the server with `{}`; it makes no changes until you run `hearth recover accept`",
+        "start the server with `{}`; it makes no changes until you run `hearth configuration accept`",
         hearth_server::installation::start_command_for(&data_dir)
     ));
     out.note("tokens that were revoked after the backup become valid then; check them with `hearth token list` first");
@@ -106,7 +106,7 @@ fn is_sqlite_file(file: &Path) -> Result<bool, Failure> {
     read.map_err(|error| {
         let exit = if error.kind() == std::io::ErrorKind::NotFound { Exit::NotFound } else { Exit::Rejected };
         Failure::new(exit, format!("cannot read {}: {error}", file.display()))
-            .hint("list the available copies with `hearth backup list --data-dir DIR`")
+            .hint("list the available copies with `hearth configuration list --data-dir DIR`")
     })?;
     Ok(start == SQLITE_HEADER)
 }
@@ -121,7 +121,7 @@ fn extract_copy(file: &Path, replacement: &Replacement) -> Result<(), Failure> {
             file.display()
         );
         return Err(Failure::new(Exit::Rejected, message)
-            .hint("create a backup with `hearth backup create --data-dir DIR` and restore that"));
+            .hint("create a backup with `hearth configuration save --data-dir DIR` and restore that"));
     }
     let copied = std::fs::copy(file, replacement.parts().join("store.db"));
     copied.map(drop).map_err(|error| file_error(anyhow::Error::new(error).context("cannot copy the file")))
@@ -142,5 +142,5 @@ fn time_of_copy(file: &Path) -> Result<Timestamp, Failure> {
 
 fn invalid_source(file: &Path, why: &str) -> Failure {
     Failure::new(Exit::Rejected, format!("cannot restore {}: {why}", file.display()))
-        .hint("nothing was changed; list other copies with `hearth backup list --data-dir DIR`")
+        .hint("nothing was changed; list other copies with `hearth configuration list --data-dir DIR`")
 }

@@ -148,7 +148,7 @@ pub(super) fn undo_hint(target: &Target, client: &Client, before: &Value, writte
 fn deleted_error(target: &Target) -> Failure {
     let message = format!("{target} was deleted and cannot be rolled back");
     let next = match target.kind.kind {
-        "App" => format!("if its data was kept, restore it with `hearth recover adopt {target}`"),
+        "App" => format!("if its data was kept, restore it with `hearth configuration adopt {target}`"),
         _ => format!("see its last spec in `hearth history {target} --full` and create it again"),
     };
     Failure::new(Exit::NotFound, message).hint(next)

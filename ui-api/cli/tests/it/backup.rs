@@ -1,4 +1,4 @@
-//! `hearth backup` and `hearth restore`, with and without a running server.
+//! `hearth backup` and `hearth configuration restore`, with and without a running server.
 
 use std::collections::BTreeSet;
 use std::ffi::OsString;
@@ -89,7 +89,7 @@ async fn backup_is_restored_on_new_machine() {
     let output = server.run(&["restore", &file, "--data-dir", &fresh, "--yes"]).await;
     assert_eq!(output.exit, Exit::Done, "{output:?}");
     assert!(output.stdout.starts_with("restored fresh from the backup of 20"), "{output:?}");
-    assert!(output.stderr.contains("hearth recover accept"), "{output:?}");
+    assert!(output.stderr.contains("hearth configuration accept"), "{output:?}");
     let fresh = PathBuf::from(fresh);
     let store = open_store(&fresh).await;
     assert!(store.observe_only().unwrap().starts_with("Restored from a backup of 20"));
@@ -214,7 +214,10 @@ async fn rejects_invalid_backup_without_changes() {
         assert_eq!(file_names(&server.data()), before);
     }
     let output = server.run(&["restore", &server.path("none.tar"), "--data-dir", &data, "--yes"]).await;
-    assert!(output.exit == Exit::NotFound && output.stderr.contains("hearth backup list"), "{output:?}");
+    assert!(
+        output.exit == Exit::NotFound && output.stderr.contains("hearth configuration list"),
+        "{output:?}"
+    );
     // The copy of another server does not match the key.
     let other = TestServer::start().await;
     other.store.copy_if_due().await;

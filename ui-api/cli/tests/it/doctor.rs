@@ -146,7 +146,7 @@ async fn reports_invalid_manifest_and_key_readable_by_all() {
     server.until(&["doctor"], "✗ manifests").await;
     let output = server.run(&["doctor"]).await;
     assert!(
-        output.stdout.contains("bad.yaml") && output.stdout.contains("hearth recover status"),
+        output.stdout.contains("bad.yaml") && output.stdout.contains("hearth configuration status"),
         "{output:?}"
     );
     let key = server.folder.path().join("data/pki/ca.key");
@@ -218,7 +218,7 @@ async fn reports_clock_jump_observe_only_store_and_failed_copy() {
     let (_, report) = run_doctor().await;
     let (status, message, next) = find_check(&report, "store");
     assert!(
-        status == "Failure" && message.contains("an older copy") && next.contains("recover status"),
+        status == "Failure" && message.contains("an older copy") && next.contains("configuration status"),
         "{report:#}"
     );
     std::fs::write(folder.path().join("data/copies"), "no folder").unwrap();
@@ -287,7 +287,7 @@ async fn checks_data_directory_without_server() {
     let output = server.run(&["doctor", "--data-dir", &data, "--docker", &docker]).await;
     assert_eq!(output.exit, Exit::Differs, "{output:?}");
     assert!(
-        output.stdout.contains("✗ store") && output.stdout.contains("hearth restore BACKUP"),
+        output.stdout.contains("✗ store") && output.stdout.contains("hearth configuration restore BACKUP"),
         "{output:?}"
     );
 }

@@ -173,7 +173,7 @@ impl Authenticator {
 
 fn unauthorized(has_token: bool, are_suspended: bool) -> Response {
     let reason = if has_token && are_suspended {
-        "the store was restored, so tokens are suspended; an admin checks them and runs `hearth recover accept`"
+        "the store was restored, so tokens are suspended; an admin checks them and runs `hearth configuration accept`"
     } else if has_token {
         "the token is unknown, expired or revoked; run `hearth login`, or an admin creates another with `hearth token create`"
     } else {

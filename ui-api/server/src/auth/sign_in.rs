@@ -162,7 +162,7 @@ impl<T: DeserializeOwned> FromRequest<SignInState> for Form<T> {
         let body = body.ok_or_else(|| ApiError::bad_request("the body is too large or took too long"))?;
         if state.store.observe_only().is_some() {
             return Err(forbidden(
-                "the store was restored, so nobody can sign in; an admin runs `hearth recover accept`",
+                "the store was restored, so nobody can sign in; an admin runs `hearth configuration accept`",
             ));
         }
         let body = serde_json::from_slice(&body)

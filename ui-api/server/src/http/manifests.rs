@@ -24,7 +24,8 @@ pub(super) async fn decide(
 ) -> Result<Json<Value>, ApiError> {
     let Some(folder) = &access.state().manifests else { return Err(ApiError::path_not_found()) };
     if !folder.decide(RemovalDecision { actor: access.caller().audit_name(), ..decision }) {
-        let message = "the list of objects to remove has changed; review it with `hearth recover status`";
+        let message =
+            "the list of objects to remove has changed; review it with `hearth configuration status`";
         return Err(ApiError::new(StatusCode::CONFLICT, "Conflict", message));
     }
     Ok(response(&access))

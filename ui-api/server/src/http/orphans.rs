@@ -90,7 +90,7 @@ fn set_changed_error(request: &DecisionRequest, orphans: Option<&Orphans>) -> Ap
         format!("there are no orphans of kind {} to decide about", request.kind)
     } else {
         format!(
-            "set {} has changed; the current sets are {}; review them with `hearth recover status`",
+            "set {} has changed; the current sets are {}; review them with `hearth configuration status`",
             request.set,
             current_sets.join(", ")
         )

@@ -11,7 +11,6 @@ use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
 use hearth_backends::proxy::CHECK_PATH;
 use hearth_controllers::network::home::{is_hosted, key, load};
-use hearth_controllers::network::home_network;
 use hearth_controllers::network::public_names::{PublicNames, Served};
 use hearth_engine::Store;
 use hearth_engine::store::{EventKind, NewEvent};

@@ -1,4 +1,4 @@
-//! `hearth recover adopt`: a running server takes over resources on its machine that another store created.
+//! `hearth configuration adopt`: a running server takes over resources on its machine that another store created.
 //!
 //! - An app is restored from the record in its folder, with its dependents and all their uids. Its containers and networks
 //!   then belong to this store, and nothing else of the other store does.
@@ -255,7 +255,7 @@ fn find<'a>(adoptable_apps: &[AdoptableApp<'a>], item: &str) -> Result<Adoptable
     let found: Vec<&AdoptableApp<'a>> = adoptable_apps.iter().filter(matches).collect();
     match found.as_slice() {
         [app] => Ok((*app).clone()),
-        [] => Err("no app of that name can be adopted; see `hearth recover status`".to_owned()),
+        [] => Err("no app of that name can be adopted; see `hearth configuration status`".to_owned()),
         several => {
             let uids: Vec<&str> = several.iter().map(|app| app.uid).collect();
             Err(format!("{} apps have that name; name one by its uid: {}", uids.len(), uids.join(", ")))

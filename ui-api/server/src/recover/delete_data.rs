@@ -29,7 +29,7 @@ pub(crate) async fn delete_data(adoption: Adoption<'_>, uid: &str) -> Result<(),
         ApiError::new(
             StatusCode::NOT_FOUND,
             "NotFound",
-            "no removed app has this uid; see `hearth recover status`",
+            "no removed app has this uid; see `hearth configuration status`",
         )
     })?;
     let (key, mut record) = (app.record.app.key(), app.record.clone());

@@ -1,4 +1,4 @@
-//! `hearth recover rebuild`: replaces a lost store. The new one has the same lineage and a later version than any that
+//! `hearth configuration rebuild`: replaces a lost store. The new one has the same lineage and a later version than any that
 //! clients may know. It is observe-only until a person accepts it.
 //!
 //! The old files are moved to another folder, never deleted. The new store is written to a staging folder and moved into
@@ -128,12 +128,12 @@ fn select_apps<'a>(
             Some(Ok(record)) if record.is_deleted => {}
             Some(Ok(record)) => match &record.lineage {
                 Some(of) if of != lineage => missing.push(format!(
-                    "App {}: it belongs to another server ({of}); adopt it with `hearth recover adopt`",
+                    "App {}: it belongs to another server ({of}); adopt it with `hearth configuration adopt`",
                     instance.qualified_name()
                 )),
                 // Records of older versions lack the deletion, but a deleted app has no resources.
                 None if !inventory.has_resources_of(&instance.name) => missing.push(format!(
-                    "App {}: it has no containers, so it may have been deleted; restore it with `hearth recover adopt {0}`",
+                    "App {}: it has no containers, so it may have been deleted; restore it with `hearth configuration adopt {0}`",
                     instance.qualified_name()
                 )),
                 _ => apps.push(record),
@@ -255,7 +255,7 @@ fn report_unmanaged(inventory: &Inventory, report: &mut RebuildReport) {
         report.missing.push(format!("{foreign} resources of other servers, which are not changed"));
     }
     report.missing.push(
-        "`spec.path` of Folders: set it again before `hearth recover accept`, or apps get an empty folder"
+        "`spec.path` of Folders: set it again before `hearth configuration accept`, or apps get an empty folder"
             .into(),
     );
     report.missing.push(

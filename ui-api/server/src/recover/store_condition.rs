@@ -20,7 +20,7 @@ pub struct StoreCondition {
 }
 
 impl StoreCondition {
-    /// Whether `hearth recover rebuild` may replace the store.
+    /// Whether `hearth configuration rebuild` may replace the store.
     pub fn can_be_rebuilt(&self) -> bool {
         matches!(self.state, "None" | "Lost" | "Damaged" | "WrongKey")
     }
@@ -41,8 +41,10 @@ impl StoreCondition {
 pub async fn check_store(data_dir: &Path) -> StoreCondition {
     let dir = data_dir.display();
     let serve = crate::installation::start_command_for(data_dir);
-    let rebuild = format!("hearth recover rebuild --data-dir {dir}");
-    let restore = format!("hearth restore BACKUP --data-dir {dir}   (a backup, or a copy from {dir}/copies)");
+    let rebuild = format!("hearth configuration rebuild --data-dir {dir}");
+    let restore = format!(
+        "hearth configuration restore BACKUP --data-dir {dir}   (a backup, or a copy from {dir}/copies)"
+    );
     let condition =
         |state, message: String, next: Vec<String>| StoreCondition { state, message, next, store: None };
     if let Some(missing) = DataDisks::default().find_missing(data_dir) {
@@ -58,14 +60,14 @@ pub async fn check_store(data_dir: &Path) -> StoreCondition {
             };
             let next = match state {
                 "Ready" => vec![serve],
-                _ => vec![serve, "hearth recover status".to_owned(), restore],
+                _ => vec![serve, "hearth configuration status".to_owned(), restore],
             };
             StoreCondition { store: Some(examined), ..condition(state, message, next) }
         }
         Err(error) => {
             let message = error.to_string();
             let (state, next) = match &error {
-                OpenError::InUse(_) => ("InUse", vec!["hearth recover status".to_owned()]),
+                OpenError::InUse(_) => ("InUse", vec!["hearth configuration status".to_owned()]),
                 OpenError::Newer { .. } => ("Newer", vec!["run the newer program again".to_owned(), restore]),
                 OpenError::Missing { .. } => ("Lost", vec![restore, rebuild]),
                 OpenError::Key { .. } => ("WrongKey", vec![restore, rebuild]),

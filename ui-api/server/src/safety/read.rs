@@ -10,7 +10,7 @@ use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::backup::Item;
 use hearth_kinds::hardware::Hardware;
 use hearth_kinds::paths::{mount_point, split_path, split_reference};
-use hearth_kinds::{App, BackupTarget, Disk, Folder, Machine, disk};
+use hearth_kinds::{App, BackupTarget, Disk, Folder, Machine};
 use hearth_meta::Reason;
 use hearth_meta::node::MAIN;
 

@@ -4,7 +4,6 @@
 use std::net::IpAddr;
 
 use hearth_controllers::network::home::{key, load};
-use hearth_controllers::network::home_network;
 use hearth_engine::{Object, Query, Store, WriteError, WriteOptions};
 use hearth_kinds::home_network::{PROXY_LOCATION, ProxyLocation};
 use hearth_kinds::network::Subnet;

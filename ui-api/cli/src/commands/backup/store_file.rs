@@ -1,10 +1,10 @@
-//! `hearth backup create`, `list` and `verify`: the store, its key and the credentials in one file.
+//! `hearth configuration save`, `list` and `verify`: the store, its key and the credentials in one file.
 
 use std::fs::{DirBuilder, File, OpenOptions};
 use std::os::unix::fs::{DirBuilderExt, OpenOptionsExt};
 use std::path::{Path, PathBuf};
 
-use clap::Subcommand;
+use clap::{Args, Subcommand};
 use hearth_engine::store::{CopyInfo, OpenError, copy_offline, verify};
 use hearth_engine::{Clock, SystemClock};
 use hearth_meta::Timestamp;
@@ -18,63 +18,73 @@ use crate::output::Output;
 const BACKUP_PATH: &str = "/hearth/v1/backup";
 const COPIES_PATH: &str = "/hearth/v1/copies";
 
+/// Below `hearth backup`, where releases have them.
 #[derive(Debug, Subcommand)]
-pub(super) enum StoreCommand {
-    /// Save only the store and its keys in one file, which is not encrypted and holds no data of apps or people.
-    Create {
-        /// File to create [default: hearth-backup-TIME.tar].
-        #[arg(value_name = "FILE")]
-        file: Option<PathBuf>,
-        /// Back up this data directory instead; its server must be stopped.
-        #[arg(long, value_name = "DIR")]
-        data_dir: Option<PathBuf>,
-    },
-    /// List the automatic copies of the store, or the files of `hearth backup create` in a folder.
-    List {
-        /// Folder with backups.
-        #[arg(value_name = "FOLDER", conflicts_with = "data_dir")]
-        folder: Option<PathBuf>,
-        /// List the copies in this data directory, without a server.
-        #[arg(long, value_name = "DIR")]
-        data_dir: Option<PathBuf>,
-    },
-    /// Check that a file of `hearth backup create` is complete and can be restored.
-    Verify {
-        /// Backup file.
-        #[arg(value_name = "FILE")]
-        file: PathBuf,
-    },
+pub(crate) enum StoreCommand {
+    Create(Save),
+    List(List),
+    Verify(Verify),
+}
+
+/// Save the store and its keys in one file, which is not encrypted and holds no data of apps or people.
+#[derive(Debug, Args)]
+pub(crate) struct Save {
+    /// File to create [default: hearth-backup-TIME.tar].
+    #[arg(value_name = "FILE")]
+    file: Option<PathBuf>,
+    /// Back up this data directory instead; its server must be stopped.
+    #[arg(long, value_name = "DIR")]
+    data_dir: Option<PathBuf>,
+}
+
+/// List the automatic copies of the store, or the saved files in a folder.
+#[derive(Debug, Args)]
+pub(crate) struct List {
+    /// Folder with backups.
+    #[arg(value_name = "FOLDER", conflicts_with = "data_dir")]
+    folder: Option<PathBuf>,
+    /// List the copies in this data directory, without a server.
+    #[arg(long, value_name = "DIR")]
+    data_dir: Option<PathBuf>,
+}
+
+/// Check that a saved file is complete and can be restored.
+#[derive(Debug, Args)]
+pub(crate) struct Verify {
+    /// Backup file.
+    #[arg(value_name = "FILE")]
+    file: PathBuf,
 }
 
 /// `connect` is called only by the commands that need a server.
-pub(super) async fn run<F>(command: StoreCommand, connect: impl FnOnce() -> F, out: &Output) -> Outcome
+pub(crate) async fn run<F>(command: StoreCommand, connect: impl FnOnce() -> F, out: &Output) -> Outcome
 where
     F: Future<Output = Result<Client, Failure>>,
 {
     match command {
-        StoreCommand::Create { file, data_dir: None } => {
+        StoreCommand::Create(Save { file, data_dir: None }) => {
             let client = connect().await?;
             create(file, out, async |partial| download(&client, partial).await).await
         }
-        StoreCommand::Create { file, data_dir: Some(data_dir) } => {
+        StoreCommand::Create(Save { file, data_dir: Some(data_dir) }) => {
             let data_dir = crate::server_dir::resolve(&data_dir)?;
             create(file, out, async |partial| archive_data_dir(&data_dir, partial).await).await
         }
-        StoreCommand::List { folder: Some(folder), .. } => {
+        StoreCommand::List(List { folder: Some(folder), .. }) => {
             list(&backup::list_backups(&folder).map_err(file_error)?, out)
         }
-        StoreCommand::List { data_dir: Some(data_dir), .. } => list(
+        StoreCommand::List(List { data_dir: Some(data_dir), .. }) => list(
             &backup::list_store_copies(&crate::server_dir::resolve(&data_dir)?).map_err(file_error)?,
             out,
         ),
-        StoreCommand::List { .. } => {
+        StoreCommand::List(List { .. }) => {
             let answer = connect().await?.get(COPIES_PATH).await?;
             list(
                 &answer["copies"].as_array().into_iter().flatten().filter_map(parse_copy).collect::<Vec<_>>(),
                 out,
             )
         }
-        StoreCommand::Verify { file } => {
+        StoreCommand::Verify(Verify { file }) => {
             let (manifest, info) = verify_backup(&file).await?;
             print_summary(&file, &manifest, &info, out);
             Ok(Exit::Done)

@@ -1,4 +1,4 @@
-//! The manifests folder in `hearth recover`: its status, and decisions about objects that are no longer declared.
+//! The manifests folder in `hearth configuration`: its status, and decisions about objects that are no longer declared.
 
 use hearth_meta::Problem;
 use http::Method;
@@ -76,11 +76,11 @@ pub(super) fn print_status(folder: &Value, out: &Output) {
     names_in(&removal["objects"]).for_each(|name| out.line(&format!("  {name}")));
     out.line(match needs_decision(folder) {
         false => {
-            "They were marked to be kept. Delete them with `hearth recover remove-undeclared`."
+            "They were marked to be kept. Delete them with `hearth configuration remove-undeclared`."
         }
         true => {
-            "Restore the files, delete the objects with `hearth recover remove-undeclared`, or keep them with \
-             `hearth recover keep-undeclared`."
+            "Restore the files, delete the objects with `hearth configuration remove-undeclared`, or keep them with \
+             `hearth configuration keep-undeclared`."
         }
     });
 }

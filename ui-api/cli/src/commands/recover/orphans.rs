@@ -13,11 +13,11 @@ use crate::output::{Output, prompt};
 use crate::resource::{find_kind, kind_by_name};
 
 #[derive(Debug, Args)]
-pub(super) struct Orphans {
+pub(crate) struct Orphans {
     /// Kind of the resources, for example containers.
     #[arg(value_name = "KIND")]
     kind: String,
-    /// Accept only the list with this id, which `hearth recover status` shows.
+    /// Accept only the list with this id, which `hearth configuration status` shows.
     #[arg(long, value_name = "ID")]
     set: Option<String>,
     /// Do not ask for confirmation.
@@ -40,8 +40,12 @@ pub(super) fn lines(groups: &[Value]) -> Vec<String> {
             let (why, id) = (text(&group["reason"]), text(&undecided["id"]));
             lines.push(format!("Orphaned {plural}: {why}. These are kept until you decide (set {id}):"));
             lines.extend(items(undecided));
-            lines.push(format!("  Remove them with `hearth recover remove-orphans {plural} --set {id}`,"));
-            lines.push(format!("  or keep them with `hearth recover keep-orphans {plural} --set {id}`."));
+            lines.push(format!(
+                "  Remove them with `hearth configuration remove-orphans {plural} --set {id}`,"
+            ));
+            lines.push(format!(
+                "  or keep them with `hearth configuration keep-orphans {plural} --set {id}`."
+            ));
         }
         let retained = &group["kept"];
         if !retained.is_null() {
@@ -90,7 +94,7 @@ pub(super) async fn preview(args: &Orphans, client: &Client, out: &Output) -> Ou
             Exit::Conflict,
             format!("set {other} has changed; the current set is {id}"),
         )
-        .hint("review it with `hearth recover status`"));
+        .hint("review it with `hearth configuration status`"));
     }
     out.answer(json!({ "set": id, "items": current["items"] }));
     items(current).iter().for_each(|line| out.line(line));

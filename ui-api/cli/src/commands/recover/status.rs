@@ -1,4 +1,4 @@
-//! The text of `hearth recover status`: every finding with the command that resolves it.
+//! The text of `hearth configuration status`: every finding with the command that resolves it.
 
 use hearth_api::recover::{ForeignStore, LostVolume, MissingSecret, OrphanCount, RecoveryStatus};
 use hearth_server::recover::store_condition::StoreCondition;
@@ -42,9 +42,12 @@ pub(super) fn server_lines(status: &RecoveryStatus) -> Vec<String> {
     }
     if status.observe_only.is_some() {
         next.push(("hearth get all -A".to_owned(), "check the state, then use hearth diff KIND/NAME"));
-        next.push(("hearth recover accept".to_owned(), "approve this store and enable automatic changes"));
         next.push((
-            "stop the server, then hearth restore BACKUP".to_owned(),
+            "hearth configuration accept".to_owned(),
+            "approve this store and enable automatic changes",
+        ));
+        next.push((
+            "stop the server, then hearth configuration restore BACKUP".to_owned(),
             "or replace the store with a newer backup",
         ));
     }
@@ -94,13 +97,13 @@ fn instances(status: &RecoveryStatus, next: &mut Vec<(String, &'static str)>) ->
             (_, Some(why)) => format!("Unreadable app instance: {why}; {data}"),
             (Some(app), _) if instance.deleted => {
                 next.push((
-                    format!("hearth recover adopt app/{app}"),
+                    format!("hearth configuration adopt app/{app}"),
                     "restore the deleted app with its data",
                 ));
                 format!("App {app} was deleted, its data was kept: {data}")
             }
             (Some(app), _) => {
-                next.push((format!("hearth recover adopt app/{app}"), "take over the app"));
+                next.push((format!("hearth configuration adopt app/{app}"), "take over the app"));
                 format!("App {app} exists on {place} but not in this store: {data}")
             }
             (None, None) => format!("Data that belongs to no app: {data}"),
@@ -109,7 +112,7 @@ fn instances(status: &RecoveryStatus, next: &mut Vec<(String, &'static str)>) ->
     if status.system_resources.is_some_and(|count| count > 0) {
         lines.push("The proxy and other system resources were created by another store".to_owned());
         next.push((
-            "hearth recover adopt --all".to_owned(),
+            "hearth configuration adopt --all".to_owned(),
             "take over the proxy and all apps that were not deleted",
         ));
     }
@@ -129,7 +132,7 @@ fn volumes(status: &RecoveryStatus, next: &mut Vec<(String, &'static str)>) -> V
     for LostVolume { name, message, .. } in &status.volumes {
         lines.push(format!("Volume {name}: {}", message.as_deref().unwrap_or_default()));
         let purpose = "confirm that its current folder is the right one";
-        next.push((format!("hearth recover adopt volume/{name}"), purpose));
+        next.push((format!("hearth configuration adopt volume/{name}"), purpose));
     }
     lines
 }
@@ -172,7 +175,7 @@ mod tests {
             "household/mine exists, but its object",
             "adopt volume/household/rows",
             "key pw is missing",
-            "recover accept",
+            "configuration accept",
         ] {
             assert!(screen.contains(part), "{part} in\n{screen}");
         }

@@ -1,4 +1,4 @@
-//! `hearth restore` as root on an installation of the package: all steps around the restore of the store.
+//! `hearth configuration restore` as root on an installation of the package: all steps around the restore of the store.
 //!
 //! The restore itself runs as the server's account, since root must not follow the links in the server's directory.
 
@@ -56,14 +56,14 @@ pub(super) async fn run(args: &Restore, server_dir: &Path, out: &Output) -> Outc
         tokio::time::sleep(Duration::from_secs(1)).await;
     }
     let by_hand =
-        |failure: Failure| failure.hint("the store is restored; go on with `hearth recover status`");
+        |failure: Failure| failure.hint("the store is restored; go on with `hearth configuration status`");
     step(&[&hearth, "agent", "adopt"])
         .and_then(|_| step(&[&hearth, "recover", "accept"]))
         .map_err(by_hand)?;
     out.add_fields(json!({ "result": "restored" }));
     out.line("the server runs with the restored store");
     out.note(
-        "check the tokens with `hearth token list`, and see what else was found with `hearth recover status`",
+        "check the tokens with `hearth token list`, and see what else was found with `hearth configuration status`",
     );
     Ok(Exit::Done)
 }

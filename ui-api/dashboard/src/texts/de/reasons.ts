@@ -317,7 +317,7 @@ export const reasons: Translation['reasons'] = {
     state: 'wartet auf deine Genehmigung',
     title: () => 'Hearth wartet auf deine Genehmigung',
     advice:
-      'Seine Aufzeichnungen sind vielleicht älter als deine Apps, deshalb ändert es nichts. Führe auf dem Server „hearth recover status“ aus, um zu vergleichen und zu genehmigen.',
+      'Seine Aufzeichnungen sind vielleicht älter als deine Apps, deshalb ändert es nichts. Führe auf dem Server „hearth configuration status“ aus, um zu vergleichen und zu genehmigen.',
   },
   DockerUnavailable: {
     state: 'kann gerade nicht geprüft werden',

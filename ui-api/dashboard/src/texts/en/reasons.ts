@@ -298,7 +298,7 @@ export const reasons: Record<string, ReasonWords> = {
     state: 'waits for your approval',
     title: () => 'Hearth waits for your approval',
     advice:
-      'Its records may be older than your apps, so it changes nothing. Run “hearth recover status” on the server to compare and approve.',
+      'Its records may be older than your apps, so it changes nothing. Run “hearth configuration status” on the server to compare and approve.',
   },
   DockerUnavailable: {
     state: 'cannot be checked right now',

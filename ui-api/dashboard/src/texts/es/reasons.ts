@@ -306,7 +306,7 @@ export const reasons: Translation['reasons'] = {
     state: 'espera tu aprobación',
     title: () => 'Hearth espera tu aprobación',
     advice:
-      'Puede que sus datos sean más antiguos que tus apps, así que no cambia nada. Ejecuta «hearth recover status» en el servidor para comparar y aprobar.',
+      'Puede que sus datos sean más antiguos que tus apps, así que no cambia nada. Ejecuta «hearth configuration status» en el servidor para comparar y aprobar.',
   },
   DockerUnavailable: {
     state: 'no se puede comprobar ahora',

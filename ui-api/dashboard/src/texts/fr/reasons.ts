@@ -311,7 +311,7 @@ export const reasons: Translation['reasons'] = {
     state: 'attend votre approbation',
     title: () => 'Hearth attend votre approbation',
     advice:
-      'Ses informations sont peut-être plus anciennes que vos applis, il ne modifie donc rien. Exécutez « hearth recover status » sur le serveur pour comparer et approuver.',
+      'Ses informations sont peut-être plus anciennes que vos applis, il ne modifie donc rien. Exécutez « hearth configuration status » sur le serveur pour comparer et approuver.',
   },
   DockerUnavailable: {
     state: 'est impossible à vérifier pour le moment',

@@ -12,7 +12,6 @@ use axum::Extension;
 use axum::extract::State;
 use axum::response::Response;
 use hearth_controllers::network::home::{is_hosted, load};
-use hearth_controllers::network::home_network;
 use hearth_controllers::network::served_domain::find_served;
 use hearth_engine::{Clock, Key, Store};
 use hearth_kinds::exposure::DASHBOARD_HOST;

@@ -47,7 +47,7 @@ fn check_silence(silence: &Silence) -> Check {
 fn check_agent(state: &AgentState) -> Vec<Check> {
     let mut check = agent::check_agent(state);
     if check.status == CheckStatus::Warning && !state.unknown.is_empty() {
-        check.next = "`hearth recover status` lists the apps there that can be adopted".into();
+        check.next = "`hearth configuration status` lists the apps there that can be adopted".into();
     }
     let held = state.heartbeat.as_ref().and_then(|heartbeat| heartbeat.held.as_ref()).map(|held| {
         let message = format!("Hearth {} failed: {}", held.version, held.reason);

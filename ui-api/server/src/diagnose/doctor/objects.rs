@@ -142,7 +142,7 @@ pub(super) fn check_controllers(engine: &Engine) -> Check {
 
 pub(super) fn check_manifests(status: &ManifestsStatus) -> Check {
     let name = &status.folder;
-    let advice = "see `hearth recover status`";
+    let advice = "see `hearth configuration status`";
     if let Some(reason) = &status.unreadable {
         return Check::failure("manifests", format!("{name} cannot be read completely: {reason}"), advice);
     }
@@ -192,7 +192,7 @@ pub(super) fn check_orphans(engine: &Engine) -> Vec<Check> {
         let (reason, set) = (orphans.reason?, orphans.undecided?);
         let message =
             format!("{} orphans of kind {} need a decision: {reason}", set.items.len(), orphans.kind);
-        Some(Check::warning("question", message, "see `hearth recover status`"))
+        Some(Check::warning("question", message, "see `hearth configuration status`"))
     });
     undecided.collect()
 }

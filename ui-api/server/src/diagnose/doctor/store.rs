@@ -20,7 +20,7 @@ fn check_open_store(store: &Store) -> Check {
     let at = format!("lineage {}, version {}", store.lineage(), store.resource_version());
     if let Some(reason) = store.observe_only() {
         let message = format!("Hearth changes nothing on this machine: {reason} ({at})");
-        return Check::failure("store", message, "see `hearth recover status`");
+        return Check::failure("store", message, "see `hearth configuration status`");
     }
     match read_high_water_mark(store.data_dir()) {
         Ok(Some((lineage, _))) if lineage == store.lineage() => {
@@ -28,7 +28,11 @@ fn check_open_store(store: &Store) -> Check {
         }
         Ok(Some((lineage, _))) => {
             let message = format!("the file `high-water` belongs to another store, {lineage} ({at})");
-            Check::failure("store", message, "stop the server and run `hearth recover status --data-dir DIR`")
+            Check::failure(
+                "store",
+                message,
+                "stop the server and run `hearth configuration status --data-dir DIR`",
+            )
         }
         Ok(None) => {
             let message = format!(
@@ -62,7 +66,9 @@ fn check_newest_copy(newest: Option<Timestamp>, is_new: bool) -> Check {
         None if is_new => {
             Check::ok("copies", "the store has no copy yet; Hearth creates one after the first changes")
         }
-        None => Check::warning("copies", "the store has no copy", "create one with `hearth backup create`"),
+        None => {
+            Check::warning("copies", "the store has no copy", "create one with `hearth configuration save`")
+        }
     }
 }
 

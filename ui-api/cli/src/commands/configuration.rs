@@ -1,0 +1,42 @@
+//! `hearth configuration`: saves, restores and repairs the store.
+
+use clap::{Args, Subcommand};
+
+use super::backup::store_file::{self, StoreCommand};
+use super::{recover, restore};
+use crate::client::ConnectionOptions;
+use crate::exit::Outcome;
+use crate::output::Output;
+
+/// Save, restore or repair Hearth's own list of apps, people and shares.
+///
+/// Messages call that file the store. It has no data of apps and no files of people; `hearth backup` protects those.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth configuration save /mnt/usb/home.tar\n  sudo hearth configuration restore /mnt/usb/home.tar\n  hearth configuration status\n  hearth configuration accept\n  hearth configuration adopt app/photos\n  hearth configuration rebuild --data-dir /var/lib/hearth"
+)]
+pub(super) struct Configuration {
+    #[command(subcommand)]
+    command: ConfigurationCommand,
+}
+
+#[derive(Debug, Subcommand)]
+enum ConfigurationCommand {
+    Save(store_file::Save),
+    List(store_file::List),
+    Verify(store_file::Verify),
+    Restore(restore::Restore),
+    #[command(flatten)]
+    Repair(recover::RecoverCommand),
+}
+
+pub(super) async fn run(args: Configuration, connection: &ConnectionOptions<'_>, out: &Output) -> Outcome {
+    let command = match args.command {
+        ConfigurationCommand::Save(args) => StoreCommand::Create(args),
+        ConfigurationCommand::List(args) => StoreCommand::List(args),
+        ConfigurationCommand::Verify(args) => StoreCommand::Verify(args),
+        ConfigurationCommand::Restore(args) => return restore::run(&args, out).await,
+        ConfigurationCommand::Repair(command) => return recover::run(command, connection, out).await,
+    };
+    store_file::run(command, || connection.client(), out).await
+}
