@@ -104,10 +104,9 @@ fn admitted_mounts_stay_inside_allowed_folders() {
             for mount in &service.mounts {
                 inside += 1;
                 assert!(stays_inside(&mount.source) && !mount.source.starts_with('~'), "{mount:?} of {text}");
-                assert!(
-                    mount.target.starts_with('/') && stays_inside(&mount.target[1..]),
-                    "{mount:?} of {text}"
-                );
+                // Only Hearth's own directories go without backslashes. In a container, one is a letter like any other.
+                let target = mount.target.replace('\\', "_");
+                assert!(target.strip_prefix('/').is_some_and(stays_inside), "{mount:?} of {text}");
             }
         }
     }

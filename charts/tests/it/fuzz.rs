@@ -167,7 +167,7 @@ fn compare(project: &Project, folder: &Path, program: &Path) -> Result<Option<St
 }
 
 fn compare_once(project: &Project, folder: &Path, program: &Path) -> Result<Option<String>, String> {
-    let expected = docker_compose(project, folder, program)?;
+    let expected = docker_compose(project, folder, program)?.map(with_provider_types);
     match (hearth_config(project, folder), expected) {
         (Ok(actual), Ok(expected)) => match difference("", &actual, &expected) {
             None => Ok(None),
@@ -178,6 +178,17 @@ fn compare_once(project: &Project, folder: &Path, program: &Path) -> Result<Opti
         (Ok(_), Err(message)) => Err(format!("only Docker Compose rejects it: {message}")),
         (Err(message), Ok(_)) => Err(format!("only Hearth rejects it: {message}")),
     }
+}
+
+/// In JSON alone, Docker Compose calls the `type` of a provider `driver`.
+fn with_provider_types(mut model: Value) -> Value {
+    let services = model.get_mut("services").and_then(Value::as_object_mut).into_iter().flatten();
+    for provider in services.filter_map(|(_, service)| service.get_mut("provider")?.as_object_mut()) {
+        if let Some(name) = provider.remove("driver") {
+            provider.insert("type".into(), name);
+        }
+    }
+    model
 }
 
 /// The message if Docker Compose crashed or did not end.
