@@ -250,7 +250,8 @@ async fn standard_output_is_one_json_document() {
 #[test]
 fn help_groups_every_command_and_fits_one_screen() {
     let mut command = hearth_cli::command();
-    let names = Vec::from_iter(command.get_subcommands().map(|verb| verb.get_name().to_owned()));
+    let shown = command.get_subcommands().filter(|verb| !verb.is_hide_set());
+    let names = Vec::from_iter(shown.map(|verb| verb.get_name().to_owned()));
     let (short, long) = (command.render_help().to_string(), command.render_long_help().to_string());
     assert!(short.lines().count() <= 40, "{short}");
     assert!(short.contains("\n\nEveryday commands:\n  status "), "{short}");
