@@ -1,7 +1,7 @@
 //! Contract tests: one suite for each capability, run against the real and the fake backend so that both behave alike.
 //!
 //! An implementation provides a fixture ([`ContainerFixture`] for containers, networks, images and events).
-//! [`container_contract_tests`](crate::container_contract_tests) passes the names of all tests to a macro, which
+//! [`container_contract_tests`] passes the names of all tests to a macro, which
 //! generates one `#[test]` for each, so that no implementation can miss one:
 //!
 //! ```ignore

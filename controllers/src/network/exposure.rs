@@ -2,7 +2,7 @@
 //!
 //! - **Reads** the approvals, the HomeNetwork, and what the router and the internet have last answered.
 //! - **Owns** only the questions for the public address. The proxy, the Domain's records and the server follow its statuses,
-//!   as [`PublicNames`] reads them.
+//!   as [`PublicNames`](super::public_names::PublicNames) reads them.
 //! - **Triggered by** Exposures, their approval and the HomeNetwork. The rest is checked once a minute.
 //! - **Never** asks the router for the port: many refuse those below 1024, and another server at home may have it.
 //! - **When visitors cannot come**, the status says why, as far as that can be known from inside.
