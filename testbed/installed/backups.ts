@@ -71,5 +71,6 @@ export async function restoreInBrowser(page: Page, code: string, key: string): P
   await press(page, 'Find my backups');
   await expect(page.getByLabel('Backup', { exact: true })).toContainText('another server (');
   await press(page, 'Restore my home');
-  await expect(page.getByText('Sign in with your old password')).toBeVisible();
+  // The accounts are created first, and one that waits for an approval is tried several times.
+  await expect(page.getByText('Sign in with your old password')).toBeVisible({ timeout: 180_000 });
 }

@@ -263,6 +263,9 @@ impl ChangePlan {
             let drifted = server.count_events("Container", &name, "Drifted", "").await;
             assert_eq!(drifted, 0, "{name}: an interrupted step is no manual change");
         }
+        // The proxy collects the changes of a burst for a few seconds.
+        server.advance_clock(Duration::from_secs(3));
+        server.wait_until_idle().await;
         server.machine.start_recording().await;
         server.resync().await;
         server.wait_until_idle().await;

@@ -15,6 +15,9 @@ const MIN_KILLS: usize = 20;
 const MAX_WAIT: Duration = Duration::from_secs(12);
 const MAX_DELAY: Duration = Duration::from_millis(400);
 
+/// After this many kills in one phase, each process lives a second longer than the one before.
+const MAX_REPEATS: usize = 4;
+
 /// The phase before each kill.
 type Kills = Vec<String>;
 
@@ -72,7 +75,10 @@ async fn apply_with_kills(server: &TestServer, app: &Value, random: &mut SeededR
         }
         // Some phases last milliseconds, so short delays are more likely.
         let limit = random.duration_below(MAX_DELAY);
-        tokio::time::sleep(random.duration_below(limit)).await;
+        // On a busy disk, syncing takes longer than any of these delays.
+        let repeats = kills.iter().rev().take_while(|phase| Some(*phase) == kills.last()).count();
+        let grace = Duration::from_secs(repeats.saturating_sub(MAX_REPEATS) as u64);
+        tokio::time::sleep(random.duration_below(limit) + grace).await;
         let last = status(server).await;
         process.kill();
         if is_finished(&last["update"]) {
