@@ -72,6 +72,9 @@ pub struct Listeners {
     pub wildcard: Option<Wildcard>,
     /// Sorted by port.
     pub ports: Vec<PortRoute>,
+    /// Each port refuses those of these hosts that are not its own, since browsers send the cookies of a host to all its
+    /// ports. Sorted, and empty without ports.
+    pub route_hosts: Vec<String>,
     /// `None` if everybody is answered.
     pub home_only: Option<HomeOnly>,
     /// The request headers with `_` in their name that reach apps.
@@ -121,8 +124,8 @@ pub struct PortRoute {
     pub refused: Vec<String>,
     /// The subnets that are exempt from `refused`.
     pub allowed: Vec<String>,
-    /// Requests for these hosts are refused. Browsers send the cookies of a host to all its ports.
-    pub other_hosts: Vec<String>,
+    /// Its own among [`Listeners::route_hosts`].
+    pub hosts: Vec<String>,
 }
 
 /// A route in the proxy's configuration.

@@ -15,13 +15,23 @@ pub fn observed_from(config: &Value, listen: &Listen, etag: String) -> ObservedP
     let mut rest = config.clone();
     let relay_folder = relayed::take(&mut rest);
     let (home_only, underscore_headers) = (home::take(&mut rest, listen), options::take(&mut rest));
-    let (wildcard, ports) = (wildcard::take(&mut rest, listen), listeners::port_routes(&rest));
+    let wildcard = wildcard::take(&mut rest, listen);
+    let (ports, route_hosts) = listeners::port_routes(&rest).unwrap_or_default();
+    let listeners = Listeners {
+        https_hosts: Vec::new(),
+        wildcard,
+        ports,
+        route_hosts,
+        home_only,
+        underscore_headers,
+        relay_folder,
+    };
     let routes = rest
         .pointer_mut(&format!("/apps/http/servers/{SERVER}"))
         .and_then(Value::as_object_mut)
         .and_then(|server| server.remove("routes"));
     let mut base = render::base(listen);
-    listeners::add(&mut base, listen, listeners::certificates(config), &ports);
+    listeners::add(&mut base, listen, listeners::certificates(config), &listeners);
     let base_problem = match &routes {
         _ if config.is_null() => Some("there is no configuration".to_owned()),
         Some(Value::Array(_)) => difference(&base, &rest, ""),
@@ -31,8 +41,6 @@ pub fn observed_from(config: &Value, listen: &Listen, etag: String) -> ObservedP
         Some(Value::Array(routes)) => routes.iter().map(route_from).collect(),
         _ => Vec::new(),
     };
-    let listeners =
-        Listeners { https_hosts: Vec::new(), wildcard, ports, home_only, underscore_headers, relay_folder };
     ObservedProxy { base_problem, routes, listeners, https_problem: None, etag }
 }
 

@@ -98,7 +98,7 @@ impl Caddy {
             certificates.await.map_err(|error| BackendError::Failed(error.to_string()))??;
         certificates.extend(listeners.wildcard.as_ref().map(wildcard::certificate));
         let mut config = render::config(&self.listen, routes);
-        listeners::add(&mut config, &self.listen, &certificates, &listeners.ports);
+        listeners::add(&mut config, &self.listen, &certificates, listeners);
         listeners.wildcard.iter().for_each(|it| wildcard::add_redirect(&mut config, it, &self.listen));
         listeners.home_only.iter().for_each(|home| home::add(&mut config, home, &self.listen));
         options::add(&mut config, &listeners.underscore_headers);

@@ -33,6 +33,8 @@ pub(crate) struct ProxyState {
     #[serde(default)]
     pub(crate) ports: Vec<StoredPort>,
     #[serde(default)]
+    route_hosts: Vec<String>,
+    #[serde(default)]
     pub(crate) home_only: Option<HomeOnly>,
     #[serde(default)]
     underscore_headers: Vec<String>,
@@ -55,13 +57,14 @@ pub(crate) struct StoredPort {
     pub(crate) route: StoredRoute,
     pub(crate) refused: Vec<String>,
     pub(crate) allowed: Vec<String>,
-    other_hosts: Vec<String>,
+    #[serde(default)]
+    hosts: Vec<String>,
 }
 
 impl StoredPort {
-    fn new(PortRoute { port, action, refused, allowed, other_hosts }: PortRoute) -> Self {
+    fn new(PortRoute { port, action, refused, allowed, hosts }: PortRoute) -> Self {
         let route = ProxyRoute { id: String::new(), hosts: Vec::new(), action };
-        Self { port, route: ObservedRoute::Managed(route).into(), refused, allowed, other_hosts }
+        Self { port, route: ObservedRoute::Managed(route).into(), refused, allowed, hosts }
     }
 
     fn to_route(&self) -> Option<PortRoute> {
@@ -71,7 +74,7 @@ impl StoredPort {
             action,
             refused: self.refused.clone(),
             allowed: self.allowed.clone(),
-            other_hosts: self.other_hosts.clone(),
+            hosts: self.hosts.clone(),
         })
     }
 }
@@ -202,6 +205,7 @@ impl ProxyState {
                 https_hosts: self.https_hosts.clone(),
                 wildcard: self.wildcard.clone(),
                 ports: self.ports.iter().filter_map(StoredPort::to_route).collect(),
+                route_hosts: self.route_hosts.clone(),
                 home_only: self.home_only.clone(),
                 underscore_headers: self.underscore_headers.clone(),
                 relay_folder: self.relay_folder.clone(),
@@ -239,6 +243,7 @@ impl ProxyState {
         self.underscore_headers.clone_from(&listeners.underscore_headers);
         self.relay_folder.clone_from(&listeners.relay_folder);
         self.ports = listeners.ports.iter().cloned().map(StoredPort::new).collect();
+        self.route_hosts.clone_from(&listeners.route_hosts);
     }
 
     /// Removes the configuration, like a restart.

@@ -18,10 +18,11 @@ pub(super) async fn protected_route_is_closed_without_server(fixture: &dyn Proxy
         let check = AccessCheck { socket: "/run/hearth/none.sock".into(), route_uid: "a".into(), exempt };
         let mut route = forward("a", address);
         route.action = RouteAction::Protected { check, action: Box::new(route.action) };
-        let (action, other_hosts) = (route.action.clone(), vec!["open.local".into()]);
-        let ports = vec![PortRoute { port, action, refused: Vec::new(), allowed: Vec::new(), other_hosts }];
+        let (action, hosts) = (route.action.clone(), route.hosts.clone());
+        let route_hosts = vec!["a.local".into(), "open.local".into()];
+        let ports = vec![PortRoute { port, action, refused: Vec::new(), allowed: Vec::new(), hosts }];
         let (routes, listeners) =
-            ([route, forward("open", &app)], Listeners { ports, ..Listeners::default() });
+            ([route, forward("open", &app)], Listeners { ports, route_hosts, ..Listeners::default() });
         fixture.proxy().reset(&routes, &listeners).await.expect("reset succeeds");
         let observed = read(fixture).await;
         assert_eq!((observed.base_problem, observed.listeners), (None, listeners));

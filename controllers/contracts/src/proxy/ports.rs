@@ -11,9 +11,14 @@ fn listeners(port: u16, refused: &str, allowed: Option<&str>) -> Listeners {
         action: page("a", 200, "a").action,
         refused,
         allowed,
-        other_hosts: vec!["b.local".into()],
+        hosts: vec!["a.local".into()],
     };
-    Listeners { https_hosts: vec!["a.local".into()], ports: vec![route], ..Listeners::default() }
+    Listeners {
+        https_hosts: vec!["a.local".into()],
+        ports: vec![route],
+        route_hosts: vec!["a.local".into(), "b.local".into()],
+        ..Listeners::default()
+    }
 }
 
 /// The requests of the fixture come from the loopback.

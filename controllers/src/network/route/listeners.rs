@@ -62,9 +62,10 @@ pub(super) fn plan(desired: &[Desired<Route>], observed: &RouteObservation) -> L
     // These ports have no HTTPS.
     let mut ports: Vec<PortRoute> = routes()
         .filter(|_| !observed.public.is_hosted)
-        .filter_map(|route| port_route(route, &hosts, observed))
+        .filter_map(|route| port_route(route, observed))
         .collect();
     ports.sort_by_key(|route| route.port);
+    let route_hosts = hosts.iter().copied().filter(|_| !ports.is_empty()).cloned().collect();
     hosts.extend(observed.system_routes.iter().flat_map(|route| &route.hosts));
     // The household's authority is valid for no other names.
     let has_https = |host: &&String| host.ends_with(".local") && observed.proxy.https_problem.is_none();
@@ -72,6 +73,7 @@ pub(super) fn plan(desired: &[Desired<Route>], observed: &RouteObservation) -> L
         https_hosts: hosts.into_iter().filter(has_https).cloned().collect(),
         wildcard: observed.aliases.wildcard.clone().filter(|_| observed.proxy.https_problem.is_none()),
         ports,
+        route_hosts,
         home_only: home_only(desired, observed),
         underscore_headers: observed.home.spec.underscore_headers.clone(),
         relay_folder: observed.relay_folder.clone(),
@@ -125,11 +127,7 @@ fn hosted(
 }
 
 /// An app may use the port of a route if it may call one of its hosts.
-fn port_route(
-    desired: &Desired<Route>,
-    all_hosts: &BTreeSet<&String>,
-    observed: &RouteObservation,
-) -> Option<PortRoute> {
+fn port_route(desired: &Desired<Route>, observed: &RouteObservation) -> Option<PortRoute> {
     let port = port(&desired.object).filter(|port| !observed.blocked_ports.taken.contains(port))?;
     let action = match desired.is_held && observed.proxy.base_problem.is_none() {
         true => find(&observed.proxy, port)?.action.clone(),
@@ -139,13 +137,13 @@ fn port_route(
         RouteAction::RefuseApps { ranges, allowed } => Some((ranges, allowed)),
         _ => None,
     })?;
-    let hosts = &observed.aliases.extend(&desired.object.spec.hosts);
+    let hosts = observed.aliases.extend(&desired.object.spec.hosts);
     Some(PortRoute {
         port,
         action,
         refused: ranges.clone(),
-        allowed: app_access::callers(allowed, hosts),
-        other_hosts: all_hosts.iter().copied().filter(|host| !hosts.contains(host)).cloned().collect(),
+        allowed: app_access::callers(allowed, &hosts),
+        hosts,
     })
 }
 

@@ -53,7 +53,7 @@ async fn serve_wrapped_app(fixture: &Fixture, wrap: impl FnOnce(RouteAction) -> 
         action,
         refused: Vec::new(),
         allowed: Vec::new(),
-        other_hosts: vec!["b.local".into()],
+        hosts: vec!["a.local".into()],
     }];
     fixture
         .proxy
@@ -62,6 +62,7 @@ async fn serve_wrapped_app(fixture: &Fixture, wrap: impl FnOnce(RouteAction) -> 
             &Listeners {
                 https_hosts: hosts,
                 ports,
+                route_hosts: vec!["a.local".into(), "b.local".into()],
                 underscore_headers: vec!["api_key".into(), "x_token".into()],
                 ..Listeners::default()
             },
@@ -205,6 +206,31 @@ async fn port_gets_no_cookies_of_another_host() {
 }
 
 #[tokio::test]
+async fn each_port_answers_with_its_own_route() {
+    let Some(fixture) = fixture().await else { return };
+    let route_hosts = vec!["a.local".to_owned(), "b.local".to_owned()];
+    let route = |host: &String| PortRoute {
+        port: free_port(),
+        action: RouteAction::StaticPage { status: 200, html: format!("page of {host}") },
+        refused: Vec::new(),
+        allowed: Vec::new(),
+        hosts: vec![host.clone()],
+    };
+    let ports = Vec::from_iter(route_hosts.iter().map(route));
+    let listeners = Listeners { ports, route_hosts, ..Listeners::default() };
+    fixture.proxy.reset(&[], &listeners).await.unwrap();
+    assert_eq!(fixture.proxy.read().await.unwrap().listeners, listeners);
+    for PortRoute { port, hosts, .. } in &listeners.ports {
+        for host in ["a.local", "b.local", "192.168.1.5"] {
+            let answer = curl("http", *port, &[&format!("-HHost: {host}:{port}")]);
+            let is_served = host == hosts[0] || !host.ends_with(".local");
+            assert_eq!(answer.contains("page of"), is_served, "{host}: {answer}");
+            assert_eq!(answer.contains(&format!("page of {}", hosts[0])), is_served, "{host}: {answer}");
+        }
+    }
+}
+
+#[tokio::test]
 async fn websocket_and_slow_request_survive_reload() {
     stay_connected(1).await;
 }
@@ -245,13 +271,8 @@ async fn ports_of_routes_answer_while_http_port_is_taken() {
     let Some(fixture) = fixture().await else { return };
     let other_program = TcpListener::bind(("127.0.0.1", fixture.port)).unwrap();
     let (port, action) = (free_port(), RouteAction::StaticPage { status: 200, html: "here".into() });
-    let route = PortRoute {
-        port,
-        action,
-        refused: Vec::new(),
-        allowed: Vec::new(),
-        other_hosts: vec!["b.local".into()],
-    };
+    let route =
+        PortRoute { port, action, refused: Vec::new(), allowed: Vec::new(), hosts: vec!["a.local".into()] };
     let listeners = Listeners { ports: vec![route], ..Listeners::default() };
     for _ in 0..2 {
         let error = fixture.proxy.reset(&[], &listeners).await.unwrap_err().to_string();
