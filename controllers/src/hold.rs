@@ -12,7 +12,7 @@ mod requests;
 #[cfg(test)]
 mod tests;
 
-pub(crate) use requests::{Requests, current_item, has_changed};
+pub(crate) use requests::{Requests, has_changed};
 
 /// An operation on the data of an app, with the name of its object. Of two with the same need, the earlier one goes first.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]

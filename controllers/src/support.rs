@@ -2,6 +2,7 @@
 
 pub mod naming;
 pub(crate) mod typed;
+pub mod runs;
 pub(crate) mod errors;
 pub(crate) mod ready;
 pub(crate) mod triggers;

@@ -10,7 +10,7 @@
 //!   installs. `debounce`: collects changes of a set.
 //! - `inventory`: periodic listing of the backend. `initial_list`: the first one. `orphans`: resources
 //!   without an object. `quiet`: when a remote backend needs neither listings nor resyncs.
-//! - `typed_cache`: stored objects as typed ones.
+//! - `desired`: the desired state of a key, and its hash.
 //! - `any_controller`, `any_value`: hide the controller's types, so that the rest is compiled only once.
 //!
 //! A hanging backend or a panicking controller affects only one reconcile of one key. It ends as unavailable
@@ -44,10 +44,10 @@ mod drift;
 mod repairs;
 mod initial_list;
 mod deferral;
+mod desired;
 mod slow_steps;
 mod debounce;
 mod execute;
-mod typed_cache;
 mod status;
 mod slots;
 mod step_pool;
@@ -59,7 +59,7 @@ mod reconcile;
 mod triggers;
 
 use any_controller::AnyController;
-use any_value::{AnyDesired, AnyObject, AnyStep};
+use any_value::{AnyDesired, AnyStep};
 use backoff::Retries;
 use debounce::Debounce;
 pub(crate) use initial_list::InitialList;
@@ -68,7 +68,6 @@ use repairs::Repairs;
 use slots::Slots;
 use slow_steps::SlowSteps;
 use step_pool::StepPool;
-use typed_cache::TypedCache;
 
 pub use classify::{SyncState, classify};
 pub use orphans::{Orphan, OrphanSet, Orphans};
@@ -92,7 +91,6 @@ pub(crate) struct ControllerRunner {
     slots: Option<Mutex<Slots>>,
     /// What was last reconciled of each key. A change resets its retries.
     desired_versions: Mutex<HashMap<Key, Vec<DesiredVersion>>>,
-    typed_cache: Mutex<TypedCache<dyn AnyObject>>,
     /// How far changes of the store were turned into reconciles.
     processed_version: ProcessedVersion,
     inventory: Mutex<inventory::Inventory>,
@@ -147,7 +145,6 @@ impl ControllerRunner {
             debounce: Mutex::default(),
             slots: slots.map(|count| Mutex::new(Slots::new(count))),
             desired_versions: Mutex::default(),
-            typed_cache: Mutex::default(),
             processed_version: ProcessedVersion::default(),
             inventory: Mutex::default(),
             list_requested: Notify::new(),

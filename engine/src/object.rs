@@ -1,12 +1,17 @@
-//! An object of any kind, with typed metadata and everything else as JSON.
+//! An object of any kind, with typed metadata. Its other fields are read as the type of its kind, or as JSON.
+
+use std::borrow::Cow;
 
 use hearth_meta::resource::kind_name;
-use hearth_meta::{ObjectMeta, ObjectRef, Resource};
+use hearth_meta::{ObjectMeta, ObjectRef};
 use serde::Serialize;
-use serde::de::value::MapDeserializer;
-use serde_json::{Map, Value};
+use serde_json::Value;
 
+mod body;
 mod deserialize;
+mod parsed;
+
+pub use body::Body;
 
 /// Identifies an object. Keys sort by kind, namespace and name.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
@@ -52,7 +57,7 @@ pub struct Object {
     pub metadata: ObjectMeta,
     /// All other fields: `spec`, `status`, `data` ...
     #[serde(flatten)]
-    pub body: Map<String, Value>,
+    pub body: Body,
 }
 
 impl Object {
@@ -68,7 +73,7 @@ impl Object {
 
     pub fn to_value(&self) -> Value {
         let metadata = serde_json::to_value(&self.metadata).expect("metadata always serialises");
-        let mut fields = self.body.clone();
+        let mut fields = self.body.to_fields().into_owned();
         fields.insert("apiVersion".into(), self.api_version.as_str().into());
         fields.insert("kind".into(), self.kind.as_str().into());
         fields.insert("metadata".into(), metadata);
@@ -80,23 +85,20 @@ impl Object {
         Self::from_value(value).expect("a typed object has kind and metadata")
     }
 
-    /// Parses the object as its type.
-    ///
-    /// # Errors
-    /// The object does not match the type, because another version of Hearth wrote it.
-    pub fn typed<K: Resource>(&self) -> Result<K, String> {
-        // Every reconcile does this, so it avoids copies: metadata is typed already, and the body is parsed in place.
-        let outer = [
-            ("apiVersion", Value::from(self.api_version.as_str())),
-            ("kind", Value::from(self.kind.as_str())),
-            ("metadata", Value::Object(Map::new())),
-        ];
-        let outer = outer.iter().map(|(name, value)| (*name, value));
-        let fields = outer.chain(self.body.iter().map(|(name, value)| (name.as_str(), value)));
-        let mut typed = K::deserialize(MapDeserializer::<_, serde_json::Error>::new(fields))
-            .map_err(|error| format!("{} does not match its kind: {error}", self.key()))?;
-        *typed.meta_mut() = self.metadata.clone();
-        Ok(typed)
+    /// The copy that the store keeps.
+    pub(crate) fn pack(&self) -> Self {
+        let Self { api_version, kind, metadata, body } = self;
+        Self {
+            api_version: api_version.clone(),
+            kind: kind.clone(),
+            metadata: metadata.clone(),
+            body: body.pack(),
+        }
+    }
+
+    /// For an object whose metadata has changed since it may have been read.
+    pub(crate) fn forget_readings(&mut self) {
+        self.body.parsed = std::sync::Arc::default();
     }
 
     pub fn key(&self) -> Key {
@@ -118,7 +120,8 @@ impl Object {
         self.metadata.resource_version.as_deref().and_then(|rv| rv.parse().ok()).unwrap_or(0)
     }
 
-    /// Null for kinds without a spec.
+    /// Null for kinds without a spec. A stored object then keeps its JSON values until it changes; [`Self::spec_of`] and
+    /// [`Self::spec_value`] avoid that.
     pub fn spec(&self) -> &Value {
         self.body.get("spec").unwrap_or(&Value::Null)
     }
@@ -126,6 +129,26 @@ impl Object {
     /// Null until a status is written.
     pub fn status(&self) -> &Value {
         self.body.get("status").unwrap_or(&Value::Null)
+    }
+
+    /// Like [`Self::spec`], but the object keeps nothing.
+    pub fn spec_value(&self) -> Cow<'_, Value> {
+        self.body.to_field("spec")
+    }
+
+    /// Like [`Self::status`], but the object keeps nothing.
+    pub fn status_value(&self) -> Cow<'_, Value> {
+        self.body.to_field("status")
+    }
+
+    /// Compares its spec without parsing it.
+    pub fn has_spec(&self, spec: &Value) -> bool {
+        self.body.has("spec", spec)
+    }
+
+    /// Compares its status without parsing it.
+    pub fn has_status(&self, status: &Value) -> bool {
+        self.body.has("status", status)
     }
 
     /// Whether its deletion was requested.

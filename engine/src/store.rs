@@ -36,6 +36,7 @@ mod load;
 mod reader;
 mod recent;
 mod caller;
+mod typed;
 mod verify;
 mod copies;
 mod replace;

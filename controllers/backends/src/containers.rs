@@ -17,9 +17,9 @@ use crate::layer::Observation;
 
 #[backend(Engine)]
 pub trait Containers: Send + Sync {
-    /// Every container with Hearth's UID label, running or not.
+    /// Every container with Hearth's UID label, running or not; only those of one object if its `uid` is given.
     #[read(ListContainers)]
-    async fn list(&self) -> Result<Vec<ListedContainer>, BackendError>;
+    async fn list(&self, uid: Option<&str>) -> Result<Vec<ListedContainer>, BackendError>;
 
     /// The container with this name, including containers that Hearth did not create.
     #[read(InspectContainer, target = name)]

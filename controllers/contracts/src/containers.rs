@@ -275,7 +275,7 @@ pub(super) async fn list_returns_labelled_containers_in_any_state(context: &Test
     unlabelled.labels.clear();
     let ids = [context.create_container(&created).await, context.start_container(&running).await];
     context.create_container(&unlabelled).await;
-    let listed = context.containers().list().await.expect("list succeeds");
+    let listed = context.containers().list(None).await.expect("list succeeds");
     for (requested, id, state) in [(&created, &ids[0], "created"), (&running, &ids[1], "running")] {
         let entry = listed.iter().find(|entry| entry.name == requested.name).expect("container is listed");
         assert_eq!((&entry.id, entry.state.as_str()), (id, state));

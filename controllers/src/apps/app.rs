@@ -18,14 +18,15 @@ use hearth_engine::controller::{
     Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusEvent, StatusReport, StepContext,
     StepError, Trigger, Unavailable, Watch, Watches,
 };
-use hearth_engine::{Key, Object, Query, Store};
+use hearth_engine::{Key, Object, Store};
 use hearth_kinds::registry::app_parts;
-use hearth_kinds::{App, AppStatus, Backup, Disk, Domain, Restore};
+use hearth_kinds::{
+    App, AppStatus, Backup, Disk, Domain, Image, ImageStatus, Machine, Network, NetworkStatus, Restore,
+};
 use hearth_meta::labels;
 
 use crate::network::route::app_access::has_new_host;
 use crate::support::silence::Silence;
-use crate::support::typed::TypedObjects;
 use update::observe::NotesByApp;
 
 mod admission;
@@ -83,7 +84,6 @@ pub const INSTALL_SLOTS: usize = 3;
 
 pub struct AppController {
     store: Store,
-    typed: TypedObjects,
     files: Arc<dyn InstanceFiles>,
     /// Those of the first machine, which has the directories that `spec.package` names.
     packages: Arc<dyn InstanceFiles>,
@@ -98,7 +98,6 @@ impl AppController {
     pub fn new(store: Store, backends: &Backends) -> Self {
         Self {
             store,
-            typed: TypedObjects::default(),
             files: backends.instance_files.clone(),
             packages: backends.instance_files.clone(),
             snapshots: backends.snapshots.clone(),
@@ -140,13 +139,14 @@ impl Controller for AppController {
         let granted = Watch::of::<App>(apps_that_may_call).if_changed(has_new_host);
         let holds = [Watch::of::<Backup>(hold::apps_of_run), Watch::of::<Restore>(hold::apps_of_run)];
         let holds = holds.map(|watch| watch.if_changed(crate::hold::has_changed));
-        let imports = Watch::of::<hearth_kinds::Import>(hold::app_of_import);
+        let imports =
+            Watch::of::<hearth_kinds::Import>(hold::app_of_import).if_changed(crate::hold::has_changed);
         let moves = Watch::of::<hearth_kinds::Move>(moving::app_of_move).if_changed(moving::has_changed);
         let disks = Watch::of::<Disk>(storage::apps_of_disk);
         let domain = Watch::of::<Domain>(crate::support::triggers::all_keys::<App>)
             .if_changed(crate::network::served_domain::has_new_names);
-        let silent = Watch::of::<hearth_kinds::Machine>(apps_of_machine).if_changed(|old, new| {
-            Silence::has_changed(old, new) || old.status()["address"] != new.status()["address"]
+        let silent = Watch::of::<Machine>(apps_of_machine).if_changed(|old, new| {
+            Silence::has_changed(old, new) || old.status_differs::<Machine, _>(new, |it| &it.address)
         });
         let restarted = Watch::of::<App>(|app, _| vec![app.key()]).if_changed(restart::has_new_answer);
         Watches {
@@ -224,31 +224,20 @@ fn apps_of_machine(machine: &Object, store: &Store) -> Vec<Key> {
 
 /// The Apps that were granted to call this one.
 fn apps_that_may_call(app: &Object, store: &Store) -> Vec<Key> {
-    let may_call = |caller: &Arc<Object>| {
-        let granted = &caller.spec()["permissions"]["apps"];
-        granted.as_array().is_some_and(|granted| granted.iter().any(|name| name == app.name()))
-    };
-    let callers = store.list(&Query::of::<App>()).items;
-    callers.iter().filter(|caller| may_call(caller)).map(|caller| caller.key()).collect()
+    store.keys_where::<App>(None, |caller| caller.spec.permissions.apps.iter().any(|name| name == app.name()))
 }
 
 /// Ignores two status fields that change often and that the App does not read: which containers are attached
-/// to its network, and how many containers use its images. Compares stored JSON, because this runs for every
-/// change.
+/// to its network, and how many containers use its images.
 fn is_relevant_change(old: &Object, new: &Object) -> bool {
-    let ignored_field = match new.kind.as_str() {
-        "Network" => "attached",
-        "Image" => "usedBy",
-        _ => return true,
+    let has_new_status = if new.is::<Network>() {
+        old.status_differs::<Network, _>(new, |it| NetworkStatus { attached: Vec::new(), ..it.clone() })
+    } else if new.is::<Image>() {
+        old.status_differs::<Image, _>(new, |it| ImageStatus { used_by: None, ..it.clone() })
+    } else {
+        return true;
     };
-    let relevant_status = |child: &Object| {
-        let mut status = child.status().clone();
-        if let Some(fields) = status.as_object_mut() {
-            fields.remove(ignored_field);
-        }
-        status
-    };
-    old.spec() != new.spec() || has_new_metadata(old, new) || relevant_status(old) != relevant_status(new)
+    has_new_status || !old.has_spec(new.spec()) || has_new_metadata(old, new)
 }
 
 fn has_new_metadata(old: &Object, new: &Object) -> bool {

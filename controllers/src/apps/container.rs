@@ -114,7 +114,7 @@ impl Controller for ContainerController {
     }
 
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
-        let containers = self.backends.containers.list().await.map_err(unavailable)?;
+        let containers = self.backends.containers.list(None).await.map_err(unavailable)?;
         let resources = containers.into_iter().map(|container| ExternalResource {
             uid: container.labels.get(labels::UID).cloned().unwrap_or_default(),
             lineage: container.labels.get(labels::LINEAGE).cloned().unwrap_or_default(),

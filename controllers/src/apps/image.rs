@@ -21,7 +21,7 @@ use hearth_engine::controller::{
 };
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::image::Pull;
-use hearth_kinds::{Container, Image, ImageStatus};
+use hearth_kinds::{Container, Image, ImageSpec, ImageStatus};
 use hearth_meta::labels::OWNER_UID;
 use hearth_meta::{Condition, Progress, Reason, Time, Unit};
 
@@ -30,7 +30,7 @@ use self::canonical::canonical;
 use crate::apps::database::find_database;
 use crate::support::backend_events;
 use crate::support::errors::{step_error, unavailable};
-use crate::support::typed::TypedObjects;
+use crate::support::typed::select;
 
 pub use crate::support::naming::image_name;
 pub use credentials::{find_credentials, pull_secrets};
@@ -48,7 +48,6 @@ mod retention;
 
 pub struct ImageController {
     store: Store,
-    typed: TypedObjects,
     images: Arc<dyn Images>,
     events: Arc<dyn Events>,
 }
@@ -75,7 +74,7 @@ pub enum ImageStep {
 
 impl ImageController {
     pub fn new(store: Store, images: Arc<dyn Images>, events: Arc<dyn Events>) -> Self {
-        Self { store, typed: TypedObjects::default(), images, events }
+        Self { store, images, events }
     }
 }
 
@@ -92,10 +91,8 @@ impl Controller for ImageController {
 
     fn watches(&self) -> Watches {
         let containers = Watch::of::<Container>(images_of_container).if_changed(|old, new| {
-            let has_new_status = |field: &str| old.status()[field] != new.status()[field];
-            old.spec()["image"] != new.spec()["image"]
-                || has_new_status("imageId")
-                || has_new_status("observedGeneration")
+            old.spec_differs::<Container, _>(new, |it| &it.image)
+                || old.status_differs::<Container, _>(new, |it| (&it.image_id, it.common.observed_generation))
         });
         Watches { owned: Vec::new(), related: [containers].into_iter().chain(retention::watches()).collect() }
     }
@@ -111,7 +108,9 @@ impl Controller for ImageController {
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
         let (mut resources, mut ids) = (Vec::new(), BTreeMap::new());
         for image in self.store.list(&Query::of::<Image>()).items {
-            let reference = image.spec()["reference"].as_str().unwrap_or_default().to_owned();
+            let Some(reference) = image.spec_of::<Image>().map(|spec| spec.reference.clone()) else {
+                continue;
+            };
             // Many apps use the same image of a database.
             if !ids.contains_key(&reference) {
                 let observed = self.images.inspect(&reference).await.map_err(unavailable)?;
@@ -136,17 +135,13 @@ impl Controller for ImageController {
         let may_remove = desired.deleting || status.is_some_and(|status| !status.superseded.is_empty());
         let is_pulled = status.is_some_and(|status| status.pulled_at.is_some());
         let name = canonical(&desired.object.spec.reference);
-        let has_same_name =
-            |other: &Object| other.spec()["reference"].as_str().is_some_and(|it| canonical(it) == name);
-        let images = self
-            .typed
-            .select::<Image>(&self.store, |other| may_remove || !is_pulled && has_same_name(other))?;
-        let containers = self.typed.select::<Container>(&self.store, |container| {
-            may_remove || container.spec()["image"]["ref"] == desired.name()
-        })?;
+        let has_same_name = |other: &ImageSpec| canonical(&other.reference) == name;
+        let images = select::<Image>(&self.store, |other| may_remove || !is_pulled && has_same_name(other))?;
+        let containers =
+            select::<Container>(&self.store, |it| may_remove || it.image.image == desired.name())?;
         let mut superseded = refresh::find_superseded(&*self.images, desired, &containers).await?;
         if !superseded.is_empty() {
-            let kept = retention::kept_digests(&self.store, &self.typed)?;
+            let kept = retention::kept_digests(&self.store)?;
             superseded.iter_mut().for_each(|image| image.is_used |= kept.contains(&image.digest));
         }
         Ok(ImageObservation { superseded, ..ImageObservation::new(image, desired, &images, &containers) })
@@ -364,14 +359,15 @@ fn pull_progress(progress: PullProgress) -> Progress {
 }
 
 /// The Image that a Container refers to, and the Images that wait for its replacement before they are
-/// deleted. Compares stored JSON, because this runs for every change of a Container.
+/// deleted.
 fn images_of_container(container: &Object, store: &Store) -> Vec<Key> {
-    let referenced = container.spec()["image"]["ref"].as_str().map(|name| Key::of::<Image>("", name));
-    let image_id = &container.status()["imageId"];
+    let referenced = container.spec_of::<Container>().map(|spec| Key::of::<Image>("", &spec.image.image));
+    let image_id = container.status_of::<Container>().and_then(|status| status.image_id.as_ref());
     let owner_uid = |object: &Object| object.metadata.labels.as_ref()?.get(OWNER_UID).cloned();
     let owner = owner_uid(container);
     let may_wait = |image: &&Arc<Object>| {
-        let is_current_image = image_id.is_string() && image.status()["imageId"] == *image_id;
+        let is_current_image =
+            image_id.is_some() && image.status_of::<Image>().and_then(|it| it.image_id.as_ref()) == image_id;
         image.is_terminating() && (is_current_image || owner.is_some() && owner_uid(image) == owner)
     };
     let images = store.list(&Query::of::<Image>()).items;

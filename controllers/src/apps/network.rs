@@ -23,10 +23,10 @@ use hearth_engine::controller::{
     Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step, StepContext,
     StepError, Trigger, Unavailable, Wait, Watch, Watches, spec_hash,
 };
-use hearth_engine::{Key, Object, Query, Store, WriteOptions};
+use hearth_engine::{Key, Store, WriteOptions};
 use hearth_kinds::baseline::{Baseline, Deviation};
 use hearth_kinds::network::{Pool, Subnet};
-use hearth_kinds::{Network, NetworkStatus, SwarmMember};
+use hearth_kinds::{Network, NetworkSpec, NetworkStatus, SwarmMember};
 use hearth_meta::{FieldDiff, Reason, labels};
 use serde_json::Value;
 
@@ -109,9 +109,11 @@ impl NetworkController {
         let mut used = self.networks.used_ranges().await.map_err(unavailable)?;
         let own_name = RangeUser::Network(self.backend_name(desired));
         used.retain(|used| used.user != own_name);
-        let mut assigned = self.store.list(&Query::of::<Network>()).items;
-        assigned.extend(self.store.on_all_nodes().list(&Query::of::<SwarmMember>()).items);
-        let assigned = assigned.iter().filter_map(|network| network.spec()["subnet"].as_str());
+        let (networks, members) =
+            (self.store.all_of::<Network>(), self.store.on_all_nodes().all_of::<SwarmMember>());
+        let assigned =
+            networks.iter().map(|it| &it.spec.subnet).chain(members.iter().map(|it| &it.spec.subnet));
+        let assigned = assigned.filter_map(Option::as_deref);
         Ok(subnet_change(old, self.pool, &assigned.collect(), &used))
     }
 
@@ -140,15 +142,14 @@ impl NetworkController {
         change: &SubnetChange,
     ) -> Result<(), StepError> {
         let SubnetChange { old, new, .. } = change.clone();
-        let edit = move |stored: &Object| {
-            let mut edited = stored.clone();
-            if let Some(spec) = edited.body.get_mut("spec").filter(|spec| spec["subnet"] == old.as_str()) {
-                spec["subnet"] = new.clone().into();
+        let edit = move |spec: &mut NetworkSpec| {
+            if spec.subnet.as_ref() == Some(&old) {
+                spec.subnet = Some(new.clone());
             }
-            Ok(edited)
         };
         let key = Key::of::<Network>(desired.namespace(), desired.name());
-        let written = self.store.update(&key, &WriteOptions::controller("network"), edit).await;
+        let written =
+            self.store.update_spec::<Network>(&key, &WriteOptions::controller("network"), edit).await;
         written.map(drop).map_err(|error| StepError::new(Reason::StepFailed, error.to_string()))
     }
 }

@@ -26,7 +26,7 @@ use hearth_meta::labels::ROLLBACK;
 use hearth_meta::{ObjectRef, Progress, Reason, Time, Unit};
 
 use crate::support::errors::{step_error, unavailable};
-use crate::support::typed::{ResourceExt, TypedObjects};
+use crate::support::typed::ResourceExt;
 
 pub use plan::SnapshotStep;
 
@@ -34,7 +34,6 @@ mod plan;
 
 pub struct SnapshotController {
     store: Store,
-    typed: TypedObjects,
     snapshots: Arc<dyn Snapshots>,
 }
 
@@ -52,7 +51,7 @@ pub struct SnapshotObservation {
 
 impl SnapshotController {
     pub fn new(store: Store, snapshots: Arc<dyn Snapshots>) -> Self {
-        Self { store, typed: TypedObjects::default(), snapshots }
+        Self { store, snapshots }
     }
 
     async fn take(&self, desired: &Desired<Snapshot>, cx: &StepContext) -> Result<(), StepError> {
@@ -122,22 +121,15 @@ impl Controller for SnapshotController {
 
     fn watches(&self) -> Watches {
         let of_app = |app: &Object, store: &Store| {
-            let query =
-                Query::of::<Snapshot>().in_namespace(app.metadata.namespace.as_deref().unwrap_or_default());
-            let snapshots = store.list(&query).items.into_iter();
-            snapshots
-                .filter(|snapshot| snapshot.spec()["app"] == app.name())
-                .map(|snapshot| snapshot.key())
-                .collect()
+            store.keys_where::<Snapshot>(app.metadata.namespace.as_deref(), |it| it.spec.app == app.name())
         };
         let source = |snapshot: &Object, _: &Store| {
             let namespace = snapshot.metadata.namespace.as_deref().unwrap_or_default();
-            Vec::from_iter(
-                snapshot.spec()["restoreFrom"].as_str().map(|name| Key::of::<Snapshot>(namespace, name)),
-            )
+            let name = snapshot.spec_of::<Snapshot>().and_then(|spec| spec.restore_from.as_ref());
+            Vec::from_iter(name.map(|name| Key::of::<Snapshot>(namespace, name)))
         };
         let apps = Watch::of::<App>(of_app).if_changed(|old, new| {
-            ["update", "observedRequests"].iter().any(|field| old.status()[field] != new.status()[field])
+            old.status_differs::<App, _>(new, |it| (&it.update, &it.observed_requests))
         });
         Watches { owned: Vec::new(), related: vec![apps, Watch::of::<Snapshot>(source)] }
     }
@@ -160,13 +152,19 @@ impl Controller for SnapshotController {
     async fn observe(&self, desired: &Desired<Snapshot>) -> Result<SnapshotObservation, Unavailable> {
         let state = self.snapshots.inspect(&id(desired)).await.map_err(unavailable)?;
         let app_key = Key::of::<App>(desired.namespace(), &desired.object.spec.app);
-        let app = self.store.get(&app_key).map(|app| self.typed.read::<App>(&app)).transpose()?;
+        let app = self
+            .store
+            .get(&app_key)
+            .map(|app| app.read::<App>().cloned())
+            .transpose()
+            .map_err(Unavailable)?;
         let update = app.as_ref().and_then(|app| app.status.as_ref()?.update.as_ref());
         let update = update.filter(|update| !update.phase.is_finished());
         let is_this = |name: &Option<String>| name.as_deref() == Some(desired.name());
         let others = self
-            .typed
-            .list::<Snapshot>(&self.store, &Query::of::<Snapshot>().in_namespace(desired.namespace()))?;
+            .store
+            .read_all::<Snapshot>(&Query::of::<Snapshot>().in_namespace(desired.namespace()))
+            .map_err(Unavailable)?;
         let restores =
             others.iter().filter(|other| is_this(&other.spec.restore_from) && plan::is_pending(other));
         let mut needed_by = Vec::from_iter(restores.map(|restore| restore.reference()));

@@ -23,7 +23,7 @@ use hearth_engine::controller::{
     Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step, StepContext,
     StepError, Unavailable, Watch, Watches,
 };
-use hearth_engine::{Key, Object, Query, Store};
+use hearth_engine::{Key, Object, Store};
 use hearth_kinds::paths::split_reference;
 use hearth_kinds::volume::Owner;
 use hearth_kinds::{App, Container, DataPolicy, Disk, Folder, Volume, VolumeStatus};
@@ -86,34 +86,24 @@ impl Controller for VolumeController {
     const NAME: &'static str = "volume";
 
     fn watches(&self) -> Watches {
-        // Reads stored JSON, because this runs for every change of a Container.
         let mounted_volumes = |container: &Object, _: &Store| {
             let namespace = container.metadata.namespace.as_deref().unwrap_or_default();
-            let mounts = container.spec()["mounts"].as_array().into_iter().flatten();
-            let names = mounts.filter_map(|mount| mount["volume"].as_str());
-            names.map(|name| Key::of::<Volume>(namespace, name)).collect()
+            let mounts = container.spec_of::<Container>().into_iter().flat_map(|spec| &spec.mounts);
+            mounts.map(|mount| Key::of::<Volume>(namespace, &mount.volume)).collect()
         };
         let containers =
             Watch::of::<Container>(mounted_volumes).if_changed(|old, new| old.spec() != new.spec());
         let folders = Watch::of::<Folder>(|folder, store| {
-            let names_it = |volume: &Object| {
-                volume.spec()["folder"].as_str().is_some_and(|it| split_reference(it).0 == folder.name())
-            };
-            store
-                .list(&Query::of::<Volume>())
-                .items
-                .iter()
-                .filter(|it| names_it(it))
-                .map(|it| it.key())
-                .collect()
+            let is_it = |reference: &str| split_reference(reference).0 == folder.name();
+            store.keys_where::<Volume>(None, |volume| volume.spec.folder.as_deref().is_some_and(is_it))
         });
         let of_app = |app: &Object, store: &Store| {
             store.dependents(app.uid()).iter().filter(|it| it.is::<Volume>()).map(|it| it.key()).collect()
         };
         let apps = Watch::of::<App>(of_app)
-            .if_changed(|old, new| old.status()["storage"] != new.status()["storage"]);
+            .if_changed(|old, new| old.status_differs::<App, _>(new, |it| &it.storage));
         let disks = Watch::of::<Disk>(crate::support::triggers::all_keys::<Volume>)
-            .if_changed(|old, new| old.status()["mountPoint"] != new.status()["mountPoint"]);
+            .if_changed(|old, new| old.status_differs::<Disk, _>(new, |it| &it.mount_point));
         Watches { owned: Vec::new(), related: vec![containers, folders, apps, disks] }
     }
 

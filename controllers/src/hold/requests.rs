@@ -1,16 +1,16 @@
 //! Reads from the stored objects what each operation needs of an app.
 
-use hearth_engine::{Object, Query, Store};
-use hearth_kinds::backup::{Item, ItemPhase, ItemStatus, Run};
+use hearth_engine::{Key, Object, Query, Store};
+use hearth_kinds::backup::{Item, ItemPhase, Run};
 use hearth_kinds::import::ImportPhase;
 use hearth_kinds::r#move::MovePhase;
-use hearth_kinds::{Backup, Import, Move, Restore};
-use hearth_meta::Timestamp;
+use hearth_kinds::{App, Backup, Import, Move, Restore};
 use hearth_meta::labels::{EXPORTING_UNTIL, IMPORTED_BY};
-use serde::Deserialize;
+use hearth_meta::{Resource, Timestamp};
 
 use super::{Holder, Need, Request};
 use crate::support::moves::{is_under_way, list_moves};
+use crate::support::runs::{is_unfinished, run_of};
 use crate::support::typed::ResourceExt;
 
 /// The requests for one app.
@@ -28,13 +28,14 @@ impl Requests {
             (Query::of::<Backup>(), Holder::Backup),
         ] {
             requests.extend(store.list(&query).items.iter().filter_map(|object| {
-                let need = need_of_run(&read_unfinished(object)?, &item, instance)?;
+                let need = need_of_run(run_of(object).filter(|_| is_unfinished(object))?, &item, instance)?;
                 Some(Request { holder: holder(object.name().to_owned()), need })
             }));
         }
         requests.extend(of_import(store, &app));
         requests.extend(of_export(&app, store.clock().now()));
         requests.extend(list_moves(store, instance).iter().filter_map(of_move));
+        requests.extend(of_unreadable(store, &app));
         Self(requests)
     }
 
@@ -70,16 +71,6 @@ impl Holder {
     }
 }
 
-/// Finished runs are not parsed, since a home keeps many and this runs for every App.
-fn read_unfinished(run: &Object) -> Option<Run> {
-    run.status()["finishedAt"].is_null().then(|| Run::deserialize(run.status()).ok()).flatten()
-}
-
-/// The item that a Backup or a Restore is at.
-pub(crate) fn current_item(run: &Object) -> Option<ItemStatus> {
-    read_unfinished(run)?.items.into_iter().find(|item| !item.phase.is_finished())
-}
-
 /// A run has its current item from the start, since it may download before the phase changes.
 fn need_of_run(run: &Run, item: &str, instance: &str) -> Option<Need> {
     if run.items.iter().any(|held| held.phase.stops_app() && held.instance.as_deref() == Some(instance)) {
@@ -88,25 +79,21 @@ fn need_of_run(run: &Run, item: &str, instance: &str) -> Option<Need> {
     run.current().filter(|(_, current)| current.item == item).map(|_| Need::Share)
 }
 
-/// Whether a Backup or a Restore asks something else of an app.
+/// Whether a Backup, a Restore or an Import asks something else of an app.
 pub(crate) fn has_changed(old: &Object, new: &Object) -> bool {
     let requests = |object: &Object| {
-        let run = read_unfinished(object)?;
+        let run = run_of(object).filter(|_| is_unfinished(object))?;
         let asking =
             run.items.iter().filter(|item| item.phase.stops_app() || item.phase == ItemPhase::Preparing);
         let asking = Vec::from_iter(asking.map(|item| (item.phase.stops_app(), item.instance.clone())));
         Some((run.current()?.1.item.clone(), asking))
     };
-    requests(old) != requests(new)
-}
-
-fn annotation<'a>(app: &'a Object, name: &str) -> Option<&'a String> {
-    app.metadata.annotations.as_ref()?.get(name)
+    requests(old) != requests(new) || old.status_differs::<Import, _>(new, |status| status.phase)
 }
 
 fn of_import(store: &Store, app: &Object) -> Option<Request> {
-    let import = store.by_uid(annotation(app, IMPORTED_BY)?)?.typed::<Import>().ok()?;
-    let need = match import.status.as_ref()?.phase {
+    let import = store.by_uid(app.annotation(IMPORTED_BY)?)?;
+    let need = match import.status_of::<Import>()?.phase {
         ImportPhase::Copying => Need::Stop,
         ImportPhase::Starting => Need::Control,
         ImportPhase::Preparing | ImportPhase::Done | ImportPhase::Returning | ImportPhase::Returned => {
@@ -118,7 +105,7 @@ fn of_import(store: &Store, app: &Object) -> Option<Request> {
 
 /// An export is an annotation with a time, so it ends even if its command is killed.
 fn of_export(app: &Object, now: Timestamp) -> Option<Request> {
-    let until = annotation(app, EXPORTING_UNTIL)?.parse::<Timestamp>().ok()?;
+    let until = app.annotation(EXPORTING_UNTIL)?.parse::<Timestamp>().ok()?;
     (now < until).then(|| Request { holder: Holder::Export(app.name().to_owned()), need: Need::Stop })
 }
 
@@ -131,4 +118,23 @@ fn of_move(record: &Move) -> Option<Request> {
         _ => Need::Share,
     };
     Some(Request { holder: Holder::of_move(record), need })
+}
+
+/// An operation that another release has written may be halfway through the data, so it keeps the app that it has.
+fn of_unreadable(store: &Store, app: &Object) -> Option<Request> {
+    fn is_unreadable<K: Resource>(store: &Store, namespace: &str, name: &str) -> bool {
+        store.get(&Key::of::<K>(namespace, name)).is_some_and(|object| object.read::<K>().is_err())
+    }
+    let answer = app.status_of::<App>()?.stopped_for.as_deref();
+    let (namespace, name) = (app.key().namespace, answer?.split_once('/')?.1);
+    let holders = [Holder::Import, Holder::Restore, Holder::Backup, Holder::Move, Holder::Return];
+    let holder =
+        holders.map(|holder| holder(name.to_owned())).into_iter().find(|it| it.is_answered_by(answer))?;
+    let is_unknown = match holder {
+        Holder::Import(_) => is_unreadable::<Import>(store, "", name),
+        Holder::Restore(_) => is_unreadable::<Restore>(store, "", name),
+        Holder::Backup(_) => is_unreadable::<Backup>(store, "", name),
+        _ => is_unreadable::<Move>(store, &namespace, name),
+    };
+    is_unknown.then_some(Request { holder, need: Need::StayStopped })
 }

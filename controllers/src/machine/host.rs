@@ -24,7 +24,7 @@ use serde_json::Value;
 
 use crate::support::errors::{step_error, unavailable};
 use crate::support::ready::ready_condition;
-use crate::support::typed::{ResourceExt, TypedObjects};
+use crate::support::typed::ResourceExt;
 
 mod file;
 mod package;
@@ -60,19 +60,13 @@ trait HostKind: Resource<Spec: Sync, Status: Sync> {
 
 struct HostController<K> {
     store: Store,
-    typed: TypedObjects,
     config: Arc<dyn HostConfig>,
     kind: PhantomData<K>,
 }
 
 impl<K> HostController<K> {
     fn new(store: &Store, config: &Arc<dyn HostConfig>) -> Self {
-        Self {
-            store: store.clone(),
-            typed: TypedObjects::default(),
-            config: config.clone(),
-            kind: PhantomData,
-        }
+        Self { store: store.clone(), config: config.clone(), kind: PhantomData }
     }
 }
 
@@ -90,7 +84,7 @@ impl<K: HostKind> Controller for HostController<K> {
 
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
         let mut resources = Vec::new();
-        for object in self.typed.list::<K>(&self.store, &Query::of_kind(&K::kind(&())))? {
+        for object in self.store.read_all::<K>(&Query::of_kind(&K::kind(&()))).map_err(Unavailable)? {
             let fingerprint = match object.observe(&*self.config).await {
                 // Always new: the same edit may have been repaired and made again since the last listing.
                 Ok(observed) if object.diff(&observed) != Comparison::Owned(Vec::new()) => {

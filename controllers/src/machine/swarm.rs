@@ -33,8 +33,11 @@ pub(crate) fn list_members(store: &Store) -> Vec<SwarmMember> {
 /// `None` once the swarm exists.
 pub(crate) fn wait_for_swarm(store: &Store) -> Option<Wait> {
     let manager = store.get(&manager_key()).filter(|it| !it.is_terminating());
-    let status = manager.map(|it| it.status().clone()).unwrap_or_default();
-    let cause = status["message"].as_str().map(|message| format!(": {message}")).unwrap_or_default();
+    let status = manager.as_ref().and_then(|it| it.status_of::<SwarmMember>());
+    let cause = status
+        .and_then(|it| it.common.message.as_ref())
+        .map(|message| format!(": {message}"))
+        .unwrap_or_default();
     let wait = Wait::new(Reason::DependencyNotReady, format!("Waiting for the swarm{cause}"));
-    status["fingerprint"].is_null().then(|| wait.on(vec![manager_key().reference()]))
+    status.is_none_or(|it| it.fingerprint.is_none()).then(|| wait.on(vec![manager_key().reference()]))
 }

@@ -25,8 +25,8 @@ pub fn initial(store: &Store) -> HomeNetwork {
     serde_json::from_value(value).unwrap_or(default)
 }
 
-/// Whether this is a rented server. Reads stored JSON, because this runs for every request.
+/// Whether this is a rented server.
 pub fn is_hosted(store: &Store) -> bool {
-    let stored = store.get(&key()).map(|home| home.spec()["profile"] == "Hosted");
+    let stored = store.get(&key()).and_then(|home| Some(home.spec_of::<HomeNetwork>()?.profile.is_hosted()));
     stored.unwrap_or_else(|| initial(store).spec.profile.is_hosted())
 }

@@ -104,11 +104,11 @@ impl HomeNetworkController {
         let mut ports = BTreeSet::new();
         for object in self.store.list(&Query::of::<Container>()).items.iter().filter(|it| has_home_ports(it))
         {
-            let container: Container = object.typed().map_err(Unavailable)?;
+            let container = object.read::<Container>().map_err(Unavailable)?;
             let may_be_taken = container.spec.power == Power::Stopped
-                || object.status()["state"] != "running"
-                || object.status()["reason"] == Reason::PortUnavailable.as_str();
-            for port in container.spec.home_ports {
+                || container.status.as_ref().and_then(|it| it.state.as_deref()) != Some("running")
+                || object.common().reason == Some(Reason::PortUnavailable);
+            for &port in &container.spec.home_ports {
                 // A grant of the port of SSH must not lock an admin out.
                 if !may_be_taken || !self.has_other_program(port).await {
                     ports.insert(port);
@@ -125,7 +125,7 @@ impl HomeNetworkController {
 }
 
 fn has_home_ports(container: &Object) -> bool {
-    container.spec().get("homePorts").is_some()
+    container.spec_of::<Container>().is_none_or(|spec| !spec.home_ports.is_empty())
 }
 
 #[async_trait]
@@ -142,11 +142,11 @@ impl Controller for HomeNetworkController {
         let containers = Watch::of::<Container>(home).if_changed(|old, new| {
             (has_home_ports(old) || has_home_ports(new))
                 && (old.spec() != new.spec()
-                    || ["reason", "state"].iter().any(|field| old.status()[field] != new.status()[field]))
+                    || old.status_differs::<Container, _>(new, |it| (it.common.reason, &it.state)))
         });
         let shares = Watch::of::<Share>(home).if_changed(|_, _| false);
         let remote = Watch::of::<RemoteAccess>(home)
-            .if_changed(|old, new| old.status()["tailscale"] != new.status()["tailscale"]);
+            .if_changed(|old, new| old.status_differs::<RemoteAccess, _>(new, |it| &it.tailscale));
         let media = Watch::of::<MediaServer>(home).if_changed(|old, new| old.spec() != new.spec());
         Watches { owned: Vec::new(), related: vec![containers, shares, remote, media] }
     }

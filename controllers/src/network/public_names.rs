@@ -12,9 +12,8 @@ use hearth_kinds::domain::alias;
 use hearth_kinds::exposure::DASHBOARD_HOST;
 use hearth_kinds::home_network::Reach;
 use hearth_kinds::route::host_claim;
-use hearth_kinds::{App, Domain, Exposure, ExposureSpec, Route};
+use hearth_kinds::{App, AppSpec, Domain, Exposure, ExposureSpec, Route};
 use hearth_meta::Summary;
-use serde::Deserialize;
 
 use crate::network::served_domain::{ServedDomain, find_served};
 
@@ -81,12 +80,11 @@ impl PublicNames {
 
 /// The names that may have a public record, as far as the agent knows. Sorted.
 pub(crate) fn list_possible_names(store: &Store) -> Vec<String> {
-    let (exposures, domains) =
-        (store.list(&Query::of::<Exposure>()).items, store.list(&Query::of::<Domain>()).items);
-    let Some(domain) = domains.first().and_then(|domain| domain.spec()["name"].as_str()) else {
+    let (exposures, domains) = (store.all_of::<Exposure>(), store.all_of::<Domain>());
+    let Some(domain) = domains.first().map(|domain| &domain.spec.name) else {
         return Vec::new();
     };
-    let hosts = exposures.iter().filter_map(|it| it.status()["approved"]["host"].as_str());
+    let hosts = exposures.iter().filter_map(|it| Some(it.status.as_ref()?.approved.as_ref()?.host.as_str()));
     let names = hosts.flat_map(|host| [host, DASHBOARD_HOST]).filter_map(|host| alias(host, domain));
     BTreeSet::from_iter(names).into_iter().collect()
 }
@@ -101,18 +99,16 @@ fn find_app(
     let is_own = |it: &Object| it.is::<Route>() && it.metadata.namespace == exposure.metadata.namespace;
     let route = store.holder(&host_claim(&approved.host)).filter(|route| is_own(route))?;
     let app = route.owners().filter_map(|uid| store.by_uid(uid)).find(|owner| owner.is::<App>());
-    let read_access =
-        |it: &Object| Option::<Access>::deserialize(&it.spec()["access"]).ok().map(Option::unwrap_or_default);
-    let is_covered = |it: &Object| read_access(it).is_some_and(|access| approved.covers(&access));
-    let has_oidc = app.as_deref().is_some_and(uses_issuer);
+    let (spec, has_oidc) = (route.spec_of::<Route>()?, app.as_deref().is_some_and(uses_issuer));
+    let access = spec.access.clone().unwrap_or_default();
+    let allows =
+        |app: &AppSpec| !app.exposure.is_home() && approved.covers(&app.access.clone().unwrap_or_default());
     let is_allowed =
-        is_covered(&route) && app.is_none_or(|app| app.spec()["exposure"] == "Internet" && is_covered(&app));
-    let host = domain
-        .alias(&approved.host, &Vec::<String>::deserialize(&route.spec()["hosts"]).ok()?)
-        .filter(|_| is_allowed)?;
-    Some((route.uid().to_owned(), host, has_oidc || read_access(&route)?.needs_sign_in()))
+        approved.covers(&access) && app.is_none_or(|app| app.spec_of::<App>().is_some_and(allows));
+    let host = domain.alias(&approved.host, &spec.hosts).filter(|_| is_allowed)?;
+    Some((route.uid().to_owned(), host, has_oidc || access.needs_sign_in()))
 }
 
 pub(crate) fn uses_issuer(app: &Object) -> bool {
-    app.spec()["oidc"].is_object() && app.spec()["oidc"]["enabled"] != false
+    app.spec_of::<App>().is_some_and(|spec| spec.enabled_oidc().is_some())
 }

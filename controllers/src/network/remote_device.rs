@@ -58,7 +58,7 @@ pub struct WritePeers {
 }
 
 fn has_ports(container: &Object) -> bool {
-    ["ports", "homePorts"].iter().any(|field| container.spec().get(field).is_some())
+    container.spec_of::<Container>().is_some_and(|spec| !spec.ports.is_empty() || !spec.home_ports.is_empty())
 }
 
 impl RemoteDeviceController {
@@ -66,7 +66,7 @@ impl RemoteDeviceController {
     fn list_app_ports(&self) -> BTreeSet<HostPort> {
         let containers = self.store.list(&Query::of::<Container>()).items;
         let is_open =
-            |it: &&Arc<Object>| has_ports(it) && it.status()["reason"] != Reason::PortUnavailable.as_str();
+            |it: &&Arc<Object>| has_ports(it) && it.common().reason != Some(Reason::PortUnavailable);
         let specs =
             containers.iter().filter(is_open).filter_map(|it| Some(it.typed::<Container>().ok()?.spec));
         let published = specs.filter(|spec| spec.power != Power::Stopped).flat_map(|spec| spec.ports);
@@ -128,7 +128,7 @@ impl Controller for RemoteDeviceController {
         let all = all_keys::<RemoteDevice>;
         let containers = Watch::of::<Container>(all).if_changed(|old, new| {
             (has_ports(old) || has_ports(new))
-                && (old.spec() != new.spec() || old.status()["reason"] != new.status()["reason"])
+                && (old.spec() != new.spec() || old.common().reason != new.common().reason)
         });
         let related = vec![Watch::of::<RemoteAccess>(all), Watch::of::<User>(all), containers];
         Watches { owned: Vec::new(), related }

@@ -35,7 +35,6 @@ use crate::network::home::load;
 use crate::network::public_names::{PublicNames, uses_issuer};
 use crate::support::errors::{step_error, unavailable};
 use crate::support::ready::ready_condition;
-use crate::support::typed::TypedObjects;
 
 mod aliases;
 pub(crate) mod app_access;
@@ -56,7 +55,6 @@ pub const PROXY: &str = "caddy";
 
 pub struct RouteController {
     store: Store,
-    typed: TypedObjects,
     proxy: Arc<dyn Proxy>,
     host: Arc<dyn Host>,
     pool: Pool,
@@ -93,7 +91,7 @@ pub enum RouteStep {
 impl RouteController {
     /// `pool` contains the addresses of all apps.
     pub fn new(store: Store, proxy: Arc<dyn Proxy>, host: Arc<dyn Host>, pool: Pool) -> Self {
-        Self { store, typed: TypedObjects::default(), proxy, host, pool, dashboard: None, http_port: 80 }
+        Self { store, proxy, host, pool, dashboard: None, http_port: 80 }
     }
 
     /// For links to the dashboard.
@@ -119,17 +117,17 @@ impl RouteController {
         let store = self.store.on_node(MAIN);
         let find = |kind: &str, name: &str| store.get(&Key::new(kind, namespace, name));
         let Some(container) = find("Container", &upstream.container) else { return Ok(None) };
-        let mut container = self.typed.read::<Container>(&container)?;
+        let mut container = container.read::<Container>().map_err(Unavailable)?.clone();
         if container.spec.host_network {
             return Ok(Some(Ipv4Addr::LOCALHOST));
         }
         if let Some(owner) = container.spec.network_of.as_ref().and_then(|name| find("Container", name)) {
-            container = self.typed.read::<Container>(&owner)?;
+            container = owner.read::<Container>().map_err(Unavailable)?.clone();
         }
         let current = container.status.iter().flat_map(|status| &status.addresses);
         for link in &container.spec.networks {
             let Some(network) = find("Network", &link.name) else { continue };
-            let network = self.typed.read::<Network>(&network)?;
+            let network = network.read::<Network>().map_err(Unavailable)?.clone();
             let subnet = network.spec.subnet.as_ref().and_then(|subnet| subnet.parse::<Subnet>().ok());
             let mut current = current.clone().filter(|address| address.network == link.name);
             let address = link.address.or_else(|| current.next()?.ip.parse().ok());
@@ -173,24 +171,22 @@ impl Controller for RouteController {
         let addresses = |old: &Object, new: &Object| {
             is_proxy(new)
                 || old.node() != new.node()
-                || old.spec()["networks"] != new.spec()["networks"]
-                || old.status()["addresses"] != new.status()["addresses"]
-                || old.status()["replicas"] != new.status()["replicas"]
+                || old.spec_differs::<Container, _>(new, |it| &it.networks)
+                || old.status_differs::<Container, _>(new, |it| (&it.addresses, &it.replicas))
         };
         let related = vec![
             Watch::of::<Container>(routes_of_container).if_changed(addresses),
             Watch::of::<Network>(all_routes).if_changed(|old, new| {
-                old.spec()["subnet"] != new.spec()["subnet"] || old.node() != new.node()
+                old.spec_differs::<Network, _>(new, |it| &it.subnet) || old.node() != new.node()
             }),
             Watch::of::<HomeNetwork>(all_routes),
             Watch::of::<Exposure>(all_routes),
             Watch::of::<Domain>(all_routes)
-                .if_changed(|old, new| old.status()["certificate"] != new.status()["certificate"]),
+                .if_changed(|old, new| old.status_differs::<Domain, _>(new, |it| &it.certificate)),
             Watch::of::<App>(all_routes).if_changed(|old, new| {
                 app_access::has_new_host(old, new)
-                    || ["exposure", "access"].iter().any(|field| old.spec()[field] != new.spec()[field])
+                    || old.spec_differs::<App, _>(new, |it| (it.exposure, &it.access, &it.permissions.apps))
                     || uses_issuer(old) != uses_issuer(new)
-                    || old.spec()["permissions"]["apps"] != new.spec()["permissions"]["apps"]
             }),
         ];
         Watches { owned: Vec::new(), related }
@@ -198,7 +194,7 @@ impl Controller for RouteController {
 
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
         let observed = self.proxy.read().await.map_err(unavailable)?;
-        let routes = self.typed.list::<Route>(&self.store, &Query::of::<Route>())?;
+        let routes = self.store.read_all::<Route>(&Query::of::<Route>()).map_err(Unavailable)?;
         let ports = routes.iter().filter_map(|route| listeners::port(route)).collect();
         // A port that becomes free and a certificate that becomes due are changes too.
         let blocked = self.find_blocked_ports(ports, &observed).await?;
@@ -232,7 +228,7 @@ impl Controller for RouteController {
         let aliases = aliases::Aliases::load(&self.store);
         let (mut dashboard, home) = (self.dashboard.clone(), load(&self.store));
         let public = PublicNames::load(&self.store);
-        let mut refusing_route = app_access::refusing_route(&self.store, &self.typed, self.pool, &aliases)?;
+        let mut refusing_route = app_access::refusing_route(&self.store, self.pool, &aliases)?;
         app_access::admit_tunnels(&mut refusing_route, &home.spec, &public);
         if let Some(route) = &mut dashboard {
             route.hosts.extend(home.host_names().cloned());
@@ -449,10 +445,11 @@ fn all_routes(_changed: &Object, _store: &Store) -> Vec<Key> {
 }
 
 fn routes_of_container(container: &Object, store: &Store) -> Vec<Key> {
-    let namespace = container.metadata.namespace.as_deref().unwrap_or_default();
-    let routes = || store.list(&Query::of::<Route>().in_namespace(namespace)).items;
-    let is_upstream = |route: &Arc<Object>| route.spec()["upstream"]["container"] == container.name();
-    if is_proxy(container) || routes().iter().any(is_upstream) {
+    let is_upstream =
+        |route: &Route| route.spec.upstream.as_ref().is_some_and(|it| it.container == container.name());
+    if is_proxy(container)
+        || !store.keys_where(container.metadata.namespace.as_deref(), is_upstream).is_empty()
+    {
         all_routes(container, store)
     } else {
         Vec::new()

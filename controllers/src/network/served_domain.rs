@@ -25,11 +25,10 @@ impl ServedDomain {
 
 pub fn find_served(store: &Store) -> Option<ServedDomain> {
     let served = read_served(store.list(&Query::of::<Domain>()).items.first()?)?;
-    let routes = store.list(&Query::of::<Route>()).items;
-    let of_routes = routes.iter().filter_map(|route| route.spec()["hosts"].as_array()).flatten();
+    let routes = store.all_of::<Route>();
     let home = crate::network::home::load(store);
-    let hosts = of_routes.filter_map(|host| host.as_str()).chain(home.host_names().map(String::as_str));
-    let declared = hosts.filter(|host| host.ends_with(&served.name)).map(str::to_owned).collect();
+    let hosts = routes.iter().flat_map(|route| &route.spec.hosts).chain(home.host_names());
+    let declared = hosts.filter(|host| host.ends_with(&served.name)).cloned().collect();
     Some(ServedDomain { declared, ..served })
 }
 
@@ -37,12 +36,8 @@ pub(crate) fn has_new_names(old: &Object, new: &Object) -> bool {
     read_served(old) != read_served(new)
 }
 
-/// Reads stored JSON, because this runs for every App.
 fn read_served(domain: &Object) -> Option<ServedDomain> {
-    let name = domain.spec()["name"].as_str().filter(|_| domain.status()["certificate"].is_object())?;
-    Some(ServedDomain {
-        name: name.to_owned(),
-        is_in_use: domain.status()["inUse"] == true,
-        declared: BTreeSet::new(),
-    })
+    let status = domain.status_of::<Domain>().filter(|status| status.certificate.is_some())?;
+    let name = domain.spec_of::<Domain>()?.name.clone();
+    Some(ServedDomain { name, is_in_use: status.in_use, declared: BTreeSet::new() })
 }

@@ -1,10 +1,10 @@
 //! The controllers of backups.
 //!
 //! - `target` connects a BackupTarget, schedules its Backups and restore tests, and says whether the home is safe.
-//! - `backup` and `restore` are procedures: series of phases that `procedure` drives and records in the status.
+//! - `backup` and `restore` are procedures: series of phases whose items `procedure` takes in turn.
 //! - `description` is what an item holds besides its data, and `home` which objects belong to the item `home`.
 //! - `choice` says which backup a restore takes, and `missing_files` keeps what still waits for one out of backups.
-//! - `joined`, `relay` and `lost` are for items on other machines than the first.
+//! - `joined`, `relay`, `lost` and `recovery` are for items on other machines than the first.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -17,6 +17,7 @@ use hearth_kinds::core::Secret;
 use hearth_kinds::{BackupTarget, SYSTEM};
 use k8s_openapi::jiff::tz::TimeZone;
 
+use crate::operations::driver::Driver;
 use crate::support::machines::Machines;
 use crate::support::naming::Naming;
 use crate::support::typed::ResourceExt;
@@ -30,6 +31,7 @@ mod lost;
 mod missing_files;
 pub mod personal;
 mod procedure;
+pub mod recovery;
 mod relay;
 mod restore;
 mod target;
@@ -38,7 +40,7 @@ mod waits;
 pub use home::request_reconcile;
 pub use joined::find_outage;
 pub use lost::{LostItem, list_lost};
-use procedure::ProcedureController;
+use procedure::RunOperation;
 pub use target::describe_findings;
 
 /// The server's own files that belong to the home, such as the certificate authority that phones trust.
@@ -79,8 +81,8 @@ pub fn add_controllers(
         files,
     };
     engine.add(target::TargetController::new(home.clone(), time_zone));
-    engine.add(ProcedureController::new(backup::BackupProcedure(home.clone())));
-    engine.add(ProcedureController::new(restore::RestoreProcedure(home)));
+    engine.add(Driver::new(store.clone(), RunOperation::new(backup::BackupProcedure(home.clone()))));
+    engine.add(Driver::new(store.clone(), RunOperation::new(restore::RestoreProcedure(home))));
 }
 
 /// The BackupTarget of this name, and the same with its credentials for a backend.

@@ -1,4 +1,4 @@
-//! The Import controller moves an app that runs without Hearth into a stopped App that was installed for it.
+//! An Import moves an app that runs without Hearth into a stopped App that was installed for it.
 //!
 //! ```text
 //! Preparing -> Copying -> Starting -> Done
@@ -19,20 +19,16 @@ use std::time::Duration;
 use async_trait::async_trait;
 use hearth_backends::volumes::DataDir;
 use hearth_backends::{BackendError, Backends};
-use hearth_engine::controller::{
-    Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step, StepContext,
-    StepError, Unavailable, Watch, Watches,
-};
+use hearth_engine::controller::{Desired, Plan, Step, StepContext, StepError, Unavailable, Watch};
 use hearth_engine::{Key, Object, Store, WriteOptions};
 use hearth_kinds::import::{ImportPhase, Original};
-use hearth_kinds::{App, Backup, Container, Folder, Import, ImportStatus, Move, Power, Restore};
+use hearth_kinds::{App, AppSpec, Backup, Container, Folder, Import, ImportStatus, Move, Power, Restore};
 use hearth_meta::labels::IMPORTED_BY;
 use hearth_meta::{Progress, Reason, Time, Unit};
-use serde_json::json;
 
 use crate::hold::{Requests, has_changed};
+use crate::operations::driver::{Operation, recorded};
 use crate::support::errors::{step_error, unavailable};
-use crate::support::ready::ready_condition;
 use crate::support::triggers::all_keys;
 
 mod plan;
@@ -40,13 +36,12 @@ mod plan;
 /// A few terabytes from a USB disk.
 const COPY_TIMEOUT: Duration = Duration::from_hours(72);
 
-pub struct ImportController {
+pub struct ImportOperation {
     pub store: Store,
     pub backends: Backends,
 }
 
 pub struct ImportObservation {
-    /// As stored now, since steps write it.
     status: ImportStatus,
     missing_approval: Option<String>,
     /// Only the App that was installed for this Import.
@@ -76,7 +71,7 @@ pub enum ImportStep {
     },
 }
 
-impl ImportController {
+impl ImportOperation {
     fn find_app(&self, desired: &Desired<Import>) -> Option<std::sync::Arc<Object>> {
         let plan = desired.object.spec.plan.as_ref()?;
         let is_its = |app: &Object| {
@@ -88,22 +83,8 @@ impl ImportController {
         self.store.get(&Key::of::<App>(&plan.namespace, &plan.app)).filter(|app| is_its(app))
     }
 
-    fn load_status(&self, desired: &Desired<Import>) -> Result<ImportStatus, String> {
-        let stored = self.store.by_uid(desired.uid()).map(|stored| stored.typed::<Import>()).transpose()?;
-        Ok(stored.and_then(|stored| stored.status).unwrap_or_default())
-    }
-
-    async fn enter(
-        &self,
-        desired: &Desired<Import>,
-        phase: ImportPhase,
-        change: impl FnOnce(&mut ImportStatus),
-    ) -> Result<(), StepError> {
-        let since = Some(Time(self.store.clock().now()));
-        let mut status = ImportStatus { phase, since, ..self.load_status(desired).map_err(failed)? };
-        change(&mut status);
-        let (key, options) = (Key::of::<Import>("", desired.name()), WriteOptions::default());
-        self.store.change_status(&key, &options, move |_| Ok(json!(status))).await.map(drop).map_err(failed)
+    fn enter(&self, desired: &Desired<Import>, phase: ImportPhase) -> ImportStatus {
+        ImportStatus { phase, since: Some(Time(self.store.clock().now())), ..recorded(&*desired.object) }
     }
 
     async fn copy(&self, desired: &Desired<Import>, cx: &StepContext) -> Result<(), BackendError> {
@@ -147,16 +128,10 @@ impl ImportController {
         web_port: Option<i32>,
     ) -> Result<(), StepError> {
         let Some(app) = self.find_app(desired) else { return Ok(()) };
-        let change = move |stored: &Object| {
-            let mut new = stored.clone();
-            if let Some(spec) = new.body.get_mut("spec").and_then(|spec| spec.as_object_mut()) {
-                spec.insert("state".into(), json!(state));
-                spec.extend(web_port.map(|port| ("webPort".to_owned(), port.into())));
-            }
-            Ok(new)
-        };
+        let change =
+            move |spec: &mut AppSpec| (spec.state, spec.web_port) = (state, web_port.or(spec.web_port));
         self.store
-            .update(&app.key(), &WriteOptions::controller(Self::NAME), change)
+            .update_spec::<App>(&app.key(), &WriteOptions::controller(Self::NAME), change)
             .await
             .map(drop)
             .map_err(failed)
@@ -168,29 +143,23 @@ fn failed(error: impl ToString) -> StepError {
 }
 
 #[async_trait]
-impl Controller for ImportController {
+impl Operation for ImportOperation {
     type Kind = Import;
-    type Subject = Desired<Import>;
     type Observed = ImportObservation;
-    type Step = ImportStep;
+    type Work = ImportStep;
 
     const NAME: &'static str = "import";
 
-    fn watches(&self) -> Watches {
+    fn watches(&self) -> Vec<Watch> {
         let related = [Watch::of::<App>, Watch::of::<Container>, Watch::of::<Folder>, Watch::of::<Move>]
             .map(|of| of(all_keys::<Import>));
         let runs = [Watch::of::<Backup>, Watch::of::<Restore>]
             .map(|of| of(all_keys::<Import>).if_changed(has_changed));
-        Watches { owned: Vec::new(), related: related.into_iter().chain(runs).collect() }
-    }
-
-    async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
-        // The original is not Hearth's.
-        Ok(Vec::new())
+        related.into_iter().chain(runs).collect()
     }
 
     async fn observe(&self, desired: &Desired<Import>) -> Result<ImportObservation, Unavailable> {
-        let status = self.load_status(desired).map_err(Unavailable)?;
+        let status = recorded(&*desired.object);
         let missing_approval = match status.phase {
             ImportPhase::Preparing if !desired.deleting => {
                 match self.backends.host.check_approval(desired.uid()).await {
@@ -208,79 +177,63 @@ impl Controller for ImportController {
         let plan = desired.object.spec.plan.iter();
         let mut folders =
             plan.flat_map(|plan| plan.folders.iter().map(|name| Key::of::<Folder>(&plan.namespace, name)));
-        let unready_folder =
-            folders.find(|key| self.store.get(key).is_none_or(|it| it.status()["summary"] != "Ready"));
+        let unready_folder = folders.find(|key| self.store.get(key).is_none_or(|it| !it.is_ready()));
         let is_app_busy = app.as_ref().is_some_and(|app| !Requests::load(&self.store, app.uid()).is_empty());
         let app = app.map(|app| app.typed()).transpose().map_err(Unavailable)?;
         Ok(ImportObservation { status, missing_approval, app, is_app_running, unready_folder, is_app_busy })
     }
 
-    fn diff(&self, desired: &Desired<Import>, observed: &ImportObservation) -> Comparison {
-        let is_at_rest = matches!(
-            observed.status.phase,
-            ImportPhase::Preparing | ImportPhase::Done | ImportPhase::Returned
-        );
-        if desired.deleting && is_at_rest { Comparison::Absent } else { Comparison::Owned(Vec::new()) }
+    fn is_absent(desired: &Desired<Import>) -> bool {
+        let phase = recorded(&*desired.object).phase;
+        desired.deleting
+            && matches!(phase, ImportPhase::Preparing | ImportPhase::Done | ImportPhase::Returned)
     }
 
-    fn plan(&self, desired: &Desired<Import>, observed: &ImportObservation) -> Plan<ImportStep> {
+    fn plan(desired: &Desired<Import>, observed: &ImportObservation) -> Plan<ImportStep> {
         plan::plan(desired, observed)
     }
 
-    async fn act(
+    async fn work(
         &self,
         step: &ImportStep,
         desired: &Desired<Import>,
         cx: &StepContext,
-    ) -> Result<(), StepError> {
-        let (source, containers) = (&desired.object.spec.source, &self.backends.other_containers);
-        match step.clone() {
+    ) -> Result<Option<ImportStatus>, StepError> {
+        let (source, others) = (&desired.object.spec.source, &self.backends.other_containers);
+        let enter = |phase| self.enter(desired, phase);
+        Ok(Some(match step.clone() {
             ImportStep::Begin => {
-                let states = Vec::from_iter(
-                    containers.inspect(source).await.map_err(step_error)?.iter().map(|it| it.state()),
+                let containers = Vec::from_iter(
+                    others.inspect(source).await.map_err(step_error)?.iter().map(|it| it.state()),
                 );
-                if states.is_empty() && !matches!(Original::parse(source), Some(Original::Installation(..))) {
+                if containers.is_empty()
+                    && !matches!(Original::parse(source), Some(Original::Installation(..)))
+                {
                     return Err(failed("the original has no containers any more"));
                 }
-                let port =
-                    self.find_app(desired).and_then(|app| app.status()["port"].as_i64()?.try_into().ok());
-                self.enter(desired, ImportPhase::Copying, |it| {
-                    (it.containers, it.earlier_port) = (states, port)
-                })
-                .await
+                let earlier_port = self.find_app(desired).and_then(|app| app.status_of::<App>()?.port);
+                ImportStatus { containers, earlier_port, ..enter(ImportPhase::Copying) }
             }
             ImportStep::Copy => match self.copy(desired, cx).await {
-                Ok(()) => self.enter(desired, ImportPhase::Starting, |_| {}).await,
-                Err(error @ BackendError::Unavailable(_)) => Err(step_error(error)),
+                Ok(()) => enter(ImportPhase::Starting),
+                Err(error @ BackendError::Unavailable(_)) => return Err(step_error(error)),
                 Err(error) => {
-                    self.enter(desired, ImportPhase::Returning, |it| it.failure = Some(error.to_string()))
-                        .await
+                    ImportStatus { failure: Some(error.to_string()), ..enter(ImportPhase::Returning) }
                 }
             },
-            ImportStep::SetApp { state, web_port } => self.set_app(desired, state, web_port).await,
+            ImportStep::SetApp { state, web_port } => {
+                return self.set_app(desired, state, web_port).await.map(|()| None);
+            }
             ImportStep::Resume => {
-                let before = self.load_status(desired).map_err(failed)?.containers;
-                containers.resume(source, &before).await.map_err(step_error)?;
-                self.enter(desired, ImportPhase::Returned, |_| {}).await
+                others.resume(source, &recorded(&*desired.object).containers).await.map_err(step_error)?;
+                enter(ImportPhase::Returned)
             }
-            ImportStep::Enter { phase, failure } => {
-                self.enter(desired, phase, |it| it.failure = failure).await
-            }
-        }
+            ImportStep::Enter { phase, failure } => ImportStatus { failure, ..enter(phase) },
+        }))
     }
 
-    fn status(
-        &self,
-        desired: &Desired<Import>,
-        observed: Result<&ImportObservation, &Unavailable>,
-        outcome: &Outcome<ImportStep>,
-    ) -> StatusReport<Import> {
-        // A step may have entered another phase since the observation.
-        let recorded =
-            self.load_status(desired).unwrap_or_else(|_| desired.object.status.clone().unwrap_or_default());
-        let common = outcome.common_status(desired.deleting, observed.map(|_| ()), Reason::Completed);
-        let conditions = vec![ready_condition(observed.map(|_| matches!(outcome, Outcome::InSync)), &common)];
-        StatusReport { status: ImportStatus { common, ..recorded }, conditions }
+    fn result_event(_: &ImportStatus, next: &ImportStatus) -> (&'static str, String) {
+        ("PhaseEntered", format!("Entered the phase {:?}", next.phase))
     }
 }
 

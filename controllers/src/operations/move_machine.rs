@@ -1,4 +1,4 @@
-//! The Move controller takes an app with its data to another machine.
+//! A Move takes an app with its data to another machine.
 //!
 //! ```text
 //! Preparing -> Copying -> Stopping -> Finishing -> Switching -> Starting -> Releasing -> Done
@@ -14,26 +14,24 @@
 //! - **It commits when people are let in.** Until then the original is complete, and any failure returns to it.
 //! - **A copy that was left behind** loses its containers as soon as its machine answers, and its data only on request.
 
-use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::sync::Arc;
 
 use async_trait::async_trait;
-use hearth_engine::controller::{
-    Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step, StepContext,
-    StepError, Unavailable, Watch, Watches,
-};
-use hearth_engine::{Key, Object, Query, Store};
+use hearth_engine::controller::{Desired, Plan, StepContext, StepError, Unavailable, Watch};
+use hearth_engine::{Key, Object, Store};
 use hearth_kinds::r#move::{MOVE_LABEL, MovePhase};
-use hearth_kinds::{App, Backup, Container, Image, Machine, Move, MoveStatus, Restore};
+use hearth_kinds::{App, Backup, Container, Image, Import, Machine, Move, MoveStatus, Restore};
+use hearth_meta::Timestamp;
 use hearth_meta::labels::OWNER_UID;
 use hearth_meta::node::MAIN;
-use hearth_meta::{Reason, Timestamp};
 
 use crate::hold::{self, Holder, Requests};
+use crate::operations::driver::Operation;
 use crate::support::errors::{step_error, unavailable};
 use crate::support::machines::Machines;
-use crate::support::ready::ready_condition;
+use crate::support::silence::{connection_of, is_away};
 use crate::support::triggers::all_keys;
+use crate::support::typed::ResourceExt;
 
 mod act;
 mod clean_up;
@@ -50,14 +48,11 @@ pub(crate) use original::{find_move_with_original, is_original_complete};
 use prepare::Readiness;
 pub use step::MoveStep;
 
-pub struct MoveController {
+pub struct MoveOperation {
     store: Store,
     machines: Arc<dyn Machines>,
     /// An outage of the server does not use up a deadline.
     started_at: Timestamp,
-    /// By UID: the phase whose work has ended, and the status that follows. A slow step does not write that itself, since
-    /// the report of its progress could then put the earlier phase back.
-    results: Mutex<BTreeMap<String, (MovePhase, MoveStatus)>>,
 }
 
 pub struct MoveObservation {
@@ -70,8 +65,7 @@ pub struct MoveObservation {
     to: Presence,
     /// The operation that works on the app's files.
     file_user: Option<Holder>,
-    /// Whether a slow step has ended, and the next phase is not recorded yet.
-    has_result: bool,
+
     /// Only read in `Preparing`.
     readiness: Option<Readiness>,
 }
@@ -87,59 +81,46 @@ fn presence(store: &Store, node: &str) -> Presence {
     match store.get(&Key::of::<Machine>("", node)) {
         _ if node == MAIN => Presence::Connected,
         None => Presence::Removed,
-        Some(it) if it.status()["connection"].as_str().is_some_and(|it| it != "Connected") => Presence::Away,
+        Some(machine) if is_away(&machine) => Presence::Away,
         Some(_) => Presence::Connected,
     }
 }
 
-impl MoveController {
+impl MoveOperation {
     /// `store` has the objects of all machines.
     pub fn new(store: Store, machines: Arc<dyn Machines>) -> Self {
-        Self { started_at: store.clock().now(), store, machines, results: Mutex::default() }
-    }
-
-    fn results(&self) -> MutexGuard<'_, BTreeMap<String, (MovePhase, MoveStatus)>> {
-        self.results.lock().unwrap_or_else(PoisonError::into_inner)
+        Self { started_at: store.clock().now(), store, machines }
     }
 }
 
 /// The Moves of an App, of its part, or of a placeholder.
 fn moves_of(object: &Object, store: &Store) -> Vec<Key> {
     let instance = parts::label(object, OWNER_UID).unwrap_or(object.uid());
-    let is_meant =
-        |it: &Object| it.spec()["instance"] == instance || parts::label(object, MOVE_LABEL) == Some(it.uid());
-    store.list(&Query::of::<Move>()).items.iter().filter(|it| is_meant(it)).map(|it| it.key()).collect()
+    store.keys_where::<Move>(None, |it| {
+        it.spec.instance == instance || parts::label(object, MOVE_LABEL) == Some(it.uid())
+    })
 }
 
 #[async_trait]
-impl Controller for MoveController {
+impl Operation for MoveOperation {
     type Kind = Move;
-    type Subject = Desired<Move>;
     type Observed = MoveObservation;
-    type Step = MoveStep;
+    type Work = MoveStep;
 
     const NAME: &'static str = "move";
-    /// A stopped app must not queue behind the long copies of others, of which `prepare` admits only a few.
-    const MAX_SLOW_STEPS: usize = 16;
 
-    fn watches(&self) -> Watches {
-        let related = vec![
+    fn watches(&self) -> Vec<Watch> {
+        vec![
             Watch::of::<App>(moves_of),
             Watch::of::<Container>(moves_of),
             Watch::of::<Image>(moves_of),
             Watch::of::<Backup>(all_keys::<Move>).if_changed(hold::has_changed),
             Watch::of::<Restore>(all_keys::<Move>).if_changed(hold::has_changed),
-            Watch::of::<hearth_kinds::Import>(all_keys::<Move>),
+            Watch::of::<Import>(all_keys::<Move>).if_changed(hold::has_changed),
             Watch::of::<Move>(all_keys::<Move>).if_changed(crate::apps::app::moving::has_changed),
             Watch::of::<Machine>(all_keys::<Move>)
-                .if_changed(|old, new| old.status()["connection"] != new.status()["connection"]),
-        ];
-        Watches { owned: Vec::new(), related }
-    }
-
-    async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
-        // Data is never an orphan.
-        Ok(Vec::new())
+                .if_changed(|old, new| connection_of(old) != connection_of(new)),
+        ]
     }
 
     async fn observe(&self, desired: &Desired<Move>) -> Result<MoveObservation, Unavailable> {
@@ -158,7 +139,6 @@ impl Controller for MoveController {
             from: presence(store, &spec.from),
             to: presence(store, &spec.to),
             file_user: Requests::load(store, &spec.instance).find_file_user().cloned(),
-            has_result: self.results().contains_key(desired.uid()),
             readiness: None,
         };
         if observed.status.phase == MovePhase::Preparing && plan::can_prepare(desired, &observed) {
@@ -167,32 +147,25 @@ impl Controller for MoveController {
         Ok(observed)
     }
 
-    fn diff(&self, desired: &Desired<Move>, observed: &MoveObservation) -> Comparison {
-        let is_at_rest = desired.object.spec.left_behind
-            || matches!(observed.status.phase, MovePhase::Done | MovePhase::Returned);
-        if desired.deleting && is_at_rest { Comparison::Absent } else { Comparison::Owned(Vec::new()) }
+    fn is_absent(desired: &Desired<Move>) -> bool {
+        let has_ended = matches!(desired.object.phase(), MovePhase::Done | MovePhase::Returned);
+        desired.deleting && (has_ended || desired.object.spec.left_behind)
     }
 
-    fn plan(&self, desired: &Desired<Move>, observed: &MoveObservation) -> Plan<MoveStep> {
+    fn plan(desired: &Desired<Move>, observed: &MoveObservation) -> Plan<MoveStep> {
         plan::plan(desired, observed)
     }
 
-    async fn act(&self, step: &MoveStep, desired: &Desired<Move>, cx: &StepContext) -> Result<(), StepError> {
-        self.execute(step, &desired.object, cx).await.map_err(step_error)?;
-        if step.is_slow() { Ok(()) } else { self.record_result(&desired.object).await.map_err(step_error) }
+    async fn work(
+        &self,
+        step: &MoveStep,
+        desired: &Desired<Move>,
+        cx: &StepContext,
+    ) -> Result<Option<MoveStatus>, StepError> {
+        self.execute(step, &desired.object, cx).await.map_err(step_error)
     }
 
-    fn status(
-        &self,
-        desired: &Desired<Move>,
-        observed: Result<&MoveObservation, &Unavailable>,
-        outcome: &Outcome<MoveStep>,
-    ) -> StatusReport<Move> {
-        // A step may have entered another phase since the observation.
-        let stored = self.store.by_uid(desired.uid()).and_then(|stored| stored.typed::<Move>().ok()?.status);
-        let recorded = stored.or_else(|| desired.object.status.clone()).unwrap_or_default();
-        let common = outcome.common_status(desired.deleting, observed.map(drop), Reason::Completed);
-        let conditions = vec![ready_condition(observed.map(|_| matches!(outcome, Outcome::InSync)), &common)];
-        StatusReport { status: MoveStatus { common, ..recorded }, conditions }
+    fn result_event(before: &MoveStatus, _: &MoveStatus) -> (&'static str, String) {
+        ("PhaseEnded", format!("Ended the phase {:?}", before.phase))
     }
 }

@@ -30,7 +30,7 @@ use crate::storage::folder::{find_problem, folder_ref, used_folders};
 use crate::support::errors::{step_error, unavailable};
 use crate::support::ready::ready_condition;
 use crate::support::triggers::wait_for_machine;
-use crate::support::typed::{ResourceExt, TypedObjects};
+use crate::support::typed::ResourceExt;
 
 mod diff;
 mod plan;
@@ -39,7 +39,6 @@ pub use plan::ShareStep;
 
 pub struct ShareController {
     store: Store,
-    typed: TypedObjects,
     shares: Arc<dyn Shares>,
     folders: Arc<dyn Folders>,
     /// The name of the machine on the local network.
@@ -68,12 +67,12 @@ struct SharedDirectory {
 
 impl ShareController {
     pub fn new(store: Store, shares: Arc<dyn Shares>, folders: Arc<dyn Folders>, host: String) -> Self {
-        Self { store, typed: TypedObjects::default(), shares, folders, host }
+        Self { store, shares, folders, host }
     }
 
     /// The people who may use shares. An account that Hearth did not create is never among them.
     fn active_people(&self) -> Result<BTreeSet<String>, Unavailable> {
-        let users = self.typed.list::<User>(&self.store, &Query::of::<User>())?;
+        let users = self.store.read_all::<User>(&Query::of::<User>()).map_err(Unavailable)?;
         Ok(users.iter().filter(|user| can_use_shares(user)).map(|user| user.name().to_owned()).collect())
     }
 
@@ -87,7 +86,7 @@ impl ShareController {
             );
             return unknown(Some(Wait::new(Reason::FolderMissing, message)));
         };
-        let folder = self.typed.read::<Folder>(&folder)?;
+        let folder = folder.read::<Folder>().map_err(Unavailable)?.clone();
         let wait = |reason, message| wait_for_machine(reason, message, desired.now);
         let wait_for_folder = |reason, message| Some(wait(reason, message).on(vec![folder.reference()]));
         let observed = match self.folders.inspect(&folder_ref(&folder), &[subfolder.to_owned()].into()).await
@@ -141,8 +140,9 @@ impl Controller for ShareController {
         });
         let users = Watch::of::<User>(|user, store| {
             share_keys(store, |share| {
-                let lists = ["read", "write"].into_iter().filter_map(|list| share.spec()[list].as_array());
-                lists.flatten().any(|name| name == user.name())
+                let mut people =
+                    share.spec_of::<Share>().into_iter().flat_map(|spec| spec.read.iter().chain(&spec.write));
+                people.any(|name| name == user.name())
             })
         });
         let users = users.if_changed(|old, new| {

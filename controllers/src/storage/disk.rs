@@ -66,7 +66,9 @@ pub(crate) struct DiskObservation {
 /// Whether the Disk was mounted when it was last observed, and is meant to stay so.
 pub(crate) fn is_usable(store: &Store, name: &str) -> bool {
     store.get(&Key::of::<Disk>("", name)).is_some_and(|disk| {
-        disk.status()["mountPoint"].is_string() && disk.spec()["ejected"] != true && !disk.is_terminating()
+        disk.status_of::<Disk>().is_some_and(|status| status.mount_point.is_some())
+            && disk.spec_of::<Disk>().is_some_and(|spec| !spec.ejected)
+            && !disk.is_terminating()
     })
 }
 
@@ -87,7 +89,7 @@ impl Controller for DiskController {
 
     fn watches(&self) -> Watches {
         let disks = Watch::of::<Disk>(all_keys::<Disk>).if_changed(|old, new| {
-            old.spec() != new.spec() || old.status()["mountPoint"] != new.status()["mountPoint"]
+            old.spec() != new.spec() || old.status_differs::<Disk, _>(new, |it| &it.mount_point)
         });
         Watches { owned: Vec::new(), related: vec![disks, Watch::of::<Erasure>(all_keys::<Disk>)] }
     }
@@ -117,12 +119,13 @@ impl Controller for DiskController {
         let (spec, name) = (&desired.object.spec, desired.name());
         let erasures = self.store.list(&Query::of::<Erasure>()).items;
         let is_pending = |it: &&Arc<Object>| {
-            it.spec()["uuid"].as_str() == spec.uuid.as_deref()
-                && it.status()["reason"] != Reason::Completed.as_str()
+            it.spec_of::<Erasure>().is_none_or(|erasure| Some(&erasure.uuid) == spec.uuid.as_ref())
+                && it.common().reason != Some(Reason::Completed)
         };
         let disks = self.store.list(&Query::of::<Disk>()).items;
-        let combines_it =
-            |it: &&Arc<Object>| it.spec()["combine"].as_array().is_some_and(|all| all.contains(&name.into()));
+        let combines_it = |it: &&Arc<Object>| {
+            it.spec_of::<Disk>().is_some_and(|other| other.combine.iter().any(|part| part == name))
+        };
         Ok(DiskObservation {
             disk: self.disks.inspect(&disk_ref(&desired.object)).await.map_err(unavailable)?,
             missing_approval: self.check_approval.find_missing(&*desired.object)?,

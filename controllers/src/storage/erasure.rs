@@ -46,6 +46,7 @@ pub(crate) struct Erase(String);
 pub fn needed_file_systems(store: &Store, repaired: Option<&str>) -> Vec<String> {
     let [disks, targets] =
         [Query::of::<Disk>(), Query::of::<BackupTarget>()].map(|query| store.list(&query).items);
+    // Read as JSON, so that an object which does not match its kind still protects its drive.
     let of_disks =
         disks.iter().filter_map(|it| it.spec()["uuid"].as_str()).filter(|uuid| Some(*uuid) != repaired);
     of_disks
@@ -59,8 +60,8 @@ pub(crate) fn find_awaited(store: &Store, target: &BackupTarget) -> Option<Block
     let is_new = target.status.as_ref().is_none_or(|status| status.repository_id.is_none());
     let uuid = target.spec.location.disk.as_ref().filter(|_| is_new)?.uuid.as_str();
     let erasures = store.list(&Query::of::<Erasure>()).items;
-    let mut own = erasures.iter().filter(|it| it.spec()["uuid"] == uuid);
-    own.any(|it| it.status()["reason"] != Reason::Completed.as_str()).then(|| Blocked {
+    let mut own = erasures.iter().filter(|it| it.spec_of::<Erasure>().is_none_or(|spec| spec.uuid == uuid));
+    own.any(|it| it.common().reason != Some(Reason::Completed)).then(|| Blocked {
         reason: Reason::DependencyNotReady,
         message: "Waiting for its drive to be erased".into(),
     })

@@ -27,7 +27,7 @@ use crate::storage::offered::{key, offered_folders};
 use crate::support::errors::{step_error, unavailable};
 use crate::support::ready::ready_condition;
 use crate::support::triggers::all_keys;
-use crate::support::typed::{ResourceExt, TypedObjects};
+use crate::support::typed::ResourceExt;
 
 mod moving;
 mod plan;
@@ -37,7 +37,6 @@ pub(crate) use plan::find_problem;
 
 pub struct FolderController {
     store: Store,
-    typed: TypedObjects,
     folders: Arc<dyn Folders>,
     moves: Arc<dyn Moves>,
 }
@@ -52,7 +51,7 @@ pub struct FolderObservation {
 
 impl FolderController {
     pub fn new(store: Store, folders: Arc<dyn Folders>, moves: Arc<dyn Moves>) -> Self {
-        Self { store, typed: TypedObjects::default(), folders, moves }
+        Self { store, folders, moves }
     }
 
     async fn observe_folder(&self, folder: &Folder) -> Result<FolderObservation, Unavailable> {
@@ -93,8 +92,9 @@ impl FolderController {
 
 /// The Folders that a stored Container or Share uses, each with its subfolder.
 pub fn used_folders(object: &Object) -> impl Iterator<Item = (&str, &str)> {
-    let mounts = object.spec()["folders"].as_array().into_iter().flatten().chain([object.spec()]);
-    mounts.filter_map(|mount| mount["folder"].as_str()).map(split_reference)
+    let mounts =
+        object.spec_of::<Container>().into_iter().flat_map(|spec| &spec.folders).map(|it| &it.folder);
+    mounts.chain(object.spec_of::<Share>().map(|spec| &spec.folder)).map(|it| split_reference(it))
 }
 
 /// A Folder in this namespace takes precedence over one in `household`, also if it is on another machine.
@@ -137,10 +137,10 @@ impl Controller for FolderController {
         });
         // A container may notice first that a directory is missing or back.
         let containers = containers.if_changed(|old, new| {
-            used_folders(old).ne(used_folders(new)) || old.status()["reason"] != new.status()["reason"]
+            used_folders(old).ne(used_folders(new)) || old.common().reason != new.common().reason
         });
         let disks = Watch::of::<Disk>(all_keys::<Folder>).if_changed(|old, new| {
-            old.status()["mountPoint"] != new.status()["mountPoint"] || old.spec() != new.spec()
+            old.status_differs::<Disk, _>(new, |it| &it.mount_point) || old.spec() != new.spec()
         });
         let media =
             Watch::of::<MediaServer>(all_keys::<Folder>).if_changed(|old, new| old.spec() != new.spec());
@@ -152,7 +152,7 @@ impl Controller for FolderController {
 
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
         let mut resources = Vec::new();
-        for folder in self.typed.list::<Folder>(&self.store, &Query::of::<Folder>())? {
+        for folder in self.store.read_all::<Folder>(&Query::of::<Folder>()).map_err(Unavailable)? {
             // One unreadable disk does not make the others unavailable.
             let observed = self.observe_folder(&folder).await.map(|observed| observed.folder);
             resources.push(ExternalResource {

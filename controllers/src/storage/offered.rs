@@ -11,10 +11,5 @@ pub(crate) fn key() -> Key {
 
 /// The Folders of a stored MediaServer, each with its subfolder.
 pub(crate) fn offered_folders(server: &Object) -> impl Iterator<Item = (&str, &str)> {
-    server.spec()["folders"]
-        .as_array()
-        .into_iter()
-        .flatten()
-        .filter_map(|it| it.as_str())
-        .map(split_reference)
+    server.spec_of::<MediaServer>().into_iter().flat_map(|spec| &spec.folders).map(|it| split_reference(it))
 }

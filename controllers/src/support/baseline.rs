@@ -17,7 +17,7 @@ use serde::Deserialize as _;
 
 /// The baseline in the store. An object that is only previewed has no status of its own.
 pub(crate) fn load<K: Resource>(store: &Store, desired: &Desired<K>) -> Option<Baseline> {
-    Baseline::deserialize(store.get(&key(desired))?.status().get("baseline")?).ok()
+    Baseline::deserialize(store.get(&key(desired))?.status_value().get("baseline")?).ok()
 }
 
 /// Stores a baseline if it changed, and reports its new deviations.

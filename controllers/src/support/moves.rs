@@ -1,7 +1,7 @@
 //! Reads and names the Moves of an app.
 
 use hearth_engine::controller::spec_hash;
-use hearth_engine::{Object, Query, Store};
+use hearth_engine::{Object, Store};
 use hearth_kinds::r#move::MovePhase;
 use hearth_kinds::{App, Move, MoveSpec};
 use hearth_meta::node::{ANY, node_of};
@@ -33,8 +33,12 @@ pub(crate) fn find_closing_move(store: &Store, instance: &str) -> Option<Move> {
 }
 
 pub(crate) fn list_moves(store: &Store, instance: &str) -> Vec<Move> {
-    let all = store.list(&Query::of::<Move>()).items;
-    all.iter().filter(|it| it.spec()["instance"] == instance).filter_map(|it| it.typed().ok()).collect()
+    store
+        .all_of::<Move>()
+        .iter()
+        .filter(|it| it.spec.instance == instance)
+        .map(|it| Move::clone(it))
+        .collect()
 }
 
 /// The same occasion gives the same name, so that it is created once.

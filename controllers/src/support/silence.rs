@@ -4,6 +4,7 @@ use std::fmt;
 
 use hearth_engine::{Key, Object, Store};
 use hearth_kinds::Machine;
+use hearth_kinds::machine::Connection;
 use hearth_meta::Reason;
 use hearth_meta::node::MAIN;
 
@@ -21,18 +22,16 @@ impl Silence {
 
     /// Either its link is down, or its agent does not answer over the link.
     pub fn of(machine: &Object) -> Option<Self> {
-        let status = machine.status();
-        let mut conditions = status["conditions"].as_array().into_iter().flatten();
-        let since = match status["connection"].as_str() {
-            _ if machine.name() == MAIN => return None,
-            Some("Invited") => None,
-            Some("Disconnected") => status["disconnectedAt"].as_str(),
-            _ if status["reason"] == Reason::AgentUnavailable.as_str() => {
-                conditions.find(|it| it["type"] == "Ready")?["lastTransitionTime"].as_str()
+        let status = machine.status_of::<Machine>().filter(|_| machine.name() != MAIN)?;
+        let since = match status.connection {
+            Some(Connection::Invited) => None,
+            Some(Connection::Disconnected) => status.disconnected_at.as_ref(),
+            _ if status.common.reason == Some(Reason::AgentUnavailable) => {
+                Some(&status.common.conditions.iter().find(|it| it.type_ == "Ready")?.last_transition_time)
             }
             _ => return None,
         };
-        Some(Self { node: machine.name().to_owned(), since: since.map(str::to_owned) })
+        Some(Self { node: machine.name().to_owned(), since: since.map(|time| time.0.to_string()) })
     }
 
     pub(crate) fn has_changed(old: &Object, new: &Object) -> bool {
@@ -57,4 +56,14 @@ impl fmt::Display for Silence {
             None => write!(f, "the machine {} has not joined yet", self.node),
         }
     }
+}
+
+/// `None` for the first machine, and for a fake one.
+pub fn connection_of(machine: &Object) -> Option<Connection> {
+    machine.status_of::<Machine>()?.connection
+}
+
+/// Whether it is known to have no link.
+pub(crate) fn is_away(machine: &Object) -> bool {
+    connection_of(machine).is_some_and(|connection| connection != Connection::Connected)
 }

@@ -20,8 +20,6 @@ use crate::object::Object;
 /// See [`Controller`] for the methods of the same name.
 #[async_trait]
 pub(super) trait AnyController: Send + Sync {
-    /// An object as controllers read it. `managedFields` are left out: only the API server needs them, and they
-    /// are often the larger half.
     fn parse(&self, object: &Object) -> Result<Arc<dyn AnyObject>, String>;
     fn watches(&self) -> Watches;
     fn backend_events(&self) -> Option<BoxStream<'static, Trigger>>;
@@ -50,9 +48,7 @@ pub(super) trait AnyController: Send + Sync {
 #[async_trait]
 impl<C: Controller> AnyController for C {
     fn parse(&self, object: &Object) -> Result<Arc<dyn AnyObject>, String> {
-        let mut typed = object.typed::<C::Kind>()?;
-        kube::Resource::meta_mut(&mut typed).managed_fields = None;
-        Ok(Arc::new(typed))
+        Ok(object.read::<C::Kind>()?.clone())
     }
 
     fn watches(&self) -> Watches {

@@ -1,7 +1,8 @@
 //! How long to collect changes of a set before it is written.
 //!
 //! The first changes after a quiet time are written almost at once, since a person may be waiting. During a
-//! burst, changes are collected for longer, so that the set is not written over and over.
+//! burst, changes are collected for longer, so that the set is not written over and over. The steps of one app follow
+//! each other, so they are no burst however many they are: its page would stay closed for the whole interval.
 
 use std::collections::VecDeque;
 use std::time::Duration;
@@ -11,6 +12,8 @@ const MIN_DELAY: Duration = Duration::from_millis(300);
 /// This many writes within [`WINDOW`] are normal use; more are a burst.
 const MAX_IMMEDIATE_WRITES: usize = 4;
 const WINDOW: Duration = Duration::from_secs(10);
+/// A burst has the changes of at least this many owners within [`WINDOW`].
+const MIN_BURST_OWNERS: usize = 3;
 /// Minimum time between two writes in a burst.
 const BURST_INTERVAL: Duration = Duration::from_millis(2500);
 
@@ -18,12 +21,22 @@ const BURST_INTERVAL: Duration = Duration::from_millis(2500);
 pub(super) struct Debounce {
     writes: VecDeque<Duration>,
     reconciled_at: Duration,
+    /// The UIDs of the last owners of changed objects, each with the time of its last change.
+    owners: VecDeque<(String, Duration)>,
 }
 
 impl Debounce {
     /// Records the start of a reconcile, which may miss later changes.
     pub(super) fn record_reconcile(&mut self, now: Duration) {
         self.reconciled_at = now;
+    }
+
+    pub(super) fn record_change(&mut self, owner: &str, now: Duration) {
+        self.owners.retain(|(known, _)| known != owner);
+        self.owners.push_back((owner.to_owned(), now));
+        if self.owners.len() > MIN_BURST_OWNERS {
+            self.owners.pop_front();
+        }
     }
 
     pub(super) fn record_write(&mut self, now: Duration) {
@@ -35,8 +48,11 @@ impl Debounce {
 
     /// How long to collect changes from now on.
     pub(super) fn delay(&self, now: Duration) -> Duration {
+        let is_recent = |time: &Duration| now.saturating_sub(*time) < WINDOW;
         let is_burst = self.writes.len() == MAX_IMMEDIATE_WRITES
-            && self.writes.front().is_some_and(|first| now.saturating_sub(*first) < WINDOW);
+            && self.writes.iter().all(is_recent)
+            && self.owners.len() == MIN_BURST_OWNERS
+            && self.owners.iter().all(|(_, time)| is_recent(time));
         let next = if is_burst { self.reconciled_at.saturating_add(BURST_INTERVAL) } else { now };
         next.saturating_sub(now).max(MIN_DELAY)
     }
@@ -52,7 +68,8 @@ mod tests {
     fn delays_writes_longer_during_burst() {
         let mut debounce = Debounce::default();
         let mut now = Duration::ZERO;
-        for _ in 0..MAX_IMMEDIATE_WRITES {
+        for app in 0..MAX_IMMEDIATE_WRITES {
+            debounce.record_change(&app.to_string(), now);
             assert_eq!(debounce.delay(now), MIN_DELAY);
             debounce.record_reconcile(now);
             debounce.record_write(now);
@@ -62,5 +79,16 @@ mod tests {
         now += BURST_INTERVAL;
         assert_eq!(debounce.delay(now), MIN_DELAY, "the interval has passed");
         assert_eq!(debounce.delay(now + WINDOW), MIN_DELAY, "the burst is over");
+    }
+
+    #[test]
+    fn steps_of_one_app_are_no_burst() {
+        let mut debounce = Debounce::default();
+        for now in (0..10).map(|step| Duration::from_millis(500 * step)) {
+            debounce.record_change("photos", now);
+            assert_eq!(debounce.delay(now), MIN_DELAY);
+            debounce.record_reconcile(now);
+            debounce.record_write(now);
+        }
     }
 }

@@ -261,7 +261,6 @@ impl ControllerRunner {
         self.slow_steps.cancel(key).await;
         lock(&self.retries).reset(key);
         lock(&self.desired_versions).remove(key);
-        lock(&self.typed_cache).forget(key);
         self.update_slot(key, SlotUse::Unused);
     }
 

@@ -51,7 +51,11 @@ impl ControllerRunner {
         if !change.old.iter().chain([object]).any(is_in_view) && !owner().iter().any(is_in_view) {
             return;
         }
-        if object.kind == self.kind.kind && is_desired_change(change) {
+        let is_own_change = object.kind == self.kind.kind && is_desired_change(change);
+        if self.is_set && (is_own_change || watches.related.iter().any(|watch| watch.kind == object.kind)) {
+            lock(&self.debounce).record_change(owner_uid(&object.metadata), self.clock.elapsed());
+        }
+        if is_own_change {
             self.enqueue_object(object);
         }
         let retry_now = !is_unavailable(object);
@@ -203,7 +207,7 @@ impl ControllerRunner {
 /// Whether the object only reports that its own backend is unavailable. Such a change does not retry others
 /// early, or unavailable objects would keep triggering each other.
 fn is_unavailable(object: &Object) -> bool {
-    object.status()["reason"] == Reason::BackendUnavailable.as_str()
+    object.common().reason == Some(Reason::BackendUnavailable)
 }
 
 /// Whether an object changed only in fields that the watch does not care about.

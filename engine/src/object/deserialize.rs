@@ -45,7 +45,7 @@ impl<'de> Visitor<'de> for Fields {
             api_version: api_version.ok_or_else(|| A::Error::missing_field("apiVersion"))?,
             kind: kind.ok_or_else(|| A::Error::missing_field("kind"))?,
             metadata: metadata.ok_or_else(|| A::Error::missing_field("metadata"))?,
-            body,
+            body: body.into(),
         })
     }
 }

@@ -298,7 +298,6 @@ fn build_state(loaded: Loaded, kinds: &BTreeMap<&'static str, KindInfo>) -> Stat
         if let Some(schema) = kind.and_then(|kind| kind.schema.as_ref()) {
             schema::set_defaults(&mut object.body, schema);
         }
-        let object = Arc::new(object);
         state.insert(&object.key(), &object, kind);
     }
     state.intents = loaded.intents.into_iter().map(|intent| (intent.uid.clone(), intent)).collect();

@@ -232,7 +232,7 @@ impl<'a> Stage<'a> {
     ) -> Result<Arc<Object>, WriteError> {
         let old = self.find(key)?;
         let status = change(&old)?;
-        if old.status() == &status {
+        if old.has_status(&status) {
             return Ok(old);
         }
         let mut new = Object::clone(&old);
@@ -248,6 +248,7 @@ impl<'a> Stage<'a> {
         verb: Option<&str>,
         options: &WriteOptions,
     ) -> Result<Arc<Object>, WriteError> {
+        new.forget_readings();
         if options.dry_run {
             return Ok(Arc::new(new));
         }
@@ -272,6 +273,7 @@ impl<'a> Stage<'a> {
         mut last: Object,
         options: &WriteOptions,
     ) -> Result<Arc<Object>, WriteError> {
+        last.forget_readings();
         if options.dry_run {
             return Ok(Arc::new(last));
         }

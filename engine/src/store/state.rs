@@ -87,7 +87,7 @@ impl State {
         match (&change.old, &change.new) {
             // Most changes are of the status and do not affect the indexes.
             (Some(old), Some(new)) if is_indexed_the_same(old, new) => {
-                self.objects.insert(change.key.clone(), new.clone());
+                self.objects.insert(change.key.clone(), Arc::new(new.pack()));
             }
             (old, new) => {
                 if let Some(old) = old {
@@ -107,7 +107,7 @@ impl State {
         }
     }
 
-    pub(super) fn insert(&mut self, key: &Key, object: &Arc<Object>, kind: Option<&KindInfo>) {
+    pub(super) fn insert(&mut self, key: &Key, object: &Object, kind: Option<&KindInfo>) {
         self.by_uid.insert(object.uid().to_owned(), key.clone());
         if object.node() != MAIN {
             self.on_joined_node.entry(object.node().to_owned()).or_default().insert(key.clone());
@@ -121,7 +121,7 @@ impl State {
         for claim in kind.map(|kind| kind.claims_of(|| object.to_value())).into_iter().flatten() {
             self.claims.insert((claim.space, claim.name), object.uid().to_owned());
         }
-        self.objects.insert(key.clone(), object.clone());
+        self.objects.insert(key.clone(), Arc::new(object.pack()));
     }
 
     fn remove(&mut self, key: &Key, object: &Object, kind: Option<&KindInfo>) {
@@ -183,5 +183,5 @@ fn is_indexed_the_same(old: &Object, new: &Object) -> bool {
         && old.metadata.owner_references == new.metadata.owner_references
         && owner_label(old) == owner_label(new)
         && old.node() == new.node()
-        && old.spec() == new.spec()
+        && old.has_spec(new.spec())
 }

@@ -5,6 +5,7 @@ mod claims;
 mod slow_validation;
 mod watches;
 mod views;
+mod typed;
 mod pages;
 mod logs;
 mod copies;

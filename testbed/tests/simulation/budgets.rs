@@ -103,3 +103,18 @@ fn common_changes_stay_within_budget() {
     failed.extend(check("idle", &cost, &limit(0, 0, 290, 0)));
     assert!(failed.is_empty(), "{}", failed.join("\n"));
 }
+
+/// JSON values take ten times the memory of their text.
+#[test]
+fn parts_of_apps_rest_without_json_values() {
+    let mut simulation = Simulation::new(1);
+    simulation.start();
+    for object in [secret("sesame"), shop("shop", "1"), page("page")] {
+        simulation.apply(&object);
+    }
+    simulation.settle();
+    let objects = simulation.store().all();
+    let parts = objects.iter().filter(|it| it.kind == "App" || it.owners().next().is_some());
+    let unpacked = Vec::from_iter(parts.filter(|it| !it.body.is_packed()).map(|it| it.key().to_string()));
+    assert_eq!(unpacked, [""; 0]);
+}

@@ -48,6 +48,7 @@ pub fn schemas() -> Value {
     responses.subschema_for::<crate::safety::Safety>();
     responses.subschema_for::<crate::safety::PlaceSafety>();
     responses.subschema_for::<crate::machine_recovery::MachineRecovery>();
+    responses.subschema_for::<crate::export::ExportEvent>();
     responses.subschema_for::<changes::ChangeWithSpec>();
     responses.subschema_for::<changes::HistoryPage>();
     responses.subschema_for::<changes::Preview>();

@@ -307,7 +307,18 @@ impl Client {
 
     /// Opens a stream of lines, such as a watch or a log.
     pub(super) async fn lines(&self, path: &str, accept: &str) -> Result<Lines, ClientError> {
-        let request = Request::get(path).header(header::ACCEPT, accept).body(Body::empty());
+        self.lines_of(Method::GET, path, accept).await
+    }
+
+    /// Like [`Self::lines`], for a request that has an effect while it is open.
+    pub(super) async fn lines_of(
+        &self,
+        method: Method,
+        path: &str,
+        accept: &str,
+    ) -> Result<Lines, ClientError> {
+        let request =
+            Request::builder().method(method).uri(path).header(header::ACCEPT, accept).body(Body::empty());
         // Only the headers are limited: a watch has no end.
         let response = self.with_timeout(self.send_request(request)).await?;
         if response.status().is_success() {

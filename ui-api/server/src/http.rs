@@ -48,6 +48,7 @@ mod disk_usage;
 mod doctor;
 mod drift;
 mod effects;
+mod export;
 mod new_grants;
 mod history;
 mod install;

@@ -8,12 +8,14 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use hearth_backends::Backends;
+use hearth_controllers::support::runs::phase_of;
 use hearth_controllers::support::silence::Silence;
 use hearth_engine::store::{EventKind, NewEvent};
 use hearth_engine::{Key, Object, Query, Store, pause};
+use hearth_kinds::backup::RunPhase;
 use hearth_kinds::machine::updates::{AttemptPhase, AutomaticUpdates, UpdateReport};
 use hearth_kinds::{App, Backup, Disk, Erasure, Folder, Import, Machine, Restore, machine};
-use hearth_meta::{ObjectRef, SignedDuration};
+use hearth_meta::{ObjectRef, SignedDuration, Summary};
 use k8s_openapi::jiff::tz::TimeZone;
 use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
@@ -112,16 +114,16 @@ pub(crate) fn load_policy(store: &Store) -> AutomaticUpdates {
 /// An object whose work neither an update nor a restart may interrupt.
 pub(crate) fn find_work(store: &Store) -> Option<ObjectRef> {
     let now = store.clock().now();
-    let is_running = |run: &Object| match run.status()["phase"].as_str() {
-        Some("Succeeded" | "Failed") => false,
-        Some("Pending") | None => run
+    let is_running = |run: &Object| match phase_of(run) {
+        RunPhase::Succeeded | RunPhase::Failed => false,
+        RunPhase::Pending => run
             .metadata
             .creation_timestamp
             .as_ref()
             .is_some_and(|it| now.duration_since(it.0) < PENDING_PATIENCE),
-        Some(_) => true,
+        RunPhase::Running | RunPhase::CleaningUp => true,
     };
-    let is_progressing = |object: &Object| object.status()["summary"] == "Progressing";
+    let is_progressing = |object: &Object| object.common().summary == Some(Summary::Progressing);
     let find = |query: Query, is_at_work: &dyn Fn(&Object) -> bool| {
         // Work that was cut off with its machine may never end.
         store

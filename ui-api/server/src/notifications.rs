@@ -139,7 +139,7 @@ impl Notifier {
         progress.status.common = common_status(progress.failure.as_deref(), object);
         let status = serde_json::json!(progress.status);
         self.lock().channels.insert(object.uid().to_owned(), progress);
-        if status != *object.status()
+        if !object.has_status(&status)
             && let Err(error) = self.store.update_status(&object.key(), object.uid(), status).await
         {
             tracing::debug!(%error, name = object.name(), "cannot save the status of a channel");

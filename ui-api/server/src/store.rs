@@ -39,10 +39,13 @@ pub(crate) async fn open(config: &Config, clock: Arc<dyn Clock>) -> anyhow::Resu
 /// If the store cannot be written.
 pub async fn create_namespaces(store: &Store) -> anyhow::Result<()> {
     for name in [hearth_kinds::HOUSEHOLD, hearth_kinds::SYSTEM] {
-        let mut namespace = json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": { "name": name } });
-        if name == hearth_kinds::SYSTEM {
-            namespace["metadata"]["annotations"] = json!({ home_network::KNOWS_REACH: "true" });
-        }
+        let marks = if name == hearth_kinds::SYSTEM {
+            json!({ home_network::KNOWS_REACH: "true" })
+        } else {
+            json!({})
+        };
+        let metadata = json!({ "name": name, "annotations": marks });
+        let namespace = json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": metadata });
         let namespace = Object::from_value(namespace).map_err(anyhow::Error::msg)?;
         let write = WriteOptions { actor: "hearth".into(), source: "start".into(), dry_run: false };
         match store.create(namespace, &write).await {

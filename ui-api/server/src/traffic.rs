@@ -63,7 +63,7 @@ async fn relevant_change(changes: &mut Watch) {
         let is_relevant = |it: &Arc<Object>| {
             let is_remote_part = it.node() != MAIN && (it.is::<Container>() || it.is::<Network>());
             it.is::<Machine>()
-                || it.is::<Container>() && it.spec()["replicas"].is_number()
+                || it.spec_of::<Container>().is_some_and(|spec| spec.replicas.is_some())
                 || it.is::<HomeNetwork>()
                 || (it.is::<Route>() || is_remote_part) && generation(&change.old) != generation(&change.new)
         };

@@ -107,13 +107,11 @@ fn group(store: &Store, data_dir: &Path, mounts: &[Mount]) -> Vec<UsedDisk> {
     };
     for volume in store.list(&Query::of::<Volume>()).items {
         let app = volume.owners().find_map(|uid| store.by_uid(uid)).map(|app| app.key().reference());
-        find_path(&volume, "hostPath")
-            .into_iter()
-            .for_each(|path| add(&resolve(path), Role::Data, app.clone()));
+        find_path(&volume).into_iter().for_each(|path| add(&resolve(path), Role::Data, app.clone()));
     }
     for folder in store.list(&Query::of::<Folder>()).items {
         let user = Some(folder.key().reference());
-        find_path(&folder, "path").into_iter().for_each(|path| add(&resolve(path), Role::Data, user.clone()));
+        find_path(&folder).into_iter().for_each(|path| add(&resolve(path), Role::Data, user.clone()));
     }
     add("/", Role::System, None);
     let mut disks = Vec::from_iter(disks.into_values());
@@ -132,9 +130,11 @@ fn group(store: &Store, data_dir: &Path, mounts: &[Mount]) -> Vec<UsedDisk> {
 
 fn add_apps_of_folders(store: &Store, disks: &mut [UsedDisk]) {
     for app in store.list(&Query::of::<App>()).items {
-        let grants = app.spec()["permissions"]["folders"].as_array().into_iter().flatten();
-        let grants = grants.chain(app.spec()["data"].as_array().into_iter().flatten());
-        let names = grants.filter_map(|grant| grant["folder"].as_str()).map(|it| split_reference(it).0);
+        let Some(spec) = app.spec_of::<App>() else { continue };
+        let granted = spec.permissions.folders.iter().map(|grant| &grant.folder);
+        let names = granted
+            .chain(spec.data.iter().filter_map(|data| data.folder.as_ref()))
+            .map(|it| split_reference(it).0);
         for folder in names.filter_map(|name| find_folder(store, &app.key().namespace, name)) {
             let disk = disks.iter_mut().find(|disk| disk.users.contains(&folder.key().reference()));
             disk.map(|disk| disk.users.insert(app.key().reference()));
@@ -142,11 +142,10 @@ fn add_apps_of_folders(store: &Store, disks: &mut [UsedDisk]) {
     }
 }
 
-fn find_path<'a>(object: &'a Object, field: &str) -> Option<&'a str> {
-    let is_missing = [Reason::FolderMissing, Reason::DataMissing]
-        .iter()
-        .any(|it| object.status()["reason"] == it.as_str());
-    object.status()[field].as_str().filter(|_| !is_missing)
+fn find_path(object: &Object) -> Option<&str> {
+    let is_missing = matches!(object.common().reason, Some(Reason::FolderMissing | Reason::DataMissing));
+    let of_volume = object.status_of::<Volume>().and_then(|status| status.host_path.as_deref());
+    of_volume.or_else(|| object.status_of::<Folder>()?.path.as_deref()).filter(|_| !is_missing)
 }
 
 fn is_read_only(directory: &Path) -> bool {

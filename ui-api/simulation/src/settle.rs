@@ -133,7 +133,7 @@ pub(crate) async fn delete_object(store: &Store, key: Key) -> Result<(), WriteEr
 /// The stored object with the fields that an apply sets.
 fn merge(old: &Object, desired: &Object) -> Object {
     let mut new = old.clone();
-    for (field, value) in &desired.body {
+    for (field, value) in desired.body.iter() {
         if field != "status" {
             new.body.insert(field.clone(), value.clone());
         }

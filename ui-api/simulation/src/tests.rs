@@ -19,7 +19,7 @@ fn fork_copies_lasting_faults_and_timers() {
     });
     let mut fork = simulation.fork(2).unwrap();
     let is_reachable =
-        |simulation: &Simulation| Containers::list(&simulation.machine).now_or_never().unwrap().is_ok();
+        |simulation: &Simulation| Containers::list(&simulation.machine, None).now_or_never().unwrap().is_ok();
     assert!(fork.has_timers() && fork.is_store_full && !is_reachable(&fork));
     let until = simulation.clock.elapsed() + Duration::from_secs(61);
     fork.advance_stopped(Duration::from_secs(61));

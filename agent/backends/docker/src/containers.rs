@@ -42,8 +42,9 @@ const STANDARD_RUNTIME: &str = "runc";
 
 #[async_trait]
 impl Containers for Docker {
-    async fn list(&self) -> Result<Vec<ListedContainer>, BackendError> {
-        let filters = HashMap::from([("label", vec![labels::UID])]);
+    async fn list(&self, uid: Option<&str>) -> Result<Vec<ListedContainer>, BackendError> {
+        let label = uid.map_or_else(|| labels::UID.to_owned(), |uid| format!("{}={uid}", labels::UID));
+        let filters = HashMap::from([("label", vec![label])]);
         let options = ListContainersOptionsBuilder::default().all(true).filters(&filters).build();
         let response = self.read(self.api.list_containers(Some(options))).await?;
         response.into_iter().map(listed_from).collect()

@@ -27,9 +27,11 @@ const DATA_ROOT: &str = "/";
 
 #[async_trait]
 impl Containers for Machine {
-    async fn list(&self) -> Result<Vec<ListedContainer>, BackendError> {
+    async fn list(&self, uid: Option<&str>) -> Result<Vec<ListedContainer>, BackendError> {
         self.call(Op::ListContainers, "", |state| {
-            let is_managed = |container: &&Container| container.settings.labels.contains_key(labels::UID);
+            let is_managed = |container: &&Container| {
+                container.settings.labels.get(labels::UID).is_some_and(|own| uid.is_none_or(|uid| own == uid))
+            };
             let managed = state.containers.values().filter(is_managed);
             Ok(managed.map(|container| container.listed(state.images.get(&container.image_id))).collect())
         })

@@ -75,5 +75,5 @@ pub fn copy_of(object: &Object, lineage: &str) -> Object {
     if !fields.is_empty() {
         body.insert("status".into(), status.collect::<Value>());
     }
-    Object { api_version: object.api_version.clone(), kind: object.kind.clone(), metadata, body }
+    Object { api_version: object.api_version.clone(), kind: object.kind.clone(), metadata, body: body.into() }
 }

@@ -40,7 +40,7 @@ pub struct DockerReading {
 impl Readings {
     pub async fn read(backends: &Backends, data_dir: &Path, clock: &dyn Clock) -> Self {
         let sensors = &backends.sensors;
-        let containers = in_time(clock, backends.containers.list()).await.unwrap_or_default();
+        let containers = in_time(clock, backends.containers.list(None)).await.unwrap_or_default();
         let ids = Vec::from_iter(containers.into_iter().map(|container| container.id));
         let (load, at) = (in_time(clock, sensors.load(&ids)).await, clock.elapsed());
         let (docker, vitals, drives, mounts) = tokio::join!(

@@ -35,7 +35,7 @@ pub(super) async fn retire_server(agent: &Agent) -> Result<()> {
 pub(super) async fn clear_machine(agent: &Agent) -> Result<()> {
     let (Backends { containers, networks, .. }, naming) =
         (&agent.backends, Naming::new(&agent.config.name_prefix));
-    for container in containers.list().await? {
+    for container in containers.list(None).await? {
         if naming.key("Container", &container.name).is_some() {
             containers.stop(&container.id, launch::STOP_GRACE).await?;
             containers.remove(&container.id).await?;

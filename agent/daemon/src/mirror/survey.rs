@@ -90,7 +90,7 @@ impl Survey {
     }
 
     async fn read_containers(&mut self, store: &Store, backends: &Backends) -> Result<(), BackendError> {
-        for listed in backends.containers.list().await? {
+        for listed in backends.containers.list(None).await? {
             let Some(mut container) = backends.containers.inspect(&listed.name).await? else { continue };
             // It may differ with each check.
             container.health_output.clear();

@@ -79,7 +79,7 @@ async fn run_container(gate: &Fixture, direct: &Docker, new: &NewContainer) {
     let mut log = docker.logs(&id, &LogOptions { follow: true, ..LogOptions::default() }).await.unwrap();
     assert_eq!(log.next().await.unwrap().unwrap().text, "ready");
     docker.usage(&id).await.unwrap();
-    assert!(Containers::list(&docker).await.unwrap().iter().any(|listed| listed.name == *name));
+    assert!(Containers::list(&docker, None).await.unwrap().iter().any(|listed| listed.name == *name));
     assert_eq!(Networks::inspect(&docker, name).await, Networks::inspect(direct, name).await);
 
     docker.stop(&id, Duration::from_secs(1)).await.unwrap();

@@ -6,7 +6,7 @@ use hearth_backends::snapshots::Creation;
 use hearth_engine::controller::{Desired, StepContext, StepError};
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, Object, WriteError, WriteOptions};
-use hearth_kinds::App;
+use hearth_kinds::{App, AppSpec};
 use hearth_meta::Reason;
 use hearth_meta::labels::OWNER_UID;
 
@@ -98,19 +98,10 @@ impl AppController {
 
     /// Keeps a name that a person has chosen meanwhile.
     async fn rename(&self, desired: &Desired<App>, local_name: String) -> Result<(), StepError> {
-        let change = move |stored: &Object| {
-            let mut app = stored.clone();
-            if let Some(spec) = app.body.get_mut("spec").filter(|spec| spec["localName"].is_null()) {
-                spec["localName"] = local_name.as_str().into();
-            }
-            Ok(app)
-        };
         let key = Key::of::<App>(desired.namespace(), desired.name());
-        self.store
-            .update(&key, &WriteOptions::controller("app"), change)
-            .await
-            .map(drop)
-            .map_err(write_failed)
+        let rename = move |spec: &mut AppSpec| _ = spec.local_name.get_or_insert_with(|| local_name.clone());
+        let written = self.store.update_spec::<App>(&key, &WriteOptions::controller("app"), rename).await;
+        written.map(drop).map_err(write_failed)
     }
 
     async fn delete(&self, key: Key, uid: &str) -> Result<(), StepError> {

@@ -12,7 +12,7 @@ pub async fn trigger_remote_callers(store: Store, findings: Findings) {
         let Ok(mut changes) = store.watch(Query::of::<App>(), None) else { return };
         // The watch before this one may have missed changes.
         for app in store.list(&Query::of::<App>()).items {
-            if app.spec()["permissions"]["apps"].get(0).is_some() {
+            if app.spec_of::<App>().is_some_and(|spec| !spec.permissions.apps.is_empty()) {
                 findings.trigger(app.uid());
             }
         }

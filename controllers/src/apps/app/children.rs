@@ -13,7 +13,7 @@ use hearth_meta::labels::NODE;
 use hearth_meta::{CommonStatus, HasCommonStatus, Reason, Resource, Summary};
 
 use super::render::Rendering;
-use crate::support::typed::{ResourceExt, TypedObjects};
+use crate::support::typed::ResourceExt;
 
 /// The children, including those that are being deleted.
 #[derive(Debug, Default)]
@@ -48,19 +48,19 @@ impl Child {
 impl Children {
     /// # Errors
     /// A child does not match its kind; the message names it.
-    pub(super) fn read(objects: Vec<Arc<Object>>, typed: &TypedObjects) -> Result<Self, Unavailable> {
+    pub(super) fn read(objects: Vec<Arc<Object>>) -> Result<Self, Unavailable> {
         let mut children = Self::default();
         for object in objects {
             let status = match object.kind.as_str() {
-                "Image" => add(&mut children.images, &object, typed)?,
-                "Network" => add(&mut children.networks, &object, typed)?,
-                "Volume" => add(&mut children.volumes, &object, typed)?,
-                "Database" => add(&mut children.databases, &object, typed)?,
-                "Container" => add(&mut children.containers, &object, typed)?,
-                "Route" => add(&mut children.routes, &object, typed)?,
-                "MdnsName" => add(&mut children.mdns_names, &object, typed)?,
-                "Revision" => add(&mut children.revisions, &object, typed)?,
-                "Snapshot" => add(&mut children.snapshots, &object, typed)?,
+                "Image" => add(&mut children.images, &object)?,
+                "Network" => add(&mut children.networks, &object)?,
+                "Volume" => add(&mut children.volumes, &object)?,
+                "Database" => add(&mut children.databases, &object)?,
+                "Container" => add(&mut children.containers, &object)?,
+                "Route" => add(&mut children.routes, &object)?,
+                "MdnsName" => add(&mut children.mdns_names, &object)?,
+                "Revision" => add(&mut children.revisions, &object)?,
+                "Snapshot" => add(&mut children.snapshots, &object)?,
                 _ => None,
             };
             children.all.push(Child { object, status });
@@ -179,9 +179,8 @@ impl Children {
 fn add<K: Resource>(
     list: &mut Vec<Arc<K>>,
     object: &Arc<Object>,
-    typed: &TypedObjects,
 ) -> Result<Option<CommonStatus>, Unavailable> {
-    let child = typed.read::<K>(object)?;
+    let child = object.read::<K>().map_err(Unavailable)?.clone();
     let status = child.current_status().map(|status| status.common().clone());
     list.push(child);
     Ok(status)
@@ -194,22 +193,20 @@ fn named<'a, K: Resource>(list: &'a [Arc<K>], name: &str) -> Option<&'a K> {
 /// Whether a stored child has the spec, labels and owner that the app declares. The subnet that the store
 /// chose for a network is not a difference, and neither are the port of a route and the label of its machine.
 pub(crate) fn matches_declared(declared: &Object, stored: &Object) -> bool {
-    let mut spec = declared.spec().clone();
-    if declared.kind == "Network"
-        && let (Some(fields), Some(subnet)) = (spec.as_object_mut(), stored.spec().get("subnet"))
-    {
-        fields.insert("subnet".into(), subnet.clone());
-    }
-    if let Some(port) =
-        stored.spec().get("port").filter(|_| declared.kind == "Route" && spec["port"] == ANY_PORT)
-    {
-        spec["port"] = port.clone();
-    }
+    let subnet = stored.spec_of::<Network>().and_then(|spec| spec.subnet.as_ref());
+    let is_any_port = declared.spec_of::<Route>().is_some_and(|spec| spec.port == Some(ANY_PORT));
+    let chosen = match (subnet, stored.spec_of::<Route>().and_then(|spec| spec.port)) {
+        (Some(subnet), _) => declared.with_spec::<Network>(|spec| spec.subnet = Some(subnet.clone())).ok(),
+        (_, Some(port)) if is_any_port => declared.with_spec::<Route>(|spec| spec.port = Some(port)).ok(),
+        _ => None,
+    };
     let owners = |object: &Object| object.metadata.owner_references.clone().unwrap_or_default();
     let stored_owners = owners(stored);
     let is_owned = owners(declared).iter().all(|owner| stored_owners.contains(owner));
     let labels =
         [declared, stored].map(|it| it.metadata.labels.iter().flatten().filter(|(name, _)| *name != NODE));
     let [declared_labels, stored_labels] = labels;
-    spec == *stored.spec() && declared_labels.eq(stored_labels) && is_owned
+    stored.has_spec(chosen.as_ref().unwrap_or(declared).spec())
+        && declared_labels.eq(stored_labels)
+        && is_owned
 }

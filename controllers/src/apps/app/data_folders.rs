@@ -4,7 +4,7 @@
 
 use hearth_engine::Object;
 use hearth_engine::controller::{Plan, Wait};
-use hearth_kinds::App;
+use hearth_kinds::{App, Volume};
 use hearth_meta::Reason;
 
 use super::children::Children;
@@ -22,7 +22,7 @@ pub(crate) fn find<'a>(app: &'a App, path: &str) -> Option<&'a String> {
 pub(super) fn plan(rendering: &Rendering<'_>, children: &Children) -> Option<Plan<AppStep>> {
     rendering.app().spec.data.iter().find(|data| data.folder.is_some())?;
     let mut volumes = rendering.volumes();
-    volumes.retain(|volume| volume.spec()["folder"].is_string());
+    volumes.retain(|volume| folder_of(volume).is_some());
     let steps = apply_changed(&volumes, children);
     if !steps.is_empty() {
         return Some(Plan::steps(steps));
@@ -30,9 +30,13 @@ pub(super) fn plan(rendering: &Rendering<'_>, children: &Children) -> Option<Pla
     let is_done = |volume: &&Object| {
         let recorded =
             children.volume(volume.name()).and_then(|stored| stored.status.as_ref()?.folder.as_deref());
-        recorded == volume.spec()["folder"].as_str()
+        recorded == folder_of(volume)
     };
     let pending = Vec::from_iter(volumes.iter().filter(|it| !is_done(it)).map(|it| it.key().reference()));
     let wait = Wait::new(Reason::DependencyNotReady, "Waiting for its files to move into their folder");
     (!pending.is_empty()).then(|| Plan::wait(wait.on(pending)))
+}
+
+fn folder_of(volume: &Object) -> Option<&str> {
+    volume.spec_of::<Volume>()?.folder.as_deref()
 }

@@ -1,5 +1,7 @@
 //! Keeps an app stopped for the operation that [goes first](crate::hold), without touching the App's spec.
 
+use std::sync::Arc;
+
 use hearth_engine::controller::{Desired, Plan, Wait};
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::backup::ItemPhase;
@@ -14,7 +16,8 @@ use super::step::{AppStep, delete};
 use super::stop::{show_page, stop_container};
 use super::teardown::has_dependents;
 use super::{restart, update};
-use crate::hold::{Holder, Need, Request, current_item};
+use crate::hold::{Holder, Need, Request};
+use crate::support::runs::{current_item, run_of};
 use crate::support::typed::ResourceExt;
 
 /// The request that goes first, among those of other controllers and the App controller's own.
@@ -37,8 +40,7 @@ pub(super) fn find(desired: &Desired<App>, observed: &AppObservation) -> Option<
 /// What the holder allows for a database that cannot be dumped.
 pub(super) fn find_agreement(store: &Store, holder: Option<&Holder>) -> Unsaved {
     let Some(Holder::Restore(name)) = holder else { return Unsaved::Keep };
-    let restore =
-        store.get(&Key::of::<Restore>("", name)).and_then(|restore| restore.typed::<Restore>().ok());
+    let restore = store.find::<Restore>("", name);
     let has_agreed = restore.is_some_and(|restore| restore.spec.discard_database);
     if has_agreed { Unsaved::Discard } else { Unsaved::Keep }
 }
@@ -55,14 +57,15 @@ pub(super) fn find_preparing(store: &Store, desired: &Desired<App>) -> Option<St
 }
 
 pub(super) fn app_of_import(import: &Object, _: &Store) -> Vec<Key> {
-    let plan = import.typed::<Import>().ok().and_then(|import| import.spec.plan);
+    let plan = import.spec_of::<Import>().and_then(|spec| spec.plan.as_ref());
     Vec::from_iter(plan.map(|plan| Key::of::<App>(&plan.namespace, &plan.app)))
 }
 
 /// Also those that it has just released.
 pub(super) fn apps_of_run(run: &Object, store: &Store) -> Vec<Key> {
-    let items = run.status()["items"].as_array().into_iter().flatten();
-    let begun = items.filter(|item| item["phase"] != "Pending").filter_map(|item| item["instance"].as_str());
+    let items = run_of(run).into_iter().flat_map(|run| &run.items);
+    let begun =
+        items.filter(|item| item.phase != ItemPhase::Pending).filter_map(|item| item.instance.as_deref());
     begun.filter_map(|uid| store.by_uid(uid)).map(|app| app.key()).collect()
 }
 
@@ -105,6 +108,15 @@ pub(super) fn stopped_for(observed: &AppObservation) -> Option<String> {
             && databases::plan_save(children, observed.unsaved).is_none()
     };
     active(observed).filter(is_stopped).map(Holder::to_string)
+}
+
+/// Whether an operation may work on the data. The status alone may still have the answer to an earlier request.
+pub(crate) fn is_stopped_for(store: &Store, app: &Object, holder: &Holder) -> bool {
+    let is_harmless = |it: &Arc<Container>| it.spec.power == Power::Stopped || databases::is_save(it);
+    let should_run =
+        |child: &Arc<Object>| child.is::<Container>() && !child.as_kind().is_some_and(is_harmless);
+    holder.is_answered_by(app.status_of::<App>().and_then(|status| status.stopped_for.as_deref()))
+        && !store.dependents(app.uid()).iter().any(should_run)
 }
 
 pub(super) fn is_restore(holder: &Holder) -> bool {

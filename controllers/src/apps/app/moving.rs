@@ -15,11 +15,13 @@ use crate::support::typed::ResourceExt;
 pub(super) struct Moving(Vec<Move>);
 
 pub(crate) fn has_changed(old: &Object, new: &Object) -> bool {
-    old.status()["phase"] != new.status()["phase"] || old.metadata.annotations != new.metadata.annotations
+    old.status_differs::<Move, _>(new, |it| it.phase) || old.metadata.annotations != new.metadata.annotations
 }
 
 pub(super) fn app_of_move(record: &Object, store: &Store) -> Vec<Key> {
-    Vec::from_iter(record.spec()["instance"].as_str().and_then(|uid| store.by_uid(uid)).map(|app| app.key()))
+    Vec::from_iter(
+        record.spec_of::<Move>().and_then(|spec| store.by_uid(&spec.instance)).map(|app| app.key()),
+    )
 }
 
 pub(super) fn is_leaving(app: &App) -> bool {

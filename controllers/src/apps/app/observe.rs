@@ -160,7 +160,7 @@ impl AppController {
             true => Ok(Files::new()),
             false => self.declared_files(desired, saved.as_ref(), &objects).await?,
         };
-        let children = Children::read(objects, &self.typed)?;
+        let children = Children::read(objects)?;
         let settings = self.settings.for_app(&self.store, &desired.object);
         let mut observed = evaluate(desired, declared, saved.clone(), children, &settings);
         observed.granted_hosts = granted_hosts(&self.store, desired.namespace(), &desired.object);

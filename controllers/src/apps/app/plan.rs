@@ -8,7 +8,7 @@
 use hearth_engine::Object;
 use hearth_engine::controller::{Comparison, Desired, Plan, Step, Wait, join_problems, spec_hash};
 use hearth_kinds::route::{RouteMode, Splash};
-use hearth_kinds::{App, DataPolicy, Image, Power};
+use hearth_kinds::{App, Container, DataPolicy, Image, Power};
 use hearth_meta::{FieldDiff, Reason};
 
 use super::address::{declared_route, route_without_images, routes_with_new_access};
@@ -273,11 +273,12 @@ pub(super) fn preview(desired: &Desired<App>, observed: &AppObservation) -> Vec<
 /// The Image object of a new reference does not exist during a preview, so the container refers to its
 /// current Image.
 fn refer_to_existing_image(container: &mut Object, children: &Children) {
-    let existing = children.container(container.name()).map(|container| container.spec.image.image.clone());
-    if let (Some(existing), Some(spec)) = (existing, container.body.get_mut("spec"))
-        && spec["image"]["digest"] == UNKNOWN_DIGEST
+    let Some(existing) = children.container(container.name()) else { return };
+    if container.spec_of::<Container>().is_some_and(|spec| spec.image.digest == UNKNOWN_DIGEST)
+        && let Ok(changed) =
+            container.with_spec::<Container>(|spec| spec.image.image.clone_from(&existing.spec.image.image))
     {
-        spec["image"]["ref"] = existing.into();
+        *container = changed;
     }
 }
 

@@ -167,13 +167,14 @@ fn render_child(child: &Object) -> Value {
     let mut rendered = json!({
         "apiVersion": child.api_version, "kind": child.kind,
         "metadata": { "name": metadata.name, "uid": metadata.uid, "labels": metadata.labels },
-        "spec": child.spec(),
+        "spec": child.spec_value(),
     });
     let fields = recorded_part(child).and_then(|part| part.recorded_status);
+    let stored = child.status_value();
     let status: Map<String, Value> = fields
         .unwrap_or_default()
         .iter()
-        .filter_map(|field| Some(((*field).to_owned(), child.status().get(field)?.clone())))
+        .filter_map(|field| Some(((*field).to_owned(), stored.get(field)?.clone())))
         .collect();
     if !status.is_empty() {
         rendered["status"] = Value::Object(status);

@@ -66,7 +66,8 @@ pub(super) fn unkept_data(rendering: &Rendering<'_>) -> Vec<String> {
 
 /// Whether a stored Container can become the declared one. A job that becomes a service with replicas is created again.
 pub(super) fn can_become(stored: &Container, declared: &Object) -> bool {
-    stored.spec.replicas.is_some() == declared.spec()["replicas"].is_number()
+    stored.spec.replicas.is_some()
+        == declared.spec_of::<Container>().is_some_and(|spec| spec.replicas.is_some())
 }
 
 pub(super) fn report(rendering: &Rendering<'_>, children: &Children) -> Option<ReplicaCounts> {

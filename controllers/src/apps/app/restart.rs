@@ -55,5 +55,5 @@ pub(super) fn answer(app: &App, observed: &AppObservation) -> Option<String> {
 
 /// A change of its own status does not otherwise trigger the App.
 pub(super) fn has_new_answer(old: &Object, new: &Object) -> bool {
-    old.status()["restartedFor"] != new.status()["restartedFor"]
+    old.status_differs::<App, _>(new, |it| &it.restarted_for)
 }

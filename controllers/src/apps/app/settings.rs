@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use hearth_engine::{Key, Store};
+use hearth_engine::Store;
 use hearth_kinds::network::Pool;
 use hearth_kinds::{App, Machine};
 use hearth_meta::node::node_of;
@@ -54,8 +54,8 @@ impl Default for AppSettings {
 impl AppSettings {
     /// These settings with what the store says now.
     pub(super) fn for_app(&self, store: &Store, app: &App) -> Self {
-        let machine = store.get(&Key::of::<Machine>("", node_of(&app.metadata)));
-        let machine_address = machine.and_then(|it| it.status()["address"].as_str().map(str::to_owned));
+        let machine = store.find::<Machine>("", node_of(&app.metadata));
+        let machine_address = machine.and_then(|it| it.status.as_ref()?.address.clone());
         Self { domain: crate::network::served_domain::find_served(store), machine_address, ..self.clone() }
     }
 

@@ -6,7 +6,7 @@
 use hearth_backends::moves::{MoveWork, Moved};
 use hearth_backends::placement::{Place, Placement};
 use hearth_engine::controller::{Desired, Plan, StepContext, StepError, Unavailable, Wait};
-use hearth_engine::{Key, Object, Query, Store};
+use hearth_engine::{Key, Object, Store};
 use hearth_kinds::route::Splash;
 use hearth_kinds::{App, Disk};
 use hearth_meta::{ObjectRef, Reason};
@@ -42,9 +42,10 @@ fn desired_place(app: &App, placement: &Placement) -> Place {
 
 /// The Apps that are on a Disk, or are meant to be.
 pub(super) fn apps_of_disk(disk: &Object, store: &Store) -> Vec<Key> {
-    let apps = store.list(&Query::of::<App>()).items;
-    let uses_it = |app: &Object| [app.spec(), app.status()].iter().any(|it| it["storage"] == disk.name());
-    apps.iter().filter(|app| uses_it(app)).map(|app| app.key()).collect()
+    store.keys_where::<App>(None, |app| {
+        let present = app.status.as_ref().and_then(|status| status.storage.as_deref());
+        [app.spec.storage.as_deref(), present].contains(&Some(disk.name()))
+    })
 }
 
 impl AppController {

@@ -14,7 +14,6 @@ use super::AppStep;
 use super::children::Children;
 use super::observe::{AppObservation, Files, Source};
 use super::plan::plan;
-use crate::support::typed::TypedObjects;
 
 mod changes;
 mod grants;
@@ -41,7 +40,7 @@ fn desired(change: impl FnOnce(&mut AppSpec)) -> Desired<App> {
 }
 
 fn read(children: Vec<Object>) -> Children {
-    Children::read(children.into_iter().map(Arc::new).collect(), &TypedObjects::default()).unwrap()
+    Children::read(children.into_iter().map(Arc::new).collect()).unwrap()
 }
 
 fn observe(desired: &Desired<App>, children: Vec<Object>) -> AppObservation {

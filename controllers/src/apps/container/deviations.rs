@@ -81,9 +81,12 @@ impl ContainerController {
     ) -> Option<Baseline> {
         let baseline = baseline::load(&self.store, desired).filter(|baseline| baseline.id == container.id);
         let had_declared_ulimits = self.store.get(&baseline::key(desired)).is_some_and(|stored| {
-            let mut differences = stored.status()["differences"].as_array().into_iter().flatten();
-            stored.status()["containerId"] == container.id.as_str()
-                && differences.all(|difference| difference["field"] != "spec.runtimeOptions")
+            stored.status_of::<Container>().is_some_and(|it| it.container_id.as_ref() == Some(&container.id))
+                && stored
+                    .common()
+                    .differences
+                    .iter()
+                    .all(|difference| difference.field != "spec.runtimeOptions")
         });
         if baseline.is_some() || had_declared_ulimits {
             remove_default_ulimits(desired, container);

@@ -86,9 +86,10 @@ impl ContainerController {
 
     /// Changes with the devices, the addresses and the firewall of the machine, for which there are no events.
     pub(super) async fn host_fingerprint(&self, uid: &str) -> Option<String> {
-        let object = self.store.by_uid(uid)?;
-        object.spec().get("devices").or(object.spec().get("ports"))?;
-        let object = object.typed::<Container>().ok()?.into();
+        let object = self.store.by_uid(uid)?.read::<Container>().ok()?.clone();
+        if object.spec.devices.is_empty() && object.spec.ports.is_empty() {
+            return None;
+        }
         let desired = Desired { object, deleting: false, now: Timestamp::UNIX_EPOCH, is_held: false };
         let mut grants = ResolvedGrants::default();
         self.add_devices(&mut grants, &desired, None).await.ok()?;

@@ -247,7 +247,7 @@ impl ContainerController {
         desired: &Desired<Container>,
     ) -> Result<Vec<ListedContainer>, Unavailable> {
         let name = self.backend_name(desired);
-        let listed = self.backends.containers.list().await.map_err(unavailable)?;
+        let listed = self.backends.containers.list(Some(desired.uid())).await.map_err(unavailable)?;
         let is_own = |container: &ListedContainer| {
             ownership(&container.labels, desired.uid(), &self.store) == Ownership::Current
         };

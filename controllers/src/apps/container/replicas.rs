@@ -65,10 +65,8 @@ impl Controller for WithReplicas {
     const GUARANTEE: Guarantee = ContainerController::GUARANTEE;
 
     fn watches(&self) -> Watches {
-        let replicated = |_: &Object, store: &Store| {
-            let containers = store.list(&Query::of::<Container>()).items;
-            containers.iter().filter(|it| it.spec()["replicas"].is_number()).map(|it| it.key()).collect()
-        };
+        let replicated =
+            |_: &Object, store: &Store| store.keys_where::<Container>(None, |it| it.spec.replicas.is_some());
         let mut watches = self.single.watches();
         watches.related.push(Watch::of::<SwarmMember>(replicated));
         watches

@@ -1,23 +1,20 @@
 //! Which Containers have to be reconciled when an object that they refer to changes.
 //!
-//! These functions run for every change in the store, so they search the stored JSON instead of reading each
-//! Container as its kind. A reference that they miss is only found later, by the next resync.
+//! A reference that these functions miss is only found later, by the next resync.
 
 use hearth_engine::controller::{Watch, Watches};
-use hearth_engine::{Key, Object, Query, Store};
+use hearth_engine::{Key, Object, Store};
 use hearth_kinds::core::Secret;
 use hearth_kinds::paths::split_reference;
-use hearth_kinds::{Container, Folder, Image, Network, SYSTEM, Volume};
-use serde_json::Value;
+use hearth_kinds::{Container, ContainerSpec, Folder, Image, Network, SYSTEM, Volume};
 
 pub(super) fn watches() -> Watches {
     let related = vec![
         Watch::of::<Image>(|image, store| {
             // A pinned image that was lost is pulled by its digest, through an Image of its own.
-            let digest =
-                image.spec()["reference"].as_str().and_then(|reference| reference.rsplit('@').next());
+            let digest = image.spec_of::<Image>().and_then(|spec| spec.reference.rsplit('@').next());
             containers_where(store, None, |spec| {
-                spec["image"]["ref"] == image.name() || spec["image"]["digest"].as_str() == digest
+                spec.image.image == image.name() || Some(spec.image.digest.as_str()) == digest
             })
         }),
         Watch::of::<Secret>(|secret, store| {
@@ -25,30 +22,29 @@ pub(super) fn watches() -> Watches {
         }),
         Watch::of::<Volume>(|volume, store| {
             containers_where(store, namespace(volume), |spec| {
-                has_item(spec, "mounts", "volume", volume.name())
+                spec.mounts.iter().any(|mount| mount.volume == volume.name())
             })
         }),
         Watch::of::<Folder>(|folder, store| {
             containers_where(store, None, |spec| {
-                let mut references = items(&spec["folders"]).filter_map(|mount| mount["folder"].as_str());
-                references.any(|reference| split_reference(reference).0 == folder.name())
+                spec.folders.iter().any(|mount| split_reference(&mount.folder).0 == folder.name())
             })
         }),
         Watch::of::<Network>(|network, store| {
             let mut keys = containers_where(store, namespace(network), |spec| {
-                has_item(spec, "networks", "name", network.name())
+                spec.networks.iter().any(|link| link.name == network.name())
             });
             let qualified = format!("{}/{}", network.key().namespace, network.name());
             keys.extend(containers_where(store, Some(SYSTEM), |spec| {
-                has_item(spec, "networks", "name", &qualified)
+                spec.networks.iter().any(|link| link.name == qualified)
             }));
             keys.extend(connected_containers(network));
             keys
         }),
         Watch::of::<Container>(|dependency, store| {
             containers_where(store, namespace(dependency), |spec| {
-                has_item(spec, "dependsOn", "container", dependency.name())
-                    || spec["networkOf"] == dependency.name()
+                spec.depends_on.iter().any(|it| it.container == dependency.name())
+                    || spec.network_of.as_deref() == Some(dependency.name())
             })
         }),
     ];
@@ -59,27 +55,21 @@ fn namespace(object: &Object) -> Option<&str> {
     object.metadata.namespace.as_deref()
 }
 
-fn containers_where(store: &Store, namespace: Option<&str>, matches: impl Fn(&Value) -> bool) -> Vec<Key> {
-    let query = Query { namespace: namespace.map(str::to_owned), ..Query::of::<Container>() };
-    let containers = store.list(&query).items;
-    containers.iter().filter(|container| matches(container.spec())).map(|container| container.key()).collect()
+fn containers_where(
+    store: &Store,
+    namespace: Option<&str>,
+    matches: impl Fn(&ContainerSpec) -> bool,
+) -> Vec<Key> {
+    store.keys_where::<Container>(namespace, |container| matches(&container.spec))
 }
 
-fn has_item(spec: &Value, list: &str, field: &str, name: &str) -> bool {
-    items(&spec[list]).any(|item| item[field] == name)
-}
-
-fn uses_secret(spec: &Value, name: &str) -> bool {
-    let in_parts = |parts| items(parts).any(|part| part["secretKeyRef"]["name"] == name);
-    let in_env = items(&spec["env"]).any(|env| {
-        let source = &env["valueFrom"];
-        source["secretKeyRef"]["name"] == name || in_parts(&source["parts"])
-    });
-    in_env || items(&spec["files"]).any(|file| in_parts(&file["parts"]))
-}
-
-fn items(list: &Value) -> impl Iterator<Item = &Value> {
-    list.as_array().into_iter().flatten()
+fn uses_secret(spec: &ContainerSpec, name: &str) -> bool {
+    let sources = || spec.env.iter().filter_map(|variable| variable.value_from.as_ref());
+    let parts =
+        sources().flat_map(|source| &source.parts).chain(spec.files.iter().flat_map(|file| &file.parts));
+    let references =
+        sources().map(|source| &source.secret_key_ref).chain(parts.map(|part| &part.secret_key_ref));
+    references.flatten().any(|reference| reference.name == name)
 }
 
 /// The containers that are connected to a network, even if they should not be. Docker names end in
@@ -90,12 +80,13 @@ fn connected_containers(network: &Object) -> Vec<Key> {
         let (_, namespace) = rest.rsplit_once('_')?;
         Some(Key::of::<Container>(namespace, name))
     };
-    items(&network.status()["attached"]).filter_map(|name| key(name.as_str()?)).collect()
+    let attached = network.status_of::<Network>().into_iter().flat_map(|status| &status.attached);
+    attached.filter_map(|name| key(name)).collect()
 }
 
 /// The Container whose last observed container has this id in Docker.
 pub(super) fn container_with_id(store: &Store, id: &str) -> Option<Key> {
-    let containers = store.list(&Query::of::<Container>()).items;
-    let found = containers.iter().find(|container| container.status()["containerId"] == id);
-    found.map(|container| container.key())
+    let has_id =
+        |it: &Container| it.status.as_ref().is_some_and(|status| status.container_id.as_deref() == Some(id));
+    store.keys_where(None, has_id).into_iter().next()
 }

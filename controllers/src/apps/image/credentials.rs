@@ -1,5 +1,7 @@
 //! Reads the credentials for a registry from Secrets of type `kubernetes.io/dockerconfigjson`.
 
+use std::collections::BTreeMap;
+
 use base64::prelude::{BASE64_STANDARD, Engine};
 use hearth_backends::BackendError;
 use hearth_backends::images::{DOCKER_HUB, RegistryCredentials, split_registry};
@@ -7,6 +9,7 @@ use hearth_engine::{Key, Store};
 use hearth_kinds::App;
 use hearth_kinds::core::Secret;
 use hearth_kinds::image::PullSecretRef;
+use serde::Deserialize;
 use serde_json::Value;
 
 const CONFIG_KEY: &str = ".dockerconfigjson";
@@ -40,15 +43,15 @@ pub fn find_credentials(
 
 /// If several entries match, the one with the longest path is used.
 fn parse(config: &Value, reference: &str) -> Result<Option<RegistryCredentials>, &'static str> {
-    let entries =
-        config["auths"].as_object().ok_or("needs Docker's config.json in the key .dockerconfigjson")?;
+    let config = DockerConfig::deserialize(config);
+    let entries = config.map_err(|_| "needs Docker's config.json in the key .dockerconfigjson")?.auths;
     let (registry, path) = split_registry(reference);
     let name = format!("{registry}/{}/", path.split([':', '@']).next().unwrap_or_default());
     let entries = entries.iter().map(|(key, entry)| (name_prefix(key), entry));
     let best = entries.filter(|(prefix, _)| name.starts_with(prefix)).max_by_key(|(prefix, _)| prefix.len());
     let Some((_, entry)) = best else { return Ok(None) };
-    let joined = decode(&entry["auth"]).unwrap_or_default();
-    let account = joined.split_once(':').or(entry["username"].as_str().zip(entry["password"].as_str()));
+    let joined = decode(&entry.auth).unwrap_or_default();
+    let account = joined.split_once(':').or(entry.username.as_deref().zip(entry.password.as_deref()));
     let (username, password) = account.ok_or("needs a user name and a password for this registry")?;
     Ok(Some(RegistryCredentials { username: username.to_owned(), password: password.to_owned() }))
 }
@@ -63,6 +66,19 @@ fn name_prefix(key: &str) -> String {
 
 fn decode(base64: &Value) -> Option<String> {
     String::from_utf8(BASE64_STANDARD.decode(base64.as_str()?).ok()?).ok()
+}
+
+#[derive(Deserialize)]
+struct DockerConfig {
+    auths: BTreeMap<String, DockerAccount>,
+}
+
+#[derive(Deserialize)]
+struct DockerAccount {
+    #[serde(default)]
+    auth: Value,
+    username: Option<String>,
+    password: Option<String>,
 }
 
 #[cfg(test)]

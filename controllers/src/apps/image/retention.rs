@@ -14,7 +14,7 @@ use hearth_kinds::revision::RevisionImage;
 use hearth_kinds::{App, Image, Revision, Snapshot};
 use hearth_meta::labels::OWNER_UID;
 
-use crate::support::typed::{ResourceExt, TypedObjects};
+use crate::support::typed::ResourceExt;
 
 /// For each app, beyond the images that it needs in any case. Shared layers count for every image that has them.
 const BUDGET_BYTES: i64 = 1 << 30;
@@ -67,15 +67,20 @@ impl<'a> History<'a> {
 }
 
 /// The digests that any app keeps, since several may use the same tag.
-pub(super) fn kept_digests(store: &Store, typed: &TypedObjects) -> Result<BTreeSet<String>, Unavailable> {
+pub(super) fn kept_digests(store: &Store) -> Result<BTreeSet<String>, Unavailable> {
     let mut digests = BTreeSet::new();
-    for app in typed.list::<App>(store, &Query::of::<App>())?.iter().filter(|app| !app.is_terminating()) {
+    for app in store
+        .read_all::<App>(&Query::of::<App>())
+        .map_err(Unavailable)?
+        .iter()
+        .filter(|app| !app.is_terminating())
+    {
         let owned = |kind: &str| Query::of_kind(kind).with_label(OWNER_UID, app.uid());
         let history = History {
             app,
-            revisions: &typed.list(store, &owned("Revision"))?,
-            snapshots: &typed.list(store, &owned("Snapshot"))?,
-            images: &typed.list(store, &owned("Image"))?,
+            revisions: &store.read_all(&owned("Revision")).map_err(Unavailable)?,
+            snapshots: &store.read_all(&owned("Snapshot")).map_err(Unavailable)?,
+            images: &store.read_all(&owned("Image")).map_err(Unavailable)?,
         };
         digests.extend(history.kept_images().iter().map(|image| image.digest.clone()));
     }
@@ -85,15 +90,13 @@ pub(super) fn kept_digests(store: &Store, typed: &TypedObjects) -> Result<BTreeS
 /// The changes after which [`kept_digests`] may be fewer.
 pub(super) fn watches() -> [Watch; 3] {
     let watch = |kind| Watch::new(kind, images_with_earlier_versions).if_changed(|_, _| false);
-    let app = watch("App").if_changed(|old, new| {
-        ["revision", "update"].iter().any(|field| old.status()[field] != new.status()[field])
-    });
+    let app = watch("App")
+        .if_changed(|old, new| old.status_differs::<App, _>(new, |it| (&it.revision, &it.update)));
     [app, watch("Revision"), watch("Snapshot")]
 }
 
 fn images_with_earlier_versions(_changed: &Object, store: &Store) -> Vec<Key> {
-    let images = store.list(&Query::of::<Image>()).items;
-    images.iter().filter(|image| image.status()["superseded"].is_array()).map(|image| image.key()).collect()
+    store.keys_where::<Image>(None, |image| image.status.as_ref().is_some_and(|it| !it.superseded.is_empty()))
 }
 
 #[cfg(test)]

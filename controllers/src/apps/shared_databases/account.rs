@@ -1,7 +1,7 @@
 //! What a Database needs of its server.
 
 use hearth_engine::controller::{Wait, spec_hash};
-use hearth_engine::{Key, Store};
+use hearth_engine::{Key, Object, Store};
 use hearth_kinds::container::NetworkLink;
 use hearth_kinds::network::Subnet;
 use hearth_kinds::{DataPolicy, Database, Network, Power};
@@ -48,10 +48,12 @@ pub(super) fn read(store: &Store, database: &Database) -> Result<Option<Account>
     });
     let password = password.map_err(|message| Wait::new(Reason::SecretNotFound, message))?;
     let key = Key::of::<Network>(namespace, &spec.network);
-    let network = store.get(&key).filter(|it| !it.is_terminating() && it.status()["networkId"].is_string());
+    let exists = |it: &Object| it.status_of::<Network>().is_some_and(|status| status.network_id.is_some());
+    let network = store.get(&key).filter(|it| !it.is_terminating() && exists(it));
     // The parts of an app arrive on another machine one after the other.
     let network = network.filter(|it| it.node() == hearth_meta::node::node_of(&database.metadata));
-    let subnet: Option<Subnet> = network.and_then(|it| it.spec()["subnet"].as_str()?.parse().ok());
+    let subnet: Option<Subnet> =
+        network.and_then(|it| it.spec_of::<Network>()?.subnet.as_ref()?.parse().ok());
     let subnet = subnet.ok_or_else(|| {
         Wait::new(Reason::DependencyNotReady, format!("Waiting for network {}", spec.network))
             .on(vec![key.reference()])

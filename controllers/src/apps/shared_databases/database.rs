@@ -13,7 +13,9 @@ use hearth_engine::controller::{
 };
 use hearth_engine::{Key, Object, Query, Store, WriteOptions};
 use hearth_kinds::core::Secret;
-use hearth_kinds::{Container, Database, DatabaseServer, DatabaseServerSpec, DatabaseStatus, Network, Power};
+use hearth_kinds::{
+    Container, Database, DatabaseServer, DatabaseServerSpec, DatabaseSpec, DatabaseStatus, Network, Power,
+};
 use hearth_meta::node::{MAIN, node_of};
 use hearth_meta::{Reason, Summary};
 
@@ -37,13 +39,13 @@ pub(super) struct CreateServer(String);
 
 /// The Databases that name an object as their password, their network or their instance.
 pub(super) fn find_users(object: &Object, store: &Store) -> Vec<Arc<Object>> {
-    let field = match object.kind.as_str() {
-        "Secret" => "/password/name",
-        "Network" => "/network",
-        _ => "/container",
+    let uses_it = |spec: &DatabaseSpec| match object.kind.as_str() {
+        "Secret" => spec.password.name == object.name(),
+        "Network" => spec.network == object.name(),
+        _ => spec.container.as_deref() == Some(object.name()),
     };
     let mut databases = store.list(&Query::of::<Database>().in_namespace(&object.key().namespace)).items;
-    databases.retain(|database| database.spec().pointer(field).is_some_and(|name| name == object.name()));
+    databases.retain(|database| database.spec_of::<Database>().is_some_and(uses_it));
     databases
 }
 
@@ -102,10 +104,11 @@ impl Controller for DatabaseController {
         };
         let key = Key::of::<DatabaseServer>("", &name);
         let Some(server) = self.store.get(&key) else { return Ok(DatabaseState::NoServer) };
-        if server.status()["running"] == true && server.status()["accounts"][&account.name] == account.hash {
+        let status = server.status_of::<DatabaseServer>();
+        if status.is_some_and(|it| it.running && it.accounts.get(&account.name) == Some(&account.hash)) {
             return Ok(DatabaseState::AsDeclared);
         }
-        let cause = server.status()["message"].as_str().map(|it| format!(": {it}")).unwrap_or_default();
+        let cause = server.common().message.as_ref().map(|it| format!(": {it}")).unwrap_or_default();
         let wait =
             Wait::new(Reason::DependencyNotReady, format!("Waiting for the database server {name}{cause}"));
         Ok(DatabaseState::Waiting(wait.on(vec![key.reference()])))

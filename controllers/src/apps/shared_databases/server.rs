@@ -77,13 +77,12 @@ impl ServerObservation {
 
     /// `None` if the object is Ready for its present spec.
     fn wait_for(&self, key: &Key) -> Option<Wait> {
-        let current = |it: &&Object| it.status()["observedGeneration"].as_i64() == it.metadata.generation;
-        let status = self.find(key).filter(|it| !it.is_terminating()).filter(current).map(Object::status);
-        if status.is_some_and(|status| status["summary"] == "Ready") {
+        let current = self.find(key).filter(|it| !it.is_terminating() && it.is_observed());
+        if current.is_some_and(Object::is_ready) {
             return None;
         }
-        let message = status.and_then(|status| status["message"].as_str());
-        let message = message.map_or_else(|| format!("Waiting for {}", key.name), str::to_owned);
+        let message = current.and_then(|it| it.common().message.clone());
+        let message = message.unwrap_or_else(|| format!("Waiting for {}", key.name));
         Some(Wait::new(Reason::DependencyNotReady, message).on(vec![key.reference()]))
     }
 }
@@ -230,9 +229,11 @@ impl Controller for DatabaseServerController {
         let mut status = desired.object.status.clone().unwrap_or_default();
         let (mut ready, is_in_sync) = (Reason::InSync, matches!(outcome, Outcome::InSync));
         if let Ok(observed) = observed {
-            let container = observed.find(&container_key(desired.name())).map(Object::status);
-            status.running =
-                container.is_some_and(|it| it["state"] == "running" && it["health"] == "healthy");
+            let container =
+                observed.find(&container_key(desired.name())).and_then(Object::status_of::<Container>);
+            status.running = container.is_some_and(|it| {
+                it.state.as_deref() == Some("running") && it.health.as_deref() == Some("healthy")
+            });
             // While the job sets up one account, the others stay as they are.
             let is_opened = !is_in_sync && observed.has_only_opened(desired);
             let is_set_up = |it: &&Account| {

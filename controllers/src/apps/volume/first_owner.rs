@@ -65,9 +65,10 @@ impl VolumeController {
 
     pub(super) async fn first_owner(&self, volume: &Desired<Volume>) -> Result<FirstOwner, Unavailable> {
         let mut objects = self.store.list(&Query::of::<Container>().in_namespace(volume.namespace())).items;
-        // Parsing the Containers of all other apps would make each installation slower than the last.
         objects.retain(|object| {
-            object.spec()["mounts"].as_array().into_iter().flatten().any(|it| it["volume"] == volume.name())
+            object
+                .spec_of::<Container>()
+                .is_none_or(|spec| spec.mounts.iter().any(|it| it.volume == volume.name()))
         });
         let containers: Result<Vec<Container>, String> =
             objects.iter().map(|object| object.typed()).collect();

@@ -12,10 +12,10 @@ use hearth_engine::{Key, Object, Query, Store, WriteOptions};
 use hearth_kinds::swarm_member::SwarmIdentity;
 use hearth_kinds::{App, Machine, Network, SwarmMember, SwarmMemberSpec};
 use hearth_meta::node::{ANY, MAIN};
-use serde_json::json;
 
 use super::list_members;
 use crate::support::machines::Machines;
+use crate::support::silence::is_away;
 use crate::support::typed::ResourceExt;
 
 /// A pass reads only the store, unless a machine is joining.
@@ -47,13 +47,13 @@ pub async fn keep_formed(store: Store, machines: Arc<dyn Machines>, report: impl
 }
 
 fn is_overlay(network: &Object) -> bool {
-    network.spec()["overlay"] == true
+    network.spec_of::<Network>().is_some_and(|spec| spec.overlay)
 }
 
 /// The machines that should have a SwarmMember.
 fn list_needed(store: &Store) -> BTreeSet<String> {
     let is_used = store.list(&Query::of::<Network>()).items.iter().any(|network| is_overlay(network))
-        || store.list(&Query::of::<App>()).items.iter().any(|app| app.spec()["node"] == ANY);
+        || store.all_of::<App>().iter().any(|app| app.spec.node.as_deref() == Some(ANY));
     let machines = store.list(&Query::of::<Machine>()).items;
     let names = machines.iter().filter(|it| !it.is_terminating()).map(|it| it.name());
     names.chain([MAIN]).filter(|_| is_used).map(str::to_owned).collect()
@@ -82,12 +82,10 @@ impl Formation<'_> {
             (Some(stored), Some(spec))
                 if (&stored.spec.manager, &stored.spec.peers) != (&spec.manager, &spec.peers) =>
             {
-                let edit = move |old: &Object| {
-                    let (excluded, mut new) = (old.spec()["excluded"] == true, old.clone());
-                    new.body.insert("spec".into(), json!(SwarmMemberSpec { excluded, ..spec.clone() }));
-                    Ok(new)
+                let edit = move |old: &mut SwarmMemberSpec| {
+                    *old = SwarmMemberSpec { excluded: old.excluded, ..spec.clone() }
                 };
-                self.store.update(&key, &options, edit).await?;
+                self.store.update_spec::<SwarmMember>(&key, &options, edit).await?;
             }
             (Some(stored), Some(_)) if self.needs_token(stored) => {
                 let token = self.machines.backends(MAIN)?.swarm.find_worker_token().await?;
@@ -108,7 +106,7 @@ impl Formation<'_> {
 
     fn is_connected(&self, name: &str) -> bool {
         let machine = self.store.get(&Key::of::<Machine>("", name));
-        machine.is_none_or(|it| it.status()["connection"].as_str().is_none_or(|state| state == "Connected"))
+        machine.is_none_or(|it| !is_away(&it))
     }
 
     /// `None` for a worker while there is no swarm to join.

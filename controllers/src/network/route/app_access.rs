@@ -20,7 +20,6 @@ use super::RouteObservation;
 use super::aliases::Aliases;
 use crate::network::public_names::PublicNames;
 use crate::network::public_names::uses_issuer;
-use crate::support::typed::TypedObjects;
 
 /// The id of the route that refuses all other requests of apps.
 const ID: &str = "hearth-app-access";
@@ -74,9 +73,9 @@ pub(crate) fn has_new_host(old: &Object, new: &Object) -> bool {
     host(old) != host(new)
 }
 
-/// Reads stored JSON, because this runs for every change of an App.
 fn host(app: &Object) -> Option<String> {
-    let name = app.spec()["localName"].as_str().or(app.spec()["slug"].as_str())?;
+    let spec = app.spec_of::<App>()?;
+    let name = spec.local_name.as_ref().or(spec.slug.as_ref())?;
     Some(format!("{name}.local"))
 }
 
@@ -103,19 +102,18 @@ pub(super) fn issuer_route(store: &Store, dashboard: &ProxyRoute) -> Option<Prox
 /// The route that refuses the requests of apps that were not granted.
 pub(super) fn refusing_route(
     store: &Store,
-    typed: &TypedObjects,
     pool: Pool,
     aliases: &Aliases,
 ) -> Result<ProxyRoute, Unavailable> {
     let mut networks = Vec::new();
-    for network in typed.list::<Network>(store, &Query::of::<Network>())? {
+    for network in store.read_all::<Network>(&Query::of::<Network>()).map_err(Unavailable)? {
         let Some(subnet) = network.spec.subnet.clone() else { continue };
         let namespace = network.metadata.namespace.as_deref().unwrap_or_default();
         let app = network.metadata.labels.as_ref().and_then(|labels| labels.get(labels::APP));
         let app = app.and_then(|app| store.get(&Key::of::<App>(namespace, app)));
         let hosts = match app {
             Some(app) => {
-                let app = typed.read::<App>(&app)?;
+                let app = app.read::<App>().map_err(Unavailable)?.clone();
                 // A member could name an app after a Route of somebody else.
                 let own = app.spec.host().filter(|host| {
                     store.holder(&host_claim(host)).is_none_or(|route| route.key().namespace == namespace)

@@ -26,7 +26,7 @@ pub(super) fn excuse(report: &mut StatusReport<Route>, desired: &Desired<Route>,
 fn is_starting(desired: &Desired<Route>, store: &Store) -> bool {
     let images = store.list(&Query::of::<Image>()).items;
     let image = images.iter().find(|image| {
-        let reference = image.spec()["reference"].as_str().unwrap_or_default();
+        let reference = image.spec_of::<Image>().map_or("", |spec| &spec.reference);
         image.name() == image_name(SYSTEM, PROXY, PROXY, reference)
     });
     if image.is_none_or(|image| has_problem(image)) {
@@ -34,11 +34,10 @@ fn is_starting(desired: &Desired<Route>, store: &Store) -> bool {
     }
     // The Container is created when its image is present.
     let Some(container) = store.get(&Key::of::<Container>(SYSTEM, PROXY)) else { return true };
-    let started_at = container.typed::<Container>().ok().and_then(|container| container.status?.started_at);
+    let started_at = container.status_of::<Container>().and_then(|status| status.started_at.as_ref());
     !has_problem(&container) && started_at.is_none_or(|at| desired.now.duration_since(at.0) < SOCKET_DELAY)
 }
 
 fn has_problem(object: &Object) -> bool {
-    let summary = serde_json::from_value(object.status()["summary"].clone()).ok();
-    !matches!(summary, None | Some(Summary::Progressing | Summary::Waiting | Summary::Ready))
+    !matches!(object.common().summary, None | Some(Summary::Progressing | Summary::Waiting | Summary::Ready))
 }

@@ -7,11 +7,9 @@ use hearth_backends::notice::Notice;
 use hearth_backends::proxy::RouteAction;
 use hearth_engine::controller::{Desired, spec_hash};
 use hearth_engine::{Key, Query, Store};
-use hearth_kinds::container::Replica;
 use hearth_kinds::route::{RouteMode, RouteSpec};
 use hearth_kinds::{Container, Network, Route};
 use hearth_meta::node::MAIN;
-use serde::Deserialize;
 
 /// The folder that the server shares with the proxy, as the proxy sees it.
 const SOCKET_FOLDER: &str = "/run/hearth";
@@ -54,8 +52,8 @@ pub fn list_upstreams(store: &Store, namespace: &str, spec: &RouteSpec) -> Vec<R
     if container.node() != MAIN {
         return vec![on(container.node(), None)];
     }
-    let replicas = Vec::<Replica>::deserialize(&container.status()["replicas"]).unwrap_or_default();
-    replicas.into_iter().filter(|it| it.ready).map(|it| on(&it.node, Some(it.container_id))).collect()
+    let replicas = container.status_of::<Container>().into_iter().flat_map(|status| &status.replicas);
+    replicas.filter(|it| it.ready).map(|it| on(&it.node, Some(it.container_id.clone()))).collect()
 }
 
 /// `None` if the Route leads to a page, or to one container of the first machine.

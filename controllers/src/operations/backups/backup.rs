@@ -34,6 +34,7 @@ use super::{Home, find_target, home, joined, missing_files, relay};
 use crate::apps::app::databases::find_unsaved;
 use crate::hold::Holder;
 use crate::storage::folder::{find_problem, folder_ref};
+use crate::support::runs::{current_item, has_begun, unfinished};
 use crate::support::typed::ResourceExt;
 
 mod app;
@@ -55,12 +56,12 @@ impl Procedure for BackupProcedure {
         &self.0
     }
 
-    fn run_of(backup: &Backup) -> Run {
-        backup.status.as_ref().map(|status| status.run.clone()).unwrap_or_default()
+    fn run_of(status: &BackupStatus) -> &Run {
+        &status.run
     }
 
-    fn status(common: CommonStatus, run: Run) -> BackupStatus {
-        BackupStatus { common, run }
+    fn status(run: Run) -> BackupStatus {
+        BackupStatus { common: CommonStatus::default(), run }
     }
 
     fn describe(run: &Run) -> String {
@@ -195,10 +196,9 @@ impl BackupProcedure {
         let machine = self.0.place(item, object.node())?;
         // Both would write to the first machine's copy.
         let restores_it = |restore: Arc<Object>| {
-            let is_copy = restore.spec()["test"] == true || restore.spec()["as"].is_string();
+            let is_copy = restore.spec_of::<Restore>().is_some_and(|spec| spec.test || spec.r#as.is_some());
             !is_copy
-                && joined::current_item(&restore)
-                    .is_some_and(|it| it.item == item.item && joined::is_downloading(&it))
+                && current_item(&restore).is_some_and(|it| it.item == item.item && joined::is_downloading(it))
         };
         match item.node.is_some() && unfinished::<Restore>(&self.0.store).any(restores_it) {
             true => Err("It is being restored".to_owned().into()),
@@ -338,12 +338,4 @@ pub(super) fn all_items(store: &Store) -> BTreeSet<Item> {
 pub(super) fn item_of(object: &Object) -> Item {
     let Key { namespace, name, .. } = object.key();
     if object.is::<App>() { Item::App { namespace, name } } else { Item::Folder { namespace, name } }
-}
-
-pub(super) fn unfinished<K: hearth_meta::Resource>(store: &Store) -> impl Iterator<Item = Arc<Object>> {
-    store.list(&Query::of::<K>()).items.into_iter().filter(|run| run.status()["finishedAt"].is_null())
-}
-
-pub(super) fn has_begun(run: &Object) -> bool {
-    !run.status()["startedAt"].is_null()
 }

@@ -16,8 +16,8 @@ use hearth_kinds::{
     App, BackupTarget, Container, DatabaseServer, Disk, Folder, HomeNetwork, Image, Restore, SYSTEM, Share,
     Token, User, Volume,
 };
-use hearth_meta::Summary;
 use hearth_meta::labels::{OWNER_UID, RECONCILE_REQUESTED_AT};
+use hearth_meta::{Reason, Summary};
 
 use super::backup::item_of;
 use super::description::{Description, portable};
@@ -41,7 +41,7 @@ pub(super) fn describe(home: &Home) -> Result<Description, String> {
     let objects =
         home.store.all().into_iter().filter(|it| belongs_to_home(it) && !is_proxy_image(it, &home.store));
     let objects = Vec::from_iter(objects.map(Arc::unwrap_or_clone).map(|mut object| {
-        if let Some(id) = object.status()["repositoryId"].as_str().map(str::to_owned) {
+        if let Some(id) = object.status_of::<BackupTarget>().and_then(|it| it.repository_id.clone()) {
             object.metadata.annotations.get_or_insert_default().insert(REPOSITORY_ID.into(), id);
         }
         object
@@ -63,7 +63,9 @@ fn belongs_to_home(object: &Object) -> bool {
 fn is_proxy_image(object: &Object, store: &Store) -> bool {
     let containers = || store.list(&Query::of::<Container>().in_namespace(SYSTEM)).items;
     object.is::<Image>()
-        && containers().iter().any(|container| container.spec()["image"]["ref"] == object.name())
+        && containers().iter().any(|container| {
+            container.spec_of::<Container>().is_some_and(|it| it.image.image == object.name())
+        })
 }
 
 pub(super) async fn restore(
@@ -109,10 +111,7 @@ pub(super) async fn restore(
         Vec::from_iter(objects.iter().filter(|it| it.is::<User>() && store.by_uid(it.uid()).is_some()));
     let has_account = |user: &&Object| store.by_uid(user.uid()).is_none_or(|user| is_settled(&user));
     phase.wait_for(ACCOUNTS_DEADLINE, || users.iter().all(has_account).then_some(())).await;
-    let absent = users
-        .iter()
-        .filter_map(|user| store.by_uid(user.uid()))
-        .filter(|user| user.status()["uid"].is_null());
+    let absent = users.iter().filter_map(|user| store.by_uid(user.uid())).filter(|user| !has_uid(user));
     let absent = Vec::from_iter(
         absent.map(|user| format!("{}: it has no account, and so gets no password", user.key())),
     );
@@ -147,8 +146,10 @@ fn select_objects(store: &Store, description: &Description, item: &ItemStatus) -
     let (is_own, restored) = (item.source.as_ref().is_some_and(|it| it.is_own), list_restored_disks(store));
     objects.retain(|it| !it.is::<Disk>() || !is_own && !restored.contains(it.uid()));
     // Its disk may not be mounted yet, and its mount point must stay empty.
-    for target in objects.iter_mut().filter(|it| it.is::<BackupTarget>() && it.spec().is_object()) {
-        target.body["spec"]["existing"] = true.into();
+    for object in &mut objects {
+        if let Ok(target) = object.with_spec::<BackupTarget>(|spec| spec.existing = true) {
+            *object = target;
+        }
     }
     // A new User would create its own Folder and Share.
     objects.sort_by_key(|it| (!it.is::<Namespace>(), !it.is::<Secret>(), !it.is::<Disk>(), it.is::<User>()));
@@ -165,8 +166,7 @@ async fn restore_folder(
     let (store, item, mut folder) = (&home.store, item_of(saved).to_string(), saved.clone());
     let is_here = folder.node() == hearth_meta::node::MAIN;
     let gets_files = is_here && run.items.iter().any(|it| it.item == item && it.bytes != Some(0));
-    let has_lost_disk =
-        is_here && folder.body.get_mut("spec").is_some_and(|spec| relocate(store, request, spec));
+    let has_lost_disk = is_here && relocate(store, request, &mut folder);
     let Some(live) = store.get(&folder.key()) else {
         if gets_files {
             missing_files::mark_new(&mut folder);
@@ -229,7 +229,7 @@ pub(super) async fn finish_return(store: &Store) -> Result<(), WriteError> {
 /// before that ID is, although the account exists.
 fn is_settled(user: &Object) -> bool {
     let summary = user.typed::<User>().ok().and_then(|user| user.summary());
-    let is_early = user.status()["uid"].is_null() && user.status()["reason"] == "ApprovalRequired";
+    let is_early = !has_uid(user) && user.common().reason == Some(Reason::ApprovalRequired);
     matches!(summary, Some(Summary::Ready | Summary::NeedsYou | Summary::Failed)) && !is_early
 }
 
@@ -277,4 +277,8 @@ pub(super) async fn machine_name(home: &Home) -> Option<String> {
     let host_name = home.backends.system.read().await.ok()?.host_name.to_ascii_lowercase();
     let name = host_name.split('.').next().filter(|name| !name.is_empty())?;
     Some(dns_label(name, 63)).filter(|label| hearth_meta::name::check_dns_label(label).is_ok())
+}
+
+fn has_uid(user: &Object) -> bool {
+    user.status_of::<User>().is_some_and(|status| status.uid.is_some())
 }

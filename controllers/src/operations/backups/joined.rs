@@ -5,11 +5,12 @@ use std::sync::Arc;
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::backup::{Item, ItemPhase, ItemStatus, Run};
 use hearth_kinds::{App, Folder, Machine};
+use hearth_meta::Time;
 use hearth_meta::node::MAIN;
-use serde::Deserialize;
 
 use super::Home;
 use super::procedure::Halt;
+use crate::support::silence::is_away;
 
 /// Why a machine cannot be used now, as a sentence. A fake machine reports no connection.
 pub fn find_outage(store: &Store, node: &str) -> Option<String> {
@@ -19,10 +20,10 @@ pub fn find_outage(store: &Store, node: &str) -> Option<String> {
     let Some(machine) = store.get(&Key::of::<Machine>("", node)) else {
         return Some(format!("This home has no machine {node}"));
     };
-    match (machine.status()["connection"].as_str(), machine.status()["disconnectedAt"].as_str()) {
-        (None | Some("Connected"), _) => None,
-        (_, Some(time)) => Some(format!("The machine {node} has not answered since {time}")),
-        (_, None) => Some(format!("The machine {node} is not connected")),
+    match machine.status_of::<Machine>().and_then(|status| status.disconnected_at.as_ref()) {
+        _ if !is_away(&machine) => None,
+        Some(Time(time)) => Some(format!("The machine {node} has not answered since {time}")),
+        None => Some(format!("The machine {node} is not connected")),
     }
 }
 
@@ -42,10 +43,6 @@ pub(super) fn find_object(store: &Store, item: &str) -> Option<Arc<Object>> {
 /// Whether the machine of the current item is cut off, so that there is no point in waiting for its app.
 pub(super) fn is_cut_off(store: &Store, run: &Run) -> bool {
     run.current().is_some_and(|(_, item)| find_outage(store, node_of_item(item)).is_some())
-}
-
-pub(super) fn current_item(run: &Object) -> Option<ItemStatus> {
-    Run::deserialize(run.status()).ok()?.current().map(|(_, item)| item.clone())
 }
 
 /// Whether a restore may use the first machine's copy of its item in this phase.

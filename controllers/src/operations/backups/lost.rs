@@ -13,7 +13,7 @@ use hearth_kinds::app::DataClass;
 use hearth_kinds::backup::{ItemPhase, ItemStatus};
 use hearth_kinds::r#move::MovePhase;
 use hearth_kinds::paths::split_reference;
-use hearth_kinds::{App, Container, Folder, HOUSEHOLD, Move, Volume};
+use hearth_kinds::{App, AppSpec, Container, Folder, HOUSEHOLD, Move, Volume};
 use hearth_meta::node::{MAIN, node_of};
 
 use super::Home;
@@ -113,10 +113,9 @@ pub(super) async fn check_app(
         );
     }
     let had_data = |it: &Arc<Object>| {
-        it.is::<Volume>()
-            && !is_cache(live, it)
-            && it.status()["madeAt"].is_string()
-            && it.spec()["folder"].is_null()
+        !is_cache(live, it)
+            && it.status_of::<Volume>().is_some_and(|status| status.made_at.is_some())
+            && it.spec_of::<Volume>().is_some_and(|spec| spec.folder.is_none())
     };
     if saved.data.is_empty() && store.dependents(live.uid()).iter().any(had_data) {
         return Err("The backup was made before the app had any data".into());
@@ -128,8 +127,7 @@ pub(super) async fn check_app(
 }
 
 fn is_cache(app: &App, child: &Object) -> bool {
-    child.is::<Volume>()
-        && child.spec()["path"].as_str().and_then(|path| find_class(app, path)) == Some(DataClass::Cache)
+    child.spec_of::<Volume>().and_then(|spec| find_class(app, &spec.path)) == Some(DataClass::Cache)
 }
 
 /// Returns an app to the machine that it was leaving when the other one was lost, if the original there is complete and
@@ -209,15 +207,8 @@ pub(super) async fn reassign(
     storage: Option<String>,
 ) -> Result<(), Halt> {
     assign_app(store, app.uid(), node).await?;
-    let change = move |stored: &Object| {
-        let mut new = stored.clone();
-        if let Some(spec) = new.body["spec"].as_object_mut() {
-            spec.remove("storage");
-            spec.extend(storage.clone().map(|disk| ("storage".to_owned(), disk.into())));
-        }
-        Ok(new)
-    };
-    Ok(store.update(&Object::from_typed(app).key(), &write_options(), change).await.map(drop)?)
+    let change = move |spec: &mut AppSpec| spec.storage.clone_from(&storage);
+    Ok(store.update_spec::<App>(&Object::from_typed(app).key(), &write_options(), change).await.map(drop)?)
 }
 
 /// Deletes an object without waiting for its machine. No data is deleted with it.

@@ -9,9 +9,9 @@ use hearth_backends::repositories::Target;
 use hearth_backends::saved_item::SavedItem;
 use hearth_engine::{Key, Object, Store, WriteError};
 use hearth_kinds::paths::split_path;
-use hearth_kinds::{Disk, Folder};
+use hearth_kinds::{App, Disk, Folder, FolderSpec};
 use hearth_meta::labels::AWAITS_FILES;
-use serde_json::Value;
+use serde::Deserialize;
 
 use super::joined::find_object;
 use super::procedure::{Halt, write_options};
@@ -71,14 +71,23 @@ async fn note_parts(store: &Store, item: &str) -> Result<(), WriteError> {
 /// `None` on another sort of disk, and while a part has no Disk.
 fn describe_parts(store: &Store, folder: &Object) -> Option<String> {
     let find = |name: &str| store.get(&Key::of::<Disk>("", name))?.typed::<Disk>().ok();
-    let name = find_disk_of(folder.status()).or_else(|| find_disk_of(folder.spec()))?;
+    let observed =
+        folder.status_of::<Folder>().and_then(|it| find_disk(it.storage.as_deref(), it.path.as_deref()));
+    let name = observed.or_else(|| find_disk_of(folder))?;
     let parts: Option<Vec<_>> = find(name)?.spec.combine.iter().map(|part| find(part)?.spec.uuid).collect();
     parts.filter(|all| !all.is_empty()).map(|all| format!("{name}:{}", all.join(",")))
 }
 
-/// The Disk that the spec or the status of a Folder names.
-pub(super) fn find_disk_of(fields: &Value) -> Option<&str> {
-    fields["storage"].as_str().or_else(|| Some(split_path(fields["path"].as_str()?)?.0))
+/// The Disk that the spec of a Folder or an App names.
+pub(super) fn find_disk_of(object: &Object) -> Option<&str> {
+    match object.spec_of::<Folder>() {
+        Some(spec) => find_disk(spec.storage.as_deref(), spec.path.as_deref()),
+        None => object.spec_of::<App>()?.storage.as_deref(),
+    }
+}
+
+fn find_disk<'a>(storage: Option<&'a str>, path: Option<&'a str>) -> Option<&'a str> {
+    storage.or_else(|| Some(split_path(path?)?.0))
 }
 
 /// Whether a Folder was deleted and added again without its files, which only the backups of the earlier one have.
@@ -93,7 +102,8 @@ async fn replaces_lost_folder(
     history.sort_by_key(|row| row.resource_version);
     let Some(deletion) = history.iter().rposition(|row| row.verb == "delete") else { return Ok(false) };
     let spec = history[..=deletion].iter().map(|row| &row.spec).rfind(|spec| spec.is_object());
-    let disk = spec.and_then(find_disk_of);
+    let spec = spec.and_then(|spec| FolderSpec::deserialize(spec).ok()).unwrap_or_default();
+    let disk = find_disk(spec.storage.as_deref(), spec.path.as_deref());
     // A new drive may have the name of the lost one.
     let since = history[..deletion].last().map(|row| row.at);
     let is_lost = |name: &str| {

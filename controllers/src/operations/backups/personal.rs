@@ -3,7 +3,7 @@
 //! Only that person learns how one has ended: it is no issue of the household.
 
 use hearth_engine::{Object, Store};
-use hearth_kinds::{Restore, User};
+use hearth_kinds::{Restore, Share, User};
 
 /// Annotation on such a Restore: the UID of the User, or the name of a caller who is no person.
 pub const REQUESTED_BY: &str = "hearth.dev/requested-by";
@@ -21,7 +21,7 @@ pub(super) fn check_right(store: &Store, restore: &Restore) -> Result<(), String
     };
     let objects = uids.split(',').map(|uid| store.by_uid(uid).filter(|it| !it.is_terminating()));
     let may_write = |share: &Object, user: &Object| {
-        share.spec()["write"].as_array().is_some_and(|names| names.contains(&user.name().into()))
+        share.spec_of::<Share>().is_some_and(|spec| spec.write.iter().any(|name| name == user.name()))
             && user.typed::<User>().is_ok_and(|user| user.is_active())
     };
     match objects.collect::<Option<Vec<_>>>().as_deref() {

@@ -1,7 +1,5 @@
-//! Drives a Backup or a Restore through its phases.
-//!
-//! The work of a phase is one slow step, which returns the next state of the run. A quick step then writes that to the
-//! status, and only from there does the next phase begin. After a crash in between, the work is done again.
+//! What a Backup and a Restore have in common as operations: they take their items in turn, and one that fails does not
+//! end the run.
 
 use std::collections::BTreeMap;
 use std::sync::{Mutex, PoisonError};
@@ -10,18 +8,19 @@ use std::time::Duration;
 use async_trait::async_trait;
 use hearth_backends::transfers::Lane;
 use hearth_engine::controller::{
-    Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step, StepContext,
-    StepError, Unavailable, Wait, Watch, Watches, spec_hash,
+    Desired, Plan, Step, StepContext, StepError, Unavailable, Wait, Watch, spec_hash,
 };
-use hearth_engine::{Key, Object, Query, Store, WriteOptions};
+use hearth_engine::{Key, Object, Store, WriteOptions};
 use hearth_kinds::backup::{ItemPhase, ItemStatus, Run, RunPhase};
-use hearth_kinds::{App, BackupTarget, Disk, Folder, Machine};
-use hearth_meta::{CommonStatus, Progress, Reason, Resource, SignedDuration, Time, Timestamp};
+use hearth_kinds::{App, Backup, BackupTarget, Disk, Folder, Machine, Restore};
+use hearth_meta::{Progress, Reason, Resource, SignedDuration, Time, Timestamp};
 use kube::core::object::HasStatus;
 
 use super::Home;
 use super::waits::wait_for_installation;
-use crate::support::ready::ready_condition;
+use crate::operations::driver::{Operation, StatusOf};
+use crate::support::runs::{current_item, phase_of, run_of, unfinished};
+use crate::support::silence::connection_of;
 
 mod phase;
 
@@ -40,8 +39,8 @@ pub(super) trait Procedure: Send + Sync + 'static {
     const FAILED: Reason;
 
     fn home(&self) -> &Home;
-    fn run_of(object: &Self::Kind) -> Run;
-    fn status(common: CommonStatus, run: Run) -> <Self::Kind as HasStatus>::Status;
+    fn run_of(status: &<Self::Kind as HasStatus>::Status) -> &Run;
+    fn status(run: Run) -> <Self::Kind as HasStatus>::Status;
     /// What the next phase does, in the imperative.
     fn describe(run: &Run) -> String;
     /// Why the next phase cannot begin yet.
@@ -56,17 +55,15 @@ pub(super) trait Procedure: Send + Sync + 'static {
     async fn abandon(&self, object: &Self::Kind, phase: &mut Phase<'_>) -> Result<(), Halt>;
 }
 
-pub(super) struct ProcedureController<P> {
+pub(super) struct RunOperation<P> {
     procedure: P,
-    /// The state of a run before and after the work that was done last, by its UID.
-    results: Mutex<BTreeMap<String, (Run, Run)>>,
+
     /// Since when the present phase of a run has been failing, by its UID.
     failing_since: Mutex<BTreeMap<String, Timestamp>>,
 }
 
 pub(super) struct RunObservation {
     wait: Option<Wait>,
-    next: Option<Run>,
     settings: String,
 }
 
@@ -78,21 +75,20 @@ pub(super) enum RunStep {
         run_hash: String,
     },
     Abandon,
-    Record(Box<Run>),
 }
 
-impl<P: Procedure> ProcedureController<P> {
+impl<P: Procedure> RunOperation<P> {
     pub(super) fn new(procedure: P) -> Self {
-        Self { procedure, results: Mutex::default(), failing_since: Mutex::default() }
+        Self { procedure, failing_since: Mutex::default() }
     }
 
-    async fn work(
+    async fn run_phase(
         &self,
         step: &RunStep,
         desired: &Desired<P::Kind>,
         context: &StepContext,
-    ) -> Result<(), StepError> {
-        let before = P::run_of(&desired.object);
+    ) -> Result<Run, StepError> {
+        let before = load_run::<P>(desired);
         let current = before.current().filter(|_| before.phase == RunPhase::Running);
         let progress = Progress {
             step: step.description(),
@@ -121,7 +117,7 @@ impl<P: Procedure> ProcedureController<P> {
                     Err(Halt::TargetFailed("It was cancelled".into()))
                 }
             },
-            _ => match self.procedure.advance(&desired.object, &mut phase).await {
+            RunStep::Advance { .. } => match self.procedure.advance(&desired.object, &mut phase).await {
                 Err(Halt::Retry(error)) if self.gives_up(&error, desired, &phase) => Err(match current {
                     Some(_) => Halt::Failed(error.message),
                     None => Halt::TargetFailed(error.message),
@@ -131,11 +127,8 @@ impl<P: Procedure> ProcedureController<P> {
         };
         let now = Time(phase.now());
         let next = conclude(phase.run, current.map(|(index, _)| (index, phase.item)), result, now)?;
-        self.results
-            .lock()
-            .unwrap_or_else(PoisonError::into_inner)
-            .insert(desired.uid().to_owned(), (before, next));
-        Ok(())
+        self.failing_since.lock().unwrap_or_else(PoisonError::into_inner).remove(desired.uid());
+        Ok(next)
     }
 
     /// An exchange is never given up, since half of it belongs to neither version.
@@ -147,18 +140,6 @@ impl<P: Procedure> ProcedureController<P> {
             *since = now;
         }
         phase.item.phase != ItemPhase::Replacing && now.duration_since(*since) > RETRY_DEADLINE
-    }
-
-    async fn record(&self, run: &Run, desired: &Desired<P::Kind>) -> Result<(), StepError> {
-        let common =
-            desired.object.status().map(|status| hearth_meta::HasCommonStatus::common(status).clone());
-        let status = serde_json::json!(P::status(common.unwrap_or_default(), run.clone()));
-        let (store, key) = (&self.procedure.home().store, Key::of::<P::Kind>("", desired.name()));
-        let written = store.update_status(&key, desired.uid(), status).await;
-        written.map_err(|error| StepError::new(Reason::StepFailed, error.to_string()))?;
-        self.results.lock().unwrap_or_else(PoisonError::into_inner).remove(desired.uid());
-        self.failing_since.lock().unwrap_or_else(PoisonError::into_inner).remove(desired.uid());
-        Ok(())
     }
 }
 
@@ -206,91 +187,77 @@ fn conclude(
 
 /// How many items of joined machines have ended. A restore may wait for the backup of one.
 fn count_joined(run: &Object) -> usize {
-    let items = run.status()["items"].as_array().into_iter().flatten();
+    let items = run_of(run).into_iter().flat_map(|run| &run.items);
     items
-        .filter(|it| it["node"].is_string() && (it["phase"] == "Succeeded" || it["phase"] == "Failed"))
+        .filter(|it| it.node.is_some() && matches!(it.phase, ItemPhase::Succeeded | ItemPhase::Failed))
         .count()
 }
 
 fn unfinished_runs<P: Procedure>(_: &Object, store: &Store) -> Vec<Key> {
-    let runs = store.list(&Query::of::<P::Kind>()).items;
-    runs.iter().filter(|run| run.status()["finishedAt"].is_null()).map(|run| run.key()).collect()
+    unfinished::<P::Kind>(store).map(|run| run.key()).collect()
+}
+
+fn load_run<P: Procedure>(desired: &Desired<P::Kind>) -> Run {
+    desired.object.status().map(P::run_of).cloned().unwrap_or_default()
 }
 
 #[async_trait]
-impl<P: Procedure> Controller for ProcedureController<P> {
+impl<P: Procedure> Operation for RunOperation<P> {
     type Kind = P::Kind;
-    type Subject = Desired<P::Kind>;
     type Observed = RunObservation;
-    type Step = RunStep;
+    type Work = RunStep;
 
     const NAME: &'static str = P::NAME;
 
-    fn watches(&self) -> Watches {
-        let runs = ["Backup", "Restore"].map(|kind| {
-            Watch::new(kind, unfinished_runs::<P>).if_changed(|old, new| {
-                let item_phase =
-                    |run| super::joined::current_item(run).map(|item| (item.phase, item.waiting_for));
-                old.status()["phase"] != new.status()["phase"]
-                    || count_joined(old) != count_joined(new)
-                    || item_phase(old) != item_phase(new)
-            })
-        });
-        let apps = Watch::of::<App>(unfinished_runs::<P>).if_changed(|old, new| {
-            ["stoppedFor", "summary", "lastHook", "node"]
-                .iter()
-                .any(|field| old.status()[field] != new.status()[field])
-        });
-        let machines = Watch::of::<Machine>(unfinished_runs::<P>)
-            .if_changed(|old, new| old.status()["connection"] != new.status()["connection"]);
-        Watches {
-            owned: Vec::new(),
-            related: runs
-                .into_iter()
-                .chain([apps, machines, Watch::of::<BackupTarget>(unfinished_runs::<P>)])
-                .chain([Watch::of::<Disk>(unfinished_runs::<P>), Watch::of::<Folder>(unfinished_runs::<P>)])
-                .collect(),
-        }
-    }
-
-    async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
-        // What is in a repository outlives its object.
-        Ok(Vec::new())
+    fn watches(&self) -> Vec<Watch> {
+        let has_advanced = |old: &Object, new: &Object| {
+            let item_phase = |run| current_item(run).map(|item| (item.phase, &item.waiting_for));
+            phase_of(old) != phase_of(new)
+                || count_joined(old) != count_joined(new)
+                || item_phase(old) != item_phase(new)
+        };
+        vec![
+            Watch::of::<Backup>(unfinished_runs::<P>).if_changed(has_advanced),
+            Watch::of::<Restore>(unfinished_runs::<P>).if_changed(has_advanced),
+            Watch::of::<App>(unfinished_runs::<P>).if_changed(|old, new| {
+                old.status_differs::<App, _>(new, |it| {
+                    (&it.stopped_for, it.common.summary, &it.last_hook, &it.node)
+                })
+            }),
+            Watch::of::<Machine>(unfinished_runs::<P>)
+                .if_changed(|old, new| connection_of(old) != connection_of(new)),
+            Watch::of::<BackupTarget>(unfinished_runs::<P>),
+            Watch::of::<Disk>(unfinished_runs::<P>),
+            Watch::of::<Folder>(unfinished_runs::<P>),
+        ]
     }
 
     async fn observe(&self, desired: &Desired<P::Kind>) -> Result<RunObservation, Unavailable> {
-        let run = P::run_of(&desired.object);
+        let run = load_run::<P>(desired);
         let mut wait = (!run.is_finished()).then(|| self.procedure.wait(desired, &run)).flatten();
         if wait.is_none() && run.phase == RunPhase::Pending {
             wait = wait_for_installation(self.procedure.home(), desired).await;
         }
-        let results = self.results.lock().unwrap_or_else(PoisonError::into_inner);
-        let next =
-            results.get(desired.uid()).filter(|(before, _)| *before == run).map(|(_, next)| next.clone());
-        Ok(RunObservation { wait, next, settings: self.procedure.settings(&desired.object) })
+        Ok(RunObservation { wait, settings: self.procedure.settings(&desired.object) })
     }
 
-    fn diff(&self, desired: &Desired<P::Kind>, _: &RunObservation) -> Comparison {
-        match P::run_of(&desired.object).is_finished() == desired.deleting {
-            true => Comparison::Absent,
-            false => Comparison::Owned(Vec::new()),
-        }
+    fn is_absent(desired: &Desired<P::Kind>) -> bool {
+        desired.object.status().is_some_and(|status| P::run_of(status).is_finished()) == desired.deleting
     }
 
-    fn plan(&self, desired: &Desired<P::Kind>, observed: &RunObservation) -> Plan<RunStep> {
-        let run = P::run_of(&desired.object);
+    fn plan(desired: &Desired<P::Kind>, observed: &RunObservation) -> Plan<RunStep> {
+        let run = load_run::<P>(desired);
         // Half of an exchange belongs to neither version, so it is completed even after a deletion.
         let is_replacing =
             observed.wait.is_none() && run.current().is_some_and(|(_, it)| it.phase == ItemPhase::Replacing);
-        let step = match (&observed.next, &observed.wait, run.problem()) {
-            (_, _, Some(problem)) if run.is_finished() && !desired.deleting => {
+        let step = match (&observed.wait, run.problem()) {
+            (_, Some(problem)) if run.is_finished() && !desired.deleting => {
                 return Plan::blocked(P::FAILED, problem);
             }
             _ if run.is_finished() => return Plan::nothing(),
-            (Some(next), ..) => RunStep::Record(Box::new(next.clone())),
             _ if desired.deleting && !is_replacing => RunStep::Abandon,
-            (None, Some(wait), _) => return Plan::wait(wait.clone()),
-            (None, None, _) => RunStep::Advance {
+            (Some(wait), _) => return Plan::wait(wait.clone()),
+            (None, _) => RunStep::Advance {
                 description: P::describe(&run),
                 run_hash: spec_hash(&(&run, &observed.settings)),
             },
@@ -298,29 +265,30 @@ impl<P: Procedure> Controller for ProcedureController<P> {
         Plan::steps(vec![step])
     }
 
-    async fn act(
+    async fn work(
         &self,
         step: &RunStep,
         desired: &Desired<P::Kind>,
         context: &StepContext,
-    ) -> Result<(), StepError> {
-        match step {
-            RunStep::Record(run) => self.record(run, desired).await,
-            RunStep::Advance { .. } | RunStep::Abandon => self.work(step, desired, context).await,
+    ) -> Result<Option<StatusOf<Self>>, StepError> {
+        Ok(Some(P::status(self.run_phase(step, desired, context).await?)))
+    }
+
+    fn result_event(_: &StatusOf<Self>, next: &StatusOf<Self>) -> (&'static str, String) {
+        let run = P::run_of(next);
+        match (run.phase, run.problem()) {
+            (RunPhase::Succeeded, _) => ("Succeeded", format!("Completed {} items", run.items.len())),
+            (RunPhase::Failed, Some(problem)) => ("Failed", format!("Failed: {problem}")),
+            _ => ("Recorded", "Recorded the progress".into()),
         }
     }
 
-    fn status(
-        &self,
-        desired: &Desired<P::Kind>,
-        observed: Result<&RunObservation, &Unavailable>,
-        outcome: &Outcome<RunStep>,
-    ) -> StatusReport<P::Kind> {
-        let run = P::run_of(&desired.object);
-        let mut common = outcome.common_status(desired.deleting, observed.map(drop), Reason::Completed);
-        common.message = common.message.or_else(|| run.warning.clone());
-        let conditions = vec![ready_condition(observed.map(|_| run.phase == RunPhase::Succeeded), &common)];
-        StatusReport { status: P::status(common, run), conditions }
+    fn is_ready(status: &StatusOf<Self>, _: bool) -> bool {
+        P::run_of(status).phase == RunPhase::Succeeded
+    }
+
+    fn warning(status: &StatusOf<Self>) -> Option<String> {
+        P::run_of(status).warning.clone()
     }
 }
 
@@ -334,7 +302,6 @@ impl Step for RunStep {
         match self {
             Self::Advance { description, .. } => description.clone(),
             Self::Abandon => "End the unfinished work".into(),
-            Self::Record(_) => "Record the progress".into(),
         }
     }
 
@@ -342,19 +309,14 @@ impl Step for RunStep {
         match self {
             Self::Advance { description, .. } => ("PhaseEnded", format!("Ended the phase \"{description}\"")),
             Self::Abandon => ("Cancelled", "Ended the unfinished work".into()),
-            Self::Record(run) => match (run.phase, run.problem()) {
-                (RunPhase::Succeeded, _) => ("Succeeded", format!("Completed {} items", run.items.len())),
-                (RunPhase::Failed, Some(problem)) => ("Failed", format!("Failed: {problem}")),
-                _ => ("Recorded", "Recorded the progress".into()),
-            },
         }
     }
 
     fn is_slow(&self) -> bool {
-        !matches!(self, Self::Record(_))
+        true
     }
 
     fn timeout(&self) -> Duration {
-        if self.is_slow() { STEP_TIMEOUT } else { hearth_engine::controller::DEFAULT_STEP_TIMEOUT }
+        STEP_TIMEOUT
     }
 }

@@ -19,7 +19,6 @@ use hearth_kinds::backup::{Item, ItemPhase, ItemStatus, Run, RunPhase};
 use hearth_kinds::{App, Backup, Restore, RestoreSpec, RestoreStatus};
 use hearth_meta::{CommonStatus, Reason};
 
-use super::backup::{has_begun, unfinished};
 use super::choice::{self, Chosen, Installation};
 use super::description::Description;
 use super::procedure::{Halt, Phase, Procedure};
@@ -27,6 +26,7 @@ use super::waits::{check_not_moving_in, wait_for_stop, wait_for_target};
 use super::{Home, find_target, home, joined, missing_files, relay};
 use crate::hold::Holder;
 use crate::support::errors::step_error;
+use crate::support::runs::{current_item, has_begun, phase_of, run_of, unfinished};
 use crate::support::typed::ResourceExt;
 
 mod app;
@@ -64,12 +64,12 @@ impl Procedure for RestoreProcedure {
         &self.0
     }
 
-    fn run_of(restore: &Restore) -> Run {
-        restore.status.as_ref().map(|status| status.run.clone()).unwrap_or_default()
+    fn run_of(status: &RestoreStatus) -> &Run {
+        &status.run
     }
 
-    fn status(common: CommonStatus, run: Run) -> RestoreStatus {
-        RestoreStatus { common, run }
+    fn status(run: Run) -> RestoreStatus {
+        RestoreStatus { common: CommonStatus::default(), run }
     }
 
     fn describe(run: &Run) -> String {
@@ -96,7 +96,7 @@ impl Procedure for RestoreProcedure {
         if let Some(wait) = is_parked.then(|| parking::wait(store, &desired.object, run)).flatten() {
             return Some(wait);
         }
-        let pruning = || unfinished::<Backup>(store).find(|it| it.status()["phase"] == "CleaningUp");
+        let pruning = || unfinished::<Backup>(store).find(|it| phase_of(it) == RunPhase::CleaningUp);
         let other =
             if run.phase == RunPhase::Pending { pruning() } else { self.find_earlier(&desired.object) };
         let other = other.or_else(|| machine::find_prior(store, &desired.object, run));
@@ -170,12 +170,13 @@ impl RestoreProcedure {
     /// The restore whose turn it is instead.
     fn find_earlier(&self, restore: &Restore) -> Option<Arc<Object>> {
         let is_suspended = |it: &Object| {
-            is_parked(it)
-                || joined::current_item(it).is_some_and(|item| machine::is_suspended(&self.0.store, &item))
+            is_parked(it) || current_item(it).is_some_and(|item| machine::is_suspended(&self.0.store, item))
         };
         let begun = unfinished::<Restore>(&self.0.store).filter(|it| has_begun(it) && !is_suspended(it));
         let first = begun.min_by_key(|it| {
-            (it.status()["startedAt"].to_string(), it.status()["items"][0]["since"].is_null(), it.key())
+            let run = run_of(it);
+            let is_untouched = run.and_then(|run| run.items.first()).is_none_or(|item| item.since.is_none());
+            (run.and_then(|run| run.started_at.clone()), is_untouched, it.key())
         });
         first.filter(|first| first.uid() != restore.uid())
     }

@@ -29,7 +29,8 @@ use super::backup::{all_items, order};
 use super::{Home, find_series, find_target};
 use crate::support::errors::{step_error, unavailable};
 use crate::support::ready::ready_condition;
-use crate::support::typed::TypedObjects;
+use crate::support::runs::phase_of;
+use crate::support::typed::select;
 
 mod contents;
 mod history;
@@ -42,7 +43,6 @@ use plan::TargetStep;
 
 pub(super) struct TargetController {
     home: Home,
-    typed: TypedObjects,
     time_zone: TimeZone,
 }
 
@@ -63,7 +63,7 @@ pub(super) struct TargetObservation {
 
 impl TargetController {
     pub(super) fn new(home: Home, time_zone: TimeZone) -> Self {
-        Self { home, typed: TypedObjects::default(), time_zone }
+        Self { home, time_zone }
     }
 
     async fn connect(&self, name: &str) -> Result<(), StepError> {
@@ -125,14 +125,11 @@ impl Controller for TargetController {
         let of_run = |_: &Object, store: &Store| {
             Vec::from_iter(store.list(&Query::of::<BackupTarget>()).items.iter().map(|target| target.key()))
         };
-        let has_new_phase = |old: &Object, new: &Object| old.status()["phase"] != new.status()["phase"];
+        let has_new_phase = |old: &Object, new: &Object| phase_of(old) != phase_of(new);
         let of_secret = |secret: &Object, store: &Store| {
-            let targets = store.list(&Query::of::<BackupTarget>()).items;
-            targets
-                .iter()
-                .filter(|target| target.spec()["credentials"] == secret.name())
-                .map(|it| it.key())
-                .collect()
+            store.keys_where::<BackupTarget>(None, |target| {
+                target.spec.credentials.as_deref() == Some(secret.name())
+            })
         };
         let runs = [
             Watch::of::<Backup>(of_run),
@@ -162,9 +159,9 @@ impl Controller for TargetController {
             store_version: 0,
             keep_until: None,
         };
-        Ok(self
-            .typed
-            .list::<BackupTarget>(store, &Query::of::<BackupTarget>())?
+        Ok(store
+            .read_all::<BackupTarget>(&Query::of::<BackupTarget>())
+            .map_err(Unavailable)?
             .into_iter()
             .map(resource)
             .collect())
@@ -183,12 +180,11 @@ impl Controller for TargetController {
         };
         let obstacle = crate::storage::erasure::find_awaited(store, &desired.object).or(obstacle);
         let repository = backends.repositories.inspect(desired.uid()).await.map_err(unavailable)?;
-        let is_own = |run: &Object| run.spec()["target"] == desired.name();
         Ok(TargetObservation {
             repository,
             obstacle,
-            backups: self.typed.select(store, is_own)?,
-            restores: self.typed.select(store, is_own)?,
+            backups: select::<Backup>(store, |spec| spec.target == desired.name())?,
+            restores: select::<Restore>(store, |spec| spec.target == desired.name())?,
             series: all_items(store)
                 .iter()
                 .filter_map(|item| find_series(store, &item.to_string()))

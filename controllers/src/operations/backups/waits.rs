@@ -1,16 +1,14 @@
 //! What a Backup or a Restore waits for: the stop of an app, the test of its target, and an update of the machine.
 
-use std::sync::Arc;
-
 use hearth_engine::controller::{Desired, Wait};
-use hearth_engine::{Key, Object, Store};
+use hearth_engine::{Key, Store};
+use hearth_kinds::BackupTarget;
 use hearth_kinds::backup::{ItemStatus, Run};
-use hearth_kinds::{BackupTarget, Container};
-use hearth_meta::{Reason, Resource, SignedDuration, Timestamp};
+use hearth_meta::{Reason, Resource, SignedDuration, Summary, Timestamp};
 
 use super::Home;
 use super::procedure::Halt;
-use crate::apps::app::databases::is_save;
+use crate::apps::app::hold::is_stopped_for;
 use crate::hold::{Holder, Requests};
 
 /// How long an app may take to stop, including an update or a job that it completes first.
@@ -23,16 +21,7 @@ const INSTALLATION_POLL_INTERVAL: SignedDuration = SignedDuration::from_secs(10)
 /// Whether the App of an item has answered this holder. An App that does not exist has nothing to stop.
 pub(super) fn is_stopped(store: &Store, item: &ItemStatus, holder: &Holder) -> bool {
     let app = item.instance.as_deref().and_then(|uid| store.by_uid(uid));
-    // After a crash, the status may still have the answer to an earlier request.
-    let should_run = |child: &Arc<Object>| {
-        child.is::<Container>()
-            && child.spec()["power"] != "Stopped"
-            && !child.typed().is_ok_and(|it| is_save(&it))
-    };
-    app.is_none_or(|app| {
-        holder.is_answered_by(app.status()["stoppedFor"].as_str())
-            && !store.dependents(app.uid()).iter().any(should_run)
-    })
+    app.is_none_or(|app| is_stopped_for(store, &app, holder))
 }
 
 /// `None` also after the deadline, when the phase fails.
@@ -47,9 +36,11 @@ pub(super) fn wait_for_stop(store: &Store, run: &Run, holder: &Holder, now: Time
 /// A target that was declared together with the run is tested first.
 pub(super) fn wait_for_target(store: &Store, name: &str) -> Option<Wait> {
     let target = store.get(&Key::of::<BackupTarget>("", name))?;
-    let (status, message) = (target.status(), format!("Waiting for the test of {}", target.key()));
-    let has_failed = ["NeedsYou", "Failed", "Paused"].iter().any(|summary| status["summary"] == *summary);
-    let is_new = status["repositoryId"].is_null() && !has_failed;
+    let message = format!("Waiting for the test of {}", target.key());
+    let has_failed =
+        matches!(target.common().summary, Some(Summary::NeedsYou | Summary::Failed | Summary::Paused));
+    let is_new =
+        target.status_of::<BackupTarget>().is_none_or(|it| it.repository_id.is_none()) && !has_failed;
     is_new.then(|| Wait::new(Reason::DependencyNotReady, message))
 }
 

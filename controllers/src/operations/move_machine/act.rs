@@ -3,53 +3,49 @@
 use hearth_backends::volumes::{DataDir, DataDirState};
 use hearth_backends::{BackendError, Backends};
 use hearth_engine::controller::StepContext;
-use hearth_engine::{Key, Object, WriteOptions};
 use hearth_kinds::r#move::MovePhase;
 use hearth_kinds::{Move, MoveSpec, MoveStatus};
 use hearth_meta::Time;
-use serde_json::json;
 
 use super::clean_up::remove_containers;
 use super::copy::list_directories;
 use super::left_behind::record_copy;
 use super::parts::{self, store_error};
 use super::prepare::Readiness;
-use super::{MoveController, MoveStep};
+use super::{MoveOperation, MoveStep};
+use crate::operations::driver::recorded;
 use crate::support::moves::ABANDONED;
 use crate::support::typed::ResourceExt;
 
-impl MoveController {
+/// The next status, if the step leads to one.
+type Outcome = Result<Option<MoveStatus>, BackendError>;
+
+impl MoveOperation {
     /// Those of the old machine and of the new one.
     pub(super) fn backends(&self, record: &Move) -> Result<(Backends, Backends), BackendError> {
         Ok((self.machines.backends(&record.spec.from)?, self.machines.backends(&record.spec.to)?))
     }
 
-    pub(super) async fn execute(
-        &self,
-        step: &MoveStep,
-        record: &Move,
-        cx: &StepContext,
-    ) -> Result<(), BackendError> {
+    pub(super) async fn execute(&self, step: &MoveStep, record: &Move, cx: &StepContext) -> Outcome {
         let (store, spec) = (&self.store, &record.spec);
         match step {
             MoveStep::CreatePlaceholders(objects) => {
                 let created =
                     futures::future::try_join_all(objects.iter().map(|it| parts::ensure(store, it))).await;
-                self.unless_failed(record, created.map(drop).map_err(store_error))
+                self.unless_failed(record, created.map(|_| None).map_err(store_error))
             }
             MoveStep::Enter(phase) => {
                 if *phase == MovePhase::Releasing {
                     parts::forget_snapshots(store, &spec.instance, &spec.to).await.map_err(store_error)?;
                 }
-                self.enter(record, *phase, |_| {})
+                Ok(Some(self.enter(record, *phase, |_| {})))
             }
             MoveStep::GiveUp(failure) => self.give_up(record, failure.clone()),
-            MoveStep::Leave(_) => Ok(()),
             MoveStep::Abandon => self.abandon(record).await,
             MoveStep::Copy => self.unless_failed(record, self.copy(record, cx).await),
             MoveStep::Finish => match self.copy_rest(record, cx).await {
                 Ok(directories) => {
-                    self.enter(record, MovePhase::Switching, |it| it.directories = directories)
+                    Ok(Some(self.enter(record, MovePhase::Switching, |it| it.directories = directories)))
                 }
                 Err(error) => self.unless_failed(record, Err(error)),
             },
@@ -59,60 +55,38 @@ impl MoveController {
                     remove_containers(&self.machines.backends(&spec.to)?, &spec.instance).await?;
                 }
                 self.assign(record, &spec.from).await?;
-                self.enter(record, MovePhase::Discarding, |_| {})
+                Ok(Some(self.enter(record, MovePhase::Discarding, |_| {})))
             }
             MoveStep::Release => {
                 self.vacate(record, &spec.from).await?;
-                self.enter(record, MovePhase::Done, |_| {})
+                Ok(Some(self.enter(record, MovePhase::Done, |_| {})))
             }
             MoveStep::Discard => {
                 self.vacate(record, &spec.to).await?;
-                self.enter(record, MovePhase::Returned, |_| {})
+                Ok(Some(self.enter(record, MovePhase::Returned, |_| {})))
             }
             MoveStep::StopCopy => self.stop_copy(record).await,
-            MoveStep::Expire => parts::delete(store, record.uid()).await.map_err(store_error),
+            MoveStep::Expire => parts::delete(store, record.uid()).await.map(|()| None).map_err(store_error),
         }
     }
 
-    /// It takes effect with [`Self::record_result`].
-    fn enter(
-        &self,
-        record: &Move,
-        phase: MovePhase,
-        change: impl FnOnce(&mut MoveStatus),
-    ) -> Result<(), BackendError> {
+    fn enter(&self, record: &Move, phase: MovePhase, change: impl FnOnce(&mut MoveStatus)) -> MoveStatus {
         let since = Some(Time(self.store.clock().now()));
-        let mut status = MoveStatus { phase, since, ..record.status.clone().unwrap_or_default() };
+        let mut status = MoveStatus { phase, since, ..recorded(record) };
         change(&mut status);
-        self.results().insert(record.uid().to_owned(), (record.phase(), status));
-        Ok(())
+        status
     }
 
-    /// Does nothing if the Move has left the phase for which the step was planned.
-    pub(super) async fn record_result(&self, record: &Move) -> Result<(), BackendError> {
-        let Some((uid, (before, status))) = self.results().remove_entry(record.uid()) else { return Ok(()) };
-        let write = move |stored: &Object| {
-            let current =
-                stored.typed::<Move>().ok().filter(|it| stored.uid() == uid && it.phase() == before);
-            let Some(current) = current else { return Ok(stored.status().clone()) };
-            // The result has the message from before its step, which must not return.
-            let common = current.status.unwrap_or_default().common;
-            Ok(json!(MoveStatus { common, ..status }))
-        };
-        let key = Key::of::<Move>(record.metadata.namespace.as_deref().unwrap_or_default(), record.name());
-        self.store.change_status(&key, &WriteOptions::default(), write).await.map(drop).map_err(store_error)
-    }
-
-    fn give_up(&self, record: &Move, failure: Option<String>) -> Result<(), BackendError> {
+    fn give_up(&self, record: &Move, failure: Option<String>) -> Outcome {
         let may_be_assigned = matches!(record.phase(), MovePhase::Switching | MovePhase::Starting);
         let phase = if may_be_assigned { MovePhase::Returning } else { MovePhase::Discarding };
-        self.enter(record, phase, |it| it.failure = failure)
+        Ok(Some(self.enter(record, phase, |it| it.failure = failure)))
     }
 
     /// A missing answer is tried again, and any other error ends the move.
-    fn unless_failed(&self, record: &Move, result: Result<(), BackendError>) -> Result<(), BackendError> {
+    fn unless_failed(&self, record: &Move, result: Outcome) -> Outcome {
         match result {
-            Ok(()) | Err(BackendError::Unavailable(_)) => result,
+            Ok(_) | Err(BackendError::Unavailable(_)) => result,
             Err(BackendError::Rejected(why)) => self.give_up(record, Some(why)),
             Err(error) => {
                 self.give_up(record, Some(format!("Its data could not be copied: {}", error.message())))
@@ -120,14 +94,15 @@ impl MoveController {
         }
     }
 
-    async fn copy(&self, record: &Move, cx: &StepContext) -> Result<(), BackendError> {
+    async fn copy(&self, record: &Move, cx: &StepContext) -> Outcome {
         self.copy_while_running(record, cx).await?;
         // That may have taken days, and the app may have other images or grants by now.
         let is_ready = matches!(self.check_readiness(record).await?, Readiness::Ready);
-        self.enter(record, if is_ready { MovePhase::Stopping } else { MovePhase::Preparing }, |_| {})
+        let phase = if is_ready { MovePhase::Stopping } else { MovePhase::Preparing };
+        Ok(Some(self.enter(record, phase, |_| {})))
     }
 
-    async fn switch(&self, record: &Move) -> Result<(), BackendError> {
+    async fn switch(&self, record: &Move) -> Outcome {
         let (spec, to) = (&record.spec, self.machines.backends(&record.spec.to)?);
         for (path, marker) in record.status.iter().flat_map(|status| &status.directories) {
             to.relay
@@ -136,7 +111,7 @@ impl MoveController {
         }
         to.relay.discard_arrivals(&spec.instance).await?;
         self.assign(record, &spec.to).await?;
-        self.enter(record, MovePhase::Starting, |it| it.started = true)
+        Ok(Some(self.enter(record, MovePhase::Starting, |it| it.started = true)))
     }
 
     async fn assign(&self, record: &Move, node: &str) -> Result<(), BackendError> {
@@ -149,7 +124,7 @@ impl MoveController {
     }
 
     /// Once both machines may have all data, it is not known which copy a person will want.
-    async fn abandon(&self, record: &Move) -> Result<(), BackendError> {
+    async fn abandon(&self, record: &Move) -> Outcome {
         use MovePhase::{Releasing, Returning, Starting, Switching};
         let (spec, app) = (&record.spec, self.store.by_uid(&record.spec.instance));
         if matches!(record.phase(), Switching | Starting | Returning | Releasing) {
@@ -161,10 +136,10 @@ impl MoveController {
                 }
             }
         }
-        self.enter(record, MovePhase::Discarding, |it| it.directories.clear())
+        Ok(Some(self.enter(record, MovePhase::Discarding, |it| it.directories.clear())))
     }
 
-    async fn stop_copy(&self, record: &Move) -> Result<(), BackendError> {
+    async fn stop_copy(&self, record: &Move) -> Outcome {
         let (instance, machine) = (&record.spec.instance, self.machines.backends(&record.spec.from)?);
         remove_containers(&machine, instance).await?;
         let place = machine.moves.find_placement(instance).await?.place;
@@ -181,6 +156,6 @@ impl MoveController {
             }
         }
         let phase = if directories.is_empty() { MovePhase::Done } else { MovePhase::LeftBehind };
-        self.enter(record, phase, |it| (it.directories, it.host_paths) = (directories, host_paths))
+        Ok(Some(self.enter(record, phase, |it| (it.directories, it.host_paths) = (directories, host_paths))))
     }
 }

@@ -11,7 +11,7 @@ use hearth_kinds::{Container, Image, Move};
 use hearth_meta::labels::OWNER_UID;
 
 use super::copy::list_directories;
-use super::{MoveController, Presence, parts, presence};
+use super::{MoveOperation, Presence, parts, presence};
 use crate::support::moves::list_moves;
 use crate::support::typed::ResourceExt;
 
@@ -20,7 +20,7 @@ const GRACE: Duration = Duration::from_secs(10);
 
 /// Docker might start a container that is only stopped when the machine boots.
 pub(super) async fn remove_containers(machine: &Backends, instance: &str) -> Result<(), BackendError> {
-    let mut containers = machine.containers.list().await?;
+    let mut containers = machine.containers.list(None).await?;
     containers.retain(|container| container.labels.get(OWNER_UID).is_some_and(|owner| owner == instance));
     let removals = containers.into_iter().map(|container| async move {
         if container.state == "running" {
@@ -62,7 +62,7 @@ async fn clear(machine: &Backends, record: &Move) -> Result<(), BackendError> {
     Ok(())
 }
 
-impl MoveController {
+impl MoveOperation {
     pub(super) async fn vacate(&self, record: &Move, node: &str) -> Result<(), BackendError> {
         let store = &self.store;
         // A restore may have brought the app here meanwhile, and even have left a copy again.

@@ -10,10 +10,10 @@ use hearth_backends::snapshots::{CopyProgress, rounded_up};
 use hearth_backends::volumes::DataDir;
 use hearth_backends::{BackendError, Backends};
 use hearth_engine::controller::StepContext;
-use hearth_kinds::{Move, MoveSpec, Volume};
+use hearth_kinds::{App, Move, MoveSpec, Volume};
 use hearth_meta::{Progress, Unit};
 
-use super::{MoveController, clean_up, parts};
+use super::{MoveOperation, clean_up, parts};
 use crate::support::typed::ResourceExt;
 
 /// Markers by path.
@@ -64,7 +64,7 @@ async fn place(machine: &Backends, instance: &str, to: Place) -> Result<(), Back
     Ok(())
 }
 
-impl MoveController {
+impl MoveOperation {
     pub(super) async fn copy_while_running(
         &self,
         record: &Move,
@@ -118,8 +118,12 @@ impl MoveController {
     ) -> Result<Directories, BackendError> {
         let ((from, to), spec) = (self.backends(record)?, &record.spec);
         let app = self.store.by_uid(&spec.instance);
-        place(&to, &spec.instance, Place::of(app.as_ref().and_then(|app| app.spec()["storage"].as_str())))
-            .await?;
+        place(
+            &to,
+            &spec.instance,
+            Place::of(app.as_ref().and_then(|app| app.spec_of::<App>()?.storage.as_deref())),
+        )
+        .await?;
         check_vacant(&to, spec).await?;
         let volumes: Vec<Volume> = parts::list_typed(&self.store, &spec.instance)?;
         let directories = list_directories(&from, &spec.instance).await?;

@@ -6,7 +6,7 @@ use std::time::Duration;
 use hearth_backends::{BackendError, Backends};
 use hearth_engine::{Object, Query, Store, WriteError};
 use hearth_kinds::r#move::MovePhase;
-use hearth_kinds::{App, Machine, Move, MoveSpec};
+use hearth_kinds::{App, AppSpec, Machine, Move, MoveSpec};
 
 use super::parts::{self, options};
 use super::{Presence, presence};
@@ -49,12 +49,8 @@ pub async fn assign_app(store: &Store, instance: &str, node: &str) -> Result<(),
         }
         record_copy_of(store, &app, (app.node(), node)).await?;
         let name = node.to_owned();
-        let declare = move |stored: &Object| {
-            let mut new = stored.clone();
-            new.body["spec"]["node"] = name.as_str().into();
-            Ok(new)
-        };
-        store.update(&app.key(), &options(), declare).await?;
+        let declare = move |spec: &mut AppSpec| spec.node = Some(name.clone());
+        store.update_spec::<App>(&app.key(), &options(), declare).await?;
     }
     parts::assign(store, instance, node).await?;
     parts::forget_snapshots(store, instance, node).await

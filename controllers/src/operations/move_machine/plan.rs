@@ -81,7 +81,6 @@ pub(super) fn plan(desired: &Desired<Move>, observed: &MoveObservation) -> Plan<
         _ => step(next),
     };
     match observed.status.phase {
-        phase if observed.has_result => step(MoveStep::Leave(phase)),
         MovePhase::Done | MovePhase::Returned => plan_ended(desired, observed),
         _ if spec.left_behind => plan_left_copy(desired, observed),
         MovePhase::Discarding if observed.to == Presence::Away => {

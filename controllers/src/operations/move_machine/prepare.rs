@@ -12,11 +12,11 @@ use hearth_engine::{Key, Object, Query, WriteOptions};
 use hearth_kinds::container::{ImagePin, PublishedPort};
 use hearth_kinds::image::Pull;
 use hearth_kinds::r#move::{MOVE_LABEL, MovePhase, PLACEHOLDER_FOR};
-use hearth_kinds::{Container, ContainerSpec, Image, ImageSpec, Machine, Move, Power, Volume};
+use hearth_kinds::{App, Container, ContainerSpec, Image, ImageSpec, Machine, Move, Power, Volume};
 use hearth_meta::labels::OWNER_UID;
 use hearth_meta::{APP_CAPABILITIES, Reason, Summary};
 
-use super::{MoveController, parts};
+use super::{MoveOperation, parts};
 use crate::apps::host_ports::{check_firewall, check_listeners};
 use crate::apps::image::{find_image, pinned};
 use crate::storage::folder::find_folder;
@@ -60,7 +60,7 @@ struct Check<'a> {
     to: Backends,
 }
 
-impl MoveController {
+impl MoveOperation {
     pub(super) async fn check_readiness(&self, record: &Move) -> Result<Readiness, BackendError> {
         let (from, to) = self.backends(record)?;
         let check = Check { store: &self.store, record, from, to };
@@ -96,9 +96,12 @@ impl Check<'_> {
             MovePhase::Discarding => other.spec.to == spec.to,
             _ => is_under_way(other) && other.uid() != self.record.uid(),
         };
-        let all = self.store.list(&Query::of::<Move>()).items;
-        let is_copying =
-            |it: &Object| it.status()["phase"] == "Copying" && it.status()["summary"] != "Waiting";
+        let all = self.store.all_of::<Move>();
+        let is_copying = |it: &Move| {
+            it.status.as_ref().is_some_and(|status| {
+                status.phase == MovePhase::Copying && status.common.summary != Some(Summary::Waiting)
+            })
+        };
         let is_busy = self.record.phase() == MovePhase::Preparing
             && all.iter().filter(|it| is_copying(it)).count() >= MAX_COPIES;
         match is_busy || list_moves(self.store, &spec.instance).iter().any(is_in_the_way) {
@@ -112,8 +115,9 @@ impl Check<'_> {
         let app = store.by_uid(&spec.instance).ok_or_else(|| Unavailable("the app was deleted".into()))?;
         let dry_run = WriteOptions { dry_run: true, ..parts::options() };
         store.assign_node((&app.key(), app.uid()), &spec.to, &dry_run).await.map_err(parts::store_error)?;
-        if let Some(disk) = app.spec()["storage"]
-            .as_str()
+        if let Some(disk) = app
+            .spec_of::<App>()
+            .and_then(|spec| spec.storage.as_deref())
             .filter(|disk| !crate::storage::disk::is_usable(&store.on_node(&spec.to), disk))
         {
             return refuse(format!(

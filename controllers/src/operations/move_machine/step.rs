@@ -1,4 +1,4 @@
-//! The steps of the Move controller.
+//! The steps of a Move.
 
 use std::time::Duration;
 
@@ -11,8 +11,7 @@ use hearth_kinds::r#move::MovePhase;
 pub enum MoveStep {
     CreatePlaceholders(Vec<Object>),
     Enter(MovePhase),
-    /// Enters the phase that the slow step of this one has led to.
-    Leave(MovePhase),
+
     /// Turns back. Without a failure, it was cancelled.
     GiveUp(Option<String>),
     /// Ends a move whose app was deleted or restored elsewhere, and keeps whatever data may be of value.
@@ -37,7 +36,6 @@ impl MoveStep {
                 ("Prepare the machines", "Prepared", "Declared the app's images and grants")
             }
             Self::Enter(_) => ("Enter the next phase", "PhaseEntered", "Entered the phase"),
-            Self::Leave(_) => ("Enter the next phase", "PhaseEnded", "Ended the phase"),
             Self::GiveUp(_) | Self::Abandon => ("Give up the move", "MoveCancelled", "Gave up the move"),
             Self::Copy => {
                 ("Copy the data while the app runs", "CopyEnded", "Ended the attempt to copy the data")
@@ -66,14 +64,7 @@ impl Step for MoveStep {
 
     fn event(&self) -> (&'static str, String) {
         let (_, reason, message) = self.words();
-        (
-            reason,
-            if let Self::Enter(phase) | Self::Leave(phase) = self {
-                format!("{message} {phase:?}")
-            } else {
-                message.into()
-            },
-        )
+        (reason, if let Self::Enter(phase) = self { format!("{message} {phase:?}") } else { message.into() })
     }
 
     fn is_slow(&self) -> bool {

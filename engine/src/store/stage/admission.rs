@@ -269,7 +269,7 @@ const SMALL_CHANGE: usize = 64;
 /// Whether only a few words change, as when an app is stopped. People need such changes to free space on a full disk.
 pub(super) fn is_small_change(old: &Object, new: &Object) -> bool {
     let without_status = |object: &Object| {
-        let mut body = Value::Object(object.body.clone());
+        let mut body = Value::Object(object.body.clone().into());
         body.as_object_mut().map(|fields| fields.remove("status"));
         body
     };

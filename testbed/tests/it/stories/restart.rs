@@ -53,7 +53,7 @@ async fn killed_server_resumes_install_without_duplicates(server: &TestServer) {
     let mut listed: Vec<String> = server
         .backends
         .containers
-        .list()
+        .list(None)
         .await
         .unwrap()
         .into_iter()

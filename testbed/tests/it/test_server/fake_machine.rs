@@ -175,7 +175,7 @@ impl TestMachine for FakeMachine {
     }
 
     async fn resource_names(&self) -> (Vec<String>, Vec<String>) {
-        let containers = Containers::list(&self.machine).await.unwrap();
+        let containers = Containers::list(&self.machine, None).await.unwrap();
         let networks = Networks::list(&self.machine).await.unwrap();
         let containers = containers.into_iter().map(|container| container.name);
         (containers.collect(), networks.into_iter().map(|network| network.name).collect())

@@ -176,3 +176,22 @@ fn long_secrets_are_saved_despite_an_unreadable_record() {
     let restored = simulation.store().get(&key("Secret", "copy-door")).unwrap();
     assert_eq!(restored.body["data"]["word"], "c2VzYW1l");
 }
+
+#[test]
+fn unreadable_restore_keeps_its_app_stopped() {
+    let mut simulation = super::changed_home(29);
+    simulation.apply(&super::restore_ledger());
+    while status(&simulation, "App", "ledger")["stoppedFor"] != "restore/back" {
+        simulation.step();
+    }
+    // As a later release may have written it before it was rolled back.
+    let (store, mut unknown) = (simulation.store(), status(&simulation, "Restore", "/back"));
+    unknown["items"][0]["phase"] = "OfLaterRelease".into();
+    let restore = store.get(&hearth_simulation::settle::key("Restore", "/back")).unwrap();
+    let written =
+        simulation.spawn(async move { store.update_status(&restore.key(), restore.uid(), unknown).await });
+    simulation.join(written).unwrap();
+    simulation.wait(std::time::Duration::from_mins(2)).unwrap();
+    assert_eq!(status(&simulation, "Restore", "/back")["items"][0]["phase"], "OfLaterRelease");
+    assert_eq!(status(&simulation, "App", "ledger")["stoppedFor"], "restore/back");
+}

@@ -305,7 +305,7 @@ async fn kube_message(file: &str) -> String {
 }
 
 async fn container_ids(machine: &Machine) -> BTreeSet<String> {
-    machine.list().await.unwrap().into_iter().map(|container| container.id).collect()
+    machine.list(None).await.unwrap().into_iter().map(|container| container.id).collect()
 }
 
 /// The summary of every object.

@@ -6,14 +6,15 @@ use hearth_api::overview::SharedApp;
 use hearth_controllers::support::silence::Silence;
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::access::{Access, Audience};
+use hearth_kinds::route::RouteMode;
 use hearth_kinds::{App, HOUSEHOLD, Route, User};
 use hearth_meta::labels;
 use hearth_wire::{AccessRequest, Caller};
-use serde::Deserialize;
 
 /// The setting of an App or a Route; `None` if it is unreadable.
 pub(crate) fn access_of(object: &Object) -> Option<Access> {
-    Option::deserialize(&object.spec()["access"]).ok().map(Option::unwrap_or_default)
+    let of_app = object.spec_of::<App>().map(|spec| &spec.access);
+    Some(of_app.or_else(|| Some(&object.spec_of::<Route>()?.access))?.clone().unwrap_or_default())
 }
 
 /// The name of an App's package. One from a manifest is taken to be the package of its own name.
@@ -52,7 +53,7 @@ pub(crate) fn can_enter(store: &Store, caller: &Caller, app: &Object) -> bool {
 
 fn can_sign_in(store: &Store, name: &str) -> bool {
     let user = store.get(&Key::of::<User>("", name));
-    user.is_some_and(|user| !user.is_terminating() && user.spec()["enabled"] != false)
+    user.is_some_and(|user| !user.is_terminating() && user.spec_of::<User>().is_some_and(|spec| spec.enabled))
 }
 
 /// Empty for viewers, whose tokens are limited to their namespaces.
@@ -72,18 +73,18 @@ fn shared_app(store: &Store, caller: &Caller, app: &Object) -> Option<SharedApp>
     {
         return None;
     }
-    let route = store.get(&Key::of::<Route>(&key.namespace, &key.name));
+    let (route, status) = (store.find::<Route>(&key.namespace, &key.name), app.status_of::<App>()?);
     Some(SharedApp {
         namespace: key.namespace,
         name: key.name,
         display_name: app.annotation(labels::DISPLAY_NAME).map(str::to_owned),
         package: package_of(app).map(str::to_owned),
-        url: app.status()["url"].as_str()?.to_owned(),
-        domain_url: app.status()["domainUrl"].as_str().map(str::to_owned),
-        port: app.status()["port"].as_u64(),
-        secure_context: app.spec()["secureContext"] == true,
-        name_unpublished: app.status()["nameUnpublished"] == true,
-        is_serving: route.is_some_and(|route| route.spec()["mode"] == "Upstream")
+        url: status.url.clone()?,
+        domain_url: status.domain_url.clone(),
+        port: status.port.and_then(|port| port.try_into().ok()),
+        secure_context: app.spec_of::<App>()?.secure_context,
+        name_unpublished: status.name_unpublished,
+        is_serving: route.is_some_and(|route| route.spec.mode == RouteMode::Upstream)
             && Silence::find(store, app.node()).is_none(),
     })
 }

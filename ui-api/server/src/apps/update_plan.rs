@@ -16,7 +16,7 @@ use crate::resource::{Target, encode};
 pub(crate) mod rollback;
 pub(crate) mod update;
 
-/// The path to which the `action` "update" or "rollback" of an app is posted.
+/// The path to which the `action` "update", "rollback" or "export" of an app is posted.
 pub fn path(app: &Target, action: &str) -> String {
     let namespace = encode(app.namespace.as_deref().unwrap_or_default());
     format!("/hearth/v1/namespaces/{namespace}/apps/{}/{action}", encode(&app.name))

@@ -200,12 +200,11 @@ async fn relevant_change(watch: Option<Watch>) -> Option<()> {
     }
 }
 
-/// Compares stored JSON, because this runs for every change of an App.
 fn is_relevant(old: &Object, new: &Object) -> bool {
     old.uid() != new.uid()
         || old.metadata.generation != new.metadata.generation
         || old.metadata.annotations != new.metadata.annotations
-        || ["/observedGeneration", "/revision", "/update/phase"]
-            .iter()
-            .any(|field| old.status().pointer(field) != new.status().pointer(field))
+        || old.status_differs::<App, _>(new, |it| {
+            (it.common.observed_generation, &it.revision, it.update.as_ref().map(|update| update.phase))
+        })
 }

@@ -15,8 +15,8 @@ use std::sync::Arc;
 
 use hearth_controllers::network::public_names::PublicNames;
 use hearth_engine::{Object, Store};
-use hearth_kinds::Route;
 use hearth_kinds::access::Access;
+use hearth_kinds::{Route, Token};
 use hearth_wire::Caller;
 use hmac::{Hmac, KeyInit, Mac};
 use sha2::Sha256;
@@ -80,8 +80,10 @@ impl AppSessions {
     fn cookie_for(&self, token: &Object, route: &Object, url: &Url) -> String {
         let mut mac =
             Hmac::<Sha256>::new_from_slice(self.key.as_bytes()).expect("HMAC takes keys of any length");
-        let (secret, origin) = (&token.spec()["sha256"], url.origin().ascii_serialization());
-        mac.update(format!("{} {secret} {} {origin}", token.uid(), route.uid()).as_bytes());
+        let secret = token.spec_of::<Token>().map_or("", |spec| &spec.sha256);
+        let origin = url.origin().ascii_serialization();
+        // The quotes are part of the cookies that browsers have.
+        mac.update(format!("{} \"{secret}\" {} {origin}", token.uid(), route.uid()).as_bytes());
         format!("{}.{}", token.uid(), hex(&mac.finalize().into_bytes()))
     }
 
@@ -110,13 +112,18 @@ fn ensure_key(file: &Path) -> anyhow::Result<String> {
 
 /// Whether the URL has one of the Route's own host names.
 fn has_own_host(route: &Object, url: &Url) -> bool {
-    let hosts = route.spec()["hosts"].as_array().into_iter().flatten().chain([&route.status()["domainHost"]]);
-    hosts.filter_map(serde_json::Value::as_str).any(|host| Some(host) == url.host_str())
+    let hosts = route.spec_of::<Route>().into_iter().flat_map(|spec| &spec.hosts);
+    hosts.map(String::as_str).chain(domain_host(route)).any(|host| Some(host) == url.host_str())
+}
+
+fn domain_host(route: &Object) -> Option<&str> {
+    route.status_of::<Route>()?.domain_host.as_deref()
 }
 
 /// Whether the URL has the port at which the proxy serves this Route alone.
 fn has_own_port(route: &Object, url: &Url) -> bool {
-    url.scheme() == "http" && url.port().is_some_and(|port| route.status()["port"] == port)
+    let own = route.status_of::<Route>().and_then(|status| status.port);
+    url.scheme() == "http" && url.port().is_some_and(|port| own == Some(port.into()))
 }
 
 /// Another page at the origin of `url`.

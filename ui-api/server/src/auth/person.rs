@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use hearth_engine::{Key, Object, Query, Store};
-use hearth_kinds::{Role, User};
+use hearth_kinds::user::UserRole;
+use hearth_kinds::{Role, Token, User, UserSpec};
 use hearth_wire::Caller;
 
 /// Annotation on a Token, and attribute of its caller: the UID of the User with whom it ends. An owner reference would
@@ -16,7 +17,7 @@ pub(crate) struct Person(Arc<Object>);
 
 impl Person {
     pub(crate) fn new(user: Arc<Object>) -> Option<Self> {
-        (user.kind == "User" && user.spec()["enabled"] != false && !user.is_terminating())
+        (user.spec_of::<User>().is_some_and(|spec| spec.enabled) && !user.is_terminating())
             .then_some(Self(user))
     }
 
@@ -32,8 +33,13 @@ impl Person {
         store.list(&Query::of::<User>()).items.into_iter().filter_map(Self::new)
     }
 
+    /// The spec of the User.
+    pub(crate) fn settings(&self) -> &UserSpec {
+        self.spec_of::<User>().expect("a person is made of a User that can be read")
+    }
+
     pub(crate) fn role(&self) -> Role {
-        if self.spec()["role"] == "Admin" { Role::Admin } else { Role::Member }
+        if self.settings().role == UserRole::Admin { Role::Admin } else { Role::Member }
     }
 
     pub(crate) fn is_admin(&self) -> bool {
@@ -46,7 +52,7 @@ impl Person {
     }
 
     pub(crate) fn has_password(&self) -> bool {
-        self.status()["hasPassword"] == true
+        self.status_of::<User>().is_some_and(|status| status.has_password)
     }
 }
 
@@ -59,13 +65,16 @@ impl std::ops::Deref for Person {
 }
 
 pub(crate) fn display_name(user: &Object) -> &str {
-    user.spec()["displayName"].as_str().filter(|name| !name.is_empty()).unwrap_or(user.name())
+    user.spec_of::<User>()
+        .map(|spec| spec.display_name.as_str())
+        .filter(|name| !name.is_empty())
+        .unwrap_or(user.name())
 }
 
 /// The UID of the User to whom a Token is bound, or else of the one whose name it has.
 pub(crate) fn uid_of_token(store: &Store, token: &Object) -> Option<String> {
     let by_name = || {
-        let name = token.spec()["user"].as_str().unwrap_or(token.name());
+        let name = token.spec_of::<Token>()?.user.as_deref().unwrap_or(token.name());
         Some(store.get(&Key::of::<User>("", name))?.uid().to_owned())
     };
     token.annotation(USER_UID).map(str::to_owned).or_else(by_name)
@@ -75,8 +84,8 @@ pub(crate) fn uid_of_token(store: &Store, token: &Object) -> Option<String> {
 /// name it was given.
 pub(crate) fn holders_of_token(store: &Store, token: &Object) -> impl Iterator<Item = String> {
     let by_namespace = || {
-        let [namespace] = token.spec()["namespaces"].as_array()?.as_slice() else { return None };
-        Some(store.get(&Key::of::<User>("", namespace.as_str()?))?.uid().to_owned())
+        let [namespace] = token.spec_of::<Token>()?.namespaces.as_slice() else { return None };
+        Some(store.get(&Key::of::<User>("", namespace))?.uid().to_owned())
     };
     uid_of_token(store, token).into_iter().chain(by_namespace())
 }

@@ -163,16 +163,16 @@ fn list_sessions(store: &Store, filter: impl Fn(&Object) -> bool) -> Vec<Arc<Obj
 }
 
 fn last_seen_at(token: &Object) -> Option<String> {
-    let created_at = || token.metadata.creation_timestamp.as_ref().map(|time| time.0.to_string());
-    token.status()["lastUsedAt"].as_str().map(str::to_owned).or_else(created_at)
+    let used_at = token.status_of::<Token>().and_then(|status| status.last_used_at.as_ref());
+    used_at.or(token.metadata.creation_timestamp.as_ref()).map(|time| time.0.to_string())
 }
 
 /// Removes expired sessions, and makes room for one of `user`.
 async fn remove_old(store: &Store, user: &str, options: &WriteOptions) -> Result<(), ApiError> {
     let now = store.clock().now();
-    let end = |token: &Object| token.spec()["expiresAt"].as_str()?.parse::<Timestamp>().ok();
+    let end = |token: &Object| Some(token.spec_of::<Token>()?.expires_at.as_ref()?.0);
     let mut old = list_sessions(store, |token| end(token).is_some_and(|end| end <= now));
-    old.extend(list_sessions(store, |token| token.spec()["user"] == user).into_iter().skip(MAX_SESSIONS - 1));
+    old.extend(list_sessions(store, |token| user_of(token) == Some(user)).into_iter().skip(MAX_SESSIONS - 1));
     for token in old {
         remove_object(store, &token, options).await?;
     }
@@ -233,7 +233,7 @@ pub(crate) async fn list(
     let item = |token: &Arc<Object>| Session {
         id: token.name().to_owned(),
         name: token.annotation(BROWSER).unwrap_or_default().to_owned(),
-        user: token.spec()["user"].as_str().unwrap_or_default().to_owned(),
+        user: user_of(token).unwrap_or_default().to_owned(),
         created_at: token.metadata.creation_timestamp.clone(),
         last_seen_at: last_seen_at(token).unwrap_or_default(),
         current: caller.token.as_deref() == Some(token.name()),
@@ -253,4 +253,8 @@ pub(crate) async fn end(
         token.ok_or_else(|| ApiError::new(StatusCode::NOT_FOUND, "NotFound", "you have no such session"))?;
     remove_object(&state.store, &token, &write_options(&caller)).await?;
     Ok(StatusCode::NO_CONTENT)
+}
+
+fn user_of(token: &Object) -> Option<&str> {
+    token.spec_of::<Token>()?.user.as_deref()
 }

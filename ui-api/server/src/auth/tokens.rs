@@ -8,8 +8,8 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use hearth_engine::{Object, Query, Store, WriteError, WriteOptions};
-use hearth_kinds::{Token, User};
-use hearth_meta::{SignedDuration, Timestamp};
+use hearth_kinds::{Token, TokenStatus, User};
+use hearth_meta::{SignedDuration, Time, Timestamp};
 use hearth_wire::{Caller, Users};
 use rights::Rights;
 use serde_json::json;
@@ -89,7 +89,7 @@ impl Tokens {
         let tokens = self.inner.store.list(&Query::of::<Token>()).items;
         // Every token is compared, so that the response time reveals nothing.
         tokens.into_iter().fold(None, |found, object| {
-            let entry = object.spec()["sha256"].as_str().unwrap_or_default();
+            let entry = object.spec_of::<Token>().map_or("", |spec| &spec.sha256);
             if bool::from(entry.as_bytes().ct_eq(hash.as_bytes())) { Some(object) } else { found }
         })
     }
@@ -115,7 +115,7 @@ impl Tokens {
         let mut usage = self.usage();
         // Read again under the lock: `revoke_invalid_callers` handles every later change.
         let object = self.inner.store.by_uid(found.uid())?;
-        if object.spec()["sha256"] != found.spec()["sha256"] {
+        if object.spec_differs::<Token, _>(found, |spec| &spec.sha256) {
             return None;
         }
         let (rights, uid) = (Rights::of(&self.inner.store, &object, now)?, object.uid());
@@ -142,11 +142,9 @@ impl Tokens {
     /// Writes `lastUsedAt` in the background; after a failure the next use writes it.
     fn record_use(&self, object: &Arc<Object>, now: Timestamp) {
         let (store, key) = (self.inner.store.clone(), object.key());
-        let (uid, mut status) = (object.uid().to_owned(), object.status().clone());
-        if !status.is_object() {
-            status = json!({});
-        }
-        status["lastUsedAt"] = Timestamp::from_second(now.as_second()).unwrap_or(now).to_string().into();
+        let last_used_at = Some(Time(Timestamp::from_second(now.as_second()).unwrap_or(now)));
+        let (uid, status) =
+            (object.uid().to_owned(), json!(TokenStatus { common: object.common().clone(), last_used_at }));
         tokio::spawn(async move {
             if let Err(error) = store.update_status(&key, &uid, status).await {
                 tracing::debug!(error = %error, "cannot record the use of a token");
@@ -277,7 +275,7 @@ pub(crate) fn has_account(caller: &Caller) -> bool {
 }
 
 fn last_used_at(object: &Object) -> Option<Timestamp> {
-    object.status()["lastUsedAt"].as_str()?.parse().ok()
+    Some(object.status_of::<Token>()?.last_used_at.as_ref()?.0)
 }
 
 #[cfg(test)]

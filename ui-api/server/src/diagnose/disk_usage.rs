@@ -7,7 +7,7 @@ use hearth_backends::file_systems::{SpaceUse, SpaceUser};
 use hearth_backends::{BackendError, InstanceFiles};
 use hearth_controllers::apps::app::{RECORD, Record};
 use hearth_engine::{Key, Object, Store};
-use hearth_kinds::Folder;
+use hearth_kinds::{App, Folder};
 
 use crate::system::bundle;
 
@@ -15,8 +15,11 @@ pub const PATH: &str = "/hearth/v1/disk";
 
 /// The record of a removed app has no status.
 fn find_disk(object: &Object) -> Option<String> {
-    let known = if object.status().is_null() { object.spec() } else { object.status() };
-    known["storage"].as_str().map(str::to_owned)
+    match (object.as_kind::<App>(), object.as_kind::<Folder>()) {
+        (Some(app), _) => app.status.as_ref().map_or(&app.spec.storage, |it| &it.storage).clone(),
+        (_, Some(folder)) => folder.status.as_ref().map_or(&folder.spec.storage, |it| &it.storage).clone(),
+        (None, None) => None,
+    }
 }
 
 /// Gives the measured trees the names that people know.

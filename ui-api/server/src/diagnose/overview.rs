@@ -12,12 +12,12 @@ use std::collections::{BTreeMap, BTreeSet};
 use hearth_api::overview::{Diagnosis, Issue, Link, Overview, Params, Sentence, Severity, Subject};
 use hearth_engine::Object;
 use hearth_engine::pause::Pause;
-use hearth_kinds::{App, Backup, HealthIssue, HomeNetwork, Image, Restore, SYSTEM};
+use hearth_kinds::{App, Backup, Exposure, HealthIssue, HomeNetwork, Image, MdnsName, Move, Restore, SYSTEM};
 use hearth_meta::labels::DISPLAY_NAME;
 use hearth_meta::labels::{OWNER_UID, RESTORE_TEST};
 use hearth_meta::{ObjectRef, Reason, Summary};
 use hearth_wire::Caller;
-use serde_json::Value;
+use serde_json::json;
 
 use self::causes::{Objects, needs_person, reason_of, summary_of};
 pub use self::diagnosis::{advise_on_memory, diagnose};
@@ -63,10 +63,9 @@ pub fn summarize(objects: &Objects, server: &ServerConditions, caller: &Caller) 
     let is_silent = |object: &Object| server.silent_machines.iter().any(|it| it.node == object.node());
     // A move waits for both of its machines, and so does the record of a copy that was left behind.
     let is_cut_off = |object: &Object| {
-        let ends = [&object.spec()["from"], &object.spec()["to"]];
-        object.kind == "Move"
-            && reason_of(object) != Some(Reason::MoveFailed)
-            && server.silent_machines.iter().any(|it| ends.iter().any(|end| **end == it.node))
+        let Some(spec) = object.spec_of::<Move>() else { return false };
+        reason_of(object) != Some(Reason::MoveFailed)
+            && server.silent_machines.iter().any(|it| [&spec.from, &spec.to].contains(&&it.node))
     };
     unready.retain(|object| !is_silent(object) && !is_cut_off(object));
     issues.extend(server.silent_machines.iter().filter_map(|silence| machines::find_issue(silence, objects)));
@@ -133,7 +132,8 @@ fn is_routine(object: &Object, objects: &Objects) -> bool {
     object.is::<Backup>()
         || object.is::<hearth_kinds::Disk>() && reason_of(object) == Some(Reason::DiskFull)
         || hearth_controllers::operations::backups::personal::is_personal(object)
-        || object.is::<Restore>() && (object.spec()["test"] == true || object.status()["notFound"] == true)
+        || object.spec_of::<Restore>().is_some_and(|spec| spec.test)
+        || object.status_of::<Restore>().is_some_and(|status| status.run.not_found)
         || app.metadata.labels.as_ref().is_some_and(|labels| labels.contains_key(RESTORE_TEST))
 }
 
@@ -240,7 +240,8 @@ fn sentence(objects: &Objects, issues: &[Issue], work: &[Subject]) -> Sentence {
         issues.iter().flat_map(|issue| &issue.affected).map(|subject| &subject.object).collect();
     let is_rest_fine = apps().any(|app| !affected.contains(&app.key().reference()))
         && issues.iter().all(|issue| !issue.is_machine_wide || issue.severity == Severity::Degraded);
-    let updates = apps().filter(|app| app.status()["available"].is_object()).count();
+    let updates =
+        apps().filter(|app| app.status_of::<App>().is_some_and(|it| it.available.is_some())).count();
     let awake = issues.iter().filter(|issue| !issue.is_snoozed()).count();
     let count = [awake, issues.len(), work.len()].into_iter().find(|count| *count > 0).unwrap_or(updates);
     let (things, need) = if count == 1 { ("thing", "needs") } else { ("things", "need") };
@@ -261,10 +262,6 @@ fn sentence(objects: &Objects, issues: &[Issue], work: &[Subject]) -> Sentence {
 
 fn params<const N: usize>(pairs: [(&str, String); N]) -> Params {
     pairs.into_iter().map(|(name, value)| (name.to_owned(), value)).collect()
-}
-
-fn text(value: &Value) -> Option<String> {
-    value.as_str().map(str::to_owned)
 }
 
 fn new_issue(reason: Diagnosis, message: String) -> Issue {
@@ -298,7 +295,7 @@ fn issue_of_chain(chain: &[&Object], objects: &Objects, caller: &Caller) -> Issu
         cause: Some(link_of(cause)),
         affected: is_known_to_people.then(|| subject_of(chain)).into_iter().collect(),
         fixes: fixes::Situation { subject, cause, objects, caller }.fixes(reason),
-        ..new_issue(reason, text(&cause.status()["message"]).unwrap_or_default())
+        ..new_issue(reason, cause.common().message.clone().unwrap_or_default())
     }
 }
 
@@ -308,18 +305,20 @@ fn subject_of(chain: &[&Object]) -> Subject {
 }
 
 fn link_of(object: &Object) -> Link {
-    let (spec, status) = (object.spec(), object.status());
+    let status = object.common();
     let given_name = object.annotation(DISPLAY_NAME).map(str::trim).filter(|name| !name.is_empty());
-    let mut conditions = status["conditions"].as_array().into_iter().flatten();
-    let ready = conditions.find(|condition| condition["type"] == "Ready");
+    let ready = status.conditions.iter().find(|condition| condition.type_ == "Ready");
+    let subject = (object.spec_of::<Image>().map(|spec| &spec.reference))
+        .or_else(|| Some(&object.spec_of::<MdnsName>()?.host))
+        .or_else(|| Some(&object.spec_of::<Exposure>()?.host));
     Link {
         object: object.key().reference(),
         summary: if object.is_terminating() { Some(Summary::Removing) } else { summary_of(object) },
         reason: diagnose(object),
-        label: given_name.or(spec["reference"].as_str()).or(spec["host"].as_str()).map(str::to_owned),
-        since: ready.and_then(|ready| text(&ready["lastTransitionTime"])),
-        next_try_at: text(&status["nextTryAt"]),
-        progress: status["progress"].clone(),
-        differences: status["differences"].clone(),
+        label: given_name.map(str::to_owned).or(subject.cloned()),
+        since: ready.map(|ready| ready.last_transition_time.0.to_string()),
+        next_try_at: status.next_try_at.as_ref().map(|time| time.0.to_string()),
+        progress: json!(status.progress),
+        differences: json!(Some(&status.differences).filter(|all| !all.is_empty())),
     }
 }

@@ -117,7 +117,7 @@ impl Monitor {
                 Some(object) => object,
             };
             self.issues.woken().remove(&name);
-            if *object.status() != status {
+            if !object.has_status(&status) {
                 self.store.update_status(&key, object.uid(), status).await?;
             }
         }

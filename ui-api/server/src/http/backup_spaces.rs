@@ -4,9 +4,9 @@ use axum::extract::Path;
 use axum::response::Response;
 use hearth_api::backups::BackupSpaceCode;
 use hearth_backends::BackendError;
-use hearth_engine::{Key, Object};
-use hearth_kinds::BackupSpace;
+use hearth_engine::Key;
 use hearth_kinds::backup_space::SpaceCode;
+use hearth_kinds::{BackupSpace, BackupSpaceSpec};
 use hearth_wire::ApiError;
 
 use super::state::Authorized;
@@ -29,12 +29,12 @@ pub(super) async fn create_code(
         return Err(api_error(BackendError::Conflict(format!("the space receives nothing yet: {reason}"))));
     };
     let password = generate_token().map_err(internal)?;
-    let change = move |old: &Object| {
-        let mut new = old.clone();
-        new.body["spec"]["passwordSha256"] = password.sha256.clone().into();
-        Ok(new)
-    };
-    access.store().update(&key, &access.write_options(false), change).await.map_err(internal)?;
+    let change = move |spec: &mut BackupSpaceSpec| spec.password_sha256 = Some(password.sha256.clone());
+    access
+        .store()
+        .update_spec::<BackupSpace>(&key, &access.write_options(false), change)
+        .await
+        .map_err(internal)?;
     let code = SpaceCode::new(&spec.address, port, password.token, certificate).to_string();
     Ok(uncached(BackupSpaceCode { code }))
 }

@@ -8,7 +8,7 @@ use axum::{Extension, Json};
 use hearth_engine::store::{EventKind, NewEvent};
 use hearth_engine::{Key, Object, WriteError, WriteOptions};
 use hearth_meta::labels::PUT_BACK_AT;
-use hearth_meta::{Drift, FieldDiff, KindInfo, Problem};
+use hearth_meta::{CommonStatus, Drift, FieldDiff, KindInfo, Problem};
 use hearth_wire::{AccessRequest, ApiError, Caller};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -91,11 +91,8 @@ async fn decide(
 
 /// The drift of an object, if it has the given id.
 fn current_drift(object: &Object, drift_id: &str) -> Result<(Drift, Vec<FieldDiff>), WriteError> {
-    let status = object.status();
-    let read = |field: &str| status[field].clone();
-    let drift: Option<Drift> = serde_json::from_value(read("drift")).unwrap_or_default();
-    let differences: Vec<FieldDiff> = serde_json::from_value(read("differences")).unwrap_or_default();
-    if status["observedGeneration"].as_i64() != object.metadata.generation {
+    let CommonStatus { drift, differences, .. } = object.common().clone();
+    if !object.is_observed() {
         let message = "it was changed and not reconciled since; try again in a moment";
         return Err(WriteError::Conflict(message.into()));
     }

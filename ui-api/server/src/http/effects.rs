@@ -7,8 +7,7 @@ use std::time::Duration;
 
 use hearth_engine::controller::{PreviewedStep, Unavailable};
 use hearth_engine::{Object, Store, WriteError, WriteOptions};
-use hearth_kinds::App;
-use serde_json::Value;
+use hearth_kinds::{App, Image, Route, Volume};
 
 use super::placed;
 use super::state::ServerAccess;
@@ -145,19 +144,13 @@ fn own_effects(object: &Object, steps: &[PreviewedStep]) -> Vec<Effect> {
 
 /// Describes a new dependent, if people care about its kind.
 fn creation_effect(child: &Object) -> Option<String> {
-    let text = |field: &str| child.spec()[field].as_str().unwrap_or_default().to_owned();
-    match child.kind.as_str() {
-        "Image" => Some(format!("image {} is pulled if it is missing", text("reference"))),
-        "Container" => Some(format!("container/{} is created", child.name())),
-        "Volume" => Some(format!("{DATA_DIRECTORY} {} is created", text("path"))),
-        "Route" => Some(format!("it is reachable at {}", hosts(child).join(", "))),
-        _ => None,
-    }
-}
-
-fn hosts(route: &Object) -> Vec<String> {
-    let hosts = route.spec()["hosts"].as_array().into_iter().flatten();
-    hosts.filter_map(Value::as_str).map(str::to_owned).collect()
+    Some(match child.kind.as_str() {
+        "Image" => format!("image {} is pulled if it is missing", child.spec_of::<Image>()?.reference),
+        "Container" => format!("container/{} is created", child.name()),
+        "Volume" => format!("{DATA_DIRECTORY} {} is created", child.spec_of::<Volume>()?.path),
+        "Route" => format!("it is reachable at {}", child.spec_of::<Route>()?.hosts.join(", ")),
+        _ => return None,
+    })
 }
 
 fn has_data(store: &Store, app: &Object) -> bool {

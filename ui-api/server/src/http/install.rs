@@ -7,6 +7,7 @@ use axum::{Extension, Json};
 use hearth_api::install::{Conflict, ConflictKind, InstallPlan, PlanRequest};
 use hearth_engine::controller::join_problems;
 use hearth_engine::{Object, WriteError};
+use hearth_kinds::App;
 use hearth_meta::node::{ANY, MAIN};
 use hearth_meta::{Problem, labels};
 use hearth_wire::{AccessRequest, ApiError, Caller};
@@ -203,7 +204,7 @@ async fn dry_run(plan: &mut InstallPlan, observed: &Observed, access: &ServerAcc
     let name = &observed.name;
     match access.store().create(Object::from_typed(&plan.app), &access.write_options(true)).await {
         Ok(created) => {
-            plan.app.spec.slug = created.spec()["slug"].as_str().map(str::to_owned);
+            plan.app.spec.slug = created.spec_of::<App>().and_then(|spec| spec.slug.clone());
             match effects::of_new_app(access, &created, observed.removed.is_some()).await {
                 Ok(effects) => plan.effects = effects,
                 Err(unavailable) => plan.effects_unknown = Some(unavailable.0),

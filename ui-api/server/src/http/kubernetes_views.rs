@@ -46,7 +46,10 @@ fn core(kind: &'static str, names: (&'static str, &'static str), scope: Scope) -
     KindInfo::new("", kind, names, scope)
 }
 
-/// The string in a field, or an empty one.
-fn text(value: &Value) -> &str {
-    value.as_str().unwrap_or_default()
+/// Kubernetes leaves out the fields that have no value.
+fn without_nulls(mut value: Value) -> Value {
+    if let Some(fields) = value.as_object_mut() {
+        fields.retain(|_, field| !field.is_null());
+    }
+    value
 }

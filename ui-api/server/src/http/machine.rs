@@ -71,7 +71,9 @@ pub(super) async fn confirm(
     );
     if !is_at_machine {
         let all = interfaces.list().await.map_err(api_error)?;
-        let interface = all.into_iter().find(|it| change.spec()["interface"] == it.name);
+        let interface = all
+            .into_iter()
+            .find(|it| change.spec_of::<NetworkChange>().is_some_and(|spec| spec.interface == it.name));
         let address = interface.and_then(|it| Some(it.address?.split('/').next()?.to_owned()));
         if address.is_none() || address.as_deref() != host {
             let address = address.as_deref().unwrap_or("which the machine does not have yet");

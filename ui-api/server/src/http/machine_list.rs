@@ -34,9 +34,9 @@ pub(super) async fn list(Authorized(access): Authorized) -> Json<List<ListedMach
             continue;
         }
         state.usage.refresh(store, &placed::joined(&access), machine.name()).await;
-        let text = |field: &str| machine.status()[field].as_str().map(str::to_owned);
+        let status = machine.status_of::<Machine>().cloned().unwrap_or_default();
         let listed = describe(&access, machine.name(), &issues);
-        items.push(ListedMachine { version: text("version"), address: text("address"), ..listed });
+        items.push(ListedMachine { version: status.version, address: status.address, ..listed });
     }
     Json(List { items })
 }

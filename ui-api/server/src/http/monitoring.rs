@@ -9,6 +9,7 @@ use axum::http::StatusCode;
 use axum::http::header::CONTENT_TYPE;
 use axum::response::{IntoResponse, Response};
 use hearth_engine::diagnostics::Diagnostics;
+use hearth_meta::Summary;
 use serde_json::{Value, json};
 
 use super::placed;
@@ -154,7 +155,7 @@ fn by_kind(access: &ServerAccess) -> Vec<(String, u64)> {
 fn by_summary(access: &ServerAccess) -> Vec<(String, u64)> {
     let mut counts: BTreeMap<String, u64> = BTreeMap::new();
     for object in access.store().all() {
-        if let Some(summary) = object.status()["summary"].as_str() {
+        if let Some(summary) = object.common().summary.map(Summary::as_str) {
             *counts.entry(format!("kind=\"{}\",summary=\"{summary}\"", object.kind)).or_default() += 1;
         }
     }

@@ -4,6 +4,7 @@ use hearth_controllers::apps::host_ports::check_port;
 use hearth_controllers::storage::folder::find_folder;
 use hearth_engine::Object;
 use hearth_engine::controller::Unavailable;
+use hearth_kinds::App;
 use hearth_kinds::folder::STANDARD_FOLDERS;
 use hearth_kinds::paths::split_reference;
 use hearth_kinds::permissions::Permissions;
@@ -13,7 +14,7 @@ use super::placed;
 use super::state::ServerAccess;
 
 fn permissions(app: Option<&Object>) -> Permissions {
-    app.and_then(|app| serde_json::from_value(app.spec()["permissions"].clone()).ok()).unwrap_or_default()
+    app.and_then(|app| Some(app.spec_of::<App>()?.permissions.clone())).unwrap_or_default()
 }
 
 pub(super) fn sentences(old: Option<&Object>, new: &Object) -> Vec<String> {

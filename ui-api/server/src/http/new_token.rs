@@ -6,6 +6,7 @@ use axum::http::header::CACHE_CONTROL;
 use axum::response::{IntoResponse, Response};
 use axum::{Extension, Json};
 use hearth_engine::Object;
+use hearth_kinds::Token;
 use hearth_wire::{AccessRequest, ApiError, Caller};
 use serde_json::{Value, json};
 
@@ -17,16 +18,15 @@ use crate::credentials::generate_token;
 pub(super) async fn create(
     State(authorizer): State<ServerAuthorizer>,
     Extension(caller): Extension<Caller>,
-    Json(mut token): Json<Value>,
+    Json(token): Json<Value>,
 ) -> Result<Response, ApiError> {
     let kind = authorizer.kinds().find(|kind| kind.kind == "Token").ok_or_else(ApiError::path_not_found)?;
     let access = authorizer.authorize(&caller, &AccessRequest::for_kind("create", kind, "", ""))?;
-    if token["kind"] != kind.kind || !token["spec"].is_object() {
-        return Err(ApiError::bad_request("the body must be a Token with a spec"));
-    }
     let generated = generate_token().map_err(|error| ApiError::internal(format!("{error:#}")))?;
-    token["spec"]["sha256"] = generated.sha256.into();
-    let mut token = Object::from_value(token).map_err(ApiError::bad_request)?;
+    let no_token = || ApiError::bad_request("the body must be a Token with a spec");
+    let mut token = Object::from_value(token).ok().filter(Object::is::<Token>).ok_or_else(no_token)?;
+    let spec = token.body.get_mut("spec").and_then(Value::as_object_mut).ok_or_else(no_token)?;
+    spec.insert("sha256".into(), generated.sha256.into());
     // Unless it is for another person, it ends with the account of the person who creates it.
     let creator = person::uid_of_caller(&caller).map(str::to_owned);
     if let Some(uid) = person::uid_of_token(access.store(), &token).or(creator) {

@@ -14,6 +14,7 @@ use hearth_controllers::network::home::{is_hosted, key, load};
 use hearth_controllers::network::public_names::{PublicNames, Served};
 use hearth_engine::Store;
 use hearth_engine::store::{EventKind, NewEvent};
+use hearth_kinds::HomeNetwork;
 use hearth_kinds::home_network::{Reach, VISITOR_REFUSED, is_private};
 use hearth_wire::ApiError;
 
@@ -42,7 +43,11 @@ impl Outsiders {
         let address = address.to_canonical();
         // A tunnel on this machine must not keep its own programs from the API's port.
         let is_local = address.is_loopback() && request.extensions().get::<Proxied>().is_none();
-        let has_proxies = || self.store.get(&key()).is_some_and(|it| it.spec()["proxies"].is_array());
+        let has_proxies = || {
+            self.store
+                .get(&key())
+                .is_some_and(|it| it.spec_of::<HomeNetwork>().is_none_or(|spec| !spec.proxies.is_empty()))
+        };
         let is_at_home = is_local || is_private(address) && !has_proxies();
         (!is_at_home && !load(&self.store).is_at_home(address)).then_some(address)
     }

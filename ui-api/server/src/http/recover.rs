@@ -1,6 +1,7 @@
 //! Reports what does not match between the store and the machine, and lets a person accept the store or adopt resources.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use axum::Json;
 use axum::extract::Path;
@@ -10,7 +11,7 @@ use hearth_api::recover::{
     AdoptionReport, CopyStatus, ForeignStore, KeptResource, LostVolume, MissingSecret, OrphanCount,
     RecoveryStatus, RefusedItem, UnownedInstance,
 };
-use hearth_engine::{Query, Store, WriteOptions};
+use hearth_engine::{Object, Query, Store, WriteOptions};
 use hearth_kinds::{App, SYSTEM, Volume};
 use hearth_meta::Reason;
 use hearth_meta::node::MAIN;
@@ -150,7 +151,7 @@ fn foreign(store: &Store, inventory: &Inventory) -> Vec<ForeignStore> {
 fn instances(store: &Store, inventory: &Inventory) -> Vec<UnownedInstance> {
     let volumes = store.list(&Query::of::<Volume>()).items;
     let used: BTreeSet<&str> =
-        volumes.iter().filter_map(|volume| volume.spec()["instance"].as_str()).collect();
+        volumes.iter().filter_map(|volume| Some(volume.spec_of::<Volume>()?.instance.as_str())).collect();
     let without = inventory.instances.iter().filter(|instance| {
         ![bundle::INSTANCE, hearth_kinds::database_server::INSTANCE].contains(&instance.name.as_str())
             && store.by_uid(&instance.name).is_none()
@@ -186,20 +187,12 @@ fn kept(store: &Store, inventory: &Inventory) -> Vec<KeptResource> {
 }
 
 fn lost_volumes(store: &Store) -> Vec<LostVolume> {
-    let volumes = store.list(&Query::of::<Volume>()).items;
-    let is_lost = |reason: &str| LOST_DATA_REASONS.iter().any(|lost| lost.as_str() == reason);
-    volumes
-        .iter()
-        .filter(|volume| volume.status()["reason"].as_str().is_some_and(is_lost))
-        .map(|volume| {
-            let text = |field: &str| volume.status()[field].as_str().map(str::to_owned);
-            LostVolume {
-                name: qualified_name(&volume.key()),
-                reason: text("reason").unwrap_or_default(),
-                message: text("message"),
-            }
-        })
-        .collect()
+    let describe = |volume: &Arc<Object>| {
+        let reason = volume.common().reason.filter(|reason| LOST_DATA_REASONS.contains(reason))?;
+        let message = volume.common().message.clone();
+        Some(LostVolume { name: qualified_name(&volume.key()), reason: reason.as_str().to_owned(), message })
+    };
+    store.list(&Query::of::<Volume>()).items.iter().filter_map(describe).collect()
 }
 
 /// Secrets that apps refer to and that do not exist.

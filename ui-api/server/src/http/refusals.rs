@@ -13,7 +13,7 @@ use hearth_engine::store::{EventKind, NewEvent};
 use hearth_engine::{Key, Store};
 use hearth_kinds::User;
 use hearth_wire::Caller;
-use serde_json::Value;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Status;
 
 use crate::auth::browser;
 
@@ -71,8 +71,8 @@ pub(super) async fn record(State(refusals): State<Refusals>, request: Request, n
     }
     let (head, body) = answer.into_parts();
     let body = to_bytes(body, usize::MAX).await.unwrap_or_default();
-    let status: Value = serde_json::from_slice(&body).unwrap_or_default();
-    let reason = status["message"].as_str().unwrap_or("forbidden");
+    let status: Status = serde_json::from_slice(&body).unwrap_or_default();
+    let reason = status.message.as_deref().unwrap_or("forbidden");
     refusals.record(&caller, &format!("{method} {}", uri.path()), reason).await;
     Response::from_parts(head, Body::from(body))
 }

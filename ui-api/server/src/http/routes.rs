@@ -16,7 +16,7 @@ use super::outsiders::{self, Outsiders};
 use super::refusals::{self, Refusals};
 use super::state::{ProbeState, ServerAuthorizer};
 use super::{
-    app_updates, approvals, backup, backup_targets, connection_close, dashboard, diff, doctor, drift,
+    app_updates, approvals, backup, backup_targets, connection_close, dashboard, diff, doctor, drift, export,
     former_names, history, install, logs, manifests, monitoring, new_token, notifications, oidc_clients,
     orphans, overview, packages, pause_warnings, recover, resync, shares, support, usage, usage_history,
 };
@@ -133,6 +133,7 @@ fn own_endpoints() -> Router<ServerAuthorizer> {
         // What an update or a rollback would do; and the same started, by a write to the App.
         .route("/hearth/v1/namespaces/{namespace}/apps/{name}/update", post(app_updates::update))
         .route("/hearth/v1/namespaces/{namespace}/apps/{name}/rollback", post(app_updates::roll_back))
+        .route("/hearth/v1/namespaces/{namespace}/apps/{name}/export", post(export::hold))
         // The values that an app needs for OpenID Connect; the App and a generated secret are written together.
         .route(
             "/hearth/v1/namespaces/{namespace}/apps/{name}/oidc",

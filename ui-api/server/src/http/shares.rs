@@ -8,11 +8,11 @@ use axum::{Extension, Json};
 use hearth_api::List;
 use hearth_api::shares::{ShareConnection, ShareRight, SharedWithMe};
 use hearth_backends::shares::Connection;
-use hearth_engine::{Key, Object, Query, Store};
+use hearth_engine::{Object, Query, Store};
 use hearth_kinds::paths::split_reference;
 use hearth_kinds::{Folder, MdnsName, Share};
+use hearth_meta::Reason;
 use hearth_wire::{AccessRequest, ApiError, Caller};
-use serde_json::Value;
 
 use super::state::Authorized;
 
@@ -54,27 +54,22 @@ pub(super) async fn list_shared(
     Extension(caller): Extension<Caller>,
 ) -> Json<List<SharedWithMe>> {
     // For devices that do not resolve `.local`. A member may have no MdnsName to read it from.
-    let names = store.list(&Query::of::<MdnsName>()).items;
-    let text = |value: &Value| value.as_str().map(str::to_owned);
-    let machine_address = names.iter().find_map(|name| name.status()["addresses"].get(0));
+    let names = store.all_of::<MdnsName>();
+    let machine_address = names.iter().find_map(|name| name.status.as_ref()?.addresses.first());
     let items = store.list(&Query::of::<Share>()).items.into_iter().filter_map(|share| {
-        let (spec, key) = (share.spec(), share.key());
-        let names_caller = |(list, _): &(&str, _)| {
-            spec[*list].as_array().into_iter().flatten().any(|name| *name == caller.name)
-        };
-        let (_, right) =
-            [("write", ShareRight::Write), ("read", ShareRight::Read)].into_iter().find(names_caller)?;
-        let folder =
-            store.get(&Key::of::<Folder>(&*key.namespace, split_reference(spec["folder"].as_str()?).0));
+        let (spec, key) = (share.spec_of::<Share>()?, share.key());
+        let rights = [(&spec.write, ShareRight::Write), (&spec.read, ShareRight::Read)];
+        let (_, right) = rights.into_iter().find(|(people, _)| people.contains(&caller.name))?;
+        let folder = store.find::<Folder>(&key.namespace, split_reference(&spec.folder).0);
         Some(SharedWithMe {
             namespace: key.namespace,
             name: key.name,
-            description: folder.and_then(|folder| text(&folder.spec()["description"])),
+            description: folder.and_then(|folder| folder.spec.description.clone()),
             right,
-            time_machine: spec["timeMachine"] == true,
-            address: text(&share.status()["address"]),
-            machine_address: machine_address.and_then(text),
-            is_available: share.status()["summary"] == "Ready" || share.status()["reason"] == "Drifted",
+            time_machine: spec.time_machine,
+            address: share.status_of::<Share>().and_then(|status| status.address.clone()),
+            machine_address: machine_address.cloned(),
+            is_available: share.is_ready() || share.common().reason == Some(Reason::Drifted),
         })
     });
     Json(items.collect())

@@ -13,8 +13,9 @@ use hearth_backends::sensors::{self, DriveHealth};
 use hearth_backends::{BackendError, Backends};
 use hearth_controllers::operations::backups::request_reconcile;
 use hearth_controllers::storage::erasure::needed_file_systems;
-use hearth_engine::{Key, Query, Store};
+use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::Disk;
+use hearth_meta::Reason;
 use hearth_meta::node::MAIN;
 use hearth_wire::ApiError;
 
@@ -68,13 +69,13 @@ pub(super) async fn show(Authorized(access): Authorized, uri: Uri) -> Result<Jso
 fn describe(drive: AttachedDrive, reading: Option<&sensors::Drive>, store: &Store) -> Drive {
     let disks = store.list(&Query::of::<Disk>()).items;
     let find_disk = |uuid: &Option<String>| {
-        disks.iter().find(|disk| {
-            disk.spec()["uuid"].as_str().zip(uuid.as_ref()).is_some_and(|(a, b)| a.eq_ignore_ascii_case(b))
-        })
+        disks
+            .iter()
+            .find(|disk| uuid_of(disk).zip(uuid.as_ref()).is_some_and(|(a, b)| a.eq_ignore_ascii_case(b)))
     };
     let mirror = drive.partitions.iter().find_map(|it| find_disk(&it.uuid)).filter(|disk| {
-        let in_use = needed_file_systems(store, disk.spec()["uuid"].as_str());
-        disk.status()["reason"] == "MirrorDegraded" && drive.find_obstacle(&in_use).is_none()
+        let in_use = needed_file_systems(store, uuid_of(disk));
+        disk.common().reason == Some(Reason::MirrorDegraded) && drive.find_obstacle(&in_use).is_none()
     });
     let partitions = drive.partitions.iter().cloned().map(|found| {
         let disk = find_disk(&found.uuid).map(|disk| disk.name().to_owned());
@@ -111,7 +112,7 @@ fn describe(drive: AttachedDrive, reading: Option<&sensors::Drive>, store: &Stor
 
 fn find_uuid(access: &ServerAccess, name: &str) -> Result<String, ApiError> {
     let disk = access.store().get(&Key::of::<Disk>("", name));
-    let uuid = disk.and_then(|disk| disk.spec()["uuid"].as_str().map(str::to_owned));
+    let uuid = disk.and_then(|disk| uuid_of(&disk).map(str::to_owned));
     uuid.ok_or_else(|| {
         api_error(BackendError::NotFound(format!("there is no disk {name} with drives of its own")))
     })
@@ -172,4 +173,8 @@ pub(super) async fn confirm_key(
         Err(BackendError::Rejected(message)) => Err(invalid("passphrase", &message)),
         Err(error) => Err(api_error(error)),
     }
+}
+
+fn uuid_of(disk: &Object) -> Option<&str> {
+    disk.spec_of::<Disk>()?.uuid.as_deref()
 }

@@ -36,7 +36,7 @@ pub(super) async fn list(
     let access = authorizer.authorize(&caller, &right)?;
     let Some(machine) = &access.state().machine else { return Err(ApiError::path_not_found()) };
     let containers = &*machine.backends.containers;
-    let listed = containers.list().await.map_err(|error| {
+    let listed = containers.list(None).await.map_err(|error| {
         ApiError::new(
             StatusCode::SERVICE_UNAVAILABLE,
             "ServiceUnavailable",
@@ -48,7 +48,8 @@ pub(super) async fn list(
     let mut running = Vec::new();
     for object in objects {
         if object.node() != MAIN {
-            running.extend(object.status()["containerId"].as_str().map(|id| (object.clone(), id.to_owned())));
+            let id = object.status_of::<Container>().and_then(|status| status.container_id.clone());
+            running.extend(id.map(|id| (object, id)));
             continue;
         }
         let name = machine

@@ -15,8 +15,10 @@ use hearth_agent_client::mirror::messages::{Heartbeat, STATUS};
 use hearth_controllers::support::machines::not_joined;
 use hearth_engine::{Key, Object, Store, WriteOptions};
 use hearth_kinds::Machine;
+use hearth_kinds::machine::Connection;
 use hearth_link::handshake::{Applicant, Hello, Welcome};
 use hearth_link::{Identity, Io, Purpose, Session, Stream, versions};
+use hearth_meta::Time;
 use tokio::sync::watch;
 
 use crate::config::Config;
@@ -93,11 +95,12 @@ impl Links {
                 .map_or(Ok(line.session), |cause| Err(format!("the machine {node} is not used: {cause}")));
         }
         let machine = self.find_machine(node).ok_or_else(|| not_joined(node).message().to_string())?;
-        Err(match (machine.status()["connection"].as_str(), machine.status()["disconnectedAt"].as_str()) {
-            (Some("Invited"), _) => {
+        let status = machine.status_of::<Machine>().cloned().unwrap_or_default();
+        Err(match (status.connection, status.disconnected_at) {
+            (Some(Connection::Invited), _) => {
                 format!("the machine {node} has not joined yet; `hearth machine add {node}` shows how")
             }
-            (_, Some(time)) => format!("the machine {node} has not answered since {time}"),
+            (_, Some(Time(time))) => format!("the machine {node} has not answered since {time}"),
             (_, None) => format!("the machine {node} is not connected"),
         })
     }

@@ -13,6 +13,8 @@ use hearth_engine::{Object, Store};
 use hearth_meta::{Problem, Scope, labels};
 use hearth_wire::{ApiServer, Caller, NoUsers};
 use http_body_util::BodyExt;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::Status;
+use serde::Deserialize;
 use serde_json::Value;
 use tokio_util::sync::CancellationToken;
 use tower::ServiceExt;
@@ -85,16 +87,19 @@ fn caller(file: &str) -> Caller {
 
 /// The causes of an error response, or its message.
 fn problems_of(code: StatusCode, answer: &Value) -> Vec<Problem> {
-    let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
-    let causes = answer["details"]["causes"].as_array().map(Vec::as_slice).unwrap_or_default();
+    let Status { message, details, .. } = Status::deserialize(answer).unwrap_or_default();
+    let causes = details.and_then(|details| details.causes).unwrap_or_default();
     if causes.is_empty() {
-        let message = text(&answer["message"]);
+        let message = message.filter(|message| !message.is_empty());
         return vec![Problem::new(
             "",
-            if message.is_empty() { format!("the server responded with {code}") } else { message },
+            message.unwrap_or_else(|| format!("the server responded with {code}")),
         )];
     }
-    causes.iter().map(|cause| Problem::new(text(&cause["field"]), text(&cause["message"]))).collect()
+    causes
+        .into_iter()
+        .map(|it| Problem::new(it.field.unwrap_or_default(), it.message.unwrap_or_default()))
+        .collect()
 }
 
 /// The file that an object belongs to, by its annotation.

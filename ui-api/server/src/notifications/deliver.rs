@@ -68,12 +68,25 @@ pub(super) async fn deliver(
 fn for_webhook(message: &Message, link: &str) -> Value {
     let text = format!("{}\n{}", message.title, message.message).replace("](", "] (");
     let text = &text[..text.floor_char_boundary(MAX_CHAT_BYTES.saturating_sub(link.len() + 1))];
-    let (mut body, text) = (json!(message), format!("{text}\n{link}"));
-    body["url"] = link.into();
-    body["text"] = text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").into();
-    body["content"] = text.into();
-    body["allowed_mentions"] = json!({ "parse": [] });
-    body
+    let text = format!("{text}\n{link}");
+    json!(WebhookBody {
+        message,
+        url: link,
+        text: text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;"),
+        content: text,
+        allowed_mentions: json!({ "parse": [] })
+    })
+}
+
+/// The message, with the fields that chat services read.
+#[derive(serde::Serialize)]
+struct WebhookBody<'a> {
+    #[serde(flatten)]
+    message: &'a Message,
+    url: &'a str,
+    text: String,
+    content: String,
+    allowed_mentions: Value,
 }
 
 fn for_ntfy(topic: &str, Message { id, event, severity, title, message, .. }: &Message, link: &str) -> Value {

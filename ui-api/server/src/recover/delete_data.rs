@@ -6,9 +6,8 @@
 use std::time::Duration;
 
 use axum::http::StatusCode;
-use hearth_engine::Object;
 use hearth_engine::store::{Deletion, Preconditions};
-use hearth_kinds::Container;
+use hearth_kinds::{App, Container, DataPolicy, Power};
 use hearth_wire::ApiError;
 
 use super::adopt::{AdoptableApp, Adoption, adoptable_apps};
@@ -37,14 +36,15 @@ pub(crate) async fn delete_data(adoption: Adoption<'_>, uid: &str) -> Result<(),
         let message = "an app of this name is installed; remove it first";
         return Err(ApiError::new(StatusCode::CONFLICT, "AlreadyExists", message));
     }
-    let spec = record.app.body.entry("spec").or_insert_with(|| serde_json::json!({}));
-    (spec["state"], spec["dataPolicy"]) = ("Stopped".into(), "Delete".into());
+    let stopped = record
+        .app
+        .with_spec::<App>(|spec| (spec.state, spec.data_policy) = (Power::Stopped, DataPolicy::Delete));
+    record.app = stopped.map_err(ApiError::internal)?;
     record.children.retain(|child| !child.is::<Container>());
     adoption.adopt_app(&AdoptableApp { record: &record, ..app }, &inventory).await.map_err(unavailable)?;
     // Before its controller has seen it, the App would be removed without its data.
-    let is_observed = |app: &Object| app.status()["observedGeneration"].as_i64() == app.metadata.generation;
     for _ in 0..MAX_POLLS {
-        if store.by_uid(uid).is_some_and(|app| is_observed(&app)) {
+        if store.by_uid(uid).is_some_and(|app| app.is_observed()) {
             let preconditions = Preconditions { uid: Some(uid.to_owned()), resource_version: None };
             let deleted = store.delete(Deletion { key, preconditions }, &adoption.options).await;
             return deleted.map(drop).map_err(unavailable);

@@ -88,7 +88,7 @@ pub fn qualified_name(key: &Key) -> String {
 /// If a backend is unavailable. Then nothing is known.
 pub async fn read_inventory(backends: &Backends, naming: &Naming) -> Result<Inventory, BackendError> {
     let mut resources = Vec::new();
-    for container in backends.containers.list().await? {
+    for container in backends.containers.list(None).await? {
         resources.push(resource("Container", container.name, &container.labels, naming));
     }
     for network in backends.networks.list().await? {

@@ -11,8 +11,9 @@ use hearth_controllers::apps::app::{Findings, INSTALL_SLOTS};
 use hearth_controllers::apps::catalog_source::{CatalogCopies, CatalogSourceController};
 use hearth_controllers::apps::container::WithReplicas;
 use hearth_controllers::network::domain::DomainController;
-use hearth_controllers::operations::import::ImportController;
-use hearth_controllers::operations::move_machine::MoveController;
+use hearth_controllers::operations::driver::Driver;
+use hearth_controllers::operations::import::ImportOperation;
+use hearth_controllers::operations::move_machine::MoveOperation;
 use hearth_controllers::support::approval::CheckApproval;
 use hearth_controllers::{
     AppController, ContainerController, ImageController, Naming, NetworkController, RouteController,
@@ -126,7 +127,10 @@ pub async fn start_controllers(
     let joined = JoinedMachines::default();
     let mut engine = build_engine(store, &backends, &joined, config, findings.clone());
     engine.add(CatalogSourceController::new(catalog));
-    engine.add(MoveController::new(store.clone(), joined.with_main(backends.clone())));
+    engine.add(Driver::new(
+        store.clone(),
+        MoveOperation::new(store.clone(), joined.with_main(backends.clone())),
+    ));
     let bundle = Bundle::new(config);
     bundle.apply(store).await?;
     let stop = CancellationToken::new();
@@ -186,7 +190,10 @@ fn build_engine(
         false => routes.with_dashboard(dashboard_hosts(), API_SOCKET_IN_CONTAINER),
     });
     hearth_controllers::apps::shared_databases::add_database_controller(&mut engine, store);
-    engine.add(ImportController { store: store.clone(), backends: backends.clone() });
+    engine.add(Driver::new(
+        store.clone(),
+        ImportOperation { store: store.clone(), backends: backends.clone() },
+    ));
     engine.add(DomainController::new(store.clone(), backends, config.edge_https_port));
     engine.add(UserController::new(store.clone(), backends.accounts.clone()));
     let files = Arc::new(ServerFiles(config.data_dir.clone()));

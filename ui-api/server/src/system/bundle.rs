@@ -160,7 +160,7 @@ fn name_of_image(reference: &str) -> String {
 /// Removes the Images that were chosen for the proxy before. One that never arrived would stay a problem for ever.
 async fn remove_other_images(store: &Store, current: &str) -> anyhow::Result<()> {
     for image in store.list(&Query::of::<Image>()).items {
-        let reference = image.spec()["reference"].as_str().unwrap_or_default();
+        let reference = image.spec_of::<Image>().map_or("", |spec| &spec.reference);
         if image.name() != current && image.name() == name_of_image(reference) {
             remove(store, image.key()).await?;
         }

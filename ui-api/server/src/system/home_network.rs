@@ -35,12 +35,12 @@ pub(crate) async fn apply_profile(store: &Store) -> anyhow::Result<()> {
     if load(store).spec.profile == profile {
         return Ok(());
     }
-    let change = move |old: &Object| {
-        let mut new = old.clone();
-        new.body["spec"]["profile"] = serde_json::json!(profile);
-        Ok(new)
-    };
-    store.update(&key(), &options(), change).await.map(drop).context("changing the profile")
+    let change = move |spec: &mut HomeNetworkSpec| spec.profile = profile;
+    store
+        .update_spec::<HomeNetwork>(&key(), &options(), change)
+        .await
+        .map(drop)
+        .context("changing the profile")
 }
 
 /// Creates the default whenever there is no HomeNetwork, until the store closes.

@@ -21,7 +21,7 @@ pub(crate) async fn dial_proxy(
     let networks = store.on_node(node).list(&Query::of::<Network>()).items;
     let subnet = networks
         .iter()
-        .filter_map(|network| network.spec()["subnet"].as_str()?.parse::<Subnet>().ok())
+        .filter_map(|network| network.spec_of::<Network>()?.subnet.as_ref()?.parse::<Subnet>().ok())
         .find(|subnet| subnet.contains(source))
         .ok_or_else(|| format!("{source} is in no network of the machine {node}"))?;
     let failed = |error| format!("the proxy does not respond: {error}");

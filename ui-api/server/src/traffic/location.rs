@@ -20,10 +20,11 @@ pub(super) fn find(store: &Store, config: &Config, addresses: &[IpAddr]) -> Prox
         addresses = load(store).proxy_location().unwrap_or_default().addresses;
     }
     let (routes, usual) = (store.list(&Query::of::<Route>()).items, &config.route_ports);
-    let ports = routes.iter().filter_map(|route| u16::try_from(route.spec()["port"].as_u64()?).ok());
+    let ports = routes.iter().filter_map(|route| u16::try_from(route.spec_of::<Route>()?.port?).ok());
     let ports = ports.filter(|port| *port > 0 && !usual.contains(port)).map(|port| (port, port));
     let (networks, pool) = (store.list(&Query::of::<Network>()).items, config.network_pool.to_string());
-    let subnets = networks.iter().filter_map(|it| it.spec()["subnet"].as_str()?.parse::<Subnet>().ok());
+    let subnets =
+        networks.iter().filter_map(|it| it.spec_of::<Network>()?.subnet.as_ref()?.parse::<Subnet>().ok());
     let subnets = subnets.filter(|subnet| !pool.parse().is_ok_and(|pool: Subnet| pool.includes(*subnet)));
     ProxyLocation {
         addresses,

@@ -11,10 +11,11 @@ use std::{fs, io};
 
 use futures::future::BoxFuture;
 use hearth_controllers::network::route::remote::{RemoteUpstream, SOCKET_PREFIX, list_upstreams};
+use hearth_controllers::support::silence::connection_of;
 use hearth_engine::{Key, Query, Store};
-use hearth_kinds::{Machine, Route, RouteSpec};
+use hearth_kinds::machine::Connection;
+use hearth_kinds::{Machine, Route};
 use hearth_link::{AppPort, Io};
-use serde::Deserialize;
 use tokio::net::{UnixListener, UnixStream};
 use tokio::sync::Semaphore;
 use tokio_util::sync::{CancellationToken, DropGuard};
@@ -92,11 +93,11 @@ fn list_desired(store: &Store) -> BTreeMap<String, RemoteUpstream> {
     let is_lost_replica = |upstream: &RemoteUpstream| {
         let machine =
             upstream.replica.as_ref().and_then(|_| store.get(&Key::of::<Machine>("", &upstream.node)));
-        machine.is_some_and(|machine| machine.status()["connection"] == "Disconnected")
+        machine.is_some_and(|machine| connection_of(&machine) == Some(Connection::Disconnected))
     };
     let routes = store.list(&Query::of::<Route>()).items;
-    let specs = routes.iter().filter_map(|it| Some((it.key(), RouteSpec::deserialize(it.spec()).ok()?)));
-    let upstreams = specs.flat_map(|(key, spec)| list_upstreams(store, &key.namespace, &spec));
+    let specs = routes.iter().filter_map(|it| Some((it.key(), it.spec_of::<Route>()?)));
+    let upstreams = specs.flat_map(|(key, spec)| list_upstreams(store, &key.namespace, spec));
     upstreams.filter(|it| !is_lost_replica(it)).map(|it| (it.socket_name(), it)).collect()
 }
 

@@ -97,11 +97,10 @@ impl Sampler {
         containers
             .extend(store.list(&Query::of::<App>()).items.iter().map(|app| (app.uid().into(), Vec::new())));
         for container in store.list(&Query::of::<Container>()).items {
-            let id = container.status()["containerId"]
-                .as_str()
-                .filter(|_| container.status()["state"] == "running");
+            let running =
+                container.status_of::<Container>().filter(|it| it.state.as_deref() == Some("running"));
             if let Some(of_app) = container.owners().next().and_then(|uid| containers.get_mut(uid)) {
-                of_app.extend(id.map(str::to_owned));
+                of_app.extend(running.and_then(|it| it.container_id.clone()));
             }
         }
         containers

@@ -14,8 +14,9 @@ use serde_json::{Value, json};
 use super::test_server::{APPS, TestServer};
 
 fn object(kind: &str, name: &str, summary: &str, reason: &str) -> Value {
+    let spec = if kind == "Share" { json!({ "folder": name }) } else { json!({}) };
     json!({
-        "apiVersion": "hearth.dev/v1", "kind": kind, "spec": {},
+        "apiVersion": "hearth.dev/v1", "kind": kind, "spec": spec,
         "metadata": { "name": name, "namespace": "household", "uid": name },
         "status": { "summary": summary, "reason": reason },
     })
@@ -182,7 +183,10 @@ fn examples() -> Vec<Overview> {
     let mut incomplete = object("Share", "part", "Degraded", "BackendUnavailable");
     incomplete["status"]["missingPackage"] = "samba".into();
     let mut killed = container("Failed", "Restarting");
-    killed["status"]["conditions"] = json!([{ "type": "OutOfMemory", "status": "True" }]);
+    killed["status"]["conditions"] = json!([{
+        "type": "OutOfMemory", "status": "True", "reason": "Restarting", "message": "",
+        "lastTransitionTime": "2030-01-01T00:00:00Z",
+    }]);
     let mut unknown = container("Failed", "ImagePullFailed");
     unknown["status"]["message"] = "manifest unknown".into();
     causes.extend([incomplete, killed, unknown]);

@@ -29,7 +29,7 @@ pub(super) fn check(observation: &Observation<'_>) -> Result<(), String> {
 
 /// The UIDs of the owners of running containers.
 pub(crate) fn running_owners(machine: &Machine) -> BTreeSet<String> {
-    let listed = Containers::list(machine).now_or_never().and_then(Result::ok).unwrap_or_default();
+    let listed = Containers::list(machine, None).now_or_never().and_then(Result::ok).unwrap_or_default();
     listed
         .into_iter()
         .filter(|it| it.state == "running")

@@ -235,6 +235,6 @@ fn find_data_dir(machine: &Machine, volume: &Object) -> Option<ObservedDataDir> 
 
 /// All containers of a machine without latency.
 pub fn all_containers(machine: &Machine) -> Vec<ObservedContainer> {
-    let listed = Containers::list(machine).now_or_never().and_then(Result::ok).unwrap_or_default();
+    let listed = Containers::list(machine, None).now_or_never().and_then(Result::ok).unwrap_or_default();
     listed.iter().filter_map(|listed| find_container(machine, &listed.name)).collect()
 }

@@ -59,7 +59,7 @@ impl DockerFixture {
         let setting = |name: &str| env::var(name).map_err(|_| format!("{name} is not set"));
         let address = env::var("HEARTH_TEST_DOCKER").unwrap_or("unix:///var/run/docker.sock".to_owned());
         let docker = Docker::connect(&address).map_err(|error| error.to_string())?;
-        Containers::list(&docker).await.map_err(|error| format!("no Docker at {address}: {error}"))?;
+        Containers::list(&docker, None).await.map_err(|error| format!("no Docker at {address}: {error}"))?;
         let raw = bollard::Docker::connect_with_unix(&address, 60, bollard::API_DEFAULT_VERSION)
             .map_err(|error| error.to_string())?;
         let now = SystemTime::now().duration_since(UNIX_EPOCH).unwrap_or_default();

@@ -129,7 +129,7 @@ fn is_unavailable<T>(response: Result<T, BackendError>) -> bool {
 #[tokio::test]
 async fn missing_socket_is_unavailable() {
     let docker = Docker::connect("unix:///nowhere/docker.sock").unwrap();
-    assert!(is_unavailable(Containers::list(&docker).await));
+    assert!(is_unavailable(Containers::list(&docker, None).await));
     assert!(is_unavailable(Containers::inspect(&docker, "web").await));
     assert!(is_unavailable(docker.start("aa").await));
     assert!(is_unavailable(docker.stop("aa", Duration::ZERO).await), "must not count as stopped");
@@ -154,7 +154,7 @@ fn connect_rejects_address_without_unix_socket() {
 async fn hanging_docker_is_unavailable() {
     let hanging = MockDocker::new("1.41", |_| Response::Hang);
     let docker = hanging.docker();
-    assert!(is_unavailable(Containers::list(&docker).await));
+    assert!(is_unavailable(Containers::list(&docker, None).await));
     assert!(is_unavailable(Containers::inspect(&docker, "web").await));
     assert!(is_unavailable(docker.start("aa").await));
     assert!(is_unavailable(docker.stop("aa", Duration::from_secs(600)).await));
@@ -167,18 +167,18 @@ async fn hanging_docker_is_unavailable() {
 #[tokio::test]
 async fn invalid_response_is_unavailable() {
     let invalid = MockDocker::new("1.41", |_| Response::Complete(200, "<html>"));
-    assert!(is_unavailable(Containers::list(&invalid.docker()).await));
+    assert!(is_unavailable(Containers::list(&invalid.docker(), None).await));
     assert!(is_unavailable(Containers::inspect(&invalid.docker(), "web").await));
     let truncated = MockDocker::new("1.41", |_| Response::Truncated("[{\"Id\":"));
-    assert!(is_unavailable(Containers::list(&truncated.docker()).await));
+    assert!(is_unavailable(Containers::list(&truncated.docker(), None).await));
     let without_version = MockDocker::new("", |_| Response::Complete(200, "[]"));
-    assert!(is_unavailable(Containers::list(&without_version.docker()).await));
+    assert!(is_unavailable(Containers::list(&without_version.docker(), None).await));
 }
 
 #[tokio::test]
 async fn server_error_is_unavailable_for_reads_and_failed_for_writes() {
     let broken = MockDocker::new("1.41", |_| Response::Complete(500, r#"{"message":"database is locked"}"#));
-    assert!(is_unavailable(Containers::list(&broken.docker()).await));
+    assert!(is_unavailable(Containers::list(&broken.docker(), None).await));
     assert!(is_unavailable(Images::inspect(&broken.docker(), "web:1").await));
     let failed = Err(BackendError::Failed("database is locked".to_owned()));
     assert_eq!(broken.docker().start("aa").await, failed);
@@ -192,7 +192,7 @@ async fn negotiates_newest_common_api_version_once() {
         let docker = MockDocker::new(supported, |_| Response::Complete(200, "[]"));
         let docker_client = docker.docker();
         for _ in 0..2 {
-            assert_eq!(Containers::list(&docker_client).await, Ok(Vec::new()));
+            assert_eq!(Containers::list(&docker_client, None).await, Ok(Vec::new()));
         }
         let requests = docker.requests();
         assert_eq!((requests.len(), requests[0].as_str()), (3, "GET /_ping"));
@@ -203,7 +203,7 @@ async fn negotiates_newest_common_api_version_once() {
 #[tokio::test]
 async fn rejects_outdated_docker_with_upgrade_hint() {
     let old = MockDocker::new("1.40", |_| Response::Complete(200, "[]"));
-    let Err(BackendError::Rejected(message)) = Containers::list(&old.docker()).await else {
+    let Err(BackendError::Rejected(message)) = Containers::list(&old.docker(), None).await else {
         panic!("expected a rejection")
     };
     assert!(message.contains("upgrade Docker"), "{message}");
@@ -216,7 +216,7 @@ async fn negotiates_api_version_again_after_client_error() {
     });
     let docker_client = docker.docker();
     for _ in 0..2 {
-        assert!(Containers::list(&docker_client).await.is_err());
+        assert!(Containers::list(&docker_client, None).await.is_err());
     }
     assert_eq!(docker.requests().iter().filter(|line| line.ends_with("/_ping")).count(), 2);
 }

@@ -15,7 +15,6 @@ use super::super::observe::{AppObservation, Files, evaluate};
 use super::super::plan::{compare, plan};
 use super::super::record::{RECORD, Record, belongs_to_existing_app, deletion_record, record};
 use super::{COMPOSE, converge, desired, ready};
-use crate::support::typed::TypedObjects;
 
 fn arcs(children: Vec<Object>) -> Vec<Arc<Object>> {
     children.into_iter().map(Arc::new).collect()
@@ -27,7 +26,7 @@ fn observe(
     saved: Option<&Files>,
     children: &[Arc<Object>],
 ) -> AppObservation {
-    let children = Children::read(children.to_vec(), &TypedObjects::default()).unwrap();
+    let children = Children::read(children.to_vec()).unwrap();
     evaluate(desired, Ok(files.clone()), saved.cloned(), children, &AppSettings::default())
 }
 

@@ -1,5 +1,6 @@
 //! The work of each stage of a transaction. A stage never chooses the next one.
 
+use hearth_engine::Object;
 use hearth_engine::controller::{Desired, Plan, Wait};
 use hearth_kinds::app::{RollbackRequest, UpdateTrigger};
 use hearth_kinds::route::Splash;
@@ -306,8 +307,9 @@ fn start(transaction: &Transaction, target: &Rendering<'_>, observed: &AppObserv
             && !containers.is_empty()
             && target.services().iter().any(|it| it.job)
         {
-            containers.iter_mut().for_each(|container| container.body["spec"]["power"] = "Stopped".into());
-            return steps(vec![AppStep::Apply(containers)]);
+            let stopped =
+                |it: Object| it.with_spec::<Container>(|spec| spec.power = Power::Stopped).unwrap_or(it);
+            return steps(vec![AppStep::Apply(containers.into_iter().map(stopped).collect())]);
         }
         return Work::Pending(plan_source(observed));
     }

@@ -74,7 +74,8 @@ pub(super) fn check_fits_replicas(
     description: &Description,
     item: &ItemStatus,
 ) -> Result<(), String> {
-    let live = find_object(&home.store, &item.item).filter(|it| it.is::<App>() && it.spec()["node"] == ANY);
+    let live = find_object(&home.store, &item.item)
+        .filter(|it| it.spec_of::<App>().is_some_and(|spec| spec.node.as_deref() == Some(ANY)));
     let Some(live) = live.filter(|_| !copy::is_copy(restore)) else { return Ok(()) };
     let (mut app, saved) = (live.typed::<App>()?, description.find::<App>()?);
     if saved.spec.replica_count().is_some() {
@@ -133,7 +134,7 @@ pub(super) async fn prepare(
                 return Err(format!("{} exists; choose another name", app.key()).into());
             }
             Some(live) if lost.is_some() => {
-                storage::place(home, live.uid(), live.spec()["storage"].as_str(), phase).await?;
+                storage::place(home, live.uid(), live.read::<App>()?.spec.storage.as_deref(), phase).await?;
                 live.uid().to_owned()
             }
             Some(live) => {
@@ -205,8 +206,9 @@ async fn check_new(home: &Home, app: Object, description: &Description) -> Resul
 
 /// The marker that a data directory must have. A directory that has lost it gets it back.
 pub(super) async fn claim(home: &Home, restore: &Restore, data_dir: &DataDir) -> Result<String, Halt> {
-    let is_its_volume =
-        |child: &&std::sync::Arc<Object>| child.is::<Volume>() && child.spec()["path"] == data_dir.path;
+    let is_its_volume = |child: &&std::sync::Arc<Object>| {
+        child.spec_of::<Volume>().is_some_and(|spec| spec.path == data_dir.path)
+    };
     let volume =
         home.store.dependents(&data_dir.instance).iter().find(is_its_volume).map(|it| it.uid().to_owned());
     let new = || derive_uid(restore, &data_dir.to_string());

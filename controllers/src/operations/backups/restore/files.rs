@@ -79,7 +79,7 @@ pub(super) async fn prepare_folder(
 }
 
 async fn create_folder(store: &Store, restore: &Restore, mut folder: Object) -> Result<(), Halt> {
-    folder.body.get_mut("spec").into_iter().for_each(|spec| _ = lost_disks::relocate(store, restore, spec));
+    lost_disks::relocate(store, restore, &mut folder);
     missing_files::mark_new(&mut folder);
     let item = item_of(&folder).to_string();
     match store.create(folder, &write_options()).await {
@@ -96,7 +96,7 @@ async fn leave_lost_disk(
     live: &Object,
     phase: &Phase<'_>,
 ) -> Result<(), Halt> {
-    let (store, folder, mut spec) = (&home.store, live.typed::<Folder>()?, live.spec().clone());
+    let (store, folder, mut moved) = (&home.store, live.typed::<Folder>()?, live.clone());
     // The machine forgets where the files were only when their Folder is deleted.
     if lost_disks::has_lost_files(store, &folder) {
         lost_disks::remove(store, live.key()).await?;
@@ -106,11 +106,12 @@ async fn leave_lost_disk(
         (new.metadata.uid, new.metadata.owner_references) = (None, live.metadata.owner_references.clone());
         return create_folder(store, restore, new).await;
     }
-    if !lost_disks::relocate(store, restore, &mut spec) {
+    if !lost_disks::relocate(store, restore, &mut moved) {
         return Ok(());
     }
     missing_files::mark(store, &phase.item.item).await?;
-    Ok(lost_disks::change_spec(store, &live.key(), move |old| *old = spec.clone()).await?)
+    let spec = moved.typed::<Folder>()?.spec;
+    Ok(lost_disks::change_spec::<Folder>(store, &live.key(), move |old| old.clone_from(&spec)).await?)
 }
 
 fn not_ready(name: &str) -> String {

@@ -1,15 +1,15 @@
 //! The backup that follows the restore of a home, so that the new machine does not go without one until the night.
 
 use hearth_engine::controller::Wait;
-use hearth_engine::{Key, Object, Query, Store, WriteError};
-use hearth_kinds::backup::Run;
+use hearth_engine::{Object, Query, Store, WriteError};
+use hearth_kinds::backup::{Item, Run};
 use hearth_kinds::{App, Backup, BackupSpec, BackupTarget, Restore};
 use hearth_meta::{Reason, SignedDuration, Summary, Timestamp};
 
 use super::parking::is_parked;
-use crate::operations::backups::backup::has_begun;
 use crate::operations::backups::procedure::write_options;
 use crate::support::naming::dns_label;
+use crate::support::runs::has_begun;
 use crate::support::typed::ResourceExt;
 
 /// Time for all restored apps to pull their images.
@@ -17,8 +17,7 @@ const START_ALLOWANCE: SignedDuration = SignedDuration::from_hours(1);
 
 pub(super) async fn request(store: &Store, restore: &Restore, run: &Run) -> Result<(), WriteError> {
     let target = &restore.spec.target;
-    let is_scheduled =
-        store.get(&Key::of::<BackupTarget>("", target)).is_some_and(|it| it.spec()["suspend"] != true);
+    let is_scheduled = store.find::<BackupTarget>("", target).is_some_and(|it| !it.spec.suspend);
     let is_new = run.items.first().and_then(|home| home.source.as_ref()).is_some_and(|it| !it.is_own);
     let Some(start) = run.started_at.as_ref().filter(|_| is_scheduled && is_new && run.failure.is_none())
     else {
@@ -35,7 +34,9 @@ pub(super) async fn request(store: &Store, restore: &Restore, run: &Run) -> Resu
 /// A home that is half restored is not worth a backup, and an app that has not started yet cannot have one.
 pub(in crate::operations::backups) fn wait_for_home(store: &Store, now: Timestamp) -> Option<Wait> {
     let all = store.list(&Query::of::<Restore>()).items;
-    let mut of_home = all.iter().filter(|it| it.spec()["item"] == "home" && has_begun(it) && !is_parked(it));
+    let is_of_home =
+        |it: &Object| it.spec_of::<Restore>().is_some_and(|spec| spec.item.parse() == Ok(Item::Home));
+    let mut of_home = all.iter().filter(|it| is_of_home(it) && has_begun(it) && !is_parked(it));
     of_home.find_map(|restore| {
         let run = restore.typed::<Restore>().ok()?.status?.run;
         let Some(end) = &run.finished_at else {

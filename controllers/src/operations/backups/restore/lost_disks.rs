@@ -8,7 +8,6 @@ use hearth_engine::{Key, Object, Query, Store, WriteError};
 use hearth_kinds::restore::LostDisk;
 use hearth_kinds::{Disk, Folder, Restore};
 use hearth_meta::node::MAIN;
-use serde_json::{Value, json};
 
 use crate::operations::backups::missing_files::find_disk_of;
 use crate::operations::backups::procedure::{Halt, write_options};
@@ -27,23 +26,20 @@ pub(super) fn find_place(store: &Store, restore: &Restore, disk: Option<&str>) -
 
 /// Databases do not work on a combined disk.
 pub(super) fn find_place_of_app(store: &Store, restore: &Restore, disk: Option<&str>) -> Option<String> {
-    let is_single =
-        |name: &String| store.get(&Key::of::<Disk>("", name)).is_some_and(|it| it.spec()["uuid"].is_string());
+    let is_single = |name: &String| store.find::<Disk>("", name).is_some_and(|it| it.spec.uuid.is_some());
     find_place(store, restore, disk).filter(is_single)
 }
 
-/// Takes the spec of a Folder off a removed Disk, and returns whether it was on one.
-pub(in crate::operations::backups) fn relocate(store: &Store, restore: &Restore, spec: &mut Value) -> bool {
-    let Some(disk) = find_disk_of(spec).filter(|disk| !exists(store, disk)) else { return false };
-    set_storage(spec, find_place(store, restore, Some(disk)));
-    true
-}
-
-pub(super) fn set_storage(spec: &mut Value, disk: Option<String>) {
-    if let Some(spec) = spec.as_object_mut() {
-        spec.retain(|field, _| field != "path" && field != "storage");
-        spec.extend(disk.map(|disk| ("storage".to_owned(), disk.into())));
-    }
+/// Takes a Folder off a removed Disk, and returns whether it was on one.
+pub(in crate::operations::backups) fn relocate(
+    store: &Store,
+    restore: &Restore,
+    folder: &mut Object,
+) -> bool {
+    let Some(disk) = find_disk_of(folder).filter(|disk| !exists(store, disk)) else { return false };
+    let place = find_place(store, restore, Some(disk));
+    let moved = folder.with_spec::<Folder>(|spec| (spec.path, spec.storage) = (None, place));
+    moved.map(|moved| *folder = moved).is_ok()
 }
 
 /// A disk that has turned up is not given away, and nothing goes to one that is not mounted.
@@ -71,7 +67,9 @@ pub(super) async fn apply_answers(store: &Store, restore: &Restore) -> Result<()
         match Vec::from_iter(before.iter().filter_map(find)) {
             parts if parts == before => {}
             parts if parts.is_empty() => remove(store, whole.key()).await?,
-            parts => change_spec(store, &whole.key(), move |spec| spec["combine"] = json!(parts)).await?,
+            parts => {
+                change_spec::<Disk>(store, &whole.key(), move |spec| spec.combine.clone_from(&parts)).await?
+            }
         }
     }
     Ok(())
@@ -94,17 +92,12 @@ pub(super) async fn remove(store: &Store, key: Key) -> Result<(), WriteError> {
     }
 }
 
-pub(super) async fn change_spec(
+pub(super) async fn change_spec<K: hearth_meta::Resource>(
     store: &Store,
     key: &Key,
-    change: impl Fn(&mut Value) + Send + Sync + 'static,
+    change: impl Fn(&mut K::Spec) + Send + Sync + 'static,
 ) -> Result<(), WriteError> {
-    let change = move |stored: &Object| {
-        let mut new = stored.clone();
-        new.body.get_mut("spec").into_iter().for_each(&change);
-        Ok(new)
-    };
-    store.update(key, &write_options(), change).await.map(drop)
+    store.update_spec::<K>(key, &write_options(), change).await.map(drop)
 }
 
 /// Whether the files of a Folder were on a Disk that is removed.

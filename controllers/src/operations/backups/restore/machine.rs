@@ -5,17 +5,17 @@ use std::time::Duration;
 
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::backup::{ItemPhase, ItemStatus, Run, RunPhase};
-use hearth_kinds::{Backup, Machine, Restore};
+use hearth_kinds::machine::Connection;
+use hearth_kinds::{Backup, Machine, Restore, RestoreSpec};
 use hearth_meta::node::MAIN;
 
 use super::copy::is_copy;
 use crate::operations::backups::Home;
-use crate::operations::backups::backup::unfinished;
 use crate::operations::backups::description::Description;
-use crate::operations::backups::joined::{
-    current_item, find_object, find_outage, is_downloading, node_of_item,
-};
+use crate::operations::backups::joined::{find_object, find_outage, is_downloading, node_of_item};
 use crate::operations::backups::procedure::{Halt, Phase};
+use crate::support::runs::{current_item, unfinished};
+use crate::support::silence::connection_of;
 
 /// Joined machines try again and again to reach the server, which knows them once the item `home` is restored.
 const RETURN_DEADLINE: Duration = Duration::from_secs(90);
@@ -73,9 +73,8 @@ pub(super) fn is_suspended(store: &Store, item: &ItemStatus) -> bool {
 /// The recovery of a folder that an app may need, or a backup that uses the first machine's copy of the same item.
 pub(super) fn find_prior(store: &Store, restore: &Restore, run: &Run) -> Option<Arc<Object>> {
     if run.phase == RunPhase::Pending && is_recovery(restore) && restore.spec.item.starts_with("app/") {
-        let is_folder =
-            |it: &Object| it.spec()["item"].as_str().is_some_and(|item| item.starts_with("folder/"));
-        return unfinished::<Restore>(store).find(|it| it.spec()["node"].is_string() && is_folder(it));
+        let recovers_folder = |spec: &RestoreSpec| spec.node.is_some() && spec.item.starts_with("folder/");
+        return unfinished::<Restore>(store).find(|it| it.spec_of::<Restore>().is_some_and(recovers_folder));
     }
     let (_, item) = run.current().filter(|(_, item)| is_downloading(item) && !is_copy(restore))?;
     find_object(store, &item.item).filter(|live| live.node() != MAIN)?;
@@ -83,8 +82,9 @@ pub(super) fn find_prior(store: &Store, restore: &Restore, run: &Run) -> Option<
 }
 
 pub(super) async fn wait_for_return(store: &Store, phase: &Phase<'_>) {
-    let is_back =
-        |machine: &Arc<Object>| machine.name() == MAIN || machine.status()["connection"] == "Connected";
+    let is_back = |machine: &Arc<Object>| {
+        machine.name() == MAIN || connection_of(machine) == Some(Connection::Connected)
+    };
     let are_back = || store.list(&Query::of::<Machine>()).items.iter().all(is_back).then_some(());
     if are_back().is_none() {
         phase.wait_for(RETURN_DEADLINE, are_back).await;

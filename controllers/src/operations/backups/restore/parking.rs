@@ -12,10 +12,11 @@ use hearth_meta::{ObjectRef, Reason, Summary};
 use super::lost_disks;
 use crate::operations::backups::backup::item_of;
 use crate::operations::backups::description::Description;
-use crate::operations::backups::joined::{current_item, find_object};
+use crate::operations::backups::joined::find_object;
 use crate::operations::backups::procedure::{Halt, Phase};
 use crate::operations::backups::{Home, lost, missing_files};
 use crate::storage::disk::is_usable;
+use crate::support::runs::current_item;
 use crate::support::typed::ResourceExt;
 
 pub(in crate::operations::backups) fn is_parked(restore: &Object) -> bool {
@@ -43,7 +44,7 @@ pub(super) async fn park(
             list_disks(store, disk.as_deref()).into_iter().chain(folders).collect()
         }
         (_, Some(folder)) => {
-            let mut needs = list_disks(store, missing_files::find_disk_of(folder.spec()));
+            let mut needs = list_disks(store, missing_files::find_disk_of(&folder));
             if needs.iter().all(|disk| !is_blocked(store, &phase.run, item, disk)) {
                 super::files::prepare_folder(home, restore, description, phase).await?;
                 needs.push(folder.key().reference());
@@ -114,8 +115,7 @@ fn find_withdrawal(store: &Store, item: &ItemStatus) -> Option<&'static str> {
 /// The item may have begun to wait for one part of a combined disk before the machine had looked for another in vain.
 fn has_absent_part(store: &Store, run: &Run, item: &ItemStatus, by: &ObjectRef) -> bool {
     let folder = find_object(store, &item.item).filter(|it| it.is::<Folder>() && by.kind == "Disk");
-    let disks =
-        folder.map(|it| list_disks(store, missing_files::find_disk_of(it.spec()))).unwrap_or_default();
+    let disks = folder.map(|it| list_disks(store, missing_files::find_disk_of(&it))).unwrap_or_default();
     !is_absent(store, &by.name)
         && disks.first().is_some_and(|it| is_absent(store, &it.name) && is_blocked(store, run, item, it))
 }
@@ -149,7 +149,7 @@ pub(super) fn wait(store: &Store, restore: &Restore, run: &Run) -> Option<Wait> 
     }
     let (_, by) = waiting().next()?;
     let key = Key::new(&by.kind, by.namespace.as_deref().unwrap_or_default(), &by.name);
-    let cause = store.get(&key).and_then(|it| Some(format!(": {}", it.status()["message"].as_str()?)));
+    let cause = store.get(&key).and_then(|it| Some(format!(": {}", it.common().message.as_ref()?)));
     let (kind, cause) = (by.kind.to_lowercase(), cause.unwrap_or_default());
     let message = format!("Waiting for the {kind} {} to restore {}{cause}", by.name, items_of(by));
     Some(Wait::new(Reason::DependencyNotReady, message).on(vec![by.clone()]))

@@ -3,7 +3,7 @@
 use hearth_backends::moves::{MoveWork, Moved};
 use hearth_backends::placement::Place;
 use hearth_engine::Object;
-use hearth_kinds::Restore;
+use hearth_kinds::{App, Restore};
 
 use super::lost_disks;
 use crate::operations::backups::joined::node_of_item;
@@ -27,7 +27,7 @@ pub(super) async fn leave_lost_disk(
 ) -> Result<(), Halt> {
     let (store, placement) = (&home.store, home.backends.moves.find_placement(app.uid()).await?);
     let (desired, is_removed) =
-        (app.spec()["storage"].as_str(), |disk: &str| !lost_disks::exists(store, disk));
+        (app.read::<App>()?.spec.storage.as_deref(), |disk: &str| !lost_disks::exists(store, disk));
     match placement.place.disk() {
         Some(disk) if is_removed(disk) => missing_files::mark(store, &phase.item.item).await?,
         Some(disk) if !crate::storage::disk::is_usable(store, disk) => return Err(not_mounted(disk)),
@@ -37,8 +37,7 @@ pub(super) async fn leave_lost_disk(
     let to = lost_disks::find_place_of_app(store, restore, desired);
     if desired.is_some_and(is_removed) {
         let to = to.clone();
-        lost_disks::change_spec(store, &app.key(), move |spec| lost_disks::set_storage(spec, to.clone()))
-            .await?;
+        lost_disks::change_spec::<App>(store, &app.key(), move |spec| spec.storage.clone_from(&to)).await?;
     }
     place(home, app.uid(), to.as_deref(), phase).await
 }

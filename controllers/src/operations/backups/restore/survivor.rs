@@ -85,8 +85,11 @@ async fn adopt(
     store.restore(app.clone(), &write_options()).await?;
     let mut parts = record.children;
     // Not its Network, whose subnet would count in the proxy's rules. A record makes the App the only owner of each part.
-    parts.retain(|it| it.is::<Volume>() || it.is::<Snapshot>());
-    parts.retain(|it| is_part(&it.key(), &app) && it.spec()["instance"] == app.uid());
+    parts.retain(|part| {
+        let of_volume = part.spec_of::<Volume>().map(|spec| &spec.instance);
+        let instance = of_volume.or_else(|| Some(&part.spec_of::<Snapshot>()?.instance));
+        is_part(&part.key(), &app) && instance.is_some_and(|instance| instance == app.uid())
+    });
     // The App's controller may have been faster, and creates what is refused here.
     let options = write_options();
     futures::future::join_all(Vec::from_iter(parts.into_iter().map(|part| store.restore(part, &options))))
@@ -105,7 +108,7 @@ fn is_part(key: &Key, app: &Object) -> bool {
 async fn reserve_uids(home: &Home, app: &Object, node: &str) -> Result<(), Halt> {
     let (store, backends, mut uids) = (&home.store, &home.backends, Vec::new());
     let is_of_server = |key: &Key| key.namespace == SYSTEM && key.name.contains(&format!("-on-{node}"));
-    let (containers, networks) = (backends.containers.list().await?, backends.networks.list().await?);
+    let (containers, networks) = (backends.containers.list(None).await?, backends.networks.list().await?);
     let mut resources =
         Vec::from_iter(containers.into_iter().map(|it| (home.naming.key("Container", &it.name), it.labels)));
     resources.extend(networks.into_iter().map(|it| (home.naming.key("Network", &it.name), it.labels)));

@@ -6,24 +6,24 @@ use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _, PermissionsExt 
 use std::path::{Component, Path};
 use std::time::Duration;
 
+use hearth_api::export::ExportEvent;
 use hearth_backends::containers::remapping::{MAPPED_DIR, MOUNTS_DIR};
 use hearth_charts::yaml;
 use hearth_kinds::App;
-use hearth_meta::labels::{EXPORTING_UNTIL, OWNER_UID};
-use hearth_meta::{SignedDuration, Timestamp};
+use hearth_meta::labels::OWNER_UID;
+use hearth_server::apps::update_plan;
+use http::Method;
 use serde::de::DeserializeOwned;
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use super::services::{Parts, Project};
-use crate::client::{Client, parse_answer};
+use crate::client::{Client, Lines, parse_answer};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
 use crate::resource::{Target, collection, find_kind};
 
-/// The app starts again after this time, should the command be killed.
-const HOLD: SignedDuration = SignedDuration::from_mins(10);
-const RENEWAL: Duration = Duration::from_mins(2);
-const POLL_INTERVAL: Duration = Duration::from_millis(250);
+/// How long the report of an interruption may be on its way.
+const LAST_WORD: Duration = Duration::from_millis(250);
 const STOP_TIMEOUT: Duration = Duration::from_mins(30);
 
 pub(super) async fn run(words: &[String], folder: &Path, client: &Client, out: &Output) -> Outcome {
@@ -33,7 +33,9 @@ pub(super) async fn run(words: &[String], folder: &Path, client: &Client, out: &
     let target =
         Target::new(find_kind("app")?, client.namespace(), word.strip_prefix("app/").unwrap_or(word));
     // The same paths on this machine would be another copy, or nothing.
-    if let Some(node) = client.get_existing(&target).await?["status"]["node"].as_str() {
+    if let Some(node) =
+        parse_object::<App>(client.get_existing(&target).await?)?.status.and_then(|it| it.node)
+    {
         let failure = Failure::new(Exit::Rejected, format!("the data of {target} is on the machine {node}"));
         return Err(failure.hint(format!("first run `hearth move {} main`", target.name)));
     }
@@ -46,18 +48,8 @@ pub(super) async fn run(words: &[String], folder: &Path, client: &Client, out: &
     }
     // Only root may enter, since the data keeps its owners and modes.
     fs::DirBuilder::new().mode(0o700).create(folder).map_err(|error| unwritable(folder, &error))?;
-    let renewing = async {
-        loop {
-            tokio::time::sleep(RENEWAL).await;
-            // If it fails for good, the app starts, which the export notices.
-            let _ = hold(&target, client).await;
-        }
-    };
-    let written = tokio::select! { written = write(&target, folder, client, out) => written, never = renewing => never };
-    let released =
-        client.patch(&target, &json!({ "metadata": { "annotations": { EXPORTING_UNTIL: null } } })).await;
-    let notes = written.inspect_err(|_| drop(fs::remove_dir_all(folder)))?;
-    released?;
+    let notes =
+        write(&target, folder, client, out).await.inspect_err(|_| drop(fs::remove_dir_all(folder)))?;
     out.line(&format!("Wrote {} with the app's data and passwords", folder.join("compose.yaml").display()));
     notes.iter().for_each(|note| out.note(note));
     out.note(&format!(
@@ -71,13 +63,21 @@ fn unwritable(path: &Path, error: &std::io::Error) -> Failure {
     Failure::usage(format!("cannot write {}: {error}", path.display()))
 }
 
-async fn hold(target: &Target, client: &Client) -> Result<Value, Failure> {
-    let until = format!("{:.0}", Timestamp::now() + HOLD);
-    Ok(client.patch(target, &json!({ "metadata": { "annotations": { EXPORTING_UNTIL: until } } })).await?)
-}
-
-async fn is_held(target: &Target, client: &Client) -> Result<bool, Failure> {
-    Ok(client.get_existing(target).await?["status"]["stoppedFor"] == format!("export/{}", target.name))
+/// Waits until the server reports that the app has stopped.
+async fn wait_for_stop(target: &Target, hold: &mut Lines) -> Result<(), Failure> {
+    loop {
+        let event = hold.next_event().await?.as_ref().map(parse_answer).transpose()?;
+        let cause = match event {
+            Some(ExportEvent::Stopping) => continue,
+            Some(ExportEvent::Stopped) => return Ok(()),
+            Some(ExportEvent::Interrupted { message }) => message,
+            None => "the server has ended the request".into(),
+        };
+        return Err(Failure::new(
+            Exit::Conflict,
+            format!("{target} was not exported, because {cause}; export it again"),
+        ));
+    }
 }
 
 /// Returns what a person should know about the project.
@@ -88,14 +88,11 @@ async fn write(
     out: &Output,
 ) -> Result<Vec<String>, Failure> {
     out.message(&format!("Stopping {target}"));
-    hold(target, client).await?;
-    let stopping = async {
-        while !is_held(target, client).await? {
-            tokio::time::sleep(POLL_INTERVAL).await;
-        }
-        Ok::<_, Failure>(())
-    };
-    let stopped = tokio::time::timeout(client.wait_timeout(STOP_TIMEOUT), stopping).await;
+    // The app stays stopped for as long as this is open.
+    let mut hold =
+        client.lines_of(Method::POST, &update_plan::path(target, "export"), "application/x-ndjson").await?;
+    let stopped =
+        tokio::time::timeout(client.wait_timeout(STOP_TIMEOUT), wait_for_stop(target, &mut hold)).await;
     stopped.map_err(|_| {
         Failure::new(Exit::TimedOut, format!("{target} did not stop; see `hearth why {target}`"))
     })??;
@@ -118,12 +115,11 @@ async fn write(
         fs::set_permissions(&path, fs::Permissions::from_mode(0o644))
             .map_err(|error| unwritable(&path, &error))?;
     }
-    if !is_held(target, client).await? {
-        return Err(Failure::new(
-            Exit::Conflict,
-            format!("{target} was started during the copy; export it again"),
-        ));
+    // Any further line is an interruption, which may have come with the last byte of the copy.
+    if let Ok(interrupted) = tokio::time::timeout(LAST_WORD, wait_for_stop(target, &mut hold)).await {
+        interrupted?;
     }
+    drop(hold);
     let compose = ("compose.yaml".to_owned(), yaml::to_string(&project.compose).into_bytes(), (0, 0, 0o600));
     for (name, content, (uid, gid, mode)) in project.files.into_iter().chain([compose]) {
         let path = inside(folder, &name)?;

@@ -328,6 +328,18 @@ export interface components {
             isTruncated: boolean;
             items: components["schemas"]["EarlierEntry"][];
         };
+        /** @description One line of the answer. The app starts again when the client closes the connection. */
+        ExportEvent: {
+            /** @constant */
+            phase: "Stopping";
+        } | {
+            /** @constant */
+            phase: "Stopped";
+        } | {
+            message: string;
+            /** @constant */
+            phase: "Interrupted";
+        };
         /**
          * @description A field whose observed value differs from its desired value.
          *

@@ -12,13 +12,13 @@ use hearth_charts::package::DataClass;
 use hearth_controllers::support::naming::{child_name, dns_label};
 use hearth_engine::{Key, Object, Query, Store, WriteError, WriteOptions};
 use hearth_kinds::import::{ImportCopy, ImportPlan, Original};
-use hearth_kinds::{Folder, FolderSpec, Import, Power};
+use hearth_kinds::{Folder, FolderSpec, Import, ImportSpec, Power};
 use hearth_meta::Problem;
 use hearth_meta::labels::IMPORTED_BY;
 use hearth_meta::name::check_slug;
 use hearth_meta::node::MAIN;
 use kube::ResourceExt;
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use super::Package;
 use super::observe::Observed;
@@ -258,8 +258,10 @@ fn should_adopt(
 /// The Folder that has this path already, or else a new one.
 fn folder_name(store: &Store, request: &PlanRequest, app: &str, path: &str) -> String {
     let folders = store.on_node(MAIN).list(&Query::of::<Folder>().in_namespace(request.namespace())).items;
-    let own =
-        folders.iter().find(|folder| folder.spec()["path"] == path).map(|folder| folder.name().to_owned());
+    let own = folders
+        .iter()
+        .find(|folder| folder.spec_of::<Folder>().is_some_and(|spec| spec.path.as_deref() == Some(path)))
+        .map(|folder| folder.name().to_owned());
     own.unwrap_or_else(|| {
         let short = child_name(app, &path.rsplit('/').next().unwrap_or_default().to_lowercase());
         // Two directories may have the same last name.
@@ -318,12 +320,11 @@ impl Move {
         }
         let web_port = self.web_port.map(i32::from);
         let confirmed =
-            json!(ImportPlan { namespace, app: plan.app.name_any(), copies: self.copies, folders, web_port });
-        let change = move |stored: &Object| {
-            let mut new = stored.clone();
-            new.body.get_mut("spec").into_iter().for_each(|spec| spec["plan"] = confirmed.clone());
-            Ok(new)
-        };
-        store.update(&Key::of::<Import>("", self.import.name_any()), options, change).await.map(drop)
+            ImportPlan { namespace, app: plan.app.name_any(), copies: self.copies, folders, web_port };
+        let change = move |spec: &mut ImportSpec| spec.plan = Some(confirmed.clone());
+        store
+            .update_spec::<Import>(&Key::of::<Import>("", self.import.name_any()), options, change)
+            .await
+            .map(drop)
     }
 }

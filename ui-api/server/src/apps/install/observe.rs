@@ -128,7 +128,7 @@ impl Observer<'_> {
             let mut apps = self.store.list(&Query::of::<App>()).items;
             apps.retain(|app| {
                 [self.namespace, HOUSEHOLD].contains(&app.key().namespace.as_str())
-                    && app.status()["url"].is_string()
+                    && app.status_of::<App>().is_some_and(|status| status.url.is_some())
             });
             observed.apps =
                 apps.iter().map(|app| app.name().to_owned()).filter(|name| *name != observed.name).collect();

@@ -13,6 +13,7 @@ use hearth_kinds::app::{AvailableUpdate, UpdateCheck};
 use hearth_kinds::core::Secret;
 use hearth_kinds::revision::RevisionImage;
 use hearth_kinds::{App, CatalogSource, Image};
+use hearth_meta::Reason;
 use hearth_meta::labels::{CHECK_REQUESTED_AT, DECLARED_IN, PACKAGE};
 use kube::ResourceExt;
 use tokio::sync::OnceCell;
@@ -190,13 +191,10 @@ impl Updater {
 
     /// In the containerd image store, where digest and id are the same, a digest does not prove a pull.
     fn may_be_built_here(&self, reference: &str) -> bool {
-        let images = self.store.list(&Query::of::<Image>()).items;
-        images.iter().filter(|image| image.spec()["reference"] == reference).any(|image| {
-            let status = image.status();
-            status["digest"].is_string()
-                && status["digest"] == status["imageId"]
-                && status["pulledAt"].is_null()
-        })
+        let images = self.store.all_of::<Image>();
+        let mut statuses =
+            images.iter().filter(|it| it.spec.reference == reference).filter_map(|it| it.status.as_ref());
+        statuses.any(|it| it.digest.is_some() && it.digest == it.image_id && it.pulled_at.is_none())
     }
 
     async fn refresh_package(
@@ -225,7 +223,7 @@ impl Updater {
         let Some(source) = self.store.get(&Key::of::<CatalogSource>("", &name)) else {
             return Some(format!("the catalogue {name} was removed; add it again to get updates"));
         };
-        let is_failing = source.status()["reason"] == "StepFailed";
+        let is_failing = source.common().reason == Some(Reason::StepFailed);
         is_failing.then(|| format!("the catalogue {name} cannot be read"))
     }
 

@@ -14,7 +14,7 @@ use hearth_wire::Caller;
 use url::Url;
 
 use super::public_paths::is_public;
-use super::{AppSessions, RETURN_PATH, has_own_host, has_own_port, page_at};
+use super::{AppSessions, RETURN_PATH, domain_host, has_own_host, has_own_port, page_at};
 use crate::apps::shared_apps::can_open;
 use crate::auth::browser;
 use crate::auth::tokens::is_admin;
@@ -100,8 +100,10 @@ impl Visit<'_> {
 
     fn allow(&self, caller: &Caller) -> Response {
         let user = self.sessions.store.get(&Key::of::<User>("", &caller.name));
-        let display_name = user.as_ref().and_then(|user| user.spec()["displayName"].as_str());
-        let display_name = display_name.filter(|name| HeaderValue::from_str(name).is_ok());
+        let display_name =
+            user.as_ref().and_then(|user| user.spec_of::<User>()).map(|spec| spec.display_name.as_str());
+        let display_name =
+            display_name.filter(|name| !name.is_empty() && HeaderValue::from_str(name).is_ok());
         let [user, name, groups] = IDENTITY_HEADERS;
         let identity = [
             (user, caller.name.as_str()),
@@ -122,7 +124,7 @@ impl Visit<'_> {
             Some(host) if has_own_host(self.route, &self.url) && host.ends_with(".local") => {
                 dashboard.set_host(Some("hearth.local")).ok()?;
             }
-            Some(host) if self.route.status()["domainHost"] == host => {
+            Some(host) if domain_host(self.route) == Some(host) => {
                 dashboard.set_host(Some(&format!("hearth.{}", host.split_once('.')?.1))).ok()?;
             }
             // A device that uses a further host name may not resolve `.local`.

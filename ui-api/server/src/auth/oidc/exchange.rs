@@ -126,13 +126,15 @@ impl<'a> Exchange<'a> {
     fn tokens(&mut self, grant: &Grant, login: &Login, nonce: Option<String>) -> Result<Value, Refusal> {
         let now = self.provider.now();
         let mut claims = claims::of(&login.person);
-        claims["iss"] = self.request.issuer.as_str().into();
-        claims["aud"] = self.client.id().into();
-        claims["iat"] = now.into();
-        claims["exp"] = (now + TOKEN_SECONDS).into();
-        claims["auth_time"] = login.signed_in_at.into();
-        if let Some(nonce) = nonce {
-            claims["nonce"] = nonce.into();
+        let of_token = [
+            ("iss", json!(self.request.issuer.as_str())),
+            ("aud", json!(self.client.id())),
+            ("iat", json!(now)),
+            ("exp", json!(now + TOKEN_SECONDS)),
+            ("auth_time", json!(login.signed_in_at)),
+        ];
+        for (name, value) in of_token.into_iter().chain(nonce.map(|nonce| ("nonce", nonce.into()))) {
+            claims[name] = value;
         }
         let mut tokens = json!({
             "token_type": "Bearer",

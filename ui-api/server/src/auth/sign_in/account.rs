@@ -30,7 +30,7 @@ pub(crate) async fn who_am_i(
 ) -> Json<Identity> {
     let namespaces = tokens::attribute(&caller, tokens::NAMESPACES);
     let person = person_of(&state, &caller).ok();
-    let language = person.as_ref().and_then(|person| person.spec()["language"].as_str());
+    let language = person.as_ref().map(|person| person.settings().language.as_str());
     Json(Identity {
         name: caller.name.clone(),
         role: tokens::attribute(&caller, tokens::ROLE).first().map(|role| role.to_lowercase()),
@@ -71,12 +71,11 @@ pub(crate) async fn show(
 ) -> Result<Json<Account>, ApiError> {
     let person = person_of(&state, &caller)?;
     let record = state.records.load_record(&person)?;
-    let list = |field: &str| Vec::deserialize(&person.spec()[field]).unwrap_or_default();
     let listed =
         |Passkey { id, name, origin, created_at, .. }| ListedPasskey { id, name, origin, created_at };
     Ok(Json(Account {
-        ssh_keys: list("sshKeys"),
-        allow: list("allow"),
+        ssh_keys: person.settings().ssh_keys.clone(),
+        allow: Vec::deserialize(json!(person.settings().allow)).unwrap_or_default(),
         has_second_factor: record.second_factor.is_some(),
         has_recovery_code: record.recovery_code.is_some(),
         passkeys: record.passkeys.into_iter().map(listed).collect(),
@@ -95,17 +94,18 @@ pub(crate) async fn change(
         if old.uid() != person.uid() {
             return Err(WriteError::NotFound(old.key()));
         }
-        let mut new = old.clone();
-        if let Some(language) = &change.language {
-            new.body["spec"]["language"] = json!(language);
-        }
-        if let Some(name) = &change.display_name {
-            new.body["spec"]["displayName"] = json!(name);
-        }
-        if let Some(keys) = &change.ssh_keys {
-            new.body["spec"]["sshKeys"] = json!(keys);
-        }
-        Ok(new)
+        let changed = old.with_spec::<User>(|spec| {
+            if let Some(language) = &change.language {
+                spec.language.clone_from(language);
+            }
+            if let Some(name) = &change.display_name {
+                spec.display_name.clone_from(name);
+            }
+            if let Some(keys) = &change.ssh_keys {
+                spec.ssh_keys.clone_from(keys);
+            }
+        });
+        changed.map_err(WriteError::unreadable)
     };
     let updated = state.store.update(&key, &sessions::write_options(&caller), apply).await;
     updated.map(|_| StatusCode::NO_CONTENT).map_err(|error| state.user_error(error, &key.name))

@@ -13,7 +13,7 @@ use axum::extract::State;
 use axum::response::Response;
 use hearth_controllers::network::home::{is_hosted, load};
 use hearth_controllers::network::served_domain::find_served;
-use hearth_engine::{Clock, Key, Store};
+use hearth_engine::{Clock, Store};
 use hearth_kinds::exposure::DASHBOARD_HOST;
 use hearth_kinds::{MdnsName, SYSTEM};
 use hearth_wire::{AccessRequest, ApiError, Caller};
@@ -84,9 +84,10 @@ impl DashboardAddress {
             }
             Self::Api(_) => return None,
         };
-        let local = store.get(&Key::of::<MdnsName>(SYSTEM, "hearth"));
-        let local =
-            local.filter(|name| name.status()["addresses"].is_array()).map(|_| "hearth.local".to_owned());
+        let local = store.find::<MdnsName>(SYSTEM, "hearth");
+        let local = local
+            .filter(|name| name.status.as_ref().is_some_and(|status| !status.addresses.is_empty()))
+            .map(|_| "hearth.local".to_owned());
         let name = load(store).spec.host_names.into_iter().next().or(local)?;
         Some(if *port == 80 { format!("http://{name}") } else { format!("http://{name}:{port}") })
     }

@@ -10,8 +10,9 @@ use axum::response::Response;
 use hearth_backends::BackendError;
 use hearth_backends::accounts::{AccountRef, check_password};
 use hearth_engine::{Object, WriteOptions};
-use hearth_meta::Time;
+use hearth_kinds::User;
 use hearth_meta::labels::RECONCILE_REQUESTED_AT;
+use hearth_meta::{Summary, Time};
 use hearth_wire::{ApiError, Caller};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -171,7 +172,7 @@ async fn verify<'a>(
         return Ok(None);
     }
     // Checking the password also gave it to Samba.
-    if person.status()["filesNeedSignIn"] == true {
+    if person.status_of::<User>().is_some_and(|status| status.files_need_sign_in) {
         request_reconcile(state, &person).await;
     }
     let lock = state.credential_lock.lock().await;
@@ -302,11 +303,12 @@ async fn request_reconcile(state: &SignInState, person: &Person) {
 /// Returns when the controller has created the person's account on the machine.
 pub(super) async fn wait_for_account(state: &SignInState, person: &Person) -> Result<(), ApiError> {
     let clock = state.store.clock();
+    let has_account = |user: &Object| user.status_of::<User>().is_some_and(|status| status.uid.is_some());
     let created = async {
         loop {
             let user =
                 state.store.by_uid(person.uid()).ok_or_else(|| unavailable("the person was removed"))?;
-            if user.status()["uid"].is_number() || user.status()["summary"] == "NeedsYou" {
+            if has_account(&user) || user.common().summary == Some(Summary::NeedsYou) {
                 return Ok::<_, ApiError>(());
             }
             clock.sleep(ACCOUNT_CHECK_INTERVAL).await;
@@ -314,10 +316,10 @@ pub(super) async fn wait_for_account(state: &SignInState, person: &Person) -> Re
     };
     clock.patient_timeout(ACCOUNT_TIMEOUT, created).await.transpose()?;
     let user = state.store.by_uid(person.uid()).ok_or_else(|| unavailable("the person was removed"))?;
-    if user.status()["uid"].is_number() {
+    if has_account(&user) {
         return Ok(());
     }
-    let reason = user.status()["message"].as_str().unwrap_or("creating it timed out; try again in a moment");
+    let reason = user.common().message.as_deref().unwrap_or("creating it timed out; try again in a moment");
     Err(unavailable(format!("the account does not exist yet: {reason}")))
 }
 

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use hearth_engine::Object;
+use hearth_kinds::User;
 use hearth_meta::Time;
 use hearth_wire::ApiError;
 use serde::{Deserialize, Serialize};
@@ -91,7 +92,8 @@ impl RecordFile {
             let mut records = file.load()?;
             let record = records.people.entry(person.uid().to_owned()).or_default();
             change(record);
-            records.is_set_up |= record.password_changes > 0 || person.status()["hasPassword"] == true;
+            records.is_set_up |=
+                record.password_changes > 0 || person.status_of::<User>().is_some_and(|it| it.has_password);
             private_file::write(&file.path, &serde_json::to_string(&records).map_err(internal)?)
                 .map_err(internal)
         };

@@ -11,7 +11,7 @@ use axum::{Extension, Json};
 use hearth_api::List;
 use hearth_api::ways_in::{WayIn, WayInKind};
 use hearth_engine::{Key, Object, WriteError, WriteOptions};
-use hearth_kinds::{RemoteDevice, Token, User};
+use hearth_kinds::{RemoteDevice, Token, User, UserSpec};
 use hearth_wire::{AccessRequest, ApiError, Caller};
 
 use super::{SignInState, internal, run_to_end};
@@ -139,14 +139,8 @@ async fn remove_ssh_key(
     id: String,
     options: &WriteOptions,
 ) -> Result<(), ApiError> {
-    let change = move |old: &Object| {
-        let mut new = old.clone();
-        if let Some(keys) = new.body["spec"].get_mut("sshKeys").and_then(|keys| keys.as_array_mut()) {
-            keys.retain(|key| sources::id_of(key.as_str().unwrap_or_default()) != id);
-        }
-        Ok(new)
-    };
-    let updated = state.store.update(&user.key(), options, change).await;
+    let change = move |spec: &mut UserSpec| spec.ssh_keys.retain(|key| sources::id_of(key) != id);
+    let updated = state.store.update_spec::<User>(&user.key(), options, change).await;
     updated.map(drop).map_err(|error| state.user_error(error, user.name()))
 }
 

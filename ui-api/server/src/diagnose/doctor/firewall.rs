@@ -21,7 +21,7 @@ pub(super) async fn check_firewall(machine: &MachineAccess, store: &Store) -> Op
         (MDNS_PORT, Udp, ".local names".to_owned()),
     ];
     for route in store.list(&Query::of::<Route>()).items {
-        let port = route.spec()["port"].as_u64().and_then(|port| u16::try_from(port).ok());
+        let port = route.spec_of::<Route>().and_then(|spec| u16::try_from(spec.port?).ok());
         needed.extend(port.filter(|port| *port > 0).map(|port| (port, Tcp, format!("app {}", route.name()))));
     }
     if hearth_controllers::network::home::is_hosted(store) {

@@ -8,8 +8,7 @@ use hearth_engine::{Engine, Key, Object, Query, Store, pause};
 use hearth_kinds::core::Namespace;
 use hearth_kinds::home_network::Reach;
 use hearth_kinds::{Container, ContainerStatus, HOUSEHOLD, SYSTEM, User, UserRole};
-use hearth_meta::{Reason, ReasonClass, SignedDuration, Summary, Timestamp};
-use serde::Deserialize;
+use hearth_meta::{CommonStatus, Reason, ReasonClass, SignedDuration, Summary, Timestamp};
 
 use crate::manifests::ManifestsStatus;
 use crate::resource;
@@ -29,8 +28,11 @@ pub(super) fn check_app_port(store: &Store, addresses: &[IpAddr], port: u16) -> 
             next,
         );
     };
-    let (summary, message) = (text(&caddy.status()["summary"]), text(&caddy.status()["message"]));
-    if summary != Summary::Ready.as_str() {
+    let (summary, message) = (
+        caddy.common().summary.map_or("", Summary::as_str),
+        caddy.common().message.as_deref().unwrap_or_default(),
+    );
+    if !caddy.is_ready() {
         return Check::failure(
             "edge",
             format!("apps are unreachable, since the proxy is {summary}: {message}"),
@@ -102,17 +104,14 @@ pub(super) fn check_objects(store: &Store) -> Check {
 
 /// Only a wait that ends by itself is no problem.
 fn has_problem(object: &Object, now: Timestamp) -> bool {
-    // One by one, since a newer agent may report a reason that this server does not know.
-    let summary = Summary::deserialize(&object.status()["summary"]);
-    let reason = Reason::deserialize(&object.status()["reason"]);
+    let CommonStatus { summary, reason, .. } = object.common();
     let is_stuck = |reason: Reason| {
         reason.class() == ReasonClass::Retrying
             || matches!(reason, Reason::DeviceMissing | Reason::FolderMissing | Reason::DiskMissing)
     };
-    matches!(summary, Ok(Summary::Failed | Summary::NeedsYou | Summary::Degraded))
-        || reason.is_ok_and(is_stuck)
-        || object.is::<Container>()
-            && ContainerStatus::deserialize(object.status()).is_ok_and(|it| keeps_crashing(&it, now))
+    matches!(summary, Some(Summary::Failed | Summary::NeedsYou | Summary::Degraded))
+        || reason.is_some_and(is_stuck)
+        || object.status_of::<Container>().is_some_and(|it| keeps_crashing(it, now))
 }
 
 /// Between two crashes it may well be ready.
@@ -202,10 +201,6 @@ fn namespace_flag(object: &Object) -> String {
     resource::namespace_flag(object.metadata.namespace.as_deref(), HOUSEHOLD)
 }
 
-fn text(value: &serde_json::Value) -> &str {
-    value.as_str().unwrap_or_default()
-}
-
 #[cfg(test)]
 mod tests {
     use hearth_api::doctor::CheckStatus;
@@ -215,6 +210,7 @@ mod tests {
 
     #[test]
     fn degraded_or_crashing_object_has_a_problem() {
+        let spec = json!({ "image": { "ref": "web", "digest": "sha256:1" } });
         let crashed = |restarts, at| json!({ "summary": "Ready", "state": "running", "restarts": restarts, "lastExit": { "at": at } });
         for (status, expected) in [
             (json!({ "summary": "Degraded" }), true),
@@ -226,7 +222,7 @@ mod tests {
             (json!({ "summary": "Progressing", "reason": "Pulling" }), false),
             (json!(null), false),
         ] {
-            let object = json!({ "apiVersion": "hearth.dev/v1", "kind": "Container", "metadata": { "name": "web" }, "status": status });
+            let object = json!({ "apiVersion": "hearth.dev/v1", "kind": "Container", "metadata": { "name": "web" }, "spec": spec, "status": status });
             let now = "2030-01-01T12:00:00Z".parse().unwrap();
             assert_eq!(has_problem(&Object::from_value(object).unwrap(), now), expected, "{status}");
         }

@@ -7,7 +7,6 @@ use std::sync::Arc;
 use hearth_engine::Object;
 use hearth_meta::node::MAIN;
 use hearth_meta::{ObjectRef, Reason, ReasonClass, Summary};
-use serde::Deserialize;
 
 /// Deeper than any real chain of owners. Owner references can form a cycle.
 const MAX_DEPTH: usize = 20;
@@ -104,7 +103,7 @@ impl Objects {
         {
             return Vec::new();
         }
-        let blockers = Vec::<ObjectRef>::deserialize(&object.status()["blockedBy"]).unwrap_or_default();
+        let blockers = object.common().blocked_by.clone();
         // No dependent is the cause of a rejected spec.
         if !blockers.is_empty() || reason_of(object) == Some(Reason::InvalidSpec) {
             return blockers;
@@ -164,16 +163,12 @@ impl Step<'_> {
 
 /// The summary, if the status is up to date with the spec.
 pub(super) fn summary_of(object: &Object) -> Option<Summary> {
-    let is_current = object.status()["observedGeneration"].as_i64() >= object.metadata.generation;
-    object
-        .status()
-        .get("summary")
-        .filter(|_| is_current)
-        .and_then(|summary| Summary::deserialize(summary).ok())
+    let status = object.common();
+    status.summary.filter(|_| status.observed_generation >= object.metadata.generation)
 }
 
 pub(super) fn reason_of(object: &Object) -> Option<Reason> {
-    Reason::deserialize(object.status().get("reason")?).ok()
+    object.common().reason
 }
 
 /// Whether waiting alone is unlikely to help.

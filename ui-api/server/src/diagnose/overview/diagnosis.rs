@@ -2,23 +2,25 @@
 
 use hearth_api::overview::{Diagnosis, Params, Severity};
 use hearth_engine::Object;
-use hearth_kinds::HOUSEHOLD;
-use hearth_kinds::container::OUT_OF_MEMORY;
+use hearth_kinds::container::{ContainerType, OUT_OF_MEMORY};
+use hearth_kinds::{App, Container, Folder, HOUSEHOLD, HostFile, Image, Share, Volume};
 use hearth_meta::quantity::parse_bytes;
 use hearth_meta::{ObjectRef, Reason, Summary};
 
 use super::causes::{needs_person, reason_of, summary_of};
+use super::is_system;
 use super::machines::{approving_machine, is_on_joined_machine};
-use super::{is_system, text};
 use crate::resource::Target;
 
 pub fn diagnose(object: &Object) -> Option<Diagnosis> {
-    let message = object.status()["message"].as_str().unwrap_or_default();
+    let message = object.common().message.as_deref().unwrap_or_default();
     Some(match (reason_of(object)?, object.kind.as_str()) {
         (Reason::BackendUnavailable, "Container" | "Image" | "Network") => Diagnosis::DockerUnavailable,
         (Reason::BackendUnavailable, "Route") => Diagnosis::ProxyDown,
         (Reason::BackendUnavailable, "MdnsName") => Diagnosis::NamesUnavailable,
-        (Reason::BackendUnavailable, "Share") if object.status()["missingPackage"].is_string() => {
+        (Reason::BackendUnavailable, "Share")
+            if object.status_of::<Share>().is_some_and(|it| it.missing_package.is_some()) =>
+        {
             Diagnosis::SambaUnavailable
         }
         (Reason::BackendUnavailable, "Share") => Diagnosis::SambaNotAnswering,
@@ -43,14 +45,13 @@ pub fn diagnose(object: &Object) -> Option<Diagnosis> {
 }
 
 fn is_out_of_memory(container: &Object) -> bool {
-    let mut conditions = container.status()["conditions"].as_array().into_iter().flatten();
-    conditions.any(|condition| condition["type"] == OUT_OF_MEMORY)
+    container.common().conditions.iter().any(|condition| condition.type_ == OUT_OF_MEMORY)
 }
 
 /// The advice for a Container that has too little memory. The limit is a setting of its owner.
 pub fn advise_on_memory(container: &Object) -> Option<String> {
     diagnose(container).filter(|diagnosis| *diagnosis == Diagnosis::OutOfMemory)?;
-    let limit = container.status()["limits"]["memoryLimit"].as_str()?;
+    let limit = container.status_of::<Container>()?.limits.memory_limit.as_ref()?;
     let mut reference = container.key().reference();
     if let Some(owner) = container.metadata.owner_references.iter().flatten().next() {
         (reference.kind, reference.name) = (owner.kind.clone(), owner.name.clone());
@@ -132,18 +133,23 @@ pub(super) fn severity(diagnosis: Diagnosis, subject: &Object, cause: &Object) -
 }
 
 fn is_main_service_down(app: &Object) -> bool {
-    let services = || app.status()["services"].as_array().into_iter().flatten();
-    let named = services().find(|service| service["name"] == app.spec()["mainService"]);
-    let main = named.or_else(|| services().find(|service| service["type"] == "Service"));
-    main.is_some_and(|main| main["summary"] != Summary::Ready.as_str())
+    let services = || app.status_of::<App>().into_iter().flat_map(|status| &status.services);
+    let name = app.spec_of::<App>().and_then(|spec| spec.main_service.as_ref());
+    let named = services().find(|service| Some(&service.name) == name);
+    let main = named.or_else(|| services().find(|service| service.r#type == ContainerType::Service));
+    main.is_some_and(|main| main.summary != Summary::Ready)
 }
 
 /// Facts about a cause that texts can name.
 pub(super) fn params(cause: &Object) -> Params {
+    let path = (cause.status_of::<Folder>().and_then(|status| status.path.clone()))
+        .or_else(|| cause.status_of::<HostFile>()?.path.clone())
+        .or_else(|| cause.spec_of::<Folder>()?.path.clone())
+        .or_else(|| Some(cause.spec_of::<Volume>()?.path.clone()));
     let facts = [
-        ("image", text(&cause.spec()["reference"])),
-        ("path", text(&cause.status()["path"]).or_else(|| text(&cause.spec()["path"]))),
-        ("restarts", cause.status()["restarts"].as_i64().map(|count| count.to_string())),
+        ("image", cause.spec_of::<Image>().map(|spec| spec.reference.clone())),
+        ("path", path),
+        ("restarts", cause.status_of::<Container>().and_then(|status| Some(status.restarts?.to_string()))),
         ("memoryBytes", memory_limit(cause).map(|bytes| bytes.to_string())),
     ];
     facts.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?))).collect()
@@ -151,6 +157,6 @@ pub(super) fn params(cause: &Object) -> Params {
 
 /// In bytes.
 pub(super) fn memory_limit(container: &Object) -> Option<i64> {
-    let declared = container.spec()["resources"]["memoryLimit"].as_str();
-    parse_bytes(declared.or(container.status()["limits"]["memoryLimit"].as_str())?).ok()
+    let declared = container.spec_of::<Container>()?.resources.memory_limit.as_ref();
+    parse_bytes(declared.or_else(|| container.status_of::<Container>()?.limits.memory_limit.as_ref())?).ok()
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use hearth_agent_client::approvals::Grant;
 use hearth_api::overview::{Action, Diagnosis, Fix, Input, View};
 use hearth_engine::Object;
-use hearth_kinds::{Container, Erasure};
+use hearth_kinds::{App, Container, Erasure};
 use hearth_meta::labels::{PAUSED_UNTIL, RECONCILE_REQUESTED_AT};
 use hearth_meta::{ObjectRef, Reason, Timestamp};
 use hearth_wire::{AccessRequest, Caller};
@@ -98,19 +98,20 @@ impl Situation<'_> {
     fn continue_update(&self) -> Option<Fix> {
         let target = allowed(self.caller, "patch", &self.subject.key().reference(), "")?;
         let update = |body| post(update_plan::path(&target, "update"), body, None);
-        match self.subject.status()["update"]["hazards"].as_array() {
-            None => Some(Fix::new("RetryUpdate", "Try the update again", update(json!({})))),
-            Some(hazards) if hazards.iter().all(|hazard| hazard["canMigrate"] == true) => {
+        let status = self.subject.status_of::<App>().and_then(|status| status.update.as_ref());
+        match status.map_or(&[][..], |status| &status.hazards) {
+            [] => Some(Fix::new("RetryUpdate", "Try the update again", update(json!({})))),
+            hazards if hazards.iter().all(|hazard| hazard.can_migrate) => {
                 Some(Fix::new("MigrateDatabase", "Convert the database", update(json!({ "migrate": true }))))
             }
-            Some(_) => self.configure(),
+            _ => self.configure(),
         }
     }
 
     /// A rollback to the Revision that runs. The digest keeps a late click from undoing another update.
     fn skip_version(&self) -> Option<Fix> {
         let target = allowed(self.caller, "patch", &self.subject.key().reference(), "")?;
-        let revision = self.subject.status()["revision"].as_str()?;
+        let revision = self.subject.status_of::<App>()?.revision.as_deref()?;
         let body = json!({ "to": revision, "digest": rollback::digest(revision, revision, None) });
         Some(Fix::new(
             "SkipVersion",
@@ -131,7 +132,9 @@ impl Situation<'_> {
         // The limit of an App replaces those of all its services, and none of them may get less than it declares.
         let services =
             self.objects.iter().filter(|object| object.owners().any(|uid| uid == self.subject.uid()));
-        let declared = services.filter(|object| object.spec()["resources"]["memoryLimit"].is_string());
+        let declared = services.filter(|object| {
+            object.spec_of::<Container>().is_some_and(|spec| spec.resources.memory_limit.is_some())
+        });
         let bytes =
             declared.filter_map(memory_limit).fold(memory_limit(self.cause)?.checked_mul(2)?, i64::max);
         let limit = if bytes % MIB == 0 { format!("{}Mi", bytes / MIB) } else { bytes.to_string() };
@@ -142,8 +145,8 @@ impl Situation<'_> {
 
     /// An owner would revert the change, and only fields of the spec can be kept.
     fn keep_change(&self) -> Option<Fix> {
-        let mut fields =
-            self.cause.status()["differences"].as_array()?.iter().filter_map(|each| each["field"].as_str());
+        let differences = Some(&self.cause.common().differences).filter(|all| !all.is_empty())?;
+        let mut fields = differences.iter().map(|difference| &difference.field);
         let can_keep = self.cause.owners().next().is_none() && fields.all(|field| field.starts_with("spec."));
         self.decide("Keep", "Keep the change").filter(|_| can_keep)
     }
@@ -152,7 +155,7 @@ impl Situation<'_> {
         let target = allowed(self.caller, "update", &self.cause.key().reference(), "drift")?;
         let names: Vec<_> = target.namespace.iter().chain([&target.name]).map(|name| encode(name)).collect();
         let path = format!("/hearth/v1/drift/{}/{}", target.kind.plural, names.join("/"));
-        let body = json!({ "decision": decision, "driftId": self.cause.status()["drift"]["id"].as_str()? });
+        let body = json!({ "decision": decision, "driftId": self.cause.common().drift.as_ref()?.id });
         Some(Fix::new(decision, title, post(path, body, None)))
     }
 

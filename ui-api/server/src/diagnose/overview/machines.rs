@@ -3,7 +3,7 @@
 use hearth_api::overview::{Diagnosis, Issue, Link, Subject};
 use hearth_controllers::support::silence::Silence;
 use hearth_engine::Object;
-use hearth_kinds::App;
+use hearth_kinds::{App, Move};
 use hearth_meta::node::MAIN;
 use hearth_meta::{ObjectRef, Reason};
 
@@ -34,7 +34,7 @@ pub(super) fn is_on_joined_machine(object: &Object) -> bool {
 pub(super) fn approving_machine(object: &Object) -> Option<&str> {
     match object.kind.as_str() {
         "SwarmMember" => Some(object.node()),
-        "Move" => object.spec()["to"].as_str(),
+        "Move" => Some(&object.spec_of::<Move>()?.to),
         _ => is_on_joined_machine(object).then(|| object.node()),
     }
 }

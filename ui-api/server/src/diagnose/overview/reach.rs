@@ -3,6 +3,7 @@
 use hearth_api::overview::{Diagnosis, Issue, Severity};
 use hearth_engine::Object;
 use hearth_kinds::HomeNetwork;
+use hearth_kinds::home_network::Reach;
 use hearth_wire::Caller;
 
 use super::causes::Objects;
@@ -10,7 +11,7 @@ use super::fixes::Situation;
 use super::new_issue;
 
 pub(super) fn find_issue(home: &Object, objects: &Objects, caller: &Caller) -> Option<Issue> {
-    if !home.is::<HomeNetwork>() || home.spec()["reach"] != "Undecided" {
+    if home.spec_of::<HomeNetwork>()?.reach != Reach::Undecided {
         return None;
     }
     let reason = Diagnosis::ReachUndecided;

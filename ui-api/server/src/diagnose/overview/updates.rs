@@ -2,9 +2,9 @@
 
 use hearth_api::overview::{Diagnosis, Issue, Link, Severity};
 use hearth_engine::Object;
-use hearth_kinds::app::{UpdatePhase, UpdateStatus, UpdateTrigger};
+use hearth_kinds::App;
+use hearth_kinds::app::{UpdatePhase, UpdateTrigger};
 use hearth_wire::Caller;
-use serde::Deserialize;
 
 use super::causes::Objects;
 use super::fixes::Situation;
@@ -12,7 +12,7 @@ use super::{diagnosis, link_of, new_issue, subject_of};
 
 /// An issue lasts until the version is installed, replaced or skipped.
 pub(super) fn find_issue(app: &Object, objects: &Objects, caller: &Caller) -> Option<Issue> {
-    let update = UpdateStatus::deserialize(app.status().get("update")?).ok()?;
+    let update = app.status_of::<App>()?.update.clone()?;
     let reason = match update.phase {
         _ if !update.held || update.trigger == UpdateTrigger::Rollback || app.is_terminating() => {
             return None;

@@ -15,11 +15,11 @@ use hearth_backends::files::{FileInfo, FilePath, FileRef, not_available, not_fou
 use hearth_backends::folders::FolderRef;
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::paths::split_reference;
+use hearth_kinds::user::Allow;
 use hearth_kinds::{Folder, Share, User};
 use hearth_meta::labels;
 use hearth_meta::node::MAIN;
 use hearth_wire::{AccessRequest, ApiError, Caller};
-use serde_json::Value;
 
 use super::refusal;
 use crate::auth::person::{Person, display_name, uid_of_caller};
@@ -40,15 +40,14 @@ fn find_right(access: &ServerAccess, share: &Object) -> Option<ShareRight> {
     let Some(uid) = uid_of_caller(caller) else {
         return tokens::is_admin(caller).then_some(ShareRight::Write);
     };
-    let contains =
-        |list: &Value, item: &str| list.as_array().is_some_and(|all| all.iter().any(|it| *it == item));
     let person =
-        Person::find_by_uid(access.store(), uid).filter(|it| contains(&it.spec()["allow"], "Files"))?;
+        Person::find_by_uid(access.store(), uid).filter(|it| it.settings().allow.contains(&Allow::Files))?;
     // A token of the person may be limited to reading, or to other namespaces than their own.
     let may = |verb| {
         caller.is_allowed(&AccessRequest::resource(verb, (labels::GROUP, "shares", ""), person.name(), ""))
     };
-    let [reads, writes] = ["read", "write"].map(|list| contains(&share.spec()[list], person.name()));
+    let spec = share.spec_of::<Share>()?;
+    let [reads, writes] = [&spec.read, &spec.write].map(|list| list.iter().any(|name| name == person.name()));
     match writes && may("update") {
         true => Some(ShareRight::Write),
         false => ((reads || writes) && may("list")).then_some(ShareRight::Read),
@@ -65,7 +64,7 @@ pub(super) fn list(access: &ServerAccess) -> Vec<FileShare> {
         let (right, share, key) = (find_right(access, object)?, object.typed::<Share>().ok()?, object.key());
         Some(FileShare {
             description: find_folder(access, &share)
-                .and_then(|it| Some(it.spec()["description"].as_str()?.to_owned())),
+                .and_then(|it| it.spec_of::<Folder>()?.description.clone()),
             owner: access
                 .store()
                 .get(&Key::of::<User>("", &key.namespace))
@@ -127,7 +126,8 @@ impl OpenShare {
         let share: Share = object.typed().map_err(ApiError::internal)?;
         let (folder, machine) = (find_folder(&access, &share), access.state().machine.as_ref());
         let (folder, machine) = folder.zip(machine).ok_or_else(|| refusal(not_available()))?;
-        let (key, path) = (folder.key(), folder.spec()["path"].as_str().map(str::to_owned));
+        let (key, path) =
+            (folder.key(), folder.read::<Folder>().map_err(ApiError::internal)?.spec.path.clone());
         let top = FileRef {
             folder: FolderRef { namespace: key.namespace, name: key.name, path },
             subfolder: split_reference(&share.spec.folder).1.to_owned(),
@@ -161,7 +161,7 @@ impl OpenShare {
     /// Read again for each block, so that taking a right away also ends a transfer.
     fn right(&self) -> Result<ShareRight, ApiError> {
         let current = self.access.store().by_uid(self.object.uid());
-        let current = current.filter(|it| it.spec()["folder"] == self.object.spec()["folder"]);
+        let current = current.filter(|it| !it.spec_differs::<Share, _>(&self.object, |spec| &spec.folder));
         current.and_then(|it| find_right(&self.access, &it)).ok_or_else(no_share)
     }
 

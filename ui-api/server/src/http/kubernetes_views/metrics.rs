@@ -134,7 +134,7 @@ async fn pod_metrics(access: &ServerAccess, path: &str) -> Result<Vec<Object>, A
     };
     let objects = access.store().list(&query).items;
     let running = objects.into_iter().filter_map(|object| {
-        let id = object.status()["containerId"].as_str()?.to_owned();
+        let id = object.status_of::<Container>()?.container_id.clone()?;
         (name.is_empty() || object.name() == name).then_some((object, id))
     });
     let read = running.map(|(object, id)| async move {

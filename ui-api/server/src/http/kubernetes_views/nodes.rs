@@ -22,7 +22,7 @@ use hearth_meta::{KindInfo, Scope, Time, Timestamp, labels};
 use hearth_wire::{AccessRequest, ApiError, Caller, ComputedObjects, serve_computed};
 use serde_json::{Value, json};
 
-use super::{age, core};
+use super::{age, core, without_nulls};
 use crate::VERSION;
 use crate::http::state::{ServerAccess, ServerAuthorizer};
 
@@ -176,31 +176,29 @@ async fn node(access: &ServerAccess) -> Object {
     let system = rustix::system::uname();
     let (kernel, machine) = (system.release().to_string_lossy(), architecture());
     let host = info.as_ref().map(|info| info.host.clone()).unwrap_or_default();
-    let mut status = json!({
-        "conditions": [condition(failure.as_ref(), since, now)],
+    let memory = host.memory_bytes.map(|bytes| format!("{}Ki", bytes / 1024));
+    let capacity =
+        without_nulls(json!({ "cpu": host.cpus.map(|count| count.to_string()), "memory": memory }));
+    let capacity = Some(capacity).filter(|capacity| *capacity != json!({}));
+    let agent = access.state().mirror().map(|mirror| mirror.state());
+    let heartbeat = agent.as_ref().and_then(|agent| agent.heartbeat.as_ref());
+    let conditions = [Some(condition(failure.as_ref(), since, now)), agent.as_ref().map(agent_condition)];
+    let status = without_nulls(json!({
+        "conditions": Vec::from_iter(conditions.into_iter().flatten()),
+        "capacity": capacity,
+        "allocatable": capacity,
+        "agent": heartbeat,
         "addresses": [{ "type": "Hostname", "address": name }],
         // Clients require all of these fields, also the unknown ones.
         "nodeInfo": {
-            "machineID": "", "systemUUID": "", "bootID": "", "kubeProxyVersion": "",
+            "machineID": "", "systemUUID": "", "kubeProxyVersion": "",
+            "bootID": heartbeat.map_or(json!(""), |it| json!(it.boot_id)),
             "kernelVersion": kernel, "operatingSystem": "linux", "architecture": machine,
             "osImage": host.operating_system.unwrap_or_default(),
             "containerRuntimeVersion": info.map_or_else(|| "docker://".to_owned(), |info| format!("docker://{}", info.version)),
             "kubeletVersion": format!("v{VERSION}"),
         },
-    });
-    let mut capacity = json!({});
-    if let Some(processors) = host.cpus {
-        capacity["cpu"] = processors.to_string().into();
-    }
-    if let Some(bytes) = host.memory_bytes {
-        capacity["memory"] = format!("{}Ki", bytes / 1024).into();
-    }
-    if capacity != json!({}) {
-        (status["capacity"], status["allocatable"]) = (capacity.clone(), capacity);
-    }
-    if let Some(mirror) = access.state().mirror() {
-        add_agent(&mut status, &mirror.state());
-    }
+    }));
     let value = json!({
         "apiVersion": "v1",
         "kind": "Node",
@@ -215,23 +213,17 @@ async fn node(access: &ServerAccess) -> Object {
     Object::from_value(value).expect("it is an object")
 }
 
-/// Adds the last heartbeat as `agent`, and the condition `AgentReady`.
-fn add_agent(status: &mut Value, agent: &AgentState) {
+fn agent_condition(agent: &AgentState) -> Value {
     let (is_ready, reason, message) = match (&agent.problem, &agent.heartbeat) {
         (Some(problem), _) => ("False", problem.reason.as_str(), problem.message.as_str()),
         (None, Some(_)) => ("True", "AgentResponding", "The agent responds"),
         (None, None) => ("Unknown", "Connecting", "The agent has not answered yet"),
     };
-    let mut condition = json!({
+    without_nulls(json!({
         "type": "AgentReady", "status": is_ready, "reason": reason, "message": message,
         "lastTransitionTime": Time(agent.since),
-    });
-    if let Some(heartbeat) = &agent.heartbeat {
-        condition["lastHeartbeatTime"] = json!(Time(heartbeat.at));
-        status["nodeInfo"]["bootID"] = json!(heartbeat.boot_id);
-        status["agent"] = json!(heartbeat);
-    }
-    status["conditions"] = json!([status["conditions"][0], condition]);
+        "lastHeartbeatTime": agent.heartbeat.as_ref().map(|heartbeat| Time(heartbeat.at)),
+    }))
 }
 
 /// If Docker does not answer, the condition is `Unknown`, not `False`.

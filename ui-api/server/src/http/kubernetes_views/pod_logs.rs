@@ -22,7 +22,7 @@ use hearth_kinds::Container;
 use hearth_meta::{SignedDuration, Timestamp};
 use hearth_wire::{AccessRequest, ApiError, Caller};
 
-use super::{pods, text};
+use super::pods;
 use crate::http::state::ServerAuthorizer;
 
 /// The query parameters of a log request.
@@ -91,10 +91,13 @@ pub(in super::super) async fn stream(
     let backends = &crate::http::placed::containers(&access, container.node()).map_err(unavailable)?;
     let own = pods::container_name(&container);
     let not_started = || {
-        let reason = text(&container.status()["message"]);
+        let reason = container.common().message.as_deref().unwrap_or_default();
         ApiError::bad_request(format!("container {own:?} in pod {name:?} is waiting to start: {reason}"))
     };
-    let id = container.status()["containerId"].as_str().ok_or_else(not_started)?;
+    let id = container
+        .status_of::<Container>()
+        .and_then(|it| it.container_id.as_deref())
+        .ok_or_else(not_started)?;
     // A container that does not exist is being recreated, and its log was deleted.
     let observed = backends.inspect(id).await.map_err(|error| unreadable(&error))?.ok_or_else(not_started)?;
     let started = run_start(&observed.state, has_died(&container));
@@ -142,9 +145,9 @@ fn check_name(container: &Object, requested: &PodLogOptions) -> Result<(), ApiEr
 }
 
 fn has_died(container: &Object) -> bool {
-    let status = container.status();
-    status["restarts"].as_i64().unwrap_or(0) > 0
-        || status["recentDeaths"].as_array().is_some_and(|deaths| !deaths.is_empty())
+    container
+        .status_of::<Container>()
+        .is_some_and(|it| it.restarts.unwrap_or(0) > 0 || !it.recent_deaths.is_empty())
 }
 
 /// The options for Docker.

@@ -1,5 +1,7 @@
 //! Converts a Container to a Pod with one container.
 
+use std::collections::BTreeMap;
+
 use hearth_engine::Object;
 use hearth_kinds::Container;
 use hearth_kinds::container::{ContainerStatus, EnvVar, Restart};
@@ -7,9 +9,10 @@ use hearth_kinds::fields::Limits;
 use hearth_kinds::policy::Power;
 use hearth_meta::resource::Column;
 use hearth_meta::{KindInfo, Reason, Scope, Summary, labels};
+use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
-use super::{age, core, nodes, text};
+use super::{age, core, nodes, without_nulls};
 
 /// The kind for API discovery and tables.
 pub(in super::super) fn kind() -> KindInfo {
@@ -55,24 +58,47 @@ pub(super) fn from_container(object: &Object) -> Object {
             ("status".into(), json!({ "phase": "Unknown" })),
         ]),
     };
-    Object { api_version: "v1".into(), kind: "Pod".into(), metadata, body }
+    Object { api_version: "v1".into(), kind: "Pod".into(), metadata, body: body.into() }
+}
+
+/// What a table shows of a Pod.
+#[derive(Default, Deserialize)]
+struct PodRow {
+    metadata: hearth_meta::ObjectMeta,
+    status: PodState,
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+struct PodState {
+    phase: Option<String>,
+    container_statuses: Vec<ContainerRow>,
+}
+
+#[derive(Deserialize)]
+struct ContainerRow {
+    ready: bool,
+    /// One of `waiting`, `running` and `terminated`.
+    state: BTreeMap<String, StateDetails>,
+}
+
+#[derive(Deserialize)]
+struct StateDetails {
+    reason: Option<String>,
 }
 
 /// The cells of columns without a path.
 pub(super) fn cells(pod: &Value) -> Vec<Value> {
-    let containers = pod["status"]["containerStatuses"].as_array().map_or(&[][..], Vec::as_slice);
-    let ready = containers.iter().filter(|container| container["ready"] == true).count();
-    let state = containers.first().map_or(&Value::Null, |container| &container["state"]);
-    let word = [
-        &pod["status"]["reason"],
-        &state["waiting"]["reason"],
-        &state["terminated"]["reason"],
-        &pod["status"]["phase"],
-    ]
-    .into_iter()
-    .map(text)
-    .find(|word| !word.is_empty());
-    let word = if pod["metadata"]["deletionTimestamp"].is_string() { Some("Terminating") } else { word };
+    let PodRow { metadata, status } = PodRow::deserialize(pod).unwrap_or_default();
+    let containers = &status.container_statuses;
+    let ready = containers.iter().filter(|container| container.ready).count();
+    let reason =
+        containers.first().and_then(|container| container.state.values().find_map(|it| it.reason.as_deref()));
+    let word = if metadata.deletion_timestamp.is_some() {
+        Some("Terminating")
+    } else {
+        reason.or(status.phase.as_deref())
+    };
     vec![format!("{ready}/{}", containers.len().max(1)).into(), word.unwrap_or("Unknown").into()]
 }
 
@@ -94,12 +120,17 @@ fn body(name: &str, container: &Container) -> Map<String, Value> {
         "securityContext": {},
         "containers": [container_spec(name, container)],
     });
-    let mut pod_status = json!({
+    let ips = Vec::from_iter(status.addresses.iter().map(|address| json!({ "ip": address.ip })));
+    let pod_status = json!({
         "phase": state.phase,
         "conditions": conditions(container, is_ready, &status),
         "startTime": container.metadata.creation_timestamp,
         "qosClass": "BestEffort",
-        "containerStatuses": [{
+        "message": status.common.message,
+        "podIP": status.addresses.first().map(|address| &address.ip),
+        "podIPs": (!ips.is_empty()).then_some(ips),
+        "containerStatuses": [without_nulls(json!({
+            "containerID": status.container_id.as_ref().map(|id| format!("docker://{id}")),
             "name": name,
             "image": container.spec.image.image,
             "imageID": status.image_id.as_deref().unwrap_or(&container.spec.image.digest),
@@ -108,55 +139,31 @@ fn body(name: &str, container: &Container) -> Map<String, Value> {
             "restartCount": status.restarts.unwrap_or(0),
             "state": state.state,
             "lastState": state.last,
-        }],
+        }))],
     });
-    if let Some(id) = &status.container_id {
-        pod_status["containerStatuses"][0]["containerID"] = format!("docker://{id}").into();
-    }
-    if let Some(message) = &status.common.message {
-        pod_status["message"] = message.as_str().into();
-    }
-    let ips: Vec<Value> = status.addresses.iter().map(|address| json!({ "ip": address.ip })).collect();
-    if let Some(first) = status.addresses.first() {
-        pod_status["podIP"] = first.ip.as_str().into();
-        pod_status["podIPs"] = ips.into();
-    }
-    Map::from_iter([("spec".into(), spec), ("status".into(), pod_status)])
+    Map::from_iter([("spec".into(), spec), ("status".into(), without_nulls(pod_status))])
 }
 
 fn container_spec(name: &str, container: &Container) -> Value {
     let spec = &container.spec;
-    let mut value = json!({
+    // In Kubernetes `command` is the entry point and `args` what Docker calls the command.
+    without_nulls(json!({
         "name": name,
         "image": spec.image.image,
         "imagePullPolicy": "IfNotPresent",
         "resources": resources(&spec.resources),
         "env": spec.env.iter().map(variable).collect::<Vec<_>>(),
-    });
-    // In Kubernetes `command` is the entry point and `args` what Docker calls the command.
-    let words = [("command", &spec.entrypoint), ("args", &spec.command)];
-    for (field, words) in words.into_iter().filter_map(|(field, words)| Some((field, words.as_ref()?))) {
-        value[field] = words.clone().into();
-    }
-    if let Some(folder) = &spec.working_dir {
-        value["workingDir"] = folder.as_str().into();
-    }
-    value
+        "command": spec.entrypoint,
+        "args": spec.command,
+        "workingDir": spec.working_dir,
+    }))
 }
 
 /// Kubernetes has no equivalent for composed values, so these have only a name.
 fn variable(variable: &EnvVar) -> Value {
-    let mut shown = json!({ "name": variable.name });
-    match (&variable.value, &variable.value_from) {
-        (Some(value), _) => shown["value"] = value.as_str().into(),
-        (None, Some(source)) => {
-            if let Some(key) = &source.secret_key_ref {
-                shown["valueFrom"] = json!({ "secretKeyRef": key });
-            }
-        }
-        (None, None) => {}
-    }
-    shown
+    let source = variable.value_from.as_ref().filter(|_| variable.value.is_none());
+    let from = source.and_then(|it| it.secret_key_ref.as_ref()).map(|key| json!({ "secretKeyRef": key }));
+    without_nulls(json!({ "name": variable.name, "value": variable.value, "valueFrom": from }))
 }
 
 fn resources(limits: &Limits) -> Value {
@@ -173,17 +180,16 @@ fn conditions(container: &Container, is_ready: bool, status: &ContainerStatus) -
     let since = ready.map(|condition| condition.last_transition_time.clone());
     let since = since.or_else(|| container.metadata.creation_timestamp.clone());
     let holds = |holds: bool| if holds { "True" } else { "False" };
-    let condition = |name: &str, status: bool| json!({ "type": name, "status": holds(status), "lastTransitionTime": since });
-    let mut conditions = vec![condition("PodScheduled", true), condition("Initialized", true)];
-    for name in ["ContainersReady", "Ready"] {
-        let mut one = condition(name, is_ready);
-        if let Some(reason) = status.common.reason.filter(|_| !is_ready) {
-            one["reason"] = reason.as_str().into();
-            one["message"] = status.common.message.clone().unwrap_or_default().into();
-        }
-        conditions.push(one);
-    }
-    conditions.into()
+    let condition = |name: &str, is_met: bool| {
+        let reason = status.common.reason.filter(|_| !is_met);
+        let message = reason.map(|_| status.common.message.as_deref().unwrap_or_default());
+        without_nulls(json!({
+            "type": name, "status": holds(is_met), "lastTransitionTime": since, "reason": reason, "message": message,
+        }))
+    };
+    let all =
+        [("PodScheduled", true), ("Initialized", true), ("ContainersReady", is_ready), ("Ready", is_ready)];
+    all.into_iter().map(|(name, is_met)| condition(name, is_met)).collect()
 }
 
 /// Reason and exit code that Kubernetes uses if the real ones are unknown.
@@ -199,14 +205,9 @@ struct State {
 impl State {
     fn of(container: &Container, status: &ContainerStatus) -> Self {
         let terminated = |word: &str, code: i64| {
-            let mut value = json!({ "exitCode": code, "reason": word });
-            if let Some(started) = &status.started_at {
-                value["startedAt"] = json!(started);
-            }
-            if let Some(last) = status.completed_at.as_ref().or(status.recent_deaths.last()) {
-                value["finishedAt"] = json!(last);
-            }
-            json!({ "terminated": value })
+            let end = status.completed_at.as_ref().or(status.recent_deaths.last());
+            let value = json!({ "exitCode": code, "reason": word, "startedAt": status.started_at, "finishedAt": end });
+            json!({ "terminated": without_nulls(value) })
         };
         let (word, code) = match status.exit_code {
             Some(code) if code != 0 && status.last_exit.as_ref().is_some_and(|exit| exit.out_of_memory) => {

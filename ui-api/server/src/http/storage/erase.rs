@@ -109,7 +109,7 @@ async fn create_owner<K: hearth_meta::Resource>(
 async fn prepare_mirror(access: &ServerAccess, name: &str) -> Result<Arc<Object>, ApiError> {
     let mirror = access.store().get(&Key::of::<Disk>("", name));
     let mirror = mirror
-        .filter(|mirror| mirror.status()["reason"] == Reason::MirrorDegraded.as_str())
+        .filter(|mirror| mirror.common().reason == Some(Reason::MirrorDegraded))
         .ok_or_else(|| invalid("disk", "must be a mirror that lacks a drive; unplug the old drive first"))?;
     remove_earlier_attempt(access, name).await.map(|()| mirror)
 }

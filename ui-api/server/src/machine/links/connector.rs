@@ -12,6 +12,8 @@ use hearth_agent_client::{Client, Link, send_over};
 use hearth_backends::layer::{Call, Layer, Pending};
 use hearth_backends::remote::Remote;
 use hearth_backends::{BackendError, Backends};
+use hearth_controllers::support::silence::connection_of;
+use hearth_kinds::machine::Connection;
 use hearth_link::{Purpose, Session, relay};
 use http::{Request, Response};
 use tokio::net::UnixListener;
@@ -137,7 +139,7 @@ impl Layer for Presence {
         let is_expected = || {
             links
                 .find_machine(node)
-                .is_some_and(|it| it.status()["connection"] == "Connected" && !it.is_terminating())
+                .is_some_and(|it| connection_of(&it) == Some(Connection::Connected) && !it.is_terminating())
         };
         if links.find_open_line(node).is_none() && is_expected() {
             let mut lines = links.lines.subscribe();

@@ -73,35 +73,35 @@ impl Links {
 
     /// The values of the [`LINK_FIELDS`]; `None` while a link may be about to return.
     fn observe(&self, machine: &Object, started: Duration) -> Option<Value> {
-        let (clock, before) = (self.store.clock(), machine.status());
+        let (clock, before) =
+            (self.store.clock(), machine.status_of::<Machine>().cloned().unwrap_or_default());
         let line = self.lines.borrow().get(machine.name()).filter(|line| line.uid == machine.uid()).cloned();
         let (ended_at, patience) =
             line.as_ref().map_or((Some(started), START_PERIOD), |it| (it.ended_at, GRACE_PERIOD));
         let absence = ended_at.map(|at| clock.elapsed().saturating_sub(at));
         let has_joined = || Keys::load(&self.store, machine).is_some_and(|keys| keys.machine.is_some());
-        let connection = match (&line, absence, before["connection"].as_str()) {
+        let connection = match (&line, absence, before.connection) {
             _ if self.config.fake => serde_json::from_value(json!(machine.annotation(FAKE_CONNECTION)))
                 .unwrap_or(Connection::Connected),
             (Some(line), None, _) if line.incompatibility.is_none() => Connection::Connected,
-            (_, Some(absence), Some("Connected")) if absence < patience => return None,
-            (None, _, Some("Invited")) => Connection::Invited,
+            (_, Some(absence), Some(Connection::Connected)) if absence < patience => return None,
+            (None, _, Some(Connection::Invited)) => Connection::Invited,
             // A restored Machine has no status.
             (None, _, None) if !has_joined() => Connection::Invited,
             _ => Connection::Disconnected,
         };
-        let mut fields = match &line {
-            Some(line) => json!({ "version": line.version, "address": line.address }),
+        let (version, address) = match &line {
+            Some(line) => (json!(line.version), json!(line.address)),
             None if self.config.fake && connection == Connection::Connected => {
-                json!({ "version": crate::VERSION })
+                (json!(crate::VERSION), Value::Null)
             }
-            None => json!({ "version": before["version"], "address": before["address"] }),
+            None => (json!(before.version), json!(before.address)),
         };
-        fields["connection"] = json!(connection);
-        if connection == Connection::Disconnected {
-            let since = clock.now().saturating_sub(absence.unwrap_or_default().min(patience)).ok().map(Time);
-            fields["disconnectedAt"] = before.get("disconnectedAt").cloned().unwrap_or_else(|| json!(since));
-        }
-        Some(fields)
+        let since = || clock.now().saturating_sub(absence.unwrap_or_default().min(patience)).ok().map(Time);
+        let since = before.disconnected_at.or_else(since).filter(|_| connection == Connection::Disconnected);
+        Some(
+            json!({ "connection": connection, "disconnectedAt": since, "version": version, "address": address }),
+        )
     }
 }
 

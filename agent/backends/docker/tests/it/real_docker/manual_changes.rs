@@ -79,7 +79,7 @@ async fn renamed_container_is_absent_under_old_name() {
         let options = RenameContainerOptionsBuilder::default().name(&other).build();
         fixture.raw().rename_container(&id, options).await.unwrap();
         assert_eq!(Containers::inspect(fixture.docker(), &requested.name).await, Ok(None));
-        let listed = Containers::list(fixture.docker()).await.unwrap();
+        let listed = Containers::list(fixture.docker(), None).await.unwrap();
         assert!(listed.iter().any(|entry| entry.id == id && entry.name == other));
     })
     .await;

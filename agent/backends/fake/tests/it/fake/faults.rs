@@ -68,7 +68,7 @@ async fn hung_call_continues_after_release() {
     machine.hang(Op::CreateContainer);
     let mut create = Box::pin(Containers::create(&machine, &requested));
     assert!(futures::poll!(create.as_mut()).is_pending());
-    assert_eq!(Containers::list(&machine).await, Ok(Vec::new()));
+    assert_eq!(Containers::list(&machine, None).await, Ok(Vec::new()));
     assert!(futures::poll!(create.as_mut()).is_pending());
     machine.release(Op::CreateContainer);
     create.await.unwrap();
@@ -84,7 +84,7 @@ async fn unreachable_machine_keeps_containers_running() {
     assert!(matches!(events.next().await, Some(Err(BackendError::Unavailable(_)))));
     assert_eq!(events.next().await, None);
     assert!(matches!(machine.subscribe().next().await, Some(Err(BackendError::Unavailable(_)))));
-    assert!(matches!(Containers::list(&machine).await, Err(BackendError::Unavailable(_))));
+    assert!(matches!(Containers::list(&machine, None).await, Err(BackendError::Unavailable(_))));
     assert!(matches!(Networks::list(&machine).await, Err(BackendError::Unavailable(_))));
     assert!(matches!(machine.read().await, Err(BackendError::Unavailable(_))));
     assert!(matches!(Volumes::list(&machine).await, Err(BackendError::Unavailable(_))));
@@ -101,7 +101,7 @@ async fn stale_reads_hide_later_changes() {
     let requested = new_container(&machine, "web").await;
     machine.set_stale_reads(true);
     let id = Containers::create(&machine, &requested).await.unwrap();
-    assert_eq!(Containers::list(&machine).await, Ok(Vec::new()));
+    assert_eq!(Containers::list(&machine, None).await, Ok(Vec::new()));
     assert_eq!(Containers::inspect(&machine, "web").await, Ok(None));
     machine.start(&id).await.unwrap();
     machine.set_stale_reads(false);
@@ -113,7 +113,7 @@ async fn empty_reads_return_nothing_and_keep_state() {
     let (machine, _) = machine();
     run(&machine, "web").await;
     machine.set_empty_reads(true);
-    assert_eq!(Containers::list(&machine).await, Ok(Vec::new()));
+    assert_eq!(Containers::list(&machine, None).await, Ok(Vec::new()));
     assert_eq!(Images::inspect(&machine, "app:1").await, Ok(None));
     machine.set_empty_reads(false);
     assert_eq!(status(&machine, "web").await, "running");
@@ -150,7 +150,7 @@ async fn counts_writes_by_object_but_no_reads() {
     let id = run(&machine, "web").await;
     machine.start(&id).await.unwrap();
     let before = machine.write_count();
-    Containers::list(&machine).await.unwrap();
+    Containers::list(&machine, None).await.unwrap();
     Containers::inspect(&machine, "web").await.unwrap();
     machine.kill("web");
     assert_eq!(machine.write_count(), before);
@@ -164,7 +164,7 @@ async fn counts_writes_by_object_but_no_reads() {
 async fn calls_take_configured_latency() {
     let (machine, clock) = machine();
     machine.set_latency(Latency { read: Duration::from_secs(1), ..Latency::NONE });
-    let mut list = Box::pin(Containers::list(&machine));
+    let mut list = Box::pin(Containers::list(&machine, None));
     assert!(futures::poll!(list.as_mut()).is_pending());
     assert_eq!(clock.advance_to_next(), Some(Duration::from_secs(1)));
     assert_eq!(list.await, Ok(Vec::new()));

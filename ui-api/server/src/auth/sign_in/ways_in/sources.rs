@@ -8,7 +8,7 @@ use std::sync::Arc;
 use hearth_api::ways_in::{WayIn, WayInKind, WayInState};
 use hearth_engine::{Object, Query};
 use hearth_kinds::remote_device::DeviceState;
-use hearth_kinds::user::Allow;
+use hearth_kinds::user::{Allow, UserRole};
 use hearth_kinds::{RemoteDevice, Token, User, UserSpec, UserStatus};
 use hearth_meta::Reason;
 use hearth_meta::labels::finalizer;
@@ -46,8 +46,10 @@ fn state_of(should_be_open: bool, may_be_open: bool) -> WayInState {
 
 impl<'a> Sources<'a> {
     pub(super) fn new(state: &'a SignInState, user: &'a Object) -> Self {
-        let (spec, status) =
-            user.typed::<User>().map(|it| (it.spec, it.status.unwrap_or_default())).unwrap_or_default();
+        let (spec, status) = (
+            user.spec_of::<User>().cloned().unwrap_or_default(),
+            user.status_of::<User>().cloned().unwrap_or_default(),
+        );
         Self { state, user, is_active: spec.enabled && !user.is_terminating(), spec, status }
     }
 
@@ -70,7 +72,7 @@ impl<'a> Sources<'a> {
         let single = [
             (WayInKind::Password, self.status.has_password || password_changes > 0),
             (WayInKind::Invitation, invite.is_some_and(|invite| invites::is_valid(self.state, &invite))),
-            (WayInKind::RecoveryCode, recovery_code.is_some() && self.user.spec()["role"] == "Admin"),
+            (WayInKind::RecoveryCode, recovery_code.is_some() && self.spec.role == UserRole::Admin),
         ];
         let single = single.into_iter().filter(|(_, exists)| *exists);
         let passkeys = passkeys.into_iter().map(|passkey| WayIn {

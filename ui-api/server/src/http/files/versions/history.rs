@@ -52,8 +52,14 @@ pub(super) fn is_shown(file: &SavedFile) -> bool {
 /// The names of the targets that were ever opened. Those at the machine answer faster, and come first.
 pub(super) fn list_targets(share: &OpenShare) -> Vec<String> {
     let mut targets = share.store().list(&Query::of::<BackupTarget>()).items;
-    targets.retain(|it| it.status()["repositoryId"].is_string() && !it.is_terminating());
-    targets.sort_by_key(|it| it.spec()["disk"].is_null() && it.spec()["folder"].is_null());
+    targets.retain(|it| {
+        it.status_of::<BackupTarget>().is_some_and(|status| status.repository_id.is_some())
+            && !it.is_terminating()
+    });
+    targets.sort_by_key(|it| {
+        it.spec_of::<BackupTarget>()
+            .map(|spec| spec.location.disk.is_none() && spec.location.folder.is_none())
+    });
     targets.iter().map(|it| it.name().to_owned()).collect()
 }
 

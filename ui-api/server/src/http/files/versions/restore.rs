@@ -94,7 +94,7 @@ async fn select_paths(history: &History, saved: &SavedItem, at: &FileRef) -> Res
 }
 
 fn run_of(restore: &Object) -> Run {
-    Run::deserialize(restore.status()).unwrap_or_default()
+    restore.status_of::<Restore>().map(|status| status.run.clone()).unwrap_or_default()
 }
 
 /// Refuses if too many wait, and removes the caller's oldest results.

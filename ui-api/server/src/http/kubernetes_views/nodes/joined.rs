@@ -7,6 +7,7 @@ use hearth_kinds::Machine;
 use hearth_meta::node::MAIN;
 use serde_json::json;
 
+use crate::http::kubernetes_views::without_nulls;
 use crate::http::placed;
 use crate::http::state::ServerAccess;
 
@@ -28,8 +29,16 @@ fn node(store: &Store, machine: &Object, readings: Option<&Readings>) -> Object 
         (None, None) => ("Unknown", "DockerUnavailable", "Docker does not answer".to_owned()),
         (None, Some(_)) => ("True", "DockerResponding", "Docker responds".to_owned()),
     };
-    let version = machine.status()["version"].as_str().map(|version| format!("v{version}"));
-    let mut status = json!({
+    let known = machine.status_of::<Machine>();
+    let version = known.and_then(|it| it.version.as_ref()).map(|version| format!("v{version}"));
+    let address = known.and_then(|it| it.address.as_ref());
+    let capacity = readings.and_then(|it| it.load.as_ref().ok()).map(|load| {
+json!({ "cpu": load.processors.to_string(), "memory": format!("{}Ki", load.memory_total_bytes / 1024) })
+});
+    let status = without_nulls(json!({
+        "addresses": address.map(|address| json!([{ "type": "InternalIP", "address": address }])),
+        "capacity": capacity,
+        "allocatable": capacity,
         "conditions": [{ "type": "Ready", "status": is_ready, "reason": reason, "message": message }],
         // Clients require all of these fields, also the unknown ones.
         "nodeInfo": {
@@ -38,15 +47,7 @@ fn node(store: &Store, machine: &Object, readings: Option<&Readings>) -> Object 
             "containerRuntimeVersion": format!("docker://{}", docker.map_or("", |it| &it.version)),
             "kubeletVersion": version.unwrap_or_default(),
         },
-    });
-    if let Some(address) = machine.status()["address"].as_str() {
-        status["addresses"] = json!([{ "type": "InternalIP", "address": address }]);
-    }
-    if let Some(load) = readings.and_then(|it| it.load.as_ref().ok()) {
-        let memory = format!("{}Ki", load.memory_total_bytes / 1024);
-        let capacity = json!({ "cpu": load.processors.to_string(), "memory": memory });
-        (status["capacity"], status["allocatable"]) = (capacity.clone(), capacity);
-    }
+    }));
     let metadata = json!({
         "name": name, "uid": machine.uid(), "resourceVersion": store.resource_version().to_string(),
         "creationTimestamp": machine.metadata.creation_timestamp,

@@ -1,0 +1,249 @@
+//! Drives an operation through its phases, so that it goes on after a crash at any point.
+//!
+//! An operation is a table, [`Operation::plan`], from its recorded phase to the work of that phase. The work returns the
+//! next status. The driver records it, and only from there does the next phase begin. After a crash in between the work is
+//! done again, so it must be safe to repeat.
+//!
+//! Slow work does not record its own result, since a report of its progress could then put the earlier phase back.
+
+use std::collections::BTreeMap;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use async_trait::async_trait;
+use hearth_engine::controller::{
+    Comparison, Controller, DEFAULT_STEP_TIMEOUT, Desired, ExternalResource, Outcome, Plan, StatusReport,
+    Step, StepContext, StepError, Unavailable, Watch, Watches, spec_hash,
+};
+use hearth_engine::{Key, Object, Store, WriteOptions};
+use hearth_meta::{CommonStatus, HasCommonStatus, Reason, Resource};
+use kube::core::object::HasStatus;
+
+use crate::support::ready::ready_condition;
+
+pub type StatusOf<O> = <<O as Operation>::Kind as HasStatus>::Status;
+
+#[async_trait]
+pub trait Operation: Send + Sync + 'static {
+    type Kind: Resource<Spec: Sync, Status: Sync>;
+    type Observed: Send + Sync + 'static;
+    type Work: Step;
+
+    /// The name of its controller.
+    const NAME: &'static str;
+
+    /// The other kinds whose changes may let it continue.
+    fn watches(&self) -> Vec<Watch>;
+    async fn observe(&self, desired: &Desired<Self::Kind>) -> Result<Self::Observed, Unavailable>;
+    /// Whether nothing of it is in effect, so that its object can be deleted.
+    fn is_absent(desired: &Desired<Self::Kind>) -> bool;
+    /// The work of the recorded phase, or what that waits for.
+    fn plan(desired: &Desired<Self::Kind>, observed: &Self::Observed) -> Plan<Self::Work>;
+    /// Returns the next status, or `None` to stay in the phase.
+    async fn work(
+        &self,
+        work: &Self::Work,
+        desired: &Desired<Self::Kind>,
+        context: &StepContext,
+    ) -> Result<Option<StatusOf<Self>>, StepError>;
+    /// The event for the result of slow work.
+    fn result_event(before: &StatusOf<Self>, next: &StatusOf<Self>) -> (&'static str, String);
+
+    fn is_ready(_status: &StatusOf<Self>, is_in_sync: bool) -> bool {
+        is_in_sync
+    }
+
+    /// Its message while nothing else is to be said.
+    fn warning(_status: &StatusOf<Self>) -> Option<String> {
+        None
+    }
+}
+
+/// The controller of an operation.
+pub struct Driver<O: Operation> {
+    store: Store,
+    operation: O,
+    /// By UID: what slow work has returned, and is not recorded yet.
+    results: Mutex<BTreeMap<String, Transition<StatusOf<O>>>>,
+}
+
+struct Transition<S> {
+    before: S,
+    next: S,
+}
+
+pub enum Observation<T> {
+    /// Slow work has ended.
+    Result(Record),
+    Phase(T),
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub enum OperationStep<W> {
+    Work(W),
+    Record(Record),
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Record {
+    event: (&'static str, String),
+    /// Tells the results of different phases apart.
+    status_hash: String,
+}
+
+/// The part of a status that the operation has recorded, without what the engine reports.
+pub(super) fn recorded<K: Resource>(object: &K) -> K::Status {
+    with_common(object.status().cloned().unwrap_or_default(), CommonStatus::default())
+}
+
+fn with_common<S: HasCommonStatus>(mut status: S, common: CommonStatus) -> S {
+    *status.common_mut() = common;
+    status
+}
+
+impl<O: Operation> Driver<O> {
+    pub fn new(store: Store, operation: O) -> Self {
+        Self { store, operation, results: Mutex::default() }
+    }
+
+    fn results(&self) -> MutexGuard<'_, BTreeMap<String, Transition<StatusOf<O>>>> {
+        self.results.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Does nothing if the operation has left the phase for which the work was done.
+    async fn record(
+        &self,
+        desired: &Desired<O::Kind>,
+        Transition { before, next }: Transition<StatusOf<O>>,
+    ) -> Result<(), StepError> {
+        let uid = desired.uid().to_owned();
+        let write = move |stored: &Object| {
+            let is_same =
+                stored.uid() == uid && stored.read::<O::Kind>().is_ok_and(|it| recorded(&**it) == before);
+            Ok(if is_same {
+                serde_json::json!(with_common(next, stored.common().clone()))
+            } else {
+                stored.status().clone()
+            })
+        };
+        let key = Key::of::<O::Kind>(desired.namespace(), desired.name());
+        let written = self.store.change_status(&key, &WriteOptions::default(), write).await;
+        written.map(drop).map_err(|error| StepError::new(Reason::StepFailed, error.to_string()))
+    }
+}
+
+#[async_trait]
+impl<O: Operation> Controller for Driver<O> {
+    type Kind = O::Kind;
+    type Subject = Desired<O::Kind>;
+    type Observed = Observation<O::Observed>;
+    type Step = OperationStep<O::Work>;
+
+    const NAME: &'static str = O::NAME;
+
+    fn watches(&self) -> Watches {
+        Watches { owned: Vec::new(), related: self.operation.watches() }
+    }
+
+    async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
+        // Data is never an orphan.
+        Ok(Vec::new())
+    }
+
+    async fn observe(&self, desired: &Desired<O::Kind>) -> Result<Self::Observed, Unavailable> {
+        // First, since slow work may end meanwhile.
+        let observed = self.operation.observe(desired).await;
+        let results = self.results();
+        match results.get(desired.uid()).filter(|result| result.before == recorded(&*desired.object)) {
+            Some(Transition { before, next }) => Ok(Observation::Result(Record {
+                event: O::result_event(before, next),
+                status_hash: spec_hash(next),
+            })),
+            None => observed.map(Observation::Phase),
+        }
+    }
+
+    fn diff(&self, desired: &Desired<O::Kind>, _: &Self::Observed) -> Comparison {
+        if O::is_absent(desired) { Comparison::Absent } else { Comparison::Owned(Vec::new()) }
+    }
+
+    fn plan(&self, desired: &Desired<O::Kind>, observed: &Self::Observed) -> Plan<Self::Step> {
+        match observed {
+            Observation::Result(record) => Plan::steps(vec![OperationStep::Record(record.clone())]),
+            Observation::Phase(observed) => {
+                let Plan { steps, wait, blocked, holds_slot } = O::plan(desired, observed);
+                Plan {
+                    steps: steps.into_iter().map(OperationStep::Work).collect(),
+                    wait,
+                    blocked,
+                    holds_slot,
+                }
+            }
+        }
+    }
+
+    async fn act(
+        &self,
+        step: &Self::Step,
+        desired: &Desired<O::Kind>,
+        context: &StepContext,
+    ) -> Result<(), StepError> {
+        let (uid, before) = (desired.uid(), recorded(&*desired.object));
+        let next = match step {
+            OperationStep::Work(work) => self.operation.work(work, desired, context).await?,
+            OperationStep::Record(_) => self.results().get(uid).map(|result| result.next.clone()),
+        };
+        let Some(next) = next else { return Ok(()) };
+        if step.is_slow() {
+            self.results().insert(uid.to_owned(), Transition { before, next });
+        } else {
+            self.record(desired, Transition { before, next }).await?;
+            self.results().remove(uid);
+        }
+        Ok(())
+    }
+
+    fn status(
+        &self,
+        desired: &Desired<O::Kind>,
+        observed: Result<&Self::Observed, &Unavailable>,
+        outcome: &Outcome<Self::Step>,
+    ) -> StatusReport<O::Kind> {
+        // A step may have recorded another phase since the observation.
+        let stored =
+            self.store.by_uid(desired.uid()).and_then(|stored| stored.read::<O::Kind>().ok().cloned());
+        let status = recorded(&**stored.as_ref().unwrap_or(&desired.object));
+        let mut common = outcome.common_status(desired.deleting, observed.map(drop), Reason::Completed);
+        common.message = common.message.or_else(|| O::warning(&status));
+        let is_ready = observed.map(|_| O::is_ready(&status, matches!(outcome, Outcome::InSync)));
+        let conditions = vec![ready_condition(is_ready, &common)];
+        StatusReport { status: with_common(status, common), conditions }
+    }
+}
+
+impl<W: Step> Step for OperationStep<W> {
+    fn description(&self) -> String {
+        match self {
+            Self::Work(work) => work.description(),
+            Self::Record(_) => "Record the progress".into(),
+        }
+    }
+
+    fn event(&self) -> (&'static str, String) {
+        match self {
+            Self::Work(work) => work.event(),
+            Self::Record(record) => record.event.clone(),
+        }
+    }
+
+    fn is_slow(&self) -> bool {
+        matches!(self, Self::Work(work) if work.is_slow())
+    }
+
+    fn timeout(&self) -> Duration {
+        match self {
+            Self::Work(work) => work.timeout(),
+            Self::Record(_) => DEFAULT_STEP_TIMEOUT,
+        }
+    }
+}

@@ -1,0 +1,121 @@
+//! Keeps an app stopped while root's command copies its data.
+//!
+//! An export has no object, since it cannot go on without that command. Its request is an annotation with a time, which is
+//! renewed for as long as the command is connected. So the app starts again whichever of the two processes dies.
+
+use std::pin::pin;
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::future::select;
+use hearth_engine::{Object, Query, Store, WriteError, WriteOptions};
+use hearth_meta::labels::EXPORTING_UNTIL;
+use hearth_meta::node::MAIN;
+use hearth_meta::{SignedDuration, Timestamp};
+
+use crate::apps::app::hold::is_stopped_for;
+use crate::hold::Holder;
+
+/// The app starts again after this time, should the server be killed.
+const LEASE: SignedDuration = SignedDuration::from_mins(10);
+const RENEWAL: Duration = Duration::from_mins(2);
+
+/// The request for one app.
+pub struct Export {
+    /// With the rights of the person who exports.
+    store: Store,
+    options: WriteOptions,
+    app: Arc<Object>,
+}
+
+/// Why an export cannot go on.
+#[derive(Debug, PartialEq, thiserror::Error)]
+pub enum Interruption {
+    #[error("it was removed")]
+    Removed,
+    #[error("its data is on the machine {0}")]
+    Elsewhere(String),
+    #[error("it was started during the copy")]
+    Started,
+    #[error("it cannot be kept stopped: {0}")]
+    Unwritable(String),
+    #[error("the server is stopping or overloaded")]
+    Unobserved,
+}
+
+impl Export {
+    /// Asks for the app to stop.
+    ///
+    /// # Errors
+    /// The annotation cannot be written.
+    pub async fn begin(store: Store, options: WriteOptions, app: Arc<Object>) -> Result<Self, WriteError> {
+        let export = Self { store, options, app };
+        export.renew().await.map(|()| export)
+    }
+
+    /// Calls `on_stop` once the data may be copied, and returns only when that no longer holds.
+    pub async fn keep(&self, on_stop: impl FnOnce()) -> Interruption {
+        let renewing = async {
+            loop {
+                self.store.clock().sleep(RENEWAL).await;
+                if let Err(error) = self.renew().await {
+                    return Interruption::Unwritable(error.to_string());
+                }
+            }
+        };
+        select(pin!(self.follow(on_stop)), pin!(renewing)).await.factor_first().0
+    }
+
+    /// Lets the app start.
+    ///
+    /// # Errors
+    /// The annotation cannot be removed. The app then starts when its time has passed.
+    pub async fn end(self) -> Result<(), WriteError> {
+        self.write(None).await
+    }
+
+    /// Reads every version of the App, so that a start and another stop in between are noticed.
+    async fn follow(&self, on_stop: impl FnOnce()) -> Interruption {
+        let query = Query::of_kind(Query::EVERY_KIND).in_namespace(&self.app.key().namespace);
+        let Ok(mut changes) = self.store.watch(query, None) else { return Interruption::Unobserved };
+        let (mut on_stop, mut version) = (Some(on_stop), self.store.by_uid(self.app.uid()));
+        loop {
+            let Some(app) = version.filter(|app| !app.is_terminating()) else { return Interruption::Removed };
+            match is_stopped_for(&self.store, &app, &Holder::Export(app.name().to_owned())) {
+                // A move that had the app first leaves an old copy at the same paths.
+                _ if app.node() != MAIN => return Interruption::Elsewhere(app.node().to_owned()),
+                true => on_stop.take().into_iter().for_each(|on_stop| on_stop()),
+                false if on_stop.is_none() => return Interruption::Started,
+                false => {}
+            }
+            let is_part = |object: &Arc<Object>| object.owners().any(|uid| uid == self.app.uid());
+            version = loop {
+                match changes.next_change().await {
+                    Some(change) if change.key == self.app.key() => break change.new.clone(),
+                    Some(change) if change.new.as_ref().is_some_and(is_part) => break Some(app),
+                    Some(_) => {}
+                    None => return Interruption::Unobserved,
+                }
+            };
+        }
+    }
+
+    async fn renew(&self) -> Result<(), WriteError> {
+        self.write(Some(self.store.clock().now() + LEASE)).await
+    }
+
+    async fn write(&self, until: Option<Timestamp>) -> Result<(), WriteError> {
+        let uid = self.app.uid().to_owned();
+        let change = move |stored: &Object| {
+            if stored.uid() != uid {
+                return Err(WriteError::NotFound(stored.key()));
+            }
+            let mut new = stored.clone();
+            let annotations = new.metadata.annotations.get_or_insert_default();
+            annotations.remove(EXPORTING_UNTIL);
+            annotations.extend(until.map(|until| (EXPORTING_UNTIL.to_owned(), format!("{until:.0}"))));
+            Ok(new)
+        };
+        self.store.update(&self.app.key(), &self.options, change).await.map(drop)
+    }
+}

@@ -1,0 +1,35 @@
+//! Reads what a Backup and a Restore have in common.
+
+use std::sync::Arc;
+
+use hearth_engine::{Object, Query, Store};
+use hearth_kinds::backup::{ItemStatus, Run, RunPhase};
+use hearth_kinds::{Backup, Restore};
+use hearth_meta::Resource;
+
+/// `None` until it has a status.
+pub fn run_of(object: &Object) -> Option<&Run> {
+    let of_backup = object.status_of::<Backup>().map(|status| &status.run);
+    of_backup.or_else(|| Some(&object.status_of::<Restore>()?.run))
+}
+
+pub fn phase_of(object: &Object) -> RunPhase {
+    run_of(object).map(|run| run.phase).unwrap_or_default()
+}
+
+pub(crate) fn has_begun(object: &Object) -> bool {
+    run_of(object).is_some_and(|run| run.started_at.is_some())
+}
+
+pub(crate) fn is_unfinished(object: &Object) -> bool {
+    run_of(object).is_none_or(|run| run.finished_at.is_none())
+}
+
+pub(crate) fn unfinished<K: Resource>(store: &Store) -> impl Iterator<Item = Arc<Object>> + use<K> {
+    store.list(&Query::of::<K>()).items.into_iter().filter(|run| is_unfinished(run))
+}
+
+/// The item that it is at.
+pub(crate) fn current_item(object: &Object) -> Option<&ItemStatus> {
+    Some(run_of(object).filter(|run| run.finished_at.is_none())?.current()?.1)
+}

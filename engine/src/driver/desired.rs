@@ -1,0 +1,50 @@
+//! The desired state of a key, as its controller reads it.
+
+use std::sync::Arc;
+
+use super::ControllerRunner;
+use super::any_value::{AnyDesired, AnyObserved};
+use crate::controller::Unavailable;
+use crate::object::{Key, Object};
+use crate::store::Query;
+
+impl ControllerRunner {
+    /// The desired state of a key. If an object does not match its type, its desired state is unknown, and
+    /// nothing may be changed on behalf of it.
+    pub(super) fn desired(&self, key: &Key) -> Result<Vec<AnyDesired>, Unavailable> {
+        let objects = if self.is_set {
+            self.store.list(&Query::of_kind(self.kind.kind)).items
+        } else {
+            self.store.get(key).into_iter().collect()
+        };
+        let now = self.clock.now();
+        let read = |object: &Arc<Object>| {
+            let object = self.controller.parse(object).map_err(|error| {
+                tracing::error!(
+                    kind = self.kind.kind,
+                    name = object.name(),
+                    error,
+                    "could not parse a stored object"
+                );
+                Unavailable(error)
+            })?;
+            let deleting = object.meta().deletion_timestamp.is_some();
+            Ok(AnyDesired { object, deleting, now, is_held: false })
+        };
+        objects.iter().map(read).collect()
+    }
+
+    pub(super) fn desired_hash(&self, desired: &AnyDesired, observed: &AnyObserved) -> String {
+        if let Some(hash) = self.controller.desired_hash(desired, observed) {
+            return hash;
+        }
+        // A preview, or a reconcile that was overtaken, is about another version than the stored one.
+        let is_same = |stored: &Arc<Object>| {
+            self.controller.parse(stored).is_ok_and(|typed| Arc::ptr_eq(&typed, &desired.object))
+        };
+        match self.store.by_uid(desired.uid()).filter(is_same) {
+            Some(stored) => stored.spec_hash_or(|| desired.object.spec_hash()).to_owned(),
+            None => desired.object.spec_hash(),
+        }
+    }
+}
