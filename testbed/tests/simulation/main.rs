@@ -9,6 +9,7 @@
 //! - `readiness`: an app is ready when it works, and what has a deadline.
 //! - `split_mode`: server and agent as two processes, each of which dies alone, with messages that get lost.
 //! - `machines`: several machines, which are cut off and crash. `moving_apps`: an app moves between them and loses no write.
+//! - `whole_home`: all of these operations on one app at once.
 //! - `initial_states`, `restored_store`: the server starts with any combination of store and machine.
 //! - `mounted_files`, `replaced_resources`, `jobs`, `people`, `host_calls`: single guarantees. `budgets`, `overload`: the
 //!   cost of changes.
@@ -70,4 +71,6 @@ mod simulation;
 mod split_mode;
 mod update_history;
 mod updates;
+#[cfg(test)]
+mod whole_home;
 mod snapshots;
