@@ -231,8 +231,11 @@ fn parse_filters(text: &str) -> Option<BTreeMap<String, Vec<String>>> {
 
 /// Other filters would list, or confirm guesses about, what is not Hearth's.
 fn is_label_filter(text: &str) -> bool {
-    let only = |label: &str| Some(BTreeMap::from([("label".to_owned(), vec![label.to_owned()])]));
-    [only(labels::UID), only(TEMPORARY_LABEL)].contains(&parse_filters(text))
+    let filters = Vec::from_iter(parse_filters(text).unwrap_or_default());
+    let [(kind, values)] = filters.as_slice() else { return false };
+    let [label] = values.as_slice() else { return false };
+    let name = label.split_once('=').map_or(label.as_str(), |(name, _)| name);
+    kind == "label" && (name == labels::UID || label == TEMPORARY_LABEL)
 }
 
 fn is_event_filter(text: &str) -> bool {

@@ -46,8 +46,15 @@ impl Containers for Docker {
         let label = uid.map_or_else(|| labels::UID.to_owned(), |uid| format!("{}={uid}", labels::UID));
         let filters = HashMap::from([("label", vec![label])]);
         let options = ListContainersOptionsBuilder::default().all(true).filters(&filters).build();
-        let response = self.read(self.api.list_containers(Some(options))).await?;
-        response.into_iter().map(listed_from).collect()
+        match self.read(self.api.list_containers(Some(options))).await {
+            // The gate of an earlier release lists only all of them.
+            Err(BackendError::Rejected(_)) if uid.is_some() => {
+                let mut all = Containers::list(self, None).await?;
+                all.retain(|container| container.labels.get(labels::UID).map(String::as_str) == uid);
+                Ok(all)
+            }
+            response => response?.into_iter().map(listed_from).collect(),
+        }
     }
 
     async fn inspect(&self, name: &str) -> Result<Option<ObservedContainer>, BackendError> {

@@ -79,7 +79,10 @@ async fn run_container(gate: &Fixture, direct: &Docker, new: &NewContainer) {
     let mut log = docker.logs(&id, &LogOptions { follow: true, ..LogOptions::default() }).await.unwrap();
     assert_eq!(log.next().await.unwrap().unwrap().text, "ready");
     docker.usage(&id).await.unwrap();
-    assert!(Containers::list(&docker, None).await.unwrap().iter().any(|listed| listed.name == *name));
+    let all = Containers::list(&docker, None).await.unwrap();
+    let uid = &all.iter().find(|listed| listed.name == *name).unwrap().labels["hearth.dev/uid"];
+    assert!(Containers::list(&docker, Some(uid)).await.unwrap().iter().any(|listed| listed.name == *name));
+    assert!(Containers::list(&docker, Some("another")).await.unwrap().is_empty());
     assert_eq!(Networks::inspect(&docker, name).await, Networks::inspect(direct, name).await);
 
     docker.stop(&id, Duration::from_secs(1)).await.unwrap();
