@@ -96,7 +96,7 @@ impl Object {
         }
     }
 
-    /// For an object whose metadata has changed since it may have been read.
+    /// Discards the parsed forms, which have the metadata from before a change.
     pub(crate) fn forget_readings(&mut self) {
         self.body.parsed = std::sync::Arc::default();
     }

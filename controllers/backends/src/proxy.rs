@@ -124,7 +124,7 @@ pub struct PortRoute {
     pub refused: Vec<String>,
     /// The subnets that are exempt from `refused`.
     pub allowed: Vec<String>,
-    /// Its own among [`Listeners::route_hosts`].
+    /// The hosts of this route, which are among [`Listeners::route_hosts`].
     pub hosts: Vec<String>,
 }
 

@@ -53,7 +53,7 @@ pub trait Operation: Send + Sync + 'static {
         is_in_sync
     }
 
-    /// Its message while nothing else is to be said.
+    /// The status message, unless a wait or a failure has one.
     fn warning(_status: &StatusOf<Self>) -> Option<String> {
         None
     }
@@ -151,7 +151,7 @@ impl<O: Operation> Controller for Driver<O> {
     }
 
     async fn observe(&self, desired: &Desired<O::Kind>) -> Result<Self::Observed, Unavailable> {
-        // First, since slow work may end meanwhile.
+        // The results are read last, since slow work may end during the observation.
         let observed = self.operation.observe(desired).await;
         let results = self.results();
         match results.get(desired.uid()).filter(|result| result.before == recorded(&*desired.object)) {

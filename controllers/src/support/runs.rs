@@ -29,7 +29,7 @@ pub(crate) fn unfinished<K: Resource>(store: &Store) -> impl Iterator<Item = Arc
     store.list(&Query::of::<K>()).items.into_iter().filter(|run| is_unfinished(run))
 }
 
-/// The item that it is at.
+/// The item that an unfinished run is working on.
 pub(crate) fn current_item(object: &Object) -> Option<&ItemStatus> {
     Some(run_of(object).filter(|run| run.finished_at.is_none())?.current()?.1)
 }

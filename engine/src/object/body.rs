@@ -1,6 +1,6 @@
 //! The fields of an object besides its metadata, and the forms in which they are kept.
 //!
-//! JSON values take about ten times the memory of their text. So the store keeps the text, and the object's type once
+//! JSON values take several times the memory of their text. So the store keeps the text, and the object's type once
 //! somebody has read it. The values are built again only for code that asks for them.
 
 use std::borrow::Cow;

@@ -104,7 +104,7 @@ fn common_changes_stay_within_budget() {
     assert!(failed.is_empty(), "{}", failed.join("\n"));
 }
 
-/// JSON values take ten times the memory of their text.
+/// JSON values take several times the memory of their text.
 #[test]
 fn parts_of_apps_rest_without_json_values() {
     let mut simulation = Simulation::new(1);

@@ -11,7 +11,7 @@ use crate::render::{self, Listen, SERVER};
 /// One server answers at all ports of routes, so that the hosts of all routes are named once.
 const PORT_SERVER: &str = "ports";
 const LOCAL_PORT: &str = "{http.request.local.port}";
-/// A variable of the request: it is for a host of the route that has its port.
+/// The request variable that is set if the host belongs to the route of the request's port.
 const IS_OWN_HOST: &str = "is_own_host";
 
 /// Adds the listeners to a configuration.

@@ -47,7 +47,7 @@ impl Containers for Docker {
         let filters = HashMap::from([("label", vec![label])]);
         let options = ListContainersOptionsBuilder::default().all(true).filters(&filters).build();
         match self.read(self.api.list_containers(Some(options))).await {
-            // The gate of an earlier release lists only all of them.
+            // The gate of an earlier release refuses the filter for one object.
             Err(BackendError::Rejected(_)) if uid.is_some() => {
                 let mut all = Containers::list(self, None).await?;
                 all.retain(|container| container.labels.get(labels::UID).map(String::as_str) == uid);
