@@ -11,7 +11,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
-use hearth_meta::Problem;
+use hearth_meta::text::ErrorText;
+use hearth_meta::{Problem, Text};
 
 use crate::compose::load;
 use crate::errors::ValidationErrors;
@@ -180,11 +181,11 @@ struct AdmissionReview<'a> {
 }
 
 impl AdmissionReview<'_> {
-    fn reject(&mut self, node: &Node, path: impl Into<String>, message: impl Into<String>) {
+    fn reject(&mut self, node: &Node, path: impl Into<String>, message: impl ErrorText) {
         self.errors.add_at(node.location, path, message);
     }
 
-    fn warn(&mut self, node: &Node, path: impl Into<String>, message: impl Into<String>) {
+    fn warn(&mut self, node: &Node, path: impl Into<String>, message: Text) {
         self.warnings.add_at(node.location, path, message);
     }
 }

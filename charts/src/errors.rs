@@ -1,6 +1,7 @@
 //! Validation errors. They refer to files by index; the public functions replace it by the file's name.
 
-use hearth_meta::{Position, Problem};
+use hearth_meta::text::ErrorText;
+use hearth_meta::{Position, Problem, Text};
 
 use crate::node::{FieldPath, Location};
 
@@ -8,7 +9,7 @@ use crate::node::{FieldPath, Location};
 pub(crate) struct ValidationError {
     pub location: Location,
     pub path: String,
-    pub message: String,
+    pub message: Text,
 }
 
 /// The errors of one stage. A stage reports all its errors; the next one runs only if there were none.
@@ -32,13 +33,14 @@ fn shorten(mut text: String) -> String {
 }
 
 impl ValidationErrors {
-    pub(crate) fn add(&mut self, location: Location, path: &FieldPath, message: impl Into<String>) {
+    pub(crate) fn add(&mut self, location: Location, path: &FieldPath, message: impl ErrorText) {
         self.add_at(location, path.to_string(), message);
     }
 
-    pub(crate) fn add_at(&mut self, location: Location, path: impl Into<String>, message: impl Into<String>) {
+    pub(crate) fn add_at(&mut self, location: Location, path: impl Into<String>, message: impl ErrorText) {
         if self.list.len() < MAX_ERRORS {
-            let (path, message) = (shorten(path.into()), shorten(message.into()));
+            let (path, message) =
+                (shorten(path.into()), message.into_text().map(|text| shorten(text.to_owned())));
             self.list.push(ValidationError { location, path, message });
         }
     }
@@ -63,7 +65,7 @@ impl ValidationErrors {
         }
     }
 
-    pub(crate) fn single(location: Location, path: impl Into<String>, message: impl Into<String>) -> Self {
+    pub(crate) fn single(location: Location, path: impl Into<String>, message: impl ErrorText) -> Self {
         let mut errors = Self::default();
         errors.add_at(location, path, message);
         errors

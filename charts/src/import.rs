@@ -26,6 +26,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use hearth_meta::text;
+
 use crate::admit::{self, Value as AdmitValue};
 use crate::errors::ValidationErrors;
 use crate::node::{Map, Node};
@@ -172,7 +174,10 @@ fn run(request: &ImportRequest<'_>, keeps_literals: bool) -> ImportResult {
     };
     let request = &ImportRequest { files: &cleaned.files, ..*request };
     if cleaned.is_converted {
-        report.change("", "the `docker run` command was converted to a compose file");
+        report.change(
+            "",
+            text!(RunCommandConverted, "the `docker run` command was converted to a compose file"),
+        );
     }
     documents::report_overrides(request, &mut report);
     let mut conversion = Conversion {
@@ -265,7 +270,9 @@ fn verify_admission(package: &ImportedPackage, report: &mut ImportReport) {
         main_service: Some(&package.file.spec.main_service),
     };
     match admit::admit(&request) {
-        Ok(app) => app.warnings.iter().for_each(|warning| report.change(&warning.field, &warning.message)),
+        Ok(app) => {
+            app.warnings.iter().for_each(|warning| report.change(&warning.field, warning.message.clone()))
+        }
         Err(problems) => problems.iter().for_each(|problem| report.reject(&problem.field, &problem.message)),
     }
 }

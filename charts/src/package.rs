@@ -10,6 +10,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::LazyLock;
 
 use hearth_meta::database::DatabaseRequest;
+use hearth_meta::text::ErrorText;
 use hearth_meta::{Problem, schema};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -161,11 +162,11 @@ struct PackageReview<'a> {
 
 impl PackageReview<'_> {
     /// Adds a problem of a field in `package.yaml`.
-    fn reject(&mut self, field: impl Into<String>, message: impl Into<String>) {
+    fn reject(&mut self, field: impl Into<String>, message: impl ErrorText) {
         self.problems.push(with_position(self.document, Problem::new(field, message)));
     }
 
-    fn reject_if(&mut self, is_wrong: bool, field: impl Into<String>, message: impl Into<String>) {
+    fn reject_if(&mut self, is_wrong: bool, field: impl Into<String>, message: impl ErrorText) {
         if is_wrong {
             self.reject(field, message);
         }

@@ -8,6 +8,8 @@
 
 use std::fmt;
 
+use hearth_meta::{Text, text};
+
 mod requests;
 #[cfg(test)]
 mod tests;
@@ -83,8 +85,21 @@ impl Holder {
         matches!(self, Self::Import(_) | Self::Restore(_) | Self::Backup(_) | Self::Export(_))
     }
 
+    /// What it is, for a sentence about something that waits for it.
+    pub(crate) fn name(&self) -> Text {
+        match self {
+            Self::Import(_) => text!(TheImport, "the import"),
+            Self::Restore(_) => text!(TheRestore, "the restore"),
+            Self::Backup(_) => text!(TheBackup, "the backup"),
+            Self::Export(_) => text!(TheExport, "the export"),
+            Self::Update => text!(TheUpdate, "the update"),
+            Self::Move(_) | Self::Return(_) | Self::DiskMove => text!(TheMove, "the move"),
+            Self::Restart => text!(TheRestart, "the restart"),
+        }
+    }
+
     /// Completes "Waiting for the … of the app".
-    pub(crate) fn noun(&self) -> &'static str {
+    fn noun(&self) -> &'static str {
         match self {
             Self::Import(_) => "import",
             Self::Restore(_) => "restore",
@@ -97,17 +112,17 @@ impl Holder {
     }
 
     /// Completes "Stopped while …".
-    pub(crate) fn purpose(&self) -> &'static str {
+    pub(crate) fn purpose(&self) -> Text {
         match self {
-            Self::Import(_) => "the data of the original is copied",
-            Self::Restore(_) => "its data is restored",
-            Self::Backup(_) => "its data is copied for a backup",
-            Self::Export(_) => "its data is exported",
-            Self::Update => "it is updated",
-            Self::Move(_) => "it moves to another machine",
-            Self::Return(_) => "it returns to its old machine",
-            Self::DiskMove => "its data moves to another disk",
-            Self::Restart => "it restarts",
+            Self::Import(_) => text!(HeldForImport, "the data of the original is copied"),
+            Self::Restore(_) => text!(HeldForRestore, "its data is restored"),
+            Self::Backup(_) => text!(HeldForBackup, "its data is copied for a backup"),
+            Self::Export(_) => text!(HeldForExport, "its data is exported"),
+            Self::Update => text!(HeldForUpdate, "it is updated"),
+            Self::Move(_) => text!(HeldForMove, "it moves to another machine"),
+            Self::Return(_) => text!(HeldForReturn, "it returns to its old machine"),
+            Self::DiskMove => text!(HeldForDiskMove, "its data moves to another disk"),
+            Self::Restart => text!(HeldForRestart, "it restarts"),
         }
     }
 }

@@ -26,7 +26,7 @@ use std::time::Duration;
 use async_trait::async_trait;
 use futures::stream::BoxStream;
 use hearth_meta::labels::OWNER_UID;
-use hearth_meta::{FieldDiff, ObjectMeta, Problem, Resource, Timestamp};
+use hearth_meta::{FieldDiff, ObjectMeta, Problem, Resource, Text, Timestamp};
 use kube::core::object::HasStatus;
 use serde_json::Value;
 
@@ -226,7 +226,7 @@ pub(crate) fn owner_uid(meta: &ObjectMeta) -> &str {
 /// The backend could not be read, so the observed state is unknown.
 #[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
 #[error("{0}")]
-pub struct Unavailable(pub String);
+pub struct Unavailable(pub Text);
 
 /// The result of comparing desired and observed state.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -234,7 +234,7 @@ pub enum Comparison {
     /// The resource does not exist.
     Absent,
     /// Its name is taken by a resource that Hearth did not create. The text describes it.
-    Foreign(String),
+    Foreign(Text),
     /// The resource exists, with these differences; in sync if there are none.
     Owned(Vec<FieldDiff>),
 }
@@ -257,6 +257,6 @@ pub struct ExternalResource {
 }
 
 /// Joins problems into one sentence, for a [`Blocked`] or a [`StepError`].
-pub fn join_problems(problems: &[Problem]) -> String {
-    problems.iter().map(ToString::to_string).collect::<Vec<_>>().join("; ")
+pub fn join_problems(problems: &[Problem]) -> Text {
+    Text::join(problems.iter().map(Problem::to_text), "; ")
 }

@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
+use hearth_meta::text;
 use tokio_util::sync::CancellationToken;
 
 use crate::breaker;
@@ -94,15 +95,17 @@ async fn full_scan(store: &Store, reported: &mut BTreeSet<String>) {
 }
 
 async fn emit_owner_lost(store: &Store, object: &Object) {
-    let message =
-        "Its owner is missing although nobody deleted it. The object is kept until somebody deletes it";
-    tracing::error!(name = %object.key(), message);
+    let message = text!(
+        OwnerLost,
+        "Its owner is missing although nobody deleted it. The object is kept until somebody deletes it"
+    );
+    tracing::error!(name = %object.key(), %message);
     let event = NewEvent {
         about: object.key().reference(),
         uid: object.uid().to_owned(),
         kind: EventKind::Warning,
         reason: "OwnerLost".to_owned(),
-        message: message.to_owned(),
+        message,
         reporter: "controller/owners".to_owned(),
     };
     store.record_event(event).await;

@@ -174,3 +174,5 @@ impl Object {
         self.metadata.annotations.as_ref()?.get(name).map(String::as_str)
     }
 }
+
+hearth_meta::text_values!(Key);

@@ -3,6 +3,7 @@ import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
 import { expect, heading, test } from '../../ui-api/dashboard/e2e/browser';
+import { expectGermanPages, expectNoEnglish } from '../../ui-api/dashboard/e2e/german';
 import { DASHBOARD, eventually, passwordOf, smbclient } from '../../ui-api/dashboard/e2e/household';
 import type { LaunchOptions } from '../../ui-api/dashboard/e2e/playwright';
 import { HAS_REAL_MACHINE, WEB_IMAGE } from '../../ui-api/dashboard/e2e/real-machine';
@@ -299,5 +300,38 @@ test('photos beside their only backup are not green, nor after that drive is pul
       expect(await server.run('hearth backup status')).toMatch(/folder\/photos +Missing/);
       expect(JSON.parse(await server.run('hearth status -o json 2>/dev/null')).lastBackup).toBeNull();
     });
+  }),
+);
+
+test('in German, an approval and faults of a disk and a download show no English', LONG, ({ launchOptions }) =>
+  withDrives(launchOptions, 'debian-12', ['mkfs.ext4 -q -m 0 -L Fotos $0 400M'], async ({ server, anna }, drive) => {
+    if (!drive) throw new Error('the drive is missing');
+    const expectGerman = (app: string, fault: string) => expectGermanPages(anna, app, fault, DASHBOARD);
+    await server.run('hearth set user/anna language=de');
+    await apply(server, 'Disk', 'fotos', { uuid: await run('blkid', ['-o', 'value', '-s', 'UUID', drive.file]) });
+    const compose = JSON.stringify({ services: { web: { image: `${WEB_IMAGE}:1`, volumes: ['./data:/data'] } } });
+    await apply(server, 'App', 'album', { compose, storage: 'fotos' });
+    await expectStatus(server, 'disk/fotos', 'NeedsYou ApprovalRequired');
+    await anna.goto(`${DASHBOARD}/disks`);
+    await anna.getByRole('button', { name: 'Genehmigen' }).first().waitFor();
+    await expectGerman('album', 'an approval');
+    await anna.goto(`${DASHBOARD}/disks`);
+    await anna.getByRole('button', { name: 'Genehmigen' }).first().click();
+    await anna.getByLabel('Admin-Passwort').fill(APPROVAL);
+    await expectNoEnglish(anna.getByRole('dialog'), 'the sheet of an approval');
+    await anna.getByRole('dialog').getByRole('button', { name: 'Genehmigen' }).click();
+    await expectStatus(server, 'app/album', 'Ready');
+
+    await server.run(`cat /dev/zero >${ROOT}/fotos/filler || true; hearth reconcile disk/fotos || true`);
+    await expectStatus(server, 'disk/fotos', 'NeedsYou DiskFull');
+    await expectGerman('album', 'a full disk');
+
+    await drive.pull();
+    await expectStatus(server, 'disk/fotos', 'Waiting DiskMissing');
+    await expectGerman('album', 'a pulled disk');
+
+    await apply(server, 'App', 'notes', { compose: compose.replace(`${WEB_IMAGE}:1`, `${WEB_IMAGE}:404`) });
+    await expectStatus(server, 'app/notes', '\\w+ ImagePullFailed');
+    await expectGerman('notes', 'a failed download');
   }),
 );

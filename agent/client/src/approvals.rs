@@ -3,10 +3,10 @@
 use hearth_engine::Object;
 use hearth_kinds::backup_target::{Location, Retention};
 use hearth_kinds::paths::split_path;
-use hearth_kinds::permissions::{CapabilityGrant, DeviceGrant, HOST_NETWORK_SENTENCE};
+use hearth_kinds::permissions::{CapabilityGrant, DeviceGrant, host_network_sentence};
 use hearth_kinds::remote_access::RemoteAccessSpec;
 use hearth_kinds::{ErasureSpec, NetworkChangeSpec, RestoreSpec, exposure};
-use hearth_meta::{APP_CAPABILITIES, DeviceClass, ObjectRef, canonical_capability};
+use hearth_meta::{APP_CAPABILITIES, DeviceClass, ObjectRef, Text, canonical_capability, text};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -128,52 +128,68 @@ impl Grant {
     }
 
     /// For the person who decides. It contains text that the server chose.
-    pub fn sentence(&self) -> String {
+    pub fn sentence(&self) -> Text {
         match self.privilege.clone() {
-            Privilege::HostNetwork => HOST_NETWORK_SENTENCE.into(),
+            Privilege::HostNetwork => host_network_sentence(),
             Privilege::Capability(name) => CapabilityGrant { name, service: None }.sentence(),
             Privilege::UsbDevice(path) => DeviceGrant { path, service: None }.sentence(),
-            Privilege::HostPath(path) => format!("Apps and shares can be given everything in {path}."),
+            Privilege::HostPath(path) => {
+                text!(GrantHostPath, "Apps and shares can be given everything in {path}.")
+            }
             Privilege::BackupLocation(place) => {
-                format!("All data, with all accounts and their passwords, is backed up to {place}.")
+                text!(
+                    GrantBackupLocation,
+                    "All data, with all accounts and their passwords, is backed up to {place}."
+                )
             }
             Privilege::BackupRetention(keep) => {
-                format!("Old backups may be deleted there, except for {} ones.", keep.describe())
+                text!(
+                    GrantRetention,
+                    "Old backups may be deleted there, except for {counts} ones.",
+                    counts = keep.describe()
+                )
             }
             Privilege::RestoreHome(target) => {
-                format!("People and their passwords are restored from the backup target {target}.")
+                text!(
+                    GrantRestoreHome,
+                    "People and their passwords are restored from the backup target {target}."
+                )
             }
             Privilege::Disk(uuid) => {
-                format!(
+                text!(
+                    GrantDisk,
                     "The file system {uuid} is mounted, and apps and shares can be given everything on it."
                 )
             }
             Privilege::Erase { drives, .. } => {
-                format!("Everything on {drives} is erased, which cannot be undone.")
+                text!(GrantErase, "Everything on {drives} is erased, which cannot be undone.")
             }
-            Privilege::WireGuard { port, network } => format!(
+            Privilege::WireGuard { port, network } => text!(
+                GrantWireGuard,
                 "Devices that people add reach apps and shares from anywhere, through UDP port {port} and the network \
                  {network}."
             ),
             Privilege::RouterPort(port) => {
-                format!("The router is asked to open UDP port {port} to the internet.")
+                text!(GrantRouterPort, "The router is asked to open UDP port {port} to the internet.")
             }
-            Privilege::Tailscale(server) => format!(
+            Privilege::Tailscale(server) => text!(
+                GrantTailscale,
                 "This machine joins a network at {server}. Every device in it reaches the machine as if it were at home."
             ),
             Privilege::BackupSpace(port) => {
-                format!(
+                text!(
+                    GrantBackupSpace,
                     "TCP port {port} answers the internet, and everybody with its code can store backups here."
                 )
             }
             Privilege::Swarm { fingerprint, subnet } => {
                 hearth_kinds::swarm_member::sentence(fingerprint.as_deref(), &subnet)
             }
-            Privilege::Address(address) => format!("This machine gets {address}."),
+            Privilege::Address(address) => text!(GrantAddress, "This machine gets {address}."),
             Privilege::Original(source) => hearth_kinds::import::sentence(&source),
             Privilege::Exposure { host, open_path } => exposure::sentence(&host, open_path.as_deref()),
             Privilege::SshKey(key) => {
-                format!("This key gets a shell, which can take over the machine: {key}")
+                text!(GrantSshKey, "This key gets a shell, which can take over the machine: {key}")
             }
         }
     }
@@ -218,7 +234,9 @@ fn privileges(kind: &str, spec: &Value) -> Vec<Privilege> {
             paths.map(|open_path| Privilege::Exposure { host: host.into(), open_path }).collect()
         }
         "NetworkChange" => {
-            vec![Privilege::Address(NetworkChangeSpec::deserialize(spec).unwrap_or_default().describe())]
+            vec![Privilege::Address(
+                NetworkChangeSpec::deserialize(spec).unwrap_or_default().describe().into(),
+            )]
         }
         "SwarmMember" => {
             // Read as the controller reads it, which does nothing with an invalid spec.

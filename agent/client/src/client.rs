@@ -21,7 +21,6 @@ use tokio::net::UnixStream;
 
 use crate::{HEALTH_PATH, MAX_BODY_BYTES, PROTOCOL, PROTOCOL_HEADER};
 
-const NO_ANSWER: &str = "the agent does not answer";
 /// How often the agent's health is checked while a request is open.
 const PROBE_INTERVAL: Duration = Duration::from_secs(1);
 /// Long enough for a machine that is swapping, short enough for a person who is signing in.
@@ -45,7 +44,7 @@ pub trait Link: Send + Sync {
 
     /// The message for people about a request without a response.
     fn explain(&self, cause: &str) -> String {
-        format!("{NO_ANSWER} ({cause}); see `systemctl status hearth-agent`")
+        format!("the agent does not answer ({cause}); see `systemctl status hearth-agent`")
     }
 }
 
@@ -170,9 +169,4 @@ pub(crate) fn encode(body: &impl Serialize) -> Result<Vec<u8>, BackendError> {
         ))),
         Err(error) => Err(BackendError::Rejected(format!("cannot encode the request: {error}"))),
     }
-}
-
-/// Whether the agent itself is away, rather than a service behind it.
-pub fn is_agent_away(error: &BackendError) -> bool {
-    matches!(error, BackendError::Unavailable(message) if message.contains(NO_ANSWER))
 }

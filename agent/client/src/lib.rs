@@ -8,7 +8,7 @@ pub mod joining;
 pub mod mirror;
 
 pub use backends::{CHANGE_PATH, READ_PATH, RELAY_PATH, UNPACK_PATH, UPLOAD_PATH};
-pub use client::{Client, Link, is_agent_away, send_over};
+pub use client::{Client, Link, send_over};
 pub use hearth_backends::BackendError;
 
 /// The major version of the protocol. A server and an agent work together only if theirs are equal.

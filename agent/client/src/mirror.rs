@@ -10,7 +10,7 @@ use hearth_backends::BackendError;
 use hearth_engine::controller::{Blocked, PreviewedStep};
 use hearth_engine::engine::Resync;
 use hearth_engine::{Object, Store};
-use hearth_meta::{FieldDiff, ObjectRef, Problem, Reason, Timestamp};
+use hearth_meta::{FieldDiff, ObjectRef, Problem, Reason, Text, Timestamp, text};
 use hyper::Method;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -90,14 +90,22 @@ impl Mirror {
             let Err(error) = session::run(self, &mut last_report).await;
             self.state.send_modify(|state| state.delivered = None);
             if let BackendError::Conflict(message) = error {
-                status::report_problem(self, Blocked { reason: Reason::AgentRefused, message }).await;
+                status::report_problem(
+                    self,
+                    Blocked { reason: Reason::AgentRefused, message: Text::detail(message) },
+                )
+                .await;
                 clock.sleep(REFUSED_DELAY).await;
                 continue;
             }
             if clock.elapsed().saturating_sub(last_report) >= GRACE_PERIOD {
                 let message = match error {
-                    BackendError::Unavailable(message) => message,
-                    other => format!("the agent cannot be updated: {other}"),
+                    BackendError::Unavailable(message) => Text::detail(message),
+                    other => text!(
+                        AgentNotUpdatable,
+                        "the agent cannot be updated: {cause}",
+                        cause = Text::detail(other)
+                    ),
                 };
                 status::report_problem(self, Blocked { reason: Reason::AgentUnavailable, message }).await;
             }
@@ -123,7 +131,7 @@ impl Mirror {
         };
         let state = self.store.clock().patient_timeout(SILENCE_TIMEOUT, settled).await;
         let state = state.and_then(Result::ok).ok_or_else(silence)?;
-        state.problem.clone().map_or(Ok(()), |problem| Err(BackendError::Unavailable(problem.message)))
+        state.problem.clone().map_or(Ok(()), |problem| Err(BackendError::Unavailable(problem.message.into())))
     }
 
     /// The steps that the agent would take if this object were saved.

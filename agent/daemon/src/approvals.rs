@@ -16,6 +16,7 @@ use hearth_backends::{BackendError, Backends};
 use hearth_engine::store::{EventKind, NewEvent};
 use hearth_engine::{Key, Object, Store};
 use hearth_kinds::user::{User, UserRole};
+use hearth_meta::{Text, text};
 
 use crate::throttle::Throttle;
 
@@ -96,7 +97,7 @@ impl Approvals {
         } else {
             self.how_to_approve()
         };
-        Err(BackendError::ApprovalRequired(format!("{} {how}", sentences.join(" "))))
+        Err(BackendError::ApprovalRequired(format!("{} {how}", Text::join(sentences, " "))))
     }
 
     /// The only Machine that an agent gets is its own.
@@ -181,7 +182,8 @@ impl Approvals {
         tracing::info!(approver, ?grants, "approved");
         for grant in grants.iter().filter(|grant| !before.covers(grant)) {
             let (about, uid) = (grant.object.clone(), grant.uid.clone());
-            let message = format!("Approved by {approver}: {}", grant.sentence());
+            let message =
+                text!(ApprovedBy, "Approved by {approver}: {sentence}", sentence = grant.sentence());
             let (kind, reason, reporter) = (EventKind::Normal, APPROVED.into(), "agent".into());
             self.store.record_event(NewEvent { about, uid, kind, reason, message, reporter }).await;
         }
@@ -195,7 +197,9 @@ impl Approvals {
 
     /// For root.
     pub(crate) async fn set_approver(&self, name: &str, password: &str) -> Result<(), BackendError> {
-        hearth_kinds::user::check_name(name).and(check_password(password)).map_err(BackendError::Rejected)?;
+        hearth_kinds::user::check_name(name)
+            .and(check_password(password))
+            .map_err(|why| BackendError::Rejected(why.into()))?;
         let hash = PasswordHash::new(password).await?;
         self.record.update(|record| record.set_approver(name, hash))
     }

@@ -65,7 +65,7 @@ impl Declarations for StoredDeclarations {
 
     async fn container(&self, name: &str) -> Result<DeclaredContainer, GateError> {
         let object = self.find("Container", name)?;
-        let mut spec = object.typed::<Container>().map_err(GateError::Unavailable)?.spec;
+        let mut spec = object.typed::<Container>().map_err(|why| GateError::Unavailable(why.into()))?.spec;
         // An agent that launches nothing has no image of its own.
         if proxy::is_proxy(&object) && self.agent.config.launches_server {
             proxy::check(&self.agent, &spec)?;
@@ -97,7 +97,7 @@ impl Declarations for StoredDeclarations {
     /// A bridge with the addresses of the home network would receive what the host sends to its router.
     async fn network(&self, name: &str) -> Result<DeclaredNetwork, GateError> {
         let object = self.find("Network", name)?;
-        let spec = object.typed::<Network>().map_err(GateError::Unavailable)?.spec;
+        let spec = object.typed::<Network>().map_err(|why| GateError::Unavailable(why.into()))?.spec;
         if spec.overlay {
             services::require_manager(&self.agent).map_err(gate_error)?;
         }
@@ -110,7 +110,8 @@ impl Declarations for StoredDeclarations {
         match used.iter().find(|used| used.range.overlaps(subnet)) {
             Some(used) => Err(GateError::Conflict(format!(
                 "subnet {subnet} overlaps {} ({}), which already exists",
-                used.user, used.range
+                used.user.to_text(),
+                used.range
             ))),
             None => Ok(DeclaredNetwork {
                 uid: object.uid().to_owned(),

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use hearth_meta::text;
+
 use super::AdmissionReview;
 use crate::node::{Node, Value};
 
@@ -58,7 +60,11 @@ fn check_security_options(review: &mut AdmissionReview<'_>, name: &str, service:
         let path = format!("services.{name}.security_opt[{index}]");
         match option.as_text().unwrap_or_default() {
             "no-new-privileges" | "no-new-privileges:true" | "no-new-privileges=true" => {
-                review.warn(option, path, "has no effect here: it applies to every app");
+                review.warn(
+                    option,
+                    path,
+                    text!(AppliesToEveryApp, "has no effect here: it applies to every app"),
+                );
             }
             other => {
                 let message =

@@ -1,6 +1,8 @@
 //! Networks. The services of an app share one. A service may be cut off from the internet, or use the network stack of
 //! another service, as a downloader behind a VPN does.
 
+use hearth_meta::text;
+
 use super::{AdmissionReview, Service};
 use crate::node::{Map, Node};
 
@@ -25,7 +27,10 @@ pub(super) fn check_declared(review: &mut AdmissionReview<'_>, model: &Node) {
     if (internal > 1 || networks().count() - internal > 1)
         && let Some(network) = model.get("networks")
     {
-        let message = "all services of an app share one network; the other networks are not created";
+        let message = text!(
+            OtherNetworksNotCreated,
+            "all services of an app share one network; the other networks are not created"
+        );
         review.warn(network, "networks", message);
     }
 }
@@ -35,9 +40,11 @@ pub(super) fn check_mode(review: &mut AdmissionReview<'_>, name: &str, service: 
     let path = format!("services.{name}.network_mode");
     match node.as_text().unwrap_or_default() {
         "" => {}
-        "bridge" | "default" => {
-            review.warn(node, path, "has no effect here: every app has a network of its own")
-        }
+        "bridge" | "default" => review.warn(
+            node,
+            path,
+            text!(OwnNetworkAlways, "has no effect here: every app has a network of its own"),
+        ),
         other if other.starts_with("service:") => {
             let fields = FIELDS_OF_STACK.into_iter().filter_map(|key| Some((key, service.get(key)?)));
             for (key, field) in fields.filter(|(_, field)| !field.is_empty_value()) {

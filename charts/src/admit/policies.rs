@@ -1,5 +1,7 @@
 //! Applies the [`Policy`] of the schema to every field of a compose file.
 
+use hearth_meta::text;
+
 use super::AdmissionReview;
 use crate::compose::load::Loaded;
 use crate::compose::schema::top_level::FILE;
@@ -33,7 +35,7 @@ pub(super) fn apply_policies(review: &mut AdmissionReview<'_>, loaded: &Loaded) 
             check.review.warn(
                 service,
                 path,
-                "services with a profile do not run; remove the profile to run it",
+                text!(ProfileDoesNotRun, "services with a profile do not run; remove the profile to run it"),
             );
         }
     }
@@ -85,9 +87,11 @@ impl PolicyCheck<'_, '_> {
         }
         match policy {
             Policy::Allowed | Policy::Checked | Policy::Inherited => {}
-            Policy::Ignored(why) => {
-                self.review.warn(node, self.path.to_string(), format!("has no effect here: {why}"))
-            }
+            Policy::Ignored(why) => self.review.warn(
+                node,
+                self.path.to_string(),
+                text!(HasNoEffect, "has no effect here: {why}", why = why()),
+            ),
             Policy::Rejected(why) => {
                 self.review.reject(node, self.path.to_string(), format!("is not allowed: {why}"))
             }

@@ -3,6 +3,8 @@
 //! Until 17 it is `/var/lib/postgresql/data`. From 18 on it is a folder for each version in `/var/lib/postgresql`, and the
 //! container exits if the old one is mounted. Most compose files still mount the old one.
 
+use hearth_meta::text;
+
 use super::{AdmissionReview, Service};
 use crate::node::Node;
 
@@ -20,9 +22,12 @@ pub(super) fn warn_about_moved_data(review: &mut AdmissionReview<'_>, services: 
         for (index, volume) in volumes.iter().enumerate().filter(|_| !sets_folder) {
             if volume.get("target").and_then(Node::as_text) == Some(OLD_FOLDER) {
                 let path = format!("services.{}.volumes[{index}]", service.name);
-                let message = "PostgreSQL 18 and newer do not start with a mount at /var/lib/postgresql/data; mount \
+                let message = text!(
+                    PostgresMountOutdated,
+                    "PostgreSQL 18 and newer do not start with a mount at /var/lib/postgresql/data; mount \
                                /var/lib/postgresql instead. Data of an older version stays with the image of that version \
-                               until you upgrade it";
+                               until you upgrade it"
+                );
                 review.warn(volume, path, message);
             }
         }

@@ -1,5 +1,7 @@
 //! `ulimits`, `extra_hosts` and `group_add` of a service.
 
+use hearth_meta::text;
+
 use super::{AdmissionReview, Ulimit, fields};
 use crate::node::{Node, Value};
 
@@ -24,7 +26,11 @@ pub(super) fn ulimits(review: &mut AdmissionReview<'_>, name: &str, service: &No
     for (limit, node) in service.get("ulimits").and_then(Node::as_map).into_iter().flatten() {
         let path = format!("services.{name}.ulimits.{limit}");
         if !PROCESS_LIMITS.contains(&limit.as_str()) {
-            review.warn(node, path, "has no effect here: it would affect other processes of the host");
+            review.warn(
+                node,
+                path,
+                text!(LimitAffectsHost, "has no effect here: it would affect other processes of the host"),
+            );
             continue;
         }
         let number = |node: Option<&Node>| match node.map(|node| &node.value) {

@@ -3,6 +3,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
+use hearth_meta::{Text, text};
+
 use super::{
     AdmissionReview, Dependency, EnvVar, Health, MAX_STOP_GRACE, RestartPolicy, Service, ServiceCondition,
     ValuePart, capabilities, fields, health, mounts, networks, runtime_options,
@@ -83,7 +85,11 @@ fn stop_grace(review: &mut AdmissionReview<'_>, name: &str, service: &Node) -> O
     let path = format!("services.{name}.stop_grace_period");
     let grace = health::duration(review, node, &path)?;
     if grace > MAX_STOP_GRACE {
-        let message = format!("is longer than the maximum, so {} s are used", MAX_STOP_GRACE.as_secs());
+        let message = text!(
+            GraceTooLong,
+            "is longer than the maximum, so {seconds} s are used",
+            seconds = MAX_STOP_GRACE.as_secs()
+        );
         review.warn(node, path, message);
     }
     Some(grace.min(MAX_STOP_GRACE))
@@ -138,9 +144,11 @@ fn environment(review: &mut AdmissionReview<'_>, name: &str, node: &Node) -> Vec
             }
             Some(text) => out.push(EnvVar { name: key.clone(), parts: text_parts(text) }),
             // Compose takes the value from the caller's environment, which is empty here.
-            None => {
-                review.warn(value, path, "has no value and is not set; give the App a value of this name")
-            }
+            None => review.warn(
+                value,
+                path,
+                text!(VariableUnset, "has no value and is not set; give the App a value of this name"),
+            ),
         }
     }
     out
@@ -205,12 +213,20 @@ fn ports(review: &mut AdmissionReview<'_>, name: &str, node: &Node) -> Vec<u16> 
             continue;
         };
         if protocol != "tcp" {
-            let message = format!("{protocol} port {target} is not published; only web pages are reachable");
+            let message = text!(
+                OtherProtocolNotPublished,
+                "{protocol} port {port} is not published; only web pages are reachable",
+                port = target
+            );
             review.warn(port, path, message);
             continue;
         }
         if let Some(published) = port.get("published").and_then(Node::as_text) {
-            let message = format!("host port {published} is not published; the app has its own address");
+            let message = text!(
+                HostPortNotPublished,
+                "host port {port} is not published; the app has its own address",
+                port = published
+            );
             review.warn(port, path, message);
         }
         if seen.insert(target) {
@@ -272,8 +288,8 @@ pub(super) fn assign_restart_policies(
             review.reject(&location, format!("services.{waiting}.depends_on.{}", service.name), message);
         }
         let evidence = match (is_main, stack_owners.contains(&service.name)) {
-            (true, _) => Some("it is the main service"),
-            (_, true) => Some("another service uses its network"),
+            (true, _) => Some(text!(IsMainService, "it is the main service")),
+            (_, true) => Some(text!(NetworkUsedByOthers, "another service uses its network")),
             _ => server_evidence(service, node, dependents),
         };
         service.job =
@@ -288,14 +304,17 @@ pub(super) fn assign_restart_policies(
         let is_ignored = restart.is_some_and(|restart| restart != service.restart);
         if let Some(field) = field.filter(|_| is_ignored) {
             let why = match (service.job, evidence) {
-                (true, _) => "another service waits for it to complete, so it runs once".to_owned(),
+                (true, _) => {
+                    text!(RunsOnceForOthers, "another service waits for it to complete, so it runs once")
+                }
                 (false, evidence) => {
-                    let evidence = evidence.unwrap_or("another service depends on it");
-                    format!("{evidence}, so it restarts until it is stopped")
+                    let evidence =
+                        evidence.unwrap_or(text!(OthersDependOnIt, "another service depends on it"));
+                    text!(RestartsUntilStopped, "{evidence}, so it restarts until it is stopped")
                 }
             };
             let path = format!("services.{}.restart", service.name);
-            review.warn(&field, path, format!("has no effect here: {why}"));
+            review.warn(&field, path, text!(HasNoEffect, "has no effect here: {why}"));
         }
     }
     services
@@ -306,16 +325,16 @@ fn server_evidence(
     service: &Service,
     node: Option<&Node>,
     dependents: &[(String, ServiceCondition)],
-) -> Option<&'static str> {
+) -> Option<Text> {
     // UDP ports too, which are not among the ports of the service.
     let has_items =
         |key: &str| node.and_then(|node| node.get(key)?.as_list()).is_some_and(|items| !items.is_empty());
     if has_items("ports") || has_items("expose") {
-        Some("it has a port")
+        Some(text!(HasPort, "it has a port"))
     } else if matches!(service.health, Some(Health::Check { test: Some(_), .. })) {
-        Some("it has a health check")
+        Some(text!(HasHealthCheck, "it has a health check"))
     } else if dependents.iter().any(|(_, condition)| *condition == ServiceCondition::Healthy) {
-        Some("another service waits until it is healthy")
+        Some(text!(OthersAwaitHealth, "another service waits until it is healthy"))
     } else {
         None
     }

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use hearth_meta::text::ErrorText;
+
 use crate::errors::ValidationErrors;
 use crate::node::{Map, Node, Value};
 
@@ -60,7 +62,7 @@ struct ServiceCheck<'a> {
 }
 
 impl ServiceCheck<'_> {
-    fn add_error(&mut self, node: &Node, field: &str, message: impl Into<String>) {
+    fn add_error(&mut self, node: &Node, field: &str, message: impl ErrorText) {
         self.errors.add_at(node.location, format!("services.{}.{field}", self.name), message);
     }
 

@@ -8,6 +8,8 @@
 //! - [`build`]: `build` and `develop`, which apps cannot use.
 //! - [`top_level`]: top-level keys, networks, volumes, secrets and configs.
 
+use hearth_meta::Text;
+
 pub(crate) mod service;
 pub(crate) mod service_sections;
 pub(crate) mod build;
@@ -38,14 +40,14 @@ pub(crate) struct Section {
 }
 
 /// Whether an app may use a key.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug)]
 pub(crate) enum Policy {
     /// Any value is allowed.
     Allowed,
     /// Code in `admit` checks the value.
     Checked,
     /// Gives a warning with this reason.
-    Ignored(&'static str),
+    Ignored(fn() -> Text),
     /// Not allowed: the reason, and what to do instead.
     Rejected(&'static str),
     /// The policy of the enclosing section applies, which is ignored or rejected as a whole.

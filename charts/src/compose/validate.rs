@@ -3,6 +3,7 @@
 use std::collections::HashSet;
 
 use hearth_meta::problem::nearest;
+use hearth_meta::text;
 
 use super::schema::top_level::FILE;
 use super::schema::{KeyPattern, ListShape, MapShape, Section, Shape, Types};
@@ -95,11 +96,11 @@ impl Validator {
     fn unknown_key(&mut self, section: &Section, key: &str, value: &Node) {
         let short = key.len() < 50 && !self.errors.is_full();
         let near = if short { nearest(key, section.fields.iter().map(|field| field.key)) } else { None };
-        let hint = near.map(|near| format!("; did you mean `{near}`?")).unwrap_or_default();
+        let hint = near.map(|meant| text!(DidYouMeanKey, "; did you mean `{meant}`?")).unwrap_or_default();
         self.errors.add_at(
             value.location,
             self.path.child(key),
-            format!("the key `{key}` does not exist here{hint}"),
+            text!(UnknownKey, "the key `{key}` does not exist here{hint}"),
         );
     }
 

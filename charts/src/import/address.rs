@@ -1,5 +1,7 @@
 //! Fills in the app's own address. Authors write it for their catalogue: with its scheme, its host port, or `localhost`.
 
+use hearth_meta::text;
+
 use super::variables::names;
 use super::{Conversion, images};
 use crate::node::{Map, Node, Value};
@@ -43,13 +45,14 @@ pub(super) fn fill_in(conversion: &mut Conversion<'_>, services: &mut Map) -> bo
             {
                 report.change(
                     format!("services.{service}.environment.{name}"),
-                    format!("`{text}` became `{own}`"),
+                    text!(AddressReplaced, "`{old}` became `{own}`", old = text.as_str()),
                 );
                 *text = own;
             } else if let Some(port) = loopback_port(name, text).filter(is_opened) {
                 report.change(
                     format!("services.{service}.environment.{name}"),
-                    format!(
+                    text!(
+                        NamesLocalhostPort,
                         "it names port {port} of `localhost`; if browsers use it, write the app's address"
                     ),
                 );
@@ -63,7 +66,10 @@ pub(super) fn fill_in(conversion: &mut Conversion<'_>, services: &mut Map) -> bo
     for node in services.values_mut().chain(mounted_files.sections.values_mut()) {
         visit(node, &mut |text| {
             if text.contains(&format!(".{host}")) {
-                report.warn("", "the app expects subdomains of its name, which do not resolve");
+                report.warn(
+                    "",
+                    text!(ExpectsSubdomains, "the app expects subdomains of its name, which do not resolve"),
+                );
             }
             *text = with_own_url(text, &own_ports, allows_https);
             let is_secure = text.contains(&format!("https://{host}"));
@@ -73,7 +79,8 @@ pub(super) fn fill_in(conversion: &mut Conversion<'_>, services: &mut Map) -> bo
         });
     }
     if demands_https && !allows_https {
-        report.warn("", "the app expects https, which its further addresses do not have");
+        report
+            .warn("", text!(ExpectsHttps, "the app expects https, which its further addresses do not have"));
     }
     allows_https && (demands_https || (has_https && !has_http))
 }

@@ -2,8 +2,9 @@
 
 use std::collections::BTreeMap;
 
+use hearth_meta::{Text, text};
+
 use super::literals::{self, examples};
-use super::siblings::UNREADABLE;
 use super::variables::{names, used_as_passwords};
 use super::{Conversion, address, describe, entries_of, example_env, images, prepare, text_of, values};
 use crate::node::Node;
@@ -77,8 +78,9 @@ pub(super) struct Endpoint {
 /// Bounds the variables, fields and addresses of a hostile file. The largest published file has 700 variables.
 pub(super) const MAX_ENTRIES: usize = 2_000;
 
-const ROUTES_BY_PATH: &str =
-    "several services share one address by path, but only the main service gets requests";
+fn routes_by_path() -> Text {
+    text!(RoutesByPath, "several services share one address by path, but only the main service gets requests")
+}
 
 /// Reads the metadata, and removes from the compose file what only its catalogue understands.
 pub(super) fn read(conversion: &mut Conversion<'_>, root: &mut Node) {
@@ -98,7 +100,7 @@ pub(super) fn read(conversion: &mut Conversion<'_>, root: &mut Node) {
 
 fn read_env_file(conversion: &mut Conversion<'_>, root: &Node) {
     if conversion.request.files.contains_key(".env/") {
-        conversion.report.warn(".env", format!("it {UNREADABLE}"));
+        conversion.report.warn(".env", text!(EnvFileUnreadable, "it was not read, because it is too large, not readable, not a file, or a link out of the folder"));
     }
     let Some(file) = example_env::choose(conversion, root) else {
         return;
@@ -108,10 +110,15 @@ fn read_env_file(conversion: &mut Conversion<'_>, root: &Node) {
     conversion.catalogue.env_file = Some(variables.keys().cloned().collect());
     match file {
         ".env" => conversion.report.rewrite(file, "its values became part of the compose file"),
-        _ => conversion.report.change(file, "there is no .env, so the values of this example are used"),
+        _ => conversion
+            .report
+            .change(file, text!(ExampleEnvUsed, "there is no .env, so the values of this example are used")),
     }
     if variables.get("COMPOSE_FILE").is_some_and(|files| files != conversion.request.file) {
-        let reason = "the files that it names are not read; merge them with `hearth compose config`";
+        let reason = text!(
+            ComposeFilesNotRead,
+            "the files that it names are not read; merge them with `hearth compose config`"
+        );
         conversion.report.warn("COMPOSE_FILE", reason);
     }
     let passwords = used_as_passwords(root);
@@ -124,16 +131,24 @@ fn read_env_file(conversion: &mut Conversion<'_>, root: &Node) {
         let is_movable = is_plain || (!has_variable && !conversion.keeps_literals);
         if file == ".env" && conversion.is_key_to_fill_in(&name, &value, &variables) {
             conversion.report.has_replaced_literals = true;
-            conversion.report.change(&name, "a generated secret replaces the example in .env");
+            conversion.report.change(
+                &name,
+                text!(SecretReplacesExample, "a generated secret replaces the example in .env"),
+            );
             value = literals::generate(&mut conversion.values, &name, &value);
         } else if file == ".env" && value.is_empty() && conversion.is_password_to_fill_in(&name, root) {
             conversion.report.has_replaced_literals = true;
-            conversion.report.change(&name, "it is empty in .env, so it is generated");
+            conversion
+                .report
+                .change(&name, text!(EmptyIsGenerated, "it is empty in .env, so it is generated"));
             value = literals::generate(&mut conversion.values, &name, &value);
         } else if file == ".env" && is_secret && is_movable && !value.is_empty() && !is_comment {
             conversion.report.has_replaced_literals |= !is_plain;
             if (examples::has_request(&value) || examples::is_blank(&value)) && !conversion.keeps_literals {
-                let reason = "its value in .env is a placeholder that anyone can guess; answer with your own";
+                let reason = text!(
+                    GuessablePlaceholder,
+                    "its value in .env is a placeholder that anyone can guess; answer with your own"
+                );
                 conversion.report.change(&name, reason);
             }
             kept.push(name.clone());
@@ -149,10 +164,11 @@ fn read_env_file(conversion: &mut Conversion<'_>, root: &Node) {
         kept.iter().take(literals::MAX_PASSWORDS).filter(|name| is_repeated(name, &variables)).collect();
     for names in kept.chunks(5) {
         let has_other_use = names.iter().any(|name| repeated.contains(&name));
-        let caveat = if has_other_use { literals::MAY_HAVE_TO_MATCH } else { "" };
-        let reason = format!(
-            "the app's Secret keeps {}; choose other values if they are published{caveat}",
-            names.join(", ")
+        let caveat = if has_other_use { literals::may_have_to_match() } else { Text::default() };
+        let reason = text!(
+            SecretKeepsValues,
+            "the app's Secret keeps {names}; choose other values if they are published{caveat}",
+            names = names.join(", ")
         );
         conversion.report.change(file, reason);
     }

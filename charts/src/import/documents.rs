@@ -54,9 +54,19 @@ pub(super) fn override_file(request: &ImportRequest<'_>) -> Option<&'static str>
 pub(super) fn report_overrides(request: &ImportRequest<'_>, report: &mut ImportReport) {
     for name in OVERRIDE_NAMES.into_iter().filter(|name| *name != request.file) {
         if override_file(request) == Some(name) {
-            report.change(name, format!("it was merged into {}", request.file));
+            report.change(
+                name,
+                hearth_meta::text!(MergedInto, "it was merged into {file}", file = request.file),
+            );
         } else if request.files.contains_key(name) {
-            report.warn(name, format!("it has no effect; merge it into {}", request.file));
+            report.warn(
+                name,
+                hearth_meta::text!(
+                    MergeItYourself,
+                    "it has no effect; merge it into {file}",
+                    file = request.file
+                ),
+            );
         }
     }
 }

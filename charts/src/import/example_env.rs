@@ -50,9 +50,13 @@ pub(super) fn choose<'a>(conversion: &mut Conversion<'a>, root: &Node) -> Option
             dotenv::read(&content, &mut dotenv::Variables::new(), &|_| Some("set".to_owned())).is_ok()
         });
         if !is_valid {
-            conversion
-                .report
-                .leave_out(file, "it is not a valid env file; to use it, correct it and name it .env");
+            conversion.report.leave_out(
+                file,
+                hearth_meta::text!(
+                    EnvFileInvalid,
+                    "it is not a valid env file; to use it, correct it and name it .env"
+                ),
+            );
         }
         is_valid
     })?;

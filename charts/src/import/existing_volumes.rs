@@ -3,6 +3,8 @@
 //! Each becomes an empty data directory. That is all that a new app needs of one which only it fills, so the plan warns only
 //! of those whose files come from elsewhere.
 
+use hearth_meta::text;
+
 use super::variables::names::has_word;
 use super::volumes::{self, HostPath};
 use super::{Conversion, SOURCE_FOLDER};
@@ -27,13 +29,13 @@ pub(super) fn review(conversion: &mut Conversion<'_>) {
         let is_own = folders.is_written(name) && !folders.is_for_people(name) && !is_filled_elsewhere(name);
         match origin {
             Origin::External(real) if is_own && !is_filled_elsewhere(real) => {
-                report.change(field, "it starts empty; to keep the data of an existing volume, move the app in")
+                report.change(field, text!(VolumeStartsEmpty, "it starts empty; to keep the data of an existing volume, move the app in"))
             }
             Origin::Directory(device) if is_own && is_for_data(device) && !is_filled_elsewhere(device) => report.replace_path(
                 device,
-                &format!("it gets a data directory of its own for `{name}`. Copy them there, or grant a Folder instead."),
+                text!(GetsDirectoryForVolume, "it gets a data directory of its own for `{name}`. Copy them there, or grant a Folder instead."),
             ),
-            _ => report.warn(field, "the app gets an empty folder instead of the existing volume"),
+            _ => report.warn(field, text!(EmptyInsteadOfVolume, "the app gets an empty folder instead of the existing volume")),
         }
     }
 }

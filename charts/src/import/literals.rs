@@ -5,6 +5,8 @@
 
 use std::collections::BTreeMap;
 
+use hearth_meta::{Text, text};
+
 use super::report::ImportReport;
 use super::values::Values;
 use super::variables::names::{self, ends_with_word, has_word};
@@ -19,8 +21,9 @@ pub(super) mod examples;
 pub(super) const MAX_PASSWORDS: usize = 100;
 
 /// Follows the advice to choose another password where one answer does not change all of its uses.
-pub(super) const MAY_HAVE_TO_MATCH: &str =
-    "; another setting has the same value, so change both if they must match";
+pub(super) fn may_have_to_match() -> Text {
+    text!(MayHaveToMatch, "; another setting has the same value, so change both if they must match")
+}
 
 /// A variable of a service.
 #[derive(Clone)]
@@ -67,9 +70,14 @@ pub(super) fn replace(conversion: &mut Conversion<'_>, services: &mut Map) {
         replacements.extend(new.map(|new| (variable, new)));
     }
     if passwords.len() > MAX_PASSWORDS {
-        conversion
-            .report
-            .warn("", format!("passwords after the first {MAX_PASSWORDS} stay readable in the App"));
+        conversion.report.warn(
+            "",
+            text!(
+                TooManyPasswords,
+                "passwords after the first {max_passwords} stay readable in the App",
+                max_passwords = MAX_PASSWORDS
+            ),
+        );
     }
     let mut uses: BTreeMap<String, usize> = BTreeMap::new();
     for ((value, _), variables) in &passwords {
@@ -193,24 +201,24 @@ fn decide(conversion: &Conversion<'_>, variables: &[Variable], value: &str, is_r
 }
 
 fn report(report: &mut ImportReport, field: String, treatment: Treatment, has_other_use: bool) {
-    let caveat = if has_other_use { MAY_HAVE_TO_MATCH } else { "" };
+    let caveat = if has_other_use { may_have_to_match() } else { Text::default() };
     match treatment {
         Treatment::Stays => report.change(
             field,
-            "its value stays as it is, and is readable in the App; if it is published, change it everywhere",
+            text!(ValueStaysReadable, "its value stays as it is, and is readable in the App; if it is published, change it everywhere"),
         ),
         Treatment::StaysPublished => {
-            report.warn(field, "the published password or key stays; change it everywhere")
+            report.warn(field, text!(PublishedValueStays, "the published password or key stays; change it everywhere"))
         }
         Treatment::MovesToSecret => report.change(
             field,
-            format!("its value is kept in the app's Secret; choose another if it is published{caveat}"),
+            text!(ValueKeptInSecret, "its value is kept in the app's Secret; choose another if it is published{caveat}"),
         ),
         Treatment::MovesPublished => {
-            report.warn(field, format!("its default is published; answer with your own value{caveat}"))
+            report.warn(field, text!(DefaultIsPublished, "its default is published; answer with your own value{caveat}"))
         }
-        Treatment::Generated => report.change(field, "a generated secret replaces the value of the file"),
-        Treatment::Asked => report.change(field, "the file has only an example, so it is asked"),
+        Treatment::Generated => report.change(field, text!(SecretReplacesValue, "a generated secret replaces the value of the file")),
+        Treatment::Asked => report.change(field, text!(ExampleIsAsked, "the file has only an example, so it is asked")),
     }
 }
 
@@ -308,7 +316,7 @@ fn replace_example(
         || variable.is_internal;
     let is_one_host = is_blank || examples::has_host(value) && !value.contains(['/', ',', ' ', '@', ':']);
     if !*keeps_literals && names::is_own_host(name) && is_one_host {
-        report.change(variable.field(), format!("`{value}` became the app's own name"));
+        report.change(variable.field(), text!(BecameOwnName, "`{value}` became the app's own name"));
         return Some(address::host());
     }
     // Any name of a database works, as long as all services have the same one.
@@ -316,14 +324,15 @@ fn replace_example(
     let is_one_setting =
         is_blank || value.contains('<') && value.len() < 100 || !value.contains(char::is_whitespace);
     if !*keeps_literals && !variable.is_internal && is_one_setting && (is_blank || !is_optional) {
-        report.change(variable.field(), format!("`{value}` is only an example, so it is asked"));
+        report
+            .change(variable.field(), text!(ValueIsExample, "`{value}` is only an example, so it is asked"));
         let help = (!is_blank).then(|| format!("For example {value}"));
         let question = Question { required: !is_optional, help, ..values::question(name, "") };
         return Some(
             asked.entry((name.clone(), value.to_owned())).or_insert_with(|| values.ask(question)).clone(),
         );
     }
-    let reason = "its value is only an example; put your own in the file";
+    let reason = text!(PutOwnValue, "its value is only an example; put your own in the file");
     if is_optional {
         report.change(variable.field(), reason);
     } else {

@@ -5,7 +5,7 @@
 
 use std::collections::BTreeSet;
 
-use hearth_meta::canonical_capability;
+use hearth_meta::{Text, canonical_capability, text};
 
 use super::report::ImportReport;
 use super::variables::names::{ends_with_word, has_word};
@@ -53,8 +53,12 @@ const WEB_PORTS: [u16; 9] = [80, 8080, 3000, 8000, 5000, 8888, 9000, 8081, 8096]
 
 const TLS_PORTS: [u16; 3] = [443, 8443, 9443];
 
-const ONLY_EXPOSED: &str =
-    "the file opens the page only to a proxy, yet the whole home reaches it unless you limit access";
+fn only_exposed() -> Text {
+    text!(
+        OnlyExposed,
+        "the file opens the page only to a proxy, yet the whole home reaches it unless you limit access"
+    )
+}
 
 pub(super) fn detect(conversion: &mut Conversion<'_>, root: &Node) -> MainService {
     let Conversion { catalogue, report, keeps_literals, .. } = conversion;
@@ -94,12 +98,15 @@ pub(super) fn detect(conversion: &mut Conversion<'_>, root: &Node) -> MainServic
     let direct = port.and_then(|port| page_port::find_direct(node, port)).filter(|_| is_replaced);
     if let Some(port) = port {
         let limit = describe_limit(port, direct, is_unclear, uses_host_network);
-        report.change("mainPort", describe_page(name, node, port, declared.is_none()) + &limit);
+        report.change("mainPort", describe_page(name, node, port, declared.is_none()).followed_by("", limit));
     }
     if let Some(others) = other_pages(root, name, node).filter(|_| is_guess) {
         report.change(
             "mainService",
-            format!("`{name}` is a guess; if the page is at {others}, grant that port and open it"),
+            text!(
+                MainServiceGuessed,
+                "`{name}` is a guess; if the page is at {others}, grant that port and open it"
+            ),
         );
     }
     let is_offered = !is_guess || declared.is_some() || uses_host_network || stack_owner.is_some();
@@ -110,7 +117,7 @@ pub(super) fn detect(conversion: &mut Conversion<'_>, root: &Node) -> MainServic
         let has_page = port.is_some() && !has_own_tls;
         report.change("access", describe_access(protection, closed_tunnel.unwrap_or(node), has_page));
     } else if !is_offered && catalogue.access != Access::Household && is_only_exposed(node, port) {
-        report.change("access", ONLY_EXPOSED);
+        report.change("access", only_exposed());
     }
     report_unusable_port(report, port, has_own_tls, may_have_tls);
     let published = tcp_ports(node).find(|entry| port_of(entry, "target") == port);
@@ -132,16 +139,23 @@ pub(super) fn detect(conversion: &mut Conversion<'_>, root: &Node) -> MainServic
 }
 
 /// What does not pass through the app's address, as the end of a note. `direct` is the host port that it replaces.
-fn describe_limit(port: u16, direct: Option<u16>, is_unclear: bool, uses_host_network: bool) -> String {
-    let advice = if uses_host_network { "use" } else { "grant and use" };
+fn describe_limit(port: u16, direct: Option<u16>, is_unclear: bool, uses_host_network: bool) -> Text {
     match direct {
-        _ if is_unclear => format!(
-            "; only HTTP passes, so if it speaks https or another protocol, {advice} port {port} itself"
+        _ if is_unclear && uses_host_network => text!(
+            OnlyHttpUsePort,
+            "; only HTTP passes, so if it speaks https or another protocol, use port {port} itself"
+        ),
+        _ if is_unclear => text!(
+            OnlyHttpGrantPort,
+            "; only HTTP passes, so if it speaks https or another protocol, grant and use port {port} itself"
         ),
         Some(direct) => {
-            format!("; it replaces port {direct} of the machine, and passes HTTP and WebSocket, but no gRPC")
+            text!(
+                ReplacesDirectPort,
+                "; it replaces port {direct} of the machine, and passes HTTP and WebSocket, but no gRPC"
+            )
         }
-        None => String::new(),
+        None => Text::default(),
     }
 }
 
@@ -150,15 +164,21 @@ fn report_unusable_port(report: &mut ImportReport, port: Option<u16>, has_own_tl
     if has_own_tls {
         report.warn(
             "mainPort",
-            "the app only speaks https itself; open it at its port of the machine, not at its name",
+            text!(
+                SpeaksOnlyHttps,
+                "the app only speaks https itself; open it at its port of the machine, not at its name"
+            ),
         );
     } else if may_have_tls {
-        let reason = "the port often speaks https; if the page does not open, grant the port and open that";
+        let reason = text!(
+            PortOftenHttps,
+            "the port often speaks https; if the page does not open, grant the port and open that"
+        );
         report.change("mainPort", reason);
     } else if port.is_none() {
         report.change(
             "mainPort",
-            "the file opens no port for web pages; if the image exposes none or another, set mainPort of the App",
+            text!(NoWebPort, "the file opens no port for web pages; if the image exposes none or another, set mainPort of the App"),
         );
     }
 }
@@ -185,7 +205,7 @@ fn shows_http(node: &Node, port: u16) -> bool {
 }
 
 /// The ports of other services that may have the app's pages.
-fn other_pages(root: &Node, main: &str, main_node: &Node) -> Option<String> {
+fn other_pages(root: &Node, main: &str, main_node: &Node) -> Option<Text> {
     let is_rival = |node: &Node| is_open(node) || !is_open(main_node);
     let others = entries_of(root, "services").take(50).filter(|(name, node)| {
         *name != main
@@ -194,15 +214,15 @@ fn other_pages(root: &Node, main: &str, main_node: &Node) -> Option<String> {
             && (!images::is_backing_service(node) || has_word(images::name(node), "ui gui webui"))
             && is_rival(node)
     });
-    let pages: Vec<String> = others
+    let pages: Vec<Text> = others
         .filter_map(|(name, node)| {
             let port = guess_port(node)?;
             let scheme = if is_likely_https(node, port) { " (https)" } else { "" };
-            Some(format!("port {port} of `{name}`{scheme}"))
+            Some(text!(PortOfService, "port {port} of `{name}`{scheme}"))
         })
         .take(6)
         .collect();
-    (!pages.is_empty()).then(|| pages.join(" or "))
+    (!pages.is_empty()).then(|| Text::any_of(pages))
 }
 
 /// Why no browser reaches a service under Docker Compose.
@@ -211,24 +231,27 @@ fn find_seclusion(
     port: Option<u16>,
     closed_tunnel: Option<&Node>,
     is_offered: bool,
-) -> Option<String> {
+) -> Option<Text> {
     if closed_tunnel.is_some() {
-        return Some("the file opens the page only through its VPN".to_owned());
+        return Some(text!(OpenedOnlyByVpn, "the file opens the page only through its VPN"));
     }
     if !is_offered && is_only_exposed(node, port) && !networks::joins_proxy(node) {
-        return Some("the file has the page only in `expose`".to_owned());
+        return Some(text!(OnlyInExpose, "the file has the page only in `expose`"));
     }
     (!is_offered && !is_open(node) && ports_of(node).is_empty())
-        .then(|| "the file opens no port for the page".to_owned())
+        .then(|| text!(NoPortForPage, "the file opens no port for the page"))
 }
 
 /// The sign-in is at the proxy, so it does nothing for an app that people reach only at its ports.
-fn describe_access(protection: &str, node: &Node, has_page: bool) -> String {
+fn describe_access(protection: &Text, node: &Node, has_page: bool) -> Text {
     match items_of(node, "ports").iter().find_map(|port| port_of(port, "target")).filter(|_| !has_page) {
-        Some(port) => format!(
+        Some(port) => text!(
+            SignInOnlyAtAddress,
             "only the app's address asks for Hearth's sign-in; a granted port, such as {port}, does not"
         ),
-        None => format!("{protection}, so Hearth's sign-in protects it by default"),
+        None => {
+            text!(ProtectedByDefault, "{protection}, so Hearth's sign-in protects it by default")
+        }
     }
 }
 
@@ -288,14 +311,18 @@ fn is_tunnel(node: &Node) -> bool {
         .any(|name| canonical_capability(name) == "NET_ADMIN")
 }
 
-fn describe_page(service: &str, node: &Node, port: u16, is_guess: bool) -> String {
+fn describe_page(service: &str, node: &Node, port: u16, is_guess: bool) -> Text {
     let others = ports_of(node).into_iter().filter(|other| *other != port && !is_other_protocol(*other));
     let others = others.filter(|other| !is_likely_https(node, *other));
     let others: Vec<String> = others.take(5).map(|other| other.to_string()).collect();
-    let page = format!("the app's address leads to port {port} of `{service}`");
+    let page = text!(AddressLeadsToPort, "the app's address leads to port {port} of `{service}`");
     match others.is_empty() || !is_guess {
         true => page,
-        false => format!("{page}; if its page is at {}, set mainPort of the App", others.join(" or ")),
+        false => text!(
+            PageMayBeElsewhere,
+            "{page}; if its page is at {others}, set mainPort of the App",
+            others = Text::any_of(others.iter().map(Text::verbatim))
+        ),
     }
 }
 

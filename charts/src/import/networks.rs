@@ -3,6 +3,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use hearth_meta::text;
+
 use super::variables::names::{self, has_word};
 use super::{Conversion, entries_of, render, services_mut, text_of};
 use crate::compose::merge::as_printed;
@@ -86,10 +88,21 @@ pub(super) fn review(conversion: &mut Conversion<'_>, root: &Node, declared: &No
         let is_called = |words| has_word(network, words) || has_word(&name, words);
         let is_of_home = is_external && (is_called(OF_HOME) || has_address_of_home(root, network));
         if is_of_home || matches!(setting(network, "driver").as_deref(), Some("macvlan" | "ipvlan")) {
-            report.warn(field, "the app has no address of its own in your network; it uses the machine's");
+            report.warn(
+                field,
+                text!(
+                    NoOwnLanAddress,
+                    "the app has no address of its own in your network; it uses the machine's"
+                ),
+            );
         } else if is_external && is_called(OF_VPN) {
-            report
-                .warn(field, "the VPN of this external network is out of reach; add its service to the file");
+            report.warn(
+                field,
+                text!(
+                    VpnOutOfReach,
+                    "the VPN of this external network is out of reach; add its service to the file"
+                ),
+            );
         } else if is_external {
             let (members, is_of_platform) =
                 (members.remove(network).unwrap_or_default(), is_called(OF_PLATFORM));
@@ -101,14 +114,17 @@ pub(super) fn review(conversion: &mut Conversion<'_>, root: &Node, declared: &No
                 is_of_database,
             });
         } else if ["ipam", "driver_opts", "enable_ipv6"].iter().any(|key| setting(network, key).is_some()) {
-            report.leave_out(field, "Hearth chooses the addresses and options of the app's network");
+            report.leave_out(
+                field,
+                text!(NetworkOptionsChosen, "Hearth chooses the addresses and options of the app's network"),
+            );
         }
     }
     let is_closed = |networks: &BTreeSet<String>| networks.iter().all(|it| setting(it, "internal").is_some());
     let closed: Vec<_> = services.iter().filter(|(_, networks)| is_closed(networks)).collect();
     if closed.len() == services.len() {
         permissions.internet = false;
-        report.change("networks", "no service has the internet, so the app has none");
+        report.change("networks", text!(NoInternetAtAll, "no service has the internet, so the app has none"));
     } else {
         for (name, _) in closed {
             report.rewrite(format!("services.{name}.networks"), "the service stays without the internet");
@@ -120,8 +136,10 @@ pub(super) fn review(conversion: &mut Conversion<'_>, root: &Node, declared: &No
         Some((name, compared().find(|(other, networks)| other != name && own.is_disjoint(networks))?.0))
     });
     if let Some((one, other)) = apart {
-        let reason =
-            format!("all services share one network, although the file keeps `{one}` from `{other}`");
+        let reason = text!(
+            NetworksMerged,
+            "all services share one network, although the file keeps `{one}` from `{other}`"
+        );
         report.change("networks", reason);
     }
 }

@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use hearth_meta::{Text, text};
+
 use super::{entries_of, images, items_of, port_of, render, text_of};
 use crate::node::Node;
 
@@ -22,14 +24,15 @@ pub(super) fn bound_address(port: &Node) -> Option<&str> {
 }
 
 /// How the file keeps people from the page at this port, or at any port if it is unknown.
-pub(super) fn find_protection(service: &Node, port: Option<u16>) -> Option<String> {
+pub(super) fn find_protection(service: &Node, port: Option<u16>) -> Option<Text> {
     let ports = items_of(service, "ports").iter();
     let ports: Vec<_> = ports.filter(|entry| port.is_none() || port_of(entry, "target") == port).collect();
     let addresses: Option<Vec<_>> = ports.into_iter().map(bound_address).collect();
     if let Some(address) = addresses.unwrap_or_default().first() {
-        return Some(format!("the file opens the page only at {address}"));
+        return Some(text!(OpenedOnlyAt, "the file opens the page only at {address}"));
     }
-    has_proxy_guard(service).then(|| "the file may have its proxy check who opens the page".to_owned())
+    has_proxy_guard(service)
+        .then(|| text!(ProxyMayGuard, "the file may have its proxy check who opens the page"))
 }
 
 /// A middleware is often defined elsewhere, so each one counts unless its name or its definition shows another purpose.

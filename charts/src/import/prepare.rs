@@ -50,10 +50,16 @@ pub(super) fn drop_foreign_keys(conversion: &mut Conversion<'_>, root: &mut Node
     for (name, fields) in services_mut(root) {
         fields.retain(|key, _| !key.starts_with("x-") && key != "exclude_from_hc");
         for (key, reason) in [
-            ("dns", "names are resolved by the app's own network"),
-            ("logging", "logs are kept by Hearth"),
-            ("label_file", "labels have no effect"),
-            ("pull_policy", "images are pulled again only when the app is updated"),
+            ("dns", hearth_meta::text!(DnsByOwnNetwork, "names are resolved by the app's own network")),
+            ("logging", hearth_meta::text!(LogsKeptByHearth, "logs are kept by Hearth")),
+            ("label_file", hearth_meta::text!(LabelsHaveNoEffect, "labels have no effect")),
+            (
+                "pull_policy",
+                hearth_meta::text!(
+                    PulledOnlyForUpdates,
+                    "images are pulled again only when the app is updated"
+                ),
+            ),
         ] {
             if fields.remove(key).is_some() {
                 report.leave_out(format!("services.{name}.{key}"), reason);
@@ -130,13 +136,15 @@ pub(super) fn add_env_files(
                     conversion.report.rewrite(&path, format!("the variables of `{file}` were added"))
                 }
                 (None, _) if conversion.request.files.contains_key(&format!("{local}/")) => {
-                    conversion.report.warn(&path, format!("`{file}` {}", siblings::UNREADABLE))
+                    conversion.report.warn(&path, hearth_meta::text!(NamedFileUnreadable, "`{file}` was not read, because it is too large, not readable, not a file, or a link out of the folder"))
                 }
                 (None, true) => conversion.report.warn(
                     &path,
-                    format!("the settings in `{file}` are missing; put the file next to the compose file"),
+                    hearth_meta::text!(EnvFileMissing, "the settings in `{file}` are missing; put the file next to the compose file"),
                 ),
-                (None, false) => conversion.report.leave_out(&path, format!("there is no `{file}`")),
+                (None, false) => conversion
+                    .report
+                    .leave_out(&path, hearth_meta::text!(OptionalEnvFileAbsent, "there is no `{file}`")),
             }
             bytes += conversion.request.files.get(&local).map_or(0, Vec::len);
             for (name, value) in variables.unwrap_or_default() {
@@ -200,7 +208,10 @@ fn repair_ports(root: &mut Node, report: &mut ImportReport) {
                 let target = text.rsplit(':').next().unwrap_or_default();
                 let number = target.split('/').next().unwrap_or_default();
                 if number.trim_matches('-').is_empty() {
-                    report.warn(format!("services.{name}.{key}"), "the number of a port is not known");
+                    report.warn(
+                        format!("services.{name}.{key}"),
+                        hearth_meta::text!(PortNumberUnknown, "the number of a port is not known"),
+                    );
                     return false;
                 }
                 *text = match text.strip_prefix(':') {

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use hearth_meta::text;
+
 use super::{Conversion, entries_of, images, render};
 use crate::compose::merge::as_printed;
 use crate::node::Node;
@@ -20,11 +22,11 @@ pub(super) fn drop_idle_services(conversion: &mut Conversion<'_>, root: &mut Nod
         let replicas =
             service.get("deploy").and_then(|deploy| deploy.get("replicas")).or(service.get("scale"));
         let reason = if !profiles.is_empty() && profiles.is_disjoint(&active) {
-            "its profile is not active"
+            text!(ProfileInactive, "its profile is not active")
         } else if replicas.is_some_and(|replicas| as_printed(replicas) == "0") {
-            "it has no replicas"
+            text!(HasNoReplicas, "it has no replicas")
         } else if has_others && matches!(images::name(service), "watchtower" | "autoheal") {
-            "Hearth itself updates and restarts containers"
+            text!(HearthUpdatesItself, "Hearth itself updates and restarts containers")
         } else {
             return true;
         };
@@ -46,9 +48,10 @@ fn choose(conversion: &mut Conversion<'_>, root: &Node) -> BTreeSet<String> {
     let all = entries_of(root, "services").map(|(_, service)| profiles_of(service));
     let common = all.reduce(|common, own| &common & &own).and_then(|mut common| common.pop_first());
     if let Some(profile) = &common {
-        conversion
-            .report
-            .change("profiles", format!("all services are in the profile `{profile}`, so it is active"));
+        conversion.report.change(
+            "profiles",
+            text!(OnlyProfileIsActive, "all services are in the profile `{profile}`, so it is active"),
+        );
     }
     common.into_iter().collect()
 }

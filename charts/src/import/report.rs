@@ -3,6 +3,8 @@
 use std::collections::BTreeSet;
 use std::fmt;
 
+use hearth_meta::text::ErrorText;
+use hearth_meta::{Problem, Text, text};
 use serde::Serialize;
 
 use super::SOURCE_FOLDER;
@@ -46,10 +48,15 @@ pub struct ImportReport {
 impl ImportReport {
     /// What a plan says besides the warnings.
     #[must_use]
-    pub fn notes(&self) -> Vec<String> {
-        let paths = self.replaced_paths.iter().map(|entry| format!("It does not see the files in {entry}"));
-        let dropped = self.dropped.iter().map(|entry| format!("Left out {entry}"));
-        paths.chain(self.notable.iter().map(ToString::to_string)).chain(dropped).collect()
+    pub fn notes(&self) -> Vec<Text> {
+        let paths = self.replaced_paths.iter().map(|entry| {
+            text!(DoesNotSeeFiles, "It does not see the files in {entry}", entry = entry.to_text())
+        });
+        let dropped = self
+            .dropped
+            .iter()
+            .map(|entry| text!(LeftOutOfFile, "Left out {entry}", entry = entry.to_text()));
+        paths.chain(self.notable.iter().map(ReportEntry::to_text)).chain(dropped).collect()
     }
 
     /// The fields that have a note or a warning.
@@ -58,43 +65,46 @@ impl ImportReport {
     }
 
     /// Records a guess or another behaviour, which the plan shows.
-    pub(super) fn change(&mut self, field: impl AsRef<str>, reason: impl AsRef<str>) {
-        add(&mut self.notable, field.as_ref(), reason.as_ref());
+    pub(super) fn change(&mut self, field: impl AsRef<str>, reason: Text) {
+        add(&mut self.notable, field.as_ref(), reason.clone());
         self.rewrite(field, reason);
     }
 
     /// Records another form with the same effect.
-    pub(super) fn rewrite(&mut self, field: impl AsRef<str>, reason: impl AsRef<str>) {
-        add(&mut self.changed, field.as_ref(), reason.as_ref());
+    pub(super) fn rewrite(&mut self, field: impl AsRef<str>, reason: impl ErrorText) {
+        add(&mut self.changed, field.as_ref(), reason.into_text());
     }
 
-    pub(super) fn replace_path(&mut self, path: &str, replacement: &str) {
+    pub(super) fn replace_path(&mut self, path: &str, replacement: Text) {
         if self.replaced_paths.iter().all(|entry| entry.field != path) {
             add(&mut self.replaced_paths, path, replacement);
         }
     }
 
-    pub(super) fn leave_out(&mut self, field: impl AsRef<str>, reason: impl AsRef<str>) {
-        add(&mut self.dropped, field.as_ref(), reason.as_ref());
+    pub(super) fn leave_out(&mut self, field: impl AsRef<str>, reason: Text) {
+        add(&mut self.dropped, field.as_ref(), reason);
     }
 
-    pub(super) fn warn(&mut self, field: impl AsRef<str>, reason: impl AsRef<str>) {
-        add(&mut self.warnings, field.as_ref(), reason.as_ref());
+    pub(super) fn warn(&mut self, field: impl AsRef<str>, reason: Text) {
+        add(&mut self.warnings, field.as_ref(), reason);
     }
 
-    pub(super) fn reject(&mut self, field: impl AsRef<str>, reason: impl AsRef<str>) {
-        add(&mut self.rejected, field.as_ref(), reason.as_ref());
+    pub(super) fn reject(&mut self, field: impl AsRef<str>, reason: impl ErrorText) {
+        add(&mut self.rejected, field.as_ref(), reason.into_text());
     }
 }
 
 /// Bounds each list for a hostile file.
 const MAX_ENTRIES: usize = 500;
 
-fn add(list: &mut Vec<ReportEntry>, field: &str, reason: &str) {
+fn add(list: &mut Vec<ReportEntry>, field: &str, reason: Text) {
     if list.len() == MAX_ENTRIES {
-        list.push(ReportEntry { field: String::new(), reason: "further entries are not listed".to_owned() });
+        list.push(ReportEntry {
+            field: String::new(),
+            reason: text!(FurtherEntries, "further entries are not listed"),
+        });
     } else if list.len() < MAX_ENTRIES {
-        let reason = one_line(&reason.replace(SOURCE_FOLDER, "."), 400);
+        let reason = reason.map(|text| one_line(&text.replace(SOURCE_FOLDER, "."), 400));
         let entry = ReportEntry { field: one_line(field, 200), reason };
         if list.last() != Some(&entry) {
             list.push(entry);
@@ -118,13 +128,29 @@ pub(super) fn one_line(text: &str, max_length: usize) -> String {
 pub struct ReportEntry {
     /// The field's path in the author's file, or the name of a variable or sibling file.
     pub field: String,
-    pub reason: String,
+    #[serde(serialize_with = "in_english")]
+    pub reason: Text,
+}
+
+fn in_english<S: serde::Serializer>(text: &Text, serializer: S) -> Result<S::Ok, S::Error> {
+    serializer.serialize_str(text)
+}
+
+impl ReportEntry {
+    /// The reason after its field.
+    #[must_use]
+    pub fn to_text(&self) -> Text {
+        if self.field.is_empty() {
+            self.reason.clone()
+        } else {
+            Problem::new(&self.field, &self.reason).to_text()
+        }
+    }
 }
 
 impl fmt::Display for ReportEntry {
     fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let separator = if self.field.is_empty() { "" } else { ": " };
-        write!(out, "{}{separator}{}", self.field, self.reason)
+        out.write_str(&self.to_text())
     }
 }
 

@@ -3,6 +3,8 @@
 //! Published files are templates: they expect other servers, keys and files that people have to supply. Most findings are
 //! notes, because the importer cannot know whether the app uses a setting.
 
+use hearth_meta::text;
+
 use super::{Conversion, ImportedPackage, entries_of};
 use crate::node::{Map, Node};
 
@@ -58,8 +60,13 @@ pub(super) fn report_encrypted(conversion: &mut Conversion<'_>, package: &Import
         || package.file.spec.questions.iter().any(|it| is_encrypted(&it.default))
     {
         for file in request.files.keys().filter(|file| request.text(file).is_some_and(is_encrypted)) {
-            report
-                .warn(file, "its values are encrypted; decrypt it with `sops -d`, or write your own values");
+            report.warn(
+                file,
+                text!(
+                    ValuesEncrypted,
+                    "its values are encrypted; decrypt it with `sops -d`, or write your own values"
+                ),
+            );
         }
     }
 }

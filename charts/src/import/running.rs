@@ -8,13 +8,13 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use hearth_meta::Problem;
+use hearth_meta::{Problem, Text, text};
 use serde_json::{Value, json};
 
 use super::review::neighbours;
 use super::variables::names;
 use super::volumes::{self, DataFolders, HostPath};
-use super::{ImportRequest, ImportResult, ImportedPackage, import_keeping_literals, values};
+use super::{ImportRequest, ImportResult, ImportedPackage, ReportEntry, import_keeping_literals, values};
 use crate::package::{
     COMPOSE_FILE, DataClass, DataPath, FolderAccess, Need, PackageSpec, Question, QuestionType,
     RequestedFolder,
@@ -50,8 +50,8 @@ pub struct Converted {
     pub directories: BTreeMap<String, String>,
     /// The port of the machine at which the original's pages answer all devices.
     pub web_port: Option<u16>,
-    pub notes: Vec<String>,
-    pub warnings: Vec<String>,
+    pub notes: Vec<Text>,
+    pub warnings: Vec<Text>,
 }
 
 /// A path that a model mounts.
@@ -146,7 +146,7 @@ pub fn convert(
         secrets: BTreeMap::new(),
         folders: DataFolders::default(),
         directories: BTreeMap::new(),
-        warnings: report.warnings.iter().map(ToString::to_string).collect(),
+        warnings: report.warnings.iter().map(ReportEntry::to_text).collect(),
     };
     let passwords = find_passwords(model);
     for (service, fields) in entries(&model["services"]) {
@@ -160,9 +160,10 @@ pub fn convert(
     warnings.extend(find_neighbours(model, &compose));
     package.compose = yaml::to_string(&compose);
     if passwords.iter().any(|password| package.compose.contains(password)) {
-        warnings.push(
-            "A command has a password, which everybody who may read the app's settings can see.".into(),
-        );
+        warnings.push(text!(
+            CommandHasPassword,
+            "A command has a password, which everybody who may read the app's settings can see."
+        ));
     }
     package.file.spec.health_deadline_seconds = Some(HEALTH_DEADLINE_SECONDS);
     // Its accounts exist already.
@@ -207,7 +208,7 @@ fn find_passwords(model: &Value) -> Vec<&str> {
 }
 
 /// Names the containers of other projects that the app calls, since it leaves their networks.
-fn find_neighbours(model: &Value, compose: &Value) -> Vec<String> {
+fn find_neighbours(model: &Value, compose: &Value) -> Vec<Text> {
     let mut known = BTreeSet::new();
     for (name, service) in entries(&compose["services"]) {
         let aliases = entries(&service["networks"]).flat_map(|(_, network)| items(&network["aliases"]));
@@ -218,15 +219,15 @@ fn find_neighbours(model: &Value, compose: &Value) -> Vec<String> {
     let variables = services.flat_map(|(_, service)| entries(&service["environment"]));
     let warnings = variables.filter_map(|(name, value)| {
         let host = neighbours::find_container(name, text(value), &known)?;
-        Some(format!("{name:.100} names {host:.100}. If that is a container of another project, the app no longer reaches it."))
+        Some(text!(NamesOtherProject, "{name:.100} names {host:.100}. If that is a container of another project, the app no longer reaches it."))
     });
     warnings.take(MAX_NEIGHBOURS).collect()
 }
 
-fn find_nested(directories: &BTreeMap<String, String>) -> impl Iterator<Item = String> {
+fn find_nested(directories: &BTreeMap<String, String>) -> impl Iterator<Item = Text> {
     directories.keys().filter_map(|inner| {
         let outer = directories.keys().find(|outer| *outer != inner && volumes::is_under(inner, outer))?;
-        Some(format!("{inner} is inside {outer}. Each gets a copy of its own, so the two no longer show the same files."))
+        Some(text!(NestedDirectoryCopied, "{inner} is inside {outer}. Each gets a copy of its own, so the two no longer show the same files."))
     })
 }
 
@@ -238,7 +239,7 @@ struct Restorer<'a> {
     secrets: BTreeMap<String, String>,
     folders: DataFolders,
     directories: BTreeMap<String, String>,
-    warnings: Vec<String>,
+    warnings: Vec<Text>,
 }
 
 impl Restorer<'_> {
@@ -314,8 +315,11 @@ impl Restorer<'_> {
                 let file = json!({ "source": name, "target": target, "uid": uid.to_string(), "gid": gid.to_string(), "mode": mode });
                 self.push(service, "configs", file);
                 if !read_only {
-                    self.warnings
-                        .push(format!("The app can no longer change the single file {}.", unescape(target)));
+                    self.warnings.push(text!(
+                        SingleFileReadOnly,
+                        "The app can no longer change the single file {path}.",
+                        path = unescape(target)
+                    ));
                 }
             }
             None => {}

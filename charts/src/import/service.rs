@@ -1,5 +1,8 @@
 //! Converts the services, field by field.
 
+use hearth_meta::text::ErrorText;
+use hearth_meta::{Text, text};
+
 use super::report::UnsupportedReason;
 use super::{Conversion, entries_of, images, items_of, text_of};
 use crate::node::{Location, Map, Node};
@@ -52,7 +55,7 @@ impl ServiceConverter<'_, '_> {
                 "ports" => self.ports(),
                 "network_mode" => self.network_mode(),
                 "hostname" | "extra_hosts" if super::networks::stack_owner(self.node).is_some() => {
-                    self.leave_out("the service has the names of the one whose network it uses")
+                    self.leave_out(text!(SharesNames, "the service has the names of the one whose network it uses"))
                 }
                 "devices" => self.devices(),
                 "cap_add" => self.capabilities(field),
@@ -60,10 +63,10 @@ impl ServiceConverter<'_, '_> {
                 "deploy" => self.deploy(field),
                 "container_name" | "expose" | "networks" | "profiles" => {}
                 "build" if images::may_be_published(self.node) => {
-                    self.change("the image is pulled, as Docker Compose tries first; if it is not published, the download fails")
+                    self.change(text!(PulledAsComposeDoes, "the image is pulled, as Docker Compose tries first; if it is not published, the download fails"))
                 }
                 "build" if !text_of(self.node, "image").is_empty() => {
-                    self.warn("the image is pulled, not built; it may not be published")
+                    self.warn(text!(PulledNotBuilt, "the image is pulled, not built; it may not be published"))
                 }
                 _ => self.simple_field(field),
             }
@@ -90,27 +93,27 @@ impl ServiceConverter<'_, '_> {
         format!("services.{}.{}", self.service, self.key)
     }
 
-    fn leave_out(&mut self, why: impl AsRef<str>) {
+    fn leave_out(&mut self, why: Text) {
         self.conversion.report.leave_out(self.path(), why);
     }
 
-    fn change(&mut self, why: impl AsRef<str>) {
+    fn change(&mut self, why: Text) {
         self.conversion.report.change(self.path(), why);
     }
 
-    fn rewrite(&mut self, why: impl AsRef<str>) {
+    fn rewrite(&mut self, why: impl ErrorText) {
         self.conversion.report.rewrite(self.path(), why);
     }
 
-    fn warn(&mut self, why: impl AsRef<str>) {
+    fn warn(&mut self, why: Text) {
         self.conversion.report.warn(self.path(), why);
     }
 
-    fn reject(&mut self, why: impl AsRef<str>) {
+    fn reject(&mut self, why: impl ErrorText) {
         self.conversion.report.reject(self.path(), why);
     }
 
-    fn reject_as(&mut self, unsupported: UnsupportedReason, why: impl AsRef<str>) {
+    fn reject_as(&mut self, unsupported: UnsupportedReason, why: impl ErrorText) {
         self.conversion.report.unsupported.get_or_insert(unsupported);
         self.reject(why);
     }

@@ -3,6 +3,8 @@
 //! Hearth mounts no shares, so each becomes a request for a Folder that a person adds. The app waits for that Folder,
 //! and so never runs on an empty directory in place of its files.
 
+use hearth_meta::{Text, text};
+
 use super::existing_volumes::Origin;
 use super::{Conversion, entries_of, images, items_of, text_of};
 use crate::compose::merge::as_printed;
@@ -39,7 +41,10 @@ pub(super) fn read(conversion: &mut Conversion<'_>, root: &Node) {
         } else if option("o").split(',').any(|option| option.trim().ends_with("bind")) {
             existing_volumes.insert(name.clone(), Origin::Directory(option("device")));
         } else if option("type") == "tmpfs" {
-            report.change(format!("volumes.{name}"), "it becomes a data directory, which outlasts a restart");
+            report.change(
+                format!("volumes.{name}"),
+                text!(TmpfsBecomesDirectory, "it becomes a data directory, which outlasts a restart"),
+            );
         } else if options.any(|option| !matches!(&*value_of(option), "" | "false" | "local")) {
             existing_volumes.insert(name.clone(), Origin::Driver);
         } else if is_external {
@@ -55,12 +60,16 @@ pub(super) struct Share {
 }
 
 impl Share {
-    pub(super) fn advice(&self) -> String {
-        let share = self.location.as_ref().map_or("the share".to_owned(), |it| format!("`{it:.100}`"));
-        format!(
+    pub(super) fn advice(&self) -> Text {
+        let share = self
+            .location
+            .as_ref()
+            .map_or(text!(TheShare, "the share"), |it| Text::verbatim(format!("`{it:.100}`")));
+        text!(
+            SharesNotMounted,
             "Hearth does not mount shares; mount {share} on the machine, as with /etc/fstab, and add a folder called \
-             `{}` with that path. The app does not start without that folder",
-            self.folder
+             `{folder}` with that path. The app does not start without that folder",
+            folder = self.folder
         )
     }
 }

@@ -21,15 +21,22 @@ mod machine;
 pub(super) mod names;
 mod usage;
 
+use hearth_meta::{Text, text};
 use usage::{Place, Usage};
 
 /// With more settings of unknown value, an app's own defaults are unlikely to be enough.
 const MAX_UNKNOWN_SETTINGS: usize = 5;
 
-const NO_VALUE: &str = "the files have no value; answer the question if the app needs one";
+fn no_value() -> Text {
+    text!(FilesHaveNoValue, "the files have no value; answer the question if the app needs one")
+}
 
-const ONLY_EXAMPLE: &str =
-    "the value in the example env file is not used; answer the question if the app needs one";
+fn only_example() -> Text {
+    text!(
+        OnlyExampleValue,
+        "the value in the example env file is not used; answer the question if the app needs one"
+    )
+}
 
 /// Replaces every variable by a text or a placeholder.
 pub(super) fn replace(conversion: &mut Conversion<'_>, root: &mut Node) -> Result<(), ValidationErrors> {
@@ -68,13 +75,15 @@ pub(super) fn replace(conversion: &mut Conversion<'_>, root: &mut Node) -> Resul
     let Resolver { resolved, unknown_settings, examples, .. } = resolver;
     env_files::report_unused(conversion, &usages);
     if unknown_settings.len() > MAX_UNKNOWN_SETTINGS {
-        let reason =
-            "many settings have no value; put the app's .env or template.toml next to the compose file";
+        let reason = text!(
+            ManySettingsUnset,
+            "many settings have no value; put the app's .env or template.toml next to the compose file"
+        );
         conversion.report.warn(unknown_settings.join(", "), reason);
     } else {
         let (with_example, without): (Vec<String>, Vec<String>) =
             unknown_settings.into_iter().partition(|name| examples.contains_key(name));
-        for (settings, reason) in [(without, NO_VALUE), (with_example, ONLY_EXAMPLE)] {
+        for (settings, reason) in [(without, no_value()), (with_example, only_example())] {
             if !settings.is_empty() {
                 conversion.report.change(settings.join(", "), reason);
             }
@@ -132,9 +141,10 @@ impl Resolver<'_, '_> {
         if usage.is_needed_for_import() {
             let fixed = value.as_ref().map(|text| self.conversion.values.with_defaults(text));
             if fixed != value {
-                self.conversion
-                    .report
-                    .change(name, "it is not asked, because it names a folder, port, user or image");
+                self.conversion.report.change(
+                    name,
+                    text!(NotAsked, "it is not asked, because it names a folder, port, user or image"),
+                );
             }
             value = fixed.filter(|text| !text.is_empty()).or_else(|| self.fill_in_for_import(name, usage));
         }
@@ -142,10 +152,10 @@ impl Resolver<'_, '_> {
     }
 
     /// Why a variable is unset, as the beginning of a note.
-    fn describe_unset(&self, name: &str) -> String {
+    fn describe_unset(&self, name: &str) -> Text {
         match self.examples.get(name) {
-            Some(file) => format!("its value in {file} is not used"),
-            None => "it has no value".to_owned(),
+            Some(file) => text!(ExampleValueUnused, "its value in {file} is not used"),
+            None => text!(HasNoValue, "it has no value"),
         }
     }
 
@@ -159,13 +169,16 @@ impl Resolver<'_, '_> {
         for used in template::uses(text).into_iter().take(MAX_ENTRIES) {
             self.resolve(&used.name);
             if !used.has_default() && self.resolved.get(&used.name).is_none_or(Option::is_none) {
-                self.conversion.report.leave_out(name, format!("`{}` in its value is not set", used.name));
+                self.conversion.report.leave_out(
+                    name,
+                    text!(NestedVariableUnset, "`{name}` in its value is not set", name = used.name),
+                );
             }
         }
         self.depth -= 1;
         let value = template::substitute(text, &|name| self.resolved.get(name).cloned().flatten());
         let value = value.unwrap_or_else(|message| {
-            self.conversion.report.warn(name, message);
+            self.conversion.report.warn(name, Text::detail(message));
             self.bytes += siblings::MAX_BYTES / 20;
             text.to_owned()
         });
@@ -186,7 +199,9 @@ impl Resolver<'_, '_> {
         if let Some(default) = usage.default.as_ref().filter(|default| !default.is_empty()) {
             if usage.places.contains(&Place::Replicas) && default == "0" && !catalogue.is_complete {
                 let cause = self.describe_unset(name);
-                self.conversion.report.warn(name, format!("{cause}, so a service does not run"));
+                self.conversion
+                    .report
+                    .warn(name, text!(UnsetStopsService, "{cause}, so a service does not run"));
             }
             let replaced = self.replace_published_secret(name, default, usage);
             let reference = format!(":${{{name}}}@");
@@ -220,7 +235,7 @@ impl Resolver<'_, '_> {
         let Conversion { report, values, keeps_literals, .. } = &mut *self.conversion;
         let help = value.strip_prefix("# ").filter(|_| !*keeps_literals && !usage.places.is_empty())?;
         report.has_replaced_literals = true;
-        report.change(name, "its value is only a comment, so it is asked");
+        report.change(name, text!(CommentIsAsked, "its value is only a comment, so it is asked"));
         Some(values.ask(Question {
             help: Some(help.to_owned()),
             r#type: if names::is_secret(name) { QuestionType::Password } else { QuestionType::Text },
@@ -271,14 +286,18 @@ impl Resolver<'_, '_> {
         {
             // `literals` decides about the whole value of a variable, and reports what becomes of it.
             if !usage.keys.iter().any(|key| literals::is_credential(key, default)) {
-                let reason =
-                    "it keeps its published default, which the file repeats elsewhere; change it everywhere";
+                let reason = text!(
+                    RepeatedDefaultStays,
+                    "it keeps its published default, which the file repeats elsewhere; change it everywhere"
+                );
                 self.conversion.report.change(name, reason);
             }
             return None;
         }
         self.conversion.report.has_replaced_literals |= self.is_only_namesake(name, default);
-        self.conversion.report.change(name, "a generated secret replaces the published default");
+        self.conversion
+            .report
+            .change(name, text!(SecretReplacesDefault, "a generated secret replaces the published default"));
         Some(self.generate(name, usage, Some(default.len()).filter(|length| [32, 64].contains(length))))
     }
 
@@ -317,25 +336,31 @@ impl Resolver<'_, '_> {
         if !usage.needs_value {
             None
         } else if usage.places.contains(&Place::VolumeSource) {
-            report.change(name, format!("{cause}, so the path `/{}` is assumed", name.to_lowercase()));
+            report.change(
+                name,
+                text!(PathAssumed, "{cause}, so the path `/{path}` is assumed", path = name.to_lowercase()),
+            );
             Some(format!("/{}", name.to_lowercase()))
         } else if usage.places.contains(&Place::ImageTag) {
-            report.change(name, format!("{cause}, so the latest image is used"));
+            report.change(name, text!(LatestImageUsed, "{cause}, so the latest image is used"));
             Some("latest".to_owned())
         } else if usage.places == BTreeSet::from([Place::Port]) {
-            report.change(name, format!("{cause}, so the port of the container is used"));
+            report.change(name, text!(ContainerPortUsed, "{cause}, so the port of the container is used"));
             None
         } else if usage.places == BTreeSet::from([Place::Restart]) {
-            report.change(name, format!("{cause}, so Hearth decides whether the service restarts"));
+            report.change(
+                name,
+                text!(RestartDecided, "{cause}, so Hearth decides whether the service restarts"),
+            );
             None
         } else if usage.places == BTreeSet::from([Place::ContainerName]) && !usage.names_container {
             report.rewrite(name, "it only names containers, and stays empty as with Docker Compose");
             None
         } else if usage.names_container && !usage.places.contains(&Place::Other) {
-            report.change(name, format!("{cause}, so the app's name is used"));
+            report.change(name, text!(AppNameUsed, "{cause}, so the app's name is used"));
             Some(report.name.clone())
         } else {
-            report.warn(name, format!("{cause}; set it in a file .env next to the compose file"));
+            report.warn(name, text!(SetInEnvFile, "{cause}; set it in a file .env next to the compose file"));
             None
         }
     }
@@ -347,12 +372,18 @@ impl Resolver<'_, '_> {
         let is_optional = is_of_api || (self.commented_out.contains(name) && !names::is_of_database(name));
         let is_essential = is_unknown && (usage.is_part || (names::is_connection(name) && !is_optional));
         if is_unknown && !is_optional && machine::is_asked_as_number(name, usage) {
-            report.change(name, "the app needs the numeric address of the machine, so it is asked");
+            report.change(
+                name,
+                text!(
+                    NumericAddressAsked,
+                    "the app needs the numeric address of the machine, so it is asked"
+                ),
+            );
             let help = Some(machine::HELP.to_owned());
             return values.ask(Question { help, required: true, ..values::question(name, "") });
         }
         if is_essential && usage.demand.is_none() {
-            report.warn(name, "the app needs a value, and the file does not say which");
+            report.warn(name, text!(ValueUnknown, "the app needs a value, and the file does not say which"));
         } else if is_unknown && usage.demand.is_none() {
             self.unknown_settings.push(name.to_owned());
         } else if usage.needs_value
@@ -360,7 +391,7 @@ impl Resolver<'_, '_> {
             && names::is_connection(name)
             && !names::is_external(name)
         {
-            report.change(name, if self.examples.contains_key(name) { ONLY_EXAMPLE } else { NO_VALUE });
+            report.change(name, if self.examples.contains_key(name) { only_example() } else { no_value() });
         }
         let described = usage.keys.iter().find_map(|key| catalogue.descriptions.get(key));
         let placeholder = values.ask(Question {

@@ -4,6 +4,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use hearth_meta::text;
+
 use super::report::ImportReport;
 use super::variables::names::has_word;
 use super::{SOURCE_FOLDER, entries_of, items_of, text_of};
@@ -182,7 +184,10 @@ impl DataFolders {
         let names: Vec<String> = sources.map(|source| format!("`{source}`")).collect();
         for names in names.chunks(4) {
             let names = names.join(", ");
-            report.change("volumes", format!("data that Docker has in {names} is not taken along"));
+            report.change(
+                "volumes",
+                text!(VolumeDataNotTaken, "data that Docker has in {names} is not taken along"),
+            );
         }
     }
 

@@ -4,6 +4,7 @@
 
 use std::collections::{BTreeSet, HashMap};
 
+use hearth_meta::text::ErrorText;
 use saphyr_parser::{Event, Marker, Parser, ScalarStyle, ScanError, Span, Tag};
 
 use super::frame::{Frame, Key, Open, OpenMap};
@@ -318,7 +319,7 @@ impl TreeBuilder {
     }
 
     /// Adds an error, unless the value is dropped anyway.
-    fn add_error(&mut self, location: Location, message: impl Into<String>) {
+    fn add_error(&mut self, location: Location, message: impl ErrorText) {
         if !self.is_dropped() {
             let path = self.path();
             self.errors.add_at(location, path, message);

@@ -9,6 +9,7 @@ use hearth_charts::admit::COMPOSE_NAMES;
 use hearth_charts::compose::{LocalConfigRequest, config_from_disk};
 use hearth_charts::import::{ImportRequest, ImportResult, LocalFiles, import, read_from_disk};
 use hearth_charts::package::PackageFile;
+use hearth_meta::Text;
 use serde_json::Value;
 
 use crate::corpus;
@@ -167,7 +168,7 @@ fn save(folder: &Path, outcome: &ImportResult, summary: &str) {
     fs::create_dir_all(folder).unwrap();
     fs::write(folder.join("summary.txt"), summary).unwrap();
     fs::write(folder.join("report.json"), serde_json::to_string_pretty(&outcome.report).unwrap()).unwrap();
-    fs::write(folder.join("notes.txt"), outcome.report.notes().join("\n")).unwrap();
+    fs::write(folder.join("notes.txt"), Text::join(outcome.report.notes(), "\n").as_str()).unwrap();
     for (name, content) in outcome.package.iter().flat_map(|package| package.files()) {
         fs::write(folder.join(name), content).unwrap();
     }

@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 
 use hearth_charts::admit::{AdmittedApp, FileContent, Package, Service, Value, ValuePart, admit};
-use hearth_charts::import::{ImportRequest, ImportResult, ImportedPackage, import};
+use hearth_charts::import::{ImportReport, ImportRequest, ImportResult, ImportedPackage, import};
 use hearth_charts::package::{FolderAccess, Need, PackageSpec};
+use hearth_meta::Text;
 
 mod declarations;
 mod guesses;
@@ -226,4 +227,15 @@ services:
     let jobs: Vec<_> =
         app(compose, &[]).1.into_values().filter(|service| service.job).map(|job| job.name).collect();
     assert_eq!(jobs, ["migrate", "setup"]);
+}
+
+trait NotesText {
+    /// The notes, one on each line.
+    fn notes_text(&self) -> String;
+}
+
+impl NotesText for ImportReport {
+    fn notes_text(&self) -> String {
+        Text::join(self.notes(), "\n").into()
+    }
 }

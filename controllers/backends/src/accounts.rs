@@ -4,6 +4,7 @@
 
 use hearth_backend_macros::backend;
 use hearth_kinds::User;
+use hearth_meta::{Text, text};
 use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
@@ -127,13 +128,24 @@ impl AccountState {
 ///
 /// # Errors
 /// Describes the problem in one sentence, without the password.
-pub fn check_password(password: &str) -> Result<(), String> {
+pub fn check_password(password: &str) -> Result<(), Text> {
     if password.chars().count() < MIN_PASSWORD_LENGTH {
-        Err(format!("the password must have at least {MIN_PASSWORD_LENGTH} characters"))
+        Err(text!(
+            PasswordTooShort,
+            "the password must have at least {min_password_length} characters",
+            min_password_length = MIN_PASSWORD_LENGTH
+        ))
     } else if password.len() > MAX_PASSWORD_BYTES {
-        Err(format!("the password must have at most {MAX_PASSWORD_BYTES} bytes"))
+        Err(text!(
+            PasswordTooLong,
+            "the password must have at most {max_password_bytes} bytes",
+            max_password_bytes = MAX_PASSWORD_BYTES
+        ))
     } else if password.contains(char::is_control) {
-        Err("the password must not contain line breaks or other control characters".into())
+        Err(text!(
+            PasswordHasControls,
+            "the password must not contain line breaks or other control characters"
+        ))
     } else {
         Ok(())
     }

@@ -5,6 +5,8 @@ use std::net::{Ipv4Addr, SocketAddr};
 
 use hearth_backend_macros::backend;
 use hearth_kinds::domain::DnsProvider;
+use hearth_meta::text::{Coded, Param};
+use hearth_meta::{Text, text};
 use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
@@ -80,8 +82,20 @@ impl RecordKind {
     }
 }
 
+impl RecordKey {
+    fn to_text(&self) -> Text {
+        text!(DnsRecord, "{kind} record of {name}", kind = self.kind.as_str(), name = self.name)
+    }
+}
+
 impl fmt::Display for RecordKey {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(f, "{} record of {}", self.kind.as_str(), self.name)
+        f.write_str(&self.to_text())
+    }
+}
+
+impl Param for RecordKey {
+    fn coded(&self) -> Coded {
+        self.to_text().coded()
     }
 }

@@ -1,10 +1,10 @@
 //! Bridge networks of a container engine, and the containers connected to them.
 
 use std::collections::BTreeMap;
-use std::fmt;
 
 use hearth_backend_macros::backend;
 use hearth_kinds::network::Subnet;
+use hearth_meta::{Text, text};
 use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
@@ -68,11 +68,12 @@ pub enum RangeUser {
     Interface(String),
 }
 
-impl fmt::Display for RangeUser {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+impl RangeUser {
+    /// The user in words.
+    pub fn to_text(&self) -> Text {
         match self {
-            Self::Network(name) => write!(f, "network {name}"),
-            Self::Interface(name) => write!(f, "network interface {name}"),
+            Self::Network(name) => text!(NamedNetwork, "network {name}"),
+            Self::Interface(name) => text!(NamedInterface, "network interface {name}"),
         }
     }
 }

@@ -2,6 +2,8 @@
 
 use std::fmt;
 
+use hearth_meta::text::{Coded, Param};
+use hearth_meta::{Text, text};
 use serde::{Deserialize, Serialize};
 
 use crate::layer::Observation;
@@ -39,11 +41,24 @@ impl Place {
     }
 }
 
+impl Place {
+    /// The place in words.
+    pub fn to_text(&self) -> Text {
+        match self {
+            Self::DataDirectory => text!(DataDisk, "the disk of Hearth's data"),
+            Self::Disk(name) => text!(NamedDisk, "the disk {name}"),
+        }
+    }
+}
+
 impl fmt::Display for Place {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::DataDirectory => f.write_str("the disk of Hearth's data"),
-            Self::Disk(name) => write!(f, "the disk {name}"),
-        }
+        f.write_str(&self.to_text())
+    }
+}
+
+impl Param for Place {
+    fn coded(&self) -> Coded {
+        self.to_text().coded()
     }
 }

@@ -5,7 +5,7 @@
 
 use hearth_backend_macros::backend;
 use hearth_kinds::snapshot::SnapshotMethod;
-use hearth_meta::Time;
+use hearth_meta::{Text, Time, text};
 use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
@@ -120,10 +120,13 @@ impl Observation for Estimate {}
 
 impl Estimate {
     /// A sentence for people if the disk is too small.
-    pub fn shortage(&self) -> Option<String> {
+    pub fn shortage(&self) -> Option<Text> {
         let missing = self.needed_bytes.checked_sub(self.free_bytes).filter(|missing| *missing > 0)?;
         let (needed, missing) = (rounded_up(self.needed_bytes), rounded_up(missing));
-        Some(format!("Copying the app's data needs {needed} of disk space; free another {missing}"))
+        Some(text!(
+            SpaceShortage,
+            "Copying the app's data needs {needed} of disk space; free another {missing}"
+        ))
     }
 }
 

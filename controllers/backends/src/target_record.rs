@@ -6,7 +6,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use hearth_kinds::backup_target::{Damage, MassChange, Vanished};
-use hearth_meta::{SignedDuration, Time};
+use hearth_meta::text::field;
+use hearth_meta::{SignedDuration, Text, Time};
 use serde::{Deserialize, Serialize};
 
 use crate::saved_item::{ItemLabel, SavedItem};
@@ -27,7 +28,8 @@ pub struct TargetRecord {
     /// The uploads that have not ended. A snapshot that one of them has left may lack files.
     begun: Vec<ItemLabel>,
     /// Why the repository could not be opened although its place was reached.
-    pub unusable: Option<String>,
+    #[serde(flatten, with = "field::unusable")]
+    pub unusable: Option<Text>,
     damage: Option<Damage>,
     /// While there is damage: the snapshots that are shown to be free of it. A newer one may use the same bytes.
     sound: BTreeSet<String>,
@@ -43,7 +45,8 @@ pub struct Contents {
     pub is_surveyed: bool,
     /// The newest good snapshot of each app, each Folder and the home of this installation.
     pub newest: Vec<SavedItem>,
-    pub unusable: Option<String>,
+    #[serde(flatten, with = "field::unusable")]
+    pub unusable: Option<Text>,
     pub damage: Option<Damage>,
     pub vanished: Option<Vanished>,
     pub mass_changes: Vec<MassChange>,

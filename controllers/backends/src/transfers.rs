@@ -8,7 +8,8 @@ use std::collections::BTreeMap;
 use hearth_backend_macros::backend;
 use hearth_kinds::backup::FileChanges;
 use hearth_kinds::backup_target::Retention;
-use hearth_meta::Time;
+use hearth_meta::text::field;
+use hearth_meta::{Text, Time};
 use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
@@ -20,8 +21,6 @@ use crate::volumes::DataDir;
 
 /// The largest description. It has to fit into one message to the agent.
 pub const MAX_DESCRIPTION_BYTES: usize = 24 << 20;
-/// How the text of [`Transfer::TargetFailed`] begins if removing old backups may help.
-pub const TARGET_FULL: &str = "The target is full; free space there, or keep fewer backups";
 
 #[backend(Disk)]
 pub trait Transfers: Send + Sync {
@@ -244,10 +243,47 @@ pub enum Transfer {
     NoRoom,
     /// The sealed copy is lost or may be damaged, as after a power failure.
     CopyLost,
-    /// The target cannot be used, so other items would fail too. The text is for display.
-    TargetFailed(String),
+    /// The target cannot be used, so other items would fail too.
+    TargetFailed(TargetFault),
     /// The text is for display.
     Failed(String),
+}
+
+/// Why a target cannot be used.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[serde(from = "ReportedFault")]
+pub struct TargetFault {
+    #[serde(flatten, with = "field::message")]
+    pub message: Text,
+    /// Whether removing old backups may help.
+    pub is_full: bool,
+}
+
+impl From<Text> for TargetFault {
+    fn from(message: Text) -> Self {
+        Self { message, is_full: false }
+    }
+}
+
+/// The agent of an earlier release reports only the message.
+#[derive(Deserialize)]
+#[serde(untagged)]
+enum ReportedFault {
+    Message(String),
+    Whole {
+        #[serde(flatten, with = "field::message")]
+        message: Text,
+        is_full: bool,
+    },
+}
+
+impl From<ReportedFault> for TargetFault {
+    fn from(reported: ReportedFault) -> Self {
+        match reported {
+            ReportedFault::Message(message) => Text::detail(message).into(),
+            ReportedFault::Whole { message, is_full } => Self { message, is_full },
+        }
+    }
 }
 
 /// What some work has done. Each kind of work fills only its own fields.

@@ -35,7 +35,8 @@ pub async fn finish(transfers: &dyn Transfers, work: &Work) -> Transfer {
 pub async fn complete(transfers: &dyn Transfers, work: &Work) -> Report {
     match finish(transfers, work).await {
         Transfer::Done(report) => report,
-        Transfer::Failed(why) | Transfer::TargetFailed(why) => panic!("{} failed: {why}", work.name()),
+        Transfer::Failed(why) => panic!("{} failed: {why}", work.name()),
+        Transfer::TargetFailed(fault) => panic!("{} failed: {}", work.name(), fault.message),
         _ => panic!("{} has no copy", work.name()),
     }
 }

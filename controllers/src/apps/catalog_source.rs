@@ -17,7 +17,7 @@ use hearth_engine::controller::{
 use hearth_kinds::catalog_source::RejectedPackage;
 use hearth_kinds::{CatalogSource, CatalogSourceSpec, CatalogSourceStatus};
 use hearth_meta::labels::RECONCILE_REQUESTED_AT;
-use hearth_meta::{Reason, Summary, Time};
+use hearth_meta::{Reason, Summary, Text, Time, text};
 use serde::{Deserialize, Serialize};
 
 use crate::support::errors::{step_error, unavailable};
@@ -118,7 +118,7 @@ impl Controller for CatalogSourceController {
             CatalogSourceStep::Refresh { desired_hash } => {
                 let stamp = CopyStamp { desired_hash, synced_at: Time(cx.store.clock().now()) };
                 let refreshed = self.copies.refresh(desired.uid(), &desired.object.spec, stamp).await;
-                refreshed.map_err(|message| StepError::new(Reason::StepFailed, message))
+                refreshed.map_err(|message| StepError::new(Reason::StepFailed, Text::detail(message)))
             }
             CatalogSourceStep::Remove => self.copies.remove(desired.uid()).await.map_err(step_error),
         }
@@ -138,11 +138,16 @@ impl Controller for CatalogSourceController {
         match (outcome, observed) {
             (Outcome::Failed { .. }, Ok(Some(_))) if !desired.deleting => {
                 common.summary = Some(Summary::Degraded);
-                common.message = common.message.map(|message| format!("{message}; the last copy is used"));
+                common.message = common
+                    .message
+                    .map(|message| text!(LastCatalogueCopyUsed, "{message}; the last copy is used"));
             }
             (Outcome::InSync, Ok(Some(copy))) if !copy.rejected.is_empty() => {
-                common.message =
-                    Some(format!("Rejected {} of its entries; see status.rejected", copy.rejected.len()));
+                common.message = Some(text!(
+                    CatalogueEntriesRejected,
+                    "Rejected {count} of its entries; see status.rejected",
+                    count = copy.rejected.len()
+                ));
             }
             _ => {}
         }
@@ -174,17 +179,17 @@ fn status_of(copy: &CopySummary) -> CatalogSourceStatus {
 }
 
 impl Step for CatalogSourceStep {
-    fn description(&self) -> String {
+    fn description(&self) -> Text {
         match self {
-            Self::Refresh { .. } => "Read the packages".into(),
-            Self::Remove => "Remove the packages from the catalogue".into(),
+            Self::Refresh { .. } => text!(ReadPackages, "Read the packages"),
+            Self::Remove => text!(RemovePackages, "Remove the packages from the catalogue"),
         }
     }
 
-    fn event(&self) -> (&'static str, String) {
+    fn event(&self) -> (&'static str, Text) {
         match self {
-            Self::Refresh { .. } => ("Synced", "Updated the copy of the packages".into()),
-            Self::Remove => ("Removed", "Removed the packages from the catalogue".into()),
+            Self::Refresh { .. } => ("Synced", text!(PackagesRead, "Updated the copy of the packages")),
+            Self::Remove => ("Removed", text!(PackagesRemoved, "Removed the packages from the catalogue")),
         }
     }
 

@@ -6,7 +6,7 @@
 
 use std::collections::BTreeMap;
 
-use hearth_meta::Time;
+use hearth_meta::{Text, Time, text};
 use serde::{Deserialize, Serialize};
 
 /// Path of the file in the instance folder.
@@ -28,10 +28,16 @@ pub(crate) type CompletedJobs = BTreeMap<String, CompletedJob>;
 ///
 /// # Errors
 /// The file cannot be parsed, so it is unknown which jobs have completed.
-pub(crate) fn parse(files: &BTreeMap<String, Vec<u8>>) -> Result<CompletedJobs, String> {
+pub(crate) fn parse(files: &BTreeMap<String, Vec<u8>>) -> Result<CompletedJobs, Text> {
     let Some(bytes) = files.get(COMPLETED_JOBS_FILE) else { return Ok(CompletedJobs::new()) };
-    serde_json::from_slice(bytes)
-        .map_err(|error| format!("{COMPLETED_JOBS_FILE} in the instance folder is not valid: {error}"))
+    serde_json::from_slice(bytes).map_err(|error| {
+        text!(
+            JobRecordInvalid,
+            "{completed_jobs_file} in the instance folder is not valid: {error}",
+            completed_jobs_file = COMPLETED_JOBS_FILE,
+            error = Text::detail(error)
+        )
+    })
 }
 
 /// The content of the file; equal jobs give equal bytes.

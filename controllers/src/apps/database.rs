@@ -12,6 +12,7 @@ use hearth_kinds::ContainerSpec;
 use hearth_kinds::app::UpdateHazard;
 use hearth_kinds::container::Mount;
 use hearth_kinds::image::{DatabaseEngine, ImageDatabase};
+use hearth_meta::{Text, text};
 
 mod detect;
 mod versions;
@@ -23,9 +24,9 @@ pub(crate) use detect::find_database;
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(crate) enum Hazard {
     /// A dump and restore solves it.
-    NeedsMigration(String),
+    NeedsMigration(Text),
     /// A person has to change something; the text says what.
-    NeedsChange(String),
+    NeedsChange(Text),
 }
 
 impl Hazard {
@@ -95,12 +96,13 @@ impl DatabaseUpdate {
         match versions::check(&old.database, &new.database, new_reference) {
             None => self.moved_data().or_else(|| versions::check_system_tables(old, new)),
             Some(Hazard::NeedsMigration(_)) if !is_copied(old) || !is_copied(new) => {
-                Some(Hazard::NeedsChange(format!(
-                    "{} cannot read the data of {}, and Hearth migrates only data that it has copied first. Keep {} \
+                Some(Hazard::NeedsChange(text!(
+                    DatabaseNotInState,
+                    "{new} cannot read the data of {old}, and Hearth migrates only data that it has copied first. Keep {path} \
                      in a data directory of class State (spec.data).",
-                    new.database,
-                    old.database,
-                    if is_copied(old) { new.data_path() } else { old.data_path() }
+                    new = new.database,
+                    old = old.database,
+                    path = if is_copied(old) { new.data_path() } else { old.data_path() }
                 )))
             }
             Some(migration @ Hazard::NeedsMigration(_)) => self.unused_mount().or(Some(migration)),
@@ -117,10 +119,7 @@ impl DatabaseUpdate {
         let is_replaced = Path::new(old) == Path::new(new)
             && old_place.map(|(_, path)| path) == new_place.map(|(_, path)| path);
         (old_place != new_place && !is_replaced).then(|| {
-            Hazard::NeedsChange(format!(
-                "{} would start with an empty database in {new}. Mount the directory that is now at {old} there.",
-                self.new.database
-            ))
+            Hazard::NeedsChange(text!(DatabaseWouldBeEmpty, "{database} would start with an empty database in {new}. Mount the directory that is now at {old} there.", database = self.new.database))
         })
     }
 
@@ -128,11 +127,8 @@ impl DatabaseUpdate {
     fn unused_mount(&self) -> Option<Hazard> {
         let ((old, _), (new, _)) = (self.old.data_mount()?, self.new.data_mount()?);
         (old.volume != new.volume && self.new.spec.mounts.contains(old)).then(|| {
-            Hazard::NeedsChange(format!(
-                "{} keeps its data in another directory than {}. Change the volume's path from {} to {} in the compose \
-                 file; Hearth then offers to migrate the data.",
-                self.new.database, self.old.database, old.path, new.path
-            ))
+            Hazard::NeedsChange(text!(DatabaseChangesDirectory, "{new} keeps its data in another directory than {old}. Change the volume's path from {from} to {to} in the compose \
+                 file; Hearth then offers to migrate the data.", new = self.new.database, old = self.old.database, from = old.path, to = new.path))
         })
     }
 }

@@ -12,13 +12,14 @@ use hearth_engine::controller::Unavailable;
 use hearth_engine::{Key, Store};
 use hearth_kinds::permissions::{PortGrant, Protocol, port_claim_on};
 use hearth_meta::node::MAIN;
+use hearth_meta::{Text, text};
 
 use crate::support::errors::unavailable;
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct PortProblem {
     /// What is wrong and what to do.
-    pub message: String,
+    pub message: Text,
     /// The next free port, if another port would help.
     pub free_port: Option<u16>,
 }
@@ -39,7 +40,7 @@ pub async fn check_port(
         Some(holder) if holder == *app => None,
         Some(holder) => {
             let listeners = host.listeners().await.map_err(unavailable)?;
-            Some(taken(store, &listeners, port, protocol, &holder.to_string()))
+            Some(taken(store, &listeners, port, protocol, Text::verbatim(holder)))
         }
         None if grant.is_lan_only() => {
             let addresses = host.lan_addresses().await.map_err(unavailable)?;
@@ -69,7 +70,13 @@ pub(crate) async fn check_listeners(
         return Ok(None);
     }
     let program = host.find_program(port, protocol).await.unwrap_or_default();
-    Ok(Some(taken(store, &listeners, port, protocol, program.as_deref().unwrap_or("another program"))))
+    Ok(Some(taken(
+        store,
+        &listeners,
+        port,
+        protocol,
+        program.map(Text::verbatim).unwrap_or(text!(AnotherProgram, "another program")),
+    )))
 }
 
 /// Docker would publish the port whatever the firewall says.
@@ -78,7 +85,8 @@ pub(crate) async fn check_firewall(
     port: u16,
     protocol: Protocol,
 ) -> Result<Option<PortProblem>, Unavailable> {
-    let message = format!(
+    let message = text!(
+        FirewallBypassed,
         "The firewall does not allow port {port}/{protocol}, and Docker bypasses it; run `ufw allow {port}/{protocol}`, \
          or remove the port from the app"
     );
@@ -86,14 +94,18 @@ pub(crate) async fn check_firewall(
     Ok(is_closed.then_some(PortProblem { message, free_port: None }))
 }
 
-fn taken(store: &Store, listeners: &[Listener], port: u16, protocol: Protocol, user: &str) -> PortProblem {
+fn taken(store: &Store, listeners: &[Listener], port: u16, protocol: Protocol, user: Text) -> PortProblem {
     let is_free = |port: &u16| {
         !listeners.iter().any(|other| (other.port, other.protocol) == (*port, protocol))
             && claim_holder(store, *port, protocol).is_none()
     };
     let free_port = (port..=u16::MAX).find(is_free);
-    let proposal = free_port.map(|free| format!("; the next free port is {free}")).unwrap_or_default();
-    PortProblem { message: format!("Port {port}/{protocol} is used by {user}{proposal}"), free_port }
+    let proposal =
+        free_port.map(|free| text!(NextFreePort, "; the next free port is {free}")).unwrap_or_default();
+    PortProblem {
+        message: text!(PortUsedBy, "Port {port}/{protocol} is used by {user}{proposal}"),
+        free_port,
+    }
 }
 
 fn claim_holder(store: &Store, port: u16, protocol: Protocol) -> Option<Key> {

@@ -23,7 +23,7 @@ use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::image::Pull;
 use hearth_kinds::{Container, Image, ImageSpec, ImageStatus};
 use hearth_meta::labels::OWNER_UID;
-use hearth_meta::{Condition, Progress, Reason, Time, Unit};
+use hearth_meta::{Condition, Progress, Reason, Text, Time, Unit, text};
 
 use self::canonical::canonical;
 
@@ -167,13 +167,17 @@ impl Controller for ImageController {
                 refresh::pull_again(&*self.images, desired, request, cx).await
             }
             ImageStep::AbandonPull { reference, request } => {
-                let error = format!("{reference}: the download made no progress");
-                refresh::record_result(desired, request, Some(error), cx).await
+                let error = text!(DownloadStalled, "{reference}: the download made no progress");
+                refresh::record_result(desired, request, Some(error.into()), cx).await
             }
             ImageStep::Pull { reference } => {
                 let pulled = pull(&*self.images, &desired.object, cx).await;
-                pulled
-                    .map_err(|error| StepError::new(Reason::ImagePullFailed, format!("{reference}: {error}")))
+                pulled.map_err(|error| {
+                    StepError::new(
+                        Reason::ImagePullFailed,
+                        text!(PullFailed, "{reference}: {error}", error = Text::detail(error)),
+                    )
+                })
             }
             ImageStep::Remove { reference } => self.images.remove(reference).await.map_err(removal_error),
         }
@@ -204,8 +208,10 @@ fn plan(desired: &Desired<Image>, observed: &ImageObservation) -> Plan<ImageStep
         }
         if !observed.outdated_containers.is_empty() {
             // Docker would refuse the removal, which would be reported as use by an unmanaged container.
-            let wait =
-                Wait::new(Reason::Removing, "Waiting for the replacement of containers that use the image");
+            let wait = Wait::new(
+                Reason::Removing,
+                text!(ImageUsersAwaited, "Waiting for the replacement of containers that use the image"),
+            );
             return Plan::wait(wait.on(observed.outdated_containers.clone()));
         }
         return Plan::steps(vec![ImageStep::Remove { reference }]);
@@ -219,7 +225,7 @@ fn plan(desired: &Desired<Image>, observed: &ImageObservation) -> Plan<ImageStep
         // Only a person can load the image or change the policy.
         (None, Pull::Never) => Plan::blocked(
             Reason::ImageNotPresent,
-            format!("Image {reference} is not present, and its pull policy is Never"),
+            text!(ImageNeverPulled, "Image {reference} is not present, and its pull policy is Never"),
         ),
     }
 }
@@ -265,26 +271,30 @@ fn report(
 }
 
 impl Step for ImageStep {
-    fn description(&self) -> String {
+    fn description(&self) -> Text {
         match self {
-            Self::Pull { reference } => format!("Pull image {reference}"),
-            Self::PullAgain { reference, .. } => format!("Pull image {reference} again"),
-            Self::AbandonPull { reference, .. } => format!("Stop pulling image {reference}"),
-            Self::Remove { reference } => format!("Remove image {reference}"),
+            Self::Pull { reference } => text!(PullImage, "Pull image {reference}"),
+            Self::PullAgain { reference, .. } => {
+                text!(PullImageAgain, "Pull image {reference} again")
+            }
+            Self::AbandonPull { reference, .. } => {
+                text!(AbandonPull, "Stop pulling image {reference}")
+            }
+            Self::Remove { reference } => text!(RemoveImage, "Remove image {reference}"),
         }
     }
 
-    fn event(&self) -> (&'static str, String) {
+    fn event(&self) -> (&'static str, Text) {
         match self {
-            Self::Pull { reference } => ("Pulled", format!("Pulled image {reference}")),
+            Self::Pull { reference } => ("Pulled", text!(ImagePulled, "Pulled image {reference}")),
             // The pull may have failed, which the app reports.
             Self::PullAgain { reference, .. } => {
-                ("Checked", format!("Checked for a newer version of image {reference}"))
+                ("Checked", text!(ImageChecked, "Checked for a newer version of image {reference}"))
             }
             Self::AbandonPull { reference, .. } => {
-                ("PullStopped", format!("Stopped pulling image {reference}"))
+                ("PullStopped", text!(PullAbandoned, "Stopped pulling image {reference}"))
             }
-            Self::Remove { reference } => ("Removed", format!("Removed image {reference}")),
+            Self::Remove { reference } => ("Removed", text!(ImageRemoved, "Removed image {reference}")),
         }
     }
 
@@ -332,9 +342,10 @@ fn is_used_elsewhere(outcome: &Outcome<ImageStep>, reference: &str) -> bool {
 /// With the reason `NotManaged` the object is deleted and the image stays.
 fn removal_error(error: BackendError) -> StepError {
     match error {
-        BackendError::Conflict(message) => {
-            StepError::new(Reason::NotManaged, format!("the image is still in use: {message}"))
-        }
+        BackendError::Conflict(message) => StepError::new(
+            Reason::NotManaged,
+            text!(ImageInUse, "the image is still in use: {message}", message = Text::detail(message)),
+        ),
         error => step_error(error),
     }
 }

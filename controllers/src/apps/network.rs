@@ -27,7 +27,7 @@ use hearth_engine::{Key, Store, WriteOptions};
 use hearth_kinds::baseline::{Baseline, Deviation};
 use hearth_kinds::network::{Pool, Subnet};
 use hearth_kinds::{Network, NetworkSpec, NetworkStatus, SwarmMember};
-use hearth_meta::{FieldDiff, Reason, labels};
+use hearth_meta::{FieldDiff, Reason, Text, labels, text};
 use serde_json::Value;
 
 use crate::support::errors::{step_error, unavailable};
@@ -62,7 +62,7 @@ pub struct SubnetChange {
     old: String,
     new: String,
     /// Who uses the old one.
-    user: String,
+    user: Text,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -150,7 +150,7 @@ impl NetworkController {
         let key = Key::of::<Network>(desired.namespace(), desired.name());
         let written =
             self.store.update_spec::<Network>(&key, &WriteOptions::controller("network"), edit).await;
-        written.map(drop).map_err(|error| StepError::new(Reason::StepFailed, error.to_string()))
+        written.map(drop).map_err(|error| StepError::new(Reason::StepFailed, Text::detail(error)))
     }
 }
 
@@ -281,23 +281,30 @@ impl Controller for NetworkController {
 }
 
 impl Step for NetworkStep {
-    fn description(&self) -> String {
+    fn description(&self) -> Text {
         match self {
-            Self::Create { network } => format!("Create network {network}"),
-            Self::ChangeSubnet(SubnetChange { new, .. }) => format!("Change the subnet to {new}"),
-            Self::Disconnect { container } => format!("Disconnect container {container}"),
-            Self::Remove { network, .. } => format!("Remove network {network}"),
+            Self::Create { network } => text!(CreateNetwork, "Create network {network}"),
+            Self::ChangeSubnet(SubnetChange { new, .. }) => {
+                text!(ChangeSubnet, "Change the subnet to {new}")
+            }
+            Self::Disconnect { container } => {
+                text!(DisconnectFromNetwork, "Disconnect container {container}")
+            }
+            Self::Remove { network, .. } => text!(RemoveNetwork, "Remove network {network}"),
         }
     }
 
-    fn event(&self) -> (&'static str, String) {
+    fn event(&self) -> (&'static str, Text) {
         match self {
-            Self::Create { network } => ("Created", format!("Created network {network}")),
-            Self::ChangeSubnet(SubnetChange { old, new, user }) => {
-                ("SubnetChanged", format!("Changed the subnet to {new}, because {user} uses {old}"))
+            Self::Create { network } => ("Created", text!(NetworkCreated, "Created network {network}")),
+            Self::ChangeSubnet(SubnetChange { old, new, user }) => (
+                "SubnetChanged",
+                text!(SubnetChanged, "Changed the subnet to {new}, because {user} uses {old}"),
+            ),
+            Self::Disconnect { container } => {
+                ("Disconnected", text!(DisconnectedFromNetwork, "Disconnected container {container}"))
             }
-            Self::Disconnect { container } => ("Disconnected", format!("Disconnected container {container}")),
-            Self::Remove { network, .. } => ("Removed", format!("Removed network {network}")),
+            Self::Remove { network, .. } => ("Removed", text!(NetworkRemoved, "Removed network {network}")),
         }
     }
 }
@@ -307,13 +314,16 @@ fn compare(desired: &Desired<Network>, observed: &NetworkObservation) -> Compari
     match observed.ownership {
         Ownership::Foreign => {
             let name = &network.name;
-            Comparison::Foreign(format!(
+            Comparison::Foreign(text!(
+                NetworkIsForeign,
                 "Network {name} exists and is not managed by Hearth; `docker network rm {name}` removes it"
             ))
         }
-        Ownership::OtherServer => {
-            Comparison::Foreign(format!("Network {} belongs to another Hearth server", network.name))
-        }
+        Ownership::OtherServer => Comparison::Foreign(text!(
+            NetworkOfOtherServer,
+            "Network {name} belongs to another Hearth server",
+            name = network.name
+        )),
         Ownership::Previous if desired.deleting => Comparison::Absent,
         Ownership::Previous => Comparison::Owned(vec![FieldDiff::new(
             "metadata.uid",
@@ -410,7 +420,7 @@ fn subnet_change(
         let subnet: Subnet = subnet.parse().ok()?;
         used.iter().find(|used| used.range.overlaps(subnet))
     };
-    let user = user_of(&old)?.user.to_string();
+    let user = user_of(&old)?.user.to_text();
     let new =
         pool.subnets().find(|subnet| !assigned.contains(subnet.as_str()) && user_of(subnet).is_none())?;
     Some(SubnetChange { old, new, user })

@@ -3,6 +3,7 @@
 use hearth_backends::images::RunUser;
 use hearth_backends::volumes::ObservedDataDir;
 use hearth_kinds::{Container, ContainerSpec};
+use hearth_meta::{Text, text};
 
 use crate::support::typed::ResourceExt;
 
@@ -23,14 +24,18 @@ pub(crate) fn can_write(spec: &ContainerSpec, user: RunUser, directory: &Observe
     can_take_over_data(spec, user) || directory.mode & write_and_enter == write_and_enter
 }
 
-pub(crate) fn describe_unknown_user(container: &Container, problem: &str) -> String {
+pub(crate) fn describe_unknown_user(container: &Container, problem: &str) -> Text {
     let name = container.name();
     match &container.spec.user {
-        Some(user) => format!(
-            "user {user:?} of {name}: {problem}; set `user` to a name that the image has, or to numbers such as \"1000:1000\""
+        Some(user) => text!(
+            RunUserUnknown,
+            "user {user:?} of {name}: {problem}; set `user` to a name that the image has, or to numbers such as \"1000:1000\"",
+            problem = Text::detail(problem)
         ),
-        None => format!(
-            "{name}: {problem}, although the image declares it; set `user`, for example to \"1000:1000\""
+        None => text!(
+            ImageUserUnknown,
+            "{name}: {problem}, although the image declares it; set `user`, for example to \"1000:1000\"",
+            problem = Text::detail(problem)
         ),
     }
 }

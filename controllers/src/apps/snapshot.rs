@@ -23,7 +23,7 @@ use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, Object, Query, Store, WriteOptions};
 use hearth_kinds::{App, Snapshot};
 use hearth_meta::labels::ROLLBACK;
-use hearth_meta::{ObjectRef, Progress, Reason, Time, Unit};
+use hearth_meta::{ObjectRef, Progress, Reason, Text, Time, Unit};
 
 use crate::support::errors::{step_error, unavailable};
 use crate::support::typed::ResourceExt;
@@ -74,7 +74,9 @@ impl SnapshotController {
                 Ok(Creation::NoSpace(estimate)) => {
                     return Err(StepError::new(Reason::DiskFull, estimate.shortage().unwrap_or_default()));
                 }
-                Ok(Creation::SourceUnusable(why)) => return Err(StepError::new(Reason::DataMissing, why)),
+                Ok(Creation::SourceUnusable(why)) => {
+                    return Err(StepError::new(Reason::DataMissing, Text::detail(why)));
+                }
                 Err(error) => return Err(self.classify_failure(&new, step_error(error)).await),
             }
         }
@@ -99,7 +101,7 @@ impl SnapshotController {
             preconditions: Preconditions { uid: Some(desired.uid().to_owned()), resource_version: None },
         };
         let deleted = self.store.delete(deletion, &WriteOptions::controller(Self::NAME)).await;
-        deleted.map(drop).map_err(|error| StepError::new(Reason::StepFailed, error.to_string()))
+        deleted.map(drop).map_err(|error| StepError::new(Reason::StepFailed, Text::detail(error)))
     }
 }
 

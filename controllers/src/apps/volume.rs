@@ -27,7 +27,7 @@ use hearth_engine::{Key, Object, Store};
 use hearth_kinds::paths::split_reference;
 use hearth_kinds::volume::Owner;
 use hearth_kinds::{App, Container, DataPolicy, Disk, Folder, Volume, VolumeStatus};
-use hearth_meta::{FieldDiff, ObjectRef, Reason, Time};
+use hearth_meta::{FieldDiff, ObjectRef, Reason, Text, Time, text};
 use serde_json::Value;
 
 use crate::support::errors::{step_error, unavailable};
@@ -239,14 +239,20 @@ fn compare(desired: &Desired<Volume>, data_dir: &DataDirState) -> Comparison {
         (DataDirState::Present(_), false) if was_created(desired) => {
             path_difference("the original data directory", "another directory")
         }
-        (DataDirState::Present(_), false) => Comparison::Foreign(FOREIGN_DIRECTORY.into()),
+        (DataDirState::Present(_), false) => Comparison::Foreign(foreign_directory()),
     }
 }
 
-const FOREIGN_DIRECTORY: &str = "Another directory exists at the path of this volume";
+fn foreign_directory() -> Text {
+    text!(DataDirectoryIsForeign, "Another directory exists at the path of this volume")
+}
 
-const STILL_WRITING: &str =
-    "containers that use it are not started, and running ones still write to the old directory";
+fn with_consequence(loss: Text) -> Text {
+    text!(
+        StillWriting,
+        "{loss}; containers that use it are not started, and running ones still write to the old directory"
+    )
+}
 
 fn plan(desired: &Desired<Volume>, observed: &VolumeObservation) -> Plan<VolumeStep> {
     let is_reachable = !matches!(observed.data_dir, DataDirState::DiskMissing(_));
@@ -261,63 +267,81 @@ fn plan(desired: &Desired<Volume>, observed: &VolumeObservation) -> Plan<VolumeS
         }
         DataDirState::DiskMissing(_) if desired.deleting && is_retained(desired) => Plan::nothing(),
         DataDirState::DiskMissing(disk) => {
-            let wait =
-                wait_for_machine(Reason::DiskMissing, format!("Waiting for the disk {disk}"), desired.now);
+            let wait = wait_for_machine(
+                Reason::DiskMissing,
+                text!(DiskAwaited, "Waiting for the disk {disk}"),
+                desired.now,
+            );
             Plan::wait(wait.on(vec![ObjectRef::cluster("Disk", disk)]))
         }
         _ if desired.deleting => Plan::nothing(),
         // In the following cases only a person can bring the data back or decide that it is lost.
         DataDirState::Unsafe(found) => Plan::blocked(
             Reason::UnsafePath,
-            format!("The data directory cannot be used: {found}; containers that use it are not started"),
+            text!(
+                DataDirectoryUnsafe,
+                "The data directory cannot be used: {found}; containers that use it are not started",
+                found = Text::detail(found)
+            ),
         ),
         DataDirState::Absent if was_created(desired) => Plan::blocked(
             Reason::DataMissing,
             match taken_by {
                 Some(folder) => {
-                    format!("Its files are in the folder {folder}; name that in spec.data of the app again")
+                    text!(
+                        FilesInFolder,
+                        "Its files are in the folder {folder}; name that in spec.data of the app again"
+                    )
                 }
-                None => format!("The data directory is missing; {STILL_WRITING}"),
+                None => with_consequence(text!(DataDirectoryMissing, "The data directory is missing")),
             },
         ),
         DataDirState::Present(dir) if !has_marker(dir, desired) && was_created(desired) => Plan::blocked(
             Reason::DataMissing,
-            format!("The data directory was replaced by another one; {STILL_WRITING}"),
+            with_consequence(text!(DataDirectoryReplaced, "The data directory was replaced by another one")),
         ),
         DataDirState::Present(dir) if !has_marker(dir, desired) => {
-            Plan::blocked(Reason::NotManaged, FOREIGN_DIRECTORY)
+            Plan::blocked(Reason::NotManaged, foreign_directory())
         }
         DataDirState::Absent => observed.first_owner.plan(desired),
         DataDirState::Present(dir) if !permission_differences(&desired.object, dir).is_empty() => {
             Plan::steps(vec![VolumeStep::SetPermissions { path }])
         }
         DataDirState::Present(_) => match &observed.low_space {
-            Some(low_space) => Plan::blocked(Reason::DiskFull, low_space.to_string()),
+            Some(low_space) => Plan::blocked(Reason::DiskFull, low_space.describe()),
             None => Plan::nothing(),
         },
     }
 }
 
 impl Step for VolumeStep {
-    fn description(&self) -> String {
+    fn description(&self) -> Text {
         match self {
-            Self::Create { path, .. } => format!("Create data directory {path}"),
-            Self::SetPermissions { path } => format!("Set owner and mode of data directory {path}"),
-            Self::TakeOver { path, folder } => format!("Move data directory {path} into folder {folder}"),
-            Self::Delete { path } => format!("Delete data directory {path}"),
+            Self::Create { path, .. } => text!(CreateDataDirectory, "Create data directory {path}"),
+            Self::SetPermissions { path } => {
+                text!(SetDataPermissions, "Set owner and mode of data directory {path}")
+            }
+            Self::TakeOver { path, folder } => {
+                text!(TakeOverData, "Move data directory {path} into folder {folder}")
+            }
+            Self::Delete { path } => text!(DeleteDataDirectory, "Delete data directory {path}"),
         }
     }
 
-    fn event(&self) -> (&'static str, String) {
+    fn event(&self) -> (&'static str, Text) {
         match self {
-            Self::Create { path, .. } => ("Created", format!("Created data directory {path}")),
+            Self::Create { path, .. } => {
+                ("Created", text!(DataDirectoryCreated, "Created data directory {path}"))
+            }
             Self::SetPermissions { path } => {
-                ("PermissionsSet", format!("Set owner and mode of data directory {path}"))
+                ("PermissionsSet", text!(DataPermissionsSet, "Set owner and mode of data directory {path}"))
             }
             Self::TakeOver { path, folder } => {
-                ("Moved", format!("Moved data directory {path} into folder {folder}"))
+                ("Moved", text!(DataTakenOver, "Moved data directory {path} into folder {folder}"))
             }
-            Self::Delete { path } => ("Deleted", format!("Deleted data directory {path}")),
+            Self::Delete { path } => {
+                ("Deleted", text!(DataDirectoryDeleted, "Deleted data directory {path}"))
+            }
         }
     }
 }

@@ -18,7 +18,7 @@ use hearth_engine::controller::{
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::{HomeNetwork, Machine, MachineSpec, MachineStatus};
 use hearth_meta::node::MAIN;
-use hearth_meta::{FieldDiff, Reason, Summary};
+use hearth_meta::{FieldDiff, Reason, Summary, Text, text};
 use serde_json::Value;
 
 use crate::support::errors::{step_error, unavailable};
@@ -42,7 +42,7 @@ fn steps(spec: &MachineSpec, observed: &SystemSettings) -> Vec<MachineStep> {
     name.map(MachineStep::SetName).into_iter().chain(zone.map(MachineStep::SetTimeZone)).collect()
 }
 
-fn find_filter_problem(store: &Store) -> Option<String> {
+fn find_filter_problem(store: &Store) -> Option<Text> {
     let home = store.get(&crate::network::home::key()).filter(|home| home.node() != MAIN)?;
     let status = home.typed::<HomeNetwork>().ok()?.status?.common;
     status.message.filter(|_| matches!(status.summary, Some(Summary::Degraded | Summary::Failed)))
@@ -113,7 +113,8 @@ impl Controller for MachineController {
         let mut common = outcome.common_status(desired.deleting, observed.map(|_| ()), Reason::InSync);
         if let Some(problem) = find_filter_problem(&self.store) {
             (common.summary, common.reason) = (Some(Summary::Degraded), Some(Reason::BackendUnavailable));
-            common.message = Some(format!("Its packet filter is not in effect: {problem}"));
+            common.message =
+                Some(text!(PacketFilterIneffective, "Its packet filter is not in effect: {problem}",));
         }
         let conditions =
             vec![ready_condition(observed.map(|_| common.summary == Some(Summary::Ready)), &common)];
@@ -130,17 +131,17 @@ impl Controller for MachineController {
 }
 
 impl Step for MachineStep {
-    fn description(&self) -> String {
+    fn description(&self) -> Text {
         match self {
-            Self::SetName(name) => format!("Name the machine {name}"),
-            Self::SetTimeZone(zone) => format!("Set the time zone to {zone}"),
+            Self::SetName(name) => text!(NameMachine, "Name the machine {name}"),
+            Self::SetTimeZone(zone) => text!(SetTimeZone, "Set the time zone to {zone}"),
         }
     }
 
-    fn event(&self) -> (&'static str, String) {
+    fn event(&self) -> (&'static str, Text) {
         match self {
-            Self::SetName(name) => ("Renamed", format!("Named the machine {name}")),
-            Self::SetTimeZone(zone) => ("TimeZoneSet", format!("Set the time zone to {zone}")),
+            Self::SetName(name) => ("Renamed", text!(MachineNamed, "Named the machine {name}")),
+            Self::SetTimeZone(zone) => ("TimeZoneSet", text!(TimeZoneSet, "Set the time zone to {zone}")),
         }
     }
 }

@@ -7,8 +7,8 @@
 use hearth_engine::controller::Wait;
 use hearth_engine::{Key, Query, Store};
 use hearth_kinds::SwarmMember;
-use hearth_meta::Reason;
 use hearth_meta::node::MAIN;
+use hearth_meta::{Reason, text};
 
 mod formation;
 mod member;
@@ -34,10 +34,8 @@ pub(crate) fn list_members(store: &Store) -> Vec<SwarmMember> {
 pub(crate) fn wait_for_swarm(store: &Store) -> Option<Wait> {
     let manager = store.get(&manager_key()).filter(|it| !it.is_terminating());
     let status = manager.as_ref().and_then(|it| it.status_of::<SwarmMember>());
-    let cause = status
-        .and_then(|it| it.common.message.as_ref())
-        .map(|message| format!(": {message}"))
-        .unwrap_or_default();
-    let wait = Wait::new(Reason::DependencyNotReady, format!("Waiting for the swarm{cause}"));
+    let cause = status.and_then(|it| it.common.message.clone()).unwrap_or_default();
+    let message = text!(SwarmAwaited, "Waiting for the swarm").followed_by(": ", cause);
+    let wait = Wait::new(Reason::DependencyNotReady, message);
     status.is_none_or(|it| it.fingerprint.is_none()).then(|| wait.on(vec![manager_key().reference()]))
 }

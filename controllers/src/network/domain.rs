@@ -24,7 +24,7 @@ use hearth_engine::{Object, Query, Store};
 use hearth_kinds::core::Secret;
 use hearth_kinds::domain::{DomainCheck, DomainCheckName, DomainCheckResult};
 use hearth_kinds::{Domain, DomainStatus, Exposure, RemoteAccess, SYSTEM};
-use hearth_meta::{Reason, Summary, Timestamp};
+use hearth_meta::{Reason, Summary, Text, Timestamp};
 
 use crate::network::public_names::PublicNames;
 use crate::network::served_domain::ServedDomain;
@@ -59,7 +59,7 @@ pub struct DomainController {
 pub struct DomainObservation {
     ledger: Ledger,
     is_hosted: bool,
-    zone: Result<Zone, String>,
+    zone: Result<Zone, Text>,
     /// Changes with everything that a person may have corrected, which ends a pause.
     inputs: String,
     /// Where the names should lead; `None` while the machine has no address.
@@ -84,8 +84,8 @@ struct Finding {
 }
 
 impl Finding {
-    fn new(name: DomainCheckName, expected: String) -> Self {
-        let (result, observed) = (DomainCheckResult::Pending, String::new());
+    fn new(name: DomainCheckName, expected: Text) -> Self {
+        let (result, observed) = (DomainCheckResult::Pending, Text::default());
         Self {
             check: DomainCheck { name, result, expected, observed, advice: None, is_replaceable: false },
             step: None,
@@ -93,13 +93,13 @@ impl Finding {
         }
     }
 
-    fn found(mut self, result: DomainCheckResult, observed: impl Into<String>) -> Self {
-        (self.check.result, self.check.observed) = (result, observed.into());
+    fn found(mut self, result: DomainCheckResult, observed: Text) -> Self {
+        (self.check.result, self.check.observed) = (result, observed);
         self
     }
 
-    fn advise(mut self, advice: impl Into<String>) -> Self {
-        self.check.advice = Some(advice.into());
+    fn advise(mut self, advice: Text) -> Self {
+        self.check.advice = Some(advice);
         self
     }
 
@@ -142,13 +142,10 @@ fn plan(desired: &Desired<Domain>, observed: &DomainObservation) -> Plan<DomainS
                 DomainCheckName::Certificate => Reason::CertificateFailed,
                 DomainCheckName::Reachability => Reason::DomainUnreachable,
             };
-            Wait::new(
-                reason,
-                Vec::from_iter([&failed.observed].into_iter().chain(&failed.advice).cloned()).join(". "),
-            )
+            Wait::new(reason, Text::join([&failed.observed].into_iter().chain(&failed.advice).cloned(), ". "))
         }
-        (None, Some(pending)) => Wait::new(Reason::Applying, &pending.observed),
-        (None, None) => Wait::new(Reason::InSync, ""),
+        (None, Some(pending)) => Wait::new(Reason::Applying, pending.observed.clone()),
+        (None, None) => Wait::new(Reason::InSync, Text::default()),
     };
     Plan::wait(Wait { until: findings.iter().filter_map(|finding| finding.again_at).min(), ..wait })
 }

@@ -22,7 +22,7 @@ use hearth_engine::{Query, Store};
 use hearth_kinds::home_network::Reach;
 use hearth_kinds::permissions::Protocol;
 use hearth_kinds::{Exposure, ExposureStatus, HomeNetwork, HomeNetworkSpec};
-use hearth_meta::{Reason, Summary};
+use hearth_meta::{Reason, Summary, Text, text};
 
 use crate::network::home::load;
 use crate::network::tunnel::find;
@@ -60,8 +60,11 @@ pub struct WatchAddress(Option<UplinkWatch>);
 impl ExposureController {
     fn find_refusal(&self, exposure: &Exposure, reach: Reach) -> Result<Option<Wait>, Unavailable> {
         if reach != Reach::Home {
-            let message = "Hearth answers everybody, so forwarding a port would open all apps; run `hearth set \
-                           homenetwork/home reach=Home`";
+            let message = text!(
+                ExposureWouldOpenAll,
+                "Hearth answers everybody, so forwarding a port would open all apps; run `hearth set \
+                           homenetwork/home reach=Home`"
+            );
             return Ok(Some(Wait::new(Reason::ExposureBlocked, message)));
         }
         Ok(self.check_approval.find_missing(exposure)?.map(|it| Wait::new(Reason::ApprovalRequired, it)))
@@ -118,35 +121,53 @@ impl ExposureObservation {
     fn find_obstacle(&self) -> Option<Wait> {
         let port = self.https_port;
         let message = match self.answers() {
-            _ if self.is_firewalled => format!("The firewall blocks port {port}; run `ufw allow {port}/tcp`"),
+            _ if self.is_firewalled => {
+                text!(FirewallBlocksTcp, "The firewall blocks port {port}; run `ufw allow {port}/tcp`")
+            }
             _ if self.needed_watch.is_none() => return None,
-            None => return Some(Wait::new(Reason::Applying, "Asking for the public address")),
+            None => {
+                return Some(Wait::new(
+                    Reason::Applying,
+                    text!(AskingPublicAddress, "Asking for the public address"),
+                ));
+            }
             Some(answers) if answers.has_provider_nat() => {
-                "Your provider shares one address among many homes, so nobody reaches yours. Ask it for a public IPv4 \
+                text!(
+                    ProviderNatBlocksExposure,
+                    "Your provider shares one address among many homes, so nobody reaches yours. Ask it for a public IPv4 \
                  address, or use a tunnel"
-                    .into()
+                )
             }
             Some(_) if self.public_address().is_some() => return None,
-            Some(_) => "The public address cannot be looked up; check the connection, or set spec.publicAddress of \
+            Some(_) => text!(
+                PublicAddressUnknownForExposure,
+                "The public address cannot be looked up; check the connection, or set spec.publicAddress of \
                         homenetwork/home"
-                .into(),
+            ),
         };
         Some(Wait::new(Reason::ExposureBlocked, message))
     }
 
-    fn advice(&self) -> Vec<String> {
+    fn advice(&self) -> Vec<Text> {
         let (port, own) = (self.https_port, self.lan_address.map(|address| address.to_string()));
-        let machine = own.as_deref().unwrap_or("this machine");
+        let machine = own.as_ref().map(Text::verbatim).unwrap_or(text!(ThisMachine, "this machine"));
         let way = match self.public_address() {
             _ if !self.home.proxies.is_empty() => {
-                Some(format!("Lead your tunnel or proxy to https://{machine}:{port}"))
+                Some(text!(LeadTunnel, "Lead your tunnel or proxy to https://{machine}:{port}"))
             }
             public if public == own || self.home.profile.is_hosted() => None,
-            _ => Some(format!("In your router, forward TCP port {port} to {machine}, and no other port")),
+            _ => Some(text!(
+                ForwardTcpPortOnly,
+                "In your router, forward TCP port {port} to {machine}, and no other port"
+            )),
         };
         let second_router = self.answers().filter(|it| it.has_second_router());
-        let second_router = second_router
-            .map(|_| format!("Another router is in front of yours. Forward TCP port {port} there too"));
+        let second_router = second_router.map(|_| {
+            text!(
+                ForwardTcpInSecondRouter,
+                "Another router is in front of yours. Forward TCP port {port} there too"
+            )
+        });
         way.into_iter().chain(second_router).collect()
     }
 
@@ -247,15 +268,18 @@ impl Controller for ExposureController {
 }
 
 impl Step for WatchAddress {
-    fn description(&self) -> String {
-        if self.0.is_some() { "Ask for the public address" } else { "Stop asking for the public address" }
-            .into()
+    fn description(&self) -> Text {
+        if self.0.is_some() {
+            text!(WatchPublicAddress, "Ask for the public address")
+        } else {
+            text!(StopWatchingPublicAddress, "Stop asking for the public address")
+        }
     }
 
-    fn event(&self) -> (&'static str, String) {
+    fn event(&self) -> (&'static str, Text) {
         match self.0 {
-            Some(_) => ("RouterAsked", "Began to follow the public address".into()),
-            None => ("RouterReleased", "Stopped following the public address".into()),
+            Some(_) => ("RouterAsked", text!(PublicAddressFollowed, "Began to follow the public address")),
+            None => ("RouterReleased", text!(PublicAddressReleased, "Stopped following the public address")),
         }
     }
 

@@ -26,7 +26,7 @@ use hearth_kinds::home_network::{NAME, Reach, VISITOR_REFUSED};
 use hearth_kinds::permissions::{HostPort, Protocol};
 use hearth_kinds::{Container, HomeNetwork, HomeNetworkStatus, MediaServer, Power, RemoteAccess, Share};
 use hearth_meta::node::{MAIN, node_of};
-use hearth_meta::{Reason, Summary};
+use hearth_meta::{Reason, Summary, Text, text};
 
 use crate::network::home::{key, load};
 use crate::support::errors::{step_error, unavailable};
@@ -187,8 +187,10 @@ impl Controller for HomeNetworkController {
             Ok(_) => Plan::steps(vec![WriteFilter(observed.filter.clone())]),
             Err(error) => Plan::blocked(
                 Reason::BackendUnavailable,
-                format!(
-                    "Shares and the ports of apps may answer everybody; check that iptables works: {error}"
+                text!(
+                    HomeFilterFailed,
+                    "Shares and the ports of apps may answer everybody; check that iptables works: {error}",
+                    error = Text::detail(error)
                 ),
             ),
         }
@@ -232,7 +234,8 @@ impl Controller for HomeNetworkController {
     ) -> Vec<StatusEvent> {
         let is_new = |port: &&String| before.is_none_or(|before| !before.refused_at.contains(port));
         let event = |port| {
-            let message = format!(
+            let message = text!(
+                VisitorRefused,
                 "Refused a visitor at port {port} who is not at home. To admit a network, add it to spec.networks of \
                  homenetwork/home"
             );
@@ -243,19 +246,21 @@ impl Controller for HomeNetworkController {
 }
 
 impl Step for WriteFilter {
-    fn description(&self) -> String {
-        "Update the rules for ports that answer only at home".into()
+    fn description(&self) -> Text {
+        text!(UpdateHomeFilter, "Update the rules for ports that answer only at home")
     }
 
-    fn event(&self) -> (&'static str, String) {
+    fn event(&self) -> (&'static str, Text) {
         let ports = Vec::from_iter(self.0.ports.iter().map(ToString::to_string)).join(", ");
         let message = match ports.is_empty() {
             true if self.0.remote_proxy.is_some() => {
-                "Updated the rules for the apps of a joined machine".into()
+                text!(JoinedFilterUpdated, "Updated the rules for the apps of a joined machine")
             }
-            true if self.0.blocks_metadata => "Blocked the provider's metadata service for apps".into(),
-            true => "Removed the rules for ports that answer only at home".into(),
-            false => format!("Limited these ports to the home: {ports}"),
+            true if self.0.blocks_metadata => {
+                text!(MetadataBlocked, "Blocked the provider's metadata service for apps")
+            }
+            true => text!(HomeFilterRemoved, "Removed the rules for ports that answer only at home"),
+            false => text!(PortsLimitedToHome, "Limited these ports to the home: {ports}"),
         };
         ("FilterUpdated", message)
     }

@@ -19,7 +19,7 @@ use hearth_engine::controller::{
     StepContext, StepError, Trigger, Unavailable, spec_hash,
 };
 use hearth_kinds::{MdnsName, MdnsNameStatus};
-use hearth_meta::{Reason, Summary, Time};
+use hearth_meta::{Reason, Summary, Text, Time, text};
 
 use crate::support::errors::{step_error, unavailable};
 use crate::support::ready::ready_condition;
@@ -102,12 +102,16 @@ impl Controller for MdnsNameController {
 fn problem(desired: &Desired<MdnsName>, observed: &ObservedNames) -> Option<Blocked> {
     let host = &desired.object.spec.host;
     if let Some(problem) = &observed.problem {
-        return Some(Blocked { reason: Reason::BackendUnavailable, message: problem.clone() });
+        return Some(Blocked { reason: Reason::BackendUnavailable, message: Text::detail(problem) });
     }
     let Some(PublishedName::Conflict { holder }) = observed.names.get(host) else { return None };
-    let holder = holder.as_ref().map_or_else(String::new, |address| format!(" with the address {address}"));
-    let message = format!(
-        "Another device{holder} already has the name {host}; rename one of the two (an app with spec.localName)"
+    let holder = match holder {
+        Some(address) => text!(DeviceWithAddress, "Another device with the address {address}"),
+        None => text!(AnotherDevice, "Another device"),
+    };
+    let message = text!(
+        NameTaken,
+        "{holder} already has the name {host}; rename one of the two (an app with spec.localName)"
     );
     Some(Blocked { reason: Reason::NameConflict, message })
 }
@@ -196,17 +200,21 @@ fn report(
 
 /// The texts name no host: a step may concern the apps of several people, who all see them.
 impl Step for MdnsNameStep {
-    fn description(&self) -> String {
+    fn description(&self) -> Text {
         match self {
-            Self::Withdraw(_) => "Withdraw unused names from the local network".into(),
-            Self::Publish(_) => "Publish the name on the local network".into(),
+            Self::Withdraw(_) => text!(WithdrawNames, "Withdraw unused names from the local network"),
+            Self::Publish(_) => text!(PublishName, "Publish the name on the local network"),
         }
     }
 
-    fn event(&self) -> (&'static str, String) {
+    fn event(&self) -> (&'static str, Text) {
         match self {
-            Self::Withdraw(_) => ("NamesWithdrawn", "Withdrew unused names from the local network".into()),
-            Self::Publish(_) => ("NamesAnnounced", "Announced the name on the local network".into()),
+            Self::Withdraw(_) => {
+                ("NamesWithdrawn", text!(NamesWithdrawn, "Withdrew unused names from the local network"))
+            }
+            Self::Publish(_) => {
+                ("NamesAnnounced", text!(NamePublished, "Announced the name on the local network"))
+            }
         }
     }
 }

@@ -17,7 +17,7 @@ use hearth_engine::controller::{
 };
 use hearth_kinds::network_change::NetworkChangePhase;
 use hearth_kinds::{NetworkChange, NetworkChangeStatus};
-use hearth_meta::{Reason, SignedDuration, Summary, Time, Timestamp};
+use hearth_meta::{Reason, SignedDuration, Summary, Text, Time, Timestamp, text};
 
 use crate::support::approval::CheckApproval;
 use crate::support::errors::{step_error, unavailable};
@@ -33,13 +33,13 @@ pub(crate) struct NetworkChangeController {
 
 pub(crate) struct ChangeObservation {
     trial: Trial,
-    missing_approval: Option<String>,
+    missing_approval: Option<Text>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum ChangeStep {
     /// With the description of the address.
-    Begin(String),
+    Begin(Text),
     Revert,
 }
 
@@ -70,21 +70,25 @@ impl Controller for NetworkChangeController {
 
     fn plan(&self, desired: &Desired<NetworkChange>, observed: &ChangeObservation) -> Plan<ChangeStep> {
         let soon = desired.now.saturating_add(RECHECK_INTERVAL).unwrap_or(Timestamp::MAX);
-        let wait = |reason, message: String| Plan::wait(Wait::new(reason, message).until(soon));
+        let wait = |reason, message: Text| Plan::wait(Wait::new(reason, message).until(soon));
         let address = desired.object.spec.describe();
         match (&observed.trial, &observed.missing_approval) {
-            (Trial::Switching, _) => wait(Reason::Applying, "Changing the address".into()),
+            (Trial::Switching, _) => wait(Reason::Applying, text!(ChangingAddress, "Changing the address")),
             (Trial::Running { .. }, _) if desired.deleting => Plan::steps(vec![ChangeStep::Revert]),
             _ if desired.deleting => Plan::nothing(),
             (Trial::NotBegun, Some(message)) => wait(Reason::ApprovalRequired, message.clone()),
             (Trial::NotBegun, None) => Plan::steps(vec![ChangeStep::Begin(address)]),
             (Trial::Running { .. }, _) => {
-                wait(Reason::NetworkUnconfirmed, format!("The machine tries {address}"))
+                wait(Reason::NetworkUnconfirmed, text!(AddressOnTrial, "The machine tries {address}"))
             }
             (Trial::Kept, _) => Plan::nothing(),
             (Trial::Reverted(reason), _) => Plan::blocked(
                 Reason::NetworkReverted,
-                format!("{reason}, so the machine has its former address"),
+                text!(
+                    AddressReverted,
+                    "{reason}, so the machine has its former address",
+                    reason = Text::detail(reason)
+                ),
             ),
         }
     }
@@ -123,17 +127,17 @@ impl Controller for NetworkChangeController {
 }
 
 impl Step for ChangeStep {
-    fn description(&self) -> String {
+    fn description(&self) -> Text {
         match self {
-            Self::Begin(address) => format!("Try {address}"),
-            Self::Revert => "Put the former address back".into(),
+            Self::Begin(address) => text!(TryAddress, "Try {address}"),
+            Self::Revert => text!(RevertAddress, "Put the former address back"),
         }
     }
 
-    fn event(&self) -> (&'static str, String) {
+    fn event(&self) -> (&'static str, Text) {
         match self {
-            Self::Begin(address) => ("TrialBegan", format!("Began to try {address}")),
-            Self::Revert => ("TrialEnded", "Put the former address back".into()),
+            Self::Begin(address) => ("TrialBegan", text!(AddressTrialBegan, "Began to try {address}")),
+            Self::Revert => ("TrialEnded", text!(AddressTrialEnded, "Put the former address back")),
         }
     }
 

@@ -23,7 +23,7 @@ use hearth_engine::controller::{
 };
 use hearth_kinds::remote_access::NAME;
 use hearth_kinds::{RemoteAccess, RemoteAccessSpec, RemoteAccessStatus};
-use hearth_meta::{Reason, Summary, Timestamp};
+use hearth_meta::{Reason, Summary, Text, Timestamp, text};
 
 use crate::network::tunnel::find;
 use crate::support::approval::CheckApproval;
@@ -185,29 +185,39 @@ impl Controller for RemoteAccessController {
 }
 
 impl Step for RemoteStep {
-    fn description(&self) -> String {
+    fn description(&self) -> Text {
         match self {
-            Self::Start(_) => "Start WireGuard".into(),
-            Self::Stop => "Stop WireGuard".into(),
-            Self::Watch(Some(_)) => "Ask the router".into(),
-            Self::Watch(None) => "Stop asking the router".into(),
-            Self::Join(_) => "Set up Tailscale".into(),
-            Self::Leave => "Sign out of Tailscale".into(),
+            Self::Start(_) => text!(StartTunnel, "Start WireGuard"),
+            Self::Stop => text!(StopTunnel, "Stop WireGuard"),
+            Self::Watch(Some(_)) => text!(AskRouter, "Ask the router"),
+            Self::Watch(None) => text!(StopAskingRouter, "Stop asking the router"),
+            Self::Join(_) => text!(SetUpTailscale, "Set up Tailscale"),
+            Self::Leave => text!(LeaveTailscale, "Sign out of Tailscale"),
         }
     }
 
-    fn event(&self) -> (&'static str, String) {
+    fn event(&self) -> (&'static str, Text) {
         match self {
-            Self::Start(settings) => {
-                ("TunnelStarted", format!("Started WireGuard on UDP port {}", settings.port))
+            Self::Start(settings) => (
+                "TunnelStarted",
+                text!(TunnelStarted, "Started WireGuard on UDP port {port}", port = settings.port),
+            ),
+            Self::Stop => ("TunnelStopped", text!(TunnelStopped, "Stopped WireGuard")),
+            Self::Watch(Some(_)) => {
+                ("RouterAsked", text!(PublicAddressFollowed, "Began to follow the public address"))
             }
-            Self::Stop => ("TunnelStopped", "Stopped WireGuard".into()),
-            Self::Watch(Some(_)) => ("RouterAsked", "Began to follow the public address".into()),
-            Self::Watch(None) => ("RouterReleased", "Stopped asking the router, and gave up its port".into()),
-            Self::Join(settings) => {
-                ("TailscaleSetUp", format!("Set up Tailscale for {}", settings.login_server))
+            Self::Watch(None) => {
+                ("RouterReleased", text!(RouterReleased, "Stopped asking the router, and gave up its port"))
             }
-            Self::Leave => ("TailscaleSignedOut", "Signed out of Tailscale".into()),
+            Self::Join(settings) => (
+                "TailscaleSetUp",
+                text!(
+                    TailscaleSetUp,
+                    "Set up Tailscale for {login_server}",
+                    login_server = settings.login_server
+                ),
+            ),
+            Self::Leave => ("TailscaleSignedOut", text!(TailscaleLeft, "Signed out of Tailscale")),
         }
     }
 

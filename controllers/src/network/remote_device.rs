@@ -23,7 +23,7 @@ use hearth_engine::{Object, Query, Store};
 use hearth_kinds::permissions::HostPort;
 use hearth_kinds::remote_device::DeviceState;
 use hearth_kinds::{Container, Power, RemoteAccess, RemoteDevice, RemoteDeviceStatus, User};
-use hearth_meta::{Reason, Summary, Timestamp};
+use hearth_meta::{Reason, Summary, Text, Timestamp, text};
 
 use crate::support::errors::{step_error, unavailable};
 use crate::support::ready::ready_condition;
@@ -169,7 +169,7 @@ impl Controller for RemoteDeviceController {
         };
         match (&observed.step, desired.iter().filter_map(next_change).min()) {
             (Some(step), _) => Plan::steps(vec![step.clone()]),
-            (None, Some(time)) => Plan::wait(Wait::new(Reason::InSync, "").until(time)),
+            (None, Some(time)) => Plan::wait(Wait::new(Reason::InSync, Text::default()).until(time)),
             (None, None) => Plan::nothing(),
         }
     }
@@ -216,15 +216,15 @@ impl Controller for RemoteDeviceController {
 
 /// The texts name no device: a step concerns those of all people, who all see them.
 impl Step for WritePeers {
-    fn description(&self) -> String {
-        "Update who may connect".into()
+    fn description(&self) -> Text {
+        text!(UpdatePeers, "Update who may connect")
     }
 
     fn revokes_access(&self) -> bool {
         self.only_revokes
     }
 
-    fn event(&self) -> (&'static str, String) {
-        ("PeersUpdated", "Updated the devices that may connect, and what they reach".into())
+    fn event(&self) -> (&'static str, Text) {
+        ("PeersUpdated", text!(PeersUpdated, "Updated the devices that may connect, and what they reach"))
     }
 }

@@ -29,7 +29,7 @@ use hearth_kinds::network::{Pool, Subnet};
 use hearth_kinds::route::{RouteMode, Upstream};
 use hearth_kinds::{App, Container, Domain, Exposure, HomeNetwork, Network, Route, RouteStatus, SYSTEM};
 use hearth_meta::node::MAIN;
-use hearth_meta::{FieldDiff, ObjectRef, Reason, Time};
+use hearth_meta::{FieldDiff, ObjectRef, Reason, Text, Time, text};
 
 use crate::network::home::load;
 use crate::network::public_names::{PublicNames, uses_issuer};
@@ -85,7 +85,7 @@ pub enum RouteStep {
     /// Replaces the whole configuration, because something outside the routes differs.
     Reset { problem: String, routes: Vec<ProxyRoute>, listeners: Listeners },
     /// Replaces the routes if they still have this etag.
-    Update { routes: Vec<ProxyRoute>, listeners: Listeners, etag: String, change: String },
+    Update { routes: Vec<ProxyRoute>, listeners: Listeners, etag: String, change: Text },
 }
 
 impl RouteController {
@@ -415,17 +415,22 @@ fn compare(desired: &ProxyRoute, observed: &ObservedProxy) -> Comparison {
 }
 
 impl Step for RouteStep {
-    fn description(&self) -> String {
+    fn description(&self) -> Text {
         match self {
-            Self::Reset { .. } => "Reset proxy configuration".into(),
-            Self::Update { .. } => "Update proxy routes".into(),
+            Self::Reset { .. } => text!(ResetProxy, "Reset proxy configuration"),
+            Self::Update { .. } => text!(UpdateRoutes, "Update proxy routes"),
         }
     }
 
-    fn event(&self) -> (&'static str, String) {
+    fn event(&self) -> (&'static str, Text) {
         match self {
-            Self::Reset { problem, .. } => ("ProxyReset", format!("Reset proxy configuration ({problem})")),
-            Self::Update { change, .. } => ("RoutesUpdated", format!("Updated proxy routes ({change})")),
+            Self::Reset { problem, .. } => (
+                "ProxyReset",
+                text!(ProxyReset, "Reset proxy configuration ({problem})", problem = Text::detail(problem)),
+            ),
+            Self::Update { change, .. } => {
+                ("RoutesUpdated", text!(RoutesUpdated, "Updated proxy routes ({change})"))
+            }
         }
     }
 }

@@ -19,7 +19,7 @@ use hearth_kinds::backup_space::DELETION_DELAY_DAYS;
 use hearth_kinds::permissions::Protocol;
 use hearth_kinds::{BackupSpace, BackupSpaceSpec, BackupSpaceStatus, DataPolicy, Disk};
 use hearth_meta::quantity::parse_bytes;
-use hearth_meta::{ObjectRef, Reason, Summary};
+use hearth_meta::{ObjectRef, Reason, Summary, Text, text};
 
 use crate::storage::disk::is_usable;
 use crate::support::approval::CheckApproval;
@@ -39,7 +39,7 @@ pub(crate) struct SpaceObservation {
     missing_disk: Option<Wait>,
     /// Whether it is deleted with its files, and may still have some.
     has_files_to_remove: bool,
-    advice: Vec<String>,
+    advice: Vec<Text>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -62,14 +62,15 @@ fn settings(spec: &BackupSpaceSpec) -> ReceiverSettings {
 
 impl BackupSpaceController {
     /// It is only advice, so what cannot be read is left out.
-    async fn advise(&self, port: u16) -> Vec<String> {
+    async fn advise(&self, port: u16) -> Vec<Text> {
         let host = &self.backends.host;
         let own = host.lan_addresses().await.unwrap_or_default().into_iter().find(|it| it.is_private());
         let own = own.filter(|_| !crate::network::home::is_hosted(&self.store));
-        let router = own.map(|address| format!("In your router, forward TCP port {port} to {address}"));
+        let router =
+            own.map(|address| text!(ForwardTcpPort, "In your router, forward TCP port {port} to {address}"));
         let is_firewalled = host.is_firewalled(port, Protocol::Tcp).await.unwrap_or_default();
-        let firewall =
-            is_firewalled.then(|| format!("The firewall blocks port {port}; run `ufw allow {port}/tcp`"));
+        let firewall = is_firewalled
+            .then(|| text!(FirewallBlocksTcp, "The firewall blocks port {port}; run `ufw allow {port}/tcp`"));
         router.into_iter().chain(firewall).collect()
     }
 }
@@ -86,8 +87,10 @@ fn plan(desired: &Desired<BackupSpace>, observed: &SpaceObservation) -> Plan<Spa
         }
         (_, Some(wait)) => Plan::wait(wait.clone()),
         (Some(running), None) if running.settings == Some(settings(spec)) => {
-            let message = format!(
-                "Nothing was undone, because spec.returnTo is not in the last {DELETION_DELAY_DAYS} days; correct or remove it"
+            let message = text!(
+                ReturnTimeOutOfRange,
+                "Nothing was undone, because spec.returnTo is not in the last {deletion_delay_days} days; correct or remove it",
+                deletion_delay_days = DELETION_DELAY_DAYS
             );
             match running.report.returned_to == spec.return_to {
                 true => Plan::nothing(),
@@ -132,7 +135,7 @@ impl Controller for BackupSpaceController {
     async fn observe(&self, desired: &Desired<BackupSpace>) -> Result<SpaceObservation, Unavailable> {
         let (spec, receivers) = (&desired.object.spec, &self.backends.receivers);
         let missing_disk = spec.disk.as_deref().filter(|name| !is_usable(&self.store, name)).map(|name| {
-            Wait::new(Reason::DiskMissing, format!("Waiting for the disk {name}"))
+            Wait::new(Reason::DiskMissing, text!(DiskAwaited, "Waiting for the disk {disk}", disk = name))
                 .on(vec![ObjectRef::cluster("Disk", name)])
         });
         let has_files_to_remove = desired.deleting
@@ -206,22 +209,24 @@ fn describe(status: &mut BackupSpaceStatus, spec: &BackupSpaceSpec, observed: &S
 }
 
 impl Step for SpaceStep {
-    fn description(&self) -> String {
+    fn description(&self) -> Text {
         match self {
-            Self::Start(_) => "Start receiving backups",
-            Self::Stop => "Stop receiving backups",
-            Self::RemoveFiles => "Delete the received backups",
+            Self::Start(_) => text!(StartReceiver, "Start receiving backups"),
+            Self::Stop => text!(StopReceiver, "Stop receiving backups"),
+            Self::RemoveFiles => text!(DeleteReceivedBackups, "Delete the received backups"),
         }
-        .into()
     }
 
-    fn event(&self) -> (&'static str, String) {
+    fn event(&self) -> (&'static str, Text) {
         match self {
-            Self::Start(settings) => {
-                ("ReceiverStarted", format!("Began to receive backups on TCP port {}", settings.port))
+            Self::Start(settings) => (
+                "ReceiverStarted",
+                text!(ReceiverStarted, "Began to receive backups on TCP port {port}", port = settings.port),
+            ),
+            Self::Stop => ("ReceiverStopped", text!(ReceiverStopped, "Stopped receiving backups")),
+            Self::RemoveFiles => {
+                ("BackupsDeleted", text!(ReceivedBackupsDeleted, "Deleted the received backups"))
             }
-            Self::Stop => ("ReceiverStopped", "Stopped receiving backups".into()),
-            Self::RemoveFiles => ("BackupsDeleted", "Deleted the received backups".into()),
         }
     }
 

@@ -15,6 +15,7 @@ use hearth_backends::saved_item::Series;
 use hearth_engine::{Engine, Key, Store};
 use hearth_kinds::core::Secret;
 use hearth_kinds::{BackupTarget, SYSTEM};
+use hearth_meta::{Text, text};
 use k8s_openapi::jiff::tz::TimeZone;
 
 use crate::operations::driver::Driver;
@@ -89,14 +90,18 @@ pub fn add_controllers(
 ///
 /// # Errors
 /// What is missing.
-pub fn find_target(store: &Store, name: &str) -> Result<(BackupTarget, Target), String> {
+pub fn find_target(store: &Store, name: &str) -> Result<(BackupTarget, Target), Text> {
     let object = store.get(&Key::of::<BackupTarget>("", name));
-    let object: BackupTarget =
-        object.ok_or_else(|| format!("The backup target {name} does not exist"))?.typed()?;
+    let object: BackupTarget = object
+        .ok_or_else(|| text!(TargetDoesNotExist, "The backup target {name} does not exist"))?
+        .typed()
+        .map_err(Text::detail)?;
     let data = match &object.spec.credentials {
         Some(name) => {
             let secret = store.get(&Key::of::<Secret>(SYSTEM, name));
-            let secret = secret.ok_or_else(|| format!("Secret {SYSTEM}/{name} does not exist"))?;
+            let secret = secret.ok_or_else(|| {
+                text!(CredentialsMissing, "Secret {system}/{name} does not exist", system = SYSTEM)
+            })?;
             secret
                 .body
                 .get("data")

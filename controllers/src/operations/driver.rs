@@ -16,7 +16,7 @@ use hearth_engine::controller::{
     Step, StepContext, StepError, Unavailable, Watch, Watches, spec_hash,
 };
 use hearth_engine::{Key, Object, Store, WriteOptions};
-use hearth_meta::{CommonStatus, HasCommonStatus, Reason, Resource};
+use hearth_meta::{CommonStatus, HasCommonStatus, Reason, Resource, Text, text};
 use kube::core::object::HasStatus;
 
 use crate::support::ready::ready_condition;
@@ -47,14 +47,14 @@ pub trait Operation: Send + Sync + 'static {
         context: &StepContext,
     ) -> Result<Option<StatusOf<Self>>, StepError>;
     /// The event for the result of slow work.
-    fn result_event(before: &StatusOf<Self>, next: &StatusOf<Self>) -> (&'static str, String);
+    fn result_event(before: &StatusOf<Self>, next: &StatusOf<Self>) -> (&'static str, Text);
 
     fn is_ready(_status: &StatusOf<Self>, is_in_sync: bool) -> bool {
         is_in_sync
     }
 
     /// The status message, unless a wait or a failure has one.
-    fn warning(_status: &StatusOf<Self>) -> Option<String> {
+    fn warning(_status: &StatusOf<Self>) -> Option<Text> {
         None
     }
 }
@@ -86,7 +86,7 @@ pub enum OperationStep<W> {
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Record {
-    event: (&'static str, String),
+    event: (&'static str, Text),
     /// Tells the results of different phases apart.
     status_hash: String,
 }
@@ -128,7 +128,7 @@ impl<O: Operation> Driver<O> {
         };
         let key = Key::of::<O::Kind>(desired.namespace(), desired.name());
         let written = self.store.change_status(&key, &WriteOptions::default(), write).await;
-        written.map(drop).map_err(|error| StepError::new(Reason::StepFailed, error.to_string()))
+        written.map(drop).map_err(|error| StepError::new(Reason::StepFailed, Text::detail(error)))
     }
 }
 
@@ -222,14 +222,14 @@ impl<O: Operation> Controller for Driver<O> {
 }
 
 impl<W: Step> Step for OperationStep<W> {
-    fn description(&self) -> String {
+    fn description(&self) -> Text {
         match self {
             Self::Work(work) => work.description(),
-            Self::Record(_) => "Record the progress".into(),
+            Self::Record(_) => text!(RecordProgress, "Record the progress"),
         }
     }
 
-    fn event(&self) -> (&'static str, String) {
+    fn event(&self) -> (&'static str, Text) {
         match self {
             Self::Work(work) => work.event(),
             Self::Record(record) => record.event.clone(),

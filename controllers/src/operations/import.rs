@@ -24,7 +24,7 @@ use hearth_engine::{Key, Object, Store, WriteOptions};
 use hearth_kinds::import::{ImportPhase, Original};
 use hearth_kinds::{App, AppSpec, Backup, Container, Folder, Import, ImportStatus, Move, Power, Restore};
 use hearth_meta::labels::IMPORTED_BY;
-use hearth_meta::{Progress, Reason, Time, Unit};
+use hearth_meta::{Progress, Reason, Text, Time, Unit, text};
 
 use crate::hold::{Requests, has_changed};
 use crate::operations::driver::{Operation, recorded};
@@ -43,7 +43,7 @@ pub struct ImportOperation {
 
 pub struct ImportObservation {
     status: ImportStatus,
-    missing_approval: Option<String>,
+    missing_approval: Option<Text>,
     /// Only the App that was installed for this Import.
     app: Option<App>,
     /// Whether a container of that App runs, or may be about to.
@@ -67,7 +67,7 @@ pub enum ImportStep {
     Resume,
     Enter {
         phase: ImportPhase,
-        failure: Option<String>,
+        failure: Option<Text>,
     },
 }
 
@@ -138,8 +138,8 @@ impl ImportOperation {
     }
 }
 
-fn failed(error: impl ToString) -> StepError {
-    StepError::new(Reason::StepFailed, error.to_string())
+fn failed(error: impl std::fmt::Display) -> StepError {
+    StepError::new(Reason::StepFailed, Text::detail(error))
 }
 
 #[async_trait]
@@ -163,7 +163,7 @@ impl Operation for ImportOperation {
         let missing_approval = match status.phase {
             ImportPhase::Preparing if !desired.deleting => {
                 match self.backends.host.check_approval(desired.uid()).await {
-                    Err(BackendError::ApprovalRequired(message)) => Some(message),
+                    Err(BackendError::ApprovalRequired(message)) => Some(Text::detail(message)),
                     other => other.map(|()| None).map_err(unavailable)?,
                 }
             }
@@ -209,7 +209,10 @@ impl Operation for ImportOperation {
                 if containers.is_empty()
                     && !matches!(Original::parse(source), Some(Original::Installation(..)))
                 {
-                    return Err(failed("the original has no containers any more"));
+                    return Err(StepError::new(
+                        Reason::StepFailed,
+                        text!(OriginalHasNoContainers, "the original has no containers any more"),
+                    ));
                 }
                 let earlier_port = self.find_app(desired).and_then(|app| app.status_of::<App>()?.port);
                 ImportStatus { containers, earlier_port, ..enter(ImportPhase::Copying) }
@@ -218,7 +221,7 @@ impl Operation for ImportOperation {
                 Ok(()) => enter(ImportPhase::Starting),
                 Err(error @ BackendError::Unavailable(_)) => return Err(step_error(error)),
                 Err(error) => {
-                    ImportStatus { failure: Some(error.to_string()), ..enter(ImportPhase::Returning) }
+                    ImportStatus { failure: Some(Text::detail(error)), ..enter(ImportPhase::Returning) }
                 }
             },
             ImportStep::SetApp { state, web_port } => {
@@ -232,31 +235,39 @@ impl Operation for ImportOperation {
         }))
     }
 
-    fn result_event(_: &ImportStatus, next: &ImportStatus) -> (&'static str, String) {
-        ("PhaseEntered", format!("Entered the phase {:?}", next.phase))
+    fn result_event(_: &ImportStatus, next: &ImportStatus) -> (&'static str, Text) {
+        (
+            "PhaseEntered",
+            text!(PhaseEntered, "Entered the phase {phase}", phase = format!("{:?}", next.phase)),
+        )
     }
 }
 
 impl Step for ImportStep {
-    fn description(&self) -> String {
+    fn description(&self) -> Text {
         match self {
-            Self::Begin => "Record how the original runs".into(),
-            Self::Copy => "Stop the original and copy its data".into(),
-            Self::SetApp { state: Power::Running, .. } => "Start the app".into(),
-            Self::SetApp { .. } => "Stop the app".into(),
-            Self::Resume => "Start the original again".into(),
-            Self::Enter { phase, .. } => format!("Enter the phase {phase:?}"),
+            Self::Begin => text!(RecordOriginal, "Record how the original runs"),
+            Self::Copy => text!(CopyOriginal, "Stop the original and copy its data"),
+            Self::SetApp { state: Power::Running, .. } => text!(StartApp, "Start the app"),
+            Self::SetApp { .. } => text!(StopApp, "Stop the app"),
+            Self::Resume => text!(ResumeOriginal, "Start the original again"),
+            Self::Enter { phase, .. } => {
+                text!(EnterPhase, "Enter the phase {phase}", phase = format!("{phase:?}"))
+            }
         }
     }
 
-    fn event(&self) -> (&'static str, String) {
+    fn event(&self) -> (&'static str, Text) {
         match self {
-            Self::Begin => ("Recorded", "Recorded how the original runs".into()),
-            Self::Copy => ("CopyEnded", "Ended the attempt to copy the data".into()),
-            Self::SetApp { state: Power::Running, .. } => ("Started", "Started the app".into()),
-            Self::SetApp { .. } => ("Stopped", "Stopped the app".into()),
-            Self::Resume => ("Returned", "Started the original again".into()),
-            Self::Enter { phase, .. } => ("PhaseEntered", format!("Entered the phase {phase:?}")),
+            Self::Begin => ("Recorded", text!(OriginalRecorded, "Recorded how the original runs")),
+            Self::Copy => ("CopyEnded", text!(CopyAttemptEnded, "Ended the attempt to copy the data")),
+            Self::SetApp { state: Power::Running, .. } => ("Started", text!(AppStarted, "Started the app")),
+            Self::SetApp { .. } => ("Stopped", text!(AppStopped, "Stopped the app")),
+            Self::Resume => ("Returned", text!(OriginalResumed, "Started the original again")),
+            Self::Enter { phase, .. } => (
+                "PhaseEntered",
+                text!(PhaseEntered, "Entered the phase {phase}", phase = format!("{phase:?}")),
+            ),
         }
     }
 

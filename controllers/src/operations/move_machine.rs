@@ -21,9 +21,9 @@ use hearth_engine::controller::{Desired, Plan, StepContext, StepError, Unavailab
 use hearth_engine::{Key, Object, Store};
 use hearth_kinds::r#move::{MOVE_LABEL, MovePhase};
 use hearth_kinds::{App, Backup, Container, Image, Import, Machine, Move, MoveStatus, Restore};
-use hearth_meta::Timestamp;
 use hearth_meta::labels::OWNER_UID;
 use hearth_meta::node::MAIN;
+use hearth_meta::{Text, Timestamp, text};
 
 use crate::hold::{self, Holder, Requests};
 use crate::operations::driver::Operation;
@@ -165,7 +165,7 @@ impl Operation for MoveOperation {
         self.execute(step, &desired.object, cx).await.map_err(step_error)
     }
 
-    fn result_event(before: &MoveStatus, _: &MoveStatus) -> (&'static str, String) {
-        ("PhaseEnded", format!("Ended the phase {:?}", before.phase))
+    fn result_event(before: &MoveStatus, _: &MoveStatus) -> (&'static str, Text) {
+        ("PhaseEnded", text!(PhaseEnded, "Ended the phase {phase}", phase = format!("{:?}", before.phase)))
     }
 }

@@ -20,10 +20,10 @@ use hearth_engine::controller::{
 };
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::paths::split_reference;
-use hearth_kinds::share::NOT_WHEN_HOSTED;
+use hearth_kinds::share::not_when_hosted;
 use hearth_kinds::user::Allow;
 use hearth_kinds::{Folder, Share, ShareStatus, User};
-use hearth_meta::{FieldDiff, Reason, Summary};
+use hearth_meta::{FieldDiff, Reason, Summary, Text, text};
 use serde_json::Value;
 
 use crate::storage::folder::{find_problem, folder_ref, used_folders};
@@ -80,9 +80,10 @@ impl ShareController {
         let (name, subfolder) = split_reference(&desired.object.spec.folder);
         let unknown = |wait| Ok(SharedDirectory { wait, ..SharedDirectory::default() });
         let Some(folder) = self.store.get(&Key::of::<Folder>(desired.namespace(), name)) else {
-            let message = format!(
-                "There is no Folder {name} in {}; create it, or change spec.folder",
-                desired.namespace()
+            let message = text!(
+                SharedFolderUnknown,
+                "There is no Folder {name} in {namespace}; create it, or change spec.folder",
+                namespace = desired.namespace()
             );
             return unknown(Some(Wait::new(Reason::FolderMissing, message)));
         };
@@ -93,7 +94,7 @@ impl ShareController {
         {
             Ok(observed) => observed,
             // An unreadable disk must not keep Hearth from taking access away.
-            Err(error) => return unknown(wait_for_folder(Reason::DependencyNotReady, error.to_string())),
+            Err(error) => return unknown(wait_for_folder(Reason::DependencyNotReady, Text::detail(error))),
         };
         if let Some(problem) = find_problem(&folder, &observed) {
             return unknown(wait_for_folder(problem.reason, problem.message));
@@ -102,11 +103,16 @@ impl ShareController {
         let wait = if observed.mounts.get(subfolder) == Some(&true) && !lacks_share_path {
             None
         } else if observed.subfolders.is_empty() && folder.summary() == Some(Summary::Ready) {
-            let message =
-                format!("Folder {name} has no directory {subfolder}; create it, or change spec.folder");
+            let message = text!(
+                SharedSubfolderMissing,
+                "Folder {name} has no directory {subfolder}; create it, or change spec.folder"
+            );
             Some(wait(Reason::FolderMissing, message))
         } else {
-            wait_for_folder(Reason::DependencyNotReady, format!("Waiting for folder {name} to be mounted"))
+            wait_for_folder(
+                Reason::DependencyNotReady,
+                text!(FolderMountAwaited, "Waiting for folder {name} to be mounted"),
+            )
         };
         Ok(SharedDirectory { wait, file_system: Some(observed.file_system), lacks_share_path })
     }
@@ -220,7 +226,11 @@ impl Controller for ShareController {
         if observed.is_hosted && !desired.deleting {
             return Plan::blocked(
                 Reason::InvalidSpec,
-                format!("{NOT_WHEN_HOSTED}; delete this Share, which keeps its files"),
+                text!(
+                    DeleteHostedShare,
+                    "{cause}; delete this Share, which keeps its files",
+                    cause = not_when_hosted()
+                ),
             );
         }
         plan::plan(desired, observed)

@@ -22,7 +22,7 @@ use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::disk::{DiskLayout, Upkeep};
 use hearth_kinds::paths::mount_point;
 use hearth_kinds::{Disk, DiskStatus, Erasure};
-use hearth_meta::{ObjectRef, Reason, Summary, Time};
+use hearth_meta::{ObjectRef, Reason, Summary, Text, Time, text};
 
 use crate::support::approval::CheckApproval;
 use crate::support::errors::{step_error, unavailable};
@@ -52,7 +52,7 @@ impl DiskController {
 pub(crate) struct DiskObservation {
     disk: ObservedDisk,
     /// What to do, if no approver has agreed to it.
-    missing_approval: Option<String>,
+    missing_approval: Option<Text>,
     /// Its Erasure that is not complete.
     erasure: Option<ObjectRef>,
     /// The Disks that it combines and that are not mounted.
@@ -181,7 +181,7 @@ impl Controller for DiskController {
             observed.is_ok_and(|it| it.is_full && it.whole.is_none() && it.disk.state == DiskState::Mounted);
         let full = Outcome::Waiting(Wait::new(
             Reason::DiskFull,
-            "It is full; delete files, or move some to another disk",
+            text!(DiskIsFull, "It is full; delete files, or move some to another disk"),
         ));
         let outcome = if is_full && matches!(outcome, Outcome::InSync) { &full } else { outcome };
         let ready = if spec.ejected { Reason::Ejected } else { Reason::InSync };

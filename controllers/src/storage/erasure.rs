@@ -17,7 +17,7 @@ use hearth_engine::controller::{
 };
 use hearth_engine::{Query, Store};
 use hearth_kinds::{BackupTarget, Disk, Erasure, ErasureStatus};
-use hearth_meta::{Reason, Summary};
+use hearth_meta::{Reason, Summary, Text, text};
 
 use crate::support::approval::CheckApproval;
 use crate::support::errors::{step_error, unavailable};
@@ -35,7 +35,7 @@ pub(crate) struct ErasureController {
 
 pub(crate) struct ErasureObservation {
     state: ErasureState,
-    missing_approval: Option<String>,
+    missing_approval: Option<Text>,
 }
 
 /// With the description of the drives.
@@ -63,7 +63,7 @@ pub(crate) fn find_awaited(store: &Store, target: &BackupTarget) -> Option<Block
     let mut own = erasures.iter().filter(|it| it.spec_of::<Erasure>().is_none_or(|spec| spec.uuid == uuid));
     own.any(|it| it.common().reason != Some(Reason::Completed)).then(|| Blocked {
         reason: Reason::DependencyNotReady,
-        message: "Waiting for its drive to be erased".into(),
+        message: text!(DriveErasureAwaited, "Waiting for its drive to be erased"),
     })
 }
 
@@ -103,9 +103,9 @@ impl Controller for ErasureController {
             (ErasureState::Done, _) => Plan::nothing(),
             (ErasureState::Interrupted, _) => Plan::blocked(
                 Reason::EraseFailed,
-                format!("Erasing {drives} was interrupted, and is not repeated"),
+                text!(ErasureInterrupted, "Erasing {drives} was interrupted, and is not repeated"),
             ),
-            (ErasureState::Failed(message), _) => Plan::blocked(Reason::EraseFailed, message),
+            (ErasureState::Failed(message), _) => Plan::blocked(Reason::EraseFailed, Text::detail(message)),
         }
     }
 
@@ -129,13 +129,13 @@ impl Controller for ErasureController {
 }
 
 impl Step for Erase {
-    fn description(&self) -> String {
-        format!("Erase {}", self.0)
+    fn description(&self) -> Text {
+        text!(EraseDrives, "Erase {drives}", drives = self.0)
     }
 
     /// The status has the result.
-    fn event(&self) -> (&'static str, String) {
-        ("EraseEnded", format!("Ended the attempt to erase {}", self.0))
+    fn event(&self) -> (&'static str, Text) {
+        ("EraseEnded", text!(ErasureEnded, "Ended the attempt to erase {drives}", drives = self.0))
     }
 
     fn is_slow(&self) -> bool {

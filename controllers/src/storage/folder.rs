@@ -20,7 +20,7 @@ use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::folder::STANDARD_FOLDERS;
 use hearth_kinds::paths::split_reference;
 use hearth_kinds::{Container, Disk, Folder, FolderStatus, HOUSEHOLD, MediaServer, Share};
-use hearth_meta::{Reason, Summary, labels};
+use hearth_meta::{Reason, Summary, Text, labels, text};
 
 use crate::storage::disk::is_usable;
 use crate::storage::offered::{key, offered_folders};
@@ -106,12 +106,16 @@ pub fn find_folder(store: &Store, namespace: &str, name: &str) -> Option<Arc<Obj
 }
 
 /// Why [`find_folder`] finds none.
-pub(crate) fn describe_absence(store: &Store, namespace: &str, name: &str) -> String {
+pub(crate) fn describe_absence(store: &Store, namespace: &str, name: &str) -> Text {
     match find_folder(&store.on_all_nodes(), namespace, name) {
         Some(folder) => {
-            format!("Folder {name} is on the machine {}, and not on that of the app", folder.node())
+            text!(
+                FolderOnOtherMachine,
+                "Folder {name} is on the machine {node}, and not on that of the app",
+                node = folder.node()
+            )
         }
-        None => format!("Folder {name} does not exist"),
+        None => text!(FolderDoesNotExist, "Folder {name} does not exist"),
     }
 }
 

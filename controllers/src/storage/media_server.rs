@@ -18,7 +18,7 @@ use hearth_engine::{Key, Store};
 use hearth_kinds::paths::split_reference;
 use hearth_kinds::permissions::Protocol;
 use hearth_kinds::{Folder, HOUSEHOLD, MediaServer, MediaServerSpec, MediaServerStatus};
-use hearth_meta::{Reason, Summary};
+use hearth_meta::{Reason, Summary, Text, text};
 
 use crate::storage::folder::{find_problem, folder_ref};
 use crate::storage::offered::key;
@@ -118,11 +118,11 @@ impl Controller for MediaServerController {
             (DlnaState::NotInstalled, ..) if is_needed => step(MediaStep::Install),
             (DlnaState::Stopped, Some(holder), _) if is_needed => wait(
                 Reason::PortUnavailable,
-                format!("{holder} uses port {}; set another spec.port", spec.port),
+                text!(MediaPortTaken, "{holder} uses port {port}; set another spec.port", port = spec.port),
             ),
             (DlnaState::Stopped, ..) if is_needed => step(MediaStep::Start(available.clone())),
             (_, _, Some(folder)) => {
-                wait(Reason::DependencyNotReady, format!("Waiting for the folder {folder}"))
+                wait(Reason::DependencyNotReady, text!(MediaFolderAwaited, "Waiting for the folder {folder}"))
             }
             _ => Plan::nothing(),
         }
@@ -161,21 +161,28 @@ impl Controller for MediaServerController {
 }
 
 impl Step for MediaStep {
-    fn description(&self) -> String {
+    fn description(&self) -> Text {
         match self {
-            Self::Install => "Install minidlna".into(),
-            Self::Start(spec) => format!("Offer {} to televisions", spec.folders.join(", ")),
-            Self::Stop => "Stop offering folders to televisions".into(),
+            Self::Install => text!(InstallMediaServer, "Install minidlna"),
+            Self::Start(spec) => {
+                text!(StartMediaServer, "Offer {folders} to televisions", folders = spec.folders.join(", "))
+            }
+            Self::Stop => text!(StopMediaServer, "Stop offering folders to televisions"),
         }
     }
 
-    fn event(&self) -> (&'static str, String) {
+    fn event(&self) -> (&'static str, Text) {
         match self {
-            Self::Install => ("Installed", "Installed minidlna".into()),
-            Self::Start(spec) => {
-                ("Started", format!("Began to offer {} to televisions", spec.folders.join(", ")))
-            }
-            Self::Stop => ("Stopped", "Stopped offering folders to televisions".into()),
+            Self::Install => ("Installed", text!(MediaServerInstalled, "Installed minidlna")),
+            Self::Start(spec) => (
+                "Started",
+                text!(
+                    MediaServerStarted,
+                    "Began to offer {folders} to televisions",
+                    folders = spec.folders.join(", ")
+                ),
+            ),
+            Self::Stop => ("Stopped", text!(MediaServerStopped, "Stopped offering folders to televisions")),
         }
     }
 

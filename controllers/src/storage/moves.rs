@@ -6,7 +6,7 @@ use hearth_backends::Moves;
 use hearth_backends::moves::{MoveWork, Moved};
 use hearth_engine::controller::{StepContext, StepError};
 use hearth_meta::progress::Unit;
-use hearth_meta::{Progress, Reason};
+use hearth_meta::{Progress, Reason, Text, text};
 
 use crate::support::errors::step_error;
 
@@ -47,26 +47,32 @@ pub(crate) async fn act(
         }
     }
     moves.cancel(moved).await.map_err(step_error)?;
-    Err(StepError::new(Reason::StepFailed, "it was cancelled"))
+    Err(StepError::new(Reason::StepFailed, text!(DiskMoveCancelled, "it was cancelled")))
 }
 
 /// In the imperative, and in the past tense with its reason.
-pub(crate) fn describe(work: &MoveWork) -> (String, &'static str, String) {
+pub(crate) fn describe(work: &MoveWork) -> (Text, &'static str, Text) {
     match work {
-        MoveWork::Copy(to) => {
-            (format!("Copy the files to {to}"), "Copied", format!("Copied and verified the files on {to}"))
-        }
-        MoveWork::Switch { to, .. } => {
-            (format!("Switch to {to}"), "Moved", format!("Moved the files to {to}"))
-        }
-        MoveWork::Reopen => ("Give up the move".into(), "MoveCancelled", "Gave up the move".into()),
-        MoveWork::RemoveCopy(place) => (
-            format!("Remove what a move has left on {place}"),
-            "CopyRemoved",
-            format!("Removed what a move had left on {place}"),
+        MoveWork::Copy(to) => (
+            text!(CopyFiles, "Copy the files to {to}"),
+            "Copied",
+            text!(FilesCopied, "Copied and verified the files on {to}"),
         ),
-        MoveWork::Forget => {
-            ("Forget its disk".into(), "DiskForgotten", "Forgot its disk; the files stay there".into())
+        MoveWork::Switch { to, .. } => {
+            (text!(SwitchPlace, "Switch to {to}"), "Moved", text!(FilesMoved, "Moved the files to {to}"))
         }
+        MoveWork::Reopen => {
+            (text!(GiveUpMove, "Give up the move"), "MoveCancelled", text!(MoveGivenUp, "Gave up the move"))
+        }
+        MoveWork::RemoveCopy(place) => (
+            text!(RemoveMoveRemains, "Remove what a move has left on {place}"),
+            "CopyRemoved",
+            text!(MoveRemainsRemoved, "Removed what a move had left on {place}"),
+        ),
+        MoveWork::Forget => (
+            text!(ForgetDisk, "Forget its disk"),
+            "DiskForgotten",
+            text!(DiskForgotten, "Forgot its disk; the files stay there"),
+        ),
     }
 }

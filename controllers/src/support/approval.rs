@@ -5,7 +5,7 @@ use std::sync::Arc;
 use hearth_backends::BackendError;
 use hearth_engine::Object;
 use hearth_engine::controller::Unavailable;
-use hearth_meta::Resource;
+use hearth_meta::{Resource, Text};
 
 use crate::support::errors::unavailable;
 
@@ -17,9 +17,9 @@ pub struct CheckApproval(pub Option<Arc<Check>>);
 
 impl CheckApproval {
     /// What a person has to do, if anything.
-    pub(crate) fn find_missing<K: Resource>(&self, object: &K) -> Result<Option<String>, Unavailable> {
+    pub(crate) fn find_missing<K: Resource>(&self, object: &K) -> Result<Option<Text>, Unavailable> {
         match self.0.as_ref().map_or(Ok(()), |check| check(&Object::from_typed(object))) {
-            Err(BackendError::ApprovalRequired(message)) => Ok(Some(message)),
+            Err(BackendError::ApprovalRequired(message)) => Ok(Some(Text::detail(message))),
             other => other.map(|()| None).map_err(unavailable),
         }
     }

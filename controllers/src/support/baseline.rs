@@ -12,7 +12,7 @@ use hearth_engine::store::{EventKind, NewEvent};
 use hearth_engine::{Key, Object, Store, WriteOptions};
 use hearth_kinds::baseline::{Baseline, Deviation};
 use hearth_meta::labels::RECONCILE_REQUESTED_AT;
-use hearth_meta::{FieldDiff, Reason, Resource};
+use hearth_meta::{FieldDiff, Reason, Resource, Text, text};
 use serde::Deserialize as _;
 
 /// The baseline in the store. An object that is only previewed has no status of its own.
@@ -46,7 +46,7 @@ pub(crate) async fn save<K: Resource>(
         Ok(status.into())
     };
     let written = store.change_status(&key(desired), &WriteOptions::default(), change).await;
-    written.map(drop).map_err(|error| StepError::new(Reason::StepFailed, error.to_string()))
+    written.map(drop).map_err(|error| StepError::new(Reason::StepFailed, Text::detail(error)))
 }
 
 async fn report<K: Resource>(store: &Store, desired: &Desired<K>, deviations: &[&Deviation]) {
@@ -59,7 +59,11 @@ async fn report<K: Resource>(store: &Store, desired: &Desired<K>, deviations: &[
         uid: desired.uid().to_owned(),
         kind: EventKind::Warning,
         reason: "RequestChanged".to_owned(),
-        message: format!("Docker changed the request: {}", describe(deviations)),
+        message: text!(
+            RequestChanged,
+            "Docker changed the request: {changes}",
+            changes = describe(deviations)
+        ),
         reporter: format!("controller/{}", key.kind.to_lowercase()),
     };
     store.record_event(event).await;
@@ -84,8 +88,11 @@ pub(crate) fn refusal<K: Resource, S>(
     weak.retain(|weak| baseline.after_start.contains(weak) || differences.iter().any(|it| weak.matches(it)));
     let is_known = |difference| weak.iter().any(|weak| weak.matches(difference));
     (!weak.is_empty() && differences.iter().all(is_known)).then(|| {
-        let message =
-            format!("Docker gave it more access than declared, so it is not used: {}", describe(&weak));
+        let message = text!(
+            SandboxWeakened,
+            "Docker gave it more access than declared, so it is not used: {changes}",
+            changes = describe(&weak)
+        );
         Plan::blocked(Reason::SandboxWeakened, message)
     })
 }
@@ -94,8 +101,8 @@ pub(crate) fn reconcile_request<K: Resource>(desired: &Desired<K>) -> Option<Str
     desired.object.meta().annotations.as_ref()?.get(RECONCILE_REQUESTED_AT).cloned()
 }
 
-fn describe(deviations: &[&Deviation]) -> String {
-    deviations.iter().map(ToString::to_string).collect::<Vec<_>>().join("; ")
+fn describe(deviations: &[&Deviation]) -> Text {
+    Text::join(deviations.iter().map(|deviation| deviation.to_text()), "; ")
 }
 
 pub(crate) fn key<K: Resource>(desired: &Desired<K>) -> Key {

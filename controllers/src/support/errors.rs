@@ -2,11 +2,11 @@
 
 use hearth_backends::BackendError;
 use hearth_engine::controller::{StepError, Unavailable};
-use hearth_meta::Reason;
+use hearth_meta::{Reason, Text};
 
 /// While observing, every failure means that the state of the machine is unknown.
 pub(crate) fn unavailable(error: BackendError) -> Unavailable {
-    Unavailable(error.to_string())
+    Unavailable(Text::detail(error))
 }
 
 /// While carrying out a step.
@@ -19,5 +19,5 @@ pub(crate) fn step_error(error: BackendError) -> StepError {
         | BackendError::NotFound(_)
         | BackendError::Failed(_) => Reason::StepFailed,
     };
-    StepError::new(reason, error.to_string())
+    StepError::new(reason, Text::detail(error))
 }

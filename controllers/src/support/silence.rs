@@ -5,8 +5,8 @@ use std::fmt;
 use hearth_engine::{Key, Object, Store};
 use hearth_kinds::Machine;
 use hearth_kinds::machine::Connection;
-use hearth_meta::Reason;
 use hearth_meta::node::MAIN;
+use hearth_meta::{Reason, Text, text};
 
 #[derive(Clone, Debug, PartialEq)]
 pub struct Silence {
@@ -39,22 +39,36 @@ impl Silence {
     }
 
     /// The message of each App on it.
-    pub fn describe_apps(&self) -> String {
+    pub fn describe_apps(&self) -> Text {
         match &self.since {
             Some(since) => {
-                format!("Not known since {since}, because the machine {} does not answer", self.node)
+                text!(
+                    AppUnknownSince,
+                    "Not known since {since}, because the machine {node} does not answer",
+                    node = self.node
+                )
             }
-            None => format!("Waiting for the machine {} to join", self.node),
+            None => text!(MachineJoinAwaited, "Waiting for the machine {node} to join", node = self.node),
+        }
+    }
+}
+
+impl Silence {
+    /// The cause for a sentence about something that waits for it.
+    pub fn describe(&self) -> Text {
+        let node = &self.node;
+        match &self.since {
+            Some(since) => {
+                text!(SilentSince, "the machine {node} has not answered since {since}")
+            }
+            None => text!(NotJoinedYet, "the machine {node} has not joined yet"),
         }
     }
 }
 
 impl fmt::Display for Silence {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match &self.since {
-            Some(since) => write!(f, "the machine {} has not answered since {since}", self.node),
-            None => write!(f, "the machine {} has not joined yet", self.node),
-        }
+        f.write_str(&self.describe())
     }
 }
 

@@ -2,7 +2,7 @@
 
 use hearth_engine::controller::{ExternalResource, Wait};
 use hearth_engine::{Key, Object, Query, Store};
-use hearth_meta::{Reason, SignedDuration, Timestamp};
+use hearth_meta::{Reason, SignedDuration, Text, Timestamp};
 
 pub(crate) const RECHECK_INTERVAL: SignedDuration = SignedDuration::from_secs(10);
 
@@ -23,6 +23,6 @@ pub(crate) fn all_keys<K: hearth_meta::Resource>(_: &Object, store: &Store) -> V
 }
 
 /// No event reports that a disk, a device or a port is available again.
-pub(crate) fn wait_for_machine(reason: Reason, message: String, now: Timestamp) -> Wait {
+pub(crate) fn wait_for_machine(reason: Reason, message: Text, now: Timestamp) -> Wait {
     Wait::new(reason, message).until(now.saturating_add(RECHECK_INTERVAL).unwrap_or(Timestamp::MAX))
 }

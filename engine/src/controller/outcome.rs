@@ -1,6 +1,8 @@
 //! The result of a reconcile, and the status that a controller derives from it.
 
-use hearth_meta::{CommonStatus, Condition, Progress, Reason, ReasonClass, Resource, Summary, Timestamp};
+use hearth_meta::{
+    CommonStatus, Condition, Progress, Reason, ReasonClass, Resource, Summary, Text, Timestamp, text,
+};
 
 use super::{Blocked, Step, StepError, Unavailable, Wait};
 use crate::store::EventKind;
@@ -52,7 +54,7 @@ pub struct StatusEvent {
     /// A CamelCase word.
     pub reason: &'static str,
     /// What happened, in the past tense. Equal messages are merged, so leave out times and ids that change.
-    pub message: String,
+    pub message: Text,
 }
 
 impl<S: Step> Outcome<S> {
@@ -65,9 +67,16 @@ impl<S: Step> Outcome<S> {
     ) -> CommonStatus {
         let (summary, reason, message) = match (self, observed) {
             (_, Err(error)) => (Summary::Degraded, Reason::BackendUnavailable, error.0.clone()),
-            (Self::Paused { until }, _) => (Summary::Paused, Reason::Paused, format!("Paused until {until}")),
+            (Self::Paused { until }, _) => {
+                (Summary::Paused, Reason::Paused, text!(PausedUntil, "Paused until {until}"))
+            }
             (Self::Failed { step, error, attempts, .. }, _) => {
-                let message = format!("{} failed: {}", step.description(), error.message);
+                let message = text!(
+                    StepFailed,
+                    "{step} failed: {cause}",
+                    step = step.description(),
+                    cause = error.message
+                );
                 let otherwise = if is_transient(error.reason, *attempts) {
                     Summary::Progressing
                 } else {
@@ -79,7 +88,7 @@ impl<S: Step> Outcome<S> {
                 (summary_for(blocked.reason, Summary::Failed), blocked.reason, blocked.message.clone())
             }
             (Self::DriftReported, _) => {
-                (Summary::NeedsYou, Reason::Drifted, "It was changed outside Hearth".into())
+                (Summary::NeedsYou, Reason::Drifted, text!(ChangedOutside, "It was changed outside Hearth"))
             }
             (Self::InProgress { step, .. }, _) => {
                 (Summary::Progressing, Reason::Applying, step.description())
@@ -87,7 +96,7 @@ impl<S: Step> Outcome<S> {
             (Self::Waiting(wait), _) => {
                 (summary_for(wait.reason, Summary::Waiting), wait.reason, wait.message.clone())
             }
-            (Self::Unavailable { .. } | Self::InSync, _) => (Summary::Ready, ready, String::new()),
+            (Self::Unavailable { .. } | Self::InSync, _) => (Summary::Ready, ready, Text::default()),
         };
         let blocked_by = if let Self::Waiting(wait) = self { wait.on.clone() } else { Vec::new() };
         let progress = if let Self::InProgress { progress, .. } = self { progress.clone() } else { None };

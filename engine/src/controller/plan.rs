@@ -1,6 +1,6 @@
 //! What a controller decides to do next.
 
-use hearth_meta::{ObjectRef, Reason, Timestamp};
+use hearth_meta::{ObjectRef, Reason, Text, Timestamp};
 
 /// What to do next: steps, else a wait, else the reason why it is blocked, else nothing.
 #[derive(Clone, Debug, PartialEq)]
@@ -28,8 +28,8 @@ impl<S> Plan<S> {
         Self { wait: Some(wait), ..Self::nothing() }
     }
 
-    pub fn blocked(reason: Reason, message: impl Into<String>) -> Self {
-        Self { blocked: Some(Blocked { reason, message: message.into() }), ..Self::nothing() }
+    pub fn blocked(reason: Reason, message: Text) -> Self {
+        Self { blocked: Some(Blocked { reason, message }), ..Self::nothing() }
     }
 }
 
@@ -38,7 +38,7 @@ impl<S> Plan<S> {
 pub struct Wait {
     pub reason: Reason,
     /// One sentence for people: `Waiting for photos-db to become healthy`.
-    pub message: String,
+    pub message: Text,
     /// The objects it waits for.
     pub on: Vec<ObjectRef>,
     /// When to check again at the latest. A change of a watched object triggers a reconcile earlier.
@@ -46,8 +46,8 @@ pub struct Wait {
 }
 
 impl Wait {
-    pub fn new(reason: Reason, message: impl Into<String>) -> Self {
-        Self { reason, message: message.into(), on: Vec::new(), until: None }
+    pub fn new(reason: Reason, message: Text) -> Self {
+        Self { reason, message, on: Vec::new(), until: None }
     }
 
     #[must_use]
@@ -68,5 +68,5 @@ impl Wait {
 pub struct Blocked {
     pub reason: Reason,
     /// One sentence for people.
-    pub message: String,
+    pub message: Text,
 }

@@ -4,7 +4,8 @@ use std::fmt::Debug;
 use std::sync::Arc;
 use std::time::Duration;
 
-use hearth_meta::{Progress, Reason};
+use hearth_meta::text::field;
+use hearth_meta::{Progress, Reason, Text};
 use tokio_util::sync::CancellationToken;
 
 use super::DEFAULT_STEP_TIMEOUT;
@@ -14,10 +15,10 @@ use crate::store::Store;
 /// One idempotent change. It may refer to secrets by name but never contains their values.
 pub trait Step: Clone + Debug + PartialEq + Send + Sync + 'static {
     /// What it does, in the imperative: `Start container web`.
-    fn description(&self) -> String;
+    fn description(&self) -> Text;
 
     /// The event once it succeeded: a CamelCase reason and a sentence in the past tense.
-    fn event(&self) -> (&'static str, String);
+    fn event(&self) -> (&'static str, Text);
 
     /// Whether it may take long, such as an image pull. Slow steps run in the background, report progress and
     /// can be cancelled.
@@ -79,12 +80,12 @@ pub struct StepContext {
 pub struct StepError {
     pub reason: Reason,
     /// One sentence for people.
-    pub message: String,
+    pub message: Text,
 }
 
 impl StepError {
-    pub fn new(reason: Reason, message: impl Into<String>) -> Self {
-        Self { reason, message: message.into() }
+    pub fn new(reason: Reason, message: Text) -> Self {
+        Self { reason, message }
     }
 }
 
@@ -92,7 +93,8 @@ impl StepError {
 #[derive(Clone, Debug, PartialEq, serde::Serialize, serde::Deserialize)]
 pub struct PreviewedStep {
     /// See [`Step::description`].
-    pub description: String,
+    #[serde(flatten, with = "field::description")]
+    pub description: Text,
     /// See [`Step::is_destructive`].
     pub is_destructive: bool,
     /// See [`Step::writes`].

@@ -7,7 +7,7 @@ use std::ops::Deref;
 use std::sync::Arc;
 use std::time::Duration;
 
-use hearth_meta::{CommonStatus, HasCommonStatus, ObjectMeta, Resource, Timestamp};
+use hearth_meta::{CommonStatus, HasCommonStatus, ObjectMeta, Resource, Text, Timestamp};
 use serde::Serialize;
 use serde_json::Value;
 
@@ -139,8 +139,8 @@ impl Deref for AnyStep {
 /// The methods of [`Step`] that the driver calls.
 pub(super) trait StepMethods: Any + Send + Sync {
     fn equals(&self, other: &AnyStep) -> bool;
-    fn description(&self) -> String;
-    fn event(&self) -> (&'static str, String);
+    fn description(&self) -> Text;
+    fn event(&self) -> (&'static str, Text);
     fn is_slow(&self) -> bool;
     fn timeout(&self) -> Duration;
     fn revokes_access(&self) -> bool;
@@ -152,11 +152,11 @@ impl<S: Step> StepMethods for S {
         self == other.typed::<S>()
     }
 
-    fn description(&self) -> String {
+    fn description(&self) -> Text {
         Step::description(self)
     }
 
-    fn event(&self) -> (&'static str, String) {
+    fn event(&self) -> (&'static str, Text) {
         Step::event(self)
     }
 

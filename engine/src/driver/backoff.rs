@@ -143,7 +143,7 @@ mod tests {
     use crate::object::Key;
 
     fn error() -> StepError {
-        StepError::new(Reason::StepFailed, "no")
+        StepError::new(Reason::StepFailed, hearth_meta::Text::detail("no"))
     }
 
     #[test]

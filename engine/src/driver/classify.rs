@@ -86,7 +86,7 @@ mod tests {
                 "{comparison:?} {intent:?}"
             );
         };
-        check(&Comparison::Foreign("x".into()), None, SyncState::Foreign);
+        check(&Comparison::Foreign(hearth_meta::Text::detail("x")), None, SyncState::Foreign);
         check(&equal, Some(intent(true, 1, "t", None)), SyncState::InSync);
         check(&differs, Some(intent(true, 1, "t", Some("t"))), SyncState::Interrupted);
         check(&differs, Some(intent(true, 1, "old", Some("old"))), SyncState::Pending);
@@ -100,7 +100,10 @@ mod tests {
     #[test]
     fn deleted_object_is_in_sync_without_own_resources() {
         assert_eq!(classify(&Comparison::Absent, true, None, "t", 1), SyncState::InSync);
-        assert_eq!(classify(&Comparison::Foreign("x".into()), true, None, "t", 1), SyncState::InSync);
+        assert_eq!(
+            classify(&Comparison::Foreign(hearth_meta::Text::detail("x")), true, None, "t", 1),
+            SyncState::InSync
+        );
         assert_eq!(classify(&Comparison::Owned(Vec::new()), true, None, "t", 1), SyncState::Pending);
     }
 }

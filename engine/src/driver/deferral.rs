@@ -2,7 +2,7 @@
 //! failure.
 
 use hearth_meta::labels::{PAUSED_UNTIL, RECONCILE_REQUESTED_AT};
-use hearth_meta::{FieldDiff, Reason, Timestamp};
+use hearth_meta::{FieldDiff, Reason, Text, Timestamp, text};
 
 use super::any_value::{AnyDesired, AnyStep};
 use super::classify::SyncState;
@@ -22,7 +22,8 @@ impl ControllerRunner {
         assessments: &[Assessment],
         step: &AnyStep,
     ) -> Option<Outcome<AnyStep>> {
-        if let Some(message) = self.store.observe_only() {
+        if let Some(cause) = self.store.observe_only() {
+            let message = Text::detail(cause);
             return Some(Outcome::Blocked(Blocked { reason: Reason::ObserveOnly, message }));
         }
         let is_urgent =
@@ -93,8 +94,11 @@ impl ControllerRunner {
                 Some(Outcome::Blocked(Blocked { reason: Reason::NotManaged, message: what.clone() }))
             }
             (SyncState::Interrupted, _) if let Some(step) = &assessment.unconfirmed_step => {
-                let message =
-                    format!("Interrupted during: {step}. Check the result, then request a reconcile");
+                let message = text!(
+                    InterruptedDuring,
+                    "Interrupted during: {step}. Check the result, then request a reconcile",
+                    step = Text::detail(step)
+                );
                 Some(Outcome::Blocked(Blocked { reason: Reason::Interrupted, message }))
             }
             // Only changes are subject to the drift policy. Missing resources are always created again.
@@ -109,9 +113,10 @@ impl ControllerRunner {
             {
                 let (delay, fields) =
                     lock(&self.repairs).delay(desired.uid(), differences, self.clock.elapsed())?;
-                let message = format!(
-                    "Something else keeps changing {}; Hearth restores it less and less often",
-                    fields.join(", ")
+                let message = text!(
+                    KeepsBeingChanged,
+                    "Something else keeps changing {fields}; Hearth restores it less and less often",
+                    fields = fields.join(", ")
                 );
                 let until = self.clock.now().saturating_add(delay).unwrap_or(Timestamp::MAX);
                 Some(Outcome::Waiting(Wait::new(Reason::ConflictingWriters, message).until(until)))

@@ -2,6 +2,8 @@
 
 use std::sync::Arc;
 
+use hearth_meta::Text;
+
 use super::ControllerRunner;
 use super::any_value::{AnyDesired, AnyObserved};
 use crate::controller::Unavailable;
@@ -26,7 +28,7 @@ impl ControllerRunner {
                     error,
                     "could not parse a stored object"
                 );
-                Unavailable(error)
+                Unavailable(Text::detail(error))
             })?;
             let deleting = object.meta().deletion_timestamp.is_some();
             Ok(AnyDesired { object, deleting, now, is_held: false })

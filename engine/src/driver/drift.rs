@@ -5,7 +5,10 @@
 
 use hearth_meta::condition::StatusCondition;
 use hearth_meta::labels::PUT_BACK_AT;
-use hearth_meta::{CommonStatus, Condition, ConditionStatus, Drift, MicroTime, Reason, Time, Timestamp};
+use hearth_meta::{
+    CommonStatus, Condition, ConditionStatus, Drift, FieldDiff, MicroTime, Reason, Text, Time, Timestamp,
+    text,
+};
 use sha2::{Digest, Sha256};
 
 use super::ControllerRunner;
@@ -31,12 +34,10 @@ pub(super) fn drift_id(assessment: &Assessment) -> String {
 }
 
 /// The differences, for people.
-pub(super) fn describe(assessment: &Assessment) -> String {
+pub(super) fn describe(assessment: &Assessment) -> Text {
     match &assessment.comparison {
-        Comparison::Owned(differences) => {
-            differences.iter().map(ToString::to_string).collect::<Vec<_>>().join("; ")
-        }
-        _ => "it was removed".to_owned(),
+        Comparison::Owned(differences) => Text::join(differences.iter().map(FieldDiff::to_text), "; "),
+        _ => text!(DriftRemoved, "it was removed"),
     }
 }
 
@@ -119,9 +120,10 @@ impl ControllerRunner {
             .is_some_and(|condition| condition.reason == Reason::ConflictingWriters.as_str());
         match outcome {
             Outcome::DriftReported if is_new => {
-                let message = format!(
-                    "Changed outside Hearth; waiting for a decision to revert or keep it: {}",
-                    describe(assessment)
+                let message = text!(
+                    DriftAwaitsDecision,
+                    "Changed outside Hearth; waiting for a decision to revert or keep it: {change}",
+                    change = describe(assessment)
                 );
                 self.emit_event(desired, EventKind::Warning, "DriftReported", message).await;
             }
@@ -133,7 +135,7 @@ impl ControllerRunner {
                 && assessment.sync_state == SyncState::InSync
                 && !desired.deleting =>
             {
-                let message = "Matches the spec again".to_owned();
+                let message = text!(DriftEnded, "Matches the spec again");
                 self.emit_event(desired, EventKind::Normal, "DriftEnded", message).await;
             }
             _ => {}

@@ -1,6 +1,6 @@
 //! Carries out the first step of a plan, or returns what prevents it.
 
-use hearth_meta::Reason;
+use hearth_meta::{FieldDiff, Reason, Text, text};
 
 use super::any_value::{AnyDesired, AnyStep};
 use super::classify::SyncState;
@@ -98,7 +98,10 @@ impl ControllerRunner {
         }
         if succeeded.len() == MAX_STEPS {
             self.queue.add(key.clone());
-            return NextAction::Finish(Outcome::Waiting(Wait::new(Reason::Applying, "More steps follow")));
+            return NextAction::Finish(Outcome::Waiting(Wait::new(
+                Reason::Applying,
+                text!(MoreSteps, "More steps follow"),
+            )));
         }
         match self.run_step(desired, assessments, &step).await {
             Ok(()) => {
@@ -130,9 +133,10 @@ impl ControllerRunner {
     }
 
     fn fail_without_effect(&self, key: &Key, step: AnyStep, assessments: &[Assessment]) -> Outcome<AnyStep> {
-        let mut message = "the step succeeded but had no effect".to_owned();
+        let message = text!(StepWithoutEffect, "the step succeeded but had no effect");
         let differences = assessments.iter().flat_map(Assessment::differences);
-        message.extend(differences.take(MAX_NAMED_DIFFERENCES).map(|difference| format!("; {difference}")));
+        let named = differences.take(MAX_NAMED_DIFFERENCES).map(FieldDiff::to_text);
+        let message = message.followed_by("; ", Text::join(named, "; "));
         self.record_failure(key, step, StepError::new(Reason::StepHadNoEffect, message))
     }
 
@@ -140,7 +144,7 @@ impl ControllerRunner {
         let retry = lock(&self.retries).step_failed(key, step.clone(), error.clone(), &*self.clock);
         self.counters.failed(&error.message);
         let attempts = retry.attempts;
-        tracing::warn!(controller = self.name, name = %key, step = step.description(), attempts, error = error.message, "step failed");
+        tracing::warn!(controller = self.name, name = %key, step = %step.description(), attempts, error = %error.message, "step failed");
         Outcome::Failed { step, error, attempts, next_try: retry.at }
     }
 }
@@ -157,14 +161,17 @@ fn unresolved_difference<S>(desired: &[AnyDesired], assessments: &[Assessment]) 
             Outcome::Blocked(Blocked { reason: Reason::NotManaged, message: what.clone() })
         }
         Comparison::Owned(differences) if !differences.is_empty() => {
-            let differences: Vec<_> = differences.iter().map(ToString::to_string).collect();
-            let message = format!("Differs from the spec: {}", differences.join("; "));
+            let differences = Text::join(differences.iter().map(FieldDiff::to_text), "; ");
+            let message = text!(DiffersFromSpec, "Differs from the spec: {differences}");
             Outcome::Waiting(Wait::new(Reason::DependencyNotReady, message))
         }
-        Comparison::Owned(_) => Outcome::Waiting(Wait::new(Reason::Removing, "Waiting for its removal")),
-        Comparison::Absent => {
-            Outcome::Waiting(Wait::new(Reason::DependencyNotReady, "Waiting for it to be created"))
+        Comparison::Owned(_) => {
+            Outcome::Waiting(Wait::new(Reason::Removing, text!(RemovalAwaited, "Waiting for its removal")))
         }
+        Comparison::Absent => Outcome::Waiting(Wait::new(
+            Reason::DependencyNotReady,
+            text!(CreationAwaited, "Waiting for it to be created"),
+        )),
     })
 }
 

@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex};
 
-use hearth_meta::Reason;
+use hearth_meta::{Reason, text};
 use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
@@ -77,7 +77,11 @@ impl ControllerRunner {
     pub(super) fn initial_list_pending<S>(&self) -> Option<Outcome<S>> {
         let pending = self.initial_list.pending();
         (!pending.is_empty()).then(|| {
-            let message = format!("Waiting for the initial listing of: {}", pending.join(", "));
+            let message = text!(
+                InitialListAwaited,
+                "Waiting for the initial listing of: {controllers}",
+                controllers = pending.join(", ")
+            );
             Outcome::Waiting(Wait::new(Reason::BackendUnavailable, message))
         })
     }

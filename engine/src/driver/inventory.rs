@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 use std::time::Duration;
 
-use hearth_meta::Reason;
+use hearth_meta::{Reason, Text, text};
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
@@ -160,7 +160,7 @@ impl ControllerRunner {
         match removed {
             Some(Ok(())) => self.emit_removed(&orphan).await,
             Some(Err(error)) => {
-                let (name, error) = (&orphan.name, error.message);
+                let (name, error) = (&orphan.name, error.message.as_str());
                 tracing::warn!(controller = self.name, name, error, "could not remove an orphan");
             }
             None => {}
@@ -177,11 +177,16 @@ impl ControllerRunner {
             self.clock.patient_timeout(timeout, catch_panic(self.controller.remove_orphan(orphan))).await;
         match removed {
             Some(Ok(removed)) => removed,
-            Some(Err(message)) => {
-                Err(StepError::new(Reason::StepFailed, format!("the removal panicked: {message}")))
-            }
+            Some(Err(message)) => Err(StepError::new(
+                Reason::StepFailed,
+                text!(RemovalPanicked, "the removal panicked: {message}", message = Text::detail(message)),
+            )),
             None => {
-                let message = format!("the removal did not end within {} s", timeout.as_secs());
+                let message = text!(
+                    RemovalTimedOut,
+                    "the removal did not end within {seconds} s",
+                    seconds = timeout.as_secs()
+                );
                 Err(StepError::new(Reason::Stalled, message))
             }
         }
@@ -198,8 +203,10 @@ impl ControllerRunner {
             uid: String::new(),
             kind: EventKind::Warning,
             reason: "OrphansKept".to_owned(),
-            message: format!(
-                "Orphaned resources are kept until somebody decides in `hearth configuration status`: {reason}"
+            message: text!(
+                OrphansKept,
+                "Orphaned resources are kept until somebody decides in `hearth configuration status`: {reason}",
+                reason = Text::detail(reason)
             ),
             reporter: format!("controller/{}", self.name),
         };
@@ -212,7 +219,7 @@ impl ControllerRunner {
             uid: orphan.uid.clone(),
             kind: EventKind::Normal,
             reason: "OrphanRemoved".to_owned(),
-            message: format!("Removed orphaned {}", orphan.name),
+            message: text!(OrphanRemoved, "Removed orphaned {name}", name = orphan.name),
             reporter: format!("controller/{}", self.name),
         };
         self.store.record_event(event).await;

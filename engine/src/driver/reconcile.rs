@@ -7,8 +7,8 @@
 use std::time::Duration;
 
 use futures::future::join_all;
-use hearth_meta::FieldDiff;
 use hearth_meta::labels::finalizer;
+use hearth_meta::{FieldDiff, Text, text};
 
 use super::any_value::{AnyDesired, AnyObserved, AnyStep};
 use super::classify::{SyncState, classify};
@@ -80,7 +80,11 @@ impl ControllerRunner {
             Ok(result) => result,
             Err(message) => {
                 tracing::error!(controller = self.name, name = %key, message, "controller panicked");
-                let unavailable = Unavailable(format!("The controller panicked: {message}"));
+                let unavailable = Unavailable(text!(
+                    ControllerPanicked,
+                    "The controller panicked: {message}",
+                    message = Text::detail(message)
+                ));
                 Some(self.unavailable(key, self.desired(key).unwrap_or_default(), unavailable))
             }
         };
@@ -292,5 +296,9 @@ impl ControllerRunner {
 
 /// The error of a backend that did not answer in time.
 pub(super) fn no_answer() -> Unavailable {
-    Unavailable(format!("The backend did not answer within {} s", OBSERVE_TIMEOUT.as_secs()))
+    Unavailable(text!(
+        BackendTimedOut,
+        "The backend did not answer within {seconds} s",
+        seconds = OBSERVE_TIMEOUT.as_secs()
+    ))
 }

@@ -8,7 +8,7 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
 
-use hearth_meta::{Reason, Time, Timestamp};
+use hearth_meta::{Reason, Text, Time, Timestamp, text};
 
 use super::{ControllerRunner, lock};
 use crate::clock::Clock;
@@ -154,18 +154,18 @@ impl ControllerRunner {
 
 /// Names the holders in the same namespace. Of others it names only the namespace, because everybody who sees
 /// the waiting object can read this.
-fn describe_wait(holders: &[SlotHolder], namespace: &str) -> String {
+fn describe_wait(holders: &[SlotHolder], namespace: &str) -> Text {
     let describe = |holder: &SlotHolder| {
         let (object, since) = (&holder.object, holder.since.0);
         match object.namespace.as_deref() {
             Some(other) if other != namespace => {
-                format!("one in the namespace {other} since {since}")
+                text!(SlotHeldElsewhere, "one in the namespace {other} since {since}")
             }
-            _ => format!("{} since {since}", object.name),
+            _ => text!(SlotHeldBy, "{name} since {since}", name = object.name),
         }
     };
-    let holders: Vec<String> = holders.iter().map(describe).collect();
-    format!("Waiting for other installs to finish: {}", holders.join(", "))
+    let holders = Text::join(holders.iter().map(describe), ", ");
+    text!(InstallSlotAwaited, "Waiting for other installs to finish: {holders}")
 }
 
 #[cfg(test)]

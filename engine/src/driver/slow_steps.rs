@@ -8,7 +8,7 @@ use std::future::Future;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use hearth_meta::{Progress, Reason, Time};
+use hearth_meta::{Progress, Reason, Text, Time, text};
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
@@ -187,10 +187,10 @@ async fn run_in_pool(
     monitor.lock().last_progress_at = clock.elapsed();
     tokio::select! { biased;
         result = catch_panic(work) => result.unwrap_or_else(|message| {
-            Err(StepError::new(Reason::StepFailed, format!("the step panicked: {message}")))
+            Err(StepError::new(Reason::StepFailed, text!(StepPanicked, "the step panicked: {message}", message = Text::detail(message))))
         }),
         () = wait_for_stall(monitor, clock, timeout) => {
-            let message = format!("the step made no progress for {} s", timeout.as_secs());
+            let message = text!(StepStalled, "the step made no progress for {seconds} s", seconds = timeout.as_secs());
             Err(StepError::new(Reason::Stalled, message))
         }
     }

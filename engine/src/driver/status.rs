@@ -3,7 +3,7 @@
 
 use futures::future::join;
 use hearth_meta::condition::with_transition_times;
-use hearth_meta::{DiffState, FieldDiff, Reason, Time};
+use hearth_meta::{DiffState, FieldDiff, Reason, Time, text};
 
 use super::any_value::{AnyDesired, AnyObserved, AnyStatus, AnyStep};
 use super::classify::SyncState;
@@ -74,7 +74,7 @@ impl ControllerRunner {
         {
             // Otherwise people would see only the pause.
             let message = common.message.take().unwrap_or_default();
-            common.message = Some(format!("{message}; it does not exist"));
+            common.message = Some(text!(PausedAndAbsent, "{message}; it does not exist"));
         }
         common.differences = match observed {
             Ok((_, assessment)) => {

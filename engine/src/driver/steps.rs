@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use futures::future::try_join_all;
-use hearth_meta::Reason;
+use hearth_meta::{Reason, Text, text};
 
 use super::any_value::{AnyDesired, AnyStep};
 use super::classify::SyncState;
@@ -35,7 +35,11 @@ impl ControllerRunner {
             .await
             .unwrap_or_else(|| {
                 context.cancel.cancel();
-                let message = format!("the step did not end within {} s", timeout.as_secs());
+                let message = text!(
+                    StepTimedOut,
+                    "the step did not end within {seconds} s",
+                    seconds = timeout.as_secs()
+                );
                 Err(StepError::new(Reason::Stalled, message))
             })?;
         self.emit_step_event(desired, Some(assessments), step).await;
@@ -87,7 +91,10 @@ impl ControllerRunner {
         let opened =
             try_join_all(affected().map(|(desired, assessment)| self.open_intent(desired, assessment, step)));
         opened.await.map_err(|error| {
-            StepError::new(Reason::StepFailed, format!("recording the intent failed: {error}"))
+            StepError::new(
+                Reason::StepFailed,
+                text!(IntentNotRecorded, "recording the intent failed: {error}", error = Text::detail(error)),
+            )
         })?;
         self.counters.step();
         for (desired, assessment) in
@@ -101,7 +108,11 @@ impl ControllerRunner {
     /// Reports that drift is being repaired, and counts the repair.
     async fn emit_repair_event(&self, desired: &AnyDesired, assessment: &Assessment) {
         if deferral::reports_drift(desired) && drift::revert_requested(desired, assessment) {
-            let message = format!("Reverting a change on request: {}", drift::describe(assessment));
+            let message = text!(
+                DriftReverting,
+                "Reverting a change on request: {change}",
+                change = drift::describe(assessment)
+            );
             self.emit_event(desired, EventKind::Normal, "PutBack", message).await;
             return;
         }
@@ -110,9 +121,9 @@ impl ControllerRunner {
         // In a conflict the values may differ each time. Only the fields are named, so that the events are merged.
         let fields = || differences.iter().map(|d| d.field.as_str()).collect::<Vec<_>>().join(", ");
         let message = if is_conflict {
-            format!("Changed outside Hearth repeatedly: {}", fields())
+            text!(DriftedRepeatedly, "Changed outside Hearth repeatedly: {fields}", fields = fields())
         } else {
-            format!("Changed outside Hearth: {}", drift::describe(assessment))
+            text!(DriftedIn, "Changed outside Hearth: {change}", change = drift::describe(assessment))
         };
         self.emit_event(desired, EventKind::Warning, "Drifted", message).await;
     }
@@ -137,7 +148,7 @@ impl ControllerRunner {
             uid: desired.uid().to_owned(),
             epoch: self.store.epoch(),
             target: assessment.desired_hash.clone(),
-            step: step.description(),
+            step: step.description().into(),
             dangerous: step.needs_confirmation(),
             opened_at: self.clock.now(),
             closed_at: None,
@@ -203,7 +214,7 @@ impl ControllerRunner {
         desired: &AnyDesired,
         kind: EventKind,
         reason: &str,
-        message: String,
+        message: Text,
     ) {
         let note = NewEvent {
             about: Key::new(self.kind.kind, desired.namespace(), desired.name()).reference(),

@@ -6,7 +6,7 @@
 use std::any::Any;
 use std::sync::{Arc, OnceLock};
 
-use hearth_meta::{CommonStatus, HasCommonStatus, Resource, Summary};
+use hearth_meta::{CommonStatus, HasCommonStatus, Resource, Summary, Text, text};
 use serde::Deserialize;
 use serde::de::value::MapDeserializer;
 use serde_json::{Map, Value, json};
@@ -24,7 +24,7 @@ pub(super) struct Parsed {
 struct AsKind {
     /// Absent if not even its spec can be read.
     typed: Option<Box<dyn AnyKind>>,
-    error: Option<String>,
+    error: Option<Text>,
 }
 
 /// An `Arc<K>` of any kind.
@@ -82,8 +82,13 @@ impl Object {
         })
     }
 
-    fn mismatch(&self, cause: &dyn std::fmt::Display) -> String {
-        format!("{} does not match its kind: {cause}", self.key())
+    fn mismatch(&self, cause: &dyn std::fmt::Display) -> Text {
+        text!(
+            ObjectUnreadable,
+            "{key} does not match its kind: {cause}",
+            key = self.key(),
+            cause = Text::detail(cause)
+        )
     }
 
     /// The object as `K`, without `managedFields`, for readers that only display it or compare it. `None` for another
@@ -97,7 +102,7 @@ impl Object {
     ///
     /// # Errors
     /// The object does not match the type, because another version of Hearth wrote it.
-    pub fn read<K: Resource>(&self) -> Result<&Arc<K>, String> {
+    pub fn read<K: Resource>(&self) -> Result<&Arc<K>, Text> {
         let typed = self.as_kind();
         match self.body.parsed.kind.get().and_then(|parsed| parsed.error.as_ref()) {
             Some(error) => Err(error.clone()),
@@ -109,7 +114,7 @@ impl Object {
     ///
     /// # Errors
     /// See [`Self::read`].
-    pub fn typed<K: Resource>(&self) -> Result<K, String> {
+    pub fn typed<K: Resource>(&self) -> Result<K, Text> {
         let mut typed = K::clone(self.read()?);
         *typed.meta_mut() = self.metadata.clone();
         Ok(typed)

@@ -16,7 +16,7 @@ use std::sync::atomic::Ordering;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use hearth_meta::{SignedDuration, Timestamp};
+use hearth_meta::{SignedDuration, Text, Timestamp, text};
 use sqlx::{Connection, SqliteConnection};
 use tokio_util::sync::CancellationToken;
 
@@ -133,17 +133,21 @@ impl Store {
         let error = self.try_copy().await.err().map(|error| error.to_string());
         let previous = std::mem::replace(&mut self.inner.copies.lock().status.error, error.clone());
         let (kind, reason, message) = match (previous, error) {
-            (None, Some(error)) => {
-                (EventKind::Warning, "CopyFailed", format!("Failed to copy the store: {error}"))
-            }
-            (Some(_), None) => {
-                (EventKind::Normal, "CopyMade", "Copied the store again after a failure".to_owned())
-            }
+            (None, Some(error)) => (
+                EventKind::Warning,
+                "CopyFailed",
+                text!(StoreCopyFailed, "Failed to copy the store: {error}", error = Text::detail(error)),
+            ),
+            (Some(_), None) => (
+                EventKind::Normal,
+                "CopyMade",
+                text!(StoreCopiedAgain, "Copied the store again after a failure"),
+            ),
             // Repeated failures are reported once.
             _ => return,
         };
-        tracing::warn!(reason, message, "scheduled copy of the store");
-        self.record_event(NewEvent::of_store(self.lineage(), kind, reason, &message)).await;
+        tracing::warn!(reason, %message, "scheduled copy of the store");
+        self.record_event(NewEvent::of_store(self.lineage(), kind, reason, message)).await;
     }
 
     async fn try_copy(&self) -> Result<(), WriteError> {
@@ -170,9 +174,10 @@ impl Store {
         }
         let needed = std::fs::metadata(&self.inner.file).map(|found| found.len()).unwrap_or(0);
         if self.disk_space().is_some_and(|space| space.free_bytes < space.floor_bytes() + needed) {
-            return Err(WriteError::InsufficientStorage(
-                "not enough free space on the disk for another copy".into(),
-            ));
+            return Err(WriteError::InsufficientStorage(text!(
+                NoSpaceForStoreCopy,
+                "not enough free space on the disk for another copy"
+            )));
         }
         let unfinished = folder.join(format!("{now}.{UNFINISHED}").replace(':', "-"));
         let info = self.copy_to(&unfinished).await?;

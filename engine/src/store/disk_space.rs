@@ -5,13 +5,33 @@
 
 use std::path::Path;
 
+use hearth_meta::text::{Coded, Param};
+use hearth_meta::{Text, text};
+
 use super::{Inner, Store};
 use crate::disk_space::{DiskSpace, size_text};
 
 /// Such as `3 MiB free of 1024 GiB`.
 impl std::fmt::Display for DiskSpace {
     fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
-        write!(f, "{} free of {}", size_text(self.free_bytes), size_text(self.total_bytes))
+        f.write_str(&self.to_text())
+    }
+}
+
+impl Param for DiskSpace {
+    fn coded(&self) -> Coded {
+        self.to_text().coded()
+    }
+}
+
+impl DiskSpace {
+    fn to_text(self) -> Text {
+        text!(
+            FreeOfTotal,
+            "{free} free of {total}",
+            free = size_text(self.free_bytes),
+            total = size_text(self.total_bytes)
+        )
     }
 }
 
@@ -25,18 +45,21 @@ impl Store {
     }
 
     /// Why new objects are refused, if the disk has too little free space.
-    pub fn low_disk_space(&self) -> Option<String> {
+    pub fn low_disk_space(&self) -> Option<Text> {
         self.inner.low_disk_space()
     }
 
     /// A warning, if the disk will soon be out of space or of inodes. It has no figures, which would change all the time.
-    pub fn disk_space_warning(&self) -> Option<String> {
+    pub fn disk_space_warning(&self) -> Option<Text> {
         let folder = self.data_dir().display();
         if DiskSpace::lacks_inodes(self.data_dir()) {
-            return Some(format!("the disk of {folder} has too many files: it is running out of inodes"));
+            return Some(text!(
+                OwnDiskLacksInodes,
+                "the disk of {folder} has too many files: it is running out of inodes"
+            ));
         }
         let space = self.disk_space().filter(DiskSpace::is_running_out);
-        space.map(|_| format!("the disk of {folder} is running out of space"))
+        space.map(|_| text!(OwnDiskLow, "the disk of {folder} is running out of space"))
     }
 }
 
@@ -48,14 +71,15 @@ impl Inner {
             .ok()
     }
 
-    pub(super) fn low_disk_space(&self) -> Option<String> {
+    pub(super) fn low_disk_space(&self) -> Option<Text> {
         // Unknown is not low: if the disk is full, the write itself fails.
         let space = self.disk_space().filter(DiskSpace::is_low)?;
-        Some(format!(
-            "the disk of {} is nearly full ({space}), and new objects need {} of free space; delete files there or \
+        Some(text!(
+            OwnDiskFull,
+            "the disk of {folder} is nearly full ({space}), and new objects need {floor} of free space; delete files there or \
              enlarge the disk; deleting, pausing and stopping apps still works",
-            self.data_dir().display(),
-            space.floor_text()
+            folder = self.data_dir().display(),
+            floor = space.floor_text()
         ))
     }
 }

@@ -1,6 +1,6 @@
 //! Errors of opening a store and of writing to it.
 
-use hearth_meta::Problem;
+use hearth_meta::{Problem, Text, text};
 
 use super::DiskSpace;
 use crate::object::Key;
@@ -144,7 +144,7 @@ pub enum WriteError {
     Invalid(Vec<Problem>),
     /// The disk is full or nearly full; the text says what to do.
     #[error("{0}")]
-    InsufficientStorage(String),
+    InsufficientStorage(Text),
     /// The disk or SQLite failed.
     #[error("the store could not write: {0}")]
     Storage(String),
@@ -156,8 +156,10 @@ pub enum WriteError {
 impl From<sqlx::Error> for WriteError {
     fn from(error: sqlx::Error) -> Self {
         match code_of(&error) {
-            Some(SQLITE_FULL) => Self::InsufficientStorage(format!(
-                "the disk of the store is full ({error}); delete files there or enlarge the disk"
+            Some(SQLITE_FULL) => Self::InsufficientStorage(text!(
+                StoreDiskFull,
+                "the disk of the store is full ({error}); delete files there or enlarge the disk",
+                error = Text::detail(error)
             )),
             _ => Self::Storage(error.to_string()),
         }

@@ -6,7 +6,8 @@ use std::collections::VecDeque;
 use std::sync::PoisonError;
 use std::sync::atomic::Ordering;
 
-use hearth_meta::{ObjectRef, Timestamp};
+use hearth_meta::text::field;
+use hearth_meta::{ObjectRef, Text, Timestamp};
 use serde::{Deserialize, Serialize};
 use sqlx::Row;
 use sqlx::sqlite::SqliteRow;
@@ -20,7 +21,7 @@ use super::writer::Request;
 pub(super) const KEPT_DAYS: i64 = 30;
 
 /// How many events are kept in each namespace, so that a program that may record events in one namespace removes none
-/// of another. A household with 50 apps has some thousands within 30 days; 10,000 of the greatest length take 30 MiB.
+/// of another. A household with 50 apps has some thousands within 30 days; 10,000 of the greatest length take 50 MiB.
 pub(super) const MAX_EVENTS: i64 = 10_000;
 
 /// How many commits with events the [`EventLog`] covers. An older cursor reads all events again.
@@ -53,7 +54,8 @@ pub struct NewEvent {
     /// One CamelCase word.
     pub reason: String,
     /// What happened, in the past tense. Without times and changing ids, since equal events are merged.
-    pub message: String,
+    #[serde(flatten, with = "field::message")]
+    pub message: Text,
     /// The component that reports it, such as `controller/container`.
     pub reporter: String,
 }
@@ -64,23 +66,28 @@ impl NewEvent {
     /// For reason and reporter; in bytes, as in Kubernetes.
     pub const MAX_REASON_LENGTH: usize = 128;
 
-    /// Hearth's own events are truncated rather than refused.
+    /// Hearth's own events are truncated rather than refused. A long one loses its code.
     #[must_use]
     fn truncated(mut self) -> Self {
-        truncate(&mut self.message, Self::MAX_MESSAGE_LENGTH);
+        let coded_length = serde_json::to_string(&self.message.as_coded()).map_or(0, |json| json.len());
+        if self.message.len() > Self::MAX_MESSAGE_LENGTH || coded_length > 2 * Self::MAX_MESSAGE_LENGTH {
+            let mut english = String::from(self.message);
+            truncate(&mut english, Self::MAX_MESSAGE_LENGTH);
+            self.message = Text::from_stored(english, None);
+        }
         truncate(&mut self.reason, Self::MAX_REASON_LENGTH);
         truncate(&mut self.reporter, Self::MAX_REASON_LENGTH);
         self
     }
 
     /// An event about the store itself, which is not an object.
-    pub(super) fn of_store(lineage: &str, kind: EventKind, reason: &str, message: &str) -> Self {
+    pub(super) fn of_store(lineage: &str, kind: EventKind, reason: &str, message: Text) -> Self {
         Self {
             about: ObjectRef { kind: "Store".into(), namespace: None, name: "store".into() },
             uid: lineage.to_owned(),
             kind,
             reason: reason.to_owned(),
-            message: message.to_owned(),
+            message,
             reporter: "store".into(),
         }
     }
@@ -170,6 +177,7 @@ impl EventRecord {
             row.try_get::<&str, _>(name)?.parse().map_err(|error| sqlx::Error::Decode(Box::new(error)))
         };
         let namespace: String = row.try_get("namespace")?;
+        let coded = row.try_get("coded").ok().and_then(|json| serde_json::from_str(json).ok());
         Ok(Self {
             id: row.try_get("id")?,
             event: NewEvent {
@@ -185,7 +193,7 @@ impl EventRecord {
                     EventKind::Normal
                 },
                 reason: row.try_get("reason")?,
-                message: row.try_get("message")?,
+                message: Text::from_stored(row.try_get("message")?, coded),
                 reporter: row.try_get("reporter")?,
             },
             count: row.try_get("count")?,
@@ -280,7 +288,8 @@ mod tests {
     use super::{EventCursor, EventKind, EventLog, LOG_LENGTH, NewEvent, Unread, truncate};
 
     fn at(second: i64) -> (NewEvent, Timestamp) {
-        let event = NewEvent::of_store("lineage", EventKind::Normal, "CopyMade", "Copied the store");
+        let event =
+            NewEvent::of_store("lineage", EventKind::Normal, "CopyMade", hearth_meta::Text::detail("Copied"));
         (event, Timestamp::from_second(second).unwrap())
     }
 

@@ -30,11 +30,13 @@ pub(super) const INSERT_HISTORY: &str = "INSERT INTO history
     FROM json_each(?) ORDER BY key";
 
 pub(super) const UPSERT_EVENTS: &str = "INSERT INTO events
-    (uid, kind, namespace, name, type, reason, message, reporter, count, first_at, last_at)
+    (uid, kind, namespace, name, type, reason, message, coded, reporter, count, first_at, last_at)
     SELECT value ->> 'uid', value ->> 'kind', value ->> 'namespace', value ->> 'name', value ->> 'type',
-           value ->> 'reason', value ->> 'message', value ->> 'reporter', 1, value ->> 'at', value ->> 'at'
+           value ->> 'reason', value ->> 'message', value ->> 'coded', value ->> 'reporter', 1,
+           value ->> 'at', value ->> 'at'
     FROM json_each(?) WHERE true ORDER BY key
-    ON CONFLICT (namespace, kind, name, uid, type, reason, message) DO UPDATE SET count = count + 1, last_at = excluded.last_at";
+    ON CONFLICT (namespace, kind, name, uid, type, reason, message) 
+    DO UPDATE SET count = count + 1, coded = excluded.coded, last_at = excluded.last_at";
 
 pub(super) const UPSERT_INTENTS: &str = "INSERT INTO intents (uid, body, sum)
     SELECT value ->> 'uid', value ->> 'body', value ->> 'sum' FROM json_each(?) WHERE true ORDER BY key
@@ -163,7 +165,8 @@ pub(super) fn events(events: &[(NewEvent, Timestamp)]) -> String {
         json!({
             "uid": event.uid, "kind": object.kind, "namespace": object.namespace.clone().unwrap_or_default(),
             "name": object.name, "type": event.kind.as_str(), "reason": event.reason,
-            "message": event.message, "reporter": event.reporter, "at": at.to_string(),
+            "message": event.message.as_str(), "coded": event.message.as_coded(),
+            "reporter": event.reporter, "at": at.to_string(),
         })
     };
     Value::from(events.iter().map(row).collect::<Vec<_>>()).to_string()

@@ -9,7 +9,7 @@ use std::collections::HashMap;
 use std::sync::Arc;
 
 use hearth_meta::node::set_node;
-use hearth_meta::{KindInfo, ObjectMeta, Problem, Time, Timestamp};
+use hearth_meta::{KindInfo, ObjectMeta, Problem, Text, Time, Timestamp};
 use serde_json::Value;
 
 use super::database::NewHistoryRow;
@@ -63,7 +63,7 @@ pub(super) struct Stage<'a> {
     /// What must be validated before the current write can be prepared.
     pub(super) needs_validation: Option<PendingValidation>,
     /// Read once for each batch, if at all.
-    low_disk_space: OnceCell<Option<String>>,
+    low_disk_space: OnceCell<Option<Text>>,
     pub(super) changes: Vec<StagedChange>,
 }
 

@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use hearth_meta::{Problem, Resource};
+use hearth_meta::{Problem, Resource, Text};
 
 use super::{Query, Store, WriteError, WriteOptions};
 use crate::object::{Key, Object};
@@ -22,7 +22,7 @@ impl Store {
     ///
     /// # Errors
     /// One of them does not match its kind; the message names it.
-    pub fn read_all<K: Resource>(&self, query: &Query) -> Result<Vec<Arc<K>>, String> {
+    pub fn read_all<K: Resource>(&self, query: &Query) -> Result<Vec<Arc<K>>, Text> {
         self.list(query).items.iter().map(|object| object.read().cloned()).collect()
     }
 

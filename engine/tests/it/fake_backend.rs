@@ -12,7 +12,7 @@ use hearth_engine::controller::{
     Step, StepContext, StepError, Trigger, Unavailable, Wait, Watch, Watches,
 };
 use hearth_engine::{Key, Object, Query, Store, accept_change};
-use hearth_meta::{Condition, FieldDiff, Progress, Reason, Timestamp};
+use hearth_meta::{Condition, FieldDiff, Progress, Reason, Text, Timestamp};
 use serde_json::Value;
 use tokio::sync::{mpsc, watch};
 
@@ -110,7 +110,7 @@ impl FakeBackend {
         let mut state = self.lock();
         state.steps.push(description.to_owned());
         if state.failing.iter().any(|verb| description.contains(verb)) {
-            return Err(StepError::new(Reason::StepFailed, "the fuse blew"));
+            return Err(StepError::new(Reason::StepFailed, Text::detail("the fuse blew")));
         }
         Ok(!state.without_effect.iter().any(|verb| description.contains(verb)))
     }
@@ -150,11 +150,11 @@ pub(crate) struct LampStep {
 }
 
 impl Step for LampStep {
-    fn description(&self) -> String {
-        format!("{} {} {}", self.verb, self.name, self.color).trim_end().to_owned()
+    fn description(&self) -> Text {
+        Text::detail(format!("{} {} {}", self.verb, self.name, self.color).trim_end())
     }
-    fn event(&self) -> (&'static str, String) {
-        ("Done", format!("Did {} {}", self.verb, self.name))
+    fn event(&self) -> (&'static str, Text) {
+        ("Done", Text::detail(format!("Did {} {}", self.verb, self.name)))
     }
     fn is_slow(&self) -> bool {
         self.is_slow
@@ -191,7 +191,7 @@ impl Controller for Lamps {
         self.0.panic_if("list_external");
         let state = self.0.lock();
         if state.is_unavailable {
-            return Err(Unavailable("The fake backend is unavailable".into()));
+            return Err(Unavailable(Text::detail("The fake backend is unavailable")));
         }
         let differences = |(name, bulb): (&String, &Bulb)| ExternalResource {
             uid: bulb.uid.clone(),
@@ -214,7 +214,7 @@ impl Controller for Lamps {
         hang_if(is_hanging).await;
         let state = self.0.lock();
         if state.is_unavailable {
-            Err(Unavailable("The fake backend is unavailable".into()))
+            Err(Unavailable(Text::detail("The fake backend is unavailable")))
         } else {
             Ok(state.bulbs.clone())
         }
@@ -223,7 +223,9 @@ impl Controller for Lamps {
     fn diff(&self, desired: &Desired<Lamp>, observed: &Self::Observed) -> Comparison {
         match observed.get(desired.name()) {
             None => Comparison::Absent,
-            Some(bulb) if bulb.uid != desired.uid() => Comparison::Foreign("A bulb of somebody else".into()),
+            Some(bulb) if bulb.uid != desired.uid() => {
+                Comparison::Foreign(Text::detail("A bulb of somebody else"))
+            }
             Some(bulb) => {
                 let mut differences = Vec::new();
                 FieldDiff::compare(&mut differences, "spec.color", &desired.object.spec.color, &bulb.color);
@@ -266,9 +268,10 @@ impl Controller for Lamps {
             (Some(bulb), false) if bulb.color != spec.color => Plan::steps(vec![step("Paint", &spec.color)]),
             (Some(bulb), false) if bulb.is_off => Plan::steps(vec![step("Light", "")]),
             (Some(_), false) => match self.0.lock().waits.get(desired.name()) {
-                Some(until) => {
-                    Plan::wait(Wait { until: *until, ..Wait::new(Reason::Starting, "It warms up") })
-                }
+                Some(until) => Plan::wait(Wait {
+                    until: *until,
+                    ..Wait::new(Reason::Starting, Text::detail("It warms up"))
+                }),
                 None => Plan::nothing(),
             },
         };
@@ -375,11 +378,11 @@ pub(crate) struct Signs(pub(crate) FakeBackend);
 pub(crate) struct WriteSigns(BTreeMap<String, String>);
 
 impl Step for WriteSigns {
-    fn description(&self) -> String {
-        format!("Write {} signs", self.0.len())
+    fn description(&self) -> Text {
+        Text::detail(format!("Write {} signs", self.0.len()))
     }
-    fn event(&self) -> (&'static str, String) {
-        ("Written", "Wrote the signs".into())
+    fn event(&self) -> (&'static str, Text) {
+        ("Written", Text::detail("Wrote the signs"))
     }
     fn is_slow(&self) -> bool {
         self.0.values().any(|text| text == "slow")
@@ -402,7 +405,7 @@ impl Controller for Signs {
         let mut state = self.0.lock();
         state.observations += 1;
         if state.is_unavailable {
-            Err(Unavailable("The fake backend is unavailable".into()))
+            Err(Unavailable(Text::detail("The fake backend is unavailable")))
         } else {
             Ok(state.signs.clone())
         }

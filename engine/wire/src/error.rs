@@ -5,14 +5,15 @@ use axum::http::StatusCode;
 use axum::http::header::RETRY_AFTER;
 use axum::response::{IntoResponse, Response};
 use hearth_engine::{Key, WriteError};
-use hearth_meta::{KindInfo, Problem};
+use hearth_meta::text::ErrorText;
+use hearth_meta::{KindInfo, Problem, Text, text};
 use serde_json::{Value, json};
 
 #[derive(Clone, Debug)]
 pub struct ApiError {
     status_code: StatusCode,
     reason: &'static str,
-    message: String,
+    message: Text,
     details: Option<Value>,
     /// The continue token of an expired list.
     continue_token: Option<String>,
@@ -20,15 +21,15 @@ pub struct ApiError {
 
 impl ApiError {
     /// `reason` is one of the reasons of the Kubernetes API.
-    pub fn new(status_code: StatusCode, reason: &'static str, message: impl Into<String>) -> Self {
-        Self { status_code, reason, message: message.into(), details: None, continue_token: None }
+    pub fn new(status_code: StatusCode, reason: &'static str, message: impl ErrorText) -> Self {
+        Self { status_code, reason, message: message.into_text(), details: None, continue_token: None }
     }
 
-    pub fn bad_request(message: impl Into<String>) -> Self {
+    pub fn bad_request(message: impl ErrorText) -> Self {
         Self::new(StatusCode::BAD_REQUEST, "BadRequest", message)
     }
 
-    pub fn unauthorized(message: impl Into<String>) -> Self {
+    pub fn unauthorized(message: impl ErrorText) -> Self {
         Self::new(StatusCode::UNAUTHORIZED, "Unauthorized", message)
     }
 
@@ -38,16 +39,16 @@ impl ApiError {
         Self::new(StatusCode::NOT_FOUND, "NotFound", message)
     }
 
-    pub fn method_not_allowed(message: impl Into<String>) -> Self {
+    pub fn method_not_allowed(message: impl ErrorText) -> Self {
         Self::new(StatusCode::METHOD_NOT_ALLOWED, "MethodNotAllowed", message)
     }
 
-    pub fn unsupported_media_type(message: impl Into<String>) -> Self {
+    pub fn unsupported_media_type(message: impl ErrorText) -> Self {
         Self::new(StatusCode::UNSUPPORTED_MEDIA_TYPE, "UnsupportedMediaType", message)
     }
 
     /// The requested resourceVersion is no longer available.
-    pub fn expired(message: impl Into<String>) -> Self {
+    pub fn expired(message: impl ErrorText) -> Self {
         Self::new(StatusCode::GONE, "Expired", message)
     }
 
@@ -70,7 +71,7 @@ impl ApiError {
         Self { details: Some(details), ..Self::new(StatusCode::GATEWAY_TIMEOUT, "Timeout", message) }
     }
 
-    pub fn internal(message: impl Into<String>) -> Self {
+    pub fn internal(message: impl ErrorText) -> Self {
         Self::new(StatusCode::INTERNAL_SERVER_ERROR, "InternalError", message)
     }
 
@@ -139,7 +140,7 @@ impl ApiError {
                 format!("the change could not be stored: {cause}"),
             ),
             WriteError::InsufficientStorage(cause) => {
-                let message = format!("new data is rejected: {cause}");
+                let message = text!(NewDataRejected, "new data is rejected: {cause}");
                 Self::new(StatusCode::INSUFFICIENT_STORAGE, "InsufficientStorage", message)
             }
             WriteError::Closed => Self::shutting_down(),
@@ -169,10 +170,13 @@ impl ApiError {
             "apiVersion": "v1",
             "metadata": {},
             "status": "Failure",
-            "message": self.message,
+            "message": self.message.as_str(),
             "reason": self.reason,
             "code": self.status_code.as_u16(),
         });
+        if let Some(coded) = self.message.as_coded() {
+            status["messageCoded"] = json!(coded);
+        }
         if let Some(details) = &self.details {
             status["details"] = details.clone();
         }
@@ -205,7 +209,12 @@ impl IntoResponse for ApiError {
 }
 
 fn cause(problem: &Problem) -> Value {
-    json!({ "reason": "FieldValueInvalid", "message": problem.message, "field": problem.field })
+    let mut cause =
+        json!({ "reason": "FieldValueInvalid", "message": problem.message.as_str(), "field": problem.field });
+    if let Some(coded) = problem.message.as_coded() {
+        cause["messageCoded"] = json!(coded);
+    }
+    cause
 }
 
 fn with_group(name: &str, kind: &KindInfo) -> String {
@@ -220,7 +229,7 @@ mod tests {
     fn reports_full_disk_as_insufficient_storage() {
         let kind = crate::events::kind("");
         let status = ApiError::from_write_error(
-            WriteError::InsufficientStorage("the disk of /x is nearly full".into()),
+            WriteError::InsufficientStorage(hearth_meta::Text::detail("the disk of /x is nearly full")),
             &kind,
             "a",
         );

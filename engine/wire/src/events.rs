@@ -195,10 +195,11 @@ impl EventRequest {
             "creationTimestamp": whole_seconds(record.first_at),
         });
         let (first, last) = (whole_seconds(record.first_at), whole_seconds(record.last_at));
-        let value = if self.kind.group.is_empty() {
+        let message = record.event.message.as_str();
+        let mut value = if self.kind.group.is_empty() {
             json!({
                 "apiVersion": "v1", "kind": "Event", "metadata": metadata, "involvedObject": about,
-                "reason": record.event.reason, "message": record.event.message, "type": record.event.kind.as_str(),
+                "reason": record.event.reason, "message": message, "type": record.event.kind.as_str(),
                 "count": record.count, "firstTimestamp": first, "lastTimestamp": last, "eventTime": null,
                 "source": { "component": record.event.reporter },
                 "reportingComponent": record.event.reporter, "reportingInstance": "",
@@ -206,13 +207,16 @@ impl EventRequest {
         } else {
             json!({
                 "apiVersion": "events.k8s.io/v1", "kind": "Event", "metadata": metadata, "regarding": about,
-                "reason": record.event.reason, "note": record.event.message, "type": record.event.kind.as_str(),
+                "reason": record.event.reason, "note": message, "type": record.event.kind.as_str(),
                 "action": record.event.reason, "eventTime": microseconds(record.first_at),
                 "deprecatedCount": record.count, "deprecatedFirstTimestamp": first, "deprecatedLastTimestamp": last,
                 "deprecatedSource": { "component": record.event.reporter },
                 "reportingController": record.event.reporter, "reportingInstance": "",
             })
         };
+        if let Some(coded) = record.event.message.as_coded().filter(|_| self.kind.group.is_empty()) {
+            value["messageCoded"] = json!(coded);
+        }
         Object::from_value(value).ok()
     }
 

@@ -1,7 +1,7 @@
 //! Checks metadata before it is parsed into types, which would silently drop a misspelled `lables`.
 
 use hearth_meta::problem::nearest;
-use hearth_meta::{KindInfo, Problem};
+use hearth_meta::{KindInfo, Problem, text};
 use serde_json::{Map, Value};
 
 use crate::error::ApiError;
@@ -72,9 +72,13 @@ fn check_field_name(name: &str) -> Option<Problem> {
     if FIELDS.contains(&name) {
         return None;
     }
-    let suggestion =
-        nearest(name, FIELDS).map(|known| format!("; did you mean {known:?}?")).unwrap_or_default();
-    Some(Problem::new(format!("metadata.{name}"), format!("unknown field {name:?}{suggestion}")))
+    let suggestion = nearest(name, FIELDS)
+        .map(|known| text!(DidYouMean, "; did you mean {meant:?}?", meant = known))
+        .unwrap_or_default();
+    Some(Problem::new(
+        format!("metadata.{name}"),
+        text!(UnknownField, "unknown field {name:?}{hint}", hint = suggestion),
+    ))
 }
 
 fn check_strings(

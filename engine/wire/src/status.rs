@@ -7,7 +7,7 @@ use axum::body::Body;
 use axum::http::HeaderMap;
 use axum::response::{IntoResponse, Response};
 use hearth_engine::{Object, WriteError};
-use hearth_meta::{Problem, schema};
+use hearth_meta::{Problem, Text, schema};
 use serde_json::{Value, json};
 
 use crate::body;
@@ -110,7 +110,8 @@ fn new_problems(old: &Value, new: &Value, schema: &Value) -> Vec<Problem> {
         !field.is_empty() && !field.contains(['.', '[']) && schema["properties"].get(field).is_none()
     };
     for problem in problems.iter_mut().filter(|problem| is_unknown_field(&problem.field)) {
-        problem.message.push_str("; other programs can use conditions or annotations");
+        let message = format!("{}; other programs can use conditions or annotations", problem.message);
+        problem.message = Text::from_stored(message, None);
     }
     problems
 }

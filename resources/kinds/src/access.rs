@@ -1,6 +1,6 @@
 //! Who may open an app. The proxy enforces it, so changing it restarts nothing.
 
-use hearth_meta::Problem;
+use hearth_meta::{Problem, Text, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -52,24 +52,27 @@ pub enum Audience {
 
 impl AppSpec {
     /// A warning if the app is behind the sign-in, but has ports that do not pass the proxy.
-    pub fn sign_in_bypass(&self) -> Option<String> {
+    pub fn sign_in_bypass(&self) -> Option<Text> {
         let access = self.access.as_ref()?;
         if access.pending_setup().is_some() && self.publishes_pages() {
-            return Some(
+            return Some(text!(
+                SetupNotProtected,
                 "Its setup is not protected: its pages also answer at a port of this machine, where the first \
                  visitor becomes its administrator. Set it up as soon as it runs."
-                    .to_owned(),
-            );
+            ));
         }
         if access.who == Audience::Everyone {
             return None;
         }
         let way = match &self.permissions {
-            granted if granted.host_network => "It uses the network of this machine",
-            granted if !granted.ports.is_empty() => "It has ports of this machine",
+            granted if granted.host_network => text!(UsesHostNetwork, "It uses the network of this machine"),
+            granted if !granted.ports.is_empty() => text!(HasHostPorts, "It has ports of this machine"),
             _ => return None,
         };
-        Some(format!("{way}, where everybody in your network reaches it without signing in to Hearth."))
+        Some(text!(
+            BypassesSignIn,
+            "{way}, where everybody in your network reaches it without signing in to Hearth."
+        ))
     }
 
     fn publishes_pages(&self) -> bool {

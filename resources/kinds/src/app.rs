@@ -283,7 +283,11 @@ pub fn validate(new: &App, old: Option<&App>) -> Vec<Problem> {
         _ => {}
     }
     if let Some(name) = &new.metadata.name {
-        problems.extend(check_dns_label(name).err().map(|message| Problem::new("metadata.name", message)));
+        problems.extend(
+            hearth_meta::name::check_chosen_name(name)
+                .err()
+                .map(|message| Problem::new("metadata.name", message)),
+        );
     }
     if let Some(slug) = &spec.slug {
         let unchanged = old.is_some_and(|old| old.spec.slug.as_ref() == Some(slug));

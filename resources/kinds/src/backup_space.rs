@@ -7,7 +7,8 @@ use std::sync::Arc;
 use hearth_meta::name::{check_dns_label, check_host_name};
 use hearth_meta::quantity::parse_bytes;
 use hearth_meta::resource::Gate;
-use hearth_meta::{Claim, ClaimHolder, CommonStatus, HasCommonStatus, KindInfo, Problem, Time};
+use hearth_meta::text::field;
+use hearth_meta::{Claim, ClaimHolder, CommonStatus, HasCommonStatus, KindInfo, Problem, Text, Time};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -73,6 +74,7 @@ pub struct BackupSpaceSpec {
 /// Observed state of a BackupSpace.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct BackupSpaceStatus {
     /// Fields that every status has.
     #[serde(flatten)]
@@ -95,8 +97,9 @@ pub struct BackupSpaceStatus {
     #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
     pub returned_to: Option<Time>,
     /// What a person has to do, and Hearth cannot check.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub advice: Vec<String>,
+    #[serde(flatten, with = "field::advice", default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(!flatten, with = "Vec<Text>")]
+    pub advice: Vec<Text>,
 }
 
 impl HasCommonStatus for BackupSpaceStatus {

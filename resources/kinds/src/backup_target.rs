@@ -4,7 +4,8 @@
 
 use hearth_meta::name::check_dns_label;
 use hearth_meta::resource::Gate;
-use hearth_meta::{CommonStatus, HasCommonStatus, Problem, Time};
+use hearth_meta::text::field;
+use hearth_meta::{CommonStatus, HasCommonStatus, Problem, Text, Time, text};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -133,8 +134,14 @@ impl Retention {
     }
 
     /// Such as `30 daily, 4 weekly and 12 monthly`.
-    pub fn describe(self) -> String {
-        format!("{} daily, {} weekly and {} monthly", self.daily, self.weekly, self.monthly)
+    pub fn describe(self) -> Text {
+        text!(
+            RetentionCounts,
+            "{daily} daily, {weekly} weekly and {monthly} monthly",
+            daily = self.daily,
+            weekly = self.weekly,
+            monthly = self.monthly
+        )
     }
 }
 
@@ -160,6 +167,7 @@ impl Default for RestoreTest {
 /// Observed state of a BackupTarget.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct BackupTargetStatus {
     /// Fields that every status has.
     #[serde(flatten)]
@@ -207,8 +215,9 @@ pub struct BackupTargetStatus {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub latest: Vec<LatestBackup>,
     /// Why the repository could not be opened although its place was reached. None of its backups counts meanwhile.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub unusable: Option<String>,
+    #[serde(flatten, with = "field::unusable", default, skip_serializing_if = "Option::is_none")]
+    #[schemars(!flatten, with = "Option<Text>")]
+    pub unusable: Option<Text>,
     /// What is known to be damaged.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub damage: Option<Damage>,
@@ -223,6 +232,7 @@ pub struct BackupTargetStatus {
 /// The result of one Backup.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct BackupRecord {
     /// Name of the Backup.
     pub backup: String,
@@ -230,8 +240,9 @@ pub struct BackupRecord {
     #[schemars(with = "hearth_meta::schema_types::DateTime")]
     pub time: Time,
     /// What went wrong.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub failure: Option<String>,
+    #[serde(flatten, with = "field::failure", default, skip_serializing_if = "Option::is_none")]
+    #[schemars(!flatten, with = "Option<Text>")]
+    pub failure: Option<Text>,
     /// Whether the target itself failed, so that another attempt follows after an hour.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub target_failed: bool,
@@ -240,6 +251,7 @@ pub struct BackupRecord {
 /// The result of one restore test.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct TestRecord {
     /// Name of the Restore.
     pub restore: String,
@@ -252,8 +264,9 @@ pub struct TestRecord {
     /// How far the test got.
     pub result: TestResult,
     /// Why it failed, or why the app did not start.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub message: Option<String>,
+    #[serde(flatten, with = "field::message", default, skip_serializing_if = "Option::is_none")]
+    #[schemars(!flatten, with = "Option<Text>")]
+    pub message: Option<Text>,
 }
 
 /// How far a restore test got.

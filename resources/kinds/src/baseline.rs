@@ -1,9 +1,7 @@
 //! How Docker changed a request for a container or network. Creating it again would give the same result, so these
 //! differences are not drift.
 
-use std::fmt;
-
-use hearth_meta::FieldDiff;
+use hearth_meta::{FieldDiff, Text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -58,8 +56,9 @@ impl Deviation {
     }
 }
 
-impl fmt::Display for Deviation {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        FieldDiff::new(&self.field, self.desired.clone(), self.observed.clone()).fmt(f)
+impl Deviation {
+    /// The deviation in words.
+    pub fn to_text(&self) -> Text {
+        FieldDiff::new(&self.field, self.desired.clone(), self.observed.clone()).to_text()
     }
 }

@@ -4,7 +4,8 @@ use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use hearth_meta::name::{check_dns_label, check_host_name};
 use hearth_meta::resource::{Gate, ListObjects};
-use hearth_meta::{CommonStatus, HasCommonStatus, Problem, Time};
+use hearth_meta::text::field;
+use hearth_meta::{CommonStatus, HasCommonStatus, Problem, Text, Time};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -134,18 +135,24 @@ pub struct DomainCertificate {
 /// One thing that the addresses of a Domain need.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct DomainCheck {
     /// What is checked.
     pub name: DomainCheckName,
     /// How it has turned out.
     pub result: DomainCheckResult,
     /// What should be found.
-    pub expected: String,
+    #[serde(flatten, with = "field::expected")]
+    #[schemars(!flatten, with = "Text")]
+    pub expected: Text,
     /// What was found.
-    pub observed: String,
+    #[serde(flatten, with = "field::observed")]
+    #[schemars(!flatten, with = "Text")]
+    pub observed: Text,
     /// What a person can do.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub advice: Option<String>,
+    #[serde(flatten, with = "field::advice", default, skip_serializing_if = "Option::is_none")]
+    #[schemars(!flatten, with = "Option<Text>")]
+    pub advice: Option<Text>,
     /// Whether `spec.dns.replaceRecord` would solve it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_replaceable: bool,

@@ -2,7 +2,8 @@
 //! creates that of the dashboard.
 
 use hearth_meta::name::check_host_name;
-use hearth_meta::{CommonStatus, HasCommonStatus, Problem};
+use hearth_meta::text::field;
+use hearth_meta::{CommonStatus, HasCommonStatus, Problem, Text, text};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -46,6 +47,7 @@ pub struct ExposureSpec {
 /// Observed state of an Exposure.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct ExposureStatus {
     /// Fields that every status has.
     #[serde(flatten)]
@@ -60,8 +62,9 @@ pub struct ExposureStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub router_address: Option<String>,
     /// What a person has to do or know, and Hearth cannot check.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub advice: Vec<String>,
+    #[serde(flatten, with = "field::advice", default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(!flatten, with = "Vec<Text>")]
+    pub advice: Vec<Text>,
 }
 
 /// Who reaches an app.
@@ -94,27 +97,32 @@ impl ExposureSpec {
     }
 
     /// The warnings for the person who decides.
-    pub fn sentences(&self) -> Vec<String> {
+    pub fn sentences(&self) -> Vec<Text> {
         let paths = self.open_paths.iter().map(|path| sentence(&self.host, Some(path)));
         [sentence(&self.host, None)].into_iter().chain(paths).collect()
     }
 }
 
 /// The warning about a name, or about one of its open paths.
-pub fn sentence(host: &str, open_path: Option<&str>) -> String {
+pub fn sentence(host: &str, open_path: Option<&str>) -> Text {
     let name = host.trim_end_matches(".local");
     match open_path {
         None if host == DASHBOARD_HOST => {
-            "Everybody on the internet can reach the dashboard and its API, which control the whole server."
-                .into()
+            text!(
+                ExposesDashboard,
+                "Everybody on the internet can reach the dashboard and its API, which control the whole server."
+            )
         }
-        None => format!("Everybody on the internet can reach {name}, and attack it."),
+        None => text!(ExposesName, "Everybody on the internet can reach {name}, and attack it."),
         Some(ALL_PATHS) => {
-            format!(
+            text!(
+                ExposesWithoutSignIn,
                 "Hearth asks nobody to sign in to {name}, so only the app's own passwords protect its data."
             )
         }
-        Some(path) => format!("Hearth asks nobody to sign in for {path} of {name}."),
+        Some(path) => {
+            text!(ExposesOpenPath, "Hearth asks nobody to sign in for {path} of {name}.")
+        }
     }
 }
 

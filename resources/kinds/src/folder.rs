@@ -118,7 +118,8 @@ impl Kind for Folder {
     }
 
     fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {
-        let name = new.metadata.name.as_deref().and_then(|name| check_dns_label(name).err());
+        let name =
+            new.metadata.name.as_deref().and_then(|name| hearth_meta::name::check_chosen_name(name).err());
         let path = new.spec.path.as_deref().and_then(check_folder_path);
         let name = name.map(|message| Problem::new("metadata.name", message));
         let storage = new.spec.storage.as_deref().and_then(|disk| match new.spec.path {

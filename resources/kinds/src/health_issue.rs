@@ -1,6 +1,9 @@
 //! `HealthIssue`: one thing that is wrong, or that was wrong in the last days. Hearth writes it; people only snooze it.
 
-use hearth_meta::{CommonStatus, HasCommonStatus, ObjectRef, Problem, Reason, ReasonClass, Time, Timestamp};
+use hearth_meta::text::field;
+use hearth_meta::{
+    CommonStatus, HasCommonStatus, ObjectRef, Problem, Reason, ReasonClass, Text, Time, Timestamp,
+};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -38,6 +41,7 @@ pub struct HealthIssueSpec {
 /// Observed state of a HealthIssue.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct HealthIssueStatus {
     /// Fields that every status has. Only `message` is used.
     #[serde(flatten)]
@@ -52,11 +56,13 @@ pub struct HealthIssueStatus {
     #[serde(default)]
     pub severity: Severity,
     /// What is wrong, in one sentence.
-    #[serde(default)]
-    pub title: String,
+    #[serde(flatten, with = "field::title", default)]
+    #[schemars(!flatten, with = "Text")]
+    pub title: Text,
     /// What to do about it.
-    #[serde(default, skip_serializing_if = "String::is_empty")]
-    pub advice: String,
+    #[serde(flatten, with = "field::advice", default, skip_serializing_if = "str::is_empty")]
+    #[schemars(!flatten, with = "Text")]
+    pub advice: Text,
     /// The Apps, Folders and other objects that suffer from it.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub affects: Vec<ObjectRef>,

@@ -173,3 +173,5 @@ impl Kind for Image {
         problems
     }
 }
+
+hearth_meta::text_values!(ImageDatabase);

@@ -2,7 +2,8 @@
 //!
 //! It is created with only its source, which an approver agrees to. The installation then adds the plan.
 
-use hearth_meta::{CommonStatus, HasCommonStatus, Problem, Time};
+use hearth_meta::text::field;
+use hearth_meta::{CommonStatus, HasCommonStatus, Problem, Text, Time, text};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -69,6 +70,7 @@ pub struct ImportCopy {
 /// Observed state of an Import.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct ImportStatus {
     /// Fields that every status has.
     #[serde(flatten)]
@@ -87,8 +89,9 @@ pub struct ImportStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub earlier_port: Option<i32>,
     /// Why the move was given up.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub failure: Option<String>,
+    #[serde(flatten, with = "field::failure", default, skip_serializing_if = "Option::is_none")]
+    #[schemars(!flatten, with = "Option<Text>")]
+    pub failure: Option<Text>,
 }
 
 /// How far a move is.
@@ -184,27 +187,31 @@ impl<'a> Original<'a> {
     }
 
     /// Such as `the Compose project photos`.
-    pub fn describe(self) -> String {
+    pub fn describe(self) -> Text {
         match self {
-            Self::Project(name) => format!("the Compose project {name}"),
-            Self::Container(name) => format!("the container {name}"),
-            Self::Installation(platform, folder) => format!("the app of {} in {folder}", platform.title()),
+            Self::Project(name) => text!(ComposeProject, "the Compose project {name}"),
+            Self::Container(name) => text!(OriginalContainer, "the container {name}"),
+            Self::Installation(platform, folder) => {
+                text!(AppOfPlatform, "the app of {platform} in {folder}", platform = platform.title())
+            }
         }
     }
 }
 
 /// What the approver of an Import agrees to.
-pub fn sentence(source: &str) -> String {
+pub fn sentence(source: &str) -> Text {
     match Original::parse(source) {
         Some(original @ Original::Installation(..)) => {
-            format!(
-                "Hearth reads {}, and may copy all data and passwords of that installation.",
-                original.describe()
+            text!(
+                GrantInstallation,
+                "Hearth reads {original}, and may copy all data and passwords of that installation.",
+                original = original.describe()
             )
         }
-        original => format!(
-            "Hearth reads {} with its passwords, and may stop it and copy everything that it has mounted.",
-            original.map_or_else(|| source.to_owned(), Original::describe)
+        original => text!(
+            GrantOriginal,
+            "Hearth reads {original} with its passwords, and may stop it and copy everything that it has mounted.",
+            original = original.map_or_else(|| Text::verbatim(source), Original::describe)
         ),
     }
 }

@@ -76,7 +76,7 @@ impl MediaServerSpec {
             let subfolder = split_reference(reference).1;
             let is_plain = subfolder.chars().all(|c| c.is_alphanumeric() || " &()+._-".contains(c));
             let message = match check_reference("", reference) {
-                Some(problem) => problem.message,
+                Some(problem) => problem.message.into(),
                 None if self.folders[..index].contains(reference) => "is listed twice".to_owned(),
                 None if is_plain && subfolder.trim() == subfolder => return None,
                 None => "may contain only letters, digits, spaces and & ( ) + . _ -; rename the directory"

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use hearth_meta::{CommonStatus, HasCommonStatus, Problem, Time};
+use hearth_meta::text::field;
+use hearth_meta::{CommonStatus, HasCommonStatus, Problem, Text, Time};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -88,6 +89,7 @@ pub enum MovePhase {
 /// Observed state of a Move.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct MoveStatus {
     /// Fields that every status has.
     #[serde(flatten)]
@@ -100,8 +102,9 @@ pub struct MoveStatus {
     #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
     pub since: Option<Time>,
     /// Why the app stays on the old machine. A move that was cancelled has none.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub failure: Option<String>,
+    #[serde(flatten, with = "field::failure", default, skip_serializing_if = "Option::is_none")]
+    #[schemars(!flatten, with = "Option<Text>")]
+    pub failure: Option<Text>,
     /// Whether the app was allowed to start on the new machine.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub started: bool,

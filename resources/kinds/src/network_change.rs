@@ -7,7 +7,7 @@ use std::net::Ipv4Addr;
 use std::ops::RangeInclusive;
 
 use hearth_meta::resource::{Gate, ListObjects};
-use hearth_meta::{CommonStatus, HasCommonStatus, Problem, Time};
+use hearth_meta::{CommonStatus, HasCommonStatus, Problem, Text, Time, text};
 use ipnet::Ipv4Net;
 use kube::CustomResource;
 use schemars::JsonSchema;
@@ -174,11 +174,15 @@ impl NetworkChangeSpec {
     }
 
     /// Such as `the address 192.168.1.20/24 on enp1s0, with the router 192.168.1.1 and the name server 192.168.1.1`.
-    pub fn describe(&self) -> String {
+    pub fn describe(&self) -> Text {
         let interface = &self.interface;
-        let Some(fixed) = &self.fixed else { return format!("an address from the router on {interface}") };
-        let (FixedAddress { address, gateway, .. }, servers) = (fixed, fixed.name_servers().join(" or "));
-        format!(
+        let Some(fixed) = &self.fixed else {
+            return text!(AddressFromRouter, "an address from the router on {interface}");
+        };
+        let (FixedAddress { address, gateway, .. }, servers) =
+            (fixed, Text::any_of(fixed.name_servers().iter().map(Text::verbatim)));
+        text!(
+            FixedAddress,
             "the address {address} on {interface}, with the router {gateway} and the name server {servers}"
         )
     }

@@ -10,7 +10,7 @@ pub(crate) mod earlier_format;
 pub(crate) mod rules;
 mod sentences;
 
-pub use sentences::HOST_NETWORK_SENTENCE;
+pub use sentences::host_network_sentence;
 
 /// Many machines have a resolver on this port of a loopback address.
 const DNS_PORT: u16 = 53;
@@ -224,6 +224,8 @@ pub struct CapabilityGrant {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub service: Option<String>,
 }
+
+hearth_meta::text_values!(Protocol, HostPort);
 
 #[cfg(test)]
 mod tests;

@@ -3,7 +3,8 @@
 use std::net::{IpAddr, Ipv4Addr};
 
 use hearth_meta::name::check_host_name;
-use hearth_meta::{Claim, CommonStatus, HasCommonStatus, KindInfo, Problem};
+use hearth_meta::text::field;
+use hearth_meta::{Claim, CommonStatus, HasCommonStatus, KindInfo, Problem, Text};
 use ipnet::Ipv4Net;
 use kube::CustomResource;
 use schemars::JsonSchema;
@@ -82,6 +83,7 @@ impl Default for WireGuardSettings {
 /// Observed state of RemoteAccess.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct RemoteAccessStatus {
     /// Fields that every status has.
     #[serde(flatten)]
@@ -102,8 +104,9 @@ pub struct RemoteAccessStatus {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_port_opened: bool,
     /// What a person has to do or know, and Hearth cannot check.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub advice: Vec<String>,
+    #[serde(flatten, with = "field::advice", default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(!flatten, with = "Vec<Text>")]
+    pub advice: Vec<Text>,
     /// The state of Tailscale, if it is turned on.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tailscale: Option<TailscaleStatus>,

@@ -4,7 +4,8 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use hearth_meta::name::check_host_name;
-use hearth_meta::{Claim, ClaimHolder, CommonStatus, HasCommonStatus, KindInfo, Problem, Time};
+use hearth_meta::text::field;
+use hearth_meta::{Claim, ClaimHolder, CommonStatus, HasCommonStatus, KindInfo, Problem, Text, Time};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -105,6 +106,7 @@ pub struct Upstream {
 /// Observed state of a Route.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct RouteStatus {
     /// Fields that every status has.
     #[serde(flatten)]
@@ -116,11 +118,13 @@ pub struct RouteStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub port: Option<i32>,
     /// Why the route does not answer at its port. Its host names work without it.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub port_problem: Option<String>,
+    #[serde(flatten, with = "field::port_problem", default, skip_serializing_if = "Option::is_none")]
+    #[schemars(!flatten, with = "Option<Text>")]
+    pub port_problem: Option<Text>,
     /// Why the route does not answer over HTTPS.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub https_problem: Option<String>,
+    #[serde(flatten, with = "field::https_problem", default, skip_serializing_if = "Option::is_none")]
+    #[schemars(!flatten, with = "Option<Text>")]
+    pub https_problem: Option<Text>,
     /// The name in the home's Domain at which it also answers.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub domain_host: Option<String>,

@@ -3,7 +3,7 @@
 use hearth_meta::members::{Decision, MemberRules, Right};
 use hearth_meta::name::check_dns_label;
 use hearth_meta::resource::{Gate, ListObjects};
-use hearth_meta::{Claim, CommonStatus, HasCommonStatus, KindInfo, Problem};
+use hearth_meta::{Claim, CommonStatus, HasCommonStatus, KindInfo, Problem, Text, text};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -99,12 +99,13 @@ impl HasCommonStatus for ShareStatus {
 }
 
 /// Why a rented server has no Shares.
-pub const NOT_WHEN_HOSTED: &str =
-    "A rented server shares no folders, because SMB is not made for the internet";
+pub fn not_when_hosted() -> Text {
+    text!(HostedSharesNothing, "A rented server shares no folders, because SMB is not made for the internet")
+}
 
 fn check_profile(_new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option<String> {
     (old.is_none() && crate::home_network::is_hosted(list))
-        .then(|| format!("{NOT_WHEN_HOSTED}; give the folder to an app instead"))
+        .then(|| format!("{}; give the folder to an app instead", not_when_hosted()))
 }
 
 /// A Share reaches only the Folders of its own namespace.

@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use hearth_meta::{CommonStatus, HasCommonStatus, Problem, Time};
+use hearth_meta::text::field;
+use hearth_meta::{CommonStatus, HasCommonStatus, Problem, Text, Time};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -75,6 +76,7 @@ pub enum SnapshotMethod {
 /// Observed state of a Snapshot.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct SnapshotStatus {
     /// Fields that every status has.
     #[serde(flatten)]
@@ -97,8 +99,9 @@ pub struct SnapshotStatus {
     #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
     pub expires_at: Option<Time>,
     /// Why it could not be taken. The app's data is unchanged, and there is no further attempt.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub failure: Option<String>,
+    #[serde(flatten, with = "field::failure", default, skip_serializing_if = "Option::is_none")]
+    #[schemars(!flatten, with = "Option<Text>")]
+    pub failure: Option<Text>,
 }
 
 impl HasCommonStatus for SnapshotStatus {
@@ -123,8 +126,8 @@ impl Snapshot {
     }
 
     /// Why it will never be taken.
-    pub fn failure(&self) -> Option<&str> {
-        self.status.as_ref()?.failure.as_deref()
+    pub fn failure(&self) -> Option<&Text> {
+        self.status.as_ref()?.failure.as_ref()
     }
 }
 

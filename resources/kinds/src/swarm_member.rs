@@ -4,7 +4,7 @@ use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use hearth_meta::node::MAIN;
-use hearth_meta::{CommonStatus, HasCommonStatus, KindInfo, Problem};
+use hearth_meta::{CommonStatus, HasCommonStatus, KindInfo, Problem, Text, text};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -100,14 +100,17 @@ fn is_fingerprint(text: &str) -> bool {
 }
 
 /// The warning for root, who approves a membership.
-pub fn sentence(fingerprint: Option<&str>, subnet: &str) -> String {
+pub fn sentence(fingerprint: Option<&str>, subnet: &str) -> Text {
     match fingerprint {
-        None => format!(
+        None => text!(
+            GrantSwarmManager,
             "This machine manages a Docker swarm, with the network {subnet}. Its root is root on every machine that joins."
         ),
-        Some(fingerprint) => format!(
+        Some(fingerprint) => text!(
+            GrantSwarmWorker,
             "This machine joins a Docker swarm, with the network {subnet}. Root of the manager becomes root here. Approve \
-             only if `sudo docker swarm join-token -q worker` on the first machine begins with {TOKEN_PREFIX}{fingerprint}."
+             only if `sudo docker swarm join-token -q worker` on the first machine begins with {token_prefix}{fingerprint}.",
+            token_prefix = TOKEN_PREFIX
         ),
     }
 }

@@ -2,9 +2,9 @@
 //!
 //! The name of the User is also that of their account, their Namespace and the Share of their own Folder.
 
-use hearth_meta::name::check_dns_label;
+use hearth_meta::name::check_chosen_name;
 use hearth_meta::resource::Gate;
-use hearth_meta::{CommonStatus, HasCommonStatus, Problem};
+use hearth_meta::{CommonStatus, HasCommonStatus, Problem, Text, text};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -171,29 +171,34 @@ impl User {
 ///
 /// # Errors
 /// Describes the problem in one sentence.
-pub fn check_name(name: &str) -> Result<(), String> {
-    check_dns_label(name)?;
+pub fn check_name(name: &str) -> Result<(), Text> {
+    check_chosen_name(name)?;
     if name.len() > MAX_NAME_LENGTH || !name.starts_with(|c: char| c.is_ascii_lowercase()) {
-        return Err(format!(
-            "{name:?} must start with a letter and have at most {MAX_NAME_LENGTH} characters"
+        return Err(text!(
+            NameMustStartWithLetter,
+            "{name:?} must start with a letter and have at most {max_name_length} characters",
+            max_name_length = MAX_NAME_LENGTH
         ));
     }
     if name.contains("--") {
-        return Err(format!("{name:?} contains --, which is reserved for addresses of apps; use a single -"));
+        return Err(text!(
+            NameHasDoubleHyphen,
+            "{name:?} contains --, which is reserved for addresses of apps; use a single -"
+        ));
     }
     let shares = STANDARD_FOLDERS.map(|folder| folder.name).into_iter().chain(SAMBA_SECTIONS);
     if RESERVED_NAMES.split(' ').chain(shares).any(|reserved| reserved == name)
         || RESERVED_PREFIXES.iter().any(|prefix| name.starts_with(prefix))
         || is_security_id(name)
     {
-        return Err(format!("{name:?} is reserved; choose another name"));
+        return Err(text!(NameReserved, "{name:?} is reserved; choose another name"));
     }
     Ok(())
 }
 
 /// Checks a list of names of Users. They need not exist yet.
 pub(crate) fn check_people(field: &str, names: &[String]) -> Vec<Problem> {
-    check_each(field, names, check_name)
+    check_each(field, names, |name| Ok(check_name(name)?))
 }
 
 /// In the people of a share, Samba takes `s-1-1-0` for the group of everybody.
@@ -223,8 +228,11 @@ impl Kind for User {
         if display_name.chars().count() > MAX_DISPLAY_NAME_LENGTH
             || display_name.contains(|c: char| c == ':' || c.is_control())
         {
-            let message =
-                format!("must be one line of at most {MAX_DISPLAY_NAME_LENGTH} characters, without a colon");
+            let message = text!(
+                DisplayNameInvalid,
+                "must be one line of at most {max_display_name_length} characters, without a colon",
+                max_display_name_length = MAX_DISPLAY_NAME_LENGTH
+            );
             problems.push(Problem::new("spec.displayName", message));
         }
         if !new.spec.language.is_empty() && !LANGUAGES.contains(&new.spec.language.as_str()) {

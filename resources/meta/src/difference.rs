@@ -7,7 +7,7 @@ use std::fmt;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::Time;
+use crate::{Text, Time, text};
 
 /// What happens to a difference.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -26,15 +26,16 @@ pub enum DiffState {
 ///
 /// Secret values are shown as `(secret)`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "camelCase")]
+#[serde(rename_all = "camelCase", from = "ReceivedDiff")]
+#[schemars(!from)]
 pub struct FieldDiff {
     /// Path of the field in the spec, such as `spec.env[TZ]`.
     pub field: String,
     /// Desired value; absent if the field should not be set.
-    #[serde(default, alias = "wanted", skip_serializing_if = "Option::is_none")]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub desired: Option<String>,
     /// Observed value; absent if the field is not set.
-    #[serde(default, alias = "seen", skip_serializing_if = "Option::is_none")]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     pub observed: Option<String>,
     /// What happens to the difference.
     pub state: DiffState,
@@ -49,6 +50,30 @@ pub struct FieldDiff {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(with = "Option<crate::schema_types::DateTime>")]
     pub will_retry_at: Option<Time>,
+}
+
+/// The first release stored the values under other names, and the API sends them under both.
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+struct ReceivedDiff {
+    field: String,
+    desired: Option<String>,
+    wanted: Option<String>,
+    observed: Option<String>,
+    seen: Option<String>,
+    state: DiffState,
+    since: Option<Time>,
+    set_by: Option<String>,
+    will_retry_at: Option<Time>,
+}
+
+impl From<ReceivedDiff> for FieldDiff {
+    fn from(received: ReceivedDiff) -> Self {
+        let ReceivedDiff { field, desired, wanted, observed, seen, state, since, set_by, will_retry_at } =
+            received;
+        let (desired, observed) = (desired.or(wanted), observed.or(seen));
+        Self { field, desired, observed, state, since, set_by, will_retry_at }
+    }
 }
 
 /// Replaces the value of a secret in everything that people can read.
@@ -101,29 +126,35 @@ fn to_text<T: Serialize>(value: &T) -> Option<String> {
     }
 }
 
+impl FieldDiff {
+    /// The difference in words.
+    pub fn to_text(&self) -> Text {
+        let or_absent = |value: &Option<String>| {
+            value.as_ref().map_or_else(|| text!(ValueAbsent, "(absent)"), Text::verbatim)
+        };
+        let (observed, desired) = (or_absent(&self.observed), or_absent(&self.desired));
+        text!(FieldDiffers, "{field}: observed {observed}, desired {desired}", field = self.field)
+    }
+}
+
 impl fmt::Display for FieldDiff {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        let or_absent = |value: &Option<String>| value.clone().unwrap_or_else(|| "(absent)".into());
-        write!(
-            f,
-            "{}: observed {}, desired {}",
-            self.field,
-            or_absent(&self.observed),
-            or_absent(&self.desired)
-        )
+        f.write_str(&self.to_text())
     }
 }
 
 #[cfg(test)]
 mod tests {
-    use serde_json::json;
 
     use super::FieldDiff;
 
     #[test]
-    fn reads_differences_stored_by_earlier_versions() {
-        let stored = json!({ "field": "spec.env[TZ]", "wanted": "UTC", "seen": "CET", "state": "Drifted" });
-        let difference: FieldDiff = serde_json::from_value(stored).unwrap();
-        assert_eq!(difference.to_string(), "spec.env[TZ]: observed CET, desired UTC");
+    fn reads_values_under_either_name_or_both() {
+        let (former, current) = (r#""wanted": "a", "seen": "b""#, r#""desired": "a", "observed": "b""#);
+        for values in [former, current, &format!("{former}, {current}")] {
+            let json = format!(r#"{{"field": "f", "state": "Pending", {values}}}"#);
+            let expected = FieldDiff::new("f", Some("a".into()), Some("b".into()));
+            assert_eq!(serde_json::from_str::<FieldDiff>(&json).unwrap(), expected);
+        }
     }
 }

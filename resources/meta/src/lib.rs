@@ -4,6 +4,7 @@
 //!   ([`KindInfo`]).
 //! - [`status`], [`summary`], [`reason`], [`condition`], [`difference`], [`progress`]: the fields that every status has.
 //!   The server computes them once, so that all clients show the same.
+//! - [`mod@text`]: sentences for people, with the codes by which clients translate them.
 //! - [`problem`], [`schema`], [`name`], [`quantity`]: validation of input.
 //! - [`labels`]: the labels, annotations and finalizers that Hearth sets.
 //! - [`members`]: what people who are no admins may change.
@@ -23,6 +24,7 @@ pub mod condition;
 pub mod difference;
 pub mod progress;
 pub mod status;
+pub mod text;
 pub mod problem;
 pub mod schema;
 pub mod schema_types;
@@ -51,6 +53,7 @@ pub use reference::ObjectRef;
 pub use resource::{Claim, ClaimHolder, KindInfo, Resource, Scope, SlowValidation};
 pub use status::{CommonStatus, Drift, HasCommonStatus};
 pub use summary::Summary;
+pub use text::Text;
 
 pub use k8s_openapi::apimachinery::pkg::apis::meta::v1::{MicroTime, ObjectMeta, OwnerReference, Time};
 pub use k8s_openapi::jiff::{SignedDuration, Timestamp};

@@ -1,5 +1,7 @@
 //! Validation of object names, slugs and host names.
 
+use crate::{Text, text};
+
 /// Maximum length of a DNS label.
 const MAX_LENGTH: usize = 63;
 
@@ -14,25 +16,35 @@ pub const RESERVED_SLUGS: [&str; 7] = ["api", "admin", "dashboard", "hearth", "b
 /// # Errors
 /// Describes the problem in one sentence.
 pub fn check_dns_label(name: &str) -> Result<(), String> {
+    Ok(check_chosen_name(name)?)
+}
+
+/// Checks a DNS-1123 label that people enter in a form.
+///
+/// # Errors
+/// Describes the problem in one sentence.
+pub fn check_chosen_name(name: &str) -> Result<(), Text> {
     check_length(name, MAX_LENGTH)?;
     check_letters(name)
 }
 
-fn check_length(name: &str, max: usize) -> Result<(), String> {
+fn check_length(name: &str, max: usize) -> Result<(), Text> {
     match name.len() {
-        0 => Err("must not be empty".into()),
-        length if length > max => Err(format!("is {length} characters long; at most {max} are allowed")),
+        0 => Err(text!(MustNotBeEmpty, "must not be empty")),
+        length if length > max => {
+            Err(text!(NameTooLong, "is {length} characters long; at most {max} are allowed"))
+        }
         _ => Ok(()),
     }
 }
 
-fn check_letters(name: &str) -> Result<(), String> {
+fn check_letters(name: &str) -> Result<(), Text> {
     let allowed = |c: char| c.is_ascii_lowercase() || c.is_ascii_digit() || c == '-';
     if let Some(bad) = name.chars().find(|c| !allowed(*c)) {
-        return Err(format!("{name:?} contains {bad:?}; only a-z, 0-9 and - are allowed"));
+        return Err(text!(NameHasBadLetter, "{name:?} contains {bad:?}; only a-z, 0-9 and - are allowed"));
     }
     if name.is_empty() || name.starts_with('-') || name.ends_with('-') {
-        return Err(format!("{name:?} must start and end with a letter or a digit"));
+        return Err(text!(NameEdgesInvalid, "{name:?} must start and end with a letter or a digit"));
     }
     Ok(())
 }
@@ -44,7 +56,7 @@ fn check_letters(name: &str) -> Result<(), String> {
 /// Describes the problem in one sentence.
 pub fn check_dns_subdomain(name: &str) -> Result<(), String> {
     check_length(name, MAX_SUBDOMAIN_LENGTH)?;
-    name.split('.').try_for_each(check_letters)
+    Ok(name.split('.').try_for_each(check_letters)?)
 }
 
 /// Checks a host name: a DNS subdomain whose labels fit into DNS queries.

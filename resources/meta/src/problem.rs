@@ -5,6 +5,9 @@ use std::fmt;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::text::{ErrorText, field};
+use crate::{Text, text};
+
 /// A position in a file; lines and columns start at 1.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 pub struct Position {
@@ -16,11 +19,14 @@ pub struct Position {
 /// A problem with one field. Validation reports all problems at once.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct Problem {
     /// Path of the field, such as `spec.values[0].name`; empty for the whole document.
     pub field: String,
     /// What is wrong and how to fix it.
-    pub message: String,
+    #[serde(flatten, with = "field::message")]
+    #[schemars(!flatten, with = "Text")]
+    pub message: Text,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub file: Option<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -28,8 +34,19 @@ pub struct Problem {
 }
 
 impl Problem {
-    pub fn new(field: impl Into<String>, message: impl Into<String>) -> Self {
-        Self { field: field.into(), message: message.into(), file: None, position: None }
+    pub fn new(field: impl Into<String>, message: impl ErrorText) -> Self {
+        Self { field: field.into(), message: message.into_text(), file: None, position: None }
+    }
+
+    /// The message after its place.
+    pub fn to_text(&self) -> Text {
+        let mut place = self.file.as_ref().map(|file| format!("{file}:")).unwrap_or_default();
+        if let Some(Position { line, column }) = self.position {
+            place = format!("{place}{line}:{column}: ");
+        }
+        let (field, message) = (&self.field, self.message.clone());
+        let message = if field.is_empty() { message } else { text!(AboutField, "{field}: {message}") };
+        Text::verbatim(place).followed_by("", message)
     }
 
     /// Prepends `prefix` to the path of the field.
@@ -55,17 +72,7 @@ impl Problem {
 
 impl fmt::Display for Problem {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        if let Some(file) = &self.file {
-            write!(f, "{file}:")?;
-        }
-        if let Some(Position { line, column }) = self.position {
-            write!(f, "{line}:{column}: ")?;
-        }
-        if self.field.is_empty() {
-            write!(f, "{}", self.message)
-        } else {
-            write!(f, "{}: {}", self.field, self.message)
-        }
+        f.write_str(&self.to_text())
     }
 }
 

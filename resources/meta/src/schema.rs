@@ -5,8 +5,8 @@
 
 use serde_json::{Map, Value};
 
-use crate::Problem;
 use crate::problem::nearest;
+use crate::{Problem, Text, text};
 
 /// Fields of an object that have no defaults: they are not its desired state.
 const WITHOUT_DEFAULTS: [&str; 4] = ["apiVersion", "kind", "metadata", "status"];
@@ -102,10 +102,10 @@ fn check_fields(fields: &Map<String, Value>, schema: &Value, path: &str, problem
             && !allows_unknown_fields
         {
             let hint = match nearest(name, known.keys().map(String::as_str)) {
-                Some(meant) => format!("; did you mean {meant:?}?"),
-                None => String::new(),
+                Some(meant) => text!(DidYouMean, "; did you mean {meant:?}?"),
+                None => Text::default(),
             };
-            problems.push(Problem::new(child(name), format!("unknown field {name:?}{hint}")));
+            problems.push(Problem::new(child(name), text!(UnknownField, "unknown field {name:?}{hint}")));
         }
     }
 }
@@ -127,9 +127,9 @@ fn check_bounds(value: &Value, schema: &Value, path: &str, problems: &mut Vec<Pr
         problems.push(Problem::new(
             path,
             if least == 1 {
-                "must not be empty".into()
+                text!(MustNotBeEmpty, "must not be empty")
             } else {
-                format!("is shorter than {least} characters")
+                text!(TooShort, "is shorter than {least} characters")
             },
         ));
     }

@@ -4,11 +4,13 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::condition::StatusCondition;
-use crate::{FieldDiff, MicroTime, ObjectRef, Progress, Reason, Summary, Time};
+use crate::text::field;
+use crate::{FieldDiff, MicroTime, ObjectRef, Progress, Reason, Summary, Text, Time};
 
 /// Fields that every status has.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct CommonStatus {
     /// Generation of the spec that this status refers to.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -20,8 +22,9 @@ pub struct CommonStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reason: Option<Reason>,
     /// Explanation of the summary for people.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub message: Option<String>,
+    #[serde(flatten, with = "field::message", default, skip_serializing_if = "Option::is_none")]
+    #[schemars(!flatten, with = "Option<Text>")]
+    pub message: Option<Text>,
     /// Conditions of the object, by type.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(extend("x-kubernetes-list-type" = "map", "x-kubernetes-list-map-keys" = ["type"]))]

@@ -6,7 +6,8 @@ use crate::repository::{assert_none, metadata};
 
 /// A crate, its allowed dependencies, and further ones that only its tests may use. All tests may use the contracts.
 const DEPENDENCIES: &[(&str, &[&str], &[&str])] = &[
-    ("hearth-meta", &[], &[]),
+    ("hearth-placeholders", &[], &[]),
+    ("hearth-meta", &["hearth-placeholders"], &[]),
     ("hearth-kinds", &["hearth-meta"], &[]),
     ("hearth-patience", &[], &[]),
     ("hearth-engine", &["hearth-meta", "hearth-patience"], &[]),

@@ -23,4 +23,5 @@ mod parity;
 mod reference;
 mod scenarios;
 mod schemas;
+mod texts;
 mod tidy;

@@ -3,6 +3,8 @@
 use hearth_kinds::backup::{FileChanges, RunPhase};
 use hearth_kinds::backup_target::Location;
 use hearth_kinds::restore_source::RestoreSource;
+use hearth_meta::Text;
+use hearth_meta::text::field;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -157,7 +159,10 @@ pub struct SetupRestore {
 /// The answer of `POST /hearth/v1/setup/restore` and `POST /hearth/v1/setup/restore/progress`.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct SetupProgress {
     pub phase: RunPhase,
-    pub message: Option<String>,
+    #[serde(flatten, with = "field::message")]
+    #[schemars(!flatten, with = "Option<Text>")]
+    pub message: Option<Text>,
 }

@@ -1,6 +1,7 @@
 //! Changes of objects: those that the audit log has recorded, and those that a write would make.
 
-use hearth_meta::{FieldDiff, ObjectRef};
+use hearth_meta::text::field;
+use hearth_meta::{FieldDiff, ObjectRef, Text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -53,11 +54,14 @@ pub struct HistoryPage {
 /// `POST /hearth/v1/diff`
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct Preview {
     pub exists: bool,
     pub differences: Vec<FieldDiff>,
     /// What the controllers would do, in sentences.
-    pub effects: Vec<String>,
+    #[serde(flatten, with = "field::effects")]
+    #[schemars(!flatten, with = "Vec<Text>")]
+    pub effects: Vec<Text>,
     /// Why some effects could not be computed. Unknown effects must not look like no effects.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub effects_unknown: Option<String>,

@@ -1,6 +1,7 @@
 //! `GET /hearth/v1/doctor`: the checks of the server and the machine.
 
-use hearth_meta::ObjectRef;
+use hearth_meta::text::field;
+use hearth_meta::{ObjectRef, Text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -35,14 +36,18 @@ pub enum CheckStatus {
 
 /// The result of one check.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(transform = field::add_coded)]
 pub struct Check {
     /// The part that was checked, in one word.
     pub name: String,
     pub status: CheckStatus,
-    pub message: String,
+    #[serde(flatten, with = "field::message")]
+    #[schemars(!flatten, with = "Text")]
+    pub message: Text,
     /// What to do about it; empty if nothing is wrong.
-    #[serde(default, skip_serializing_if = "String::is_empty")]
-    pub next: String,
+    #[serde(flatten, with = "field::next", default, skip_serializing_if = "str::is_empty")]
+    #[schemars(!flatten, with = "Text")]
+    pub next: Text,
     /// Which disk, drive or pool was checked, if there can be several.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub subject: String,
@@ -58,12 +63,12 @@ pub struct Check {
 }
 
 impl Check {
-    pub fn ok(name: &str, message: impl Into<String>) -> Self {
+    pub fn ok(name: &str, message: Text) -> Self {
         Self {
             name: name.into(),
             status: CheckStatus::Ok,
-            message: message.into(),
-            next: String::new(),
+            message,
+            next: Text::default(),
             subject: String::new(),
             affects: Vec::new(),
             is_unknown: false,
@@ -81,11 +86,11 @@ impl Check {
         Self { is_unknown: true, ..self }
     }
 
-    pub fn warning(name: &str, message: impl Into<String>, next: impl Into<String>) -> Self {
-        Self { status: CheckStatus::Warning, next: next.into(), ..Self::ok(name, message) }
+    pub fn warning(name: &str, message: Text, next: Text) -> Self {
+        Self { status: CheckStatus::Warning, next, ..Self::ok(name, message) }
     }
 
-    pub fn failure(name: &str, message: impl Into<String>, next: impl Into<String>) -> Self {
-        Self { status: CheckStatus::Failure, next: next.into(), ..Self::ok(name, message) }
+    pub fn failure(name: &str, message: Text, next: Text) -> Self {
+        Self { status: CheckStatus::Failure, next, ..Self::ok(name, message) }
     }
 }

@@ -7,7 +7,8 @@ use hearth_kinds::App;
 use hearth_kinds::access::Access;
 use hearth_kinds::core::Secret;
 use hearth_kinds::permissions::Permissions;
-use hearth_meta::Problem;
+use hearth_meta::text::field;
+use hearth_meta::{Problem, Text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -65,6 +66,7 @@ impl PlanRequest {
 /// What an installation creates. It contains passwords, so it is never logged.
 #[derive(Clone, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct InstallPlan {
     pub title: String,
     /// Identifies the content of the package.
@@ -76,7 +78,9 @@ pub struct InstallPlan {
     /// `None` if it is unknown. The size of images is known only after they are pulled.
     pub disk_capacity: Option<Capacity>,
     /// What the controllers would do for a new app.
-    pub effects: Vec<String>,
+    #[serde(flatten, with = "field::effects")]
+    #[schemars(!flatten, with = "Vec<Text>")]
+    pub effects: Vec<Text>,
     /// Why `effects` could not be computed.
     pub effects_unknown: Option<String>,
     #[schemars(schema_with = "crate::kind_schema::object_of::<App>")]
@@ -88,10 +92,13 @@ pub struct InstallPlan {
     pub grants: Vec<Grant>,
     /// Their proposals are already part of `app`.
     pub conflicts: Vec<Conflict>,
-    pub notes: Vec<String>,
+    #[serde(flatten, with = "field::notes")]
+    #[schemars(!flatten, with = "Vec<Text>")]
+    pub notes: Vec<Text>,
     /// Those of the notes that say what the app loses, or why it may not work.
-    #[serde(default)]
-    pub warnings: Vec<String>,
+    #[serde(flatten, with = "field::warnings", default)]
+    #[schemars(!flatten, with = "Vec<Text>")]
+    pub warnings: Vec<Text>,
     /// With the password itself instead of its name.
     pub first_sign_in: Option<FirstSignIn>,
     /// Why the app cannot be installed like this.
@@ -105,13 +112,16 @@ pub struct InstallPlan {
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[schemars(transform = field::add_coded)]
 pub struct MachineChoice {
     pub name: String,
     pub memory: Option<Capacity>,
     /// What it lacks for the app; absent if the app fits.
     pub lacks: Option<MachineLack>,
     /// The same in one English sentence, with the details.
-    pub obstacle: Option<String>,
+    #[serde(flatten, with = "field::obstacle")]
+    #[schemars(!flatten, with = "Option<Text>")]
+    pub obstacle: Option<Text>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -127,6 +137,7 @@ pub enum MachineLack {
 /// A directory of an app that moves in.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct MovedDirectory {
     pub path: String,
     /// Its name in the compose file, if it is a volume of Docker; empty for an anonymous one.
@@ -137,7 +148,9 @@ pub struct MovedDirectory {
     /// The Folder as which it stays where it is, shared with the original; `None` if it is copied.
     pub folder: Option<String>,
     /// Why it can only be copied.
-    pub obstacle: Option<String>,
+    #[serde(flatten, with = "field::obstacle")]
+    #[schemars(!flatten, with = "Option<Text>")]
+    pub obstacle: Option<Text>,
 }
 
 /// An app that runs without Hearth, in the answer of `GET /hearth/v1/originals`.
@@ -154,11 +167,14 @@ pub struct ListedOriginal {
 /// Access outside the sandbox that the package requests.
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct Grant {
     /// Kind and subject, such as `folder:media`. Requests with the same id are decided together.
     pub id: String,
     /// What it allows, in Hearth's words.
-    pub sentence: String,
+    #[serde(flatten, with = "field::sentence")]
+    #[schemars(!flatten, with = "Text")]
+    pub sentence: Text,
     /// Why the app requests it, in the package's words.
     pub reason: String,
     /// What it adds to `spec.permissions`.
@@ -166,7 +182,9 @@ pub struct Grant {
     pub need: Need,
     pub is_granted: bool,
     /// Why it would not work now.
-    pub obstacle: Option<String>,
+    #[serde(flatten, with = "field::obstacle")]
+    #[schemars(!flatten, with = "Option<Text>")]
+    pub obstacle: Option<Text>,
 }
 
 /// Something that is taken, and what the app gets instead.

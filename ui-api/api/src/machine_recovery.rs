@@ -1,6 +1,8 @@
 //! Restoring the apps and folders of a lost machine on another one.
 
 use hearth_kinds::restore_source::RestoreSource;
+use hearth_meta::Text;
+use hearth_meta::text::field;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -21,15 +23,19 @@ pub struct MachineRecoveryRequest {
 /// The answer of `POST /hearth/v1/machines/NAME/recover`.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct MachineRecovery {
     /// All that is still on the lost machine, with folders first.
     pub items: Vec<RecoveredItem>,
     /// Such as a target that cannot be read, and may have newer backups.
-    pub warnings: Vec<String>,
+    #[serde(flatten, with = "field::warnings")]
+    #[schemars(!flatten, with = "Vec<Text>")]
+    pub warnings: Vec<Text>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct RecoveredItem {
     /// Such as `app/gitea` or `folder/films`.
     pub item: String,
@@ -48,5 +54,7 @@ pub struct RecoveredItem {
     /// The name of the Restore that is working on it.
     pub restore: Option<String>,
     /// Why it stays on the lost machine.
-    pub problem: Option<String>,
+    #[serde(flatten, with = "field::problem")]
+    #[schemars(!flatten, with = "Option<Text>")]
+    pub problem: Option<Text>,
 }

@@ -1,6 +1,7 @@
 //! `GET /hearth/v1/machines`: every machine of the home, with its health, its usage and its apps.
 
-use hearth_meta::ObjectRef;
+use hearth_meta::text::field;
+use hearth_meta::{ObjectRef, Text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -11,6 +12,7 @@ pub const PATH: &str = "/hearth/v1/machines";
 /// The machine `main` is the first of the list. A figure that cannot be read now is absent.
 #[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct ListedMachine {
     pub name: String,
     pub connection: MachineConnection,
@@ -21,7 +23,9 @@ pub struct ListedMachine {
     pub address: Option<String>,
     pub health: MachineHealth,
     /// What is wrong with it or with something on it, each in one English sentence. The worst is first.
-    pub issues: Vec<String>,
+    #[serde(flatten, with = "field::issues")]
+    #[schemars(!flatten, with = "Vec<Text>")]
+    pub issues: Vec<Text>,
     pub processors: Option<u32>,
     /// In the last minute. 1 is one processor that is always busy.
     pub processors_used: Option<f32>,

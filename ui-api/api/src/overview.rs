@@ -5,7 +5,8 @@
 use std::collections::BTreeMap;
 
 use hearth_kinds::health_issue::{self, Blocked};
-use hearth_meta::{ObjectRef, Summary};
+use hearth_meta::text::field;
+use hearth_meta::{ObjectRef, Summary, Text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -72,6 +73,7 @@ pub struct Sentence {
 /// A root cause that needs a person.
 #[derive(Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct Issue {
     /// Stays the same while the cause does.
     pub id: String,
@@ -79,12 +81,17 @@ pub struct Issue {
     pub reason: Diagnosis,
     pub params: Params,
     /// What is wrong, in one English sentence.
-    #[serde(default)]
-    pub title: String,
+    #[serde(flatten, with = "field::title", default)]
+    #[schemars(!flatten, with = "Text")]
+    pub title: Text,
     /// What is wrong, in exact terms.
-    pub message: String,
+    #[serde(flatten, with = "field::message")]
+    #[schemars(!flatten, with = "Text")]
+    pub message: Text,
     /// What to do on the command line.
-    pub advice: String,
+    #[serde(flatten, with = "field::advice")]
+    #[schemars(!flatten, with = "Text")]
+    pub advice: Text,
     pub is_machine_wide: bool,
     /// The object where it began, if there is one.
     pub cause: Option<Link>,

@@ -1,6 +1,8 @@
 //! `GET /hearth/v1/recover`, `POST /hearth/v1/recover/adopt` and `GET /hearth/v1/copies`: where the store and the
 //! machine do not match, and what can repair that.
 
+use hearth_meta::Text;
+use hearth_meta::text::field;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -53,10 +55,13 @@ pub struct OrphanCount {
 /// A Volume whose data is missing or not its own.
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct LostVolume {
     pub name: String,
     pub reason: String,
-    pub message: Option<String>,
+    #[serde(flatten, with = "field::message")]
+    #[schemars(!flatten, with = "Option<Text>")]
+    pub message: Option<Text>,
 }
 
 /// A key of a Secret that an app refers to.
@@ -121,9 +126,12 @@ pub struct AdoptionReport {
 
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct RefusedItem {
     pub item: String,
-    pub reason: String,
+    #[serde(flatten, with = "field::reason")]
+    #[schemars(!flatten, with = "Text")]
+    pub reason: Text,
 }
 
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]

@@ -1,6 +1,8 @@
 //! `GET /hearth/v1/safety`: whether each app, each Folder and the home would come back if its drive were lost.
 
 use hearth_kinds::hardware::Hardware;
+use hearth_meta::Text;
+use hearth_meta::text::field;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -10,11 +12,14 @@ pub const PLACE_PATH: &str = "/hearth/v1/safety/place";
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct Safety {
     /// The worst of the items that are not excluded.
     pub rating: Rating,
     /// The same as an English sentence, with the items that it is about.
-    pub message: String,
+    #[serde(flatten, with = "field::message")]
+    #[schemars(!flatten, with = "Text")]
+    pub message: Text,
     /// Every item that is not excluded has a backup from this time or later; `None` if one has none.
     pub backed_up_at: Option<String>,
     /// The worst first.

@@ -4,7 +4,8 @@ use std::collections::BTreeMap;
 
 use hearth_charts::package::Question;
 use hearth_kinds::app::{AppData, DataClass, UpdateHazard};
-use hearth_meta::{FieldDiff, Problem, Time};
+use hearth_meta::text::field;
+use hearth_meta::{FieldDiff, Problem, Text, Time};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -107,6 +108,7 @@ pub struct RollbackPlan {
 /// What both kinds of plans have.
 #[derive(Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", default)]
+#[schemars(transform = field::add_coded)]
 pub struct VersionChange {
     pub digest: String,
     #[serde(skip_serializing_if = "Option::is_none")]
@@ -115,7 +117,9 @@ pub struct VersionChange {
     pub to_version: Option<String>,
     pub images: Vec<ImageChange>,
     pub data: Vec<AppData>,
-    pub notes: Vec<String>,
+    #[serde(flatten, with = "field::notes")]
+    #[schemars(!flatten, with = "Vec<Text>")]
+    pub notes: Vec<Text>,
     /// Why it cannot be carried out like this.
     pub problems: Vec<Problem>,
     /// A changed image needs none.

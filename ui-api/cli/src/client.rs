@@ -8,9 +8,10 @@ use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use bytes::Bytes;
+use hearth_engine::Object;
 use hearth_kinds::HOUSEHOLD;
 use hearth_meta::problem::nearest;
-use hearth_meta::{Problem, Timestamp};
+use hearth_meta::{Problem, Resource, Timestamp};
 use hearth_patience::Stopwatch;
 use hearth_server::diagnose::support::Bundle;
 use http::{HeaderValue, Method, Request, Response, header};
@@ -425,6 +426,16 @@ impl Client {
     fn unreachable(&self, error: &dyn Error) -> ClientError {
         ClientError::Unreachable { address: self.address.clone(), cause: root_cause(error) }
     }
+}
+
+/// Reads an object as its kind. `None` for another kind. Parts of a status that a later server has added are left out.
+pub(crate) fn as_kind<K: Resource>(object: &Value) -> Option<K> {
+    Some(K::clone(Object::from_value(object.clone()).ok()?.as_kind()?))
+}
+
+/// Like [`as_kind`], for an object whose kind is known.
+pub(crate) fn parse_object<K: Resource>(object: &Value) -> Result<K, Failure> {
+    as_kind(object).map_or_else(|| parse_answer(object), Ok)
 }
 
 /// Reads an answer of the server as a type of the API.

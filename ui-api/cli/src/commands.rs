@@ -354,7 +354,7 @@ async fn run_command(cli: Cli, now: Option<Timestamp>, out: &Output) -> Outcome 
             token::run(args, namespace.as_deref(), || connection.client(), out).await
         }
         // Only some subcommands need a server.
-        Command::Backup(args) => backup::run(args, || connection.client(), out).await,
+        Command::Backup(args) => Box::pin(backup::run(args, || connection.client(), out)).await,
         Command::Local(Local::Validate(args)) => validate::run(&args, namespace.as_deref(), out),
         #[cfg(feature = "simulation")]
         Command::Local(Local::Test(args)) => test::run_on_thread(&args, out),

@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { expectAccessible, expectToFit } from './accessibility';
 import { expect, heading, newDevice, PASSWORD, PHONE, test } from './browser';
+import { expectGermanPages } from './german';
 import { webApp } from './server';
 
 test("the browser's language is used and loaded alone", async ({ browser, server }) => {
@@ -51,6 +52,42 @@ test('a chosen language follows the person', async ({ browser, ownHome }) => {
   await second.locator('.languages button').first().click();
   await expect(heading(second)).toContainText('Hola');
   await Promise.all([phone.close(), laptop.close()]);
+});
+
+test('faults are explained without an English sentence', async ({ browser, ownHome }) => {
+  test.slow();
+  const registry = { versions: {}, unknown: ['example/notes:1'], unreachable: [], is_down: false };
+  const { server } = await ownHome({ manifests: webApp('notes'), machine: { registry } });
+  const device = await newDevice(browser, server.url, 'de');
+  const page = await device.newPage();
+  await page.goto(await server.signInLink());
+  await expect(page.getByRole('link', { name: 'Adressen' })).toBeVisible();
+  const expectReason = (object: string, reason: string) =>
+    expect.poll(() => server.cli('get', object, '-o', 'jsonpath={.status.reason}'), { timeout: 30_000 }).toBe(reason);
+
+  await expectReason('app/notes', 'ImagePullFailed');
+  await expectGermanPages(page, 'notes', 'a failed download');
+  await page.goto('/advanced/apps/household/notes');
+  await page.getByRole('button', { name: 'Technische Angabe' }).first().click();
+  await expect(page.locator('samp[lang=en]')).toContainText('example/notes:1');
+
+  const disk = { kind: 'Disk', metadata: { name: 'filme' }, spec: { uuid: '9b2e61d4-30c7-4f58-a1e9-6d04c8b7f253' } };
+  await server.apply(JSON.stringify({ apiVersion: 'hearth.dev/v1', ...disk }));
+  await expectReason('disk/filme', 'InSync');
+  await server.apply(webApp('album').replace('"spec":{', '"spec":{"storage":"filme",'));
+  await expectReason('app/album', 'AllServicesHealthy');
+  await server.editMachine((machine) => machine.disk.full.push('/mnt/hearth-disks/filme'));
+  await expectReason('disk/filme', 'DiskFull');
+  await expectGermanPages(page, 'album', 'a full disk');
+
+  await server.editMachine(({ storage }) => {
+    for (const drive of Object.values<{ device: string | null }>(storage.drives)) drive.device = null;
+  });
+  await expectReason('app/album', 'DiskMissing');
+  await expectGermanPages(page, 'album', 'a pulled disk');
+  await page.goto('/disks');
+  await expect(page.getByRole('main')).toContainText('nicht angeschlossen');
+  await device.close();
 });
 
 test("a waiting page uses the browser's language", async ({ browser, ownHome }) => {

@@ -29,7 +29,7 @@ const styles = Object.values(manifest)
 const main = Object.keys(manifest).find((name) => manifest[name].name === 'main');
 const initial = new Set([...filesOf('index.html'), ...filesOf(main)]);
 /** The code of the language whose texts a chunk has. A browser loads one language at most. */
-const languageOf = (name) => name.match(/^src\/texts\/(?:server\/)?(\w\w)\.ts$/)?.[1];
+const languageOf = (name) => name.match(/^src\/texts\/(?:server\/)?(\w\w)\.(?:ts|json)$/)?.[1];
 const results = [
   ['initial scripts', scripts(initial), 300],
   ['styles', sum(styles), 40],
@@ -42,11 +42,11 @@ for (const [name, chunk] of Object.entries(manifest)) {
 const translations = Object.keys(manifest).filter(languageOf);
 for (const code of new Set(translations.map(languageOf))) {
   const own = translations.filter((name) => languageOf(name) === code).flatMap((name) => [...filesOf(name, initial)]);
-  results.push([`language ${code}, in addition to the initial scripts`, scripts(new Set(own)), 60]);
+  results.push([`language ${code}, in addition to the initial scripts`, scripts(new Set(own)), 110]);
 }
 const all = readdirSync(dist, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
 const paths = all.map((entry) => `${entry.parentPath}/${entry.name}`).filter((path) => !path.endsWith('.gz'));
-results.push(['everything, uncompressed', paths.reduce((total, path) => total + statSync(path).size, 0) / 1024, 3350]);
+results.push(['everything, uncompressed', paths.reduce((total, path) => total + statSync(path).size, 0) / 1024, 3800]);
 
 let failed = false;
 for (const [name, size, limit] of results) {

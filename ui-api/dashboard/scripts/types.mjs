@@ -9,7 +9,7 @@ const list = (path) => readdirSync(new URL(path, folder)).filter((name) => name.
 
 async function typesOf(version, schemas, options = {}) {
   const document = { openapi: version, info: { title: 'Hearth', version: 'v1' }, paths: {}, components: { schemas } };
-  return astToString(await openapi(document, { defaultNonNullable: false, ...options }));
+  return astToString(await openapi(document, { defaultNonNullable: false, emptyObjectsUnknown: true, ...options }));
 }
 
 function kindTypes() {

@@ -52,7 +52,9 @@ pub(crate) fn validate_compose(input: &Value) -> Vec<Problem> {
 
 fn app_warnings(app: &Value) -> Vec<String> {
     serde_json::from_value(app.clone())
-        .map(|app| hearth_controllers::apps::app::compose_warnings(&app))
+        .map(|app| {
+            hearth_controllers::apps::app::compose_warnings(&app).into_iter().map(String::from).collect()
+        })
         .unwrap_or_default()
 }
 

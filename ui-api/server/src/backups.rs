@@ -47,7 +47,8 @@ impl OpenTarget {
         repositories: Arc<dyn Repositories>,
         name: &str,
     ) -> Result<Self, ApiError> {
-        let (_, target) = find_target(store, name).map_err(|it| api_error(BackendError::NotFound(it)))?;
+        let (_, target) =
+            find_target(store, name).map_err(|it| api_error(BackendError::NotFound(it.into())))?;
         Ok(Self { store: store.clone(), repositories, name: name.to_owned(), target })
     }
 

@@ -15,7 +15,7 @@ use hearth_engine::{Key, Object, Query, Store, pause};
 use hearth_kinds::backup::RunPhase;
 use hearth_kinds::machine::updates::{AttemptPhase, AutomaticUpdates, UpdateReport};
 use hearth_kinds::{App, Backup, Disk, Erasure, Folder, Import, Machine, Restore, machine};
-use hearth_meta::{ObjectRef, SignedDuration, Summary};
+use hearth_meta::{ObjectRef, SignedDuration, Summary, Text};
 use k8s_openapi::jiff::tz::TimeZone;
 use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
@@ -142,7 +142,7 @@ pub(crate) fn find_work(store: &Store) -> Option<ObjectRef> {
 }
 
 /// Records an event of the Machine of this view, which need not exist.
-pub(crate) async fn record_event(store: &Store, reporter: &str, reason: &str, message: String) {
+pub(crate) async fn record_event(store: &Store, reporter: &str, reason: &str, message: Text) {
     let key = Key::of::<Machine>("", store.joined_node().unwrap_or(machine::NAME));
     let event = NewEvent {
         about: key.reference(),

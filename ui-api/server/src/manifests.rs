@@ -18,6 +18,7 @@ use std::time::Duration;
 use futures::FutureExt;
 use hearth_engine::store::{Deletion, EventKind, NewEvent, Preconditions};
 use hearth_engine::{Key, Object, Store, WriteError, WriteOptions};
+use hearth_meta::{Text, text};
 use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
@@ -169,8 +170,11 @@ impl Reconciler {
         match self.applier.apply(declared).await {
             Ok(version_now) => {
                 if version != Some(version_now) {
-                    let verb = if before.is_none() { "Created" } else { "Updated" };
-                    let message = format!("{verb} from {}", declared.file);
+                    let file = &declared.file;
+                    let message = match before {
+                        None => text!(CreatedFromFile, "Created from {file}"),
+                        Some(_) => text!(UpdatedFromFile, "Updated from {file}"),
+                    };
                     self.record_event(&declared.key, EventKind::Normal, "ManifestApplied", message).await;
                 }
                 Vec::new()
@@ -229,7 +233,7 @@ impl Reconciler {
             &key,
             EventKind::Normal,
             "NoLongerDeclared",
-            format!("Deleted, since {file} no longer declares it"),
+            text!(DeletedWithFile, "Deleted, since {file} no longer declares it"),
         )
         .await;
         match self.store.delete(Deletion { key: key.clone(), preconditions }, &write).await {
@@ -246,7 +250,7 @@ impl Reconciler {
         for found in problems.iter().filter(|found| !self.reported.contains(found)) {
             tracing::warn!(problem = %found.problem, "a manifest has a problem");
             if let Some(key) = &found.object {
-                self.record_event(key, EventKind::Warning, found.reason, found.problem.to_string()).await;
+                self.record_event(key, EventKind::Warning, found.reason, found.problem.to_text()).await;
             }
         }
         self.reported = problems;
@@ -267,14 +271,17 @@ impl Reconciler {
                 "the manifests folder deletes nothing until a person decides"
             );
             for key in &removal.keys {
-                let message = "No file declares it any more; it is kept until you decide with `hearth configuration status`";
+                let message = text!(
+                    NoLongerDeclared,
+                    "No file declares it any more; it is kept until you decide with `hearth configuration status`"
+                );
                 self.record_event(key, EventKind::Warning, "RemovalPending", message.to_owned()).await;
             }
         }
         *lock(&self.folder.status) = status;
     }
 
-    async fn record_event(&self, key: &Key, kind: EventKind, reason: &str, message: String) {
+    async fn record_event(&self, key: &Key, kind: EventKind, reason: &str, message: Text) {
         let uid = self.store.get(key).map(|object| object.uid().to_owned()).unwrap_or_default();
         let (about, reason) = (key.reference(), reason.to_owned());
         self.store

@@ -12,7 +12,7 @@ use std::time::Duration;
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::{HOUSEHOLD, NotificationChannel, NotificationChannelStatus, User};
 use hearth_meta::labels::RECONCILE_REQUESTED_AT;
-use hearth_meta::{CommonStatus, Reason, Summary, Time};
+use hearth_meta::{CommonStatus, Reason, Summary, Text, Time};
 use k8s_openapi::jiff::tz::TimeZone;
 use kube::ResourceExt;
 use tokio::task::JoinSet;
@@ -126,7 +126,7 @@ impl Notifier {
                 .message
                 .clone()
                 .filter(|_| status.common.reason == Some(Reason::DeliveryFailed));
-            Progress { status, failure, ..Progress::default() }
+            Progress { status, failure: failure.map(String::from), ..Progress::default() }
         });
         let settings = self.settings_of(&channel);
         let is_waiting =
@@ -245,7 +245,7 @@ fn common_status(failure: Option<&str>, channel: &Object) -> CommonStatus {
         observed_generation: channel.metadata.generation,
         summary: Some(summary),
         reason: Some(reason),
-        message: failure.map(str::to_owned),
+        message: failure.map(Text::detail),
         ..CommonStatus::default()
     }
 }

@@ -13,7 +13,7 @@ use hearth_kinds::backup_target::LatestBackup;
 use hearth_kinds::hardware::Hardware;
 use hearth_kinds::{BackupTarget, BackupTargetStatus};
 use hearth_meta::node::MAIN;
-use hearth_meta::{SignedDuration, Timestamp};
+use hearth_meta::{SignedDuration, Text, Timestamp, text};
 
 mod read;
 mod site;
@@ -83,7 +83,7 @@ impl Situation {
         Safety {
             rating,
             message: match rating {
-                _ if targets.is_empty() => "nothing is backed up".into(),
+                _ if targets.is_empty() => text!(NothingIsBackedUp, "nothing is backed up"),
                 Rating::Safe => describe(rating, &excluded),
                 _ => describe(rating, &names),
             },
@@ -257,26 +257,32 @@ fn find_worst<'a>(items: impl Iterator<Item = (&'a str, Rating)> + Clone) -> (Ra
 }
 
 /// A sentence about some items, which for `Safe` are the excluded ones.
-pub(crate) fn describe(rating: Rating, items: &[&str]) -> String {
-    let mut names = items[..items.len().min(MAX_NAMED)].join(", ");
+pub(crate) fn describe(rating: Rating, items: &[&str]) -> Text {
+    let mut names = Text::verbatim(items[..items.len().min(MAX_NAMED)].join(", "));
     if items.len() > MAX_NAMED {
-        names = format!("{names} and {} more", items.len() - MAX_NAMED);
+        names = text!(NamesAndMore, "{names} and {count} more", count = items.len() - MAX_NAMED);
     }
     match rating {
-        Rating::Safe if items.is_empty() => "everything is backed up on other hardware".into(),
-        Rating::Safe => format!("everything is backed up on other hardware, except {names}, by your choice"),
-        Rating::UnknownHardware => {
-            format!("it is not known whether the backup of {names} is on other hardware")
+        Rating::Safe if items.is_empty() => text!(AllSafe, "everything is backed up on other hardware"),
+        Rating::Safe => {
+            text!(AllSafeExcept, "everything is backed up on other hardware, except {names}, by your choice")
         }
-        Rating::Overdue => format!("the last backup of {names} is too old"),
-        Rating::Changed => format!("most files of {names} have changed or vanished"),
-        Rating::Pending => format!("the first backup of {names} is still to come"),
-        Rating::SameHardware => format!("the only backup of {names} is on the same drive as the data"),
-        Rating::TestFailed => format!("a test could not restore {names}"),
-        Rating::Unusable => format!("the target with the backups of {names} does not work"),
-        Rating::Missing => format!("the backups of {names} are missing"),
-        Rating::Damaged => format!("the backups of {names} are damaged"),
-        Rating::NoBackup => format!("there is no complete backup of {names}"),
-        Rating::Excluded => "everything is excluded from the backups".into(),
+        Rating::UnknownHardware => {
+            text!(HardwareUnknown, "it is not known whether the backup of {names} is on other hardware")
+        }
+        Rating::Overdue => text!(BackupTooOld, "the last backup of {names} is too old"),
+        Rating::Changed => text!(MostFilesChanged, "most files of {names} have changed or vanished"),
+        Rating::Pending => text!(FirstBackupPending, "the first backup of {names} is still to come"),
+        Rating::SameHardware => {
+            text!(BackupOnSameDrive, "the only backup of {names} is on the same drive as the data")
+        }
+        Rating::TestFailed => text!(TestCouldNotRestore, "a test could not restore {names}"),
+        Rating::Unusable => {
+            text!(TargetDoesNotWork, "the target with the backups of {names} does not work")
+        }
+        Rating::Missing => text!(BackupsAreMissing, "the backups of {names} are missing"),
+        Rating::Damaged => text!(BackupsAreDamaged, "the backups of {names} are damaged"),
+        Rating::NoBackup => text!(NoCompleteBackup, "there is no complete backup of {names}"),
+        Rating::Excluded => text!(AllExcluded, "everything is excluded from the backups"),
     }
 }

@@ -13,7 +13,7 @@ use hearth_engine::{Object, Query, Store};
 use hearth_kinds::paths::split_reference;
 use hearth_kinds::{App, Folder, Volume};
 use hearth_meta::node::MAIN;
-use hearth_meta::{ObjectRef, Reason};
+use hearth_meta::{ObjectRef, Reason, Text, text};
 use rustix::fs::StatVfsMountFlags;
 
 /// A dead network share never answers, and must not hide the other disks.
@@ -40,9 +40,9 @@ pub(crate) struct UsedDisk {
 }
 
 /// Completes "the disk": the name of a Disk, or else where it is mounted.
-pub(crate) fn name_disk(mount_point: &str) -> String {
+pub(crate) fn name_disk(mount_point: &str) -> Text {
     hearth_kinds::paths::split_path(mount_point)
-        .map_or_else(|| format!("at {mount_point}"), |(name, _)| name.to_owned())
+        .map_or_else(|| text!(AtMountPoint, "at {mount_point}"), |(name, _)| Text::verbatim(name))
 }
 
 /// The disk of the data directory is first. What is missing is left out, since it reports that itself.

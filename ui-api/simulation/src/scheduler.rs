@@ -15,6 +15,7 @@ use hearth_backends::{BackendError, BackendEvent};
 use hearth_engine::WriteError;
 use hearth_engine::store::{Commit, CommitHook};
 use hearth_fake::Op;
+use hearth_meta::Text;
 use hearth_meta::node::MAIN;
 use tokio::sync::{Notify, mpsc, oneshot};
 
@@ -281,7 +282,7 @@ impl CommitHook for Scheduler {
         self.idle.busy.fetch_add(1, Ordering::SeqCst);
         match fault {
             Fault::None => Ok(()),
-            Fault::DiskFull => Err(WriteError::InsufficientStorage("the disk is full".into())),
+            Fault::DiskFull => Err(WriteError::InsufficientStorage(Text::detail("the disk is full"))),
             other => Err(WriteError::Storage(format!("the simulated disk failed: {other:?}"))),
         }
     }

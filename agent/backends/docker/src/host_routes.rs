@@ -49,7 +49,7 @@ mod tests {
                       podman1\t0000590A\t00000000\t0001\t0\t0\t0\t00FFFFFF\t0\t0\t0\n";
         let used = parse(routes);
         assert_eq!(used.len(), 1);
-        let found = format!("{} {}", used[0].range, used[0].user);
+        let found = format!("{} {}", used[0].range, used[0].user.to_text());
         assert_eq!(found, "10.89.0.0/24 network interface podman1");
     }
 }

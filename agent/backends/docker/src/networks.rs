@@ -183,7 +183,7 @@ impl Docker {
     async fn overlap_error(&self, subnet: Subnet) -> BackendError {
         let used = self.network_ranges().await.unwrap_or_default();
         let conflicting = used.into_iter().find(|used| used.range.overlaps(subnet));
-        let conflicting = conflicting.map(|used| format!("{} ({})", used.user, used.range));
+        let conflicting = conflicting.map(|used| format!("{} ({})", used.user.to_text(), used.range));
         let conflicting = conflicting.unwrap_or_else(|| "addresses that Docker already uses".to_owned());
         BackendError::Conflict(format!("subnet {subnet} overlaps {conflicting}"))
     }

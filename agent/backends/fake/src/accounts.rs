@@ -160,7 +160,7 @@ impl Accounts for Machine {
     }
 
     async fn set_password(&self, account: &AccountRef, password: &str) -> Result<(), BackendError> {
-        check_password(password).map_err(BackendError::Rejected)?;
+        check_password(password).map_err(|why| BackendError::Rejected(why.into()))?;
         self.call(Op::WriteAccount, &account.name, |state| match state.accounts.find_present(account) {
             Some(found) if found.settings.is_enabled => {
                 found.password_hash = Some(fingerprint(password));

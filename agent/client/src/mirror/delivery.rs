@@ -10,8 +10,8 @@ use hearth_backends::BackendError;
 use hearth_engine::controller::spec_hash;
 use hearth_engine::store::{EventKind, NewEvent};
 use hearth_engine::{Object, Store, pause};
-use hearth_meta::Timestamp;
 use hearth_meta::labels::PAUSED_UNTIL;
+use hearth_meta::{Text, Timestamp, text};
 
 use super::copy::{copy_of, is_run_by_agent, list_mirrored};
 use super::events::is_agents_own;
@@ -29,7 +29,7 @@ pub(super) struct Delivery<'a> {
     sent: BTreeMap<String, SentCopy>,
     /// Deletions that were sent and are not complete.
     deleting: BTreeSet<String>,
-    pub(super) rejected: BTreeMap<String, String>,
+    pub(super) rejected: BTreeMap<String, Text>,
 }
 
 struct SentCopy {
@@ -127,7 +127,11 @@ impl<'a> Delivery<'a> {
             self.rejected.remove(&uid);
             return self.unknown.retain(|_, unknown| *unknown != about);
         };
-        let message = format!("The agent rejected the spec: {rejection}");
+        let message = text!(
+            AgentRejectedSpec,
+            "The agent rejected the spec: {rejection}",
+            rejection = Text::detail(rejection)
+        );
         if self.rejected.insert(uid.clone(), message.clone()).as_ref() != Some(&message) {
             let (kind, reason, reporter) = (EventKind::Warning, "SpecRejected".into(), "mirror".into());
             self.mirror.store.record_event(NewEvent { about, uid, kind, reason, message, reporter }).await;

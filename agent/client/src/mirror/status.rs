@@ -9,7 +9,10 @@ use hearth_engine::{Object, Store, WriteError, WriteOptions};
 use hearth_kinds::Machine;
 use hearth_kinds::machine::LINK_FIELDS;
 use hearth_meta::condition::with_transition_times;
-use hearth_meta::{CommonStatus, Condition, ConditionStatus, ObjectRef, Reason, ReasonClass, Summary, Time};
+use hearth_meta::text::Param;
+use hearth_meta::{
+    CommonStatus, Condition, ConditionStatus, ObjectRef, Reason, ReasonClass, Summary, Text, Time, text,
+};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
@@ -20,7 +23,7 @@ use super::copy::{is_run_by_agent, list_for_agent, mirrored_kinds};
 pub(super) async fn write_statuses(
     store: &Store,
     statuses: &BTreeMap<String, Value>,
-    rejected: &BTreeMap<String, String>,
+    rejected: &BTreeMap<String, Text>,
 ) {
     write_each(store, |object| {
         let status = statuses.get(object.uid());
@@ -28,7 +31,7 @@ pub(super) async fn write_statuses(
         let observe_only = store.observe_only().filter(|_| generation != object.metadata.generation);
         let (reason, message) = match (rejected.get(object.uid()), observe_only) {
             (Some(message), _) => (Reason::InvalidSpec, message.clone()),
-            (None, Some(message)) => (Reason::ObserveOnly, message),
+            (None, Some(message)) => (Reason::ObserveOnly, Text::detail(message)),
             // Without a generation it was not reconciled yet.
             (None, None) => return generation.and(status).cloned(),
         };
@@ -52,7 +55,11 @@ pub(super) async fn set_problem(mirror: &Mirror, problem: Option<Blocked>) {
     mirror.state.send_modify(|state| (state.problem, state.since) = (problem.clone(), store.clock().now()));
     let (kind, reason, message) = match problem {
         Some(problem) => (EventKind::Warning, problem.reason.to_string(), problem.message),
-        None => (EventKind::Normal, "AgentConnected".into(), "Connected to the agent again".into()),
+        None => (
+            EventKind::Normal,
+            "AgentConnected".into(),
+            text!(AgentConnected, "Connected to the agent again"),
+        ),
     };
     tracing::warn!("{message}");
     let uid = if store.joined_node().is_some() { "" } else { store.lineage() }.to_owned();
@@ -122,14 +129,15 @@ fn blocked_status(store: &Store, object: &Object, problem: &Blocked) -> Value {
         _ => Summary::Degraded,
     };
     let before = CommonStatus::deserialize(object.status()).unwrap_or_default().conditions;
-    let ready = Condition::new("Ready", ConditionStatus::Unknown, problem.reason, &problem.message);
+    let ready = Condition::new("Ready", ConditionStatus::Unknown, problem.reason, problem.message.as_str());
     let mut fields = object.status().as_object().cloned().unwrap_or_default();
     fields.retain(|name, _| !["blockedBy", "progress", "nextTryAt"].contains(&name.as_str()));
     let mut status = Value::Object(fields);
     status["observedGeneration"] = json!(object.metadata.generation);
     status["summary"] = json!(summary);
     status["reason"] = json!(problem.reason);
-    status["message"] = json!(problem.message);
+    status["message"] = json!(problem.message.as_str());
+    status["messageCoded"] = json!(problem.message.coded());
     status["conditions"] =
         json!(with_transition_times(&[ready], &before, &object.metadata, Time(store.clock().now())));
     status

@@ -37,7 +37,7 @@ pub(super) async fn resolve(
 async fn data_directory(agent: &Agent, container: &Object, name: &str) -> Result<Source, GateError> {
     let object = agent.store.get(&Key::of::<Volume>(container.key().namespace, name));
     let object = object.ok_or_else(|| Rule::Undeclared.refuse(format!("Volume {name} is not declared")))?;
-    let spec = object.typed::<Volume>().map_err(GateError::Unavailable)?.spec;
+    let spec = object.typed::<Volume>().map_err(|why| GateError::Unavailable(why.into()))?.spec;
     Rule::Forbidden.require((spec.instance == proxy::INSTANCE) == proxy::is_proxy(container), || {
         format!("Volume {name}: the proxy shares no directory with another container")
     })?;

@@ -6,7 +6,7 @@ use std::time::{Duration, Instant};
 
 use hearth_engine::store::{EventKind, NewEvent};
 use hearth_gate::Rule;
-use hearth_meta::ObjectRef;
+use hearth_meta::{ObjectRef, Text, text};
 
 use crate::Agent;
 
@@ -30,7 +30,11 @@ impl Refusals {
             uid: String::new(),
             kind: EventKind::Warning,
             reason: "DockerRequestRefused".into(),
-            message: format!("Refused a request to Docker: {message}"),
+            message: text!(
+                DockerRequestRefused,
+                "Refused a request to Docker: {message}",
+                message = Text::detail(message)
+            ),
             reporter: "gate".into(),
         };
         agent.store.record_event(event).await;

@@ -159,7 +159,7 @@ impl Mirror {
         let dry_run = WriteOptions { dry_run: true, ..options() };
         let copy = self.write(object, "", &dry_run).await.map_err(store_error)?;
         let steps = self.engine.preview(&copy).await.transpose();
-        steps.map(Option::unwrap_or_default).map_err(|error| BackendError::Unavailable(error.0))
+        steps.map(Option::unwrap_or_default).map_err(|error| BackendError::Unavailable(error.0.into()))
     }
 
     /// Begins to delete every copy, on a machine that changes its home.

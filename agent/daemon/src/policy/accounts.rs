@@ -59,14 +59,16 @@ impl Accounts for GuardedAccounts {
     }
 
     async fn set_password(&self, account: &AccountRef, password: &str) -> Result<(), BackendError> {
-        check_name(&account.name).and(check_password(password)).map_err(BackendError::Rejected)?;
+        check_name(&account.name)
+            .and(check_password(password))
+            .map_err(|why| BackendError::Rejected(why.into()))?;
         // First, so that a crash cannot end the first run while anybody may still become the approver.
         self.approvals.ensure_first_approver(&account.name, password).await?;
         self.inner.set_password(account, password).await
     }
 
     async fn change_password(&self, account: &AccountRef, old: &str, new: &str) -> Result<(), BackendError> {
-        check_password(new).map_err(BackendError::Rejected)?;
+        check_password(new).map_err(|why| BackendError::Rejected(why.into()))?;
         // First, so that the same request can be repeated after a crash.
         self.approvals.change_password(&account.name, old, new).await?;
         self.inner.set_password(account, new).await

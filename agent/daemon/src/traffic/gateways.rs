@@ -15,6 +15,7 @@ use hearth_engine::{Query, Store};
 use hearth_kinds::Network;
 use hearth_kinds::network::Subnet;
 use hearth_link::Purpose;
+use hearth_meta::{Text, text};
 use tokio::net::{TcpListener, TcpSocket, TcpStream};
 use tokio::task::{AbortHandle, JoinSet};
 
@@ -107,10 +108,12 @@ impl Gateway {
                     uid: self.network_uid.clone(),
                     kind: EventKind::Warning,
                     reason: "PortUnavailable".into(),
-                    message: format!(
-                        "The app cannot call other apps or the sign-in at port {} of its machine: {error}. Stop the \
+                    message: text!(
+                        GatewayPortTaken,
+                        "The app cannot call other apps or the sign-in at port {port} of its machine: {error}. Stop the \
                          program that uses that port",
-                        self.address.port()
+                        port = self.address.port(),
+                        error = Text::detail(error)
                     ),
                     reporter: "gateway".into(),
                 };

@@ -39,7 +39,7 @@ pub(super) async fn find_address(agent: &Agent, target: &AppPort) -> Result<Ipv4
         .ok_or_else(not_running)?;
     if container.host_network {
         agent.approvals.check(&declared)?;
-        let spec = declared.typed::<Container>().map_err(BackendError::Unavailable)?.spec;
+        let spec = declared.typed::<Container>().map_err(|why| BackendError::Unavailable(why.into()))?.spec;
         let has_port = spec.readiness_port == Some(i32::from(*port))
             || spec.ports.iter().any(|it| it.host_port == i32::from(*port) && it.protocol.is_tcp());
         return match spec.host_network && has_port {

@@ -13,7 +13,7 @@ use hearth_agent::peer::Peer;
 use hearth_agent::{Agent, Config, api, socket};
 use hearth_agent_client::approvals::{APPROVE_PATH, APPROVER_PATH, Approval, ApproverChange};
 use hearth_agent_client::mirror::messages::{ADOPT, PRUNE, PRUNE_PREVIEW};
-use hearth_agent_client::{CHANGE_PATH, Client, MAX_BODY_BYTES, READ_PATH, is_agent_away};
+use hearth_agent_client::{CHANGE_PATH, Client, MAX_BODY_BYTES, READ_PATH};
 use hearth_backends::archive::{Archive, empty_directory};
 use hearth_backends::containers::{ImageDefaults, NewContainer, ObservedContainer};
 use hearth_backends::host::Listener;
@@ -314,10 +314,10 @@ async fn reports_frozen_or_dead_agent_and_reaches_the_next() {
         (Remote::new(Client::new(&path), config.folder_mounts()), socket::bind(&path, group).unwrap());
     assert!(socket::bind(&path, group).is_err(), "a socket in use is not replaced");
     tokio::time::pause();
-    assert!(is_agent_away(&Volumes::list(&client).await.unwrap_err()));
+    assert!(matches!(Volumes::list(&client).await, Err(BackendError::Unavailable(_))));
     tokio::time::resume();
     drop(frozen);
-    assert!(is_agent_away(&Volumes::list(&client).await.unwrap_err()));
+    assert!(matches!(Volumes::list(&client).await, Err(BackendError::Unavailable(_))));
 
     serve(folder.path(), None).await;
     assert_eq!(Volumes::list(&client).await, Ok(Vec::new()));

@@ -65,7 +65,7 @@ async fn run_container(gate: &Fixture, direct: &Docker, new: &NewContainer) {
     assert_eq!(events.next().await, Some(Ok(BackendEvent::Subscribed)));
     let network = Networks::create(&docker, &gate.new_network(name)).await.unwrap();
     assert!(Networks::list(&docker).await.unwrap().iter().any(|listed| listed.id == network));
-    assert!(docker.used_ranges().await.unwrap().iter().any(|used| used.user.to_string().contains(name)));
+    assert!(docker.used_ranges().await.unwrap().iter().any(|used| used.user.to_text().contains(name)));
 
     let id = Containers::create(&docker, new).await.unwrap();
     docker.disconnect(name, name).await.unwrap();

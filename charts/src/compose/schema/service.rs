@@ -1,5 +1,7 @@
 //! The keys of a service.
 
+use hearth_meta::{Text, text};
+
 use super::Policy::{Allowed, Checked, Ignored, Rejected};
 use super::build::{BUILD, DEVELOP};
 use super::service_sections::{
@@ -15,14 +17,28 @@ use super::{
 /// One service.
 pub(crate) const SERVICE: Section = section(FIELDS);
 
-const HOST_RESOURCE: &str =
-    "apps do not choose how the host's resources are shared; set limits on the App instead";
-const MEMORY: &str = "only mem_limit is applied";
-const RESOLVER: &str = "names are resolved by the app's own network";
+const HOST_RESOURCE: fn() -> Text = || {
+    text!(
+        HostResourcesNotChosen,
+        "apps do not choose how the host's resources are shared; set limits on the App instead"
+    )
+};
+const MEMORY: fn() -> Text = || text!(OnlyMemoryLimit, "only mem_limit is applied");
+const RESOLVER: fn() -> Text = || text!(DnsByOwnNetwork, "names are resolved by the app's own network");
 
 const FIELDS: &[Field] = &[
-    field("annotations", PAIRS, Decode::Mapping, Ignored("annotations are not supported")),
-    field("attach", BOOL_TEXT, Decode::OptionalBool, Ignored("logs of every service are kept")),
+    field(
+        "annotations",
+        PAIRS,
+        Decode::Mapping,
+        Ignored(|| text!(NoAnnotations, "annotations are not supported")),
+    ),
+    field(
+        "attach",
+        BOOL_TEXT,
+        Decode::OptionalBool,
+        Ignored(|| text!(AllLogsAreKept, "logs of every service are kept")),
+    ),
     field("blkio_config", Shape::Section(&BLKIO), Decode::Section(&BLKIO), Ignored(HOST_RESOURCE)),
     field(
         "build",
@@ -40,12 +56,12 @@ const FIELDS: &[Field] = &[
         "container_name",
         Shape::Matching(has_container_name, "a name of at least two letters, digits, `.`, `_` or `-`"),
         Decode::Text,
-        Ignored("containers are named after the app and the service"),
+        Ignored(|| text!(ContainersAreNamed, "containers are named after the app and the service")),
     ),
     field("cpu_count", COUNT_OR_TEXT, Decode::Int, Ignored(HOST_RESOURCE)),
     field("cpu_percent", PERCENT_OR_TEXT, Decode::Float32, Ignored(HOST_RESOURCE)),
-    field("cpu_period", NUMBER_TEXT, Decode::Int, Ignored("use cpus instead")),
-    field("cpu_quota", NUMBER_TEXT, Decode::Int, Ignored("use cpus instead")),
+    field("cpu_period", NUMBER_TEXT, Decode::Int, Ignored(|| text!(UseCpus, "use cpus instead"))),
+    field("cpu_quota", NUMBER_TEXT, Decode::Int, Ignored(|| text!(UseCpus, "use cpus instead"))),
     field("cpu_rt_period", NUMBER_TEXT, Decode::Int, Ignored(HOST_RESOURCE)),
     field("cpu_rt_runtime", NUMBER_TEXT, Decode::Int, Ignored(HOST_RESOURCE)),
     field("cpu_shares", NUMBER_TEXT, Decode::Int, Ignored(HOST_RESOURCE)),
@@ -63,7 +79,7 @@ const FIELDS: &[Field] = &[
         "develop",
         Shape::AnyOf(&[NULL, Shape::Section(&DEVELOP)]),
         Decode::Section(&DEVELOP),
-        Ignored("development mode is not supported"),
+        Ignored(|| text!(NoDevelopmentMode, "development mode is not supported")),
     ),
     field(
         "device_cgroup_rules",
@@ -75,7 +91,12 @@ const FIELDS: &[Field] = &[
     field("dns", TEXT_OR_SET, Decode::TextOrTexts, Ignored(RESOLVER)),
     field("dns_opt", TEXT_SET, Decode::Texts, Ignored(RESOLVER)),
     field("dns_search", TEXT_OR_SET, Decode::TextOrTexts, Ignored(RESOLVER)),
-    field("domainname", TEXT, Decode::Text, Ignored("services are reachable by their name")),
+    field(
+        "domainname",
+        TEXT,
+        Decode::Text,
+        Ignored(|| text!(ReachableByName, "services are reachable by their name")),
+    ),
     field("entrypoint", COMMAND, Decode::Command, Allowed),
     field("env_file", ENV_FILES, Decode::Omitted, Allowed),
     field("environment", PAIRS, Decode::Variables, Allowed),
@@ -95,12 +116,22 @@ const FIELDS: &[Field] = &[
     field("image", TEXT, Decode::Text, Allowed),
     field("init", BOOL_TEXT, Decode::OptionalBool, Allowed),
     field("ipc", TEXT, Decode::Text, Checked),
-    field("isolation", TEXT, Decode::Text, Ignored("it only applies to Windows")),
+    field("isolation", TEXT, Decode::Text, Ignored(|| text!(OnlyForWindows, "it only applies to Windows"))),
     field("label_file", TEXT_OR_TEXTS, Decode::Omitted, Allowed),
     field("labels", PAIRS, Decode::Labels, Checked),
     field("links", TEXT_SET, Decode::Texts, Checked),
-    field("logging", Shape::Section(&LOGGING), Decode::Section(&LOGGING), Ignored("logs are kept by Hearth")),
-    field("mac_address", TEXT, Decode::Text, Ignored("Hearth assigns addresses")),
+    field(
+        "logging",
+        Shape::Section(&LOGGING),
+        Decode::Section(&LOGGING),
+        Ignored(|| text!(LogsKeptByHearth, "logs are kept by Hearth")),
+    ),
+    field(
+        "mac_address",
+        TEXT,
+        Decode::Text,
+        Ignored(|| text!(AddressesAssigned, "Hearth assigns addresses")),
+    ),
     field("mem_limit", NUMBER_TEXT, Decode::Bytes, Allowed),
     field("mem_reservation", INT_TEXT, Decode::Bytes, Ignored(MEMORY)),
     field("mem_swappiness", INT_TEXT, Decode::Bytes, Ignored(MEMORY)),
@@ -122,7 +153,12 @@ const FIELDS: &[Field] = &[
     ),
     field("pid", TEXT_NULL, Decode::Text, Checked),
     field("pids_limit", NUMBER_TEXT, Decode::Int, Allowed),
-    field("platform", TEXT, Decode::Text, Ignored("Hearth uses the image for the machine's platform")),
+    field(
+        "platform",
+        TEXT,
+        Decode::Text,
+        Ignored(|| text!(PlatformOfMachine, "Hearth uses the image for the machine's platform")),
+    ),
     field("ports", PORTS, Decode::SectionList(&PORT), Checked),
     field(
         "post_start",
@@ -148,9 +184,14 @@ const FIELDS: &[Field] = &[
         "pull_policy",
         Shape::Matching(has_pull_policy, "always, never, missing, build, daily, weekly or every_<duration>"),
         Decode::Text,
-        Ignored("images are pulled again only when the app is updated"),
+        Ignored(|| text!(PulledOnlyForUpdates, "images are pulled again only when the app is updated")),
     ),
-    field("pull_refresh_after", TEXT, Decode::Omitted, Ignored("apps are updated on request")),
+    field(
+        "pull_refresh_after",
+        TEXT,
+        Decode::Omitted,
+        Ignored(|| text!(UpdatedOnRequest, "apps are updated on request")),
+    ),
     field("read_only", BOOL_TEXT, Decode::Bool, Allowed),
     field("restart", TEXT, Decode::Text, Checked),
     field("runtime", TEXT, Decode::Text, Rejected("apps cannot choose their runtime; remove it")),

@@ -1,12 +1,14 @@
 //! The nested sections of a service.
 
+use hearth_meta::{Text, text};
+
 use super::Policy::{Allowed, Checked, Ignored, Inherited, Rejected};
 use super::{
     BOOL, BOOL_TEXT, COMMAND, Decode, Field, INT_TEXT, KeyPattern, ListShape, MapShape, NUMBER, NUMBER_TEXT,
     OPTIONS, PAIRS, Section, Shape, TEXT, TEXT_SET, TEXTS, Types, field, section,
 };
 
-const SWARM: &str = "only one machine runs the app";
+const SWARM: fn() -> Text = || text!(OnlyOneMachine, "only one machine runs the app");
 
 /// `healthcheck`.
 pub(crate) const HEALTH: Section = section(&[
@@ -17,7 +19,9 @@ pub(crate) const HEALTH: Section = section(&[
         "start_interval",
         TEXT,
         Decode::OptionalDuration,
-        Ignored("not all container engines support it; use a short interval instead"),
+        Ignored(|| {
+            text!(UseShortInterval, "not all container engines support it; use a short interval instead")
+        }),
     ),
     field("start_period", TEXT, Decode::OptionalDuration, Allowed),
     field("test", Shape::AnyOf(&[TEXT, TEXTS]), Decode::HealthTest, Allowed),
@@ -40,7 +44,12 @@ const CONDITIONS: &[&str] = &["service_started", "service_healthy", "service_com
 
 /// One entry of `ports`.
 pub(crate) const PORT: Section = section(&[
-    field("app_protocol", TEXT, Decode::Text, Ignored("Hearth detects the protocol")),
+    field(
+        "app_protocol",
+        TEXT,
+        Decode::Text,
+        Ignored(|| text!(ProtocolDetected, "Hearth detects the protocol")),
+    ),
     field("host_ip", TEXT, Decode::Text, Checked),
     field("mode", TEXT, Decode::Text, Checked),
     field("name", TEXT, Decode::Text, Allowed),
@@ -53,7 +62,12 @@ pub(crate) const PORT: Section = section(&[
 pub(crate) const VOLUME: Section = Section {
     fields: &[
         field("bind", Shape::Section(&BIND), Decode::Section(&BIND), Allowed),
-        field("consistency", TEXT, Decode::Text, Ignored("it has no effect on Linux")),
+        field(
+            "consistency",
+            TEXT,
+            Decode::Text,
+            Ignored(|| text!(NoEffectOnLinux, "it has no effect on Linux")),
+        ),
         field("image", Shape::Section(&IMAGE_MOUNT), Decode::Section(&IMAGE_MOUNT), Checked),
         field("read_only", BOOL_TEXT, Decode::Bool, Allowed),
         field("source", TEXT, Decode::Text, Checked),
@@ -79,13 +93,13 @@ const BIND: Section = section(&[
         "recursive",
         Shape::OneOf(&["enabled", "disabled", "writable", "readonly"]),
         Decode::Text,
-        Ignored("data folders contain no other mounts"),
+        Ignored(|| text!(NoNestedMounts, "data folders contain no other mounts")),
     ),
     field(
         "selinux",
         Shape::OneOf(&["z", "Z"]),
         Decode::Text,
-        Ignored("Hearth sets the labels of data folders"),
+        Ignored(|| text!(FolderLabelsAreSet, "Hearth sets the labels of data folders")),
     ),
 ]);
 
@@ -111,13 +125,38 @@ pub(crate) const NETWORK: Section = section(&[
         Decode::Options,
         Rejected("networks of apps have no driver options; remove them"),
     ),
-    field("gw_priority", NUMBER, Decode::Int, Ignored("an app has one network")),
-    field("interface_name", TEXT, Decode::Text, Ignored("an app has one network")),
-    field("ipv4_address", TEXT, Decode::Text, Ignored("Hearth assigns addresses")),
-    field("ipv6_address", TEXT, Decode::Text, Ignored("Hearth assigns addresses")),
-    field("link_local_ips", TEXT_SET, Decode::Texts, Ignored("Hearth assigns addresses")),
-    field("mac_address", TEXT, Decode::Text, Ignored("Hearth assigns addresses")),
-    field("priority", NUMBER, Decode::Int, Ignored("an app has one network")),
+    field("gw_priority", NUMBER, Decode::Int, Ignored(|| text!(AppHasOneNetwork, "an app has one network"))),
+    field(
+        "interface_name",
+        TEXT,
+        Decode::Text,
+        Ignored(|| text!(AppHasOneNetwork, "an app has one network")),
+    ),
+    field(
+        "ipv4_address",
+        TEXT,
+        Decode::Text,
+        Ignored(|| text!(AddressesAssigned, "Hearth assigns addresses")),
+    ),
+    field(
+        "ipv6_address",
+        TEXT,
+        Decode::Text,
+        Ignored(|| text!(AddressesAssigned, "Hearth assigns addresses")),
+    ),
+    field(
+        "link_local_ips",
+        TEXT_SET,
+        Decode::Texts,
+        Ignored(|| text!(AddressesAssigned, "Hearth assigns addresses")),
+    ),
+    field(
+        "mac_address",
+        TEXT,
+        Decode::Text,
+        Ignored(|| text!(AddressesAssigned, "Hearth assigns addresses")),
+    ),
+    field("priority", NUMBER, Decode::Int, Ignored(|| text!(AppHasOneNetwork, "an app has one network"))),
 ]);
 
 /// One entry of `devices`.
@@ -304,9 +343,24 @@ const PREFERENCE: Section = section(&[field("spread", TEXT, Decode::Text, Inheri
 
 const RESTART: Section = section(&[
     field("condition", TEXT, Decode::Text, Checked),
-    field("delay", TEXT, Decode::OptionalDuration, Ignored("Hearth sets the delay between restarts")),
-    field("max_attempts", INT_TEXT, Decode::OptionalUnsigned, Ignored("services always restart")),
-    field("window", TEXT, Decode::OptionalDuration, Ignored("services always restart")),
+    field(
+        "delay",
+        TEXT,
+        Decode::OptionalDuration,
+        Ignored(|| text!(RestartDelayIsSet, "Hearth sets the delay between restarts")),
+    ),
+    field(
+        "max_attempts",
+        INT_TEXT,
+        Decode::OptionalUnsigned,
+        Ignored(|| text!(ServicesAlwaysRestart, "services always restart")),
+    ),
+    field(
+        "window",
+        TEXT,
+        Decode::OptionalDuration,
+        Ignored(|| text!(ServicesAlwaysRestart, "services always restart")),
+    ),
 ]);
 
 const UPDATE: Section = section(&[
@@ -329,7 +383,8 @@ const LIMITS: Section = section(&[
     field("pids", INT_TEXT, Decode::Int, Allowed),
 ]);
 
-const UNRESERVED: &str = "resources are not reserved; set a limit instead";
+const UNRESERVED: fn() -> Text =
+    || text!(ResourcesNotReserved, "resources are not reserved; set a limit instead");
 
 const RESERVATIONS: Section = section(&[
     field("cpus", NUMBER_TEXT, Decode::Float32, Ignored(UNRESERVED)),

@@ -43,7 +43,11 @@ fn every_ignored_or_rejected_key_has_a_reason() {
         for field in section.fields {
             let path = format!("{path}.{}", field.key);
             let inner_allowed = match field.policy {
-                Policy::Ignored(why) | Policy::Rejected(why) => {
+                Policy::Ignored(why) => {
+                    assert!(why().len() > 10 && !why().ends_with('.'), "{path}: {}", why());
+                    false
+                }
+                Policy::Rejected(why) => {
                     assert!(why.len() > 10 && !why.ends_with('.'), "{path}: {why}");
                     false
                 }

@@ -1,5 +1,7 @@
 //! Top-level keys, and the resources beside the services.
 
+use hearth_meta::{Text, text};
+
 use super::Policy::{Allowed, Checked, Ignored, Inherited, Rejected};
 use super::service::SERVICE;
 use super::{
@@ -89,7 +91,7 @@ const MODEL: Section = Section {
     additional_keys: false,
 };
 
-const ONE_NETWORK: &str = "every app has one network of its own";
+const ONE_NETWORK: fn() -> Text = || text!(EveryAppHasNetwork, "every app has one network of its own");
 
 pub(crate) const NETWORK: Section = section(&[
     field("attachable", BOOL_TEXT, Decode::Bool, Ignored(ONE_NETWORK)),
@@ -104,7 +106,12 @@ pub(crate) const NETWORK: Section = section(&[
     field("enable_ipv6", BOOL_TEXT, Decode::OptionalBool, Ignored(ONE_NETWORK)),
     field("external", EXTERNAL, Decode::Bool, Checked),
     field("internal", BOOL_TEXT, Decode::Bool, Checked),
-    field("ipam", Shape::Section(&IPAM), Decode::DefaultSection(&IPAM), Ignored("Hearth assigns addresses")),
+    field(
+        "ipam",
+        Shape::Section(&IPAM),
+        Decode::DefaultSection(&IPAM),
+        Ignored(|| text!(AddressesAssigned, "Hearth assigns addresses")),
+    ),
     field("labels", PAIRS, Decode::Labels, Ignored(ONE_NETWORK)),
     field("name", TEXT, Decode::Text, Allowed),
 ]);
@@ -138,7 +145,7 @@ pub(crate) const VOLUME: Section = section(&[
 ]);
 
 const NO_DRIVER: &str = "the content comes from the package or from a value of the App; remove it";
-const NO_LABELS: &str = "configs and secrets have no labels";
+const NO_LABELS: fn() -> Text = || text!(ConfigsHaveNoLabels, "configs and secrets have no labels");
 
 pub(crate) const SECRET: Section = section(&[
     field("driver", TEXT, Decode::Text, Rejected(NO_DRIVER)),

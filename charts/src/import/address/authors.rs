@@ -4,6 +4,8 @@
 
 use std::collections::BTreeSet;
 
+use hearth_meta::text;
+
 use crate::import::literals::examples;
 use crate::import::variables::names::{self, has_word};
 use crate::import::{Conversion, entries_of, images, pages, render, services_mut};
@@ -24,14 +26,16 @@ pub(in crate::import) fn replace(conversion: &mut Conversion<'_>, root: &mut Nod
             if own != *text && !is_kept {
                 let found =
                     hosts.iter().find(|host| with_own_host(text, host) != *text).map_or("", String::as_str);
-                report.change(field, format!("`{found}` became the app's own name"));
+                report.change(
+                    field,
+                    text!(BecameOwnName, "`{value}` became the app's own name", value = found),
+                );
                 report.has_replaced_literals = true;
                 *text = own;
             } else if let Some(host) =
                 hosts_in(text).find(|host| is_own_address(name) && !examples::has_host(host))
             {
-                let reason = "which does not lead to this app; if it should, write `${HEARTH_APP_HOST}`";
-                report.change(field, format!("it names `{host}`, {reason}"));
+                report.change(field, text!(NamesOtherHost, "it names `{host}`, which does not lead to this app; if it should, write `${{HEARTH_APP_HOST}}`"));
             }
         }
     }

@@ -3,7 +3,9 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use super::{Listing, MAX_ENTRIES, ROUTES_BY_PATH};
+use hearth_meta::text;
+
+use super::{Listing, MAX_ENTRIES, routes_by_path};
 use crate::compose::path;
 use crate::import::{Conversion, SOURCE_FOLDER, address, entries_of, main_service, services_mut};
 use crate::node::{Node, Value};
@@ -91,16 +93,17 @@ fn assign_hosts<'a>(conversion: &mut Conversion<'_>, addresses: &[Address<'a>]) 
         let field = format!("services.{}.environment", other.service);
         if hosts.contains_key(other.id) {
             if other.service != main.service && !other.path.is_empty() {
-                conversion.report.warn(field, ROUTES_BY_PATH);
+                conversion.report.warn(field, routes_by_path());
             }
         } else if other.service != main.service || other.port.is_some_and(|port| Some(port) != main.port) {
             match other.port.or_else(|| main_service::guess_port(other.node)) {
                 Some(port) => {
                     drop(hosts.insert(other.id, conversion.add_endpoint(other.service, port) + other.path))
                 }
-                None => conversion
-                    .report
-                    .warn(field, "the service needs an address of its own, but names no port"),
+                None => conversion.report.warn(
+                    field,
+                    text!(AddressWithoutPort, "the service needs an address of its own, but names no port"),
+                ),
             }
         }
     }
@@ -114,12 +117,15 @@ fn generate(conversion: &mut Conversion<'_>, name: &str) -> Option<String> {
         "USER" | "LOWERCASEUSER" => Some(format!("{:.24}user", id.to_lowercase().replace('_', ""))),
         "PASSWORD" | "BASE64" | "HEX" => Some(conversion.values.generate(name, length)),
         "PASSWORDWITHSYMBOLS" => {
-            conversion.report.change(name, "the password is the generated secret followed by `-Aa1`");
+            conversion.report.change(
+                name,
+                text!(PasswordGetsSuffix, "the password is the generated secret followed by `-Aa1`"),
+            );
             Some(conversion.values.generate(name, length) + "-Aa1")
         }
         "REALBASE64" => Some(conversion.values.generate_base64(name, length)),
         "SUPABASEANON" | "SUPABASESERVICE" => {
-            conversion.report.warn(name, "Hearth cannot generate a signed token");
+            conversion.report.warn(name, text!(NoSignedToken, "Hearth cannot generate a signed token"));
             None
         }
         _ => None,

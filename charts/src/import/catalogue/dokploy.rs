@@ -3,9 +3,10 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use hearth_meta::{Text, text};
 use serde_json::Value as Json;
 
-use super::{Listing, MAX_ENTRIES, ROUTES_BY_PATH, items, non_empty, scalar};
+use super::{Listing, MAX_ENTRIES, items, non_empty, routes_by_path, scalar};
 use crate::compose::{path, template};
 use crate::import::variables::names;
 use crate::import::{Conversion, address, siblings, values};
@@ -18,7 +19,12 @@ pub(super) fn read(conversion: &mut Conversion<'_>) {
     let Some(text) = conversion.request.text(FILE) else { return };
     let file = match text.parse::<toml::Table>() {
         Ok(table) => serde_json::to_value(table).unwrap_or_default(),
-        Err(error) => return conversion.report.warn(FILE, format!("it is not valid: {}", error.message())),
+        Err(error) => {
+            return conversion.report.warn(
+                FILE,
+                text!(TemplateInvalid, "it is not valid: {cause}", cause = Text::detail(error.message())),
+            );
+        }
     };
     read_listing(conversion);
     conversion.catalogue.is_complete = true;
@@ -118,7 +124,7 @@ impl Template<'_, '_> {
             .filter(|other| other["serviceName"] != main["serviceName"] || port(other) != port(main))
         {
             if other["host"] == main["host"] && has_path(other) {
-                self.conversion.report.warn(FILE, ROUTES_BY_PATH);
+                self.conversion.report.warn(FILE, routes_by_path());
             } else if let Some(port) = port(other) {
                 let endpoint = self.conversion.add_endpoint(&scalar(&other["serviceName"]), port);
                 let host = other["host"].as_str().filter(|_| other["host"] != main["host"]);
@@ -173,7 +179,7 @@ impl Template<'_, '_> {
             "base64" => values.generate_base64(name, size(32)),
             "uuid" => values.generate(name, 32),
             "jwt" if argument.contains(':') => {
-                report.warn(name, "Hearth cannot generate a signed token");
+                report.warn(name, text!(NoSignedToken, "Hearth cannot generate a signed token"));
                 values.ask(Question {
                     required: true,
                     r#type: QuestionType::Password,

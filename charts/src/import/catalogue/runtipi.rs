@@ -1,5 +1,6 @@
 //! Runtipi describes an app and its form in `config.json`, and marks the main service with `x-runtipi`.
 
+use hearth_meta::text;
 use serde_json::Value as Json;
 
 use super::{Listing, items, non_empty, scalar};
@@ -26,9 +27,10 @@ pub(super) fn read(conversion: &mut Conversion<'_>, root: &Node, config: &Json) 
     if conversion.request.file != services::SERVICES_FILE
         && services::to_compose(conversion.request).is_some()
     {
-        conversion
-            .report
-            .change(services::SERVICES_FILE, "it is used instead of the compose file, as in Runtipi");
+        conversion.report.change(
+            services::SERVICES_FILE,
+            text!(UsedInsteadOfCompose, "it is used instead of the compose file, as in Runtipi"),
+        );
     }
     let port = scalar(&config["port"]).parse().unwrap_or(8099);
     let catalogue = &mut conversion.catalogue;

@@ -1,6 +1,7 @@
 //! Umbrel describes an app in `umbrel-app.yml`, sets variables in `exports.sh`, and names the main service in
 //! `app_proxy`, which is not a real service.
 
+use hearth_meta::text;
 use serde_json::Value as Json;
 
 use super::{Listing, MAX_ENTRIES, items, non_empty, scalar};
@@ -18,7 +19,7 @@ pub(super) fn manifest(conversion: &mut Conversion<'_>) -> Json {
     let Some(text) = conversion.request.text(FILE) else { return Json::Null };
     let document = crate::yaml::parse_documents(FILE, text).ok().and_then(|mut documents| documents.pop());
     if document.is_none() {
-        conversion.report.warn(FILE, "it is not valid YAML");
+        conversion.report.warn(FILE, text!(NotValidYaml, "it is not valid YAML"));
     }
     document.map(|document| document.value).unwrap_or_default()
 }
@@ -76,12 +77,15 @@ fn read_manifest(conversion: &mut Conversion<'_>, manifest: &Json) {
     catalogue.first_sign_in.password =
         (manifest["deterministicPassword"] == true).then(|| "APP_PASSWORD".to_owned());
     for app in items(&manifest["dependencies"]) {
-        conversion.report.warn(FILE, format!("the app needs Umbrel's app `{}`", scalar(app)));
-    }
-    if conversion.request.files.contains_key("hooks/pre-start") {
         conversion
             .report
-            .warn("hooks/pre-start", "Hearth runs no scripts on the host; the app may lack what it prepares");
+            .warn(FILE, text!(NeedsUmbrelApp, "the app needs Umbrel's app `{app}`", app = scalar(app)));
+    }
+    if conversion.request.files.contains_key("hooks/pre-start") {
+        conversion.report.warn(
+            "hooks/pre-start",
+            text!(NoHostScripts, "Hearth runs no scripts on the host; the app may lack what it prepares"),
+        );
     }
 }
 
@@ -133,7 +137,10 @@ fn read_proxy(conversion: &mut Conversion<'_>, root: &Node, settings: &Node) {
     catalogue.main_port = port.ok().and_then(|port| port.parse().ok());
     if text_of(settings, "PROXY_AUTH_ADD") != "false" {
         catalogue.access = Access::Household;
-        let reason = "Umbrel's sign-in protected the app, which may have no accounts of its own";
+        let reason = text!(
+            UmbrelProtectedIt,
+            "Umbrel's sign-in protected the app, which may have no accounts of its own"
+        );
         conversion.report.leave_out("services.app_proxy", reason);
     }
 }

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use hearth_meta::{Text, text};
+
 use super::{field_of, variables};
 use crate::import::variables::names::{self, ends_with_word, has_word};
 use crate::import::{Conversion, address, entries_of, images, main_service, networks, render};
@@ -26,18 +28,27 @@ pub(super) fn review(conversion: &mut Conversion<'_>, services: &Map) {
             let reason = match port {
                 Some(port) if host == address::host() && !main.uses_host_network => match request(port) {
                     Some(request) if request.need != Need::Optional => continue,
-                    Some(_) => format!("it names port {port} of the machine; grant that port"),
+                    Some(_) => {
+                        text!(NamesUngrantedPort, "it names port {port} of the machine; grant that port")
+                    }
                     None => {
-                        format!("it names port {port} of the machine, which is not open; add it to `ports`")
+                        text!(
+                            NamesClosedPort,
+                            "it names port {port} of the machine, which is not open; add it to `ports`"
+                        )
                     }
                 },
                 _ if is_loopback && has_word(name, "ADVERTISED ADVERTISE") => {
-                    "it sends clients to `localhost`; for other devices, write the app's name".to_owned()
+                    text!(
+                        SendsToLocalhost,
+                        "it sends clients to `localhost`; for other devices, write the app's name"
+                    )
                 }
                 Some(port)
                     if is_loopback && !main.uses_host_network && !listens(port) && !is_published(port) =>
                 {
-                    format!(
+                    text!(
+                        AddressIsContainerItself,
                         "`{host}:{port}` is the container itself; if the app needs another server there, write \
                          its address and account"
                     )
@@ -54,8 +65,9 @@ pub(super) fn review(conversion: &mut Conversion<'_>, services: &Map) {
     }
 }
 
-pub(super) fn unknown_server(host: &str) -> String {
-    format!(
+pub(super) fn unknown_server(host: &str) -> Text {
+    text!(
+        NamesUnknownServer,
         "it names `{host}`, which is not a service of this app; if the app needs that server, write its address"
     )
 }

@@ -3,6 +3,8 @@
 
 use std::collections::BTreeMap;
 
+use hearth_meta::{Text, text};
+
 use super::addresses::names_of;
 use super::options::{Address, Service};
 use crate::import::{Conversion, images, main_service, render, text_of};
@@ -18,14 +20,17 @@ pub(super) fn review(conversion: &mut Conversion<'_>, services: &[Service<'_>]) 
     for setting in services.iter().flat_map(|service| &service.settings) {
         let url = Address::parse(&setting.value);
         if let Some(part) = servers.get(url.host).and_then(|server| find_difference(&url, server)) {
-            let reason =
-                format!("its {part} is not the one that `{}` is set up with; make them equal", url.host);
+            let reason = text!(
+                DatabaseSettingDiffers,
+                "its {part} is not the one that `{host}` is set up with; make them equal",
+                host = url.host
+            );
             conversion.report.change(&setting.field, reason);
         }
     }
 }
 
-fn find_difference(url: &Address<'_>, server: &Node) -> Option<&'static str> {
+fn find_difference(url: &Address<'_>, server: &Node) -> Option<Text> {
     let database = images::database(server).filter(|_| !url.scheme.is_empty())?;
     let environment = server.get("environment").unwrap_or(server);
     let is_set = |key: &str| environment.get(key).is_some();
@@ -34,16 +39,16 @@ fn find_difference(url: &Address<'_>, server: &Node) -> Option<&'static str> {
         !value.is_empty() && !value.contains(['%', '$']) && !keys.split(' ').any(may_equal)
     };
     if url.port.is_some_and(|port| port != database.port) && !is_set("PGPORT") && !is_set("MYSQL_TCP_PORT") {
-        Some("port")
+        Some(text!(PartPort, "port"))
     } else if !matches!(database.scheme, "postgresql" | "mysql") || is_set("POSTGRES_HOST_AUTH_METHOD") {
         None
     } else if url.user != database.default_user && differs(url.user, database.user) {
-        Some("user")
+        Some(text!(PartUser, "user"))
     } else if differs(url.password, database.password) {
-        Some("password")
+        Some(text!(PartPassword, "password"))
     } else {
         let is_default = url.path == "postgres" || !differs(url.path, database.user);
-        (!is_default && differs(url.path, database.name)).then_some("database")
+        (!is_default && differs(url.path, database.name)).then(|| text!(PartDatabase, "database"))
     }
 }
 
@@ -55,15 +60,17 @@ pub(super) fn report_open(conversion: &mut Conversion<'_>, services: &[Service<'
         let has_address = service.name == main.service
             && (main.uses_host_network || main.port.is_some() && !main.is_protected);
         if let Some(advice) = find_missing_protection(service).filter(|_| has_port || has_address) {
-            let reason =
-                "the database has no password, so every device that reaches its port can read and change it";
-            report.change(format!("services.{}.ports", service.name), format!("{reason}; {advice}"));
+            let reason = text!(
+                DatabaseIsOpen,
+                "the database has no password, so every device that reaches its port can read and change it"
+            );
+            report.change(format!("services.{}.ports", service.name), reason.followed_by("; ", advice));
         }
     }
 }
 
 /// How to protect a database that admits everybody.
-fn find_missing_protection(Service { node, settings, .. }: &Service<'_>) -> Option<&'static str> {
+fn find_missing_protection(Service { node, settings, .. }: &Service<'_>) -> Option<Text> {
     let is = |end: &str, value: &str| {
         settings.iter().any(|it| it.name.ends_with(end) && it.value.eq_ignore_ascii_case(value))
     };
@@ -79,26 +86,30 @@ fn find_missing_protection(Service { node, settings, .. }: &Service<'_>) -> Opti
     let (is_open, advice) = match images::database(node).map_or(images::name(node), |it| it.scheme) {
         "mongodb" => (
             !has("ROOT_PASSWORD") && !is("AUTHORIZATION", "enabled"),
-            "set MONGO_INITDB_ROOT_USERNAME and MONGO_INITDB_ROOT_PASSWORD",
+            text!(ProtectMongo, "set MONGO_INITDB_ROOT_USERNAME and MONGO_INITDB_ROOT_PASSWORD"),
         ),
         // The official images ignore `REDIS_PASSWORD`.
         "redis" => (
             !has("REQUIREPASS")
                 && (images::has_standard_entrypoint(node) || has("ALLOW_EMPTY") || !has("PASSWORD")),
-            "add `--requirepass` to its command",
+            text!(ProtectRedis, "add `--requirepass` to its command"),
         ),
-        "postgresql" => (is("HOST_AUTH_METHOD", "trust"), "set POSTGRES_PASSWORD in place of `trust`"),
+        "postgresql" => (
+            is("HOST_AUTH_METHOD", "trust"),
+            text!(ProtectPostgres, "set POSTGRES_PASSWORD in place of `trust`"),
+        ),
         "mysql" => (
             has("ALLOW_EMPTY") && !has("MYSQL_ROOT_PASSWORD") && !has("MARIADB_ROOT_PASSWORD"),
-            "set MYSQL_ROOT_PASSWORD",
+            text!(ProtectMySql, "set MYSQL_ROOT_PASSWORD"),
         ),
         "elasticsearch" => (
             is("SECURITY_ENABLED", "false") || (is_old && !has("SECURITY_ENABLED")),
-            "turn on xpack.security.enabled",
+            text!(ProtectElasticsearch, "turn on xpack.security.enabled"),
         ),
-        "opensearch" => {
-            (has("DISABLE_SECURITY_PLUGIN") || has("SECURITY_DISABLED"), "turn on its security plugin")
-        }
+        "opensearch" => (
+            has("DISABLE_SECURITY_PLUGIN") || has("SECURITY_DISABLED"),
+            text!(ProtectOpenSearch, "turn on its security plugin"),
+        ),
         _ => return None,
     };
     // Clients are often named after their database.

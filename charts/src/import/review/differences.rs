@@ -1,5 +1,7 @@
 //! Names what an app meets under Hearth and did not meet behind its author's proxy, or under Docker Compose.
 
+use hearth_meta::text;
+
 use super::options::{Service, Setting};
 use crate::import::variables::names::has_word;
 use crate::import::{Conversion, entries_of, images, items_of, pages, render, text_of};
@@ -11,14 +13,20 @@ const MAX_NAMES: usize = 4;
 pub(super) fn review(conversion: &mut Conversion<'_>, root: &Node, services: &[Service<'_>]) {
     let Conversion { report, main, catalogue, permissions, .. } = conversion;
     for setting in services.iter().flat_map(|it| &it.settings).filter(|it| is_other_identity(it)) {
-        let reason = "the app takes the user's name from a header that Hearth does not set, and that visitors might forge";
-        report.warn(&setting.field, format!("{reason}; write `Remote-User`"));
+        let reason = text!(
+            IdentityFromOtherHeader,
+            "the app takes the user's name from a header that Hearth does not set, and that visitors might forge; write `Remote-User`"
+        );
+        report.warn(&setting.field, reason);
     }
     let named = report.named_fields();
     let unproven = services.iter().filter(|it| has_unproven_check(it, services));
     let unproven = unproven.filter(|it| !named.contains(&format!("services.{}.healthcheck", it.name)));
     for Service { name, .. } in unproven.take(MAX_NAMES) {
-        let reason = "the app is not ready until it passes, while Docker Compose ignores it; if it never does, remove it";
+        let reason = text!(
+            HealthCheckCounts,
+            "the app is not ready until it passes, while Docker Compose ignores it; if it never does, remove it"
+        );
         report.change(format!("services.{name}.healthcheck"), reason);
     }
     // A catalogue says whether its app needs https, and mounts its data.
@@ -29,7 +37,10 @@ pub(super) fn review(conversion: &mut Conversion<'_>, root: &Node, services: &[S
     if original.is_some_and(pages::is_routed_with_https) && main.port.is_some() && !main.needs_https {
         report.change(
             "mainPort",
-            "the file serves the page with https; if signing in fails with http, open it with https",
+            text!(
+                FileServesHttps,
+                "the file serves the page with https; if signing in fails with http, open it with https"
+            ),
         );
     }
     let has_mounts = services.iter().any(|it| items_of(it.node, "volumes").iter().any(is_data_mount));
@@ -37,9 +48,7 @@ pub(super) fn review(conversion: &mut Conversion<'_>, root: &Node, services: &[S
         && permissions.folders.is_empty()
         && services.iter().all(|it| images::database(it.node).is_none())
     {
-        let reason =
-            "the file mounts none, so an update loses what the app saves outside the volumes of its image";
-        report.change("", format!("Data directories: {reason}"));
+        report.change("", text!(NoDataDirectories, "Data directories: the file mounts none, so an update loses what the app saves outside the volumes of its image"));
     }
 }
 

@@ -1,5 +1,7 @@
 //! Data and pages that are not where the app expects them.
 
+use hearth_meta::{Text, text};
+
 use super::{field_of, variables};
 use crate::import::variables::names::{ends_with_word, has_word};
 use crate::import::{Conversion, images, items_of, volumes};
@@ -19,7 +21,8 @@ pub(super) fn review(conversion: &mut Conversion<'_>, services: &Map) {
         let is_database = service != main && images::database(node).is_some();
         for (folder, target) in written_folders(node) {
             if is_database && target.starts_with("/var/lib/") && of_main.iter().any(|it| it.0 == folder) {
-                let reason = format!(
+                let reason = text!(
+                    MainWritesToDatabase,
                     "`{main}` also writes to `{folder}`, which the database takes over; use two folders"
                 );
                 report.change(format!("services.{service}.volumes"), reason);
@@ -28,9 +31,12 @@ pub(super) fn review(conversion: &mut Conversion<'_>, services: &Map) {
         let targets = mount_targets(node);
         for target in &targets {
             let reason = if volumes::is_written_file(target) || target.ends_with(".sock") {
-                format!("`{target}` becomes a folder; if the app expects a file, mount the folder around it")
+                text!(
+                    FileBecomesFolder,
+                    "`{target}` becomes a folder; if the app expects a file, mount the folder around it"
+                )
             } else if WEB_ROOTS.contains(target) && services.len() == 1 {
-                format!("`{target}` has none of your pages; copy them to its data directory")
+                text!(WebRootIsEmpty, "`{target}` has none of your pages; copy them to its data directory")
             } else {
                 continue;
             };
@@ -56,8 +62,8 @@ pub(super) fn mount_targets(service: &Node) -> Vec<&str> {
     mounts.filter_map(|mount| mount.as_text()?.split(':').nth(1)).collect()
 }
 
-pub(super) fn unmounted_data(path: &str) -> String {
-    format!("the file does not mount `{path}`, so updates may lose that data; add a volume")
+pub(super) fn unmounted_data(path: &str) -> Text {
+    text!(DataNotMounted, "the file does not mount `{path}`, so updates may lose that data; add a volume")
 }
 
 /// The absolute path at which a setting has the app keep its database or uploads.

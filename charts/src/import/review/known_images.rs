@@ -2,6 +2,8 @@
 //!
 //! The facts are those of the newest versions, so each finding is a note that changes nothing.
 
+use hearth_meta::{Text, text};
+
 use super::files::{mount_targets, unmounted_data};
 use super::options::Service;
 use crate::import::volumes::is_under;
@@ -40,51 +42,61 @@ const DATA: &[(&str, &str, &str)] = &[
 ];
 
 /// Accounts that an image creates with a published password, and the variable that replaces that.
-const ACCOUNTS: &[(&str, &str, &str)] = &[
-    ("linuxserver/bookstack", "admin@admin.com with the password `password`", ""),
-    ("linuxserver/calibre-web", "admin with the password `admin123`", ""),
-    ("speedtest-tracker", "admin@example.com with the password `password`", "ADMIN_PASSWORD"),
-    ("grafana grafana-oss", "admin with the password `admin`", "GF_SECURITY_ADMIN_PASSWORD"),
-    ("gotify/server", "admin with the password `admin`", "GOTIFY_DEFAULTUSER_PASS"),
-    ("guacamole/guacamole", "guacadmin with the password `guacadmin`", ""),
-    ("linuxserver/deluge", "admin with the password `deluge`", ""),
-    ("linuxserver/grocy linuxserver/znc", "admin with the password `admin`", ""),
-    ("linuxserver/nzbget", "nzbget with the password `tegbzn6789`", "NZBGET_PASS"),
-    ("mealie", "changeme@example.com with the password `MyPassword`", ""),
-    ("microbin", "admin with the password `m1cr0b1n`", "MICROBIN_ADMIN_PASSWORD"),
-    ("minio/minio", "minioadmin with the password `minioadmin`", "MINIO_ROOT_PASSWORD MINIO_SECRET_KEY"),
-    ("mongo-express", "admin with the password `pass`", "ME_CONFIG_BASICAUTH_PASSWORD"),
-    ("netboxcommunity/netbox", "admin with the password `admin`", "SUPERUSER_PASSWORD SKIP_SUPERUSER"),
-    ("pigallery2", "admin with the password `admin`", ""),
-    ("rabbitmq", "guest with the password `guest`", "RABBITMQ_DEFAULT_PASS"),
-    ("stirling-pdf s-pdf", "admin with the password `stirling`", "SECURITY_INITIALLOGIN_PASSWORD"),
-    ("technitium/dns-server", "admin with the password `admin`", "DNS_SERVER_ADMIN_PASSWORD"),
-    ("umami", "admin with the password `umami`", ""),
+const ACCOUNTS: &[(&str, (&str, &str), &str)] = &[
+    ("linuxserver/bookstack", ("admin@admin.com", "password"), ""),
+    ("linuxserver/calibre-web", ("admin", "admin123"), ""),
+    ("speedtest-tracker", ("admin@example.com", "password"), "ADMIN_PASSWORD"),
+    ("grafana grafana-oss", ("admin", "admin"), "GF_SECURITY_ADMIN_PASSWORD"),
+    ("gotify/server", ("admin", "admin"), "GOTIFY_DEFAULTUSER_PASS"),
+    ("guacamole/guacamole", ("guacadmin", "guacadmin"), ""),
+    ("linuxserver/deluge", ("admin", "deluge"), ""),
+    ("linuxserver/grocy linuxserver/znc", ("admin", "admin"), ""),
+    ("linuxserver/nzbget", ("nzbget", "tegbzn6789"), "NZBGET_PASS"),
+    ("mealie", ("changeme@example.com", "MyPassword"), ""),
+    ("microbin", ("admin", "m1cr0b1n"), "MICROBIN_ADMIN_PASSWORD"),
+    ("minio/minio", ("minioadmin", "minioadmin"), "MINIO_ROOT_PASSWORD MINIO_SECRET_KEY"),
+    ("mongo-express", ("admin", "pass"), "ME_CONFIG_BASICAUTH_PASSWORD"),
+    ("netboxcommunity/netbox", ("admin", "admin"), "SUPERUSER_PASSWORD SKIP_SUPERUSER"),
+    ("pigallery2", ("admin", "admin"), ""),
+    ("rabbitmq", ("guest", "guest"), "RABBITMQ_DEFAULT_PASS"),
+    ("stirling-pdf s-pdf", ("admin", "stirling"), "SECURITY_INITIALLOGIN_PASSWORD"),
+    ("technitium/dns-server", ("admin", "admin"), "DNS_SERVER_ADMIN_PASSWORD"),
+    ("umami", ("admin", "umami"), ""),
 ];
 
 /// Variables of which an image needs one, and what happens without.
-const VARIABLES: &[(&str, &str, &str)] = &[
-    ("linuxserver/bookstack speedtest-tracker", "APP_KEY", "it does not start"),
-    (
-        "linuxserver/bookstack",
-        "DB_USERNAME",
-        "it finds no database, since it no longer reads DB_USER and DB_PASS",
-    ),
-    ("linuxserver/code-server", "PASSWORD HASHED_PASSWORD", "everybody who opens it gets a terminal"),
-    ("dpage/pgadmin4", "PGADMIN_DEFAULT_PASSWORD", "it does not start"),
-    ("ghost", "database__client NODE_ENV", "it looks for a MySQL in its own container"),
-    ("ghost", "url", "its links lead to `localhost`; set it to `${HEARTH_APP_URL}`"),
-    ("linuxserver/bookstack", "APP_URL", "its links lead elsewhere; set it to `${HEARTH_APP_URL}`"),
-    ("itzg/minecraft-server", "EULA", "it does not start"),
-    ("healthchecks/healthchecks", "SITE_ROOT ALLOWED_HOSTS", "it refuses the app's name"),
-    ("paperless-ngx", "PAPERLESS_SECRET_KEY", "version 3 does not start"),
-    (
-        "pihole/pihole",
-        "FTLCONF_webserver_api_password",
-        "version 6 chooses a password; it ignores WEBPASSWORD",
-    ),
-    ("pihole/pihole", "FTLCONF_dns_listeningMode", "version 6 may not answer other devices; set it to ALL"),
-    ("vikunja/vikunja", "VIKUNJA_SERVICE_PUBLICURL VIKUNJA_CORS_ENABLE", "version 1 does not start"),
+const VARIABLES: &[(&str, &str, Effect)] = &[
+    ("linuxserver/bookstack speedtest-tracker", "APP_KEY", || text!(DoesNotStart, "it does not start")),
+    ("linuxserver/bookstack", "DB_USERNAME", || {
+        text!(FindsNoDatabase, "it finds no database, since it no longer reads DB_USER and DB_PASS")
+    }),
+    ("linuxserver/code-server", "PASSWORD HASHED_PASSWORD", || {
+        text!(GivesTerminal, "everybody who opens it gets a terminal")
+    }),
+    ("dpage/pgadmin4", "PGADMIN_DEFAULT_PASSWORD", || text!(DoesNotStart, "it does not start")),
+    ("ghost", "database__client NODE_ENV", || {
+        text!(LooksForMySql, "it looks for a MySQL in its own container")
+    }),
+    ("ghost", "url", || {
+        text!(LinksLeadToLocalhost, "its links lead to `localhost`; set it to `${{HEARTH_APP_URL}}`")
+    }),
+    ("linuxserver/bookstack", "APP_URL", || {
+        text!(LinksLeadElsewhere, "its links lead elsewhere; set it to `${{HEARTH_APP_URL}}`")
+    }),
+    ("itzg/minecraft-server", "EULA", || text!(DoesNotStart, "it does not start")),
+    ("healthchecks/healthchecks", "SITE_ROOT ALLOWED_HOSTS", || {
+        text!(RefusesAppName, "it refuses the app's name")
+    }),
+    ("paperless-ngx", "PAPERLESS_SECRET_KEY", || text!(Version3DoesNotStart, "version 3 does not start")),
+    ("pihole/pihole", "FTLCONF_webserver_api_password", || {
+        text!(Version6ChoosesPassword, "version 6 chooses a password; it ignores WEBPASSWORD")
+    }),
+    ("pihole/pihole", "FTLCONF_dns_listeningMode", || {
+        text!(Version6MayNotAnswer, "version 6 may not answer other devices; set it to ALL")
+    }),
+    ("vikunja/vikunja", "VIKUNJA_SERVICE_PUBLICURL VIKUNJA_CORS_ENABLE", || {
+        text!(Version1DoesNotStart, "version 1 does not start")
+    }),
 ];
 
 pub(super) fn review(conversion: &mut Conversion<'_>, services: &[Service<'_>]) {
@@ -95,26 +107,29 @@ pub(super) fn review(conversion: &mut Conversion<'_>, services: &[Service<'_>]) 
         let is_main = service.name == main.service;
         for (_, account, _) in ACCOUNTS.iter().filter(|(names, _, keys)| is(names) && !has_any(service, keys))
         {
+            let (user, password) = account;
             let is_reachable =
                 is_main || permissions.ports.iter().any(|it| it.service.as_deref() == Some(service.name));
             if is_reachable {
                 report.change(
                     field("image"),
-                    format!("it may start with the account {account}; change that password"),
+                    text!(DefaultAccount, "it may start with the account {user} with the password `{password}`; change that password"),
                 );
             }
             if is_main {
-                catalogue
-                    .first_sign_in
-                    .note
-                    .get_or_insert(format!("If it asks, sign in as {account}, and change that."));
+                catalogue.first_sign_in.note.get_or_insert(format!(
+                    "If it asks, sign in as {user} with the password `{password}`, and change that."
+                ));
             }
         }
         for (_, keys, effect) in
             VARIABLES.iter().filter(|(names, keys, _)| is(names) && !has_any(service, keys))
         {
             let key = keys.split(' ').next().unwrap_or_default();
-            report.change(field("environment"), format!("without {key}, {effect}"));
+            report.change(
+                field("environment"),
+                text!(WithoutSetting, "without {key}, {effect}", effect = effect()),
+            );
         }
         for (_, path, _) in DATA.iter().filter(|(names, _, key)| is(names) && !has_any(service, key)) {
             if !is_mounted(service, path) {
@@ -123,17 +138,20 @@ pub(super) fn review(conversion: &mut Conversion<'_>, services: &[Service<'_>]) 
         }
         if is("rabbitmq") && service.node.get("hostname").is_none() && !has_any(service, "RABBITMQ_NODENAME")
         {
-            let reason = "it files its data under its host name, so an update empties it; set `hostname`";
+            let reason = text!(
+                FilesUnderHostName,
+                "it files its data under its host name, so an update empties it; set `hostname`"
+            );
             report.change(field("image"), reason);
         }
         let known = PORTS.iter().find(|(_, names)| is_main && is(names));
         if let Some(((known, _), port)) = known.zip(main.port).filter(|((known, _), port)| known != port)
             && !service.settings.iter().any(|it| it.value.rsplit(':').next() == Some(&port.to_string()))
         {
-            let advice = "if the page does not open, set mainPort of the App";
+            let advice = text!(SetMainPortIfClosed, "if the page does not open, set mainPort of the App");
             report.change(
                 "mainPort",
-                format!("the newest image has its page at port {known}, not {port}; {advice}"),
+                text!(ImageMovedPage, "the newest image has its page at port {known}, not {port}; {advice}"),
             );
         }
     }
@@ -155,3 +173,5 @@ fn is_mounted(service: &Service<'_>, path: &str) -> bool {
     let mut targets = mount_targets(service.node).into_iter().chain(files);
     targets.any(|target| is_under(path, target) || is_under(target, path))
 }
+
+type Effect = fn() -> Text;

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use hearth_meta::{Text, text};
+
 use super::addresses::{is_local_name, names_of, unknown_server};
 use super::options::{Address, Origin, Service, Setting};
 use super::remains::is_credential_name;
@@ -14,7 +16,7 @@ pub(super) fn review(conversion: &mut Conversion<'_>, services: &[Service<'_>]) 
     let known: BTreeSet<String> = services.iter().flat_map(|it| names_of(it.name, it.node)).collect();
     let entries = || report.notable.iter().chain(&report.warnings);
     let named = report.named_fields();
-    let mut reasons: BTreeSet<String> = entries().map(|entry| entry.reason.clone()).collect();
+    let mut reasons: BTreeSet<Text> = entries().map(|entry| entry.reason.clone()).collect();
     for service in services {
         let mut reported = BTreeSet::new();
         let is_new =
@@ -64,11 +66,14 @@ pub(super) fn find_unknown_host<'a>(setting: &'a Setting, known: &BTreeSet<Strin
     (is_address && is_unknown).then_some(host)
 }
 
-fn loopback(service: &Service<'_>, Setting { origin, name, value, .. }: &Setting) -> Option<String> {
+fn loopback(service: &Service<'_>, Setting { origin, name, value, .. }: &Setting) -> Option<Text> {
     let address = Address::parse(value);
     if has_word(name, "ADVERTISE ADVERTISED") && (value.contains("localhost") || value.contains("127.0.0.1"))
     {
-        return Some("it sends clients to `localhost`; for other devices, write the app's name".to_owned());
+        return Some(text!(
+            SendsToLocalhost,
+            "it sends clients to `localhost`; for other devices, write the app's name"
+        ));
     }
     if !address.is_loopback() && !address.host.ends_with(".localhost") || secret::has_placeholder(value) {
         return None;
@@ -77,7 +82,8 @@ fn loopback(service: &Service<'_>, Setting { origin, name, value, .. }: &Setting
     let is_own =
         names::is_public_address(name) || has_word(name, "DOMAIN FQDN CALLBACK REDIRECT") || is_of_image;
     if is_own && !names::is_external(name) && !value.contains('*') {
-        return Some(format!(
+        return Some(text!(
+            OnlyFitsLocalBrowser,
             "`{name}` only fits a browser on the machine; replace its host by `${{HEARTH_APP_HOST}}`"
         ));
     }
@@ -86,7 +92,8 @@ fn loopback(service: &Service<'_>, Setting { origin, name, value, .. }: &Setting
     let is_alone = service.node.get("network_mode").is_none();
     (*origin != Origin::File && is_client && is_alone && names_server(name) && address.scheme.is_empty())
         .then(|| {
-            format!(
+            text!(
+                SettingIsContainerItself,
                 "`{name}` is the container itself; if it should lead to another server, write its address"
             )
         })

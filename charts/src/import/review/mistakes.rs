@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use hearth_meta::text;
+
 use super::addresses::names_of;
 use super::files::{mount_targets, written_folders};
 use super::options::{Address, Origin, Service, Setting};
@@ -22,30 +24,40 @@ pub(super) fn review(conversion: &mut Conversion<'_>, services: &[Service<'_>]) 
         if let Some(architecture) = find_architecture(service) {
             report.change(
                 field("image"),
-                format!("its name says `{architecture}`, so it only runs on such a machine"),
+                text!(
+                    ImageNamesArchitecture,
+                    "its name says `{architecture}`, so it only runs on such a machine"
+                ),
             );
         }
         if let Some(server) = services.iter().find(|server| lacks_password_of(service, server)) {
-            let reason =
-                format!("`{}` asks for a password, which no setting of this service has", server.name);
+            let reason = text!(
+                ServerAsksForPassword,
+                "`{name}` asks for a password, which no setting of this service has",
+                name = server.name
+            );
             report.change(field("environment"), reason);
         }
         for Setting { field, name, .. } in service.settings.iter().filter(|it| is_unread_file(service, it)) {
             let secret = name.trim_end_matches("_FILE");
             report.change(
                 field,
-                format!("images of linuxserver.io read `FILE__{secret}` instead, so it may have no effect"),
+                text!(
+                    LinuxServerSecretName,
+                    "images of linuxserver.io read `FILE__{secret}` instead, so it may have no effect"
+                ),
             );
         }
         for Setting { field, .. } in service.settings.iter().filter(|it| is_invalid_mail(it)) {
-            report.change(field, "its value is no mail address; write yours");
+            report.change(field, text!(NoMailAddress, "its value is no mail address; write yours"));
         }
         let is_own =
             |folder: &&RequestedFolder| folder.service.as_ref().unwrap_or(&main.service) == service.name;
         if permissions.folders.iter().filter(is_own).any(|folder| folder.access == FolderAccess::Write)
             && let Some(user) = find_other_user(service)
         {
-            let reason = format!(
+            let reason = text!(
+                RunsAsOtherUser,
                 "it runs as user {user}, but shared folders belong to 1000; if it cannot write, use that"
             );
             report.change(format!("services.{}", service.name), reason);
@@ -54,8 +66,11 @@ pub(super) fn review(conversion: &mut Conversion<'_>, services: &[Service<'_>]) 
             if target == "/config" {
                 let owner = owners.entry(folder).or_insert(service);
                 if images::name(owner.node) != images::name(service.node) {
-                    let reason =
-                        format!("`{}` keeps its settings in `{folder}` too; use two folders", owner.name);
+                    let reason = text!(
+                        SettingsFolderShared,
+                        "`{name}` keeps its settings in `{folder}` too; use two folders",
+                        name = owner.name
+                    );
                     report.change(field("volumes"), reason);
                 }
             }
@@ -64,15 +79,18 @@ pub(super) fn review(conversion: &mut Conversion<'_>, services: &[Service<'_>]) 
                 && images::is_runtime(service.node)
                 && is_under(text_of(service.node, "working_dir"), target)
             {
-                let reason = format!(
+                let reason = text!(
+                    ProgramMissing,
                     "the image has no program of its own, and `{target}` starts empty; copy yours there"
                 );
                 report.change(field("volumes"), reason);
             }
         }
         if let Some(path) = find_unmounted_database(service) {
-            let reason =
-                format!("the database keeps its data in `{path}`, not in its volume; mount that path");
+            let reason = text!(
+                DatabaseOutsideVolume,
+                "the database keeps its data in `{path}`, not in its volume; mount that path"
+            );
             report.change(field("volumes"), reason);
         }
     }

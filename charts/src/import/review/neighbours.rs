@@ -5,6 +5,8 @@
 
 use std::collections::BTreeSet;
 
+use hearth_meta::{Text, text};
+
 use super::addresses::{endpoint, is_local_name, names_of};
 use super::leftovers::find_unknown_host;
 use super::options::{self, Address, Origin, Service, Setting};
@@ -19,7 +21,9 @@ use crate::package::{Need, RequestedApp};
 /// Bounds the pairs of services that are compared.
 const MAX_COMPARED: usize = 30;
 
-const OUT_OF_REACH: &str = "the containers of this external network are out of reach";
+fn out_of_reach() -> Text {
+    text!(NeighboursOutOfReach, "the containers of this external network are out of reach")
+}
 
 pub(in crate::import) fn review(conversion: &mut Conversion<'_>, services: &Map) {
     let networks = std::mem::take(&mut conversion.external_networks);
@@ -36,16 +40,24 @@ pub(in crate::import) fn review(conversion: &mut Conversion<'_>, services: &Map)
     for ExternalNetwork { name, members, is_of_database, .. } in &networks {
         let field = format!("networks.{name}");
         if let Some((_, host)) = callers.iter().find(|(service, _)| members.contains(*service)) {
-            report.warn(field, format!("{OUT_OF_REACH}, and a setting names `{host}`"));
-        } else if let Some(purpose) = purpose.filter(|_| members.contains(&main.service)) {
-            report.warn(field, format!("{OUT_OF_REACH}, {purpose}"));
+            report.warn(
+                field,
+                out_of_reach()
+                    .followed_by(", ", text!(SettingNamesNeighbour, "and a setting names `{host}`")),
+            );
+        } else if let Some(purpose) = purpose.clone().filter(|_| members.contains(&main.service)) {
+            report.warn(field, out_of_reach().followed_by(", ", purpose));
         } else if *is_of_database && !has_database {
-            report.warn(field, format!("{OUT_OF_REACH}, and the app has no database of its own"));
+            report.warn(
+                field,
+                out_of_reach()
+                    .followed_by(", ", text!(NoOwnDatabase, "and the app has no database of its own")),
+            );
         } else {
             report.leave_out(
                 field,
-                "Hearth has its own proxy, and the app no longer shares names with other containers; if it calls \
-                 another app, grant it that one and write http://NAME.local",
+                text!(NoSharedNames, "Hearth has its own proxy, and the app no longer shares names with other containers; if it calls \
+                 another app, grant it that one and write http://NAME.local"),
             );
         }
     }
@@ -56,7 +68,10 @@ pub(in crate::import) fn review(conversion: &mut Conversion<'_>, services: &Map)
                 .iter()
                 .any(|network| !network.is_of_platform && network.members.contains(service.name))
         {
-            let reason = "if other containers or a proxy called it, nothing does here; publish its port, or make it an app of its own";
+            let reason = text!(
+                NothingCallsIt,
+                "if other containers or a proxy called it, nothing does here; publish its port, or make it an app of its own"
+            );
             report.change(format!("services.{}", service.name), reason);
         }
     }
@@ -123,18 +138,21 @@ fn host_in(Setting { origin, name, value, .. }: &Setting) -> Option<&str> {
 }
 
 /// Why the app is of no use without its neighbours, as the end of a sentence.
-fn find_lost_purpose(conversion: &Conversion<'_>, services: &[Service<'_>]) -> Option<&'static str> {
+fn find_lost_purpose(conversion: &Conversion<'_>, services: &[Service<'_>]) -> Option<Text> {
     let main = services.iter().find(|service| service.name == conversion.main.service)?.node;
     let has_backing = services.iter().any(|it| images::is_backing_service(it.node));
     let has_own_pages =
         services.iter().any(|it| !images::is_backing_service(it.node) && !images::forwards(it.node));
     let is_closed = conversion.main.port.is_none() && conversion.permissions.ports.is_empty();
     if images::forwards(main) && !has_own_pages {
-        Some("and the app exists to pass requests on to them; Hearth gives each app its address itself")
+        Some(text!(
+            ExistsToForward,
+            "and the app exists to pass requests on to them; Hearth gives each app its address itself"
+        ))
     } else if images::is_client_of_database(main) && !has_backing {
-        Some("and the app exists to connect to databases there")
+        Some(text!(ExistsForDatabases, "and the app exists to connect to databases there"))
     } else if images::is_backing_service(main) && is_closed {
-        Some("and nothing else reaches the app; publish its port under `ports`")
+        Some(text!(NothingElseReaches, "and nothing else reaches the app; publish its port under `ports`"))
     } else {
         None
     }

@@ -2,6 +2,8 @@
 
 use std::collections::BTreeMap;
 
+use hearth_meta::text;
+
 use super::settings::missing_database_password;
 use super::{field_of, variables};
 use crate::import::variables::names::{self, ends_with_word, has_word};
@@ -20,7 +22,7 @@ pub(super) fn fill_in(conversion: &mut Conversion<'_>, services: &mut Map) {
     let mut secrets = BTreeMap::new();
     for EmptyPassword { service, name, key } in find_empty(services).unwrap_or_default() {
         let value = secrets.entry(key).or_insert_with(|| conversion.values.generate(key, 32)).clone();
-        let reason = format!("it is empty, so it gets the generated `{value}`");
+        let reason = text!(EmptyGetsGenerated, "it is empty, so it gets the generated `{value}`");
         conversion.report.change(field_of(&service, &name), reason);
         conversion.report.has_replaced_literals = true;
         if let Some(fields) = services.get_mut(&service).and_then(Node::as_map_mut) {

@@ -1,5 +1,7 @@
 //! Files that a service expects, and that neither the app nor a new data directory has.
 
+use hearth_meta::text;
+
 use super::files::{MAX_MOUNTS, data_path, mount_targets, unmounted_data, written_folders};
 use super::options::{Origin, Service, Setting};
 use crate::import::variables::names::{ends_with_word, has_word};
@@ -40,8 +42,11 @@ pub(super) fn review(conversion: &mut Conversion<'_>, services: &[Service<'_>]) 
         let is_copy_job = files().any(|file| is_under(file, "/defaults"));
         if let Some(Setting { field, value, .. }) = settings.iter().find(is_missing).filter(|_| !is_copy_job)
         {
-            let advice = "unless the app creates it, put it next to the compose file and mount it";
-            report.change(field, format!("`{value}` does not come with the app; {advice}"));
+            let advice = text!(
+                PutNextToFile,
+                "unless the app creates it, put it next to the compose file and mount it"
+            );
+            report.change(field, text!(PathNotIncluded, "`{value}` does not come with the app; {advice}"));
         }
         for Setting { field, name, value, .. } in settings.iter().filter(|it| it.origin == Origin::Command) {
             if let Some(path) = data_path(name, value).filter(|path| !is_mounted(path)) {
@@ -57,8 +62,10 @@ pub(super) fn review(conversion: &mut Conversion<'_>, services: &[Service<'_>]) 
         });
         let inboxes = empty.iter().copied().filter(|target| has_word(volumes::file_name(target), INBOXES));
         for target in inboxes.chain(libraries.map(|(_, target)| target)) {
-            let reason =
-                format!("only the app can put files into `{target}`; to bring yours, grant a Folder instead");
+            let reason = text!(
+                OnlyAppFillsInbox,
+                "only the app can put files into `{target}`; to bring yours, grant a Folder instead"
+            );
             report.change(format!("services.{name}.volumes"), reason);
         }
     }

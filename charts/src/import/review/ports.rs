@@ -1,5 +1,7 @@
 //! Signs that the app's address leads to a port without pages, or that a health check cannot pass.
 
+use hearth_meta::{Text, text};
+
 use super::options::{Address, Origin, Service, Setting};
 use crate::import::variables::names::has_word;
 use crate::import::{Conversion, images, items_of, main_service, port_of, render, text_of};
@@ -9,8 +11,10 @@ pub(super) fn review(conversion: &mut Conversion<'_>, root: &Node, services: &[S
     let Conversion { report, main, .. } = conversion;
     for service in services {
         if let Some(reason) = failing_check(service) {
-            let reason =
-                format!("{reason}; the app is not ready until the check passes, so correct or remove it");
+            let reason = text!(
+                HealthCheckIsWrong,
+                "{reason}; the app is not ready until the check passes, so correct or remove it"
+            );
             report.change(format!("services.{}.healthcheck", service.name), reason);
         }
     }
@@ -21,16 +25,22 @@ pub(super) fn review(conversion: &mut Conversion<'_>, root: &Node, services: &[S
         && !main_service::ports_of(service.node).contains(&port)
     {
         let advice = match main_service::is_likely_https(service.node, port) {
-            true => "it likely speaks https, so publish the port and open that",
-            false => "set mainPort of the App",
+            true => text!(LikelyHttps, "it likely speaks https, so publish the port and open that"),
+            false => text!(SetMainPort, "set mainPort of the App"),
         };
-        report.change("mainPort", format!("a setting names port {port}; if the page is there, {advice}"));
+        report.change(
+            "mainPort",
+            text!(SettingNamesPort, "a setting names port {port}; if the page is there, {advice}"),
+        );
     }
     let Some(port) = main.port else { return };
     if let Some(setting) = listeners().find(|setting| Address::parse(&setting.value).is_loopback()) {
         report.change(
             &setting.field,
-            "if the app listens only at `localhost`, nobody reaches it; write 0.0.0.0",
+            text!(
+                ListensOnLocalhost,
+                "if the app listens only at `localhost`, nobody reaches it; write 0.0.0.0"
+            ),
         );
     }
     let original = root.get("services").and_then(|all| all.get(service.name)).unwrap_or(service.node);
@@ -39,7 +49,8 @@ pub(super) fn review(conversion: &mut Conversion<'_>, root: &Node, services: &[S
         ports.any(|it| port_of(it, "target") == Some(port) && (text_of(it, "protocol") == "udp") == as_udp)
     };
     if is_published(true) && !is_published(false) {
-        let reason = format!(
+        let reason = text!(
+            OnlyUdpPort,
             "the file opens port `{port}` only for UDP; without a page, the app needs a health check"
         );
         report.warn("mainPort", reason);
@@ -47,8 +58,10 @@ pub(super) fn review(conversion: &mut Conversion<'_>, root: &Node, services: &[S
         && !main.may_have_tls
         && service.settings.iter().any(|setting| turns_on_https(setting, port))
     {
-        let reason =
-            format!("port {port} may speak https; if the page does not open, grant the port and open that");
+        let reason = text!(
+            PortMaySpeakHttps,
+            "port {port} may speak https; if the page does not open, grant the port and open that"
+        );
         report.change("mainPort", reason);
     }
 }
@@ -72,21 +85,21 @@ fn turns_on_https(setting: &Setting, port: u16) -> bool {
 }
 
 /// Docker Compose runs a service whose check fails, so authors often do not notice.
-fn failing_check(service: &Service<'_>) -> Option<String> {
+fn failing_check(service: &Service<'_>) -> Option<Text> {
     let test = render::texts_of(service.node.get("healthcheck")?.get("test")?).join(" ");
     let words = || test.split([' ', '"', '\'', '\n']).take(100);
     let has = |wanted: &str| words().any(|word| word == wanted);
     if has("curl") && has("--spider") && !has("wget") {
-        return Some("curl does not know `--spider`, an option of wget".to_owned());
+        return Some(text!(CurlLacksSpider, "curl does not know `--spider`, an option of wget"));
     }
     if has("curl") && !has("wget") && images::is(service.node, "ollama/ollama binwiederhier/ntfy") {
-        return Some("the image has no curl".to_owned());
+        return Some(text!(ImageLacksCurl, "the image has no curl"));
     }
     for (image, since, old, new) in
         [("mariadb", 11, "mysqladmin", "mariadb-admin"), ("mongo", 6, "mongo", "mongosh")]
     {
         if images::is_official_since(service.node, image, [since, 0]) && has(old) && !has(new) {
-            return Some(format!("this version of the image has `{new}` in place of `{old}`"));
+            return Some(text!(ProgramRenamed, "this version of the image has `{new}` in place of `{old}`"));
         }
     }
     let url = words().map(Address::parse).find(|url| url.scheme == "http" && url.is_loopback())?;
@@ -94,5 +107,5 @@ fn failing_check(service: &Service<'_>) -> Option<String> {
     let checked = url.port.or((!test.contains(&format!("{}:", url.host))).then_some(80))?;
     let is_configured = service.settings.iter().any(|setting| port_in(setting) == Some(checked));
     (checked != port && !is_configured)
-        .then(|| format!("it asks port {checked}, but the file only names port {port}"))
+        .then(|| text!(CheckAsksOtherPort, "it asks port {checked}, but the file only names port {port}"))
 }

@@ -6,6 +6,8 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
 
+use hearth_meta::{Text, text};
+
 use super::addresses::names_of;
 use super::options::{Address, Origin, Service, Setting};
 use crate::import::literals::{self, examples};
@@ -54,16 +56,25 @@ pub(super) fn review(conversion: &mut Conversion<'_>, services: &[Service<'_>]) 
         }
     }
     if let Some(list) = list(&addresses) {
-        let advice = "replace those of the author by yours, or by `${HEARTH_APP_HOST}` for this app";
-        report.change("", format!("Outside addresses stay in {list}; {advice}"));
+        let advice = text!(
+            ReplaceAuthorsAddresses,
+            "replace those of the author by yours, or by `${{HEARTH_APP_HOST}}` for this app"
+        );
+        report.change("", text!(OutsideAddressesStay, "Outside addresses stay in {list}; {advice}"));
     }
     if let Some(list) = list(&credentials) {
-        let advice = "if it is not yours, write your own there";
-        report.change("", format!("A password, key, account or placeholder may be left in {list}; {advice}"));
+        let advice = text!(WriteOwnCredential, "if it is not yours, write your own there");
+        report.change(
+            "",
+            text!(
+                CredentialMayBeLeft,
+                "A password, key, account or placeholder may be left in {list}; {advice}"
+            ),
+        );
     }
 }
 
-fn list(findings: &Findings<'_>) -> Option<String> {
+fn list(findings: &Findings<'_>) -> Option<Text> {
     let describe = |with_details: bool| {
         findings.iter().map(move |((_, place), details)| {
             let shown: Vec<&str> = details.iter().take(MAX_PER_PLACE).map(String::as_str).collect();
@@ -80,8 +91,9 @@ fn list(findings: &Findings<'_>) -> Option<String> {
             length <= MAX_LENGTH
         })
         .collect();
-    let more = (findings.len() > shown.len()).then(|| format!(" and {} more", findings.len() - shown.len()));
-    (!findings.is_empty()).then(|| shown.join(", ") + &more.unwrap_or_default())
+    let more = (findings.len() > shown.len())
+        .then(|| text!(AndMore, " and {count} more", count = findings.len() - shown.len()));
+    (!findings.is_empty()).then(|| Text::verbatim(shown.join(", ")).followed_by("", more.unwrap_or_default()))
 }
 
 /// The domain name or IP address in a word, unless it is one of the app.

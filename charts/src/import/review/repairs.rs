@@ -1,5 +1,7 @@
 //! Changes settings with which a service cannot start or become healthy.
 
+use hearth_meta::text;
+
 use super::field_of;
 use crate::import::{Conversion, images, render, values};
 use crate::node::{Map, Node, Value};
@@ -23,26 +25,35 @@ pub(super) fn apply(conversion: &mut Conversion<'_>, services: &mut Map) {
             render::entries(fields, "environment", |all| {
                 drop(all.insert(RANDOM_ROOT.to_owned(), render::text("yes")))
             });
-            let reason = "the database does not start without a password for root, so it chooses one itself";
+            let reason = text!(
+                RandomRootPassword,
+                "the database does not start without a password for root, so it chooses one itself"
+            );
             conversion.report.change(field_of(service, RANDOM_ROOT), reason);
         }
         for (name, value) in fields.get_mut("environment").and_then(Node::as_map_mut).into_iter().flatten() {
             // Docker Compose reads the comment in `NAME= #optional` of an env file as the value.
             if value.as_text().is_some_and(|text| text.eq_ignore_ascii_case("#optional")) {
                 *value = render::text("");
-                conversion
-                    .report
-                    .change(field_of(service, name), "its value is only a comment, so it is empty");
+                conversion.report.change(
+                    field_of(service, name),
+                    text!(CommentIsEmpty, "its value is only a comment, so it is empty"),
+                );
             } else if name == "bootstrap.memory_lock" && value.as_text() == Some("true") {
                 *value = render::text("false");
-                let reason =
-                    "it is turned off, since the server may refuse to start without `ulimits.memlock`";
+                let reason = text!(
+                    MemoryLockOff,
+                    "it is turned off, since the server may refuse to start without `ulimits.memlock`"
+                );
                 conversion.report.change(field_of(service, name), reason);
             }
         }
         if is_new_mysql && remove_option(fields, "--default-authentication-plugin=") {
-            let reason = "MySQL 8.4 and newer do not start with `--default-authentication-plugin`; if the app \
-                          cannot sign in to it, use mysql:8.0";
+            let reason = text!(
+                AuthenticationPluginRemoved,
+                "MySQL 8.4 and newer do not start with `--default-authentication-plugin`; if the app \
+                          cannot sign in to it, use mysql:8.0"
+            );
             conversion.report.leave_out(format!("services.{service}.command"), reason);
         }
         let test = fields.get_mut("healthcheck").and_then(|check| check.as_map_mut()?.get_mut("test"));
@@ -52,7 +63,7 @@ pub(super) fn apply(conversion: &mut Conversion<'_>, services: &mut Map) {
             && line.contains(" -")
         {
             *test = render::list(["CMD-SHELL", line]);
-            let reason = "its test is a whole command line, so a shell runs it";
+            let reason = text!(TestRunsInShell, "its test is a whole command line, so a shell runs it");
             conversion.report.change(format!("services.{service}.healthcheck"), reason);
         }
     }
@@ -80,9 +91,10 @@ fn ask_for_complex_passwords(conversion: &mut Conversion<'_>, service: &str, nod
                 help: Some("Use capital and small letters, digits and a symbol.".to_owned()),
                 ..values::question(name, "")
             });
-            conversion
-                .report
-                .change(field_of(service, key), "the app refuses a generated one, so it is asked");
+            conversion.report.change(
+                field_of(service, key),
+                text!(GeneratedIsRefused, "the app refuses a generated one, so it is asked"),
+            );
         }
     }
 }

@@ -2,6 +2,8 @@
 //!
 //! An app that moves in needs them too, so this stage also runs if the file's literals are kept.
 
+use hearth_meta::{Text, text};
+
 use super::field_of;
 use crate::import::{Conversion, images, main_service, render, text_of};
 use crate::node::{Map, Node};
@@ -9,11 +11,17 @@ use crate::node::{Map, Node};
 pub(super) fn adapt(conversion: &mut Conversion<'_>, services: &mut Map) {
     for (service, node) in services.iter_mut() {
         if images::is(node, "pihole/pihole") && !matches!(value_of(node, "DNSMASQ_USER"), "" | "root") {
-            let reason = "Pi-hole only starts as `root` here, since an app cannot set file capabilities";
+            let reason = text!(
+                PiHoleNeedsRoot,
+                "Pi-hole only starts as `root` here, since an app cannot set file capabilities"
+            );
             conversion.report.warn(field_of(service, "DNSMASQ_USER"), reason);
         }
         let Some((name, value, reason)) = find_setting(node) else { continue };
-        conversion.report.change(field_of(service, name), format!("it is set to `{value}`, since {reason}"));
+        conversion.report.change(
+            field_of(service, name),
+            text!(SettingIsForced, "it is set to `{value}`, since {reason}"),
+        );
         if let Some(fields) = node.as_map_mut() {
             render::entries(fields, "environment", |all| {
                 drop(all.insert(name.to_owned(), render::text(value)))
@@ -23,15 +31,23 @@ pub(super) fn adapt(conversion: &mut Conversion<'_>, services: &mut Map) {
 }
 
 /// The name and value of a variable, and why the image needs it.
-fn find_setting(service: &Node) -> Option<(&'static str, &'static str, &'static str)> {
+fn find_setting(service: &Node) -> Option<(&'static str, &'static str, Text)> {
     let ports = main_service::ports_of(service);
     if images::is(service, "pihole/pihole") && value_of(service, "DNSMASQ_USER").is_empty() {
-        Some(("DNSMASQ_USER", "root", "another user needs file capabilities, which an app cannot set"))
+        Some((
+            "DNSMASQ_USER",
+            "root",
+            text!(NeedsFileCapabilities, "another user needs file capabilities, which an app cannot set"),
+        ))
     } else if images::is(service, "dpage/pgadmin4")
         && value_of(service, "PGADMIN_LISTEN_PORT").is_empty()
         && (ports.is_empty() || ports.contains(&80))
     {
-        Some(("PGADMIN_LISTEN_PORT", "80", "the image moves to port 8080 if it cannot gain privileges"))
+        Some((
+            "PGADMIN_LISTEN_PORT",
+            "80",
+            text!(ImageMovesPort, "the image moves to port 8080 if it cannot gain privileges"),
+        ))
     } else {
         None
     }

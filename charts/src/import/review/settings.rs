@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use hearth_meta::{Text, text};
+
 use super::{field_of, variables};
 use crate::import::variables::names::{self, ends_with_word, has_word};
 use crate::import::{Conversion, images, main_service, render, text_of};
@@ -18,7 +20,7 @@ pub(super) fn review(conversion: &mut Conversion<'_>, services: &Map) {
     let mut reported = BTreeSet::new();
     for (service, node) in services {
         let is_empty = |value: &str| value.trim_matches(['"', '\'']).is_empty() || unanswered.contains(value);
-        let mut empty: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+        let mut empty: BTreeMap<Text, Vec<&str>> = BTreeMap::new();
         for (name, value) in variables(node).filter(|(_, value)| is_empty(value)) {
             let name = name.trim_start_matches("HEARTH_SECRET_");
             let effect = effect_of_empty(node, name, unanswered.contains(value));
@@ -31,35 +33,49 @@ pub(super) fn review(conversion: &mut Conversion<'_>, services: &Map) {
             let names = names[..names.len().min(MAX_NAMES)].join(", ");
             report.change(
                 &field,
-                format!("without {names}, {effect}; give a value as an answer or in the file"),
+                text!(WithoutValues, "without {names}, {effect}; give a value as an answer or in the file"),
             );
         }
         if let Some((name, _)) = variables(node).find(|(name, value)| has_stray_quotes(name, value)) {
-            report
-                .change(&field, format!("the quotes are part of values such as that of {name}; remove them"));
+            report.change(
+                &field,
+                text!(
+                    QuotesArePartOfValue,
+                    "the quotes are part of values such as that of {name}; remove them"
+                ),
+            );
         }
         let command = node.get("command").map(render::texts_of).unwrap_or_default().join(" ");
         let options = command.split_whitespace().filter_map(|word| word.strip_prefix("--")?.split_once('='));
         for (option, value) in options.filter(|(_, value)| unanswered.contains(*value)).take(MAX_NAMES) {
-            let reason = format!(
+            let reason = text!(
+                OptionIsEmpty,
                 "`--{option}` is empty unless `{value}` has an answer; give one, or remove the option"
             );
             report.change(format!("services.{service}.command"), reason);
         }
         if images::is_withdrawn(node) {
-            let reason =
-                "Bitnami has withdrawn its versions; use another image, or `bitnamilegacy/` without updates";
+            let reason = text!(
+                BitnamiWithdrawn,
+                "Bitnami has withdrawn its versions; use another image, or `bitnamilegacy/` without updates"
+            );
             report.warn(format!("services.{service}.image"), reason);
         }
         if images::may_be_withdrawn(node) {
-            let reason = "Bitnami has withdrawn most of its images; if the download fails, use another one";
+            let reason = text!(
+                BitnamiMayBeWithdrawn,
+                "Bitnami has withdrawn most of its images; if the download fails, use another one"
+            );
             report.change(format!("services.{service}.image"), reason);
         }
         if let Some(reason) = missing_privilege(node) {
             report.change(format!("services.{service}"), reason);
         }
         if let Some(name) = missing_database_password(node, is_empty) {
-            report.warn(&field, format!("the database does not start without a password; set `{name}`"));
+            report.warn(
+                &field,
+                text!(DatabaseNeedsPassword, "the database does not start without a password; set `{name}`"),
+            );
         }
     }
     review_generated(conversion, services);
@@ -77,16 +93,20 @@ fn has_stray_quotes(name: &str, value: &str) -> bool {
 }
 
 /// What Docker allows by default and Hearth does not, so that no file asks for it.
-fn missing_privilege(service: &Node) -> Option<&'static str> {
+fn missing_privilege(service: &Node) -> Option<Text> {
     let ports = main_service::ports_of(service);
     if variables(service)
         .any(|(name, value)| has_word(name, "SUDO") && !matches!(value, "" | "false" | "no" | "0"))
     {
-        Some("sudo does not work, since the processes of an app cannot gain privileges")
+        Some(text!(
+            SudoDoesNotWork,
+            "sudo does not work, since the processes of an app cannot gain privileges"
+        ))
     } else if [21, 25, 143, 993].iter().any(|port| ports.contains(port)) && !ports.contains(&22) {
-        Some(
-            "mail and FTP servers often confine their sessions; if they fail, grant the capability SYS_CHROOT",
-        )
+        Some(text!(
+            SessionsMayBeConfined,
+            "mail and FTP servers often confine their sessions; if they fail, grant the capability SYS_CHROOT"
+        ))
     } else {
         None
     }
@@ -108,11 +128,14 @@ fn review_generated(conversion: &mut Conversion<'_>, services: &Map) {
             let is_elsewhere =
                 !prefix.is_empty() && ["HOST", "URL"].iter().any(|end| is_asked(format!("{prefix}{end}")));
             let reason = if is_elsewhere && names::is_password(name) {
-                "it is generated; if it belongs to the server that you name, put its password in the file"
-                    .to_owned()
+                text!(
+                    GeneratedForOtherServer,
+                    "it is generated; if it belongs to the server that you name, put its password in the file"
+                )
             } else if has_word(name, "ENCRYPTION CREDS") && !catalogue.is_complete {
                 let length = usize::from(generated.bytes) * 2;
-                format!(
+                text!(
+                    GeneratedKeyLength,
                     "it gets {length} hexadecimal digits; if the app wants another length, put a key in the file"
                 )
             } else {
@@ -126,7 +149,7 @@ fn review_generated(conversion: &mut Conversion<'_>, services: &Map) {
 }
 
 /// What happens if a variable stays empty; `None` if apps usually run without it.
-fn effect_of_empty(service: &Node, name: &str, is_asked: bool) -> Option<&'static str> {
+fn effect_of_empty(service: &Node, name: &str, is_asked: bool) -> Option<Text> {
     let repository = images::repository_and_tag(service).0;
     let is_in_image = |word: &str| word.len() > 3 && repository.contains(&word.to_lowercase());
     let is_token = ends_with_word(name, "TOKEN APIKEY") || name.ends_with("API_KEY");
@@ -138,13 +161,13 @@ fn effect_of_empty(service: &Node, name: &str, is_asked: bool) -> Option<&'stati
     if has_word(name, "PROXY WEBHOOK") {
         None
     } else if images::is_vpn(service) && names::is_secret(name) {
-        Some("the VPN may not connect, and services that wait for it do not start")
+        Some(text!(VpnMayNotConnect, "the VPN may not connect, and services that wait for it do not start"))
     } else if is_token && is_for_own_service {
-        Some("the app may lack access to the service that it is made for")
+        Some(text!(MayLackAccess, "the app may lack access to the service that it is made for"))
     } else if (is_asked || is_of_admin) && names::is_own_secret(name) && !is_for_client {
-        Some("the app may be unprotected or refuse to start")
+        Some(text!(MayBeUnprotected, "the app may be unprotected or refuse to start"))
     } else if is_asked && names::is_public_address(name) {
-        Some("the app may not know its own address")
+        Some(text!(MayNotKnowAddress, "the app may not know its own address"))
     } else {
         None
     }
@@ -169,22 +192,35 @@ pub(super) fn missing_database_password(
 }
 
 /// What the images of widespread apps need behind a proxy, and their compose files do not say.
-fn first_start(service: &Node, port: Option<u16>) -> Option<&'static str> {
+fn first_start(service: &Node, port: Option<u16>) -> Option<Text> {
     let lacks = |name| service.get("environment").is_none_or(|all| text_of(all, name).is_empty());
     Some(match images::name(service) {
         "home-assistant" | "homeassistant" => {
-            "it refuses requests from a proxy; set `use_x_forwarded_for` and `trusted_proxies` in its \
+            text!(
+                RefusesProxy,
+                "it refuses requests from a proxy; set `use_x_forwarded_for` and `trusted_proxies` in its \
              configuration.yaml"
+            )
         }
-        "adguardhome" if port == Some(3000) => "its setup moves the page to port 80; choose port 3000 there",
-        "adguardhome" => "its setup is at port 3000; set mainPort of the App to 3000 until that is done",
+        "adguardhome" if port == Some(3000) => {
+            text!(SetupMovesPage, "its setup moves the page to port 80; choose port 3000 there")
+        }
+        "adguardhome" => text!(
+            SetupIsAtOtherPort,
+            "its setup is at port 3000; set mainPort of the App to 3000 until that is done"
+        ),
         "homepage" if lacks("HOMEPAGE_ALLOWED_HOSTS") => {
-            "it refuses unknown host names; set HOMEPAGE_ALLOWED_HOSTS to `${HEARTH_APP_HOST}`"
+            text!(
+                RefusesUnknownHosts,
+                "it refuses unknown host names; set HOMEPAGE_ALLOWED_HOSTS to `${{HEARTH_APP_HOST}}`"
+            )
         }
         "wg-easy" if lacks("INSECURE") && lacks("WG_HOST") => {
-            "it refuses to sign in over http; open it with https"
+            text!(RefusesHttpSignIn, "it refuses to sign in over http; open it with https")
         }
-        "outline" if lacks("FORCE_HTTPS") => "it redirects to https; open it so, or set FORCE_HTTPS to false",
+        "outline" if lacks("FORCE_HTTPS") => {
+            text!(RedirectsToHttps, "it redirects to https; open it so, or set FORCE_HTTPS to false")
+        }
         _ => return None,
     })
 }

@@ -1,5 +1,7 @@
 //! Names the path of pages that are not at the root of the app's address.
 
+use hearth_meta::text;
+
 use super::options::{Origin, Service, Setting};
 use crate::import::variables::names::{self, has_word};
 use crate::import::{Conversion, images, pages};
@@ -12,9 +14,12 @@ pub(super) fn review(conversion: &mut Conversion<'_>, root: &Node, services: &[S
     let configured = service.settings.iter().find(|it| is_base_path(it)).map(|it| it.value.clone());
     let path = configured.or_else(|| known_path(service).map(str::to_owned));
     if let Some(path) = path.or_else(|| pages::routed_path(original)).filter(|path| is_path(path)) {
-        let advice = format!("the app's address shows no page, add {path} to it");
-        report.change("mainPort", format!("if {advice}"));
-        catalogue.first_sign_in.note.get_or_insert(format!("If {advice}."));
+        report
+            .change("mainPort", text!(AddStartPath, "if the app's address shows no page, add {path} to it"));
+        catalogue
+            .first_sign_in
+            .note
+            .get_or_insert(format!("If the app's address shows no page, add {path} to it."));
     }
 }
 

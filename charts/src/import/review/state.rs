@@ -3,6 +3,8 @@
 //! The controller does that for declared paths. They must not be listed here, since an installed app has its data for them
 //! under another name.
 
+use hearth_meta::text;
+
 use super::files::{mount_targets, unmounted_data};
 use super::variables;
 use crate::import::volumes::is_under;
@@ -56,7 +58,13 @@ pub(super) fn add_mounts(conversion: &mut Conversion<'_>, services: &mut Map) {
             continue;
         }
         let folder = folders.assign(&format!("{service}{path}"));
-        report.change(field, format!("the image keeps its data in `{path}`, so that gets a data directory"));
+        report.change(
+            field,
+            text!(
+                ImageDataGetsDirectory,
+                "the image keeps its data in `{path}`, so that gets a data directory"
+            ),
+        );
         let mounts = [items_of(node, "volumes"), &[render::text(format!("./{folder}:{path}"))]].concat();
         let mounts = Node::list(mounts, node.location);
         if let Some(fields) = node.as_map_mut() {

@@ -1,6 +1,7 @@
 //! The model of containers as Docker reports them. That includes what override files, `.env` files and a platform's own
 //! scripts have made of them, wherever those files are now.
 
+use hearth_meta::Text;
 use serde_json::{Map, Value, json};
 
 use super::installation::UMBREL_PROXY;
@@ -49,20 +50,22 @@ const DEFAULT_SHM_BYTES: i64 = 64 << 20;
 
 /// The model, and what it leaves out.
 #[must_use]
-pub fn model(containers: &[Inspected<'_>]) -> (Value, Vec<String>) {
+pub fn model(containers: &[Inspected<'_>]) -> (Value, Vec<Text>) {
     let (mut services, mut networks, mut warnings) = (Map::new(), Map::new(), Vec::new());
     let is_any_running = containers.iter().any(|it| it.container["State"]["Running"] == true);
     for inspected in containers.iter().filter(|it| label(it, "oneoff") != "True") {
         let name = service_name(inspected);
         if services.contains_key(name) {
-            warnings.push(format!(
-                "{} is a further replica of {name}, of which Hearth runs one.",
-                container_name(inspected)
+            warnings.push(text!(
+                FurtherReplica,
+                "{container} is a further replica of {name}, of which Hearth runs one.",
+                container = container_name(inspected)
             ));
             continue;
         }
         if text(&inspected.container["Config"]["Image"]) != inspected.reference {
-            warnings.push(format!(
+            warnings.push(text!(
+                KeepsRunningImage,
                 "The tag of {name} names a newer image by now, so the app keeps exactly the one that it ran."
             ));
         }

@@ -4,7 +4,7 @@
 use std::cell::RefCell;
 use std::collections::{BTreeMap, BTreeSet};
 
-use hearth_meta::Problem;
+use hearth_meta::{Problem, Text};
 use serde_json::{Value, json};
 
 use super::{items, text};
@@ -34,7 +34,7 @@ pub struct Installed<'a> {
 ///
 /// # Errors
 /// Why its files cannot be read.
-pub fn model(app: &Installed<'_>) -> Result<(Value, Vec<String>), Vec<Problem>> {
+pub fn model(app: &Installed<'_>) -> Result<(Value, Vec<Text>), Vec<Problem>> {
     let name = volumes::file_name(app.folder);
     let environment = variables(app, name);
     let mut files =
@@ -137,7 +137,7 @@ fn unknown_variables(
     app: &Installed<'_>,
     known: &BTreeMap<String, String>,
     env_files: &[String],
-) -> Vec<String> {
+) -> Vec<Text> {
     let unknown = RefCell::new(BTreeSet::new());
     let is_in_file = |name: &str| {
         env_files
@@ -153,8 +153,12 @@ fn unknown_variables(
     };
     // Compose reports invalid syntax with its position.
     app.compose.iter().for_each(|file| drop(template::substitute(&app.files[file], &record)));
-    let describe =
-        |name| format!("The value of {name} is not in the app's files, so it has its default or is empty.");
+    let describe = |name| {
+        text!(
+            ValueNotInFiles,
+            "The value of {name} is not in the app's files, so it has its default or is empty."
+        )
+    };
     unknown.into_inner().into_iter().map(describe).collect()
 }
 

@@ -1,5 +1,6 @@
 use std::collections::BTreeMap;
 
+use hearth_meta::Text;
 use serde_json::{Value, json};
 
 use super::containers::{self, Inspected};
@@ -146,7 +147,7 @@ fn container_of_another_project_is_named() {
         let settings = json!({ "Image": "example/web:1", "Env": [format!("DATABASE_URL=postgres://a:tulip7@{host}/a")] });
         let containers = [("web", settings), ("db", json!({ "Image": "redis:7" }))];
         let model = model_of(&containers.map(|(name, config)| container(name, config, json!({}), json!([]))));
-        let warnings = convert("git", &model, &BTreeMap::new()).unwrap().warnings.concat();
+        let warnings = Text::join(convert("git", &model, &BTreeMap::new()).unwrap().warnings, "");
         assert_eq!(warnings.contains(&format!("DATABASE_URL names {host}.")), is_named, "{warnings}");
     }
 }

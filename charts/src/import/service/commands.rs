@@ -6,6 +6,8 @@
 
 use std::collections::BTreeSet;
 
+use hearth_meta::text;
+
 use super::ServiceConverter;
 use crate::compose::shell;
 use crate::import::literals::examples;
@@ -33,9 +35,13 @@ impl ServiceConverter<'_, '_> {
             }
             let is_published = self.conversion.catalogue.is_complete || examples::is_password(value);
             if is_published && self.is_main() && !names::is_of_database(name) {
-                self.warn(format!("the published password or key of `--{name}` stays; change it everywhere"));
+                self.warn(text!(
+                    PublishedOptionStays,
+                    "the published password or key of `--{name}` stays; change it everywhere"
+                ));
             } else {
-                self.change(format!(
+                self.change(text!(
+                    OptionStaysReadable,
                     "the value of `--{name}` stays readable; if it is published, change it everywhere"
                 ));
             }
@@ -80,7 +86,8 @@ impl ServiceConverter<'_, '_> {
             hidden.extend(secrets);
         } else {
             for name in secrets {
-                self.change(format!(
+                self.change(text!(
+                    SecretOnCommandLine,
                     "{name} is part of the command line, so it is asked and not kept secret"
                 ));
                 self.conversion.values.make_visible(&name);

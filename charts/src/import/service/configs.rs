@@ -1,5 +1,7 @@
 //! `configs` and `secrets` of a service.
 
+use hearth_meta::{Text, text};
+
 use super::ServiceConverter;
 use crate::import::mounted_files::find_files;
 use crate::import::variables::names;
@@ -53,11 +55,18 @@ impl ServiceConverter<'_, '_> {
         }
         let variable = name.to_uppercase().replace(['-', '.'], "_");
         if let Some((_, content)) = found.filter(|(_, content)| !content.is_empty()) {
-            self.change(format!("the content of `{file}` is kept in the app's Secret as {variable}"));
+            self.change(text!(
+                FileKeptInSecret,
+                "the content of `{file}` is kept in the app's Secret as {variable}"
+            ));
             return Ok(self.conversion.ask_for_own_password(&variable, &content));
         }
-        let unread = if file.is_empty() { "its value".to_owned() } else { format!("`{file}`") };
-        self.change(format!("{unread} was not read, so `{name}` gets a new value, {variable}"));
+        let unread =
+            if file.is_empty() { text!(ItsValue, "its value") } else { Text::verbatim(format!("`{file}`")) };
+        self.change(text!(
+            UnreadGetsNewValue,
+            "{unread} was not read, so `{name}` gets a new value, {variable}"
+        ));
         if names::is_own_secret(&variable) && !file.ends_with(".pem") && !file.ends_with(".key") {
             return Ok(self.conversion.values.generate(&variable, 32));
         }

@@ -1,5 +1,7 @@
 //! Restart policies and dependencies, which need all converted services.
 
+use hearth_meta::text;
+
 use crate::import::report::ImportReport;
 use crate::import::text_of;
 use crate::node::{Map, Node};
@@ -26,7 +28,10 @@ pub(super) fn keep_restart_of_jobs(services: &mut Map, report: &mut ImportReport
         let Some(fields) = service.as_map_mut() else { continue };
         if !is_job && (text == "no" || text.starts_with("on-failure")) {
             fields.remove("restart");
-            report.change(format!("services.{name}.restart"), "Hearth keeps the service running");
+            report.change(
+                format!("services.{name}.restart"),
+                text!(ServiceKeptRunning, "Hearth keeps the service running"),
+            );
         }
     }
 }
@@ -40,7 +45,10 @@ pub(super) fn remove_missing_dependencies(services: &mut Map, report: &mut Impor
         depends.retain(|target, _| {
             let exists = names.contains(target);
             if !exists {
-                report.leave_out(format!("services.{name}.depends_on.{target}"), "the service does not run");
+                report.leave_out(
+                    format!("services.{name}.depends_on.{target}"),
+                    text!(DependencyDoesNotRun, "the service does not run"),
+                );
             }
             exists
         });

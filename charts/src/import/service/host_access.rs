@@ -1,6 +1,6 @@
 //! Devices, capabilities and kernel settings. What an admin can grant becomes a request, and never more than the file names.
 
-use hearth_meta::{APP_CAPABILITIES, DeviceClass, canonical_capability};
+use hearth_meta::{APP_CAPABILITIES, DeviceClass, canonical_capability, text};
 
 use super::ServiceConverter;
 use crate::import::{images, items_of, render, text_of};
@@ -50,15 +50,24 @@ impl ServiceConverter<'_, '_> {
             Some(DeviceClass::Sound) => (Need::Recommended, "Plays and records sound"),
             Some(DeviceClass::Usb) => (Need::Recommended, "Uses USB devices"),
             None if path.is_empty() => {
-                return self.warn("the file does not name the device; grant it under permissions.devices");
+                return self.warn(text!(
+                    DeviceNotNamed,
+                    "the file does not name the device; grant it under permissions.devices"
+                ));
             }
             None if ["/dev/vchiq", "/dev/vcsm"].contains(&path) => {
-                return self.leave_out(format!("`{path}` only speeds up video on older Raspberry Pis"));
+                return self.leave_out(text!(
+                    OldRaspberryDevice,
+                    "`{path}` only speeds up video on older Raspberry Pis"
+                ));
             }
-            None => return self.warn(format!("the device `{path}` cannot be granted")),
+            None => {
+                return self.warn(text!(DeviceNotGrantable, "the device `{path}` cannot be granted"));
+            }
         };
         if !target.is_empty() && target != path {
-            self.warn(format!(
+            self.warn(text!(
+                DeviceAtOtherPath,
                 "the app finds the device at `{path}`, not at `{target}`; change that in its settings"
             ));
         }
@@ -95,11 +104,14 @@ impl ServiceConverter<'_, '_> {
                     RequestedCapability { name, service: self.requester(), need, reason: reason.to_owned() };
                 self.conversion.permissions.capabilities.push(request);
             } else if name == "DAC_READ_SEARCH" && overrides_permissions {
-                self.leave_out("DAC_OVERRIDE lets the service read all its files without DAC_READ_SEARCH");
+                self.leave_out(text!(
+                    OverrideSuffices,
+                    "DAC_OVERRIDE lets the service read all its files without DAC_READ_SEARCH"
+                ));
             } else if DISPENSABLE_CAPABILITIES.contains(&name.as_str()) {
-                self.leave_out(format!("apps usually run without {name}"));
+                self.leave_out(text!(UsuallyDispensable, "apps usually run without {name}"));
             } else {
-                self.warn(format!("the capability `{name}` cannot be granted"));
+                self.warn(text!(CapabilityNotGrantable, "the capability `{name}` cannot be granted"));
             }
         }
     }
@@ -156,19 +168,24 @@ impl ServiceConverter<'_, '_> {
         let is_server = items_of(self.node, "ports").iter().any(|port| text_of(port, "protocol") == "udp");
         for (name, value) in render::pairs_of(field) {
             if DISPENSABLE.iter().any(|part| name.contains(part)) {
-                self.leave_out(format!("apps usually run without {name}"));
+                self.leave_out(text!(UsuallyDispensable, "apps usually run without {name}"));
             } else if name == "net.ipv4.ip_forward" && value.as_deref() == Some("1") {
-                self.leave_out(format!(
+                self.leave_out(text!(
+                    SysctlInherited,
                     "containers inherit {name} from the machine, where Docker turns it on"
                 ));
             } else if name.starts_with("net.ipv6.") && name.ends_with(".forwarding") {
-                self.leave_out(format!(
+                self.leave_out(text!(
+                    SysctlForIpv6,
                     "{name} has no effect, since apps have only IPv4; route no IPv6 to it"
                 ));
             } else if name == "net.ipv4.conf.all.src_valid_mark" && is_server {
-                self.leave_out(format!("without {name}, it works as a VPN server, but not as a client"));
+                self.leave_out(text!(
+                    VpnServerOnly,
+                    "without {name}, it works as a VPN server, but not as a client"
+                ));
             } else {
-                self.warn(format!("apps cannot change the kernel setting `{name}`"));
+                self.warn(text!(SysctlNotChangeable, "apps cannot change the kernel setting `{name}`"));
             }
         }
     }
@@ -178,9 +195,9 @@ impl ServiceConverter<'_, '_> {
             .iter()
             .any(|device| text_of(device, "source").starts_with("/dev/dri"))
         {
-            self.leave_out("the app uses /dev/dri instead of an NVIDIA card");
+            self.leave_out(text!(UsesDriInstead, "the app uses /dev/dri instead of an NVIDIA card"));
         } else {
-            self.warn("the app expects an NVIDIA card, which cannot be granted");
+            self.warn(text!(ExpectsNvidia, "the app expects an NVIDIA card, which cannot be granted"));
         }
     }
 }

@@ -1,5 +1,7 @@
 //! `volumes` of a service.
 
+use hearth_meta::text;
+
 use super::ServiceConverter;
 use crate::admit::{LOCAL_TIME, has_moved_data};
 use crate::compose::path;
@@ -39,7 +41,10 @@ impl ServiceConverter<'_, '_> {
                 _ => self.reject(format!("list the volumes of `{entry}` under `volumes`")),
             }
         }
-        self.change("the volumes that the file lists are shared, but not those that only the image declares");
+        self.change(text!(
+            OnlyListedVolumesShared,
+            "the volumes that the file lists are shared, but not those that only the image declares"
+        ));
     }
 
     /// Converts the mounts that the service `owner` declares.
@@ -83,17 +88,19 @@ impl ServiceConverter<'_, '_> {
         let Mount { source, target, .. } = mount;
         match volumes::classify(source) {
             HostPath::TimeZone => self.set_time_zone(mount),
-            HostPath::Dispensable => {
-                self.leave_out(format!("apps usually run without `{source}` of the machine"))
-            }
+            HostPath::Dispensable => self
+                .leave_out(text!(HostPathDispensable, "apps usually run without `{source}` of the machine")),
             HostPath::Engine if self.is_main() && images::manages_containers(self.node) => self.reject_as(
                 UnsupportedReason::ManagesHost,
                 "the app exists to manage Docker, which apps cannot use; run it with Docker itself",
             ),
-            HostPath::Engine => {
-                self.warn("apps cannot use Docker, so whatever lists or starts containers does not work")
+            HostPath::Engine => self.warn(text!(
+                DockerNotGrantable,
+                "apps cannot use Docker, so whatever lists or starts containers does not work"
+            )),
+            HostPath::System => {
+                self.warn(text!(HostPathNotGrantable, "`{source}` of the machine cannot be granted"))
             }
-            HostPath::System => self.warn(format!("`{source}` of the machine cannot be granted")),
             HostPath::WholeMachine => self.reject_as(
                 UnsupportedReason::ManagesHost,
                 format!("apps cannot access `{source}` of the machine"),
@@ -108,7 +115,10 @@ impl ServiceConverter<'_, '_> {
     fn set_time_zone(&mut self, Mount { source, target, .. }: Mount<'_>) {
         let zone = match source.strip_prefix("/usr/share/zoneinfo/").filter(|_| target == LOCAL_TIME) {
             Some(zone) => {
-                self.warn(format!("`{source}` became the variable TZ; an image without zone data shows UTC"));
+                self.warn(text!(
+                    ZoneBecameVariable,
+                    "`{source}` became the variable TZ; an image without zone data shows UTC"
+                ));
                 render::text(zone)
             }
             None => {
@@ -128,10 +138,11 @@ impl ServiceConverter<'_, '_> {
 
     fn request_folder(&mut self, folder: &str, Mount { source, target, read_only }: Mount<'_>) {
         self.rewrite(format!("`{source}` became the shared folder {folder}"));
-        let replacement = format!(
+        let replacement = text!(
+            GetsSharedFolder,
             "it gets the shared folder {folder}. Move them there, or change the path of that Folder."
         );
-        self.conversion.report.replace_path(&source.replace(SOURCE_FOLDER, "."), &replacement);
+        self.conversion.report.replace_path(&source.replace(SOURCE_FOLDER, "."), replacement.clone());
         let request = self.folder_request(folder, target, read_only);
         self.conversion.permissions.folders.push(request);
     }
@@ -180,14 +191,16 @@ impl ServiceConverter<'_, '_> {
     fn request_library(&mut self, mount: Mount<'_>) -> bool {
         let Some(folder) = self.conversion.folders.find_library(mount.source) else { return false };
         if self.conversion.keeps_literals || self.conversion.folders.is_written(mount.source) {
-            let (target, mut advice) = (mount.target, format!("mount `/{folder}` there"));
+            let (target, mut advice) = (mount.target, text!(MountFolderThere, "mount `/{folder}` there"));
             if !self.conversion.keeps_literals {
-                advice = format!(
-                    "choose `{}` in the app, or {advice}",
-                    self.offer_folder(folder, mount.read_only)
+                advice = text!(
+                    ChooseFolderInApp,
+                    "choose `{path}` in the app, or {advice}",
+                    path = self.offer_folder(folder, mount.read_only)
                 );
             }
-            self.change(format!(
+            self.change(text!(
+                OnlyAppFillsLibrary,
                 "only the app can put files into `{target}`; to use the shared folder {folder}, {advice}"
             ));
             return false;
@@ -202,7 +215,10 @@ impl ServiceConverter<'_, '_> {
         let mut files = find_files(self.conversion, &format!("{SOURCE_FOLDER}/{name}"));
         files.retain(|(inner, _)| inner.is_empty());
         if !files.is_empty() {
-            self.change(format!("`{name}` beside the compose file is used instead of `{source}`"));
+            self.change(text!(
+                SiblingUsedInstead,
+                "`{name}` beside the compose file is used instead of `{source}`"
+            ));
         }
         files
     }
@@ -215,7 +231,10 @@ impl ServiceConverter<'_, '_> {
             && inner.is_empty()
         {
             if !read_only && (content.trim().len() <= 2 || volumes::is_written_file(target)) {
-                self.warn(format!("the app cannot write to `{target}`; mount the folder around it instead"));
+                self.warn(text!(
+                    CannotWriteFile,
+                    "the app cannot write to `{target}`; mount the folder around it instead"
+                ));
             }
             return self.mount_file(source, target, content, read_only);
         }
@@ -231,7 +250,10 @@ impl ServiceConverter<'_, '_> {
             }
         } else {
             let folder = self.mount_data(mount);
-            self.change(format!("a job copies the files of `{source}` there before the first start"));
+            self.change(text!(
+                JobCopiesFiles,
+                "a job copies the files of `{source}` there before the first start"
+            ));
             self.conversion.folders.mark_filled(source);
             self.conversion.mounted_files.copy_once(self.service, &folder, &files);
         }
@@ -242,12 +264,15 @@ impl ServiceConverter<'_, '_> {
         let is_beside = is_under(source, SOURCE_FOLDER) || is_under(source, "/files");
         let advice = if is_under(source, "/files") { "put the app's template.toml" } else { "put it" };
         if volumes::is_ssh_file(source) || volumes::is_ssh_file(target) {
-            return self.warn(format!("the key file `{target}` is not mounted; list it under `secrets`"));
+            return self.warn(text!(
+                KeyFileNotMounted,
+                "the key file `{target}` is not mounted; list it under `secrets`"
+            ));
         }
         if volumes::is_file(target) && volumes::is_file(source) {
             return match is_beside && !volumes::is_written_file(target) {
                 true => self.reject(format!("the file `{source}` is missing; {advice} next to the compose file")),
-                false => self.warn(format!("`{target}` is not mounted, so it is missing or lost at updates; mount the folder around it")),
+                false => self.warn(text!(FileNotMounted, "`{target}` is not mounted, so it is missing or lost at updates; mount the folder around it")),
             };
         }
         if self.request_library(mount) {
@@ -264,15 +289,18 @@ impl ServiceConverter<'_, '_> {
             && volumes::expects_files(source, target)
             && !images::fills_folder(self.node, target);
         if mounted_files::has_other_content(self.conversion, source) {
-            self.warn(format!("the content of `{source}` is not taken along; the app gets an empty folder"));
+            self.warn(text!(
+                ContentNotTaken,
+                "the content of `{source}` is not taken along; the app gets an empty folder"
+            ));
         } else if is_never_written || lacks_settings || source.contains("/app-data/") {
-            self.warn(format!("the app expects files in `{source}`, but gets an empty folder"));
+            self.warn(text!(ExpectsFiles, "the app expects files in `{source}`, but gets an empty folder"));
         }
         self.mount_data(mount);
     }
 
     fn mount_file(&mut self, source: &str, target: &str, content: &str, read_only: bool) {
-        let reason = format!("`{source}` became a config, which the app can only read");
+        let reason = text!(BecameConfig, "`{source}` became a config, which the app can only read");
         if read_only {
             self.rewrite(reason)
         } else {
@@ -288,10 +316,16 @@ impl ServiceConverter<'_, '_> {
         if target == "/var/lib/postgresql/data" && has_moved_data(text_of(self.node, "image")) && !sets_folder
         {
             target = "/var/lib/postgresql";
-            self.change("PostgreSQL 18 and newer keep their data in /var/lib/postgresql");
+            self.change(text!(
+                PostgresDataPath,
+                "PostgreSQL 18 and newer keep their data in /var/lib/postgresql"
+            ));
         }
         if let Some(outer) = self.conversion.folders.find_outer(source, self.service) {
-            let reason = format!("`{source}` is no longer inside `{outer}`, which another service mounts");
+            let reason = text!(
+                NoLongerNested,
+                "`{source}` is no longer inside `{outer}`, which another service mounts"
+            );
             // Other services reach a database through its port, never through its files.
             if images::database(self.node).is_some() { self.change(reason) } else { self.warn(reason) }
         }
@@ -300,10 +334,11 @@ impl ServiceConverter<'_, '_> {
             self.rewrite(format!("`{source}` became the new folder `{folder}` of the app's data"));
         }
         if !volumes::is_of_project(source) {
-            let replacement = format!(
+            let replacement = text!(
+                GetsOwnDirectory,
                 "it gets a data directory of its own, `{folder}`. Copy them there, or grant a Folder instead."
             );
-            self.conversion.report.replace_path(source, &replacement);
+            self.conversion.report.replace_path(source, replacement.clone());
         }
         self.report_media(target);
         self.push(
@@ -320,10 +355,11 @@ impl ServiceConverter<'_, '_> {
         if self.conversion.permissions.folders.iter().any(|it| it.service == service && it.path == path) {
             return;
         }
-        let reason = format!(
+        let reason = text!(
+            EmptyMediaFolder,
             "`{target}` is an empty folder that only the app can fill; to give it the shared folder `{folder}`, \
-             write `/{}:{target}` in the file",
-            volumes::file_name(folder)
+             write `/{name}:{target}` in the file",
+            name = volumes::file_name(folder)
         );
         // Apps also keep their own uploads under these names.
         match folder {

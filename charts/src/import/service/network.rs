@@ -2,6 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use hearth_meta::text;
+
 use super::ServiceConverter;
 use crate::admit::is_host_name;
 use crate::import::report::one_line;
@@ -15,7 +17,10 @@ impl ServiceConverter<'_, '_> {
     /// The port of the app's pages becomes its route. Other published ports become requests.
     pub(super) fn ports(&mut self) {
         if self.is_main() && self.conversion.permissions.host_network.is_some() {
-            return self.leave_out("in the network of the machine, all ports are reachable");
+            return self.leave_out(text!(
+                AllPortsReachable,
+                "in the network of the machine, all ports are reachable"
+            ));
         }
         let is_offline = self.conversion.offline.contains(self.service);
         for entry in items_of(self.node, "ports") {
@@ -23,7 +28,10 @@ impl ServiceConverter<'_, '_> {
             let protocol =
                 if text_of(entry, "protocol") == "udp" { PortProtocol::Udp } else { PortProtocol::Tcp };
             if !matches!(text_of(entry, "protocol"), "" | "tcp" | "udp") {
-                self.warn(format!("port {port} is left out, since only TCP and UDP can be granted"));
+                self.warn(text!(
+                    ProtocolNotGrantable,
+                    "port {port} is left out, since only TCP and UDP can be granted"
+                ));
                 continue;
             }
             let main = &self.conversion.main;
@@ -48,7 +56,10 @@ impl ServiceConverter<'_, '_> {
                 _ if is_web => continue,
                 None if is_endpoint => continue,
                 _ if is_offline => {
-                    self.leave_out(format!("port {port} was not open, since the service has no internet"));
+                    self.leave_out(text!(
+                        OfflinePortClosed,
+                        "port {port} was not open, since the service has no internet"
+                    ));
                     continue;
                 }
                 _ if pages::bound_address(entry).is_some() => Need::Optional,
@@ -60,12 +71,14 @@ impl ServiceConverter<'_, '_> {
                 Some(_) => Need::Recommended,
             };
             if is_local && main.uses_host_network {
-                self.warn(format!(
+                self.warn(text!(
+                    MainNeedsPort,
                     "the main service needs port `{port}`, but granting it opens it to other devices too"
                 ));
             }
             if let Some(address) = pages::bound_address(entry) {
-                self.change(format!(
+                self.change(text!(
+                    PortWasRestricted,
                     "port {port} was only open at {address}; granting it opens it to the home"
                 ));
             }
@@ -86,7 +99,11 @@ impl ServiceConverter<'_, '_> {
         let own =
             self.conversion.catalogue.endpoints.iter().filter(|endpoint| endpoint.service == self.service);
         for endpoint in own.cloned().collect::<Vec<_>>() {
-            self.change(format!("a further address became port {} of the machine", endpoint.host_port));
+            self.change(text!(
+                AddressBecamePort,
+                "a further address became port {host_port} of the machine",
+                host_port = endpoint.host_port
+            ));
             self.request_port(endpoint.port, PortProtocol::Tcp, endpoint.host_port, Need::Required);
         }
     }
@@ -106,7 +123,7 @@ impl ServiceConverter<'_, '_> {
         if ports.is_empty() && !self.is_main() && pages::is_proxied(self.node) {
             ports.extend(main_service::guess_port(self.node));
             if ports.is_empty() {
-                self.warn("the page of this service gets no address");
+                self.warn(text!(ServicePageUnreachable, "the page of this service gets no address"));
             }
         }
         for port in ports.into_iter().filter(|port| Some(*port) != main).take(MAX_PORTS) {
@@ -117,7 +134,10 @@ impl ServiceConverter<'_, '_> {
                 self.request_port(port, PortProtocol::Tcp, port, Need::Optional);
             }
             if need.is_none_or(|need| need == Need::Optional) {
-                self.warn(format!("the page at port `{port}` gets no address; grant the port to open it"));
+                self.warn(text!(
+                    PortPageUnreachable,
+                    "the page at port `{port}` gets no address; grant the port to open it"
+                ));
             }
         }
     }
@@ -131,10 +151,15 @@ impl ServiceConverter<'_, '_> {
         let known = known.or((images::name(self.node) == "samba").then_some(445));
         let low: BTreeSet<u16> = exposed.chain(published).chain(known).filter(|port| *port < 1024).collect();
         let added = self.node.get("cap_add").map(render::texts_of).unwrap_or_default();
-        let reason = "in the network of the machine, the app cannot open ports below 1024";
+        let reason =
+            text!(LowPortsClosed, "in the network of the machine, the app cannot open ports below 1024");
         if !low.is_empty() {
             let ports: Vec<String> = low.iter().map(u16::to_string).collect();
-            self.warn(format!("{reason} (here `{}`); list them under `ports` instead", ports.join(", ")));
+            self.warn(text!(
+                ListLowPorts,
+                "{reason} (here `{ports}`); list them under `ports` instead",
+                ports = ports.join(", ")
+            ));
         } else if added.iter().any(|name| name.ends_with("NET_BIND_SERVICE")) {
             self.warn(reason);
         } else {
@@ -145,7 +170,11 @@ impl ServiceConverter<'_, '_> {
     fn request_port(&mut self, container_port: u16, protocol: PortProtocol, published: u16, need: Need) {
         let ports = &self.conversion.permissions.ports;
         if ports.len() >= MAX_PORTS {
-            return self.warn(format!("only the first {MAX_PORTS} ports are requested"));
+            return self.warn(text!(
+                TooManyPorts,
+                "only the first {max_ports} ports are requested",
+                max_ports = MAX_PORTS
+            ));
         }
         // The machine itself uses these.
         let first = match published {
@@ -156,10 +185,13 @@ impl ServiceConverter<'_, '_> {
         let is_free =
             |number: &u16| !ports.iter().any(|port| port.host_port == *number && port.protocol == protocol);
         let Some(host_port) = (first..=u16::MAX).find(is_free) else {
-            return self.warn("a port is published twice");
+            return self.warn(text!(PortPublishedTwice, "a port is published twice"));
         };
         if host_port != published {
-            self.change(format!("port {published} of the machine is in use, so {host_port} is requested"));
+            self.change(text!(
+                OtherPortRequested,
+                "port {published} of the machine is in use, so {host_port} is requested"
+            ));
         }
         let reason = match self.conversion.catalogue.descriptions.get(&container_port.to_string()) {
             Some(description) => one_line(description, 80),
@@ -184,10 +216,10 @@ impl ServiceConverter<'_, '_> {
         match text_of(self.node, "network_mode") {
             "bridge" | "default" => {}
             "host" if !self.is_main() => {
-                self.warn("only the main service can use the network of the machine")
+                self.warn(text!(HostNetworkOnlyForMain, "only the main service can use the network of the machine"))
             }
             "host" if self.conversion.main.port.is_some_and(|port| port < 1024) => {
-                self.warn("the app gets a network of its own, since ports below 1024 of the machine are closed to apps");
+                self.warn(text!(OwnNetworkForLowPorts, "the app gets a network of its own, since ports below 1024 of the machine are closed to apps"));
             }
             "host" => {
                 let reason = "Finds and reaches other devices in your network".to_owned();
@@ -195,7 +227,7 @@ impl ServiceConverter<'_, '_> {
                     Some(RequestedHostNetwork { need: Need::Required, reason });
                 self.warn_of_low_ports();
             }
-            "none" => self.change("the service joins the network of the app, without the internet"),
+            "none" => self.change(text!(JoinsWithoutInternet, "the service joins the network of the app, without the internet")),
             other if other.starts_with("service:") && self.conversion.main.uses_host_network => {
                 self.reject("cannot be combined with a main service in the network of the machine");
             }
@@ -205,7 +237,7 @@ impl ServiceConverter<'_, '_> {
                 "`{other}` is not a service of this file; add the service of that container to the file, and write \
                  `service:NAME`"
             )),
-            _ => self.change("all services share one network of the app"),
+            _ => self.change(text!(OneNetwork, "all services share one network of the app")),
         }
     }
 
@@ -235,11 +267,12 @@ impl ServiceConverter<'_, '_> {
             entries_of(self.node, "networks").map(|(_, network)| text_of(network, "ipv4_address"));
         if let Some(address) = addresses.find(|address| address.contains('.')) {
             if request.count(address) > 1 {
-                self.warn(format!(
+                self.warn(text!(
+                    ReliesOnFixedAddress,
                     "the file relies on the fixed address `{address}`; use the name of the service"
                 ));
             } else {
-                self.leave_out("Hearth assigns addresses");
+                self.leave_out(text!(AddressesAssigned, "Hearth assigns addresses"));
             }
         }
         aliases.extend(

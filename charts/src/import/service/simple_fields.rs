@@ -3,6 +3,8 @@
 //! `ulimits` are left out, because a host that does not allow them, such as an unprivileged container, would not start
 //! the app.
 
+use hearth_meta::text;
+
 use super::ServiceConverter;
 use crate::admit::{UNSET_IF_EMPTY, is_host_name};
 use crate::compose::schema::Policy;
@@ -17,36 +19,44 @@ impl ServiceConverter<'_, '_> {
     pub(super) fn simple_field(&mut self, field: &Node) {
         match (self.key, field.as_text().unwrap_or_default()) {
             ("ipc", "private" | "shareable") | ("cgroup", "private") => {}
-            ("ipc", "host") => {
-                self.leave_out("the app gets its own shared memory; set shm_size if it needs more")
-            }
-            ("privileged", _) => {
-                self.warn("the app does not get full control of the machine; grant the devices that it needs")
-            }
+            ("ipc", "host") => self.leave_out(text!(
+                OwnSharedMemory,
+                "the app gets its own shared memory; set shm_size if it needs more"
+            )),
+            ("privileged", _) => self.warn(text!(
+                NotPrivileged,
+                "the app does not get full control of the machine; grant the devices that it needs"
+            )),
             ("pid" | "cgroup", "host") | ("use_api_socket", _) => {
                 self.reject_as(UnsupportedReason::ManagesHost, "apps cannot watch or manage the machine");
             }
             ("pid" | "ipc" | "uts" | "userns_mode", other) => {
-                self.warn(format!("the namespace `{other}` is not shared"))
+                self.warn(text!(NamespaceNotShared, "the namespace `{other}` is not shared"))
             }
-            ("device_cgroup_rules", _) => self.warn("devices are only granted by their path"),
+            ("device_cgroup_rules", _) => {
+                self.warn(text!(DevicesByPathOnly, "devices are only granted by their path"))
+            }
             ("security_opt", _) => self.security_options(field),
             ("group_add", _) => self.groups(field),
             ("extra_hosts", _) => self.hosts(field),
             ("labels", _) => self.labels(field),
-            ("hostname", name) if name != address::host() && !is_host_name(name) => {
-                self.leave_out("it is not a valid host name; services are reachable by their own name")
-            }
+            ("hostname", name) if name != address::host() && !is_host_name(name) => self.leave_out(text!(
+                HostNameInvalid,
+                "it is not a valid host name; services are reachable by their own name"
+            )),
             // The container would not start on a host that does not allow them.
-            ("ulimits", _) => self.leave_out("the host's limits apply; add it again if the app needs more"),
+            ("ulimits", _) => self.leave_out(text!(
+                HostLimitsApply,
+                "the host's limits apply; add it again if the app needs more"
+            )),
             ("gpus", _) | ("runtime", "nvidia") => self.drop_nvidia(),
-            ("scale", _) => self.leave_out("each service runs as one container"),
+            ("scale", _) => self.leave_out(text!(OneContainerEach, "each service runs as one container")),
             ("build", _) => self.reject_as(
                 UnsupportedReason::NeedsBuild,
                 "the service has no image, and Hearth does not build images",
             ),
             _ => match SERVICE.find(self.key).map(|field| field.policy) {
-                Some(Policy::Ignored(why)) => self.leave_out(why),
+                Some(Policy::Ignored(why)) => self.leave_out(why()),
                 Some(Policy::Rejected(why)) => self.reject(why),
                 _ => self.keep(field.clone()),
             },
@@ -57,7 +67,7 @@ impl ServiceConverter<'_, '_> {
         let mut variables = Map::new();
         for (name, value) in render::pairs_of(field) {
             let Some(value) = value.filter(|_| !name.is_empty() && !name.contains('$')) else {
-                self.leave_out(format!("`{name}` is not a variable with a value"));
+                self.leave_out(text!(NotAVariable, "`{name}` is not a variable with a value"));
                 continue;
             };
             if self.conversion.values.unset_if_empty.contains(&value) {
@@ -90,17 +100,22 @@ impl ServiceConverter<'_, '_> {
         let is_applied =
             |key: &str| matches!(key, "resources" | "limits") || (is_job && key == "restart_policy");
         for (key, _) in keys.filter(|(key, value)| !is_applied(key) && !value.is_empty_value()) {
-            self.leave_out(format!("`{key}` has no effect here"));
+            self.leave_out(text!(KeyHasNoEffect, "`{key}` has no effect here"));
         }
     }
 
     fn security_options(&mut self, field: &Node) {
         match render::texts_of(field).iter().find(|option| option.starts_with("seccomp")) {
-            Some(option) if option.ends_with("unconfined") && images::runs_with_seccomp(self.node) => {
-                self.leave_out("the image needs `seccomp:unconfined` only with an old kernel or Docker")
-            }
-            Some(_) => self.warn("the app gets Docker's usual filter of system calls, which may block it"),
-            None => self.leave_out("all apps have the same security profile"),
+            Some(option) if option.ends_with("unconfined") && images::runs_with_seccomp(self.node) => self
+                .leave_out(text!(
+                    SeccompNotNeeded,
+                    "the image needs `seccomp:unconfined` only with an old kernel or Docker"
+                )),
+            Some(_) => self.warn(text!(
+                SeccompApplies,
+                "the app gets Docker's usual filter of system calls, which may block it"
+            )),
+            None => self.leave_out(text!(SameSecurityProfile, "all apps have the same security profile")),
         }
     }
 
@@ -108,7 +123,7 @@ impl ServiceConverter<'_, '_> {
         let (numbers, names): (Vec<String>, Vec<String>) =
             render::texts_of(field).into_iter().partition(|group| group.parse::<u32>().is_ok());
         if !names.is_empty() {
-            self.leave_out("only numeric groups are supported");
+            self.leave_out(text!(NumericGroupsOnly, "only numeric groups are supported"));
         }
         self.keep_texts(numbers);
     }
@@ -124,7 +139,7 @@ impl ServiceConverter<'_, '_> {
         };
         let (kept, dropped): (Vec<_>, Vec<_>) = pairs.into_iter().partition(has_address);
         if !dropped.is_empty() {
-            self.leave_out("only names with an IP address are supported");
+            self.leave_out(text!(HostsNeedAddress, "only names with an IP address are supported"));
         }
         self.keep_texts(kept);
     }
@@ -139,7 +154,7 @@ impl ServiceConverter<'_, '_> {
                 || OTHER_TOOLS.iter().any(|prefix| name.starts_with(prefix))
         });
         if !dropped.is_empty() {
-            self.leave_out("labels of other tools have no effect");
+            self.leave_out(text!(ForeignLabels, "labels of other tools have no effect"));
         }
         if !kept.is_empty() {
             let location = field.location;

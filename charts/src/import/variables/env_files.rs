@@ -2,6 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use hearth_meta::Text;
+
 use super::usage::Usage;
 use crate::compose::{dotenv, template};
 use crate::import::catalogue::MAX_ENTRIES;
@@ -64,14 +66,17 @@ pub(super) fn report_unused(conversion: &mut Conversion<'_>, usages: &BTreeMap<S
         catalogue.env_file.iter().flatten().filter(|name| !is_used(name)).map(String::as_str).collect();
     if !unused.is_empty() {
         let more = if unused.len() > MAX_NAMES {
-            format!(" and {} more", unused.len() - MAX_NAMES)
+            hearth_meta::text!(AndMore, " and {count} more", count = unused.len() - MAX_NAMES)
         } else {
-            String::new()
+            Text::default()
         };
         let names = unused[..unused.len().min(MAX_NAMES)].join(", ");
         report.leave_out(
             file,
-            format!("no service gets {names}{more}; list those that it needs under `environment`"),
+            hearth_meta::text!(
+                VariablesUnused,
+                "no service gets {names}{more}; list those that it needs under `environment`"
+            ),
         );
     }
 }

@@ -1,5 +1,7 @@
 //! Values for variables that neither the file nor its catalogue explains. Each guess is reported.
 
+use hearth_meta::{Text, text};
+
 use super::Resolver;
 use super::names::{self, ends_with_word, has_word};
 use super::usage::{Place, Usage};
@@ -8,7 +10,9 @@ use crate::import::{address, entries_of, render, values};
 use crate::node::Node;
 
 /// No URL suits all drivers: Go's `lib/pq` needs this option, and `SQLAlchemy` with `asyncpg` rejects it.
-const SSL_ADVICE: &str = "; if the app says that SSL is not enabled, add `?sslmode=disable`";
+fn ssl_advice() -> Text {
+    text!(DisableSslIfRefused, "; if the app says that SSL is not enabled, add `?sslmode=disable`")
+}
 
 impl<'a> Resolver<'a, '_> {
     pub(super) fn guess(&mut self, name: &str, usage: &Usage) -> Option<String> {
@@ -31,13 +35,16 @@ impl<'a> Resolver<'a, '_> {
         }
         let cause = self.describe_unset(name);
         if let Some(password) = self.password_of_database(name) {
-            self.conversion.report.change(name, format!("{cause}, so the password of the database is used"));
+            self.conversion.report.change(
+                name,
+                text!(DatabasePasswordUsed, "{cause}, so the password of the database is used"),
+            );
             return Some(password);
         }
         if self.is_for_open_cache(name, usage) {
             self.conversion
                 .report
-                .change(name, format!("{cause}, and stays empty, since that server asks for none"));
+                .change(name, text!(StaysEmpty, "{cause}, and stays empty, since that server asks for none"));
             return Some(String::new());
         }
         let is_own = |name: &&str| {
@@ -45,16 +52,18 @@ impl<'a> Resolver<'a, '_> {
         };
         if is_own(&name) || (!names::is_external(name) && all.iter().any(is_own)) {
             if !names::is_key_of_app(name) && !names::is_of_database(name) {
-                let reason =
-                    format!("{cause}, so it is generated; for an account elsewhere, put yours in .env");
+                let reason = text!(
+                    UnsetIsGenerated,
+                    "{cause}, so it is generated; for an account elsewhere, put yours in .env"
+                );
                 self.conversion.report.change(name, reason);
             }
             return Some(self.generate(name, usage, None));
         }
         let value = all.iter().find_map(|name| self.database_setting(name));
         if let Some(value) = value.or_else(|| all.iter().find_map(|name| self.own_address(name, usage))) {
-            let advice = if value.starts_with("postgresql://") { SSL_ADVICE } else { "" };
-            self.conversion.report.change(name, format!("{cause}, so `{value}` is used{advice}"));
+            let advice = if value.starts_with("postgresql://") { ssl_advice() } else { Text::default() };
+            self.conversion.report.change(name, text!(GuessIsUsed, "{cause}, so `{value}` is used{advice}"));
             return Some(value);
         }
         let default = all.iter().find_map(|name| account(name))?;

@@ -5,6 +5,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use hearth_meta::text;
+
 use super::names::{self, ends_with_word, has_word};
 use super::usage::Usage;
 use crate::compose::merge::as_printed;
@@ -68,7 +70,10 @@ pub(super) fn replace(
                 let is_own = is_own_setting(key, service);
                 if let Some(own) = with_own_name(key, text, &reference, is_own, &published) {
                     // Later stages skip a variable that has a note, but have to check the port in this one.
-                    let reason = format!("`{reference}` has no value, so {key} gets the app's own address");
+                    let reason = text!(
+                        GetsOwnAddress,
+                        "`{reference}` has no value, so {key} gets the app's own address"
+                    );
                     report.change(format!("services.{service}.environment"), reason);
                     *text = own;
                 }

@@ -4,7 +4,7 @@ use hearth_charts::import::{ImportRequest, ImportResult, import_keeping_literals
 use hearth_charts::package::{Access, Need};
 use serde_json::{Value, json};
 
-use super::{admitted, app, environment, files, imported};
+use super::{NotesText, admitted, app, environment, files, imported};
 use crate::fuzz::random::Random;
 
 /// A field, its value, and a word that the package or the plan must have. `%` is replaced by a unique number.
@@ -93,7 +93,7 @@ fn declarations_take_effect_or_are_named_and_stay_closed() {
         let package = package.unwrap_or_else(|| panic!("{context}"));
         let spec = &package.file.spec;
         let warnings: Vec<String> = report.warnings.iter().map(ToString::to_string).collect();
-        let said = [report.notes(), warnings].concat().join("\n");
+        let said = format!("{}\n{}", report.notes_text(), warnings.join("\n"));
         let all = format!("{said}\n{}\n{:?}", package.compose, spec.permissions.devices);
         for word in &project.words {
             let is_port = spec.permissions.ports.iter().any(|port| port.container_port.to_string() == *word);
@@ -174,7 +174,7 @@ fn warns_of_what_the_app_loses() {
 #[test]
 fn names_the_port_of_the_page_and_the_alternatives() {
     let report = imported("services: {a: {image: a, expose: [5000], ports: ['8000:8000']}}", &[]).report;
-    assert!(report.notes().concat().contains("port 8000 of `a`; if its page is at 5000"));
+    assert!(report.notes_text().contains("port 8000 of `a`; if its page is at 5000"));
 }
 
 #[test]

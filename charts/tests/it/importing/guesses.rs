@@ -5,7 +5,7 @@ use std::fs;
 use hearth_charts::import::read_from_disk;
 use hearth_charts::package::Need;
 
-use super::{app, environment, imported};
+use super::{NotesText, app, environment, imported};
 
 fn service(fields: &str) -> String {
     format!("services: {{a: {{image: {fields}}}}}")
@@ -33,7 +33,7 @@ fn port_that_is_published_beside_a_proxy_is_offered() {
     let file = service("a, ports: ['5555:80'], environment: [VIRTUAL_HOST=a.example.org]");
     let port = &app(&file, &[]).0.permissions.ports[0];
     assert_eq!((port.host_port, port.need), (5555, Need::Optional));
-    assert!(imported(&file, &[]).report.notes().concat().contains("no gRPC"));
+    assert!(imported(&file, &[]).report.notes_text().contains("no gRPC"));
 }
 
 #[test]
@@ -116,9 +116,7 @@ fn default_capabilities_of_docker_are_requested_on_signs() {
 fn names_keys_that_are_not_mounted() {
     let report = |fields| imported(&service(fields), &[]).report;
     assert!(report("a, volumes: ['~/.ssh/id_ed25519:/key']").warnings[0].reason.contains("key file"));
-    assert!(
-        report("n8nio/n8n, environment: [DB_TYPE=postgresdb]").notes().concat().contains("/home/node/.n8n")
-    );
+    assert!(report("n8nio/n8n, environment: [DB_TYPE=postgresdb]").notes_text().contains("/home/node/.n8n"));
 }
 
 #[test]

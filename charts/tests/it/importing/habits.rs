@@ -3,7 +3,7 @@
 use hearth_charts::import::sibling_files;
 use hearth_charts::package::{Access, Need};
 
-use super::{app, environment, files, imported, mounted_files};
+use super::{NotesText, app, environment, files, imported, mounted_files};
 
 fn one_service(fields: &str) -> String {
     format!("services: {{a: {{image: a, {fields}}}}}")
@@ -59,8 +59,8 @@ fn notes_name_what_the_importer_cannot_decide() {
         ("environment: [LEVEL]", "LEVEL: the files have no value"),
         ("environment: [ACCESS_CODE=tulip7]", "ACCESS_CODE: its value is kept in the app's Secret"),
     ] {
-        let notes = imported(&one_service(fields), &[]).report.notes();
-        assert!(notes.concat().contains(note), "{fields}: {notes:#?}");
+        let notes = imported(&one_service(fields), &[]).report.notes_text();
+        assert!(notes.contains(note), "{fields}: {notes:#?}");
     }
 }
 
@@ -103,10 +103,7 @@ fn requests_default_capabilities_that_a_service_uses() {
 #[test]
 fn library_stays_data_unless_it_is_only_read() {
     let result = imported(&one_service("volumes: ['./films:/movies', 'songs:/music']"), &[]);
-    let notes = result.report.notes().join(
-        "
-",
-    );
+    let notes = result.report.notes_text();
     assert!(notes.contains("mount `/media/movies`") && notes.contains("mount `/media/music`"), "{notes}");
     assert_eq!(result.package.unwrap().file.spec.data.len(), 2);
     for mount in ["/media/movies:/movies", "./films:/movies:ro"] {
@@ -148,7 +145,7 @@ services:
     let secrets = app(compose, &siblings).0.secrets;
     let names: Vec<_> = secrets.iter().map(|secret| &secret.name).collect();
     assert_eq!(names, ["SALT", "SESSION_SECRET", "SHOP_AUTH_SECRET"]);
-    assert!(imported(compose, &siblings).report.notes().concat().contains("Secret keeps OWN_PASSWORD"));
+    assert!(imported(compose, &siblings).report.notes_text().contains("Secret keeps OWN_PASSWORD"));
 }
 
 #[test]

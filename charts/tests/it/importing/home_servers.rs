@@ -2,14 +2,14 @@
 
 use hearth_charts::package::{FolderAccess, Need};
 
-use super::{app, environment, imported};
+use super::{NotesText, app, environment, imported};
 
 fn service(fields: &str) -> String {
     format!("services: {{a: {{{fields}}}}}")
 }
 
 fn notes(fields: &str) -> String {
-    imported(&service(fields), &[]).report.notes().join("\n")
+    imported(&service(fields), &[]).report.notes_text()
 }
 
 #[test]
@@ -60,7 +60,7 @@ fn share_becomes_required_folder_of_its_own() {
         assert!(spec.data.is_empty() && request.folder.starts_with("share-media-"), "{options}");
         assert!(!folders.contains(&request.folder), "{options}");
         folders.push(request.folder.clone());
-        let notes = imported(&file("a"), &[]).report.notes().concat();
+        let notes = imported(&file("a"), &[]).report.notes_text();
         assert!(notes.contains(&format!("mount {share} on")) && !notes.contains("tulip7"), "{notes}");
         assert!(imported(&file("redis"), &[]).report.warnings[0].reason.contains("empty folder"));
     }

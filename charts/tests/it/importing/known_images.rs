@@ -3,7 +3,7 @@
 use hearth_charts::import::{ImportRequest, import_keeping_literals};
 use hearth_charts::package::Need;
 
-use super::{admitted, app, environment, files, imported};
+use super::{NotesText, admitted, app, environment, files, imported};
 
 fn service(fields: &str) -> String {
     format!("services: {{a: {{{fields}}}}}")
@@ -88,7 +88,7 @@ fn fault_is_named_until_it_is_corrected() {
         ("image: a, @@: ['./a:/a']", "labels", "volumes", "the file mounts none"),
     ] {
         for (value, is_named) in [(wrong, true), (right, false)] {
-            let notes = imported(&service(&fields.replace("@@", value)), &[]).report.notes().join("\n");
+            let notes = imported(&service(&fields.replace("@@", value)), &[]).report.notes_text();
             assert_eq!(notes.contains(note), is_named, "{fields} with {value}: {notes}");
         }
     }
@@ -115,7 +115,7 @@ fn services_that_disagree_are_named() {
             false,
         ),
     ] {
-        let notes = imported(&format!("services: {{{services}}}"), &[]).report.notes().join("\n");
+        let notes = imported(&format!("services: {{{services}}}"), &[]).report.notes_text();
         assert_eq!(notes.contains(note), is_named, "{services}: {notes}");
     }
 }
@@ -138,7 +138,7 @@ fn image_named_after_a_backing_service_can_have_the_page() {
     let file = "services: {db: {image: memcached}, a: {image: seafileltd/seafile-mc}}";
     assert_eq!(app(file, &[]).0.main_service, "a");
     let file = "services: {a: {image: a, ports: [81]}, b: {image: provectuslabs/kafka-ui, ports: [8080]}}";
-    assert!(imported(file, &[]).report.notes().concat().contains("if the page is at port 8080 of `b`"));
+    assert!(imported(file, &[]).report.notes_text().contains("if the page is at port 8080 of `b`"));
 }
 
 #[test]
@@ -176,8 +176,7 @@ fn client_of_an_open_redis_gets_no_password() {
 
 #[test]
 fn variables_that_reach_no_service_are_named() {
-    let notes =
-        |fields| imported(&service(fields), &[(".env", "A=1\nB=${A}\nC=2\n")]).report.notes().concat();
+    let notes = |fields| imported(&service(fields), &[(".env", "A=1\nB=${A}\nC=2\n")]).report.notes_text();
     assert!(notes("image: a, environment: [B]").contains("no service gets C;"));
     assert!(!notes("image: a, env_file: .env").contains("no service gets"));
 }

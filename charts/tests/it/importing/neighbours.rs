@@ -3,7 +3,7 @@
 use hearth_charts::import::ImportReport;
 use hearth_charts::package::Need;
 
-use super::{app, imported};
+use super::{NotesText, app, imported};
 
 fn in_network(fields: &str, network: &str) -> String {
     format!("services: {{a: {{{fields}}}}}\nnetworks: {{default: {{external: true, name: {network}}}}}")
@@ -43,7 +43,7 @@ fn external_network_otherwise_offers_the_installed_apps() {
             matches!(&offered[..], [only] if only.name == "*" && only.need == Need::Optional),
             "{offered:?}"
         );
-        assert!(imported(&file, &[]).report.notes().concat().contains("Left out networks.default"));
+        assert!(imported(&file, &[]).report.notes_text().contains("Left out networks.default"));
     }
     assert_eq!(app(&in_network("image: a", "dokploy-network"), &[]).0.permissions.apps, []);
 }
@@ -68,7 +68,7 @@ fn existing_volume_warns_if_others_fill_it() {
             format!("services: {{a: {{image: a, volumes: ['{mount}']}}}}\nvolumes: {{{name}: {{{volume}}}}}");
         let report = imported(&file, &[]).report;
         assert_eq!(warnings(&report).contains("existing volume"), note.is_none(), "{file}: {report:#?}");
-        assert!(report.notes().concat().contains(note.unwrap_or_default()), "{file}: {report:#?}");
+        assert!(report.notes_text().contains(note.unwrap_or_default()), "{file}: {report:#?}");
     }
 }
 
@@ -107,7 +107,7 @@ fn image_with_a_build_warns_unless_a_registry_may_have_it() {
     {
         let report = imported(&format!("services: {{a: {{image: '{image}', build: .}}}}"), &[]).report;
         assert_eq!(!report.warnings.is_empty(), warns, "{image}");
-        assert!((warnings(&report) + &report.notes().concat()).contains("is pulled"), "{image}");
+        assert!((warnings(&report) + &report.notes_text()).contains("is pulled"), "{image}");
     }
 }
 
@@ -131,7 +131,7 @@ fn service_that_only_neighbours_called_is_named() {
             "services: {{shop: {{image: a, ports: [80], {fields}}}, b: {{image: b}}}}\nnetworks: {{default: {{external: true}}}}"
         );
         assert_eq!(
-            imported(&file, &[]).report.notes().concat().contains("services.b: if other"),
+            imported(&file, &[]).report.notes_text().contains("services.b: if other"),
             is_named,
             "{fields}"
         );

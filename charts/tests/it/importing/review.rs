@@ -2,7 +2,7 @@
 
 use hearth_charts::package::{Access, Need};
 
-use super::{app, environment, imported};
+use super::{NotesText, app, environment, imported};
 
 fn one_service(fields: &str) -> String {
     let image = if fields.contains("image:") { "" } else { "image: a, " };
@@ -10,7 +10,7 @@ fn one_service(fields: &str) -> String {
 }
 
 fn notes(compose: &str, siblings: &[(&str, &str)]) -> String {
-    imported(compose, siblings).report.notes().join("\n")
+    imported(compose, siblings).report.notes_text()
 }
 
 #[test]

@@ -2,7 +2,7 @@
 
 use hearth_charts::package::Need;
 
-use super::{app, environment, imported};
+use super::{NotesText, app, environment, imported};
 
 #[test]
 fn finds_the_port_of_the_page() {
@@ -55,9 +55,7 @@ fn placeholder_in_env_file_is_generated_or_named() {
     for (other, generated) in [("DB_PASSWORD", 1), ("AGENT_PASSWORD", 0)] {
         let env = format!("ADMIN_PASSWORD=CHANGEME\n{other}=CHANGEME");
         let result = imported(compose, &[(".env", env.as_str())]);
-        assert!(
-            result.report.notes().concat().contains(&format!("{other}: its value in .env is a placeholder"))
-        );
+        assert!(result.report.notes_text().contains(&format!("{other}: its value in .env is a placeholder")));
         assert_eq!(result.package.unwrap().file.spec.secrets.len(), generated, "{other}");
     }
 }
@@ -81,10 +79,6 @@ fn names_folder_that_app_and_database_both_write() {
     let db = "{image: mariadb, environment: [MYSQL_ROOT_PASSWORD], volumes: ['./a:/var/lib/mysql']}";
     for (mount, is_named) in [("./a:/a", true), ("./a:/a:ro", false), ("./b:/a", false)] {
         let compose = format!("services: {{db: {db}, web: {{image: w, volumes: ['{mount}']}}}}");
-        assert_eq!(
-            imported(&compose, &[]).report.notes().concat().contains("also writes"),
-            is_named,
-            "{mount}"
-        );
+        assert_eq!(imported(&compose, &[]).report.notes_text().contains("also writes"), is_named, "{mount}");
     }
 }

@@ -7,8 +7,8 @@ use hearth_engine::controller::{Desired, StepContext, StepError};
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, Object, WriteError, WriteOptions};
 use hearth_kinds::{App, AppSpec};
-use hearth_meta::Reason;
 use hearth_meta::labels::OWNER_UID;
+use hearth_meta::{Reason, Text, text};
 
 use super::observe::list_children;
 use super::record::{RECORD, deletion_record};
@@ -55,7 +55,7 @@ impl AppController {
 
     async fn observe_again(&self, desired: &Desired<App>) -> Result<AppObservation, StepError> {
         let observed = self.observe_app(desired).await;
-        observed.map_err(|error| StepError::new(Reason::BackendUnavailable, error.to_string()))
+        observed.map_err(|error| StepError::new(Reason::BackendUnavailable, error.0))
     }
 
     /// Also saves the recovery record if it can, so that it names the Snapshots that the journal relies on.
@@ -76,7 +76,11 @@ impl AppController {
             Err(error @ (BackendError::Unavailable(_) | BackendError::Failed(_))) => {
                 return Err(step_error(error));
             }
-            Err(error) => Err(format!("The app's data cannot be copied: {error}")),
+            Err(error) => Err(text!(
+                DataCannotBeCopied,
+                "The app's data cannot be copied: {error}",
+                error = Text::detail(error)
+            )),
         };
         if space.is_ok() {
             self.prepare_snapshot(paths, desired).await?;
@@ -155,7 +159,7 @@ impl AppController {
 pub(super) fn check_ownership(existing: &Object, app_uid: &str) -> Result<(), StepError> {
     let key = existing.key();
     if existing.is_terminating() {
-        let message = format!("{key} is being deleted and will be created again afterwards");
+        let message = text!(ChildIsRecreated, "{key} is being deleted and will be created again afterwards");
         return Err(StepError::new(Reason::Removing, message));
     }
     let labels = existing.metadata.labels.as_ref();
@@ -163,7 +167,10 @@ pub(super) fn check_ownership(existing: &Object, app_uid: &str) -> Result<(), St
     if is_labelled || existing.owners().any(|owner| owner == app_uid) {
         return Ok(());
     }
-    Err(StepError::new(Reason::NameConflict, format!("{key} already exists and belongs to another owner")))
+    Err(StepError::new(
+        Reason::NameConflict,
+        text!(ChildHasOtherOwner, "{key} already exists and belongs to another owner"),
+    ))
 }
 
 /// The stored object with the fields that the app declares: spec, labels and owner.
@@ -182,5 +189,5 @@ fn write_failed(error: WriteError) -> StepError {
         WriteError::Invalid(_) => Reason::InvalidSpec,
         _ => Reason::StepFailed,
     };
-    StepError::new(reason, error.to_string())
+    StepError::new(reason, Text::detail(error))
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 
 use hearth_charts::admit::{AdmittedApp, Device, Package, Service, Value, admit};
 use hearth_kinds::App;
-use hearth_meta::Problem;
+use hearth_meta::{Problem, Text, text};
 
 use super::observe::Files;
 use super::service::ignored_settings;
@@ -19,7 +19,7 @@ const COMPOSE_FILE: &str = "compose.yaml";
 /// checks again with the same rules.
 pub fn validate_inline_compose(app: &App) -> Vec<Problem> {
     let Some(compose) = &app.spec.compose else { return Vec::new() };
-    let in_compose = |problem: Problem| Problem::new("spec.compose", problem.to_string());
+    let in_compose = |problem: Problem| Problem::new("spec.compose", problem.to_text());
     match admit_app(app, &inline_files(compose), &AppSettings::default()) {
         Ok(_) => Vec::new(),
         // Problems with fields of the App itself already name them.
@@ -32,7 +32,7 @@ pub fn validate_inline_compose(app: &App) -> Vec<Problem> {
 
 /// What Hearth ignores or changes in the inline compose file of an app. The status of the app has the same
 /// warnings, and those that depend on its images.
-pub fn compose_warnings(app: &App) -> Vec<String> {
+pub fn compose_warnings(app: &App) -> Vec<Text> {
     let admitted = app
         .spec
         .compose
@@ -40,10 +40,10 @@ pub fn compose_warnings(app: &App) -> Vec<String> {
         .and_then(|compose| admit_app(app, &inline_files(compose), &AppSettings::default()).ok());
     let name = app.metadata.name.as_deref().unwrap_or_default();
     let warnings = admitted.iter().flat_map(admission_warnings).chain(unused_values(app));
-    warnings.map(|warning| format!("app/{name}: {warning}")).collect()
+    warnings.map(|warning| Text::verbatim(format!("app/{name}")).followed_by(": ", warning)).collect()
 }
 
-fn unused_values(app: &App) -> impl Iterator<Item = String> {
+fn unused_values(app: &App) -> impl Iterator<Item = Text> {
     let names = app.spec.values.iter().map(|value| &value.name);
     // Each value costs a search of the file.
     let is_password = |name: &String| app.spec.databases.iter().any(|it| it.password_variable() == *name);
@@ -51,7 +51,12 @@ fn unused_values(app: &App) -> impl Iterator<Item = String> {
         names.take(100).filter(move |name| *name != hearth_meta::oidc::CLIENT_SECRET && !is_password(name));
     names
         .filter(|name| app.spec.compose.as_ref().is_some_and(|compose| !may_use_variable(compose, name)))
-        .map(|name| format!("spec.values: {name} has no effect; write ${{{name}}} in spec.compose to use it"))
+        .map(|name| {
+            text!(
+                ValueUnused,
+                "spec.values: {name} has no effect; write ${{{name}}} in spec.compose to use it"
+            )
+        })
 }
 
 /// A name without `$` may be used too: `environment` passes on a variable that it gives no value.
@@ -64,8 +69,8 @@ fn may_use_variable(compose: &str, name: &str) -> bool {
 }
 
 /// Warnings that follow from the compose file alone.
-pub(super) fn admission_warnings(admitted: &AdmittedApp) -> Vec<String> {
-    let warnings = admitted.warnings.iter().map(ToString::to_string);
+pub(super) fn admission_warnings(admitted: &AdmittedApp) -> Vec<Text> {
+    let warnings = admitted.warnings.iter().map(Problem::to_text);
     warnings.chain(admitted.services.iter().flat_map(ignored_settings)).collect()
 }
 
@@ -93,7 +98,11 @@ pub(super) fn admit_app(
     }
     if admitted.main_service.is_none() {
         let names: Vec<&str> = admitted.services.iter().map(|service| service.name.as_str()).collect();
-        let message = format!("is required because there are several services: {}", names.join(", "));
+        let message = text!(
+            MainServiceRequired,
+            "is required because there are several services: {names}",
+            names = names.join(", ")
+        );
         return Err(vec![Problem::new("spec.mainService", message)]);
     }
     databases::add_services(app, &mut admitted)?;
@@ -110,9 +119,11 @@ fn unsupported_settings(service: &Service) -> Vec<Problem> {
     let device = |device: &Device| {
         let has_all_permissions = "rwm".chars().all(|permission| device.permissions.contains(permission));
         let is_supported = device.target == device.source && has_all_permissions;
-        let message = format!(
-            "{} can only be used under the same path and with all permissions; write it as {:?}",
-            device.source, device.source
+        let message = text!(
+            DevicePathUnsupported,
+            "{path} can only be used under the same path and with all permissions; write it as {source:?}",
+            path = device.source,
+            source = device.source
         );
         (!is_supported).then(|| Problem::new(field("devices"), message))
     };

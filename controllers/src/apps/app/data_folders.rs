@@ -5,7 +5,7 @@
 use hearth_engine::Object;
 use hearth_engine::controller::{Plan, Wait};
 use hearth_kinds::{App, Volume};
-use hearth_meta::Reason;
+use hearth_meta::{Reason, text};
 
 use super::children::Children;
 use super::plan::apply_changed;
@@ -33,7 +33,10 @@ pub(super) fn plan(rendering: &Rendering<'_>, children: &Children) -> Option<Pla
         recorded == folder_of(volume)
     };
     let pending = Vec::from_iter(volumes.iter().filter(|it| !is_done(it)).map(|it| it.key().reference()));
-    let wait = Wait::new(Reason::DependencyNotReady, "Waiting for its files to move into their folder");
+    let wait = Wait::new(
+        Reason::DependencyNotReady,
+        text!(FilesTakeOverAwaited, "Waiting for its files to move into their folder"),
+    );
     (!pending.is_empty()).then(|| Plan::wait(wait.on(pending)))
 }
 

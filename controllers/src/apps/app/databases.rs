@@ -17,7 +17,7 @@ use hearth_engine::{Object, Store};
 use hearth_kinds::container::ContainerType;
 use hearth_kinds::{App, Container, ContainerSpec, DataPolicy, Database, DatabaseSpec, Power};
 use hearth_meta::database::DatabaseRequest;
-use hearth_meta::{Problem, Reason, Summary, labels};
+use hearth_meta::{Problem, Reason, Summary, Text, labels, text};
 
 use super::children::Children;
 use super::plan::apply_changed;
@@ -53,8 +53,10 @@ pub(super) fn add_services(app: &App, admitted: &mut AdmittedApp) -> Result<(), 
         let name = service_name(request);
         let is_taken = admitted.main_service.as_ref() == Some(&request.name)
             || request.engine.is_shared() && admitted.services.iter().any(|service| service.name == name);
-        let message =
-            format!("is in conflict with the main service or with the service {name}; choose another name");
+        let message = text!(
+            DatabaseNameConflicts,
+            "is in conflict with the main service or with the service {name}; choose another name"
+        );
         problems.extend(is_taken.then(|| Problem::new(format!("spec.databases[{index}].name"), message)));
     }
     if !problems.is_empty() {
@@ -182,7 +184,8 @@ pub(super) fn plan(
     }
     if let Some(save) = children.containers.iter().find(|it| is_save(it)) {
         return Some(Plan::wait(
-            Wait::new(Reason::Applying, "Removing a finished job").on(vec![save.reference()]),
+            Wait::new(Reason::Applying, text!(RemovingFinishedJob, "Removing a finished job"))
+                .on(vec![save.reference()]),
         ));
     }
     // Services that run already are not held up by the server.
@@ -195,21 +198,23 @@ pub(super) fn plan(
         is_declared(it.name()) && it.spec.engine.is_shared() && it.summary() != Some(Summary::Ready)
     });
     let unready = Vec::from_iter(unready.map(|database| database.reference()));
-    (is_due && !unready.is_empty())
-        .then(|| Plan::wait(Wait::new(Reason::DependencyNotReady, "Waiting for the database").on(unready)))
+    (is_due && !unready.is_empty()).then(|| {
+        Plan::wait(
+            Wait::new(Reason::DependencyNotReady, text!(DatabaseAwaited, "Waiting for the database"))
+                .on(unready),
+        )
+    })
 }
 
 /// One sentence for each service with data that a database would replace. The app would start empty.
-pub(super) fn abandoned_data(rendering: &Rendering<'_>, children: &Children) -> impl Iterator<Item = String> {
+pub(super) fn abandoned_data(rendering: &Rendering<'_>, children: &Children) -> impl Iterator<Item = Text> {
     let has_data = |request: &&DatabaseRequest| {
         let stored = children.container(&rendering.container_name(&request.name));
         request.engine.is_shared() && stored.is_some_and(|container| !container.spec.mounts.is_empty())
     };
     rendering.app().spec.databases.iter().filter(has_data).map(|DatabaseRequest { name, .. }| {
-        format!(
-            "spec.databases: {name} would start empty in the place of the service {name}, which has data; keep the \
-             service, or remove it, apply, and then add the database"
-        )
+        text!(DatabaseWouldStartEmpty, "spec.databases: {name} would start empty in the place of the service {name}, which has data; keep the \
+             service, or remove it, apply, and then add the database")
     })
 }
 
@@ -259,7 +264,9 @@ pub(super) fn plan_save(children: &Children, unsaved: Unsaved) -> Option<Plan<Ap
     }
     match (steps.is_empty(), running.is_empty()) {
         (false, _) => Some(Plan::steps(steps)),
-        (true, false) => Some(Plan::wait(Wait::new(Reason::Applying, "Saving the database").on(running))),
+        (true, false) => Some(Plan::wait(
+            Wait::new(Reason::Applying, text!(SavingDatabase, "Saving the database")).on(running),
+        )),
         (true, true) => None,
     }
 }
@@ -277,16 +284,20 @@ fn as_save(job: &Container, unsaved: Unsaved) -> Container {
 }
 
 /// Why a job has not dumped its database.
-pub(crate) fn find_save_failure<'a>(containers: impl IntoIterator<Item = &'a Container>) -> Option<String> {
+pub(crate) fn find_save_failure<'a>(containers: impl IntoIterator<Item = &'a Container>) -> Option<Text> {
     let is_saved =
         |job: &Container| is_save(job) && job.current_status().is_some_and(|it| it.completed_at.is_some());
     let job = containers.into_iter().find(|job| is_job(job) && !is_saved(job))?;
     let cause = job.status.as_ref().and_then(|status| describe_exit(status.exit_code?));
-    Some(format!("Its database could not be saved: {}", cause.unwrap_or("the job could not run")))
+    Some(text!(
+        DatabaseNotSaved,
+        "Its database could not be saved: {cause}",
+        cause = cause.unwrap_or(text!(JobCouldNotRun, "the job could not run"))
+    ))
 }
 
 /// The same, for the stopped App with this UID.
-pub(crate) fn find_unsaved(store: &Store, instance: &str) -> Option<String> {
+pub(crate) fn find_unsaved(store: &Store, instance: &str) -> Option<Text> {
     find_save_failure(&list_containers(store, instance))
 }
 
@@ -300,34 +311,44 @@ pub(crate) fn list_containers(store: &Store, instance: &str) -> Vec<Container> {
 ///
 /// # Errors
 /// What a person can do.
-pub(crate) fn check_replaceable<'a>(
-    containers: impl IntoIterator<Item = &'a Container>,
-) -> Result<(), String> {
+pub(crate) fn check_replaceable<'a>(containers: impl IntoIterator<Item = &'a Container>) -> Result<(), Text> {
     let is_refused = |job: &Container| {
         is_save(job)
             && job.spec.command.iter().flatten().all(|word| word != DISCARD)
             && job.current_status().is_some_and(|status| status.exit_code == Some(DUMP_FAILED))
     };
     if containers.into_iter().any(is_refused) {
-        return Err("Its database was not replaced, because its present data could not be saved; free space on the disk \
+        return Err(text!(
+            DatabaseNotReplaced,
+            "Its database was not replaced, because its present data could not be saved; free space on the disk \
                     and try again, or agree to lose that data with --discard-database"
-            .into());
+        ));
     }
     Ok(())
 }
 
 /// What an exit code of the script means. Its output may quote data, so it is in no status.
-pub(crate) fn describe_exit(code: i64) -> Option<&'static str> {
+pub(crate) fn describe_exit(code: i64) -> Option<Text> {
     Some(match code {
-        10 => "the database server does not answer; `hearth get databaseservers` shows why",
-        11 => "the server no longer has its data; restore the app from a backup",
-        DUMP_FAILED => "the dump could not be written; check the free space of the disk",
-        13 => "the server rejected the dump",
-        14 => {
-            "it has to be replaced, but its present data could not be saved; free space on the disk and try again, or \
-             agree to lose that data by restoring or rolling back the app with --discard-database"
+        10 => text!(
+            DatabaseServerSilent,
+            "the database server does not answer; `hearth get databaseservers` shows why"
+        ),
+        11 => {
+            text!(DatabaseServerLostData, "the server no longer has its data; restore the app from a backup")
         }
-        15 => "its dump is cut short, and was not loaded; restore an earlier backup",
+        DUMP_FAILED => {
+            text!(DumpNotWritten, "the dump could not be written; check the free space of the disk")
+        }
+        13 => text!(DumpRejected, "the server rejected the dump"),
+        14 => {
+            text!(
+                DatabaseMustBeReplaced,
+                "it has to be replaced, but its present data could not be saved; free space on the disk and try again, or \
+             agree to lose that data by restoring or rolling back the app with --discard-database"
+            )
+        }
+        15 => text!(DumpCutShort, "its dump is cut short, and was not loaded; restore an earlier backup"),
         _ => return None,
     })
 }

@@ -3,6 +3,7 @@
 use hearth_engine::Object;
 use hearth_engine::controller::Desired;
 use hearth_kinds::{App, Exposure, ExposureSpec};
+use hearth_meta::{Text, text};
 
 use super::children::Children;
 use super::plan::apply_changed;
@@ -23,13 +24,15 @@ pub(super) fn plan(desired: &Desired<App>, children: &Children) -> Vec<AppStep> 
 }
 
 /// What the Exposure cannot report, because the agent knows neither Routes nor the Domain.
-pub(super) fn warning(app: &App, children: &Children) -> Option<String> {
+pub(super) fn warning(app: &App, children: &Children) -> Option<Text> {
     let status = children.routes.first().map(|route| route.status.as_ref());
     let cause = match status {
         _ if app.spec.exposure.is_home() => return None,
-        None => "it has no web page",
-        Some(status) if status?.domain_host.is_none() => "it has no name in a domain; see `hearth domain`",
+        None => text!(NoWebPage, "it has no web page"),
+        Some(status) if status?.domain_host.is_none() => {
+            text!(NoNameInDomain, "it has no name in a domain; see `hearth domain`")
+        }
         Some(_) => return None,
     };
-    Some(format!("It is not on the internet, because {cause}"))
+    Some(text!(NotOnInternet, "It is not on the internet, because {cause}"))
 }

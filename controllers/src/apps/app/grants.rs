@@ -7,7 +7,7 @@ use hearth_charts::admit::{AdmittedApp, Service};
 use hearth_kinds::container::{ExtraHost, FolderMount, PublishedPort};
 use hearth_kinds::permissions::{DeviceGrant, FolderAccess, HostPort, PortGrant, PortReach, Protocol};
 use hearth_kinds::{AppSpec, ContainerSpec};
-use hearth_meta::{GRANTABLE_CAPABILITIES, Problem};
+use hearth_meta::{GRANTABLE_CAPABILITIES, Problem, Text, text};
 
 use super::networks::is_for_stack;
 use super::render::Rendering;
@@ -136,8 +136,11 @@ pub(super) fn is_other_protocol(spec: &AppSpec, port: i32) -> bool {
 pub(super) fn remove_port_warnings(spec: &AppSpec, admitted: &mut AdmittedApp) {
     let granted = spec.permissions.ports.iter().map(|grant| grant.container_port);
     let ports = granted.chain(spec.permissions.host_ports(spec.main_port).into_iter().map(|(port, _)| port));
-    for text in ports.map(|port| format!(" port {port} is not published")) {
-        admitted.warnings.retain(|warning| !warning.message.contains(&text));
+    for port in ports.map(|port| port.to_string()) {
+        let is_about = |warning: &Problem, code| warning.message.find_param(code, "port") == Some(&port);
+        admitted
+            .warnings
+            .retain(|it| !is_about(it, "HostPortNotPublished") && !is_about(it, "OtherProtocolNotPublished"));
     }
 }
 
@@ -160,13 +163,18 @@ pub(super) fn check(spec: &AppSpec, admitted: &AdmittedApp) -> Vec<Problem> {
                 .iter()
                 .any(|grant| grant.path == *path && has_device(admitted, grant, service))
             {
-                let message =
-                    format!("{path} was granted to another service; grant it to this one, or remove it");
+                let message = text!(
+                    DeviceGrantedToOther,
+                    "{path} was granted to another service; grant it to this one, or remove it"
+                );
                 problems.push(Problem::new(format!("services.{}.devices", service.name), message));
             }
         }
         if granted.host_network && service.network_of.is_some() {
-            let message = "cannot be combined with the permission hostNetwork; remove one of them";
+            let message = text!(
+                NetworkModeConflicts,
+                "cannot be combined with the permission hostNetwork; remove one of them"
+            );
             problems.push(Problem::new(format!("services.{}.network_mode", service.name), message));
         }
         if granted.host_network && is_for(admitted, &None, service) {
@@ -184,7 +192,11 @@ fn check_services<'a>(
     let services: Vec<&str> = admitted.services.iter().map(|service| service.name.as_str()).collect();
     let check = |(index, name): (usize, &Option<String>)| {
         let name = name.as_deref().filter(|name| !services.contains(name))?;
-        let message = format!("there is no service {name:?}; use one of {}", services.join(", "));
+        let message = text!(
+            ServiceUnknown,
+            "there is no service {name:?}; use one of {services}",
+            services = services.join(", ")
+        );
         Some(Problem::new(format!("spec.permissions.{list}[{index}].service"), message))
     };
     named.enumerate().filter_map(check).collect()
@@ -203,9 +215,10 @@ fn check_folder_paths(spec: &AppSpec, admitted: &AdmittedApp, service: &Service)
             .iter()
             .find(|path| ***path == grant.path || is_read_only && Path::new(path).starts_with(&grant.path))
         {
-            let message = format!(
-                "service {} already mounts something at {path}; remove that, or choose another path",
-                service.name
+            let message = text!(
+                FolderPathTaken,
+                "service {name} already mounts something at {path}; remove that, or choose another path",
+                name = service.name
             );
             problems.push(Problem::new(format!("spec.permissions.folders[{index}].path"), message));
         }
@@ -215,17 +228,21 @@ fn check_folder_paths(spec: &AppSpec, admitted: &AdmittedApp, service: &Service)
 }
 
 fn check_host_network(spec: &AppSpec, admitted: &AdmittedApp, main: &Service) -> Vec<Problem> {
-    let too_low =
-        "must be at least 1024 with hostNetwork; let the app listen on another port, or remove hostNetwork";
+    let too_low = text!(
+        HostNetworkPortTooLow,
+        "must be at least 1024 with hostNetwork; let the app listen on another port, or remove hostNetwork"
+    );
     let mut problems = Vec::new();
     let web_port = main.ports.iter().find(|port| !is_other_protocol(spec, i32::from(**port)));
     match (spec.main_port, web_port) {
         (Some(port), _) if port < FIRST_UNPRIVILEGED_PORT => {
-            problems.push(Problem::new("spec.mainPort", too_low))
+            problems.push(Problem::new("spec.mainPort", too_low.clone()))
         }
         (None, Some(port)) => {
-            let message =
-                format!("is required with hostNetwork, to reserve that port; the compose file names {port}");
+            let message = text!(
+                HostNetworkNeedsMainPort,
+                "is required with hostNetwork, to reserve that port; the compose file names {port}"
+            );
             problems.push(Problem::new("spec.mainPort", message));
         }
         _ => {}
@@ -233,11 +250,23 @@ fn check_host_network(spec: &AppSpec, admitted: &AdmittedApp, main: &Service) ->
     let grants = spec.permissions.ports.iter().enumerate();
     for (index, grant) in grants.filter(|(_, grant)| is_for(admitted, &grant.service, main)) {
         let (field, message) = if grant.host_port != grant.container_port {
-            ("hostPort", "must equal containerPort with hostNetwork, because the app opens the port itself")
+            (
+                "hostPort",
+                text!(
+                    HostNetworkPortsDiffer,
+                    "must equal containerPort with hostNetwork, because the app opens the port itself"
+                ),
+            )
         } else if i32::from(grant.host_port) < FIRST_UNPRIVILEGED_PORT {
-            ("hostPort", too_low)
+            ("hostPort", too_low.clone())
         } else if grant.is_lan_only() {
-            ("address", "has no effect with hostNetwork, because the app opens the port itself; remove it")
+            (
+                "address",
+                text!(
+                    HostNetworkIgnoresAddress,
+                    "has no effect with hostNetwork, because the app opens the port itself; remove it"
+                ),
+            )
         } else {
             continue;
         };
@@ -247,9 +276,9 @@ fn check_host_network(spec: &AppSpec, admitted: &AdmittedApp, main: &Service) ->
 }
 
 /// Devices whose name depends on the order in which they were plugged in.
-pub(super) fn unstable_devices(spec: &AppSpec) -> impl Iterator<Item = String> {
+pub(super) fn unstable_devices(spec: &AppSpec) -> impl Iterator<Item = Text> {
     let paths = spec.permissions.devices.iter().map(|grant| &grant.path);
     paths.filter(|path| path.starts_with("/dev/ttyUSB") || path.starts_with("/dev/ttyACM")).map(|path| {
-        format!("spec.permissions.devices: {path} may be another device after a reboot; use its name in /dev/serial/by-id")
+        text!(DeviceNameUnstable, "spec.permissions.devices: {path} may be another device after a reboot; use its name in /dev/serial/by-id")
     })
 }

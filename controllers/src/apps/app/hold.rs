@@ -8,7 +8,7 @@ use hearth_kinds::backup::ItemPhase;
 use hearth_kinds::container::ContainerType;
 use hearth_kinds::route::Splash;
 use hearth_kinds::{App, Backup, Container, Import, Power, Restore};
-use hearth_meta::Reason;
+use hearth_meta::{Reason, text};
 
 use super::databases::{self, Unsaved};
 use super::observe::AppObservation;
@@ -96,7 +96,10 @@ pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Option<
         if is_restore(holder) { Some(delete("Container", &it.metadata)) } else { stop_container(it) }
     };
     let steps = Vec::from_iter(next.filter_map(|container| step(container)));
-    let wait = Wait::new(Reason::Applying, format!("Stopped while {}", holder.purpose()));
+    let wait = Wait::new(
+        Reason::Applying,
+        text!(StoppedWhile, "Stopped while {purpose}", purpose = holder.purpose()),
+    );
     Some(if steps.is_empty() { Plan::wait(wait) } else { Plan::steps(steps) })
 }
 

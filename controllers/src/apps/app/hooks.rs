@@ -7,7 +7,7 @@ use hearth_engine::controller::{Desired, Plan, Wait};
 use hearth_kinds::app::{Hook, HookEvent, HookResult};
 use hearth_kinds::container::{ContainerType, EnvVar, HealthCheck, NetworkLink, Restart};
 use hearth_kinds::{App, Container, ContainerSpec, Power};
-use hearth_meta::{APP_CAPABILITIES, Reason, Summary};
+use hearth_meta::{APP_CAPABILITIES, Reason, Summary, Text, text};
 
 use super::observe::AppObservation;
 use super::plan::{apply_changed, plan_source};
@@ -35,7 +35,7 @@ pub(super) fn plan(
     if journal.last_hook.as_ref().is_some_and(|last| last.on == on && last.occasion == occasion) {
         return None;
     }
-    let record = |failure: Option<String>| {
+    let record = |failure: Option<Text>| {
         let last_hook = Some(HookResult { on, occasion: occasion.to_owned(), failure });
         let due_hook = journal.due_hook.clone().filter(|(due, _)| *due != on);
         Plan::steps(vec![AppStep::RecordHook(Box::new(Journal { last_hook, due_hook, ..journal.clone() }))])
@@ -44,7 +44,13 @@ pub(super) fn plan(
         (observed.rendering()?, desired.object.spec.hooks.iter().find(|hook| hook.on == on)?);
     let Some(service) = children.container(&rendering.container_name(&hook.service)) else {
         let is_declared = rendering.services().iter().any(|service| service.name == hook.service);
-        return (!is_declared).then(|| record(Some(format!("the app has no service {}", hook.service))));
+        return (!is_declared).then(|| {
+            record(Some(text!(
+                HookServiceUnknown,
+                "the app has no service {service}",
+                service = hook.service
+            )))
+        });
     };
     // No service can have this name.
     let name = rendering.container_name(&format!("{}-@hook", hook.service));
@@ -70,7 +76,7 @@ pub(super) fn plan(
             record(Some(status.common.message.clone().unwrap_or_default()))
         }
         _ => Plan::wait(
-            Wait::new(Reason::Applying, format!("Running the hook {}", name_of(on)))
+            Wait::new(Reason::Applying, text!(RunningHook, "Running the hook {hook}", hook = name_of(on)))
                 .on(vec![job.reference()]),
         ),
     })
@@ -114,6 +120,11 @@ pub(super) fn name_of(on: HookEvent) -> String {
 }
 
 /// A sentence for people if it has failed.
-pub(crate) fn describe_failure(result: &HookResult) -> Option<String> {
-    Some(format!("The hook {} failed: {}", name_of(result.on), result.failure.as_ref()?))
+pub(crate) fn describe_failure(result: &HookResult) -> Option<Text> {
+    Some(text!(
+        HookFailed,
+        "The hook {hook} failed: {failure}",
+        hook = name_of(result.on),
+        failure = result.failure.as_ref()?
+    ))
 }

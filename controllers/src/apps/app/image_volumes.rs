@@ -8,6 +8,7 @@ use std::path::{Component, Path, PathBuf};
 
 use hearth_charts::admit::{DataMount, Service};
 use hearth_kinds::ImageStatus;
+use hearth_meta::{Text, text};
 
 use super::children::Children;
 use super::grants::is_for;
@@ -57,20 +58,17 @@ pub(super) fn image_mounts(rendering: &Rendering<'_>, children: &Children) -> Im
 }
 
 /// Warnings about data that is still in an anonymous volume.
-pub(super) fn unmounted_data(
-    rendering: &Rendering<'_>,
-    children: &Children,
-    service: &Service,
-) -> Vec<String> {
+pub(super) fn unmounted_data(rendering: &Rendering<'_>, children: &Children, service: &Service) -> Vec<Text> {
     let is_kept = |path: &String| {
         is_mounted(rendering, service, path)
             || rendering.data_mounts(service).any(|mount| mount.target == *path)
     };
     let warning = |path: String| {
-        format!(
-            "services.{}: the image stores data in {path}, but nothing is mounted there, so the data is lost when the \
+        text!(
+            ImageDataUnmounted,
+            "services.{name}: the image stores data in {path}, but nothing is mounted there, so the data is lost when the \
              container is recreated; add a volume, for example ./data:{path}",
-            service.name
+            name = service.name
         )
     };
     declared_paths(rendering, children, service)

@@ -5,7 +5,7 @@
 
 use hearth_engine::Object;
 use hearth_kinds::AppStatus;
-use hearth_meta::{Reason, SignedDuration, Summary};
+use hearth_meta::{Reason, SignedDuration, Summary, text};
 
 use super::children::Children;
 use super::render::Rendering;
@@ -52,21 +52,29 @@ pub(super) fn report(status: &mut AppStatus, rendering: &Rendering<'_>, children
     let names = children.of_kind("MdnsName").filter_map(|name| name.status.as_ref());
     let mut unpublished = names
         .filter(|name| matches!(name.summary, Some(Summary::Degraded | Summary::NeedsYou | Summary::Failed)));
-    let problem = unpublished.next().map(|name| name.message.as_deref().unwrap_or_default());
+    let problem = unpublished.next().map(|name| name.message.clone().unwrap_or_default());
     status.name_unpublished = problem.is_some();
-    status.warnings.extend(problem.map(|problem| format!("Other devices cannot open {url}: {problem}")));
+    status
+        .warnings
+        .extend(problem.map(|problem| text!(NameUnpublished, "Other devices cannot open {url}: {problem}")));
     let route = children.routes.first().and_then(|route| route.status.as_ref());
     status.port = route.and_then(|route| route.port);
     let Some(route) = route else { return };
     if rendering.settings.is_hosted && route.domain_host.is_none() {
-        status
-            .warnings
-            .push("On a rented server it opens only at a name in your domain; see `hearth domain`".into());
+        status.warnings.push(text!(
+            HostedNeedsDomain,
+            "On a rented server it opens only at a name in your domain; see `hearth domain`"
+        ));
     }
     if let Some(problem) = &route.port_problem {
-        let fix = format!("use `hearth set app/{} webPort=PORT`", rendering.desired.name());
-        status.warnings.push(format!("The app answers only at its name, because {problem}, or {fix}"));
+        let fix =
+            text!(SetWebPort, "use `hearth set app/{name} webPort=PORT`", name = rendering.desired.name());
+        status
+            .warnings
+            .push(text!(AnswersOnlyAtName, "The app answers only at its name, because {problem}, or {fix}"));
     }
     let problem = route.https_problem.as_ref().filter(|_| rendering.app().spec.secure_context);
-    status.warnings.extend(problem.map(|problem| format!("{url} does not work: {problem}")));
+    status
+        .warnings
+        .extend(problem.map(|problem| text!(AddressDoesNotWork, "{url} does not work: {problem}")));
 }

@@ -9,6 +9,7 @@ use hearth_engine::Object;
 use hearth_kinds::container::NetworkLink;
 use hearth_kinds::network::Subnet;
 use hearth_kinds::{AppSpec, Network, NetworkSpec};
+use hearth_meta::{Text, text};
 
 use super::children::Children;
 use super::grants::is_for;
@@ -99,12 +100,13 @@ pub(super) fn delete_unused(rendering: &Rendering<'_>, children: &Children) -> V
 }
 
 /// Services that get the internet although the compose file keeps them from it.
-pub(super) fn opened_services(rendering: &Rendering<'_>) -> Vec<String> {
+pub(super) fn opened_services(rendering: &Rendering<'_>) -> Vec<Text> {
     let opened = rendering.services().iter().filter(|it| it.is_offline && !is_offline(rendering, it));
     let warning = |service: &Service| {
-        format!(
-            "services.{}: has the internet because it was granted a port; remove the port to cut it off",
-            service.name
+        text!(
+            PortGivesInternet,
+            "services.{name}: has the internet because it was granted a port; remove the port to cut it off",
+            name = service.name
         )
     };
     opened.map(warning).collect()

@@ -14,7 +14,7 @@ use hearth_engine::{Object, Query, Store};
 use hearth_kinds::core::Secret;
 use hearth_kinds::registry::{Entry, app_parts};
 use hearth_kinds::{App, AppSpec, Container};
-use hearth_meta::{Problem, labels};
+use hearth_meta::{Problem, Text, labels};
 
 use super::admission::{admit_app, inline_files};
 use super::children::Children;
@@ -206,7 +206,9 @@ impl AppController {
                 Some(copy) => copy.clone(),
                 None => match self.packages.read_package(&package.path).await {
                     Ok(files) => files,
-                    Err(BackendError::Unavailable(message)) => return Err(Unavailable(message)),
+                    Err(BackendError::Unavailable(message)) => {
+                        return Err(Unavailable(Text::detail(message)));
+                    }
                     Err(error) => return Ok(Err(Problem::new("spec.package.path", error.to_string()))),
                 },
             },

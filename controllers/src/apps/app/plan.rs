@@ -9,7 +9,7 @@ use hearth_engine::Object;
 use hearth_engine::controller::{Comparison, Desired, Plan, Step, Wait, join_problems, spec_hash};
 use hearth_kinds::route::{RouteMode, Splash};
 use hearth_kinds::{App, Container, DataPolicy, Image, Power};
-use hearth_meta::{FieldDiff, Reason};
+use hearth_meta::{FieldDiff, Reason, Text, text};
 
 use super::address::{declared_route, route_without_images, routes_with_new_access};
 use super::children::{Children, matches_declared};
@@ -172,7 +172,7 @@ fn plan_children(rendering: &Rendering<'_>, observed: &AppObservation) -> Plan<A
     let abandoned = abandoned_data(rendering, children);
     if !abandoned.is_empty() && !observed.source.as_ref().is_some_and(|source| source.is_kept) {
         // The app would start without its data. The user has to decide.
-        return Plan::blocked(Reason::InvalidSpec, abandoned.join("; "));
+        return Plan::blocked(Reason::InvalidSpec, Text::join(abandoned, "; "));
     }
     if !observed.files_saved {
         // Containers mount files of the package from the instance folder.
@@ -190,7 +190,7 @@ fn plan_children(rendering: &Rendering<'_>, observed: &AppObservation) -> Plan<A
         // The old containers keep running until every new image is present.
         Err(missing) => {
             let page = apply_changed(route_without_images(rendering, children).as_slice(), children);
-            let wait = Wait::new(Reason::Pulling, "Pulling images").on(missing);
+            let wait = Wait::new(Reason::Pulling, text!(PullingImages, "Pulling images")).on(missing);
             return if page.is_empty() { Plan::wait(wait) } else { Plan::steps(page) };
         }
     };
@@ -234,9 +234,15 @@ fn wait_for_children(rendering: &Rendering<'_>, children: &Children) -> Plan<App
     }
     let wait = if unready.iter().any(|child| child.object.is_terminating()) {
         // They are created again once the old objects are deleted.
-        Wait::new(Reason::Removing, "Waiting for the deletion of resources that are created again")
+        Wait::new(
+            Reason::Removing,
+            text!(RecreationAwaited, "Waiting for the deletion of resources that are created again"),
+        )
     } else {
-        Wait::new(Reason::DependencyNotReady, "Waiting for the app's resources to become ready")
+        Wait::new(
+            Reason::DependencyNotReady,
+            text!(ResourcesAwaited, "Waiting for the app's resources to become ready"),
+        )
     };
     Plan::wait(wait.on(unready.iter().map(|child| child.object.key().reference()).collect()))
 }

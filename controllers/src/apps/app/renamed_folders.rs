@@ -4,6 +4,7 @@
 //! therefore keeps its folder until the mount is removed from the compose file once.
 
 use hearth_kinds::Container;
+use hearth_meta::{Text, text};
 
 use super::children::Children;
 use super::image_volumes::directory_name;
@@ -11,7 +12,7 @@ use super::render::Rendering;
 use crate::support::typed::ResourceExt;
 
 /// One sentence for each mount that would switch to an empty folder.
-pub(super) fn abandoned_data(rendering: &Rendering<'_>, children: &Children) -> Vec<String> {
+pub(super) fn abandoned_data(rendering: &Rendering<'_>, children: &Children) -> Vec<Text> {
     let mounts = rendering.services().iter().flat_map(|service| &service.mounts);
     let used: Vec<String> = mounts.map(|mount| rendering.volume_name(&mount.source)).collect();
     let mut sentences = Vec::from_iter(super::databases::abandoned_data(rendering, children));
@@ -32,15 +33,12 @@ pub(super) fn abandoned_data(rendering: &Rendering<'_>, children: &Children) -> 
             }
             let folder = &volume.spec.path;
             let start_empty = if *folder == directory_name(service, &mount.target) {
-                format!("use `hearth delete volume/{old}`")
+                text!(DeleteOldVolume, "use `hearth delete volume/{old}`")
             } else {
-                "remove the mount, apply, and add it again".to_owned()
+                text!(RemoveMountFirst, "remove the mount, apply, and add it again")
             };
-            sentences.push(format!(
-                "services.{}.volumes: {} would change to the empty folder {}, but its data is in ./{folder}; keep \
-                 ./{folder}, or, to start with an empty folder, {start_empty}",
-                service.name, mount.target, mount.source
-            ));
+            sentences.push(text!(MountWouldStartEmpty, "services.{name}.volumes: {target} would change to the empty folder {source}, but its data is in ./{folder}; keep \
+                 ./{folder}, or, to start with an empty folder, {start_empty}", name = service.name, target = mount.target, source = mount.source));
         }
     }
     sentences

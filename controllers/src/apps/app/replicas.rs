@@ -6,7 +6,7 @@ use hearth_engine::Object;
 use hearth_kinds::app::{ReplicaCounts, refuse_for_replicas};
 use hearth_kinds::container::MAX_REPLICAS;
 use hearth_kinds::{AppSpec, Container, Power};
-use hearth_meta::Problem;
+use hearth_meta::{Problem, Text, text};
 
 use super::children::Children;
 use super::render::Rendering;
@@ -29,10 +29,26 @@ pub(super) fn check(spec: &AppSpec, admitted: &AdmittedApp) -> Vec<Problem> {
         let clears_command =
             service.entrypoint.is_none() && service.command.as_ref().is_some_and(Vec::is_empty);
         let refused = [
-            ("volumes", !service.mounts.is_empty(), "a data directory is on one machine"),
-            ("network_mode", service.network_of.is_some(), "replicas cannot share a network stack"),
-            ("networks", service.is_offline, "Hearth cannot cut a replica off from the internet"),
-            ("command", clears_command, "Docker Swarm replaces an empty one by that of the image"),
+            (
+                "volumes",
+                !service.mounts.is_empty(),
+                text!(ReplicasLackVolumes, "a data directory is on one machine"),
+            ),
+            (
+                "network_mode",
+                service.network_of.is_some(),
+                text!(ReplicasLackSharedStack, "replicas cannot share a network stack"),
+            ),
+            (
+                "networks",
+                service.is_offline,
+                text!(ReplicasLackOffline, "Hearth cannot cut a replica off from the internet"),
+            ),
+            (
+                "command",
+                clears_command,
+                text!(ReplicasLackEmptyCommand, "Docker Swarm replaces an empty one by that of the image"),
+            ),
         ];
         for (field, _, reason) in refused.into_iter().filter(|(_, is_set, _)| *is_set) {
             problems.push(refuse_for_replicas(&format!("services.{}.{field}", service.name), reason));
@@ -41,8 +57,10 @@ pub(super) fn check(spec: &AppSpec, admitted: &AdmittedApp) -> Vec<Problem> {
     let total =
         admitted.services.iter().filter_map(|service| count(spec, service)).fold(0, i32::saturating_add);
     if total > MAX_REPLICAS {
-        let message = format!(
-            "gives {total} replicas in all, and the app's network has room for {MAX_REPLICAS}; lower it"
+        let message = text!(
+            TooManyReplicas,
+            "gives {total} replicas in all, and the app's network has room for {max_replicas}; lower it",
+            max_replicas = MAX_REPLICAS
         );
         problems.push(Problem::new("spec.replicas", message));
     }
@@ -50,13 +68,14 @@ pub(super) fn check(spec: &AppSpec, admitted: &AdmittedApp) -> Vec<Problem> {
 }
 
 /// One sentence for each path at which the image of a replica stores data. That is known only after the pull.
-pub(super) fn unkept_data(rendering: &Rendering<'_>) -> Vec<String> {
+pub(super) fn unkept_data(rendering: &Rendering<'_>) -> Vec<Text> {
     let replicated =
         rendering.services().iter().filter(|service| count(&rendering.app().spec, service).is_some());
     let mounts =
         replicated.flat_map(|service| rendering.data_mounts(service).map(|it| (&service.name, &it.target)));
     let sentence = |(service, path)| {
-        format!(
+        text!(
+            ReplicaWouldLoseData,
             "services.{service}: the image stores data in {path}, which a replica would lose; mount a tmpfs there, or run \
              the app on one machine"
         )

@@ -7,8 +7,8 @@ use hearth_engine::Object;
 use hearth_engine::controller::{Desired, Plan, Wait};
 use hearth_kinds::route::Splash;
 use hearth_kinds::{App, Power};
-use hearth_meta::Reason;
 use hearth_meta::labels::RESTART_REQUESTED_AT;
+use hearth_meta::{Reason, text};
 
 use super::observe::AppObservation;
 use super::step::AppStep;
@@ -44,7 +44,8 @@ pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Option<
     steps.extend(next.filter_map(|container| stop_container(container)));
     // It also waits once all have stopped: nothing may start them before the answer is stored.
     let awaited = remaining.iter().map(|container| container.reference()).collect();
-    let wait = Wait::new(Reason::Applying, "Stopping its services for a restart").on(awaited);
+    let wait = Wait::new(Reason::Applying, text!(StoppingForRestart, "Stopping its services for a restart"))
+        .on(awaited);
     Some(if steps.is_empty() { Plan::wait(wait) } else { Plan::steps(steps) })
 }
 

@@ -16,6 +16,7 @@ use hearth_kinds::container::{
 };
 use hearth_kinds::fields::{Label, Limits, SecretKeyRef};
 use hearth_kinds::{App, Container, ContainerSpec};
+use hearth_meta::{Text, text};
 
 use super::address::MainPort;
 use super::render::Rendering;
@@ -86,10 +87,14 @@ pub(super) fn container(rendering: &Rendering<'_>, service: &Service, pin: Strin
 }
 
 /// Warnings about settings that have no effect yet.
-pub(super) fn ignored_settings(service: &Service) -> Vec<String> {
+pub(super) fn ignored_settings(service: &Service) -> Vec<Text> {
     match service.health {
         Some(Health::Check { test: None, .. }) => {
-            vec![format!("services.{}: a healthcheck without a test has no effect", service.name)]
+            vec![text!(
+                HealthCheckWithoutTest,
+                "services.{name}: a healthcheck without a test has no effect",
+                name = service.name
+            )]
         }
         _ => Vec::new(),
     }

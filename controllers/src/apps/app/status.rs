@@ -9,7 +9,7 @@ use hearth_kinds::app::{Permissions, ServiceStatus};
 use hearth_kinds::container::ContainerType;
 use hearth_kinds::container::OUT_OF_MEMORY;
 use hearth_kinds::{App, AppStatus, Container, Power};
-use hearth_meta::{CommonStatus, Condition, ConditionStatus, Progress, Reason, Summary, Unit};
+use hearth_meta::{CommonStatus, Condition, ConditionStatus, Progress, Reason, Summary, Text, Unit, text};
 
 use super::AppStep;
 use super::address::MainPort;
@@ -102,7 +102,7 @@ pub(super) fn report(
     StatusReport { conditions: conditions.collect(), status }
 }
 
-fn warnings(rendering: &Rendering<'_>, children: &Children) -> Vec<String> {
+fn warnings(rendering: &Rendering<'_>, children: &Children) -> Vec<Text> {
     let mut warnings = admission_warnings(rendering.admitted);
     warnings.extend(missing_port(rendering));
     warnings.extend(rendering.app().spec.sign_in_bypass());
@@ -121,25 +121,23 @@ fn warnings(rendering: &Rendering<'_>, children: &Children) -> Vec<String> {
 }
 
 /// A service that nobody declared as a job, and that completed like one.
-fn completed_service(service: &Service, container: &Container) -> Option<String> {
+fn completed_service(service: &Service, container: &Container) -> Option<Text> {
     let is_completed = container.status.as_ref().is_some_and(|status| status.completed_at.is_some());
     (!service.job && is_completed).then(|| {
-        format!(
-            "services.{}: it exited with code 0, has no port and no health check, and no service depends on it, so it \
-             counts as a job that has completed; if it should always run, add `restart: unless-stopped`",
-            service.name
-        )
+        text!(ServiceCountsAsJob, "services.{name}: it exited with code 0, has no port and no health check, and no service depends on it, so it \
+             counts as a job that has completed; if it should always run, add `restart: unless-stopped`", name = service.name)
     })
 }
 
 /// Says why an app has no address, and how it gets one.
-fn missing_port(rendering: &Rendering<'_>) -> Option<String> {
+fn missing_port(rendering: &Rendering<'_>) -> Option<Text> {
     let (name, main) = (rendering.desired.name(), rendering.main()?);
     let message = || {
-        format!(
-            "No address, because neither the compose file nor the image names a port of {}; if it has a web page, use \
+        text!(
+            NoAddressWithoutPort,
+            "No address, because neither the compose file nor the image names a port of {service}; if it has a web page, use \
              `hearth set app/{name} mainPort=PORT`",
-            main.name
+            service = main.name
         )
     };
     // A game server needs no web page.
@@ -255,13 +253,15 @@ fn summary_of(child: &Child) -> Option<Summary> {
     }
 }
 
-fn message_of(child: &Child) -> String {
+fn message_of(child: &Child) -> Text {
     let (kind, name) = (&child.object.kind, child.object.name());
-    let message = child.status.as_ref().and_then(|status| status.message.as_deref()).unwrap_or_default();
+    let message = child.status.as_ref().and_then(|status| status.message.clone()).unwrap_or_default();
     match summary_of(child) {
-        Some(Summary::Removing) => format!("{kind} {name} is being deleted"),
-        Some(_) if !message.is_empty() => format!("{kind} {name}: {message}"),
-        _ => format!("{kind} {name} is not ready yet"),
+        Some(Summary::Removing) => text!(ChildIsBeingDeleted, "{kind} {name} is being deleted"),
+        Some(_) if !message.is_empty() => {
+            text!(ChildReports, "{kind} {name}: {message}")
+        }
+        _ => text!(ChildNotReady, "{kind} {name} is not ready yet"),
     }
 }
 

@@ -5,7 +5,7 @@ use std::time::Duration;
 use hearth_backends::moves::MoveWork;
 use hearth_engine::Object;
 use hearth_engine::controller::{DEFAULT_STEP_TIMEOUT, Step};
-use hearth_meta::{ObjectMeta, Resource};
+use hearth_meta::{ObjectMeta, Resource, Text, text};
 
 use super::update::journal::Journal;
 use super::update::report::activity;
@@ -53,20 +53,21 @@ fn names(children: &[Object]) -> String {
 }
 
 impl Step for AppStep {
-    fn description(&self) -> String {
+    fn description(&self) -> Text {
         match self {
-            Self::SaveFiles => "Save the app's files".into(),
-            Self::SaveRecord { .. } => "Record the app's resources for recovery".into(),
-            Self::RecordDeletion => "Record the deletion of the app".into(),
-            Self::Rename { local_name } => format!("Change the address to {local_name}.local"),
-            Self::Decide(journal) => {
-                activity(journal).map_or("End the update".into(), |it| format!("Begin {it}"))
+            Self::SaveFiles => text!(SaveAppFiles, "Save the app's files"),
+            Self::SaveRecord { .. } => text!(RecordApp, "Record the app's resources for recovery"),
+            Self::RecordDeletion => text!(RecordAppDeletion, "Record the deletion of the app"),
+            Self::Rename { local_name } => {
+                text!(RenameApp, "Change the address to {local_name}.local")
             }
-            Self::RecordHook(_) => "Record the result of the hook".into(),
-            Self::CheckSpace { .. } => "Check the disk space for the update".into(),
-            Self::Apply(children) => format!("Apply {}", names(children)),
-            Self::Delete { kind, name, .. } => format!("Delete {kind} {name}"),
-            Self::RemoveFiles => "Delete the app's files".into(),
+            Self::Decide(journal) => activity(journal)
+                .map_or(text!(EndUpdate, "End the update"), |it| text!(BeginActivity, "Begin {it}")),
+            Self::RecordHook(_) => text!(RecordHook, "Record the result of the hook"),
+            Self::CheckSpace { .. } => text!(CheckUpdateSpace, "Check the disk space for the update"),
+            Self::Apply(children) => text!(ApplyObjects, "Apply {objects}", objects = names(children)),
+            Self::Delete { kind, name, .. } => text!(DeleteObject, "Delete {kind} {name}"),
+            Self::RemoveFiles => text!(DeleteAppFiles, "Delete the app's files"),
             Self::Move(work) => crate::storage::moves::describe(work).0,
         }
     }
@@ -90,30 +91,41 @@ impl Step for AppStep {
         }
     }
 
-    fn event(&self) -> (&'static str, String) {
+    fn event(&self) -> (&'static str, Text) {
         match self {
-            Self::SaveFiles => ("FilesSaved", "Saved the app's files".into()),
-            Self::SaveRecord { .. } => ("Recorded", "Recorded the app's resources for recovery".into()),
-            Self::RecordDeletion => ("DeletionRecorded", "Recorded the deletion of the app".into()),
+            Self::SaveFiles => ("FilesSaved", text!(AppFilesSaved, "Saved the app's files")),
+            Self::SaveRecord { .. } => {
+                ("Recorded", text!(AppRecorded, "Recorded the app's resources for recovery"))
+            }
+            Self::RecordDeletion => {
+                ("DeletionRecorded", text!(AppDeletionRecorded, "Recorded the deletion of the app"))
+            }
             Self::Rename { local_name } => (
                 "Renamed",
-                format!(
+                text!(
+                    AppRenamed,
                     "Changed the address to {local_name}.local, because another device has the first name"
                 ),
             ),
-            Self::Decide(journal) => {
-                ("Updating", activity(journal).map_or("Ended the update".into(), |it| format!("Began {it}")))
-            }
+            Self::Decide(journal) => (
+                "Updating",
+                activity(journal)
+                    .map_or(text!(UpdateEnded, "Ended the update"), |it| text!(ActivityBegan, "Began {it}")),
+            ),
             Self::RecordHook(journal) => {
                 match journal.last_hook.as_ref().and_then(super::hooks::describe_failure) {
                     Some(failure) => ("HookFailed", failure),
-                    None => ("HookEnded", "Recorded the end of a hook".into()),
+                    None => ("HookEnded", text!(HookEnded, "Recorded the end of a hook")),
                 }
             }
-            Self::CheckSpace { .. } => ("Updating", "Checked the disk space for the update".into()),
-            Self::Apply(children) => ("Applied", format!("Applied {}", names(children))),
-            Self::Delete { kind, name, .. } => ("Deleted", format!("Deleted {kind} {name}")),
-            Self::RemoveFiles => ("FilesDeleted", "Deleted the app's files".into()),
+            Self::CheckSpace { .. } => {
+                ("Updating", text!(UpdateSpaceChecked, "Checked the disk space for the update"))
+            }
+            Self::Apply(children) => {
+                ("Applied", text!(ObjectsApplied, "Applied {objects}", objects = names(children)))
+            }
+            Self::Delete { kind, name, .. } => ("Deleted", text!(ObjectDeleted, "Deleted {kind} {name}")),
+            Self::RemoveFiles => ("FilesDeleted", text!(AppFilesDeleted, "Deleted the app's files")),
             Self::Move(work) => {
                 let (_, reason, message) = crate::storage::moves::describe(work);
                 (reason, message)

@@ -9,7 +9,7 @@ use hearth_engine::controller::{Desired, Plan, StepContext, StepError, Unavailab
 use hearth_engine::{Key, Object, Store};
 use hearth_kinds::route::Splash;
 use hearth_kinds::{App, Disk};
-use hearth_meta::{ObjectRef, Reason};
+use hearth_meta::{ObjectRef, Reason, Text, text};
 
 use super::observe::AppObservation;
 use super::stop::{show_page, stop_container};
@@ -84,8 +84,8 @@ fn step(work: MoveWork) -> Plan<AppStep> {
     Plan::steps(vec![AppStep::Move(work)])
 }
 
-fn wait_for(place: &Place, purpose: &str) -> Plan<AppStep> {
-    let wait = Wait::new(Reason::DiskMissing, format!("Waiting for {place}, {purpose}"));
+fn wait_for(place: &Place, purpose: Text) -> Plan<AppStep> {
+    let wait = Wait::new(Reason::DiskMissing, text!(PlaceAwaited, "Waiting for {place}, {purpose}"));
     Plan::wait(wait.on(place.disk().map(|name| ObjectRef::cluster("Disk", name)).into_iter().collect()))
 }
 
@@ -136,9 +136,13 @@ pub(super) fn plan_urgent(desired: &Desired<App>, observed: &AppObservation) -> 
         Some(_) => Some(step(MoveWork::Reopen)),
         // The data is then reported as missing, and can be restored. It stays on the Disk, should that return.
         None if storage.is_disk_removed && to != *place => when_stopped(step(MoveWork::Forget)),
-        None if storage.unusable.contains(place) => when_stopped(wait_for(place, "which has its data")),
+        None if storage.unusable.contains(place) => {
+            when_stopped(wait_for(place, text!(PlaceHasData, "which has its data")))
+        }
         // A new app starts in the right place.
-        None if *is_empty && storage.unusable.contains(&to) => Some(wait_for(&to, "on which it is to be")),
+        None if *is_empty && storage.unusable.contains(&to) => {
+            Some(wait_for(&to, text!(PlaceIsIntended, "on which it is to be")))
+        }
         None => storage.destination(desired).filter(|_| *is_empty).map(|to| step(MoveWork::Copy(to))),
     }
 }
@@ -157,10 +161,13 @@ pub(super) fn plan_idle(
         (Some(copy), _) => step(MoveWork::RemoveCopy(copy.clone())),
         (None, Some(to)) => step(MoveWork::Copy(to)),
         _ if to == storage.placement.place || plan != Plan::nothing() => plan,
-        _ if storage.unusable.contains(&to) => wait_for(&to, "which its data is moved to"),
+        _ if storage.unusable.contains(&to) => {
+            wait_for(&to, text!(PlaceIsDestination, "which its data is moved to"))
+        }
         _ => {
-            let noun = storage.file_user.as_ref().map_or("present work", Holder::noun);
-            Plan::wait(Wait::new(Reason::Applying, format!("Its data is moved after the {noun}")))
+            let noun =
+                storage.file_user.as_ref().map_or(text!(PresentWork, "the present work"), Holder::name);
+            Plan::wait(Wait::new(Reason::Applying, text!(DataMovesAfter, "Its data is moved after {noun}")))
         }
     }
 }
@@ -173,7 +180,10 @@ fn stop(observed: &AppObservation) -> Option<Plan<AppStep>> {
     let steps = Vec::from_iter(next.filter_map(|container| stop_container(container)));
     match (remaining.is_empty(), steps.is_empty()) {
         (true, _) => None,
-        (false, true) => Some(Plan::wait(Wait::new(Reason::Applying, "Waiting for its services to stop"))),
+        (false, true) => Some(Plan::wait(Wait::new(
+            Reason::Applying,
+            text!(ServicesStopAwaited, "Waiting for its services to stop"),
+        ))),
         (false, false) => {
             Some(Plan::steps([show_page(&observed.children, Splash::Starting), steps].concat()))
         }

@@ -7,7 +7,7 @@ use std::sync::Arc;
 use hearth_engine::controller::{Desired, Plan, Wait};
 use hearth_kinds::registry::app_parts;
 use hearth_kinds::{App, Container, DataPolicy, Database, DatabaseSpec, Image, Volume, VolumeSpec};
-use hearth_meta::Reason;
+use hearth_meta::{Reason, text};
 
 use super::children::{Child, Children};
 use super::observe::{AppObservation, is_orphaning};
@@ -47,7 +47,10 @@ pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Plan<Ap
         let terminating: Vec<_> = terminating.map(|child| child.object.key().reference()).collect();
         if !terminating.is_empty() {
             // The next stage is still in use until these are deleted.
-            return Plan::wait(Wait::new(Reason::Removing, "Deleting the app's resources").on(terminating));
+            return Plan::wait(
+                Wait::new(Reason::Removing, text!(DeletingResources, "Deleting the app's resources"))
+                    .on(terminating),
+            );
         }
     }
     if deletes_data && observed.has_files { Plan::steps(vec![AppStep::RemoveFiles]) } else { Plan::nothing() }

@@ -10,8 +10,8 @@ use hearth_engine::Object;
 use hearth_engine::controller::{Desired, StepError, Unavailable, spec_hash};
 use hearth_kinds::container::{NetworkLink, RuntimeOptions};
 use hearth_kinds::{Container, SYSTEM};
-use hearth_meta::Reason;
 use hearth_meta::labels::{DEVICE_NUMBERS, OWNER_UID, SECRET_ENV, TYPE, ULIMITS};
+use hearth_meta::{Reason, text};
 
 use super::mounts::{file_mounts, tmpfs_mount};
 use super::observe::{ContainerObservation, resolve_env};
@@ -97,7 +97,11 @@ impl ContainerController {
     ) -> Result<NewContainer, StepError> {
         let spec = &desired.object.spec;
         let Some(image) = &observed.image else {
-            let message = format!("image {} is not present", observed.image_reference);
+            let message = text!(
+                ImageAbsent,
+                "image {image_reference} is not present",
+                image_reference = observed.image_reference
+            );
             return Err(StepError::new(Reason::DependencyNotReady, message));
         };
         let grants = &observed.grants;
@@ -196,7 +200,9 @@ fn data_mounts(
 ) -> Result<Vec<BindMount>, StepError> {
     let mount = |mount: &hearth_kinds::container::Mount| {
         let path = observed.volumes.get(&mount.volume).cloned();
-        let path = path.unwrap_or_else(|| Err(format!("Volume {} was not observed", mount.volume)));
+        let path = path.unwrap_or_else(|| {
+            Err(text!(VolumeNotObserved, "Volume {volume} was not observed", volume = mount.volume))
+        });
         let host_path = path.map_err(|message| StepError::new(Reason::DependencyNotReady, message))?;
         Ok(BindMount { host_path, path: mount.path.clone(), read_only: mount.read_only })
     };
@@ -204,7 +210,7 @@ fn data_mounts(
 }
 
 pub(super) fn unavailable_step(error: Unavailable) -> StepError {
-    StepError::new(Reason::BackendUnavailable, error.to_string())
+    StepError::new(Reason::BackendUnavailable, error.0)
 }
 
 /// The same uid as [`Desired::owner_uid`], for a stored object.

@@ -8,7 +8,7 @@ use hearth_backends::containers::{Health, ObservedContainer};
 use hearth_engine::controller::{Desired, StatusEvent};
 use hearth_engine::store::EventKind;
 use hearth_kinds::{Container, ContainerStatus, Power};
-use hearth_meta::{Reason, SignedDuration, Summary, Timestamp};
+use hearth_meta::{Reason, SignedDuration, Summary, Timestamp, text};
 
 /// More crashes than this within [`WINDOW`] are a crash loop.
 const MAX_CRASHES: usize = 5;
@@ -120,15 +120,18 @@ fn has_crash_loop_delay(now: Timestamp, container: &ObservedContainer) -> bool {
 /// One event when a crash loop starts, and one when it is over. Deleting the container is no recovery.
 pub(super) fn status_events(before: Option<&ContainerStatus>, after: &ContainerStatus) -> Vec<StatusEvent> {
     let was_looping = before.is_some_and(|before| before.crash_loop.is_some());
-    let event = |kind, reason, message: &str| vec![StatusEvent { kind, reason, message: message.to_owned() }];
+    let event = |kind, reason, message| vec![StatusEvent { kind, reason, message }];
     match (was_looping, after.crash_loop.is_some()) {
         (false, true) => event(
             EventKind::Warning,
             Reason::CrashLoopBackOff.as_str(),
-            "Crashed more than 5 times within 60 s; Docker restarts it with increasing delays",
+            text!(
+                CrashLoopBegan,
+                "Crashed more than 5 times within 60 s; Docker restarts it with increasing delays"
+            ),
         ),
         (true, false) if after.common.summary != Some(Summary::Removing) => {
-            event(EventKind::Normal, "CrashLoopOver", "Recovered from a crash loop")
+            event(EventKind::Normal, "CrashLoopOver", text!(CrashLoopEnded, "Recovered from a crash loop"))
         }
         _ => Vec::new(),
     }

@@ -7,7 +7,7 @@ use hearth_engine::controller::{Desired, Plan, Wait};
 use hearth_kinds::Container;
 use hearth_kinds::app::default_health_deadline;
 use hearth_kinds::container::ContainerType;
-use hearth_meta::{Reason, SignedDuration, Timestamp};
+use hearth_meta::{Reason, SignedDuration, Text, Timestamp, text};
 
 use super::ContainerAction;
 use super::readiness::{Readiness, age, was_healthy};
@@ -27,15 +27,19 @@ pub(super) fn wait_for_service(
         (None, None) | (Some(Health::Healthy), _) => return Plan::nothing(),
         (Some(Health::Unhealthy), _) if desired.object.status.as_ref().is_some_and(was_healthy) => {
             // Docker does not restart unhealthy containers, and neither does Hearth: it may be busy.
-            return Plan::wait(Wait::new(Reason::HealthCheckFailing, "The health check is failing"));
+            return Plan::wait(Wait::new(
+                Reason::HealthCheckFailing,
+                text!(HealthCheckFailing, "The health check is failing"),
+            ));
         }
         (Some(_), _) => (
-            "Waiting for the health check to pass".to_owned(),
-            format!("The container is not healthy after {seconds} s"),
+            text!(HealthCheckAwaited, "Waiting for the health check to pass"),
+            text!(NotHealthyInTime, "The container is not healthy after {seconds} s"),
         ),
         (None, Some(port)) => (
-            format!("Waiting for port {port} to answer"),
-            format!(
+            text!(PortAwaited, "Waiting for port {port} to answer"),
+            text!(
+                PortSilentTooLong,
                 "The container does not answer on port {port} after {seconds} s; if it listens on another port, set \
                  mainPort of the app"
             ),
@@ -46,7 +50,7 @@ pub(super) fn wait_for_service(
         true => Wait::new(Reason::Starting, waiting).until(deadline),
         false if readiness.is_unchecked => Wait::new(Reason::Starting, waiting).until(after(desired.now, 5)),
         false if readiness.is_excused => {
-            Wait::new(Reason::Starting, format!("{waiting}; the machine is busy"))
+            Wait::new(Reason::Starting, text!(MachineIsBusy, "{waiting}; the machine is busy"))
                 .until(after(desired.now, 10))
         }
         false => Wait::new(Reason::HealthDeadlineExceeded, failure),
@@ -86,20 +90,21 @@ pub(super) fn wait_for_job(
     let seconds = spec.job_deadline_seconds();
     let deadline = after(container.state.started_at.unwrap_or(desired.now), seconds);
     let advice = match is_migration(spec) {
-        true => "",
-        false => "; if it never ends, it is a service: set `restart: unless-stopped`",
+        true => Text::default(),
+        false => text!(JobMayBeService, "; if it never ends, it is a service: set `restart: unless-stopped`"),
     };
     if desired.now < deadline {
         let message = match age(desired, container) < LONG_JOB || advice.is_empty() {
-            true => "The job is running".to_owned(),
-            false => format!("The job is still running{advice}"),
+            true => text!(JobRunning, "The job is running"),
+            false => text!(JobStillRunning, "The job is still running{advice}"),
         };
         return Plan::wait(Wait::new(Reason::Starting, message).until(deadline));
     }
     if requested_at(desired).is_some_and(|at| (deadline..=desired.now).contains(&at)) {
         return run_again();
     }
-    let message = format!(
+    let message = text!(
+        JobNotEnded,
         "The job has not ended after {seconds} s; if it needs longer, raise migrationDeadlineSeconds of the app{advice}"
     );
     Plan::blocked(Reason::JobFailed, message)

@@ -5,9 +5,9 @@ use hearth_backends::containers::ObservedContainer;
 use hearth_engine::controller::{Desired, StepError, spec_hash};
 use hearth_kinds::Container;
 use hearth_kinds::baseline::{Baseline, Deviation};
-use hearth_meta::FieldDiff;
 use hearth_meta::difference::SECRET;
 use hearth_meta::labels::{APPLIED_HASH, ULIMITS};
+use hearth_meta::{FieldDiff, Text, text};
 
 use super::observe::ContainerObservation;
 use super::{ContainerController, diff, sandbox};
@@ -147,8 +147,17 @@ pub(super) fn without_accepted(
 }
 
 /// One sentence for each accepted deviation.
-pub(super) fn warnings(desired: &Desired<Container>, observed: &ContainerObservation) -> Vec<String> {
+pub(super) fn warnings(desired: &Desired<Container>, observed: &ContainerObservation) -> Vec<Text> {
     let deviations = observed.baseline.iter().flat_map(|baseline| &baseline.deviations);
     let accepted = deviations.filter(|deviation| !deviation.weakens_sandbox);
-    accepted.map(|deviation| format!("Docker changed container {}: {deviation}", desired.name())).collect()
+    accepted
+        .map(|deviation| {
+            text!(
+                DockerChangedContainer,
+                "Docker changed container {name}: {deviation}",
+                name = desired.name(),
+                deviation = deviation.to_text()
+            )
+        })
+        .collect()
 }

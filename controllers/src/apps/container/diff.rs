@@ -10,7 +10,7 @@ use hearth_kinds::container::{ContainerType, HealthCheck, RuntimeOptions, is_res
 use hearth_kinds::{Container, ContainerSpec, DriftPolicy, Power};
 use hearth_meta::difference::SECRET;
 use hearth_meta::path::clean;
-use hearth_meta::{FieldDiff, canonical_capability, labels};
+use hearth_meta::{FieldDiff, canonical_capability, labels, text};
 
 use super::deviations::without_accepted;
 use super::grants::ResolvedGrants;
@@ -119,14 +119,16 @@ pub(super) fn compare(desired: &Desired<Container>, observed: &ContainerObservat
     match observed.ownership {
         Ownership::Foreign => {
             let name = &container.name;
-            return Comparison::Foreign(format!(
+            return Comparison::Foreign(text!(
+                ContainerIsForeign,
                 "Container {name} exists and is not managed by Hearth; `docker rm -f {name}` removes it"
             ));
         }
         Ownership::OtherServer => {
-            return Comparison::Foreign(format!(
-                "Container {} belongs to another Hearth server",
-                container.name
+            return Comparison::Foreign(text!(
+                ContainerOfOtherServer,
+                "Container {name} belongs to another Hearth server",
+                name = container.name
             ));
         }
         Ownership::Previous if desired.deleting => return Comparison::Absent,

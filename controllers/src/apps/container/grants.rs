@@ -10,7 +10,7 @@ use hearth_engine::controller::{Desired, Unavailable, Wait};
 use hearth_kinds::container::{PublishedPort, RuntimeOptions};
 use hearth_kinds::paths::split_reference;
 use hearth_kinds::{Container, Folder, HOUSEHOLD, Power, SYSTEM};
-use hearth_meta::{APP_CAPABILITIES, Reason, Summary, Timestamp, labels};
+use hearth_meta::{APP_CAPABILITIES, Reason, Summary, Text, Timestamp, labels, text};
 
 use super::ContainerController;
 use crate::apps::host_ports::{check_firewall, check_listeners};
@@ -105,7 +105,7 @@ impl ContainerController {
         }
         match self.backends.host.check_approval(desired.uid()).await {
             Err(BackendError::ApprovalRequired(message)) => {
-                Ok(Some(wait_for_machine(Reason::ApprovalRequired, message, desired.now)))
+                Ok(Some(wait_for_machine(Reason::ApprovalRequired, Text::detail(message), desired.now)))
             }
             other => other.map(|()| None).map_err(unavailable),
         }
@@ -163,15 +163,23 @@ impl ContainerController {
         } else if is_recorded && observed.mounts.get(subfolder) == Some(&true) {
             return Ok(None);
         } else if observed.state != FolderState::Absent && observed.subfolders.is_empty() {
-            let message =
-                format!("Waiting for the directory {}/{subfolder}, which is absent or a link", observed.path);
+            let message = text!(
+                SubfolderAwaited,
+                "Waiting for the directory {path}/{subfolder}, which is absent or a link",
+                path = observed.path
+            );
             return Ok(Some(wait_for_machine(Reason::FolderMissing, message, now)));
         } else if folder.summary() == Some(Summary::Failed) {
             Reason::FolderMissing
         } else {
             Reason::DependencyNotReady
         };
-        let message = format!("Waiting for folder {} at {}", folder.name(), observed.path);
+        let message = text!(
+            FolderAwaitedAt,
+            "Waiting for folder {name} at {path}",
+            name = folder.name(),
+            path = observed.path
+        );
         Ok(Some(wait_for_machine(reason, message, now).on(vec![folder.reference()])))
     }
 
@@ -183,7 +191,7 @@ impl ContainerController {
     ) -> Result<(), Unavailable> {
         for path in &desired.object.spec.devices {
             let Some(device) = self.backends.host.find_devices(path).await.map_err(unavailable)?.pop() else {
-                let message = format!("Waiting for device {path} to be plugged in");
+                let message = text!(DeviceAwaited, "Waiting for device {path} to be plugged in");
                 grants.problems.push(wait_for_machine(Reason::DeviceMissing, message, desired.now));
                 // Earlier versions also allowed disks, which are never found. Their containers have no label.
                 grants.is_lost |= container.is_some_and(|container| {
@@ -217,9 +225,10 @@ impl ContainerController {
             }
             let addresses = host.lan_addresses().await.map_err(unavailable)?;
             if addresses.is_empty() {
-                let message = format!(
-                    "Port {} needs an address on a local network; connect this machine to one",
-                    port.host_port
+                let message = text!(
+                    PortNeedsLanAddress,
+                    "Port {host_port} needs an address on a local network; connect this machine to one",
+                    host_port = port.host_port
                 );
                 grants.problems.push(wait(message));
             }

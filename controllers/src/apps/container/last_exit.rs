@@ -8,7 +8,7 @@ use hearth_engine::controller::{Desired, StatusEvent};
 use hearth_engine::store::EventKind;
 use hearth_kinds::container::{LastExit, OUT_OF_MEMORY};
 use hearth_kinds::{Container, ContainerStatus};
-use hearth_meta::{Reason, SignedDuration, Summary, Time};
+use hearth_meta::{Reason, SignedDuration, Summary, Text, Time, text};
 
 use super::ContainerController;
 
@@ -63,7 +63,7 @@ fn find_known(desired: &Desired<Container>, container: &ObservedContainer) -> Op
 }
 
 /// Such as "code 3". `None` if it is unknown, or if [`explain_memory`] names the cause.
-pub(super) fn describe(exit: Option<&LastExit>) -> Option<String> {
+pub(super) fn describe(exit: Option<&LastExit>) -> Option<Text> {
     let code = exit.filter(|exit| !exit.out_of_memory)?.exit_code?;
     let signal = match code - 128 {
         4 => "SIGILL",
@@ -73,13 +73,13 @@ pub(super) fn describe(exit: Option<&LastExit>) -> Option<String> {
         9 => "SIGKILL",
         11 => "SIGSEGV",
         15 => "SIGTERM",
-        _ => return Some(format!("code {code}")),
+        _ => return Some(text!(ExitCode, "code {code}")),
     };
-    Some(format!("code {code} (killed by {signal})"))
+    Some(text!(ExitCodeWithSignal, "code {code} (killed by {signal})"))
 }
 
 /// The sentence for a container whose present problem is a lack of memory.
-pub(super) fn explain_memory(status: &ContainerStatus, state: &ContainerState) -> Option<String> {
+pub(super) fn explain_memory(status: &ContainerStatus, state: &ContainerState) -> Option<Text> {
     let is_about_exit = !state.running
         || matches!(
             status.common.reason,
@@ -95,7 +95,13 @@ pub(super) fn explain_memory(status: &ContainerStatus, state: &ContainerState) -
     let is_cause = status.common.summary != Some(Summary::Ready)
         && status.common.reason != Some(Reason::BackendUnavailable)
         && (was_killed || state.out_of_memory);
-    is_cause.then(|| format!("It was killed because it used too much memory{}", name_limit(status)))
+    is_cause.then(|| {
+        text!(
+            WasKilledForMemory,
+            "It was killed because it used too much memory{limit}",
+            limit = name_limit(status)
+        )
+    })
 }
 
 /// The event outlasts the container, and tells of a kill from which it has recovered.
@@ -107,10 +113,19 @@ pub(super) fn status_event(before: Option<&ContainerStatus>, after: &ContainerSt
     is_new.then(|| StatusEvent {
         kind: EventKind::Warning,
         reason: OUT_OF_MEMORY,
-        message: format!("Killed because it used too much memory{}", name_limit(after)),
+        message: text!(
+            KilledForMemory,
+            "Killed because it used too much memory{limit}",
+            limit = name_limit(after)
+        ),
     })
 }
 
-fn name_limit(status: &ContainerStatus) -> String {
-    status.limits.memory_limit.as_ref().map(|limit| format!("; its limit is {limit}")).unwrap_or_default()
+fn name_limit(status: &ContainerStatus) -> Text {
+    status
+        .limits
+        .memory_limit
+        .as_ref()
+        .map(|limit| text!(MemoryLimitIs, "; its limit is {limit}"))
+        .unwrap_or_default()
 }

@@ -9,9 +9,9 @@ use hearth_backends::containers::{HostInfo, LimitKind, ObservedContainer};
 use hearth_engine::controller::Unavailable;
 use hearth_kinds::ContainerSpec;
 use hearth_kinds::fields::Limits;
-use hearth_meta::FieldDiff;
 use hearth_meta::labels::{DEFAULT_MEMORY_LIMIT, DEFAULT_PROCESS_LIMIT};
 use hearth_meta::quantity::{parse_bytes, parse_millicpus};
+use hearth_meta::{FieldDiff, Text, text};
 
 use super::ContainerController;
 use crate::support::errors::unavailable;
@@ -95,16 +95,23 @@ pub(super) fn observed_limits(container: &ObservedContainer) -> Limits {
 }
 
 /// One sentence for each limit that has no effect on this machine.
-pub(super) fn warnings(spec: &ContainerSpec, host: &HostInfo, container: &ObservedContainer) -> Vec<String> {
+pub(super) fn warnings(spec: &ContainerSpec, host: &HostInfo, container: &ObservedContainer) -> Vec<Text> {
     let warning = |kind: &LimitKind| match kind {
         LimitKind::Memory => {
-            "The kernel of this machine cannot limit memory; on Raspberry Pi OS, add `cgroup_enable=memory` to \
+            text!(
+                KernelLacksMemoryLimit,
+                "The kernel of this machine cannot limit memory; on Raspberry Pi OS, add `cgroup_enable=memory` to \
              /boot/firmware/cmdline.txt and reboot"
+            )
         }
-        LimitKind::Cpu => "The kernel of this machine cannot limit the use of the CPU",
-        LimitKind::Processes => "The kernel of this machine cannot limit the number of processes",
+        LimitKind::Cpu => {
+            text!(KernelLacksCpuLimit, "The kernel of this machine cannot limit the use of the CPU")
+        }
+        LimitKind::Processes => {
+            text!(KernelLacksProcessLimit, "The kernel of this machine cannot limit the number of processes")
+        }
     };
     let ignored =
         host.unsupported_limits.iter().filter(|kind| requested(**kind, spec, &container.labels).is_some());
-    ignored.map(warning).map(str::to_owned).collect()
+    ignored.map(warning).collect()
 }

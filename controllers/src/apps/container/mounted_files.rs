@@ -8,7 +8,7 @@ use hearth_backends::instance_files::{MountedFile, MountedFiles};
 use hearth_engine::controller::{Desired, Unavailable};
 use hearth_kinds::Container;
 use hearth_kinds::container::{AppFile, MountedFile as DeclaredFile};
-use hearth_meta::Reason;
+use hearth_meta::{Reason, Text, text};
 
 use super::ContainerController;
 use super::observe::secret_value;
@@ -24,7 +24,7 @@ pub(super) struct MountedFilesState {
 }
 
 /// Why a file cannot be written yet.
-pub(super) type Blocker = (Reason, String);
+pub(super) type Blocker = (Reason, Text);
 
 impl ContainerController {
     pub(super) async fn observe_mounted_files(
@@ -80,15 +80,23 @@ impl ContainerController {
         // The file of an earlier version of the app is kept under another path.
         let mut candidates = files.get(&declared.path).into_iter().chain(files.values());
         let bytes = candidates.find(|bytes| self.store.keyed_hash(bytes) == declared.hash);
-        let blocker =
-            || (Reason::DependencyNotReady, format!("Waiting for file {} of the app", declared.path));
+        let blocker = || {
+            (
+                Reason::DependencyNotReady,
+                text!(AppFileAwaited, "Waiting for file {path} of the app", path = declared.path),
+            )
+        };
         bytes.cloned().ok_or_else(blocker)
     }
 
     fn render_file(&self, desired: &Desired<Container>, file: &DeclaredFile) -> Result<Vec<u8>, Blocker> {
         if let Some(encoded) = &file.base64 {
-            let invalid =
-                |_| (Reason::InvalidSpec, format!("The content of file {} is not Base64", file.path));
+            let invalid = |_| {
+                (
+                    Reason::InvalidSpec,
+                    text!(FileNotBase64, "The content of file {path} is not Base64", path = file.path),
+                )
+            };
             return BASE64_STANDARD.decode(encoded).map_err(invalid);
         }
         let mut text = String::new();

@@ -13,7 +13,7 @@ use hearth_kinds::baseline::Baseline;
 use hearth_kinds::container::{ContainerType, DependencyCondition, EnvVar, LastExit, LastRun};
 use hearth_kinds::fields::SecretKeyRef;
 use hearth_kinds::{Container, Network, Volume};
-use hearth_meta::{ObjectRef, Resource, Summary, labels};
+use hearth_meta::{ObjectRef, Resource, Summary, Text, labels, text};
 
 use super::ContainerController;
 use super::crashes::{CrashHistory, crash_history};
@@ -47,9 +47,9 @@ pub struct ContainerObservation {
     /// The defaults of the image; known only from an existing container.
     pub(super) image_defaults: Option<ImageDefaults>,
     /// Desired environment variables by name, or why a value is missing.
-    pub(super) env: BTreeMap<String, Result<EnvValue, String>>,
+    pub(super) env: BTreeMap<String, Result<EnvValue, Text>>,
     /// Host paths of the mounted Volumes by name, or why the container must not start with a Volume.
-    pub(super) volumes: BTreeMap<String, Result<String, String>>,
+    pub(super) volumes: BTreeMap<String, Result<String, Text>>,
     /// Paths in the container that still show a directory or file that is no longer at its host path.
     pub(super) replaced_mounts: Vec<String>,
     /// The mounted files, or why they cannot be written yet.
@@ -137,8 +137,8 @@ impl ContainerController {
         let has_image =
             own_container.zip(image.as_ref()).is_some_and(|(own, image)| own.image_id == image.id);
         if !has_image && self.is_other_version(desired).await? {
-            let message = "Its data belongs to another version of the app";
-            volumes.values_mut().for_each(|volume| *volume = Err(message.to_owned()));
+            let message = text!(DataOfOtherVersion, "Its data belongs to another version of the app");
+            volumes.values_mut().for_each(|volume| *volume = Err(message.clone()));
         }
         let grants = self.resolve_grants(desired, container.as_ref().filter(|_| exists)).await?;
         let history = own_container.map(|container| crash_history(desired, container, grants.is_lost));
@@ -207,7 +207,7 @@ impl ContainerController {
         Ok(jobs.remove(desired.name()))
     }
 
-    fn desired_env(&self, desired: &Desired<Container>, env: &EnvVar) -> Result<EnvValue, String> {
+    fn desired_env(&self, desired: &Desired<Container>, env: &EnvVar) -> Result<EnvValue, Text> {
         match resolve_env(&self.store, desired.namespace(), env)? {
             (value, false) => Ok(EnvValue::Plain(value)),
             (value, true) => Ok(EnvValue::Secret(self.store.keyed_hash(value.as_bytes()))),
@@ -218,7 +218,7 @@ impl ContainerController {
     /// container was created from, or unknown to both the spec and the image.
     fn hide_secrets(
         &self,
-        env: &BTreeMap<String, Result<EnvValue, String>>,
+        env: &BTreeMap<String, Result<EnvValue, Text>>,
         container: &mut ObservedContainer,
     ) -> BTreeSet<String> {
         let was_secret: BTreeSet<&str> = container
@@ -255,7 +255,10 @@ impl ContainerController {
             listed.into_iter().filter(is_own).partition(|container| container.name == name);
         // The inspection found none. One of the two answers is outdated, so the state is unknown.
         if !with_name.is_empty() {
-            return Err(Unavailable(format!("Docker lists container {name} but cannot inspect it")));
+            return Err(Unavailable(text!(
+                ContainerNotInspectable,
+                "Docker lists container {name} but cannot inspect it"
+            )));
         }
         Ok(renamed)
     }
@@ -263,7 +266,7 @@ impl ContainerController {
     async fn volumes(
         &self,
         desired: &Desired<Container>,
-    ) -> Result<BTreeMap<String, Result<String, String>>, Unavailable> {
+    ) -> Result<BTreeMap<String, Result<String, Text>>, Unavailable> {
         let mut volumes = BTreeMap::new();
         for mount in &desired.object.spec.mounts {
             volumes.insert(mount.volume.clone(), self.volume(desired, &mount.volume).await?);
@@ -276,9 +279,9 @@ impl ContainerController {
         &self,
         desired: &Desired<Container>,
         name: &str,
-    ) -> Result<Result<String, String>, Unavailable> {
+    ) -> Result<Result<String, Text>, Unavailable> {
         let Some(volume) = find_object::<Volume>(&self.store, desired.namespace(), name)? else {
-            return Ok(Err(format!("Volume {name} does not exist")));
+            return Ok(Err(text!(VolumeDoesNotExist, "Volume {name} does not exist")));
         };
         // Until the status records that the directory was created, data that is written to it and lost in a
         // crash would look like a directory that was never created.
@@ -288,17 +291,19 @@ impl ContainerController {
                 if is_recorded {
                     Ok(dir.host_path)
                 } else {
-                    Err(format!("Waiting for volume {name}"))
+                    Err(text!(VolumeAwaited, "Waiting for volume {name}"))
                 }
             }
-            DataDirState::Absent if !is_recorded => Err(format!("Waiting for volume {name}")),
+            DataDirState::Absent if !is_recorded => Err(text!(VolumeAwaited, "Waiting for volume {name}")),
             DataDirState::Present(_) | DataDirState::Absent => {
-                Err(format!("The data directory of volume {name} is missing"))
+                Err(text!(VolumeDataMissing, "The data directory of volume {name} is missing"))
             }
-            DataDirState::DiskMissing(disk) => Err(format!("Waiting for the disk {disk}")),
-            DataDirState::Unsafe(found) => {
-                Err(format!("The data directory of volume {name} is unsafe: {found} is in its place"))
-            }
+            DataDirState::DiskMissing(disk) => Err(text!(DiskAwaited, "Waiting for the disk {disk}")),
+            DataDirState::Unsafe(found) => Err(text!(
+                VolumeDataUnsafe,
+                "The data directory of volume {name} is unsafe: {found} is in its place",
+                found = Text::detail(found)
+            )),
         })
     }
 
@@ -331,7 +336,7 @@ pub(super) fn find_object<K: Resource>(
 ///
 /// # Errors
 /// Which secret is missing.
-pub(super) fn resolve_env(store: &Store, namespace: &str, env: &EnvVar) -> Result<(String, bool), String> {
+pub(super) fn resolve_env(store: &Store, namespace: &str, env: &EnvVar) -> Result<(String, bool), Text> {
     let Some(source) = &env.value_from else { return Ok((env.value.clone().unwrap_or_default(), false)) };
     if let Some(secret) = &source.secret_key_ref {
         return Ok((secret_value(store, namespace, secret)?, true));
@@ -346,16 +351,16 @@ pub(super) fn resolve_env(store: &Store, namespace: &str, env: &EnvVar) -> Resul
     Ok((value, true))
 }
 
-pub(crate) fn secret_value(store: &Store, namespace: &str, secret: &SecretKeyRef) -> Result<String, String> {
+pub(crate) fn secret_value(store: &Store, namespace: &str, secret: &SecretKeyRef) -> Result<String, Text> {
     let SecretKeyRef { name, key } = secret;
     let object = store
         .get(&Key::of::<hearth_kinds::core::Secret>(namespace, name))
-        .ok_or_else(|| format!("Secret {name} does not exist"))?;
+        .ok_or_else(|| text!(SecretDoesNotExist, "Secret {name} does not exist"))?;
     let data = object.body.get("data").and_then(|data| data.get(key));
-    let data = data.ok_or_else(|| format!("Secret {name} has no key {key}"))?;
-    let bytes: k8s_openapi::ByteString =
-        serde_json::from_value(data.clone()).map_err(|_| format!("Secret {name} key {key} is not base64"))?;
-    String::from_utf8(bytes.0).map_err(|_| format!("Secret {name} key {key} is not text"))
+    let data = data.ok_or_else(|| text!(SecretLacksKey, "Secret {name} has no key {key}"))?;
+    let bytes: k8s_openapi::ByteString = serde_json::from_value(data.clone())
+        .map_err(|_| text!(SecretNotBase64, "Secret {name} key {key} is not base64"))?;
+    String::from_utf8(bytes.0).map_err(|_| text!(SecretNotText, "Secret {name} key {key} is not text"))
 }
 
 pub(super) fn unmet_dependencies(

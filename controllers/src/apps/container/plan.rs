@@ -7,7 +7,7 @@ use hearth_engine::controller::{DEFAULT_STEP_TIMEOUT, Desired, Plan, Step, Wait}
 use hearth_kinds::container::{ContainerType, DependencyCondition};
 use hearth_kinds::{Container, Power, SYSTEM};
 use hearth_meta::path::clean;
-use hearth_meta::{ObjectRef, Reason, SignedDuration, Timestamp};
+use hearth_meta::{ObjectRef, Reason, SignedDuration, Text, Timestamp, text};
 
 use super::act::{allowed_grace, grace};
 use super::crashes::STABLE_AFTER;
@@ -154,7 +154,10 @@ fn plan_running(
     if container.state.status == "removing" {
         // Somebody else is removing it. It is checked again after a second, in case Docker's event is lost.
         let retry_at = desired.now.saturating_add(SignedDuration::from_secs(1)).unwrap_or(Timestamp::MAX);
-        let wait = Wait::new(Reason::Applying, "Waiting for the removal of the old container");
+        let wait = Wait::new(
+            Reason::Applying,
+            text!(OldContainerRemovalAwaited, "Waiting for the removal of the old container"),
+        );
         return Plan::wait(wait.until(retry_at));
     }
     if let Some(problem) = observed.grants.problems.first() {
@@ -219,10 +222,11 @@ fn plan_replaced_mounts(
     let is_data = desired.namespace() != SYSTEM
         && data.any(|path| observed.replaced_mounts.iter().any(|it| clean(it) == clean(path)));
     if is_data && requested_at(desired) <= container.state.started_at {
-        let message = format!(
+        let message = text!(
+            WritesToReplacedData,
             "Its data directory was replaced, and it still writes to the old one; once the copy is complete, restart it \
-             with `hearth reconcile container/{}`",
-            desired.name()
+             with `hearth reconcile container/{name}`",
+            name = desired.name()
         );
         return Plan::blocked(Reason::DataMissing, message);
     }
@@ -243,8 +247,8 @@ fn plan_exited_job(
         Some(RunResult::Failed) | None => {
             let code = container.state.exit_code;
             let message = match describe_exit(code).filter(|_| is_job(&desired.object)) {
-                Some(cause) => format!("The database cannot be used: {cause}"),
-                None => format!("The job exited with code {code}"),
+                Some(cause) => text!(DatabaseUnusable, "The database cannot be used: {cause}"),
+                None => text!(JobExited, "The job exited with code {code}"),
             };
             Plan::blocked(Reason::JobFailed, message)
         }
@@ -259,9 +263,11 @@ fn wait_for_crash_loop(
 ) -> Plan<ContainerAction> {
     let crashes = &observed.crashes;
     let message = match (crashes.is_recovering, last_exit::describe(observed.last_exit.as_ref())) {
-        (true, _) => "The container is running again after repeated crashes".to_owned(),
-        (false, None) => "The container crashes repeatedly".to_owned(),
-        (false, Some(code)) => format!("The container crashes repeatedly, last with exit {code}"),
+        (true, _) => text!(RunningAfterCrashes, "The container is running again after repeated crashes"),
+        (false, None) => text!(CrashesRepeatedly, "The container crashes repeatedly"),
+        (false, Some(code)) => {
+            text!(CrashesRepeatedlyWith, "The container crashes repeatedly, last with exit {code}")
+        }
     };
     let stable_at = stable_at(container).filter(|at| container.state.running && desired.now < *at);
     let wait = Wait::new(Reason::CrashLoopBackOff, message);
@@ -271,10 +277,10 @@ fn wait_for_crash_loop(
     })
 }
 
-fn restart_message(observed: &ContainerObservation) -> String {
+fn restart_message(observed: &ContainerObservation) -> Text {
     match last_exit::describe(observed.last_exit.as_ref()) {
-        Some(code) => format!("The container exited with {code} and is restarting"),
-        None => "The container exited and is restarting".to_owned(),
+        Some(code) => text!(RestartingAfterExit, "The container exited with {code} and is restarting"),
+        None => text!(Restarting, "The container exited and is restarting"),
     }
 }
 
@@ -327,7 +333,8 @@ fn wait_for_requirements(
     let namespace = desired.namespace();
     if observed.image.is_none() {
         let image = ObjectRef::cluster("Image", &desired.object.spec.image.image);
-        let message = format!("Waiting for image {}", observed.image_reference);
+        let message =
+            text!(ImageAwaited, "Waiting for image {reference}", reference = observed.image_reference);
         return Some(Plan::wait(Wait::new(Reason::DependencyNotReady, message).on(vec![image])));
     }
     if let Some(UserProblem::Unknown(message)) = &observed.user_problem {
@@ -361,7 +368,8 @@ pub(super) fn wait_for_dependencies(
     if let Some(dependency) = unmet.iter().find(|dependency| dependency.lacks_health_check) {
         // Waiting would never end. Only a change of the compose file helps.
         let name = &dependency.container;
-        let message = format!(
+        let message = text!(
+            DependencyLacksHealthCheck,
             "{name} has no health check, so it never becomes healthy; add one, or use the condition service_started"
         );
         return Some(Plan::blocked(Reason::InvalidSpec, message));
@@ -370,23 +378,24 @@ pub(super) fn wait_for_dependencies(
         return None;
     }
     let on = unmet.iter().map(|dependency| dependency.reference(namespace)).collect();
-    let conditions = unmet.iter().map(describe_condition).collect::<Vec<_>>().join(", ");
-    let wait = Wait::new(Reason::DependencyNotReady, format!("Waiting for {conditions}"));
+    let conditions = Text::join(unmet.iter().map(describe_condition), ", ");
+    let wait = Wait::new(Reason::DependencyNotReady, text!(DependenciesAwaited, "Waiting for {conditions}"));
     Some(Plan::wait(wait.on(on)))
 }
 
 pub(super) fn wait_for_network(desired: &Desired<Container>, name: &str) -> Wait {
     let network = ObjectRef::namespaced("Network", desired.namespace(), name);
-    Wait::new(Reason::DependencyNotReady, format!("Waiting for network {name}")).on(vec![network])
+    Wait::new(Reason::DependencyNotReady, text!(NetworkAwaited, "Waiting for network {name}"))
+        .on(vec![network])
 }
 
-fn describe_condition(unmet: &UnmetDependency) -> String {
-    let condition = match unmet.condition {
-        DependencyCondition::Started => "to start",
-        DependencyCondition::Healthy => "to become healthy",
-        DependencyCondition::Completed => "to complete",
-    };
-    format!("{} {condition}", unmet.container)
+fn describe_condition(unmet: &UnmetDependency) -> Text {
+    let name = &unmet.container;
+    match unmet.condition {
+        DependencyCondition::Started => text!(ToStart, "{name} to start"),
+        DependencyCondition::Healthy => text!(ToBecomeHealthy, "{name} to become healthy"),
+        DependencyCondition::Completed => text!(ToComplete, "{name} to complete"),
+    }
 }
 
 impl ContainerStep {
@@ -409,19 +418,23 @@ impl Step for ContainerStep {
         }
     }
 
-    fn description(&self) -> String {
+    fn description(&self) -> Text {
         let name = &self.container;
         match &self.action {
             ContainerAction::Replicas(action) => action.description(name),
-            ContainerAction::Create => format!("Create container {name}"),
-            ContainerAction::Connect(network) => format!("Connect container {name} to network {network}"),
-            ContainerAction::Disconnect(network) => {
-                format!("Disconnect container {name} from network {network}")
+            ContainerAction::Create => text!(CreateContainer, "Create container {name}"),
+            ContainerAction::Connect(network) => {
+                text!(ConnectContainer, "Connect container {name} to network {network}")
             }
-            ContainerAction::Start(_) => format!("Start container {name}"),
-            ContainerAction::Stop { .. } => format!("Stop container {name}"),
-            ContainerAction::Remove(_) => format!("Remove container {name}"),
-            ContainerAction::RemoveMountedFiles => format!("Remove mounted files of container {name}"),
+            ContainerAction::Disconnect(network) => {
+                text!(DisconnectContainer, "Disconnect container {name} from network {network}")
+            }
+            ContainerAction::Start(_) => text!(StartContainer, "Start container {name}"),
+            ContainerAction::Stop { .. } => text!(StopContainer, "Stop container {name}"),
+            ContainerAction::Remove(_) => text!(RemoveContainer, "Remove container {name}"),
+            ContainerAction::RemoveMountedFiles => {
+                text!(RemoveMountedFiles, "Remove mounted files of container {name}")
+            }
         }
     }
 
@@ -429,22 +442,23 @@ impl Step for ContainerStep {
         matches!(self.action, ContainerAction::Remove(_))
     }
 
-    fn event(&self) -> (&'static str, String) {
+    fn event(&self) -> (&'static str, Text) {
         let name = &self.container;
         match &self.action {
             ContainerAction::Replicas(action) => action.event(name),
-            ContainerAction::Create => ("Created", format!("Created container {name}")),
+            ContainerAction::Create => ("Created", text!(ContainerCreated, "Created container {name}")),
             ContainerAction::Connect(network) => {
-                ("Connected", format!("Connected container {name} to network {network}"))
+                ("Connected", text!(ContainerConnected, "Connected container {name} to network {network}"))
             }
-            ContainerAction::Disconnect(network) => {
-                ("Disconnected", format!("Disconnected container {name} from network {network}"))
-            }
-            ContainerAction::Start(_) => ("Started", format!("Started container {name}")),
-            ContainerAction::Stop { .. } => ("Stopped", format!("Stopped container {name}")),
-            ContainerAction::Remove(_) => ("Removed", format!("Removed container {name}")),
+            ContainerAction::Disconnect(network) => (
+                "Disconnected",
+                text!(ContainerDisconnected, "Disconnected container {name} from network {network}"),
+            ),
+            ContainerAction::Start(_) => ("Started", text!(ContainerStarted, "Started container {name}")),
+            ContainerAction::Stop { .. } => ("Stopped", text!(ContainerStopped, "Stopped container {name}")),
+            ContainerAction::Remove(_) => ("Removed", text!(ContainerRemoved, "Removed container {name}")),
             ContainerAction::RemoveMountedFiles => {
-                ("FilesRemoved", format!("Removed mounted files of container {name}"))
+                ("FilesRemoved", text!(MountedFilesRemoved, "Removed mounted files of container {name}"))
             }
         }
     }

@@ -9,7 +9,7 @@ use hearth_backends::probes::CheckResult;
 use hearth_engine::controller::{Desired, Unavailable};
 use hearth_kinds::container::{ContainerType, EarlyCheck, HealthCheck, PortState, PortStatus};
 use hearth_kinds::{Container, ContainerStatus, Power};
-use hearth_meta::{SignedDuration, Time, Timestamp};
+use hearth_meta::{SignedDuration, Text, Time, Timestamp, text};
 
 use super::ContainerController;
 use super::crashes::{STABLE_AFTER, crash_history};
@@ -37,10 +37,11 @@ impl Readiness {
         self.port.as_ref().and_then(PortStatus::awaited)
     }
 
-    pub(super) fn warning(&self, desired: &Desired<Container>) -> Option<String> {
+    pub(super) fn warning(&self, desired: &Desired<Container>) -> Option<Text> {
         let port = self.port.as_ref().filter(|port| port.state == PortState::NeverOpen)?;
         let (name, number) = (desired.name(), port.number);
-        Some(format!(
+        Some(text!(
+            MainPortSilent,
             "Port {number} of {name} does not answer; if the app listens on another port, set mainPort"
         ))
     }

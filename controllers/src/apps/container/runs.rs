@@ -9,7 +9,7 @@ use hearth_engine::controller::{Desired, Plan, Unavailable, Wait};
 use hearth_kinds::container::{ContainerType, ExitCause, LastRun, Restart};
 use hearth_kinds::{Container, ContainerSpec};
 use hearth_meta::labels::RECONCILE_REQUESTED_AT;
-use hearth_meta::{Reason, SignedDuration, Time, Timestamp};
+use hearth_meta::{Reason, SignedDuration, Time, Timestamp, text};
 
 use super::observe::ContainerObservation;
 use super::{ContainerAction, ContainerController};
@@ -124,10 +124,11 @@ pub(super) fn plan_interrupted_job(
     let interruptions = observed.last_run.as_ref().map_or(1, |run| run.interruptions);
     let code = container.state.exit_code;
     if interruptions > MAX_INTERRUPTIONS {
-        let message = format!(
+        let message = text!(
+            JobInterruptedRepeatedly,
             "The job was interrupted {interruptions} times in a row, last with exit code {code}; run it again with \
-             `hearth reconcile container/{}`",
-            desired.name()
+             `hearth reconcile container/{name}`",
+            name = desired.name()
         );
         return Plan::blocked(Reason::JobFailed, message);
     }
@@ -139,7 +140,7 @@ pub(super) fn plan_interrupted_job(
     if is_recorded && desired.now >= retry_at {
         return run_again();
     }
-    let message = format!("The job was interrupted (exit code {code}) and runs again");
+    let message = text!(JobInterrupted, "The job was interrupted (exit code {code}) and runs again");
     Plan::wait(Wait::new(Reason::Applying, message).until(retry_at))
 }
 

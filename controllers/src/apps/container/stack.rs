@@ -6,7 +6,7 @@
 use hearth_backends::containers::ObservedContainer;
 use hearth_engine::controller::{Desired, Unavailable, Wait};
 use hearth_kinds::Container;
-use hearth_meta::{FieldDiff, ObjectRef, Reason, Timestamp, labels};
+use hearth_meta::{FieldDiff, ObjectRef, Reason, Timestamp, labels, text};
 use serde::Serialize;
 
 use super::ContainerController;
@@ -76,7 +76,9 @@ pub(super) fn restart_difference(
 pub(super) fn wait_for_owner(desired: &Desired<Container>, observed: &ContainerObservation) -> Option<Wait> {
     let name = desired.object.spec.network_of.as_ref()?;
     let is_running = observed.stack_owner.as_ref().is_some_and(|owner| owner.running_since.is_some());
-    let wait =
-        Wait::new(Reason::DependencyNotReady, format!("Waiting for {name} to start, whose network it uses"));
+    let wait = Wait::new(
+        Reason::DependencyNotReady,
+        text!(NetworkOwnerAwaited, "Waiting for {name} to start, whose network it uses"),
+    );
     (!is_running).then(|| wait.on(vec![ObjectRef::namespaced("Container", desired.namespace(), name)]))
 }

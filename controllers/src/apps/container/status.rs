@@ -4,7 +4,7 @@ use hearth_backends::containers::{Health, ObservedContainer};
 use hearth_engine::controller::{Desired, Outcome, StatusReport, Unavailable};
 use hearth_kinds::container::{Address, ContainerType, CrashLoop, NetworkLink, OUT_OF_MEMORY};
 use hearth_kinds::{Container, ContainerStatus, Power};
-use hearth_meta::{CommonStatus, Condition, ConditionStatus, Reason, Summary, Time};
+use hearth_meta::{CommonStatus, Condition, ConditionStatus, Reason, Summary, Text, Time, text};
 
 use super::ContainerStep;
 use super::observe::ContainerObservation;
@@ -56,8 +56,8 @@ pub(super) fn report(
     let memory =
         container.filter(|_| !desired.deleting).and_then(|it| last_exit::explain_memory(&status, &it.state));
     if let Some(sentence) = &memory {
-        let message = status.common.message.take().map(|message| format!("{message}. ")).unwrap_or_default();
-        status.common.message = Some(format!("{message}{sentence}"));
+        status.common.message =
+            Some(status.common.message.take().unwrap_or_default().followed_by(". ", sentence.clone()));
     }
     let mut conditions = conditions(&status, container);
     conditions.extend(
@@ -111,11 +111,14 @@ fn observed_status(
 }
 
 /// An existing container keeps running without its Secret, which would otherwise go unnoticed until it is replaced.
-fn missing_secret(observed: &ContainerObservation) -> Option<String> {
+fn missing_secret(observed: &ContainerObservation) -> Option<Text> {
     let of_files = observed.files.as_ref().err().filter(|(reason, _)| *reason == Reason::SecretNotFound);
     let of_env = observed.env.values().find_map(|value| value.as_ref().err());
     let problem = of_env.or(of_files.map(|(_, problem)| problem))?;
-    Some(format!("{problem}; the previous value stays in use, and no update or repair works until it is set"))
+    Some(text!(
+        PreviousSecretInUse,
+        "{problem}; the previous value stays in use, and no update or repair works until it is set"
+    ))
 }
 
 /// When a job completed, and the hash of the spec it completed for. Both stay in the status after the
@@ -175,11 +178,11 @@ fn refine_summary(common: &mut CommonStatus, desired: &Desired<Container>, outco
         (Outcome::Waiting(_), Some(Reason::HealthDeadlineExceeded)) => common.summary = Some(Summary::Failed),
         // Nobody wrote that it is a job.
         (Outcome::InSync, Some(Reason::Completed)) if spec.r#type == ContainerType::Service => {
-            common.message = Some(
+            common.message = Some(text!(
+                CountsAsCompletedJob,
                 "It exited with code 0, so it counts as a completed job; if it should always run, set \
                  `restart: unless-stopped`"
-                    .into(),
-            );
+            ));
         }
         _ => {}
     }

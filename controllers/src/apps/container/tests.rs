@@ -13,7 +13,7 @@ use hearth_kinds::container::{
     ContainerType, DependencyCondition, EnvVar, HealthCheck, ImagePin, LastExit, Mount, NetworkLink, Restart,
 };
 use hearth_kinds::{Container, ContainerSpec, ContainerStatus, Power};
-use hearth_meta::{Reason, Summary, Time, Timestamp, labels};
+use hearth_meta::{Reason, Summary, Text, Time, Timestamp, labels};
 
 use super::crashes::CrashHistory;
 use super::mounted_files::MountedFilesState;
@@ -354,10 +354,10 @@ fn keeps_old_container_until_new_one_can_be_created() {
     };
     check("image example/web:1", |observed| observed.image = None);
     check("no key", |observed| {
-        drop(observed.env.insert("PW".into(), Err("Secret photos has no key pw".into())))
+        drop(observed.env.insert("PW".into(), Err(Text::detail("Secret photos has no key pw"))))
     });
     check("is missing", |observed| {
-        drop(observed.volumes.insert("data".into(), Err("Volume data is missing".into())))
+        drop(observed.volumes.insert("data".into(), Err(Text::detail("Volume data is missing"))))
     });
     check("network photos", |observed| observed.networks.get_mut("photos").unwrap().id = None);
     fn unmet(lacks_health_check: bool) -> UnmetDependency {

@@ -8,7 +8,7 @@ use hearth_backends::images::{ObservedImage, RunUser};
 use hearth_backends::volumes::{DataDirState, ObservedDataDir};
 use hearth_engine::controller::{Desired, Unavailable};
 use hearth_kinds::{Container, Power, SYSTEM, Volume};
-use hearth_meta::FieldDiff;
+use hearth_meta::{FieldDiff, Text, text};
 
 use super::ContainerController;
 use super::observe::find_object;
@@ -20,7 +20,7 @@ use crate::support::typed::ResourceExt;
 #[derive(Debug)]
 pub(super) enum UserProblem {
     /// The image has no such user; the text says so.
-    Unknown(String),
+    Unknown(Text),
     CannotWrite(UnwritableData),
 }
 
@@ -96,15 +96,17 @@ impl UnwritableData {
         )
     }
 
-    pub(super) fn message(&self) -> String {
+    pub(super) fn message(&self) -> Text {
         let Self { user: RunUser { uid, gid }, path, directory } = self;
         let command =
             if *uid == directory.uid { "chmod u+rwx".to_owned() } else { format!("chown -R {uid}:{gid}") };
         // The author of the app chooses the name, and a person pastes the command into a shell.
         let quoted = directory.host_path.replace('\'', r"'\''");
-        format!(
-            "User {uid}:{gid} cannot write to {path}, which belongs to {}:{}; run `sudo {command} '{quoted}'`",
-            directory.uid, directory.gid
+        text!(
+            DataNotWritable,
+            "User {uid}:{gid} cannot write to {path}, which belongs to {owner}:{group}; run `sudo {command} '{quoted}'`",
+            owner = directory.uid,
+            group = directory.gid
         )
     }
 }

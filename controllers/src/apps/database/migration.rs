@@ -8,7 +8,7 @@ use std::path::Path;
 
 use hearth_kinds::ContainerSpec;
 use hearth_kinds::container::{ContainerType, EnvVar, HealthCheck, Mount, Restart, RuntimeOptions, Stop};
-use hearth_meta::APP_CAPABILITIES;
+use hearth_meta::{APP_CAPABILITIES, Text, text};
 
 use super::{DatabaseUpdate, Server};
 
@@ -35,20 +35,28 @@ pub(crate) fn is_migration(spec: &ContainerSpec) -> bool {
 }
 
 /// What an exit code of the script means. Its output may quote data, so it is in no status.
-pub(crate) fn describe_failure(exit_code: Option<i64>) -> &'static str {
+pub(crate) fn describe_failure(exit_code: Option<i64>) -> Text {
     match exit_code {
-        Some(10) => "the old version did not start",
-        Some(11) => "it has tablespaces or a write-ahead log outside its data directory",
-        Some(12) => "the dump could not be written",
-        Some(13) => "the new data directory already contains a database",
-        Some(14) => "the new version could not create an empty database",
-        Some(15) => "the new image lacks an extension that the database uses",
-        Some(16) => "the new version rejected the dump",
-        Some(17) => "the restored tables have other row counts than the old ones",
-        Some(18) => "the new version rejects a setting in postgresql.conf or postgresql.auto.conf",
-        Some(19) => "the disk is full",
-        Some(20) => "its data directory contains no database",
-        _ => "the job ended unexpectedly",
+        Some(10) => text!(OldDatabaseDidNotStart, "the old version did not start"),
+        Some(11) => text!(
+            DatabaseHasTablespaces,
+            "it has tablespaces or a write-ahead log outside its data directory"
+        ),
+        Some(12) => text!(MigrationDumpNotWritten, "the dump could not be written"),
+        Some(13) => text!(NewDataDirectoryInUse, "the new data directory already contains a database"),
+        Some(14) => text!(EmptyDatabaseNotCreated, "the new version could not create an empty database"),
+        Some(15) => {
+            text!(DatabaseExtensionMissing, "the new image lacks an extension that the database uses")
+        }
+        Some(16) => text!(MigrationDumpRejected, "the new version rejected the dump"),
+        Some(17) => text!(RowCountsDiffer, "the restored tables have other row counts than the old ones"),
+        Some(18) => text!(
+            DatabaseSettingRejected,
+            "the new version rejects a setting in postgresql.conf or postgresql.auto.conf"
+        ),
+        Some(19) => text!(MigrationDiskFull, "the disk is full"),
+        Some(20) => text!(NoDatabaseInDirectory, "its data directory contains no database"),
+        _ => text!(MigrationEndedUnexpectedly, "the job ended unexpectedly"),
     }
 }
 

@@ -4,6 +4,7 @@ use std::cmp::Ordering;
 
 use hearth_kinds::image::DatabaseEngine::{MariaDB, MongoDB, MySQL, PostgreSQL};
 use hearth_kinds::image::ImageDatabase;
+use hearth_meta::{Text, text};
 
 use super::detect::MYSQL_PATH;
 use super::{Hazard, Server};
@@ -30,12 +31,18 @@ pub(super) fn check(old: &ImageDatabase, new: &ImageDatabase, new_reference: &st
         {
             Some(copy_by_hand(old, new))
         }
-        PostgreSQL => Some(Hazard::NeedsMigration(format!(
+        PostgreSQL => Some(Hazard::NeedsMigration(text!(
+            DatabaseNeedsMigration,
             "{new} cannot read the data of {old}. Hearth can dump the database and restore it into the new version; \
              the app is unavailable meanwhile."
         ))),
-        MySQL => skipped_step(old, new, &MYSQL_STEPS, ""),
-        MongoDB => skipped_step(old, new, &MONGODB_STEPS, ", and run setFeatureCompatibilityVersion there"),
+        MySQL => skipped_step(old, new, &MYSQL_STEPS, Text::default()),
+        MongoDB => skipped_step(
+            old,
+            new,
+            &MONGODB_STEPS,
+            text!(SetFeatureCompatibility, ", and run setFeatureCompatibilityVersion there"),
+        ),
         MariaDB => None,
     }
 }
@@ -45,10 +52,7 @@ pub(super) fn check_system_tables(old: &Server, new: &Server) -> Option<Hazard> 
     let is_official = new.database.engine == MariaDB && new.database.data_path == MYSQL_PATH;
     let is_decided = new.variable("MARIADB_AUTO_UPGRADE").is_some();
     (is_official && new.database.major > old.database.major && !is_decided).then(|| {
-        Hazard::NeedsChange(format!(
-            "{} has to upgrade the system tables of {}. Add MARIADB_AUTO_UPGRADE=1 to the service's environment.",
-            new.database, old.database
-        ))
+        Hazard::NeedsChange(text!(SystemTablesNeedUpgrade, "{new} has to upgrade the system tables of {old}. Add MARIADB_AUTO_UPGRADE=1 to the service's environment.", new = new.database, old = old.database))
     })
 }
 
@@ -62,12 +66,13 @@ fn skipped_step(
     old: &ImageDatabase,
     new: &ImageDatabase,
     steps: &[(i32, i32)],
-    advice: &str,
+    advice: Text,
 ) -> Option<Hazard> {
     let (major, minor) = steps.iter().copied().find(|&(major, minor)| {
         compare(old, (major, Some(minor))).is_lt() && compare(new, (major, Some(minor))).is_gt()
     })?;
-    Some(Hazard::NeedsChange(format!(
+    Some(Hazard::NeedsChange(text!(
+        DatabaseSkipsVersion,
         "{new} cannot read the data of {old}. Update to {major}.{minor} first{advice}."
     )))
 }
@@ -79,7 +84,8 @@ fn copy_by_hand(old: &ImageDatabase, new: &ImageDatabase) -> Hazard {
         MariaDB => "mariadb-dump",
         MongoDB => "mongodump",
     };
-    Hazard::NeedsChange(format!(
+    Hazard::NeedsChange(text!(
+        DatabaseNeedsCopyByHand,
         "{new} cannot safely use the data of {old}. Keep {old}, or add {new} as another service with its own volume \
          and copy the data with {tool}."
     ))

@@ -9,7 +9,7 @@ use hearth_engine::{Key, Object, WriteError, WriteOptions};
 use hearth_kinds::image::Pull;
 use hearth_kinds::{Container, Image, ImageStatus};
 use hearth_meta::labels::{PULL_ERROR, PULLED_FOR};
-use hearth_meta::{Reason, Summary};
+use hearth_meta::{Reason, Summary, Text};
 
 use super::{ImageObservation, ImageStep, is_used_elsewhere, pinned, pull};
 use crate::support::errors::{step_error, unavailable};
@@ -78,7 +78,7 @@ pub(super) async fn record_result(
     let key = Key::of::<Image>("", desired.name());
     match cx.store.update(&key, &WriteOptions::controller("image"), record).await {
         Ok(_) | Err(WriteError::NotFound(_)) => Ok(()),
-        Err(error) => Err(StepError::new(Reason::StepFailed, error.to_string())),
+        Err(error) => Err(StepError::new(Reason::StepFailed, Text::detail(error))),
     }
 }
 

@@ -9,7 +9,7 @@ use hearth_engine::controller::{Desired, Outcome, Plan, Unavailable};
 use hearth_kinds::container::ImagePin;
 use hearth_kinds::{Container, ContainerSpec, ContainerStatus, Image, ImageSpec, ImageStatus};
 use hearth_meta::labels::PULLED_FOR;
-use hearth_meta::{Time, Timestamp};
+use hearth_meta::{Text, Time, Timestamp};
 
 use super::refresh::Superseded;
 use super::{ImageObservation, ImageStep, plan, removal_error, report};
@@ -80,7 +80,7 @@ fn status_after(observations: &[Option<Option<ObservedImage>>], others: &[Arc<Im
         let next_try = Timestamp::UNIX_EPOCH;
         let (observed, outcome) = match observation {
             Some(image) => (Ok(observe(&desired, image.clone(), others, &[])), Outcome::InSync),
-            None => (Err(Unavailable("no answer".into())), Outcome::Unavailable { next_try }),
+            None => (Err(Unavailable(Text::detail("no answer"))), Outcome::Unavailable { next_try }),
         };
         let mut status = report(&desired, observed.as_ref(), &outcome).status;
         status.common.observed_generation = Some(1);

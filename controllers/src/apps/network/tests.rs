@@ -7,8 +7,8 @@ use hearth_backends::networks::{ObservedNetwork, RangeUser, UsedRange};
 use hearth_engine::controller::{Desired, Outcome, Plan, Unavailable};
 use hearth_kinds::network::Pool;
 use hearth_kinds::{Network, NetworkSpec};
-use hearth_meta::Timestamp;
 use hearth_meta::condition::ConditionStatus;
+use hearth_meta::{Text, Timestamp};
 
 use super::{NetworkObservation, NetworkStep, plan, report, subnet_change};
 use crate::support::naming::Ownership;
@@ -57,7 +57,7 @@ fn status_has_id_of_own_network_only() {
 
 #[test]
 fn ready_is_unknown_while_docker_is_unavailable() {
-    let unavailable = Unavailable("no answer".into());
+    let unavailable = Unavailable(Text::detail("no answer"));
     let outcome = Outcome::Unavailable { next_try: Timestamp::UNIX_EPOCH };
     let report = report(&desired(), Err(&unavailable), &outcome);
     assert_eq!(report.conditions[0].status, ConditionStatus::Unknown);

@@ -5,7 +5,7 @@ use hearth_engine::{Key, Object, Store};
 use hearth_kinds::container::NetworkLink;
 use hearth_kinds::network::Subnet;
 use hearth_kinds::{DataPolicy, Database, Network, Power};
-use hearth_meta::Reason;
+use hearth_meta::{Reason, text};
 
 use crate::apps::container::secret_value;
 use crate::support::typed::ResourceExt;
@@ -43,7 +43,11 @@ pub(super) fn read(store: &Store, database: &Database) -> Result<Option<Account>
         let is_valid = is_plain && (1..=MAX_PASSWORD_LENGTH).contains(&password.len());
         is_valid.then_some(password).ok_or_else(|| {
             let (secret, key) = (&spec.password.name, &spec.password.key);
-            format!("Secret {secret} key {key} must be 1 to {MAX_PASSWORD_LENGTH} printable ASCII characters")
+            text!(
+                DatabasePasswordInvalid,
+                "Secret {secret} key {key} must be 1 to {max_password_length} printable ASCII characters",
+                max_password_length = MAX_PASSWORD_LENGTH
+            )
         })
     });
     let password = password.map_err(|message| Wait::new(Reason::SecretNotFound, message))?;
@@ -55,8 +59,11 @@ pub(super) fn read(store: &Store, database: &Database) -> Result<Option<Account>
     let subnet: Option<Subnet> =
         network.and_then(|it| it.spec_of::<Network>()?.subnet.as_ref()?.parse().ok());
     let subnet = subnet.ok_or_else(|| {
-        Wait::new(Reason::DependencyNotReady, format!("Waiting for network {}", spec.network))
-            .on(vec![key.reference()])
+        Wait::new(
+            Reason::DependencyNotReady,
+            text!(NetworkAwaited, "Waiting for network {name}", name = spec.network),
+        )
+        .on(vec![key.reference()])
     })?;
     let link = NetworkLink {
         name: format!("{namespace}/{}", spec.network),

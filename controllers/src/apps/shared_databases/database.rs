@@ -17,7 +17,7 @@ use hearth_kinds::{
     Container, Database, DatabaseServer, DatabaseServerSpec, DatabaseSpec, DatabaseStatus, Network, Power,
 };
 use hearth_meta::node::{MAIN, node_of};
-use hearth_meta::{Reason, Summary};
+use hearth_meta::{Reason, Summary, Text, text};
 
 use super::account;
 use crate::support::ready::ready_condition;
@@ -61,7 +61,10 @@ impl DatabaseController {
         if desired.deleting || container.is_some_and(|it| it.summary() == Some(Summary::Ready)) {
             return Ok(DatabaseState::AsDeclared);
         }
-        let wait = Wait::new(Reason::DependencyNotReady, format!("Waiting for {name} to become healthy"));
+        let wait = Wait::new(
+            Reason::DependencyNotReady,
+            text!(HealthAwaited, "Waiting for {name} to become healthy"),
+        );
         Ok(DatabaseState::Waiting(wait.on(vec![key.reference()])))
     }
 }
@@ -108,9 +111,10 @@ impl Controller for DatabaseController {
         if status.is_some_and(|it| it.running && it.accounts.get(&account.name) == Some(&account.hash)) {
             return Ok(DatabaseState::AsDeclared);
         }
-        let cause = server.common().message.as_ref().map(|it| format!(": {it}")).unwrap_or_default();
-        let wait =
-            Wait::new(Reason::DependencyNotReady, format!("Waiting for the database server {name}{cause}"));
+        let cause = server.common().message.clone().unwrap_or_default();
+        let message =
+            text!(DatabaseServerAwaited, "Waiting for the database server {name}").followed_by(": ", cause);
+        let wait = Wait::new(Reason::DependencyNotReady, message);
         Ok(DatabaseState::Waiting(wait.on(vec![key.reference()])))
     }
 
@@ -150,7 +154,7 @@ impl Controller for DatabaseController {
         match self.store.create(server, &WriteOptions::controller(Self::NAME)).await {
             // Another Database may have been faster.
             Err(error) if self.store.get(&key).is_none() => {
-                Err(StepError::new(Reason::StepFailed, error.to_string()))
+                Err(StepError::new(Reason::StepFailed, Text::detail(error)))
             }
             _ => Ok(()),
         }
@@ -171,11 +175,11 @@ impl Controller for DatabaseController {
 }
 
 impl Step for CreateServer {
-    fn description(&self) -> String {
-        format!("Create the database server {}", self.0)
+    fn description(&self) -> Text {
+        text!(CreateDatabaseServer, "Create the database server {name}", name = self.0)
     }
 
-    fn event(&self) -> (&'static str, String) {
-        ("Created", format!("Created the database server {}", self.0))
+    fn event(&self) -> (&'static str, Text) {
+        ("Created", text!(DatabaseServerCreated, "Created the database server {name}", name = self.0))
     }
 }

@@ -21,7 +21,7 @@ use hearth_kinds::core::Secret;
 use hearth_kinds::{
     Container, Database, DatabaseServer, DatabaseServerStatus, Image, Network, SYSTEM, Volume,
 };
-use hearth_meta::Reason;
+use hearth_meta::{Reason, Text, text};
 
 use super::account::{self, Account, Need};
 use super::database::find_users;
@@ -82,7 +82,7 @@ impl ServerObservation {
             return None;
         }
         let message = current.and_then(|it| it.common().message.clone());
-        let message = message.unwrap_or_else(|| format!("Waiting for {}", key.name));
+        let message = message.unwrap_or_else(|| text!(ObjectAwaited, "Waiting for {name}", name = key.name));
         Some(Wait::new(Reason::DependencyNotReady, message).on(vec![key.reference()]))
     }
 }
@@ -93,14 +93,17 @@ fn plan(desired: &Desired<DatabaseServer>, observed: &ServerObservation) -> Plan
     let (server, job) = (container_key(desired.name()), container_key(&rendering.job_name()));
     if let Some(terminating) = observed.objects.iter().find(|object| object.is_terminating()) {
         // It is created again afterwards.
-        let wait = Wait::new(Reason::Removing, format!("Waiting for the deletion of {}", terminating.key()));
+        let wait = Wait::new(
+            Reason::Removing,
+            text!(DeletionAwaited, "Waiting for the deletion of {key}", key = terminating.key()),
+        );
         return Plan::wait(wait.on(vec![terminating.key().reference()]));
     }
     if let Some(missing) = rendering.prerequisites().into_iter().find(|it| !observed.is_applied(it)) {
         return apply(missing);
     }
     let Some(digest) = &observed.digest else {
-        let wait = Wait::new(Reason::Pulling, "Pulling the image");
+        let wait = Wait::new(Reason::Pulling, text!(PullingImage, "Pulling the image"));
         return Plan::wait(observed.wait_for(&Key::of::<Image>("", rendering.image_name())).unwrap_or(wait));
     };
     // The Container first, because its image decides how the data directory is created.
@@ -216,7 +219,7 @@ impl Controller for DatabaseServerController {
         };
         match written {
             Ok(()) | Err(WriteError::NotFound(_)) => Ok(()),
-            Err(error) => Err(StepError::new(Reason::StepFailed, error.to_string())),
+            Err(error) => Err(StepError::new(Reason::StepFailed, Text::detail(error))),
         }
     }
 
@@ -261,17 +264,26 @@ impl std::fmt::Debug for ServerStep {
 }
 
 impl Step for ServerStep {
-    fn description(&self) -> String {
+    fn description(&self) -> Text {
         match self {
-            Self::Apply(object) => format!("Apply {} {}", object.kind, object.name()),
-            Self::Delete(key) => format!("Delete {} {}", key.kind, key.name),
+            Self::Apply(object) => {
+                text!(ApplyObject, "Apply {kind} {name}", kind = object.kind, name = object.name())
+            }
+            Self::Delete(key) => {
+                text!(DeleteObject, "Delete {kind} {name}", kind = key.kind, name = key.name)
+            }
         }
     }
 
-    fn event(&self) -> (&'static str, String) {
+    fn event(&self) -> (&'static str, Text) {
         match self {
-            Self::Apply(object) => ("Applied", format!("Applied {} {}", object.kind, object.name())),
-            Self::Delete(key) => ("Deleted", format!("Deleted {} {}", key.kind, key.name)),
+            Self::Apply(object) => (
+                "Applied",
+                text!(ObjectApplied, "Applied {kind} {name}", kind = object.kind, name = object.name()),
+            ),
+            Self::Delete(key) => {
+                ("Deleted", text!(ObjectDeleted, "Deleted {kind} {name}", kind = key.kind, name = key.name))
+            }
         }
     }
 }

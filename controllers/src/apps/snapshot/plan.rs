@@ -8,7 +8,7 @@ use hearth_engine::controller::{
 };
 use hearth_kinds::snapshot::RETENTION;
 use hearth_kinds::{Snapshot, SnapshotStatus};
-use hearth_meta::{Reason, Time, Timestamp};
+use hearth_meta::{Reason, Text, Time, Timestamp, text};
 
 use super::SnapshotObservation;
 use crate::support::ready::ready_condition;
@@ -40,7 +40,10 @@ pub(super) fn plan(desired: &Desired<Snapshot>, observed: &SnapshotObservation) 
     let step = match snapshot.failure() {
         // It may be the only intact copy of the app's data.
         None if desired.deleting && is_complete && is_needed => {
-            let wait = Wait::new(Reason::Removing, "Waiting for the update or rollback that needs it");
+            let wait = Wait::new(
+                Reason::Removing,
+                text!(SnapshotStillNeeded, "Waiting for the update or rollback that needs it"),
+            );
             return Plan::wait(wait.on(observed.needed_by.clone()));
         }
         failure if observed.state.is_some() && (desired.deleting || failure.is_some()) => {
@@ -54,11 +57,11 @@ pub(super) fn plan(desired: &Desired<Snapshot>, observed: &SnapshotObservation) 
         _ if has_expired && !is_needed && !observed.is_app_updating => SnapshotStep::Expire,
         None if is_complete => return Plan::nothing(),
         // In both cases the app may be running again, so it is too late for another attempt.
-        Some(failure) => return Plan::blocked(Reason::StepFailed, failure),
+        Some(failure) => return Plan::blocked(Reason::StepFailed, failure.clone()),
         None if snapshot.is_taken() => {
             return Plan::blocked(
                 Reason::DataMissing,
-                "The copy is no longer on the disk and cannot be restored",
+                text!(SnapshotDataMissing, "The copy is no longer on the disk and cannot be restored"),
             );
         }
         None => snapshot
@@ -119,25 +122,26 @@ impl SnapshotStep {
 }
 
 impl Step for SnapshotStep {
-    fn description(&self) -> String {
+    fn description(&self) -> Text {
         match self {
-            Self::Copy => "Copy the app's data".into(),
-            Self::Restore { source } => format!("Restore snapshot {source}"),
-            Self::Cancel => "End the unfinished copy".into(),
-            Self::Expire => "Delete the expired snapshot".into(),
-            Self::Delete => "Delete the copy of the app's data".into(),
+            Self::Copy => text!(CopyAppData, "Copy the app's data"),
+            Self::Restore { source } => text!(RestoreSnapshot, "Restore snapshot {source}"),
+            Self::Cancel => text!(CancelCopy, "End the unfinished copy"),
+            Self::Expire => text!(ExpireSnapshot, "Delete the expired snapshot"),
+            Self::Delete => text!(DeleteSnapshot, "Delete the copy of the app's data"),
         }
     }
 
-    fn event(&self) -> (&'static str, String) {
+    fn event(&self) -> (&'static str, Text) {
         match self {
-            Self::Copy => ("DataCopied", "Copied the app's data".into()),
-            Self::Restore { source } => {
-                ("DataRestored", format!("Restored snapshot {source} and kept the replaced data"))
-            }
-            Self::Cancel => ("Cancelled", "Ended the unfinished copy".into()),
-            Self::Expire => ("Expired", "The snapshot expired".into()),
-            Self::Delete => ("Deleted", "Deleted the copy of the app's data".into()),
+            Self::Copy => ("DataCopied", text!(AppDataCopied, "Copied the app's data")),
+            Self::Restore { source } => (
+                "DataRestored",
+                text!(SnapshotRestored, "Restored snapshot {source} and kept the replaced data"),
+            ),
+            Self::Cancel => ("Cancelled", text!(CopyCancelled, "Ended the unfinished copy")),
+            Self::Expire => ("Expired", text!(SnapshotExpired, "The snapshot expired")),
+            Self::Delete => ("Deleted", text!(SnapshotDeleted, "Deleted the copy of the app's data")),
         }
     }
 

@@ -1,9 +1,8 @@
 //! The free space of the disk that holds a data directory, which may be another one than the server's.
 
-use std::fmt;
-
 use hearth_backends::placement::Place;
 use hearth_backends::volumes::DataDirState;
+use hearth_meta::{Text, text};
 
 use super::VolumeController;
 use crate::storage::disk::is_low;
@@ -35,14 +34,15 @@ impl VolumeController {
     }
 }
 
-impl fmt::Display for LowSpace {
-    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        match self {
-            Self::OnDisk(name) => write!(f, "The disk {name}")?,
-            Self::AtPath(path) => write!(f, "The disk of {path}")?,
-        }
-        f.write_str(
-            " is nearly full, so the app soon cannot save anything; delete files there or use a larger disk",
+impl LowSpace {
+    pub(super) fn describe(&self) -> Text {
+        let disk = match self {
+            Self::OnDisk(name) => text!(TheDiskNamed, "The disk {name}"),
+            Self::AtPath(path) => text!(TheDiskOfPath, "The disk of {path}"),
+        };
+        text!(
+            DiskNearlyFull,
+            "{disk} is nearly full, so the app soon cannot save anything; delete files there or use a larger disk"
         )
     }
 }

@@ -13,7 +13,7 @@ use hearth_engine::controller::{Desired, Plan, Unavailable, Wait};
 use hearth_kinds::container::Mount;
 use hearth_kinds::volume::Owner;
 use hearth_kinds::{Container, Volume};
-use hearth_meta::{ObjectRef, Reason};
+use hearth_meta::{ObjectRef, Reason, Text, text};
 
 use super::{VolumeController, VolumeStep};
 use crate::apps::image::find_image;
@@ -33,7 +33,7 @@ pub(super) enum FirstOwner {
     /// The image of this Container is not present, so its user is unknown.
     ImageAbsent(ObjectRef),
     /// The user that this Container declares does not exist in its image; the text says so.
-    UnknownUser(String),
+    UnknownUser(Text),
     /// The distinct users who cannot take the directory over, and the paths at which it is mounted for writing.
     Users(Vec<Owner>, Vec<ImageDirectory>),
 }
@@ -70,8 +70,7 @@ impl VolumeController {
                 .spec_of::<Container>()
                 .is_none_or(|spec| spec.mounts.iter().any(|it| it.volume == volume.name()))
         });
-        let containers: Result<Vec<Container>, String> =
-            objects.iter().map(|object| object.typed()).collect();
+        let containers: Result<Vec<Container>, Text> = objects.iter().map(|object| object.typed()).collect();
         let mut containers = containers.map_err(Unavailable)?;
         let is_this = |mount: &Mount| mount.volume == volume.name();
         if containers.is_empty() {
@@ -127,13 +126,17 @@ impl FirstOwner {
             _ if spec.owner.is_some() => (spec.owner, None),
             Self::NoContainer if belongs_to_app(volume) => {
                 // After a recovery, a Volume may exist before its Containers.
-                let message = "Waiting for the container that uses the data directory";
+                let message =
+                    text!(FirstOwnerAwaited, "Waiting for the container that uses the data directory");
                 return Plan::wait(Wait::new(Reason::DependencyNotReady, message));
             }
             Self::NoContainer => (None, None),
             Self::ImageAbsent(container) => {
                 // The image determines the user, which cannot be corrected later.
-                let message = "Waiting for the image of the container that uses the data directory";
+                let message = text!(
+                    FirstOwnerImageAwaited,
+                    "Waiting for the image of the container that uses the data directory"
+                );
                 let wait = Wait::new(Reason::DependencyNotReady, message).on(vec![container.clone()]);
                 return Plan::wait(wait.until(volume.now + RETRY_INTERVAL));
             }

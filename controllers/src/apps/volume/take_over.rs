@@ -8,7 +8,7 @@ use hearth_backends::volumes::DataDirState;
 use hearth_engine::controller::{Desired, Plan, Unavailable, Wait};
 use hearth_kinds::paths::split_reference;
 use hearth_kinds::{Folder, Volume};
-use hearth_meta::Reason;
+use hearth_meta::{Reason, Text, text};
 
 use super::{VolumeController, VolumeStep, data_dir};
 use crate::storage::folder::{find_folder, find_problem, folder_ref};
@@ -28,7 +28,7 @@ pub(super) enum Destination {
 }
 
 impl VolumeController {
-    fn find_folder(&self, volume: &Desired<Volume>, name: &str) -> Result<Option<Folder>, String> {
+    fn find_folder(&self, volume: &Desired<Volume>, name: &str) -> Result<Option<Folder>, Text> {
         find_folder(&self.store, volume.namespace(), name).map(|folder| folder.typed()).transpose()
     }
 
@@ -58,14 +58,14 @@ impl VolumeController {
         let Some(folder) = self.find_folder(volume, name).map_err(Unavailable)? else {
             return Ok(Destination::Unusable(wait(
                 Reason::FolderMissing,
-                format!("Folder {name} does not exist"),
+                text!(FolderDoesNotExist, "Folder {name} does not exist"),
             )));
         };
         let subfolders = BTreeSet::from([subfolder.to_owned()]);
         let observed =
             self.backends.folders.inspect(&folder_ref(&folder), &subfolders).await.map_err(unavailable)?;
         Ok(if find_problem(&folder, &observed).is_some() || observed.state == FolderState::Absent {
-            let wait = wait(Reason::DependencyNotReady, format!("Waiting for folder {name}"));
+            let wait = wait(Reason::DependencyNotReady, text!(FolderAwaited, "Waiting for folder {name}"));
             Destination::Unusable(wait.on(vec![folder.reference()]))
         } else if observed.subfolders.is_empty() {
             Destination::Absent
@@ -93,7 +93,8 @@ pub(super) fn plan(volume: &Volume, destination: &Destination, state: &DataDirSt
         (Destination::Unusable(wait), _) => Plan::wait(wait.clone()),
         (Destination::Elsewhere(recorded), _) => Plan::blocked(
             Reason::DataMissing,
-            format!(
+            text!(
+                FilesInOtherFolder,
                 "Its files are in the folder {recorded}; name that in spec.data of the app again, or move them to \
                  {folder} and remove {recorded}"
             ),

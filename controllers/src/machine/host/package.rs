@@ -6,7 +6,7 @@ use hearth_backends::{BackendError, HostConfig};
 use hearth_engine::controller::{Comparison, Desired, Outcome, Plan};
 use hearth_kinds::{HostPackage, HostPackageStatus};
 use hearth_meta::labels::RECONCILE_REQUESTED_AT;
-use hearth_meta::{FieldDiff, Reason};
+use hearth_meta::{FieldDiff, Reason, text};
 
 use super::{HostKind, HostStep, allowed};
 use crate::support::triggers::wait_for_machine;
@@ -45,14 +45,16 @@ impl HostKind for HostPackage {
             _ if observed.is_satisfied => Plan::nothing(),
             // The package may be in the middle of somebody else's upgrade.
             DpkgState::Busy if status.common.reason != Some(Reason::Applying) => {
-                let message = "Waiting for another installation of packages to end".into();
+                let message =
+                    text!(PackageManagerBusy, "Waiting for another installation of packages to end");
                 Plan::wait(wait_for_machine(Reason::DependencyNotReady, message, desired.now))
             }
             // It may have been an upgrade of the whole system, which only a person may resume.
             DpkgState::Interrupted if !repair => {
-                let message = format!(
-                    "An installation of packages was interrupted; check it with `dpkg --audit`, then finish it with `hearth reconcile hostpackage/{}`",
-                    package.name()
+                let message = text!(
+                    PackageInstallationInterrupted,
+                    "An installation of packages was interrupted; check it with `dpkg --audit`, then finish it with `hearth reconcile hostpackage/{name}`",
+                    name = package.name()
                 );
                 Plan::blocked(Reason::Interrupted, message)
             }

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use hearth_backends::host_config::{AllowedFile, AllowedPackage, AllowedUnit};
 use hearth_engine::controller::{DEFAULT_STEP_TIMEOUT, Step};
+use hearth_meta::{Text, text};
 
 /// Enough for Samba over a slow line. Only the wait ends then; apt goes on.
 const INSTALL_TIMEOUT: Duration = Duration::from_secs(1800);
@@ -22,23 +23,33 @@ pub(super) enum HostStep {
 }
 
 impl Step for HostStep {
-    fn description(&self) -> String {
+    fn description(&self) -> Text {
         match self {
-            Self::Write(file) => format!("Write {}", file.template().path),
-            Self::Remove(file) => format!("Remove {}", file.template().path),
-            Self::Enable(unit) => format!("Enable and start {}", unit.name()),
-            Self::Disable(unit) => format!("Disable and stop {}", unit.name()),
-            Self::Install { package, .. } => format!("Install package {}", package.name()),
+            Self::Write(file) => text!(WriteFile, "Write {path}", path = file.template().path),
+            Self::Remove(file) => text!(RemoveFile, "Remove {path}", path = file.template().path),
+            Self::Enable(unit) => text!(EnableUnit, "Enable and start {name}", name = unit.name()),
+            Self::Disable(unit) => text!(DisableUnit, "Disable and stop {name}", name = unit.name()),
+            Self::Install { package, .. } => {
+                text!(InstallPackage, "Install package {name}", name = package.name())
+            }
         }
     }
 
-    fn event(&self) -> (&'static str, String) {
+    fn event(&self) -> (&'static str, Text) {
         match self {
-            Self::Write(file) => ("Written", format!("Wrote {}", file.template().path)),
-            Self::Remove(file) => ("Removed", format!("Removed {}", file.template().path)),
-            Self::Enable(unit) => ("Enabled", format!("Enabled and started {}", unit.name())),
-            Self::Disable(unit) => ("Disabled", format!("Disabled and stopped {}", unit.name())),
-            Self::Install { package, .. } => ("Installed", format!("Installed package {}", package.name())),
+            Self::Write(file) => ("Written", text!(FileWritten, "Wrote {path}", path = file.template().path)),
+            Self::Remove(file) => {
+                ("Removed", text!(FileRemoved, "Removed {path}", path = file.template().path))
+            }
+            Self::Enable(unit) => {
+                ("Enabled", text!(UnitEnabled, "Enabled and started {name}", name = unit.name()))
+            }
+            Self::Disable(unit) => {
+                ("Disabled", text!(UnitDisabled, "Disabled and stopped {name}", name = unit.name()))
+            }
+            Self::Install { package, .. } => {
+                ("Installed", text!(PackageInstalled, "Installed package {name}", name = package.name()))
+            }
         }
     }
 

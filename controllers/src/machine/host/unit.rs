@@ -5,7 +5,7 @@ use hearth_backends::host_config::{AllowedUnit, ObservedUnit};
 use hearth_backends::{BackendError, HostConfig};
 use hearth_engine::controller::{Comparison, Desired, Outcome, Plan, Wait};
 use hearth_kinds::{HostUnit, HostUnitStatus};
-use hearth_meta::{FieldDiff, Reason};
+use hearth_meta::{FieldDiff, Reason, text};
 
 use super::{HostKind, HostStep, allowed};
 
@@ -26,9 +26,11 @@ impl HostKind for HostUnit {
             ObservedUnit::Absent | ObservedUnit::Masked if !enabled => Comparison::Owned(Vec::new()),
             ObservedUnit::Absent => Comparison::Absent,
             ObservedUnit::Masked => {
-                Comparison::Foreign(format!("{name} is masked; run `systemctl unmask {name}`"))
+                Comparison::Foreign(text!(UnitMasked, "{name} is masked; run `systemctl unmask {name}`"))
             }
-            ObservedUnit::Alias(other) => Comparison::Foreign(format!("{name} is an alias of {other}")),
+            ObservedUnit::Alias(other) => {
+                Comparison::Foreign(text!(UnitIsAlias, "{name} is an alias of {other}"))
+            }
             ObservedUnit::Loaded { is_enabled, is_active } => {
                 let mut differences = Vec::new();
                 FieldDiff::compare(&mut differences, "spec.enabled", &enabled, is_enabled);
@@ -43,7 +45,11 @@ impl HostKind for HostUnit {
     fn plan(desired: &Desired<Self>, observed @ (unit, _): &Self::Observed) -> Plan<HostStep> {
         match desired.object.diff(observed) {
             Comparison::Absent => {
-                let message = format!("Waiting for the package of {} to be installed", unit.name());
+                let message = text!(
+                    UnitPackageAwaited,
+                    "Waiting for the package of {name} to be installed",
+                    name = unit.name()
+                );
                 Plan::wait(Wait::new(Reason::DependencyNotReady, message))
             }
             Comparison::Foreign(message) => Plan::blocked(Reason::NotManaged, message),

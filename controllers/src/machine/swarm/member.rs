@@ -19,7 +19,7 @@ use hearth_engine::controller::{
 use hearth_engine::{Query, Store};
 use hearth_kinds::home_network::IpNet;
 use hearth_kinds::{SwarmMember, SwarmMemberSpec, SwarmMemberStatus};
-use hearth_meta::{Reason, SignedDuration, Timestamp};
+use hearth_meta::{Reason, SignedDuration, Text, Timestamp, text};
 
 use crate::support::approval::CheckApproval;
 use crate::support::errors::{step_error, unavailable};
@@ -40,7 +40,7 @@ pub(crate) struct SwarmMemberController {
 #[derive(Debug)]
 pub(crate) struct MemberObservation {
     swarm: ObservedSwarm,
-    missing_approval: Option<String>,
+    missing_approval: Option<Text>,
     /// `None` if the machine should be in no swarm.
     goal: Option<Membership>,
     /// The addresses that should pass the packet filter, if it differs.
@@ -103,7 +103,7 @@ impl SwarmMemberController {
 fn plan(desired: &Desired<SwarmMember>, observed: &MemberObservation) -> Plan<MemberStep> {
     let (MemberObservation { swarm, goal, .. }, spec) = (observed, &desired.object.spec);
     let soon = desired.now.saturating_add(RECHECK_INTERVAL).unwrap_or(Timestamp::MAX);
-    let wait = |reason, message: String| Plan::wait(Wait::new(reason, message).until(soon));
+    let wait = |reason, message: Text| Plan::wait(Wait::new(reason, message).until(soon));
     let step = |step| Plan::steps(vec![step]);
     // A worker loses nothing by joining again, for example after its certificate has expired.
     let is_failed_worker = spec.manager.is_some() && matches!(swarm.state, SwarmState::Failed(_));
@@ -117,22 +117,28 @@ fn plan(desired: &Desired<SwarmMember>, observed: &MemberObservation) -> Plan<Me
     let Some(goal) = goal else {
         return match (&swarm.obstacle, &observed.missing_approval) {
             _ if desired.deleting => Plan::nothing(),
-            (Some(obstacle), _) if spec.manager.is_none() => Plan::blocked(Reason::InvalidSpec, obstacle),
-            (None, Some(message)) => Plan::wait(Wait::new(Reason::ApprovalRequired, message)),
+            (Some(obstacle), _) if spec.manager.is_none() => {
+                Plan::blocked(Reason::InvalidSpec, Text::detail(obstacle))
+            }
+            (None, Some(message)) => Plan::wait(Wait::new(Reason::ApprovalRequired, message.clone())),
             _ => Plan::nothing(),
         };
     };
     match &swarm.state {
         SwarmState::Outside if spec.manager.is_some() && !swarm.has_token => {
-            wait(Reason::Applying, "Waiting for the token of the swarm".into())
+            wait(Reason::Applying, text!(SwarmTokenAwaited, "Waiting for the token of the swarm"))
         }
         SwarmState::Outside => step(MemberStep::Enter(goal.clone())),
         SwarmState::Connecting => {
-            wait(Reason::Applying, "Connecting to TCP port 2377 of the first machine".into())
+            wait(Reason::Applying, text!(SwarmConnecting, "Connecting to TCP port 2377 of the first machine"))
         }
         SwarmState::Failed(error) => wait(
             Reason::StepFailed,
-            format!("The swarm has failed: {error}; `hearth delete swarmmember/main` forms a new one"),
+            text!(
+                SwarmFailed,
+                "The swarm has failed: {error}; `hearth delete swarmmember/main` forms a new one",
+                error = Text::detail(error)
+            ),
         ),
         SwarmState::Active => {
             // A rebuilt store has not heard of the workers yet.
@@ -203,7 +209,9 @@ impl Controller for SwarmMemberController {
             return StatusReport { status, conditions };
         };
         let ObservedSwarm { node_id, fingerprint, obstacle, .. } = swarm.clone();
-        common.message = common.message.or_else(|| Some(format!("Left out: {}", obstacle.as_ref()?)));
+        common.message = common.message.or_else(|| {
+            Some(text!(SwarmLeftOut, "Left out: {obstacle}", obstacle = Text::detail(obstacle.as_ref()?)))
+        });
         let address = goal.as_ref().map(|goal| goal.address);
         StatusReport {
             status: SwarmMemberStatus { common, address, node_id, fingerprint, obstacle },
@@ -213,21 +221,31 @@ impl Controller for SwarmMemberController {
 }
 
 impl Step for MemberStep {
-    fn description(&self) -> String {
+    fn description(&self) -> Text {
         match self {
-            Self::Leave => "Leave the swarm".into(),
-            Self::WriteFilter(_) => "Update the packet filter of the swarm".into(),
-            Self::Enter(_) => "Enter the swarm".into(),
-            Self::RemoveWorker(worker) => format!("Remove {} from the swarm", worker.address),
+            Self::Leave => text!(LeaveSwarm, "Leave the swarm"),
+            Self::WriteFilter(_) => text!(UpdateSwarmFilter, "Update the packet filter of the swarm"),
+            Self::Enter(_) => text!(EnterSwarm, "Enter the swarm"),
+            Self::RemoveWorker(worker) => {
+                text!(RemoveSwarmWorker, "Remove {address} from the swarm", address = worker.address)
+            }
         }
     }
 
-    fn event(&self) -> (&'static str, String) {
+    fn event(&self) -> (&'static str, Text) {
         match self {
-            Self::Leave => ("Left", "Left the swarm".into()),
-            Self::WriteFilter(_) => ("Updated", "Updated the packet filter of the swarm".into()),
-            Self::Enter(membership) => ("Joined", format!("Entered the swarm as {}", membership.address)),
-            Self::RemoveWorker(worker) => ("Removed", format!("Removed {} from the swarm", worker.address)),
+            Self::Leave => ("Left", text!(SwarmLeft, "Left the swarm")),
+            Self::WriteFilter(_) => {
+                ("Updated", text!(SwarmFilterUpdated, "Updated the packet filter of the swarm"))
+            }
+            Self::Enter(membership) => (
+                "Joined",
+                text!(SwarmEntered, "Entered the swarm as {address}", address = membership.address),
+            ),
+            Self::RemoveWorker(worker) => (
+                "Removed",
+                text!(SwarmWorkerRemoved, "Removed {address} from the swarm", address = worker.address),
+            ),
         }
     }
 }

@@ -7,7 +7,7 @@ use hearth_backends::BackendError;
 use hearth_backends::acme::Answer;
 use hearth_engine::controller::StepError;
 use hearth_kinds::Domain;
-use hearth_meta::{Reason, Time, Timestamp};
+use hearth_meta::{Reason, Text, Time, Timestamp, text};
 
 use super::ledger::{Kept, Ledger, Pause};
 use super::observe::authority;
@@ -43,14 +43,24 @@ fn pause(
 ) -> Pause {
     let count = earlier.filter(|it| it.inputs.as_deref() == Some(inputs)).map_or(0, |it| it.count) + 1;
     let (message, seconds, inputs) = match failure {
-        Failure::RateLimited { message, seconds } => {
-            (format!("The certificate authority limits how often it is asked: {message}"), *seconds, None)
-        }
+        Failure::RateLimited { message, seconds } => (
+            text!(
+                AuthorityRateLimit,
+                "The certificate authority limits how often it is asked: {message}",
+                message = Text::detail(message)
+            ),
+            *seconds,
+            None,
+        ),
         Failure::Backend(error) => {
             let is_mild =
                 is_provider || matches!(error, BackendError::Unavailable(_) | BackendError::NotFound(_));
             let (first, longest) = if is_mild { UNANSWERED } else { REFUSED };
-            (error.message().to_owned(), (first << (count - 1).min(10)).min(longest), Some(inputs.to_owned()))
+            (
+                Text::detail(error.message()),
+                (first << (count - 1).min(10)).min(longest),
+                Some(inputs.to_owned()),
+            )
         }
     };
     Pause { message, until: Time(after(now, seconds)), count, inputs }
@@ -65,7 +75,7 @@ impl DomainController {
             let own = if is_provider { &mut ledger.provider_pause } else { &mut ledger.authority_pause };
             *own = Some(pause(failure, own.as_ref(), is_provider, &inputs, self.store.clock().now()));
         }
-        let failed = |message: String| StepError::new(Reason::StepFailed, message);
+        let failed = |message: String| StepError::new(Reason::StepFailed, Text::detail(message));
         ledger.save(&self.store, &domain.spec.name).await.map_err(|error| failed(error.to_string()))?;
         match failure.filter(|_| !matches!(step, DomainStep::Abandon(_))) {
             Some(Failure::Backend(error)) => Err(failed(error.message().to_owned())),
@@ -79,7 +89,8 @@ impl DomainController {
         match (step, ledger.account.clone(), ledger.order.clone()) {
             (DomainStep::WriteRecord { record, value }, ..) => {
                 let (zone, inputs) = self.load_zone(domain);
-                let zone = zone.map_err(|problem| Failure::Backend(BackendError::Rejected(problem)))?;
+                let zone =
+                    zone.map_err(|problem| Failure::Backend(BackendError::Rejected(problem.into())))?;
                 self.backends
                     .dns
                     .write_record(&zone, record, value.as_deref())

@@ -5,6 +5,7 @@ use hearth_engine::controller::Desired;
 use hearth_kinds::Domain;
 use hearth_kinds::domain::DomainCheckResult::{Failed, Passed, Pending, Unknown};
 use hearth_kinds::domain::{DnsProvider, DomainCheckName};
+use hearth_meta::{Text, text};
 
 use super::ledger::Kept;
 use super::observe::authority;
@@ -26,8 +27,10 @@ fn day(kept: &Kept) -> String {
 /// The first certificate waits for the record, which proves that the credentials and the name servers are right.
 pub(super) fn check(desired: &Desired<Domain>, observed: &DomainObservation, has_record: bool) -> Finding {
     let (spec, now, ledger) = (&desired.object.spec, desired.now, &observed.ledger);
-    let finding =
-        Finding::new(DomainCheckName::Certificate, format!("A valid certificate for *.{}", spec.name));
+    let finding = Finding::new(
+        DomainCheckName::Certificate,
+        text!(CertificateExpected, "A valid certificate for *.{name}", name = spec.name),
+    );
     let Some(kept) =
         ledger.certificate.as_ref().filter(|kept| kept.directory == authority(&desired.object).directory)
     else {
@@ -35,12 +38,19 @@ pub(super) fn check(desired: &Desired<Domain>, observed: &DomainObservation, has
         return if may_order {
             order(finding, desired, observed)
         } else {
-            finding.found(Pending, "Waiting for the record")
+            finding.found(Pending, text!(RecordAwaited, "Waiting for the record"))
         };
     };
     if now < kept.renew_at() {
-        let finding = finding
-            .found(Passed, format!("Issued by {}, valid until {}", kept.certificate.issuer, day(kept)));
+        let finding = finding.found(
+            Passed,
+            text!(
+                CertificateIssuedBy,
+                "Issued by {issuer}, valid until {day}",
+                issuer = kept.certificate.issuer,
+                day = day(kept)
+            ),
+        );
         let record = record::challenge(spec);
         let pause = ledger.provider_pause.as_ref().filter(|pause| pause.holds(&observed.inputs, now));
         return match (ledger.find_written(&record).filter(|_| observed.zone.is_ok()), pause) {
@@ -55,28 +65,33 @@ pub(super) fn check(desired: &Desired<Domain>, observed: &DomainObservation, has
         Pending => Pending,
         _ => Unknown,
     };
-    let verb = if now < kept.certificate.not_after.0 { "expires" } else { "expired" };
-    let observed = format!(
-        "The certificate {verb} on {}, and is not renewed yet. {}",
-        day(kept),
-        renewal.check.observed
-    );
+    let day = day(kept);
+    let expiry = if now < kept.certificate.not_after.0 {
+        text!(CertificateExpires, "The certificate expires on {day}, and is not renewed yet.")
+    } else {
+        text!(CertificateExpired, "The certificate expired on {day}, and is not renewed yet.")
+    };
+    let observed = expiry.followed_by(" ", renewal.check.observed.clone());
     renewal.found(result, observed)
 }
 
 fn order(finding: Finding, desired: &Desired<Domain>, observed: &DomainObservation) -> Finding {
     let (now, ledger) = (desired.now, &observed.ledger);
     if let Some(pause) = ledger.authority_pause.as_ref().filter(|pause| pause.holds(&observed.inputs, now)) {
-        let advice = format!("Hearth tries again at {} UTC", pause.until.0.strftime("%Y-%m-%d %H:%M"));
-        return finding.found(Failed, &pause.message).advise(advice).again_at(pause.until.0);
+        let advice = text!(
+            NextAttemptAt,
+            "Hearth tries again at {time} UTC",
+            time = pause.until.0.strftime("%Y-%m-%d %H:%M").to_string()
+        );
+        return finding.found(Failed, pause.message.clone()).advise(advice).again_at(pause.until.0);
     }
-    let finding = finding.found(Pending, "Waiting for the certificate authority");
+    let finding = finding.found(Pending, text!(AuthorityAwaited, "Waiting for the certificate authority"));
     let is_validating =
         ledger.validated_at.as_ref().is_some_and(|at| (at.0..after(at.0, VALIDATION_SECONDS)).contains(&now));
     match &observed.order {
         None if ledger.account.is_none() => finding.then(DomainStep::CreateAccount),
         None => finding.then(DomainStep::CreateOrder),
-        Some(Err(error)) => finding.found(Failed, error).again_at(after(now, POLL_SECONDS)),
+        Some(Err(error)) => finding.found(Failed, Text::detail(error)).again_at(after(now, POLL_SECONDS)),
         Some(Ok(OrderState::Challenged(text))) if !is_validating => prove(finding, text, desired, observed),
         Some(Ok(OrderState::Challenged(_) | OrderState::Processing)) => {
             finding.again_at(after(now, AUTHORITY_POLL_SECONDS))
@@ -104,7 +119,10 @@ fn prove(finding: Finding, text: &str, desired: &Desired<Domain>, observed: &Dom
                 Some(time) => finding
                     .found(
                         Pending,
-                        "Waiting a minute for the TXT record to reach all servers of the provider",
+                        text!(
+                            ChallengeSpreading,
+                            "Waiting a minute for the TXT record to reach all servers of the provider"
+                        ),
                     )
                     .again_at(time.end),
                 None => finding.then(DomainStep::Validate),
@@ -113,9 +131,8 @@ fn prove(finding: Finding, text: &str, desired: &Desired<Domain>, observed: &Dom
         Some(Ok(published)) => {
             record::publish(finding, (record::challenge(spec), text), published, desired, observed)
         }
-        Some(Err(error)) => {
-            record::unreadable(finding.found(Failed, error)).again_at(after(desired.now, POLL_SECONDS))
-        }
+        Some(Err(error)) => record::unreadable(finding.found(Failed, Text::detail(error)))
+            .again_at(after(desired.now, POLL_SECONDS)),
         None => finding,
     }
 }

@@ -10,7 +10,8 @@ use hearth_engine::{Key, Object, Store, WriteError, WriteOptions};
 use hearth_kinds::core::Secret;
 use hearth_kinds::domain::DomainCertificate;
 use hearth_kinds::{Domain, SYSTEM};
-use hearth_meta::{ObjectMeta, Time, Timestamp};
+use hearth_meta::text::field;
+use hearth_meta::{ObjectMeta, Text, Time, Timestamp};
 use k8s_openapi::ByteString;
 use serde::{Deserialize, Serialize};
 
@@ -56,7 +57,8 @@ pub(super) struct Written {
 /// The time after a failure in which a server is left alone.
 #[derive(Clone, Serialize, Deserialize)]
 pub(super) struct Pause {
-    pub(super) message: String,
+    #[serde(flatten, with = "field::message")]
+    pub(super) message: Text,
     pub(super) until: Time,
     /// Failures in a row.
     pub(super) count: u32,

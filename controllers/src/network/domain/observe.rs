@@ -10,6 +10,7 @@ use hearth_kinds::domain::{DnsProvider, LETS_ENCRYPT};
 use hearth_kinds::home_network::is_private;
 use hearth_kinds::permissions::Protocol;
 use hearth_kinds::{Domain, SYSTEM};
+use hearth_meta::{Text, text};
 
 use super::ledger::{Ledger, read_secret};
 use super::reachability::Home;
@@ -42,7 +43,7 @@ impl DomainController {
     }
 
     /// Also returns the hash of everything that a person may correct. That includes a request to try again.
-    pub(super) fn load_zone(&self, domain: &Domain) -> (Result<Zone, String>, String) {
+    pub(super) fn load_zone(&self, domain: &Domain) -> (Result<Zone, Text>, String) {
         let (spec, name) = (&domain.spec, &domain.spec.dns.credentials);
         let data = read_secret(&self.store, &Key::of::<Secret>(SYSTEM, name));
         // A token is usually pasted, or read from a file.
@@ -59,7 +60,12 @@ impl DomainController {
         });
         let inputs =
             self.store.keyed_hash(spec_hash(&(spec, &domain.metadata.annotations, &data)).as_bytes());
-        (zone.ok_or_else(|| format!("The Secret {SYSTEM}/{name} has no key token")), inputs)
+        (
+            zone.ok_or_else(|| {
+                text!(DnsTokenMissing, "The Secret {system}/{name} has no key token", system = SYSTEM)
+            }),
+            inputs,
+        )
     }
 
     async fn observe_remote(&self, Domain { spec, .. }: &Domain) -> Option<remote_record::Remote> {

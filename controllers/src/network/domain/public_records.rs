@@ -9,6 +9,7 @@ use hearth_kinds::domain::DomainCheckResult::{Failed, Passed, Unknown};
 use hearth_kinds::domain::{DnsProvider, DomainCheckName};
 use hearth_kinds::home_network::is_private;
 use hearth_kinds::{Domain, DomainSpec};
+use hearth_meta::{Text, text};
 
 use super::record::{self, POLL_SECONDS};
 use super::{DomainController, DomainObservation, Finding, after};
@@ -47,18 +48,27 @@ impl DomainController {
 
 pub(super) fn check_all(desired: &Desired<Domain>, observed: &DomainObservation) -> Vec<Finding> {
     let PublicRecords { address, published } = &observed.public;
-    let target = address.as_deref().unwrap_or("the public address of the home");
+    let expected = address
+        .as_ref()
+        .map(Text::verbatim)
+        .unwrap_or(text!(HomePublicAddress, "the public address of the home"));
     let find = |(record, published): &(RecordKey, Result<Published, BackendError>)| {
-        let finding =
-            Finding::new(DomainCheckName::PublicRecord, format!("{} leads to {target}", record.name));
+        let finding = Finding::new(
+            DomainCheckName::PublicRecord,
+            text!(RecordExpected, "{name} leads to {target}", name = record.name, target = expected),
+        );
         match (address, published) {
-            (None, _) => {
-                finding.found(Unknown, "The public address is not known, so the record stays as it is")
-            }
-            (_, Err(error)) => {
-                finding.found(Unknown, error.message()).again_at(after(desired.now, POLL_SECONDS))
-            }
-            (_, Ok(published)) => check(finding, (record, target), published, desired, observed),
+            (None, _) => finding.found(
+                Unknown,
+                text!(
+                    PublicAddressUnknownForRecord,
+                    "The public address is not known, so the record stays as it is"
+                ),
+            ),
+            (_, Err(error)) => finding
+                .found(Unknown, Text::detail(error.message()))
+                .again_at(after(desired.now, POLL_SECONDS)),
+            (Some(target), Ok(published)) => check(finding, (record, target), published, desired, observed),
         }
     };
     published.iter().map(find).collect()
@@ -83,15 +93,30 @@ fn check(
     };
     match published.values.iter().find(is_foreign) {
         _ if is_known && record::shows(published, target) => {
-            finding.found(Passed, format!("It leads to {target}"))
+            finding.found(Passed, text!(RecordLeadsTo, "It leads to {target}"))
         }
         _ if dns.provider == DnsProvider::Duckdns => finding
-            .found(Failed, "Duck DNS has one address for all names, so none can lead elsewhere")
-            .advise("Use a domain at another provider, such as a free one of deSEC"),
+            .found(
+                Failed,
+                text!(
+                    DuckDnsHasOneAddress,
+                    "Duck DNS has one address for all names, so none can lead elsewhere"
+                ),
+            )
+            .advise(text!(
+                UseOtherDnsProvider,
+                "Use a domain at another provider, such as a free one of deSEC"
+            )),
         Some(other) if !written.is_some_and(|it| it.is_by(&desired.object)) && !dns.replace_record => {
-            let mut finding = finding.found(Failed, format!("{} leads to {other} already", record.name));
+            let mut finding = finding.found(
+                Failed,
+                text!(RecordLeadsElsewhere, "{name} leads to {other} already", name = record.name),
+            );
             finding.check.is_replaceable = true;
-            let advice = "If that is a tunnel, name it in spec.proxies of homenetwork/home. Otherwise let Hearth replace the record";
+            let advice = text!(
+                NameTunnelOrReplace,
+                "If that is a tunnel, name it in spec.proxies of homenetwork/home. Otherwise let Hearth replace the record"
+            );
             finding.advise(advice).again_at(after(desired.now, POLL_SECONDS))
         }
         _ => record::publish(finding, (record.clone(), target), published, desired, observed),

@@ -9,6 +9,7 @@ use hearth_kinds::domain::DomainCheckResult::{Failed, Passed, Pending, Unknown};
 use hearth_kinds::domain::{DnsProvider, DomainCheckName};
 use hearth_kinds::home_network::is_private;
 use hearth_kinds::{Domain, DomainSpec};
+use hearth_meta::{Text, text};
 
 use super::{DomainObservation, DomainStep, Finding, after};
 
@@ -35,26 +36,37 @@ pub(super) fn shows(published: &Published, value: &str) -> bool {
 pub(super) fn check(desired: &Desired<Domain>, observed: &DomainObservation) -> Finding {
     let (spec, soon) = (&desired.object.spec, after(desired.now, POLL_SECONDS));
     let (record, address) = (wildcard(spec), observed.address.map(|address| address.to_string()));
-    let target = address.as_deref().unwrap_or("this machine");
-    let finding = Finding::new(DomainCheckName::Record, format!("{} leads to {target}", record.name));
+    let expected = address.as_ref().map(Text::verbatim).unwrap_or(text!(ThisMachine, "this machine"));
+    let finding = Finding::new(
+        DomainCheckName::Record,
+        text!(RecordExpected, "{name} leads to {target}", name = record.name, target = expected),
+    );
     // Once everything has worked, this is most likely a lost connection to the internet, which changes no record.
     let without_answer = if observed.ledger.certificate.is_some() { Unknown } else { Failed };
     let (published, address) = match (&observed.wildcard, &address) {
         (_, None) if observed.is_hosted => {
-            let finding = finding.found(without_answer, "The machine does not know its public IPv4 address");
-            return finding
-                .advise("Look it up at your provider, and run `hearth set domain/home address=ADDRESS`");
+            let finding = finding.found(
+                without_answer,
+                text!(HostedAddressUnknown, "The machine does not know its public IPv4 address"),
+            );
+            return finding.advise(text!(
+                SetHostedAddress,
+                "Look it up at your provider, and run `hearth set domain/home address=ADDRESS`"
+            ));
         }
         (_, None) => {
             let finding = finding.found(
                 without_answer,
-                "The machine has no IPv4 address in a local network, so the record stays as it is",
+                text!(
+                    NoLanAddressForRecord,
+                    "The machine has no IPv4 address in a local network, so the record stays as it is"
+                ),
             );
-            return finding.advise("Connect it, or set spec.address");
+            return finding.advise(text!(ConnectOrSetAddress, "Connect it, or set spec.address"));
         }
         (Err(error), _) => {
             let result = if matches!(error, BackendError::NotFound(_)) { Failed } else { without_answer };
-            return unreadable(finding.found(result, error.message())).again_at(soon);
+            return unreadable(finding.found(result, Text::detail(error.message()))).again_at(soon);
         }
         (Ok(published), Some(address)) => (published, address),
     };
@@ -70,16 +82,20 @@ pub(super) fn check(desired: &Desired<Domain>, observed: &DomainObservation) -> 
     let may_replace = spec.dns.replace_record || spec.dns.provider == DnsProvider::Duckdns;
     match published.values.iter().find(is_foreign) {
         _ if shows(published, address) && is_proven => {
-            finding.found(Passed, format!("It leads to {address}"))
+            finding.found(Passed, text!(RecordLeadsTo, "It leads to {target}", target = address))
         }
         // After Hearth has written it, this is what the wrong name servers say.
         Some(other) if !may_replace && !is_own => {
-            let advice = format!(
-                "If no other server needs the names below {}, let Hearth replace the record; the wildcard of a domain \
+            let advice = text!(
+                ReplaceWildcardAdvice,
+                "If no other server needs the names below {name}, let Hearth replace the record; the wildcard of a domain \
                  above it stays as it is. Otherwise choose a name that is not in use",
-                spec.name
+                name = spec.name
             );
-            let mut finding = finding.found(Failed, format!("{} leads to {other} already", record.name));
+            let mut finding = finding.found(
+                Failed,
+                text!(RecordLeadsElsewhere, "{name} leads to {other} already", name = record.name),
+            );
             finding.check.is_replaceable = true;
             finding.advise(advice).again_at(soon)
         }
@@ -89,8 +105,8 @@ pub(super) fn check(desired: &Desired<Domain>, observed: &DomainObservation) -> 
 
 pub(super) fn unreadable(finding: Finding) -> Finding {
     finding.advise(
-        "Check the spelling of the domain, and its name servers at your registrar. If your network blocks other DNS \
-         servers, set spec.dns.resolvers to one that it allows",
+        text!(CheckDomainSpelling, "Check the spelling of the domain, and its name servers at your registrar. If your network blocks other DNS \
+         servers, set spec.dns.resolvers to one that it allows"),
     )
 }
 
@@ -103,29 +119,32 @@ pub(super) fn publish(
     observed: &DomainObservation,
 ) -> Finding {
     let (now, provider, ledger) = (desired.now, desired.object.spec.dns.provider.title(), &observed.ledger);
-    let advice = "Check the domain and its credentials, and enter them again";
+    let advice = text!(CheckDnsCredentials, "Check the domain and its credentials, and enter them again");
     if let Err(problem) = &observed.zone {
-        return finding.found(Failed, problem).advise(advice);
+        return finding.found(Failed, problem.clone()).advise(advice);
     }
     if let Some(pause) = ledger.provider_pause.as_ref().filter(|pause| pause.holds(&observed.inputs, now)) {
-        return finding.found(Failed, &pause.message).advise(advice).again_at(pause.until.0);
+        return finding.found(Failed, pause.message.clone()).advise(advice).again_at(pause.until.0);
     }
     let written = ledger.find_written(&record).filter(|it| it.value == value && it.inputs == observed.inputs);
     let Some(written) = written.filter(|it| (it.at.0..after(it.at.0, REWRITE_SECONDS)).contains(&now)) else {
         let step = DomainStep::WriteRecord { record: record.clone(), value: Some(value.into()) };
-        return finding.found(Pending, format!("Writing the {record}")).then(step);
+        return finding.found(Pending, text!(WritingRecord, "Writing the {record}")).then(step);
     };
     let waited = now.as_second() - written.since.0.as_second();
     let finding = finding
         .again_at(after(now, if waited < FAST_PHASE_SECONDS { FAST_POLL_SECONDS } else { POLL_SECONDS }));
     let servers = match published.name_servers.as_slice() {
-        [] => "the name servers".to_owned(),
-        names => format!("the name servers ({})", names.join(", ")),
+        [] => text!(NameServers, "the name servers"),
+        names => text!(NamedNameServers, "the name servers ({names})", names = names.join(", ")),
     };
     if waited < PATIENCE_SECONDS {
-        return finding.found(Pending, format!("Waiting for {servers} to publish the {record}"));
+        return finding.found(
+            Pending,
+            text!(RecordPublicationAwaited, "Waiting for {servers} to publish the {record}"),
+        );
     }
     finding
-        .found(Failed, format!("The {record} was accepted by {provider}, but {servers} do not show it"))
-        .advise(format!("At your registrar, the name servers of the domain must be those of {provider}. Hearth continues by itself once they are"))
+        .found(Failed, text!(RecordNotShown, "The {record} was accepted by {provider}, but {servers} do not show it"))
+        .advise(text!(CheckNameServers, "At your registrar, the name servers of the domain must be those of {provider}. Hearth continues by itself once they are"))
 }

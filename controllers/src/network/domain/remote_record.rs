@@ -7,6 +7,7 @@ use hearth_kinds::domain::DomainCheckName;
 use hearth_kinds::domain::DomainCheckResult::{Passed, Unknown};
 use hearth_kinds::remote_access::endpoint_in;
 use hearth_kinds::{Domain, DomainSpec};
+use hearth_meta::{Text, text};
 
 use super::record::{self, POLL_SECONDS};
 use super::{DomainObservation, Finding, after};
@@ -24,14 +25,30 @@ pub(super) fn key(spec: &DomainSpec) -> RecordKey {
 pub(super) fn check(desired: &Desired<Domain>, observed: &DomainObservation) -> Option<Finding> {
     let (record, Remote { public_address, published }) =
         (key(&desired.object.spec), observed.remote.as_ref()?);
-    let target = public_address.as_deref().unwrap_or("the public address of the home");
-    let finding = Finding::new(DomainCheckName::RemoteRecord, format!("{} leads to {target}", record.name));
+    let expected = public_address
+        .as_ref()
+        .map(Text::verbatim)
+        .unwrap_or(text!(HomePublicAddress, "the public address of the home"));
+    let finding = Finding::new(
+        DomainCheckName::RemoteRecord,
+        text!(RecordExpected, "{name} leads to {target}", name = record.name, target = expected),
+    );
     Some(match (public_address, published) {
-        (None, _) => finding.found(Unknown, "The public address is not known, so the record stays as it is"),
-        (_, Err(error)) => finding.found(Unknown, error.message()).again_at(after(desired.now, POLL_SECONDS)),
-        (_, Ok(published)) if record::shows(published, target) => {
-            finding.found(Passed, format!("It leads to {target}"))
+        (None, _) => finding.found(
+            Unknown,
+            text!(
+                PublicAddressUnknownForRecord,
+                "The public address is not known, so the record stays as it is"
+            ),
+        ),
+        (_, Err(error)) => {
+            finding.found(Unknown, Text::detail(error.message())).again_at(after(desired.now, POLL_SECONDS))
         }
-        (_, Ok(published)) => record::publish(finding, (record, target), published, desired, observed),
+        (Some(target), Ok(published)) if record::shows(published, target) => {
+            finding.found(Passed, text!(RecordLeadsTo, "It leads to {target}"))
+        }
+        (Some(target), Ok(published)) => {
+            record::publish(finding, (record, target), published, desired, observed)
+        }
     })
 }

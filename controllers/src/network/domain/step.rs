@@ -5,6 +5,7 @@ use std::time::Duration;
 use hearth_backends::acme::Certificate;
 use hearth_backends::dns::RecordKey;
 use hearth_engine::controller::Step;
+use hearth_meta::{Text, text};
 
 /// Each takes a few requests to a server on the internet.
 const TIMEOUT: Duration = Duration::from_mins(3);
@@ -29,40 +30,55 @@ pub enum DomainStep {
 }
 
 impl Step for DomainStep {
-    fn description(&self) -> String {
+    fn description(&self) -> Text {
         match self {
-            Self::WriteRecord { record, value: Some(_) } => format!("Write the {record}"),
-            Self::WriteRecord { record, value: None } => format!("Remove the {record}"),
-            Self::Forget(record) => format!("Leave the {record} as it is"),
-            Self::CreateAccount => "Create an account at the certificate authority".into(),
-            Self::CreateOrder => "Order a certificate".into(),
-            Self::Validate => "Let the authority check the domain".into(),
-            Self::Finalize => "Request the certificate".into(),
-            Self::Keep(_) => "Save the certificate".into(),
-            Self::Abandon(_) => "Give up the order".into(),
+            Self::WriteRecord { record, value: Some(_) } => text!(WriteRecord, "Write the {record}"),
+            Self::WriteRecord { record, value: None } => text!(RemoveRecord, "Remove the {record}"),
+            Self::Forget(record) => text!(ForgetRecord, "Leave the {record} as it is"),
+            Self::CreateAccount => {
+                text!(CreateAuthorityAccount, "Create an account at the certificate authority")
+            }
+            Self::CreateOrder => text!(OrderCertificate, "Order a certificate"),
+            Self::Validate => text!(ValidateDomain, "Let the authority check the domain"),
+            Self::Finalize => text!(RequestCertificate, "Request the certificate"),
+            Self::Keep(_) => text!(SaveCertificate, "Save the certificate"),
+            Self::Abandon(_) => text!(AbandonOrder, "Give up the order"),
         }
     }
 
-    fn event(&self) -> (&'static str, String) {
+    fn event(&self) -> (&'static str, Text) {
         match self {
             Self::WriteRecord { record, value: Some(value) } => {
-                ("RecordWritten", format!("Set the {record} to {value}"))
+                ("RecordWritten", text!(RecordWritten, "Set the {record} to {value}"))
             }
-            Self::WriteRecord { record, value: None } => ("RecordRemoved", format!("Removed the {record}")),
+            Self::WriteRecord { record, value: None } => {
+                ("RecordRemoved", text!(RecordRemoved, "Removed the {record}"))
+            }
             Self::Forget(record) => {
-                ("RecordKept", format!("Kept the {record}, because it was changed at the provider"))
+                ("RecordKept", text!(RecordKept, "Kept the {record}, because it was changed at the provider"))
             }
-            Self::CreateAccount => {
-                ("AccountCreated", "Created an account at the certificate authority".into())
+            Self::CreateAccount => (
+                "AccountCreated",
+                text!(AuthorityAccountCreated, "Created an account at the certificate authority"),
+            ),
+            Self::CreateOrder => ("Ordered", text!(CertificateOrdered, "Ordered a certificate")),
+            Self::Validate => {
+                ("ValidationRequested", text!(ValidationRequested, "Asked the authority to check the domain"))
             }
-            Self::CreateOrder => ("Ordered", "Ordered a certificate".into()),
-            Self::Validate => ("ValidationRequested", "Asked the authority to check the domain".into()),
-            Self::Finalize => ("CertificateRequested", "Requested the certificate".into()),
+            Self::Finalize => {
+                ("CertificateRequested", text!(CertificateRequested, "Requested the certificate"))
+            }
             Self::Keep(certificate) => (
                 "CertificateIssued",
-                format!("Saved a certificate that is valid until {}", certificate.not_after.0),
+                text!(
+                    CertificateSaved,
+                    "Saved a certificate that is valid until {time}",
+                    time = certificate.not_after.0
+                ),
             ),
-            Self::Abandon(why) => ("OrderAbandoned", format!("Gave up the order: {why}")),
+            Self::Abandon(why) => {
+                ("OrderAbandoned", text!(OrderAbandoned, "Gave up the order: {why}", why = Text::detail(why)))
+            }
         }
     }
 

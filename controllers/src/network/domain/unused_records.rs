@@ -8,6 +8,7 @@ use hearth_engine::controller::Desired;
 use hearth_kinds::domain::DomainCheckName;
 use hearth_kinds::domain::DomainCheckResult::{Pending, Unknown};
 use hearth_kinds::{Domain, DomainSpec};
+use hearth_meta::{Text, text};
 
 use super::ledger::{Ledger, Written};
 use super::record::{self, PATIENCE_SECONDS, POLL_SECONDS};
@@ -40,11 +41,12 @@ pub(super) fn check(desired: &Desired<Domain>, observed: &DomainObservation) -> 
     let record = written.record.clone();
     let is_remote = record == remote_record::key(&desired.object.spec);
     let name = if is_remote { DomainCheckName::RemoteRecord } else { DomainCheckName::PublicRecord };
-    let finding = Finding::new(name, format!("{} has no record of its own", record.name));
+    let finding =
+        Finding::new(name, text!(NoRecordExpected, "{name} has no record of its own", name = record.name));
     let pause = observed.ledger.provider_pause.as_ref().filter(|pause| pause.holds(&observed.inputs, now));
     Some(match (published, &observed.wildcard, &observed.zone, pause) {
         (Err(error), ..) | (_, Err(error), ..) => {
-            finding.found(Unknown, error.message()).again_at(after(now, POLL_SECONDS))
+            finding.found(Unknown, Text::detail(error.message())).again_at(after(now, POLL_SECONDS))
         }
         // Shortly after a write, another value is the one before it.
         (Ok(published), Ok(wildcard), ..)
@@ -52,13 +54,13 @@ pub(super) fn check(desired: &Desired<Domain>, observed: &DomainObservation) -> 
                 && is_taken_over(published, written, wildcard) =>
         {
             finding
-                .found(Pending, "It was changed at the provider, so it stays")
+                .found(Pending, text!(RecordChangedAtProvider, "It was changed at the provider, so it stays"))
                 .then(DomainStep::Forget(record))
         }
-        (.., Err(problem), _) => finding.found(Unknown, problem),
-        (.., Some(pause)) => finding.found(Unknown, &pause.message).again_at(pause.until.0),
+        (.., Err(problem), _) => finding.found(Unknown, problem.clone()),
+        (.., Some(pause)) => finding.found(Unknown, pause.message.clone()).again_at(pause.until.0),
         _ => finding
-            .found(Pending, format!("Removing the {record}"))
+            .found(Pending, text!(RemovingRecord, "Removing the {record}"))
             .then(DomainStep::WriteRecord { record, value: None }),
     })
 }

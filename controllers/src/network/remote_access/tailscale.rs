@@ -6,7 +6,7 @@ use hearth_backends::tailnet::{ObservedTailnet, TailnetSettings};
 use hearth_engine::controller::{Unavailable, Wait};
 use hearth_kinds::remote_access::{TailscaleSettings, TailscaleState, TailscaleStatus};
 use hearth_kinds::{RemoteAccess, RemoteAccessSpec};
-use hearth_meta::{Reason, Timestamp};
+use hearth_meta::{Reason, Timestamp, text};
 
 use super::{Need, RemoteAccessController, RemoteObservation, RemoteStep};
 use crate::support::errors::unavailable;
@@ -39,35 +39,44 @@ pub(super) fn plan(spec: Option<&TailscaleSettings>, all: &RemoteObservation, no
     let route = all.lan_address.or_else(|| tailnet.settings.as_ref()?.route);
     let settings = TailnetSettings { login_server: spec.server().to_owned(), route };
     let is_outdated = tailnet.is_ours && tailnet.settings.as_ref() != Some(&settings);
-    let wait = |reason, message: &str, delay| Need::Wait(Wait::new(reason, message), delay);
+    let wait = |reason, message, delay| Need::Wait(Wait::new(reason, message), delay);
     let blocked = |message| wait(Reason::RemoteAccessBlocked, message, None);
     let needs_admin = |message| wait(Reason::TailscaleNeedsSignIn, message, Some(POLL_INTERVAL));
     let TailscaleStatus { state, sign_in_url, key_expires_at, .. } = &tailnet.status;
     match state {
-        TailscaleState::NotInstalled => {
-            blocked("Tailscale is not installed; get it from tailscale.com/download")
-        }
-        TailscaleState::Unknown => {
-            blocked("Tailscale does not answer; run `systemctl enable --now tailscaled`")
-        }
+        TailscaleState::NotInstalled => blocked(text!(
+            TailscaleNotInstalled,
+            "Tailscale is not installed; get it from tailscale.com/download"
+        )),
+        TailscaleState::Unknown => blocked(text!(
+            TailscaleSilent,
+            "Tailscale does not answer; run `systemctl enable --now tailscaled`"
+        )),
         TailscaleState::Stopped if !tailnet.is_ours => {
-            blocked("Tailscale was stopped by hand; run `tailscale up`")
+            blocked(text!(TailscaleStoppedByHand, "Tailscale was stopped by hand; run `tailscale up`"))
         }
         TailscaleState::Stopped => Need::Step(RemoteStep::Join(settings)),
         TailscaleState::NeedsSignIn if sign_in_url.is_none() => Need::Step(RemoteStep::Join(settings)),
         _ if is_outdated => Need::Step(RemoteStep::Join(settings)),
-        TailscaleState::NeedsSignIn => {
-            needs_admin("Sign in to Tailscale, so that this machine joins your network")
+        TailscaleState::NeedsSignIn => needs_admin(text!(
+            TailscaleNeedsSignIn,
+            "Sign in to Tailscale, so that this machine joins your network"
+        )),
+        TailscaleState::NeedsAcceptance => {
+            needs_admin(text!(TailscaleNeedsAcceptance, "Accept this machine in the console of your network"))
         }
-        TailscaleState::NeedsAcceptance => needs_admin("Accept this machine in the console of your network"),
-        TailscaleState::Connecting => wait(Reason::Applying, "Connecting to Tailscale", Some(POLL_INTERVAL)),
+        TailscaleState::Connecting => {
+            wait(Reason::Applying, text!(TailscaleConnecting, "Connecting to Tailscale"), Some(POLL_INTERVAL))
+        }
         TailscaleState::Connected => match key_expires_at.as_ref().map(|time| time.0) {
             Some(end) if end.as_second() - now.as_second() < WARNING_SECONDS => {
                 let day = end.strftime("%Y-%m-%d");
-                let message = format!(
-                    "The key of Tailscale expires on {day}; disable its expiry in the console of your network"
+                let message = text!(
+                    TailscaleKeyExpires,
+                    "The key of Tailscale expires on {day}; disable its expiry in the console of your network",
+                    day = day.to_string()
                 );
-                wait(Reason::TailscaleNeedsSignIn, &message, None)
+                wait(Reason::TailscaleNeedsSignIn, message.clone(), None)
             }
             _ => Need::Nothing,
         },
@@ -83,9 +92,9 @@ pub(super) fn status(all: &RemoteObservation) -> TailscaleStatus {
         all.lan_address.map(|it| format!("{it}/32")).filter(|it| !tailnet.accepted_routes.contains(it));
     status.advice.extend(match status.state {
         TailscaleState::Connected if tailnet.is_ours => route.map(|route| {
-            format!("Accept the route {route} in the console of your network, so that the names of your domain work through it")
+            text!(AcceptTailscaleRoute, "Accept the route {route} in the console of your network, so that the names of your domain work through it")
         }),
-        TailscaleState::Connected => Some("Tailscale was set up by hand, so Hearth changes none of its settings".into()),
+        TailscaleState::Connected => Some(text!(TailscaleSetUpByHand, "Tailscale was set up by hand, so Hearth changes none of its settings")),
         _ => None,
     });
     status

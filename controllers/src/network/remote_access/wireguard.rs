@@ -10,7 +10,7 @@ use hearth_engine::controller::{Unavailable, Wait};
 use hearth_kinds::permissions::Protocol;
 use hearth_kinds::remote_access::WireGuardSettings;
 use hearth_kinds::{RemoteAccess, RemoteAccessSpec};
-use hearth_meta::Reason;
+use hearth_meta::{Reason, text};
 
 use super::{Need, RemoteAccessController, RemoteObservation, RemoteStep, reach};
 use crate::support::errors::unavailable;
@@ -53,8 +53,11 @@ impl RemoteAccessController {
         let addresses = perimeter.surroundings().await.map_err(unavailable)?.addresses;
         let is_in_network = |address| matches!(address, IpAddr::V4(it) if spec.parse_network().is_some_and(|own| own.contains(&it)));
         let conflict = addresses.iter().find(|it| !it.is_virtual && is_in_network(it.address)).map(|it| {
-            let message =
-                format!("The machine has {} already; choose another spec.wireguard.network", it.address);
+            let message = text!(
+                TunnelNetworkTaken,
+                "The machine has {address} already; choose another spec.wireguard.network",
+                address = it.address
+            );
             Wait::new(Reason::RemoteAccessBlocked, message)
         });
         let find_unapproved = |open_port| {
@@ -96,7 +99,10 @@ pub(super) fn plan(spec: Option<&WireGuardSettings>, all: &RemoteObservation) ->
         UplinkWatch { forward: forward.map(|to| (spec.port, to)), stun_servers: spec.stun_servers.clone() };
     match observed.uplink.as_ref().filter(|uplink| uplink.watch == watch).map(|uplink| uplink.answers) {
         None => Need::Step(RemoteStep::Watch(Some(watch))),
-        Some(None) => Need::Wait(Wait::new(Reason::Applying, "Asking the router"), Some(POLL_INTERVAL)),
+        Some(None) => Need::Wait(
+            Wait::new(Reason::Applying, text!(AskingRouter, "Asking the router")),
+            Some(POLL_INTERVAL),
+        ),
         Some(Some(answers)) => {
             let problem = || {
                 Some(Wait::new(Reason::RemoteAccessBlocked, reach::find_problem(spec, observed, answers)?))

@@ -9,7 +9,7 @@ use hearth_kinds::home_network::is_private;
 use hearth_kinds::remote_device::{Connection, DeviceState, PAIRING_SECONDS};
 use hearth_kinds::user::Allow;
 use hearth_kinds::{HOUSEHOLD, RemoteAccess, RemoteDevice, User};
-use hearth_meta::{Reason, Time, Timestamp};
+use hearth_meta::{Reason, Text, Time, Timestamp, text};
 
 /// Each change of the status is a write to two stores.
 const LAST_SEEN_SECONDS: i64 = 600;
@@ -17,7 +17,7 @@ const LAST_SEEN_SECONDS: i64 = 600;
 #[derive(Clone, Debug)]
 pub(super) struct Admission {
     pub(super) state: DeviceState,
-    message: &'static str,
+    message: Text,
     pub(super) connection: Option<Connection>,
     pub(super) last_seen_at: Option<Time>,
     /// Its key and address, if it may connect.
@@ -32,7 +32,7 @@ impl Admission {
             DeviceState::Active | DeviceState::Suspended => Reason::InSync,
             DeviceState::Invalid => Reason::DeviceNotPaired,
         };
-        Wait::new(reason, self.message)
+        Wait::new(reason, self.message.clone())
     }
 }
 
@@ -74,21 +74,33 @@ pub(super) fn decide(
     let person = store.get(&Key::of::<User>("", namespace)).and_then(|user| user.typed::<User>().ok());
     let (state, message) = if tunnel.is_some_and(|tunnel| tunnel.public_key.as_ref() == Some(key)) {
         // WireGuard ignores such a peer, so the step that writes all peers would never be done.
-        (DeviceState::Invalid, "It has the key of the server, and needs one of its own")
+        (
+            DeviceState::Invalid,
+            text!(DeviceHasServerKey, "It has the key of the server, and needs one of its own"),
+        )
     } else if last_seen_at.is_none() && !is_in_time(now) {
-        (DeviceState::Invalid, "It has not connected within five minutes, so its code is no longer valid")
+        (
+            DeviceState::Invalid,
+            text!(
+                DeviceCodeExpired,
+                "It has not connected within five minutes, so its code is no longer valid"
+            ),
+        )
     } else if is_outdated {
-        (DeviceState::Invalid, "The server has another key or network than when it was added")
+        (
+            DeviceState::Invalid,
+            text!(DeviceOutdated, "The server has another key or network than when it was added"),
+        )
     } else if namespace != HOUSEHOLD && !person.as_ref().is_some_and(User::is_active) {
-        (DeviceState::Suspended, "Its person is disabled")
+        (DeviceState::Suspended, text!(DevicePersonDisabled, "Its person is disabled"))
     } else if device.spec.expires_at.as_ref().is_some_and(|time| time.0 <= now) {
-        (DeviceState::Suspended, "Its time is over")
+        (DeviceState::Suspended, text!(DeviceExpired, "Its time is over"))
     } else if offered.is_none() {
-        (DeviceState::Suspended, "Remote access is off, or does not work")
+        (DeviceState::Suspended, text!(RemoteAccessOff, "Remote access is off, or does not work"))
     } else if last_seen_at.is_none() {
-        (DeviceState::Pairing, "Waiting for the device to connect")
+        (DeviceState::Pairing, text!(DeviceConnectionAwaited, "Waiting for the device to connect"))
     } else {
-        (DeviceState::Active, "")
+        (DeviceState::Active, Text::default())
     };
     let may_connect = matches!(state, DeviceState::Pairing | DeviceState::Active)
         && device.metadata.deletion_timestamp.is_none();

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use hearth_backends::proxy::{ObservedRoute, RouteAction};
+use hearth_meta::{Text, text};
 
 pub(super) fn describe(action: &RouteAction) -> String {
     match action {
@@ -20,15 +21,15 @@ pub(super) fn describe(action: &RouteAction) -> String {
 }
 
 /// A short summary of an update, such as `1 added`. It names no host, because it is recorded in every affected namespace.
-pub(super) fn describe_change(desired: &[ObservedRoute], observed: &[ObservedRoute]) -> String {
+pub(super) fn describe_change(desired: &[ObservedRoute], observed: &[ObservedRoute]) -> Text {
     let is_edited =
         |route: &&ObservedRoute| matches!(route, ObservedRoute::Other { .. }) && !desired.contains(route);
     let edited = observed.iter().filter(is_edited).count();
     if edited > 0 {
-        return format!("replaced {edited} changed outside Hearth");
+        return text!(RoutesReplaced, "replaced {edited} changed outside Hearth");
     }
     if observed.last() != Some(&ObservedRoute::CatchAll) {
-        return "moved the catch-all to the end".into();
+        return text!(CatchAllMoved, "moved the catch-all to the end");
     }
     let ids = |routes: &[ObservedRoute]| -> BTreeSet<String> {
         let id = |route: &ObservedRoute| match route {
@@ -38,12 +39,9 @@ pub(super) fn describe_change(desired: &[ObservedRoute], observed: &[ObservedRou
         routes.iter().filter_map(id).collect()
     };
     let (desired, observed) = (ids(desired), ids(observed));
-    let counts = [
-        (desired.difference(&observed).count(), "added"),
-        (observed.difference(&desired).count(), "removed"),
-    ];
-    let changes =
-        counts.iter().filter(|(count, _)| *count > 0).map(|(count, change)| format!("{count} {change}"));
-    let changes: Vec<String> = changes.collect();
-    if changes.is_empty() { "changed".into() } else { changes.join(", ") }
+    let (added, removed) = (desired.difference(&observed).count(), observed.difference(&desired).count());
+    let added = (added > 0).then(|| text!(RoutesAdded, "{added} added"));
+    let removed = (removed > 0).then(|| text!(RoutesRemoved, "{removed} removed"));
+    let changes = Text::join(added.into_iter().chain(removed), ", ");
+    if changes.is_empty() { text!(RoutesChanged, "changed") } else { changes }
 }

@@ -13,6 +13,7 @@ use hearth_kinds::exposure::DASHBOARD_HOST;
 use hearth_kinds::home_network::{IpNet, parse_network};
 use hearth_kinds::permissions::Protocol;
 use hearth_kinds::{Route, RouteStatus};
+use hearth_meta::{Text, text};
 
 use super::{RouteController, RouteObservation, app_access, compare, proxy_route};
 use crate::support::errors::unavailable;
@@ -151,9 +152,11 @@ pub(super) fn report(status: &mut RouteStatus, route: &Route, observed: &RouteOb
     let port = port(route).filter(|_| !observed.public.is_hosted);
     let BlockedPorts { taken, firewalled } = &observed.blocked_ports;
     status.port_problem = match port {
-        Some(port) if taken.contains(&port) => Some(format!("another program uses port {port}; stop it")),
+        Some(port) if taken.contains(&port) => {
+            Some(text!(WebPortTaken, "another program uses port {port}; stop it"))
+        }
         Some(port) if firewalled.contains(&port) => {
-            Some(format!("the firewall blocks port {port}; run `ufw allow {port}/tcp`"))
+            Some(text!(WebPortFirewalled, "the firewall blocks port {port}; run `ufw allow {port}/tcp`"))
         }
         _ => None,
     };
@@ -165,5 +168,5 @@ pub(super) fn report(status: &mut RouteStatus, route: &Route, observed: &RouteOb
     let host = status.domain_host.as_ref().filter(|host| observed.public.hosts.contains_key(*host));
     status.exposed = home_only.zip(host).is_some_and(|(it, host)| it.public_hosts.contains(host));
     status.at_home_only = home_only.is_some_and(|it| !it.is_hosted) && !status.exposed;
-    status.https_problem.clone_from(&observed.proxy.https_problem);
+    status.https_problem = observed.proxy.https_problem.as_ref().map(Text::detail);
 }

@@ -3,7 +3,7 @@
 use hearth_engine::controller::{Desired, StatusReport};
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::{Container, Image, Route, SYSTEM};
-use hearth_meta::{Reason, SignedDuration, Summary};
+use hearth_meta::{Reason, SignedDuration, Summary, text};
 
 use super::PROXY;
 use crate::support::naming::image_name;
@@ -18,7 +18,7 @@ pub(super) fn excuse(report: &mut StatusReport<Route>, desired: &Desired<Route>,
     let is_unanswered = common.reason == Some(Reason::BackendUnavailable);
     if is_unanswered && !report.status.applied && !desired.deleting && is_starting(desired, store) {
         (common.summary, common.reason) = (Some(Summary::Progressing), Some(Reason::Starting));
-        common.message = Some("Waiting for the proxy to start".to_owned());
+        common.message = Some(text!(ProxyStartAwaited, "Waiting for the proxy to start"));
         report.conditions = vec![ready_condition(Ok(false), common)];
     }
 }

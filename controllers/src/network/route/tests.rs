@@ -11,7 +11,7 @@ use hearth_engine::controller::{Desired, Outcome, StepError, Unavailable};
 use hearth_kinds::route::{RouteMode, Splash, Upstream};
 use hearth_kinds::{Route, RouteSpec};
 use hearth_meta::condition::ConditionStatus;
-use hearth_meta::{Reason, Summary, Timestamp};
+use hearth_meta::{Reason, Summary, Text, Timestamp};
 
 use super::splash::page;
 use super::{RouteObservation, RouteStep, describe_change, plan, proxy_route, report};
@@ -46,9 +46,9 @@ fn served_route_is_ready_although_update_fails() {
         routes: Vec::new(),
         listeners: Listeners::default(),
         etag: "t".into(),
-        change: "changed".into(),
+        change: Text::detail("changed"),
     };
-    let error = StepError::new(Reason::StepFailed, "the proxy rejected it");
+    let error = StepError::new(Reason::StepFailed, Text::detail("the proxy rejected it"));
     let failed = Outcome::Failed { step, error, attempts: 9, next_try: Timestamp::UNIX_EPOCH };
     let status = |desired: &Desired<Route>, observed: Result<&RouteObservation, &Unavailable>| {
         let report = report(desired, observed, &failed);
@@ -59,7 +59,7 @@ fn served_route_is_ready_although_update_fails() {
     let served = observe(vec![route.clone(), ObservedRoute::CatchAll]);
     let missing = observe(vec![ObservedRoute::CatchAll]);
     let unreachable = observe(vec![ObservedRoute::CatchAll, route]);
-    let unavailable = Unavailable("no answer".into());
+    let unavailable = Unavailable(Text::detail("no answer"));
     assert_eq!(status(&desired, Ok(&served)), (ConditionStatus::True, Some(Summary::Ready)));
     assert_eq!(status(&desired, Ok(&missing)), (ConditionStatus::False, Some(Summary::Failed)));
     assert_eq!(status(&desired, Ok(&unreachable)), (ConditionStatus::False, Some(Summary::Failed)));

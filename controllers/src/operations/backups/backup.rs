@@ -25,7 +25,7 @@ use hearth_kinds::app::DataClass;
 use hearth_kinds::backup::{Item, ItemPhase, ItemStatus, Run, RunPhase};
 use hearth_kinds::{App, Backup, BackupStatus, BackupTarget, Folder, Restore, SYSTEM, Volume};
 use hearth_meta::labels::RESTORE_TEST;
-use hearth_meta::{CommonStatus, ObjectRef, Reason};
+use hearth_meta::{CommonStatus, ObjectRef, Reason, Text, text};
 
 use super::description::Description;
 use super::procedure::{Halt, Phase, Procedure};
@@ -64,26 +64,27 @@ impl Procedure for BackupProcedure {
         BackupStatus { common: CommonStatus::default(), run }
     }
 
-    fn describe(run: &Run) -> String {
+    fn describe(run: &Run) -> Text {
         match (run.phase, run.current()) {
-            (RunPhase::Pending, _) => "Open the target".into(),
+            (RunPhase::Pending, _) => text!(OpenTarget, "Open the target"),
             (_, Some((_, item))) if item.phase == ItemPhase::Stopping => {
-                format!("Copy {} while it is stopped", item.item)
+                text!(CopyStoppedItem, "Copy {item} while it is stopped", item = item.item)
             }
             (_, Some((_, item)))
                 if matches!(item.phase, ItemPhase::Pending | ItemPhase::Preparing | ItemPhase::Copying) =>
             {
-                format!("Back up {}", item.item)
+                text!(BackUpItem, "Back up {item}", item = item.item)
             }
-            (_, Some((_, item))) => format!("Send {} to the target", item.item),
-            (_, None) => "Remove old backups".into(),
+            (_, Some((_, item))) => text!(SendItem, "Send {item} to the target", item = item.item),
+            (_, None) => text!(RemoveOldBackups, "Remove old backups"),
         }
     }
 
     fn wait(&self, desired: &Desired<Backup>, run: &Run) -> Option<Wait> {
         let store = &self.0.store;
-        let waiting_for =
-            |other: ObjectRef| Wait::new(Reason::DependencyNotReady, format!("Waiting for {other} to end"));
+        let waiting_for = |other: ObjectRef| {
+            Wait::new(Reason::DependencyNotReady, text!(EndAwaited, "Waiting for {other} to end"))
+        };
         if joined::is_cut_off(store, run) {
             return None;
         }
@@ -157,7 +158,7 @@ impl BackupProcedure {
         &self,
         backup: &Backup,
         target: &BackupTarget,
-    ) -> Result<(Vec<ItemStatus>, Vec<String>), Halt> {
+    ) -> Result<(Vec<ItemStatus>, Vec<Text>), Halt> {
         let store = &self.0.store;
         let parse =
             |items: &[String]| BTreeSet::from_iter(items.iter().filter_map(|item| item.parse::<Item>().ok()));
@@ -165,11 +166,17 @@ impl BackupProcedure {
         if items.is_empty() {
             let (all, excluded) = (all_items(store), parse(&target.spec.exclude));
             items = &all - &excluded;
-            left_out.extend((&all & &excluded).iter().map(|item| format!("{item}: it is excluded")));
+            left_out.extend(
+                (&all & &excluded).iter().map(|item| text!(LeftOutAsExcluded, "{item}: it is excluded")),
+            );
             let volumes = store.list(&Query::of::<Volume>()).items;
             let loose =
                 volumes.iter().filter(|it| it.owners().next().is_none() && it.key().namespace != SYSTEM);
-            left_out.extend(loose.map(|volume| format!("{}: it belongs to no app", volume.key())));
+            left_out.extend(
+                loose.map(|volume| {
+                    text!(LeftOutWithoutApp, "{key}: it belongs to no app", key = volume.key())
+                }),
+            );
             let kept = self
                 .0
                 .backends
@@ -179,7 +186,7 @@ impl BackupProcedure {
                 .into_iter()
                 .filter(|it| store.by_uid(&it.marker).is_none());
             if kept.count() > 0 {
-                left_out.push("the data that was kept of removed apps".into());
+                left_out.push(text!(LeftOutKeptData, "the data that was kept of removed apps"));
             }
         }
         let mut items = Vec::from_iter(items);
@@ -201,18 +208,18 @@ impl BackupProcedure {
                 && current_item(&restore).is_some_and(|it| it.item == item.item && joined::is_downloading(it))
         };
         match item.node.is_some() && unfinished::<Restore>(&self.0.store).any(restores_it) {
-            true => Err("It is being restored".to_owned().into()),
+            true => Err(text!(ItemIsBeingRestored, "It is being restored").into()),
             false => Ok(machine),
         }
     }
 
     async fn back_up_item(&self, backup: &Backup, upload: Upload, phase: &mut Phase<'_>) -> Result<(), Halt> {
-        let absent = || "It does not exist".to_owned();
+        let absent = || text!(ItemDoesNotExist, "It does not exist");
         let machine = self.find_machine(&mut phase.item)?;
         missing_files::check(&self.0, &upload.target, &phase.item.item).await?;
-        let source = match phase.item.item.parse()? {
+        let source = match phase.item.item.parse().map_err(Text::detail)? {
             Item::Home => {
-                let mut description = home::describe(&self.0)?;
+                let mut description = home::describe(&self.0).map_err(Text::detail)?;
                 description.items = all_items(&self.0.store).iter().map(Item::to_string).collect();
                 Source::Home { description: description.render() }
             }
@@ -295,8 +302,11 @@ async fn copy_state(
         (Transfer::Done(_), ItemPhase::Pending | ItemPhase::Copying) => ItemPhase::Stopping,
         (Transfer::Done(_), _) => ItemPhase::Uploading,
         _ => {
-            let message = "It was stopped for the whole upload, because the disk has no room for a copy";
-            phase.item.message.get_or_insert(message.into());
+            let message = text!(
+                StoppedForUpload,
+                "It was stopped for the whole upload, because the disk has no room for a copy"
+            );
+            phase.item.message.get_or_insert(message);
             ItemPhase::UploadingStopped
         }
     };
@@ -321,8 +331,13 @@ fn note_upload(phase: &mut Phase<'_>, report: Report) -> Result<(), Halt> {
     let Some(first) = report.unreadable.first().cloned() else {
         return app::find_hook_failure(item).map_or(Ok(()), |it| Err(it.clone().into()));
     };
-    item.left_out = report.unreadable;
-    Err(format!("Some files could not be read and are missing from the backup, such as {first}").into())
+    item.left_out = report.unreadable.iter().map(Text::detail).collect();
+    Err(text!(
+        FilesUnreadable,
+        "Some files could not be read and are missing from the backup, such as {first}",
+        first = Text::detail(first)
+    )
+    .into())
 }
 
 pub(super) fn all_items(store: &Store) -> BTreeSet<Item> {

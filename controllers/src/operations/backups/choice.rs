@@ -16,6 +16,7 @@ use hearth_engine::Store;
 use hearth_kinds::RestoreSpec;
 use hearth_kinds::backup::Item;
 use hearth_kinds::restore_source::{PassOverCause, PassedOver, RestoreSource};
+use hearth_meta::{Text, text};
 
 #[cfg(test)]
 mod tests;
@@ -62,10 +63,13 @@ pub fn choose<'a>(
     spec: &RestoreSpec,
     saved: &'a [SavedItem],
     own: &Installation,
-) -> Result<Vec<Chosen<'a>>, String> {
-    let item = spec.item.parse::<Item>()?;
+) -> Result<Vec<Chosen<'a>>, Text> {
+    let item = spec.item.parse::<Item>().map_err(Text::detail)?;
     if spec.snapshots.iter().any(|id| saved.iter().all(|it| it.snapshot != *id)) {
-        return Err("The chosen backup is no longer on the target; restore again to choose another".into());
+        return Err(text!(
+            ChosenBackupGone,
+            "The chosen backup is no longer on the target; restore again to choose another"
+        ));
     }
     let name = item.to_string();
     let is_candidate = |it: &&SavedItem| {
@@ -88,13 +92,20 @@ pub fn choose<'a>(
     Ok([first].into_iter().chain(others).collect())
 }
 
-fn describe_absence(spec: &RestoreSpec, item: &str) -> String {
-    let maker = spec.installation.as_ref().map(|id| format!(" of the installation {id}")).unwrap_or_default();
+fn describe_absence(spec: &RestoreSpec, item: &str) -> Text {
+    let maker = spec
+        .installation
+        .as_ref()
+        .map(|id| text!(OfInstallation, " of the installation {id}"))
+        .unwrap_or_default();
     match &spec.backup {
         Some(name) => {
-            format!("There is no backup {name}{maker} with {item}; `hearth backup show` lists them")
+            text!(
+                NamedBackupLacksItem,
+                "There is no backup {name}{maker} with {item}; `hearth backup show` lists them"
+            )
         }
-        None => format!("No backup{maker} has {item}; `hearth backup show` lists them"),
+        None => text!(NoBackupHasItem, "No backup{maker} has {item}; `hearth backup show` lists them"),
     }
 }
 

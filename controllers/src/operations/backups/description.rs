@@ -7,7 +7,7 @@ use hearth_kinds::App;
 use hearth_kinds::app::DataClass;
 use hearth_kinds::revision::RevisionImage;
 use hearth_meta::labels::{AWAITS_FILES, DECLARED_IN, RECONCILE_REQUESTED_AT, is_user_request};
-use hearth_meta::{ObjectMeta, Resource};
+use hearth_meta::{ObjectMeta, Resource, Text, text};
 use k8s_openapi::ByteString;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -67,14 +67,18 @@ impl Description {
     }
 
     /// A newer Hearth may have added fields, which this one would drop in silence.
-    pub(super) fn parse(text: &str) -> Result<Self, String> {
-        let damaged = |_| "Its description in the backup is damaged; restore an earlier backup".to_owned();
+    pub(super) fn parse(text: &str) -> Result<Self, Text> {
+        let damaged = |_| {
+            text!(DescriptionDamaged, "Its description in the backup is damaged; restore an earlier backup")
+        };
         let value: Value = serde_json::from_str(text).map_err(damaged)?;
         let program = value["program"].as_str().unwrap_or_default();
         if value["format"].as_u64() > Some(FORMAT) || numbers(program) > numbers(VERSION) {
             let program = String::from_iter(program.chars().take(40));
-            return Err(format!(
-                "Hearth {program} made this backup, and this is {VERSION}; install {program} or newer"
+            return Err(text!(
+                BackupFromNewerVersion,
+                "Hearth {program} made this backup, and this is {version}; install {program} or newer",
+                version = VERSION
             ));
         }
         serde_json::from_value(value).map_err(damaged)
@@ -84,9 +88,17 @@ impl Description {
         self.files.iter().map(|(name, bytes)| (name.clone(), bytes.0.clone())).collect()
     }
 
-    pub(super) fn find<K: Resource>(&self) -> Result<K, String> {
+    pub(super) fn find<K: Resource>(&self) -> Result<K, Text> {
         let object = self.objects.iter().find(|object| object.is::<K>());
-        object.ok_or_else(|| format!("Its description in the backup has no {}", K::kind(&())))?.typed()
+        object
+            .ok_or_else(|| {
+                text!(
+                    DescriptionLacksKind,
+                    "Its description in the backup has no {kind}",
+                    kind = K::kind(&())
+                )
+            })?
+            .typed()
     }
 
     /// People's files are never exchanged, whatever class they had at the time of the backup.

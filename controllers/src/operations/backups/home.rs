@@ -17,7 +17,7 @@ use hearth_kinds::{
     Token, User, Volume,
 };
 use hearth_meta::labels::{OWNER_UID, RECONCILE_REQUESTED_AT};
-use hearth_meta::{Reason, Summary};
+use hearth_meta::{Reason, Summary, Text, text};
 
 use super::backup::item_of;
 use super::description::{Description, portable};
@@ -100,7 +100,7 @@ pub(super) async fn restore(
         };
         match written {
             Err(Halt::Failed(problem)) if phase.item.left_out.len() < MAX_LEFT_OUT => {
-                phase.item.left_out.push(format!("{}: {problem}", object.key()))
+                phase.item.left_out.push(Text::verbatim(object.key()).followed_by(": ", problem))
             }
             Ok(()) | Err(Halt::Failed(_)) => {}
             Err(halt) => return Err(halt),
@@ -112,23 +112,27 @@ pub(super) async fn restore(
     let has_account = |user: &&Object| store.by_uid(user.uid()).is_none_or(|user| is_settled(&user));
     phase.wait_for(ACCOUNTS_DEADLINE, || users.iter().all(has_account).then_some(())).await;
     let absent = users.iter().filter_map(|user| store.by_uid(user.uid())).filter(|user| !has_uid(user));
-    let absent = Vec::from_iter(
-        absent.map(|user| format!("{}: it has no account, and so gets no password", user.key())),
-    );
+    let absent = Vec::from_iter(absent.map(|user| {
+        text!(LeftOutWithoutAccount, "{key}: it has no account, and so gets no password", key = user.key())
+    }));
     phase.item.left_out.extend(absent);
     match phase.complete(Work::RestorePasswords { from, restore: request.uid().to_owned() }).await {
-        Err(Halt::Failed(problem)) => phase.item.left_out.push(format!("a password: {problem}")),
+        Err(Halt::Failed(problem)) => {
+            phase.item.left_out.push(text!(LeftOutPassword, "a password: {problem}"))
+        }
         other => drop(other?),
     }
     // This ends the first run, so it comes after the passwords.
     if is_new {
-        home.files.restore(&description.files())?;
+        home.files.restore(&description.files()).map_err(Text::detail)?;
     }
     for user in users {
         request_reconcile(store, &user.key()).await?;
     }
     match phase.item.left_out.first() {
-        Some(first) => Err(format!("Some settings were not restored, such as {first}").into()),
+        Some(first) => {
+            Err(text!(SettingsNotRestored, "Some settings were not restored, such as {first}").into())
+        }
         None => Ok(()),
     }
 }

@@ -5,25 +5,27 @@ use std::sync::Arc;
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::backup::{Item, ItemPhase, ItemStatus, Run};
 use hearth_kinds::{App, Folder, Machine};
-use hearth_meta::Time;
 use hearth_meta::node::MAIN;
+use hearth_meta::{Text, Time, text};
 
 use super::Home;
 use super::procedure::Halt;
 use crate::support::silence::is_away;
 
 /// Why a machine cannot be used now, as a sentence. A fake machine reports no connection.
-pub fn find_outage(store: &Store, node: &str) -> Option<String> {
+pub fn find_outage(store: &Store, node: &str) -> Option<Text> {
     if node == MAIN {
         return None;
     }
     let Some(machine) = store.get(&Key::of::<Machine>("", node)) else {
-        return Some(format!("This home has no machine {node}"));
+        return Some(text!(HomeLacksMachine, "This home has no machine {node}"));
     };
     match machine.status_of::<Machine>().and_then(|status| status.disconnected_at.as_ref()) {
         _ if !is_away(&machine) => None,
-        Some(Time(time)) => Some(format!("The machine {node} has not answered since {time}")),
-        None => Some(format!("The machine {node} is not connected")),
+        Some(Time(time)) => {
+            Some(text!(MachineSilentSince, "The machine {node} has not answered since {time}"))
+        }
+        None => Some(text!(MachineNotConnected, "The machine {node} is not connected")),
     }
 }
 

@@ -15,6 +15,7 @@ use hearth_kinds::r#move::MovePhase;
 use hearth_kinds::paths::split_reference;
 use hearth_kinds::{App, AppSpec, Container, Folder, HOUSEHOLD, Move, Volume};
 use hearth_meta::node::{MAIN, node_of};
+use hearth_meta::{Text, text};
 
 use super::Home;
 use super::backup::{all_items, item_of};
@@ -36,7 +37,7 @@ pub struct LostItem {
     /// The items of the folders that have to be recovered first.
     pub folders: Vec<String>,
     /// Why the other machine cannot take it.
-    pub obstacle: Option<String>,
+    pub obstacle: Option<Text>,
     /// The machine that an app has moved away from, if its data there is not deleted yet.
     pub original_on: Option<String>,
 }
@@ -85,15 +86,18 @@ fn missing_folders(store: &Store, app: &App, node: &str) -> Vec<String> {
     missing.map(|folder| item_of(&folder).to_string()).collect()
 }
 
-async fn check_claims(store: &Store, app: &App, node: &str) -> Result<(), String> {
+async fn check_claims(store: &Store, app: &App, node: &str) -> Result<(), Text> {
     let (key, options) = (Object::from_typed(app).key(), WriteOptions { dry_run: true, ..write_options() });
     let assigned = store.assign_node((&key, app.uid()), node, &options).await;
-    assigned.map(drop).map_err(|error| format!("It cannot run on {node}: {error}"))
+    assigned.map(drop).map_err(|error| {
+        text!(CannotRunOnMachine, "It cannot run on {node}: {error}", error = Text::detail(error))
+    })
 }
 
-pub(super) fn check_is_lost(store: &Store, node: &str) -> Result<(), String> {
+pub(super) fn check_is_lost(store: &Store, node: &str) -> Result<(), Text> {
     let refusal = || {
-        format!(
+        text!(
+            MachineIsNotLost,
             "It is on the machine {node}, which is connected; restore it there, or move it with its present data"
         )
     };
@@ -105,12 +109,13 @@ pub(super) async fn check_app(
     live: &App,
     saved: &Description,
     node: &str,
-) -> Result<(), String> {
+) -> Result<(), Text> {
     check_is_lost(store, node_of(&live.metadata))?;
     if saved.find::<App>()?.uid() != live.uid() {
-        return Err(
-            "The backup is of another installation with this name; to use it, remove this app first".into()
-        );
+        return Err(text!(
+            BackupOfOtherInstallation,
+            "The backup is of another installation with this name; to use it, remove this app first"
+        ));
     }
     let had_data = |it: &Arc<Object>| {
         !is_cache(live, it)
@@ -118,10 +123,12 @@ pub(super) async fn check_app(
             && it.spec_of::<Volume>().is_some_and(|spec| spec.folder.is_none())
     };
     if saved.data.is_empty() && store.dependents(live.uid()).iter().any(had_data) {
-        return Err("The backup was made before the app had any data".into());
+        return Err(text!(BackupBeforeAnyData, "The backup was made before the app had any data"));
     }
     match missing_folders(store, live, node).first() {
-        Some(folder) => Err(format!("It uses {folder}, which is not restored on {node}")),
+        Some(folder) => {
+            Err(text!(UsedFolderNotRestored, "It uses {folder}, which is not restored on {node}"))
+        }
         None => check_claims(store, live, node).await,
     }
 }
@@ -153,9 +160,11 @@ pub(super) async fn return_to_original(
             return Ok(false);
         }
         if let Some(disk) = disk.as_deref().filter(|disk| !is_usable(&store.on_node(node), disk)) {
-            return Err(
-                format!("It may have newer data on the disk {disk} of {node}; mount that first").into()
-            );
+            return Err(text!(
+                NewerDataOnUnmountedDisk,
+                "It may have newer data on the disk {disk} of {node}; mount that first"
+            )
+            .into());
         }
         if !is_original_complete(&home.backends, &record).await? {
             return Ok(false);

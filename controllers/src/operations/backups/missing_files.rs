@@ -11,6 +11,7 @@ use hearth_engine::{Key, Object, Store, WriteError};
 use hearth_kinds::paths::split_path;
 use hearth_kinds::{App, Disk, Folder, FolderSpec};
 use hearth_meta::labels::AWAITS_FILES;
+use hearth_meta::text;
 use serde::Deserialize;
 
 use super::joined::find_object;
@@ -36,13 +37,15 @@ pub(super) async fn check(home: &Home, target: &Target, item: &str) -> Result<()
         return Ok(());
     }
     mark(&home.store, item).await?;
-    let origin =
-        object.annotation(lost::RECOVERING_FROM).map(|node| format!(" from {node}")).unwrap_or_default();
-    Err(format!(
+    let origin = object
+        .annotation(lost::RECOVERING_FROM)
+        .map(|node| text!(FromMachine, " from {node}"))
+        .unwrap_or_default();
+    Err(text!(
+        StillWaitsForFiles,
         "It still waits for its files{origin}; get them back with `hearth backup restore {item}`, or do without them with \
          `hearth backup give-up {item}`"
-    )
-    .into())
+    ).into())
 }
 
 /// A combined disk that goes on without a part shows no sign of the files that were on it.

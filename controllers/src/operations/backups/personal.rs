@@ -4,6 +4,7 @@
 
 use hearth_engine::{Object, Store};
 use hearth_kinds::{Restore, Share, User};
+use hearth_meta::{Text, text};
 
 /// Annotation on such a Restore: the UID of the User, or the name of a caller who is no person.
 pub const REQUESTED_BY: &str = "hearth.dev/requested-by";
@@ -15,7 +16,7 @@ pub fn is_personal(object: &Object) -> bool {
 }
 
 /// It may have waited for hours, in which the right was taken away or another Folder got the name.
-pub(super) fn check_right(store: &Store, restore: &Restore) -> Result<(), String> {
+pub(super) fn check_right(store: &Store, restore: &Restore) -> Result<(), Text> {
     let Some(uids) = restore.metadata.annotations.as_ref().and_then(|all| all.get(REQUESTED_THROUGH)) else {
         return Ok(());
     };
@@ -27,6 +28,6 @@ pub(super) fn check_right(store: &Store, restore: &Restore) -> Result<(), String
     match objects.collect::<Option<Vec<_>>>().as_deref() {
         Some([_, _]) => Ok(()),
         Some([_, share, user]) if may_write(share, user) => Ok(()),
-        _ => Err("The person who asked for this may no longer change these files".into()),
+        _ => Err(text!(RequesterLostRight, "The person who asked for this may no longer change these files")),
     }
 }

@@ -13,7 +13,7 @@ use hearth_engine::controller::{
 use hearth_engine::{Key, Object, Store, WriteOptions};
 use hearth_kinds::backup::{ItemPhase, ItemStatus, Run, RunPhase};
 use hearth_kinds::{App, Backup, BackupTarget, Disk, Folder, Machine, Restore};
-use hearth_meta::{Progress, Reason, Resource, SignedDuration, Time, Timestamp};
+use hearth_meta::{Progress, Reason, Resource, SignedDuration, Text, Time, Timestamp, text};
 use kube::core::object::HasStatus;
 
 use super::Home;
@@ -42,7 +42,7 @@ pub(super) trait Procedure: Send + Sync + 'static {
     fn run_of(status: &<Self::Kind as HasStatus>::Status) -> &Run;
     fn status(run: Run) -> <Self::Kind as HasStatus>::Status;
     /// What the next phase does, in the imperative.
-    fn describe(run: &Run) -> String;
+    fn describe(run: &Run) -> Text;
     /// Why the next phase cannot begin yet.
     fn wait(&self, desired: &Desired<Self::Kind>, run: &Run) -> Option<Wait>;
     /// The settings whose change makes the work of a phase begin again.
@@ -71,7 +71,7 @@ pub(super) struct RunObservation {
 pub(super) enum RunStep {
     /// The hash of the run tells the phases apart.
     Advance {
-        description: String,
+        description: Text,
         run_hash: String,
     },
     Abandon,
@@ -91,7 +91,7 @@ impl<P: Procedure> RunOperation<P> {
         let before = load_run::<P>(desired);
         let current = before.current().filter(|_| before.phase == RunPhase::Running);
         let progress = Progress {
-            step: step.description(),
+            step: step.description().into(),
             index: current.map_or(0, |(index, _)| index as i32) + 1,
             total: before.items.len().max(1) as i32,
             unit: None,
@@ -105,6 +105,7 @@ impl<P: Procedure> RunOperation<P> {
             run: before.clone(),
             item,
             home: self.procedure.home(),
+            is_target_full: false.into(),
             lane: P::LANE,
             progress,
             context,
@@ -114,7 +115,7 @@ impl<P: Procedure> RunOperation<P> {
                 Err(Halt::Retry(error)) => Err(Halt::Retry(error)),
                 _ => {
                     phase.run.phase = RunPhase::Failed;
-                    Err(Halt::TargetFailed("It was cancelled".into()))
+                    Err(Halt::TargetFailed(text!(RunCancelled, "It was cancelled")))
                 }
             },
             RunStep::Advance { .. } => match self.procedure.advance(&desired.object, &mut phase).await {
@@ -126,6 +127,9 @@ impl<P: Procedure> RunOperation<P> {
             },
         };
         let now = Time(phase.now());
+        let has_failed_run =
+            matches!(result, Err(Halt::TargetFailed(_))) && phase.run.phase != RunPhase::CleaningUp;
+        phase.run.target_full |= has_failed_run && phase.is_target_full.into_inner();
         let next = conclude(phase.run, current.map(|(index, _)| (index, phase.item)), result, now)?;
         self.failing_since.lock().unwrap_or_else(PoisonError::into_inner).remove(desired.uid());
         Ok(next)
@@ -274,12 +278,14 @@ impl<P: Procedure> Operation for RunOperation<P> {
         Ok(Some(P::status(self.run_phase(step, desired, context).await?)))
     }
 
-    fn result_event(_: &StatusOf<Self>, next: &StatusOf<Self>) -> (&'static str, String) {
+    fn result_event(_: &StatusOf<Self>, next: &StatusOf<Self>) -> (&'static str, Text) {
         let run = P::run_of(next);
         match (run.phase, run.problem()) {
-            (RunPhase::Succeeded, _) => ("Succeeded", format!("Completed {} items", run.items.len())),
-            (RunPhase::Failed, Some(problem)) => ("Failed", format!("Failed: {problem}")),
-            _ => ("Recorded", "Recorded the progress".into()),
+            (RunPhase::Succeeded, _) => {
+                ("Succeeded", text!(RunCompleted, "Completed {count} items", count = run.items.len()))
+            }
+            (RunPhase::Failed, Some(problem)) => ("Failed", text!(RunFailed, "Failed: {problem}")),
+            _ => ("Recorded", text!(ProgressRecorded, "Recorded the progress")),
         }
     }
 
@@ -287,7 +293,7 @@ impl<P: Procedure> Operation for RunOperation<P> {
         P::run_of(status).phase == RunPhase::Succeeded
     }
 
-    fn warning(status: &StatusOf<Self>) -> Option<String> {
+    fn warning(status: &StatusOf<Self>) -> Option<Text> {
         P::run_of(status).warning.clone()
     }
 }
@@ -298,17 +304,19 @@ pub(super) fn write_options() -> WriteOptions {
 }
 
 impl Step for RunStep {
-    fn description(&self) -> String {
+    fn description(&self) -> Text {
         match self {
             Self::Advance { description, .. } => description.clone(),
-            Self::Abandon => "End the unfinished work".into(),
+            Self::Abandon => text!(AbandonRun, "End the unfinished work"),
         }
     }
 
-    fn event(&self) -> (&'static str, String) {
+    fn event(&self) -> (&'static str, Text) {
         match self {
-            Self::Advance { description, .. } => ("PhaseEnded", format!("Ended the phase \"{description}\"")),
-            Self::Abandon => ("Cancelled", "Ended the unfinished work".into()),
+            Self::Advance { description, .. } => {
+                ("PhaseEnded", text!(RunPhaseEnded, "Ended the phase \"{description}\""))
+            }
+            Self::Abandon => ("Cancelled", text!(RunAbandoned, "Ended the unfinished work")),
         }
     }
 

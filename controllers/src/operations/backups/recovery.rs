@@ -8,6 +8,7 @@ use hearth_backends::saved_item::SavedItem;
 use hearth_engine::{Object, Store, WriteError, WriteOptions};
 use hearth_kinds::restore_source::RestoreSource;
 use hearth_kinds::{Restore, RestoreSpec};
+use hearth_meta::{Text, text};
 
 use super::choice::{self, Installation};
 use super::lost::LostItem;
@@ -23,7 +24,7 @@ pub struct Recovery {
     /// The name of the Restore that is working on it.
     pub restore: Option<String>,
     /// Why it stays on the lost machine.
-    pub problem: Option<String>,
+    pub problem: Option<Text>,
 }
 
 pub struct ChosenBackup {
@@ -41,19 +42,21 @@ pub fn plan(
     lost: Vec<LostItem>,
     backups: &Backups,
     shown: &[String],
-) -> Result<Vec<Recovery>, String> {
+) -> Result<Vec<Recovery>, Text> {
     if shown.iter().any(|id| backups.values().flatten().all(|saved| saved.snapshot != *id)) {
-        return Err(
-            "a backup that was shown cannot be read any more, so nothing was restored; begin again".into()
-        );
+        return Err(text!(
+            ShownBackupUnreadable,
+            "a backup that was shown cannot be read any more, so nothing was restored; begin again"
+        ));
     }
     let mut planned = Vec::<Recovery>::new();
     for LostItem { item, folders, obstacle, .. } in lost {
         let backup = choose(store, &item, backups, shown);
         let stays = |folder: &&String| !planned.iter().any(|it| it.item == **folder && it.problem.is_none());
         let problem = match (&backup, folders.iter().find(stays)) {
-            (None, _) => Some("No backup has it".to_owned()),
-            (_, Some(folder)) => Some(format!(
+            (None, _) => Some(text!(NoBackupHasIt, "No backup has it")),
+            (_, Some(folder)) => Some(text!(
+                UsedFolderNotRestorable,
                 "It uses {folder}, which cannot be restored there; take that folder from the app first"
             )),
             _ => obstacle,

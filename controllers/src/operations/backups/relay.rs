@@ -20,6 +20,7 @@ use hearth_backends::volumes::DataDir;
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::{App, Folder};
 use hearth_meta::node::MAIN;
+use hearth_meta::{Text, text};
 
 use super::Home;
 use super::procedure::{Halt, Phase};
@@ -108,7 +109,12 @@ impl Relay<'_> {
                 let (owner, path, unreadable) = self.keep_live(&into).await?;
                 // It would count as missing, and be replaced.
                 if let Some(first) = unreadable.first().filter(|_| selection == Selection::Missing) {
-                    return Err(format!("Some of its files cannot be read, such as {first}").into());
+                    return Err(text!(
+                        SomeFilesUnreadable,
+                        "Some of its files cannot be read, such as {first}",
+                        first = Text::detail(first)
+                    )
+                    .into());
                 }
                 let fetched = self.on_first(Work::FetchFiles { from, owner, path, selection }).await?;
                 let instance = into.data_dir().map(|data_dir| data_dir.instance.clone());
@@ -171,7 +177,10 @@ impl Relay<'_> {
             Destination::Folder(it) => {
                 let folder = self.phase.home.store.get(&Key::of::<Folder>(&it.namespace, &it.name));
                 (
-                    kept_name(folder.ok_or_else(|| "It does not exist".to_owned())?.uid(), self.node),
+                    kept_name(
+                        folder.ok_or_else(|| text!(ItemDoesNotExist, "It does not exist"))?.uid(),
+                        self.node,
+                    ),
                     String::new(),
                 )
             }
@@ -195,9 +204,12 @@ impl Relay<'_> {
         let others =
             apps_and_folders(&home.store).into_iter().map(|it| copy_name(&it)).filter(|it| it != owner);
         self.on_first(Work::RemoveCopies { except: others.collect() }).await?;
-        Err(format!(
-            "The machine {MAIN} has no room for the copy that it keeps of this data from {}; free at least {} there, or exclude the item",
-            self.node, rounded_up(missing_bytes)
+        Err(text!(
+            NoRoomForRelayCopy,
+            "The machine {main} has no room for the copy that it keeps of this data from {node}; free at least {size} there, or exclude the item",
+            main = MAIN,
+            node = self.node,
+            size = rounded_up(missing_bytes)
         ).into())
     }
 
@@ -208,12 +220,12 @@ impl Relay<'_> {
         let from = (&self.phase.home.backends, BackupTree::Fetched);
         match self.copy(from, (&self.joined, BackupTree::Received { instance })).await?.0 {
             Copied::Complete => self.on_joined(accept).await,
-            Copied::NoRoom { missing_bytes } => Err(format!(
-                "The machine {} has no room for the restored data; free at least {} there, and restore again",
-                self.node,
-                rounded_up(missing_bytes)
-            )
-            .into()),
+            Copied::NoRoom { missing_bytes } => Err(text!(
+                NoRoomForRestoredData,
+                "The machine {node} has no room for the restored data; free at least {size} there, and restore again",
+                node = self.node,
+                size = rounded_up(missing_bytes)
+            ).into()),
         }
     }
 

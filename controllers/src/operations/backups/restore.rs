@@ -17,7 +17,7 @@ use hearth_engine::controller::{Desired, Wait};
 use hearth_engine::{Key, Object};
 use hearth_kinds::backup::{Item, ItemPhase, ItemStatus, Run, RunPhase};
 use hearth_kinds::{App, Backup, Restore, RestoreSpec, RestoreStatus};
-use hearth_meta::{CommonStatus, Reason};
+use hearth_meta::{CommonStatus, Reason, Text, text};
 
 use super::choice::{self, Chosen, Installation};
 use super::description::Description;
@@ -72,17 +72,20 @@ impl Procedure for RestoreProcedure {
         RestoreStatus { common: CommonStatus::default(), run }
     }
 
-    fn describe(run: &Run) -> String {
+    fn describe(run: &Run) -> Text {
         let Some((_, ItemStatus { item, phase, .. })) = run.current() else {
-            return if run.phase == RunPhase::Pending { "Find the backup" } else { "Remove temporary files" }
-                .into();
+            return if run.phase == RunPhase::Pending {
+                text!(FindBackup, "Find the backup")
+            } else {
+                text!(RemoveTemporaryFiles, "Remove temporary files")
+            };
         };
         match phase {
-            _ if item == REPOSITORY => "Read back a share of the repository".into(),
-            ItemPhase::RestoringFiles => format!("Restore the files of {item}"),
-            ItemPhase::Replacing => format!("Put the restored data of {item} in place"),
-            ItemPhase::Starting => format!("Check that {item} runs"),
-            _ => format!("Restore {item}"),
+            _ if item == REPOSITORY => text!(ReadBackRepository, "Read back a share of the repository"),
+            ItemPhase::RestoringFiles => text!(RestoreItemFiles, "Restore the files of {item}"),
+            ItemPhase::Replacing => text!(ReplaceItemData, "Put the restored data of {item} in place"),
+            ItemPhase::Starting => text!(CheckItemRuns, "Check that {item} runs"),
+            _ => text!(RestoreItem, "Restore {item}"),
         }
     }
 
@@ -101,7 +104,9 @@ impl Procedure for RestoreProcedure {
             if run.phase == RunPhase::Pending { pruning() } else { self.find_earlier(&desired.object) };
         let other = other.or_else(|| machine::find_prior(store, &desired.object, run));
         match other.map(|other| other.key().reference()) {
-            Some(other) => Some(Wait::new(Reason::DependencyNotReady, format!("Waiting for {other} to end"))),
+            Some(other) => {
+                Some(Wait::new(Reason::DependencyNotReady, text!(EndAwaited, "Waiting for {other} to end")))
+            }
             None if run.phase == RunPhase::Pending => wait_for_target(store, &desired.object.spec.target),
             None if joined::is_cut_off(store, run)
                 || current.is_some_and(|it| machine::is_elsewhere(store, it)) =>
@@ -192,7 +197,7 @@ impl RestoreProcedure {
             other => other?,
         }
         let saved = match self.0.backends.repositories.list(target).await {
-            Err(BackendError::Failed(message)) => return Err(Halt::TargetFailed(message)),
+            Err(BackendError::Failed(message)) => return Err(Halt::TargetFailed(Text::detail(message))),
             other => other?,
         };
         phase.run.items =
@@ -221,7 +226,7 @@ impl RestoreProcedure {
         if Box::pin(parking::park(on, restore, &description, phase)).await? {
             return Ok(());
         }
-        match phase.item.item.parse()? {
+        match phase.item.item.parse().map_err(Text::detail)? {
             Item::Home => {
                 self.narrow_items(&description.items, &mut phase.run);
                 let restored = home::restore(on, restore, (from, description), phase).await;
@@ -230,7 +235,8 @@ impl RestoreProcedure {
             }
             Item::Folder { .. } if restore.spec.is_whole_home() && phase.item.node.is_some() => {
                 let node = joined::node_of_item(&phase.item);
-                phase.item.message = Some(format!(
+                phase.item.message = Some(text!(
+                    FilesLeftOnMachine,
                     "Its files on {node} are left as they are; if any are missing, restore it on its own"
                 ));
             }
@@ -246,12 +252,15 @@ impl RestoreProcedure {
             }
             Item::App { namespace, name } => {
                 let app = self.0.store.get(&Key::of::<App>(namespace, name));
-                let app = app.ok_or_else(|| "The app does not exist; restore it as a whole".to_owned())?;
+                let app = app
+                    .ok_or_else(|| text!(RestoreWholeApp, "The app does not exist; restore it as a whole"))?;
                 // The files could arrive after the last copy, and would be deleted with the original.
                 if crate::support::moves::find_closing_move(&self.0.store, app.uid()).is_some() {
-                    return Err("The app is moving to another machine; restore again afterwards"
-                        .to_owned()
-                        .into());
+                    return Err(text!(
+                        AppIsMoving,
+                        "The app is moving to another machine; restore again afterwards"
+                    )
+                    .into());
                 }
                 files::restore_app_paths(app.uid(), restore, (from, &description), phase).await?
             }
@@ -263,15 +272,15 @@ impl RestoreProcedure {
     fn narrow_items(&self, had: &[String], run: &mut Run) {
         run.items.retain(|status| status.item == "home" || had.contains(&status.item));
         let absent = had.iter().filter(|item| run.items.iter().all(|status| status.item != **item));
-        run.left_out = absent.map(|item| format!("{item}: no backup has it")).collect();
+        run.left_out = absent.map(|item| text!(LeftOutWithoutBackup, "{item}: no backup has it")).collect();
         let exists = |status: &mut ItemStatus| match status.item.parse() {
             Ok(Item::App { namespace, name }) => self.0.store.get(&Key::of::<App>(namespace, name)).is_some(),
             _ => false,
         };
         let existing = run.items.extract_if(.., exists);
-        run.left_out.extend(
-            existing.map(|it| format!("{}: it exists; restore it on its own to replace it", it.item)),
-        );
+        run.left_out.extend(existing.map(|it| {
+            text!(LeftOutAsExisting, "{item}: it exists; restore it on its own to replace it", item = it.item)
+        }));
     }
 
     async fn clean_up(&self, restore: &Restore, phase: &mut Phase<'_>) -> Result<(), Halt> {
@@ -299,11 +308,7 @@ async fn describe(restore: &Restore, phase: &Phase<'_>) -> Result<Description, H
 }
 
 /// The items of a restore with their snapshots.
-fn list_items(
-    spec: &RestoreSpec,
-    saved: &[SavedItem],
-    own: &Installation,
-) -> Result<Vec<ItemStatus>, String> {
+fn list_items(spec: &RestoreSpec, saved: &[SavedItem], own: &Installation) -> Result<Vec<ItemStatus>, Text> {
     let is_whole = spec.paths.is_empty() && spec.r#as.is_none() && !spec.test;
     let status = |Chosen { saved: it, source }| ItemStatus {
         item: it.label.item.clone(),
@@ -322,14 +327,16 @@ fn list_items(
 }
 
 /// An incomplete snapshot is still restored, since the last complete one may be months older.
-fn describe_gap(item: &SavedItem, saved: &[SavedItem]) -> Option<String> {
+fn describe_gap(item: &SavedItem, saved: &[SavedItem]) -> Option<Text> {
     let is_complete =
         |it: &&SavedItem| !it.is_incomplete && it.label.is_same_item(&item.label) && it.time < item.time;
-    let advice =
-        saved.iter().rfind(is_complete).map(|it| format!("; the backup {} is complete", it.label.backup));
+    let advice = saved
+        .iter()
+        .rfind(is_complete)
+        .map(|it| text!(CompleteBackupIs, "the backup {backup} is complete", backup = it.label.backup));
     let gap = match item.label.has_failed_hook {
-        true => "its hook beforeBackup has failed to write",
-        false => "could not be read during the backup",
+        true => text!(GapOfHook, "those that its hook beforeBackup has failed to write"),
+        false => text!(GapOfUnreadable, "those that could not be read during the backup"),
     };
-    item.is_incomplete.then(|| format!("those that {gap}{}", advice.unwrap_or_default()))
+    item.is_incomplete.then(|| gap.followed_by("; ", advice.unwrap_or_default()))
 }

@@ -22,7 +22,7 @@ use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, Object, Query, Store, WriteError, WriteOptions};
 use hearth_kinds::core::Secret;
 use hearth_kinds::{Backup, BackupTarget, Restore};
-use hearth_meta::{Reason, Time};
+use hearth_meta::{Reason, Text, Time, text};
 use k8s_openapi::jiff::tz::TimeZone;
 
 use super::backup::{all_items, order};
@@ -73,10 +73,10 @@ impl TargetController {
             Ok(Connection::Open) => Ok(()),
             Ok(Connection::KeyRequired | Connection::WrongKey) => Err(StepError::new(
                 Reason::BackupKeyRequired,
-                "This place holds backups already; enter their key",
+                text!(TargetHoldsBackups, "This place holds backups already; enter their key"),
             )),
             Err(BackendError::Failed(message)) => {
-                Err(StepError::new(Reason::BackupTargetUnavailable, message))
+                Err(StepError::new(Reason::BackupTargetUnavailable, Text::detail(message)))
             }
             Err(error) => Err(step_error(error)),
         }
@@ -104,7 +104,7 @@ impl TargetController {
                 Deletion { key, preconditions: Preconditions { uid: None, resource_version: None } };
             match self.home.store.delete(deletion, &WriteOptions::controller(Self::NAME)).await {
                 Ok(_) | Err(WriteError::NotFound(_)) => {}
-                Err(error) => return Err(StepError::new(Reason::StepFailed, error.to_string())),
+                Err(error) => return Err(StepError::new(Reason::StepFailed, Text::detail(error))),
             }
         }
         Ok(())
@@ -173,7 +173,7 @@ impl Controller for TargetController {
             if desired.deleting { Ok(()) } else { backends.host.check_approval(desired.uid()).await };
         let obstacle = match (approval, find_target(store, desired.name())) {
             (Err(BackendError::ApprovalRequired(message)), _) => {
-                Some(Blocked { reason: Reason::ApprovalRequired, message })
+                Some(Blocked { reason: Reason::ApprovalRequired, message: Text::detail(message) })
             }
             (Err(error), _) => return Err(unavailable(error)),
             (Ok(()), found) => found.err().map(|message| Blocked { reason: Reason::SecretNotFound, message }),
@@ -217,7 +217,7 @@ impl Controller for TargetController {
             TargetStep::Create(run) => {
                 let created =
                     self.home.store.create(Object::clone(run), &WriteOptions::controller(Self::NAME)).await;
-                created.map(drop).map_err(|error| StepError::new(Reason::StepFailed, error.to_string()))
+                created.map(drop).map_err(|error| StepError::new(Reason::StepFailed, Text::detail(error)))
             }
             TargetStep::Accept(ids) => {
                 self.home.backends.repositories.accept(desired.uid(), ids).await.map_err(step_error)
@@ -243,7 +243,7 @@ impl Controller for TargetController {
                 status.common.message = Some(error.message.clone())
             }
             Outcome::InSync if status.last_success.is_none() => {
-                status.common.message = Some("Nothing is backed up yet".into())
+                status.common.message = Some(text!(NothingBackedUp, "Nothing is backed up yet"))
             }
             _ => {}
         }

@@ -4,7 +4,7 @@ use hearth_engine::controller::{Desired, Wait};
 use hearth_engine::{Key, Store};
 use hearth_kinds::BackupTarget;
 use hearth_kinds::backup::{ItemStatus, Run};
-use hearth_meta::{Reason, Resource, SignedDuration, Summary, Timestamp};
+use hearth_meta::{Reason, Resource, SignedDuration, Summary, Timestamp, text};
 
 use super::Home;
 use super::procedure::Halt;
@@ -30,13 +30,16 @@ pub(super) fn wait_for_stop(store: &Store, run: &Run, holder: &Holder, now: Time
         run.current().filter(|(_, item)| item.phase.stops_app() && !is_stopped(store, item, holder))?;
     let deadline =
         item.since.as_ref()?.0.checked_add(STOP_DEADLINE).ok().filter(|deadline| now < *deadline)?;
-    Some(Wait::new(Reason::Applying, format!("Waiting for {} to stop", item.item)).until(deadline))
+    Some(
+        Wait::new(Reason::Applying, text!(StopAwaited, "Waiting for {item} to stop", item = item.item))
+            .until(deadline),
+    )
 }
 
 /// A target that was declared together with the run is tested first.
 pub(super) fn wait_for_target(store: &Store, name: &str) -> Option<Wait> {
     let target = store.get(&Key::of::<BackupTarget>("", name))?;
-    let message = format!("Waiting for the test of {}", target.key());
+    let message = text!(TargetTestAwaited, "Waiting for the test of {key}", key = target.key());
     let has_failed =
         matches!(target.common().summary, Some(Summary::NeedsYou | Summary::Failed | Summary::Paused));
     let is_new =
@@ -47,13 +50,19 @@ pub(super) fn wait_for_target(store: &Store, name: &str) -> Option<Wait> {
 /// Until an Import has ended, the app has only a part of its data. That may take days, so a run goes on without the app.
 pub(super) fn check_not_moving_in(store: &Store, item: &ItemStatus, instance: &str) -> Result<(), Halt> {
     if !item.phase.stops_app() && Requests::load(store, instance).is_moving_in() {
-        return Err(Halt::Failed("The app is still moving in; try again afterwards".into()));
+        return Err(Halt::Failed(text!(
+            AppStillMovingIn,
+            "The app is still moving in; try again afterwards"
+        )));
     }
     Ok(())
 }
 
 pub(super) fn not_stopped() -> Halt {
-    Halt::Failed("The app did not stop within 30 minutes; it may be paused, or in an update or a job".into())
+    Halt::Failed(text!(
+        AppDidNotStop,
+        "The app did not stop within 30 minutes; it may be paused, or in an update or a job"
+    ))
 }
 
 /// An installation restarts the agent, and a version that fails puts back a store that knows nothing of this run.
@@ -62,6 +71,9 @@ pub(super) fn not_stopped() -> Halt {
 pub(super) async fn wait_for_installation<K: Resource>(home: &Home, desired: &Desired<K>) -> Option<Wait> {
     let age = desired.now.duration_since(desired.object.meta().creation_timestamp.as_ref()?.0);
     let must_wait = age < INSTALLATION_DEADLINE && home.backends.releases.inspect().await.ok()?.is_changing();
-    let wait = Wait::new(Reason::DependencyNotReady, "Waiting for the update of the machine to end");
+    let wait = Wait::new(
+        Reason::DependencyNotReady,
+        text!(MachineUpdateAwaited, "Waiting for the update of the machine to end"),
+    );
     must_wait.then_some(wait.until(desired.now.checked_add(INSTALLATION_POLL_INTERVAL).ok()?))
 }

@@ -4,7 +4,7 @@ use hearth_engine::controller::{Desired, Plan, Wait};
 use hearth_kinds::import::{ImportPhase, ImportPlan};
 use hearth_kinds::{App, Import, Power};
 use hearth_meta::node::MAIN;
-use hearth_meta::{Reason, SignedDuration, Summary};
+use hearth_meta::{Reason, SignedDuration, Summary, Text, text};
 
 use super::{ImportObservation, ImportStep};
 use crate::hold::Holder;
@@ -19,7 +19,7 @@ fn step(step: ImportStep) -> Plan<ImportStep> {
     Plan::steps(vec![step])
 }
 
-fn give_up(failure: Option<String>) -> Plan<ImportStep> {
+fn give_up(failure: Option<Text>) -> Plan<ImportStep> {
     step(ImportStep::Enter { phase: ImportPhase::Returning, failure })
 }
 
@@ -36,15 +36,15 @@ pub(super) fn plan(desired: &Desired<Import>, observed: &ImportObservation) -> P
         (ImportPhase::Returned, _) => match &observed.status.failure {
             Some(failure) => Plan::blocked(
                 Reason::ImportFailed,
-                format!("Hearth went back to the original, because {failure}"),
+                text!(ImportUndone, "Hearth went back to the original, because {failure}"),
             ),
             None => Plan::nothing(),
         },
         _ if spec.undo || desired.deleting => give_up(None),
         (ImportPhase::Done, _) => Plan::nothing(),
-        (_, None) => give_up(Some("the app was deleted".into())),
+        (_, None) => give_up(Some(text!(AppWasDeleted, "the app was deleted"))),
         (ImportPhase::Copying, Some((app, _))) if app.spec.state == Power::Running => {
-            give_up(Some("the app was started before its data was copied".into()))
+            give_up(Some(text!(StartedBeforeCopy, "the app was started before its data was copied")))
         }
         (ImportPhase::Copying, Some((app, _))) => {
             let answer = app.status.as_ref().and_then(|status| status.stopped_for.as_deref());
@@ -52,7 +52,8 @@ pub(super) fn plan(desired: &Desired<Import>, observed: &ImportObservation) -> P
                 step(ImportStep::Copy)
             } else {
                 Plan::wait(
-                    Wait::new(Reason::Applying, "Waiting for the app to stop").on(vec![app.reference()]),
+                    Wait::new(Reason::Applying, text!(AppStopAwaited, "Waiting for the app to stop"))
+                        .on(vec![app.reference()]),
                 )
             }
         }
@@ -66,16 +67,25 @@ fn prepare(desired: &Desired<Import>, observed: &ImportObservation, app: Option<
         return Plan::wait(wait_for_machine(Reason::ApprovalRequired, message.clone(), desired.now));
     }
     let Some(app) = app else {
-        return Plan::wait(Wait::new(Reason::DependencyNotReady, "Waiting for a person to confirm its plan"));
+        return Plan::wait(Wait::new(
+            Reason::DependencyNotReady,
+            text!(ImportConfirmationAwaited, "Waiting for a person to confirm its plan"),
+        ));
     };
     if app.spec.state == Power::Running {
         // Its data would be replaced.
-        return Plan::blocked(Reason::ImportFailed, "The app was started before it had the original's data");
+        return Plan::blocked(
+            Reason::ImportFailed,
+            text!(StartedWithoutData, "The app was started before it had the original's data"),
+        );
     }
     if destination(app) != MAIN {
         // The copy would arrive on this machine, and the app would start empty on the other.
-        let message =
-            format!("The app must be on this machine to move in; run `hearth move {} main`", app.name());
+        let message = text!(
+            ImportNeedsMainMachine,
+            "The app must be on this machine to move in; run `hearth move {name} main`",
+            name = app.name()
+        );
         return Plan::blocked(Reason::ImportFailed, message);
     }
     let unready = observed.unready_folder.as_ref().map(|folder| folder.reference());
@@ -85,10 +95,11 @@ fn prepare(desired: &Desired<Import>, observed: &ImportObservation, app: Option<
     });
     match unready {
         Some(object) => {
-            let message = format!(
-                "Waiting for {} {}; the original still runs",
-                object.kind.to_lowercase(),
-                object.name
+            let message = text!(
+                ImportPartAwaited,
+                "Waiting for {kind} {name}; the original still runs",
+                kind = object.kind.to_lowercase(),
+                name = object.name
             );
             Plan::wait(Wait::new(Reason::DependencyNotReady, message).on(vec![object]))
         }
@@ -112,13 +123,15 @@ fn start(
     if summary == Some(Summary::Ready) {
         step(ImportStep::Enter { phase: ImportPhase::Done, failure: None })
     } else if has_failed || desired.now >= deadline {
-        let cause = status.and_then(|status| status.message.as_deref()).unwrap_or("it took too long");
-        give_up(Some(format!("the app did not start: {cause}")))
+        let cause = status
+            .and_then(|status| status.message.clone())
+            .unwrap_or(text!(TookTooLong, "it took too long"));
+        give_up(Some(text!(ImportedAppDidNotStart, "the app did not start: {cause}")))
     } else if app.spec.state == Power::Stopped {
         step(ImportStep::SetApp { state: Power::Running, web_port: plan.web_port })
     } else {
         Plan::wait(
-            Wait::new(Reason::Starting, "Checking that the app works")
+            Wait::new(Reason::Starting, text!(CheckingApp, "Checking that the app works"))
                 .on(vec![app.reference()])
                 .until(deadline),
         )
@@ -137,6 +150,9 @@ fn stop_app(observed: &ImportObservation) -> Option<Plan<ImportStep>> {
     }
     // A status for an earlier spec may be followed by one more start.
     let is_settled = app.current_status().is_some() && !observed.is_app_running;
-    (!is_settled)
-        .then(|| Plan::wait(Wait::new(Reason::Applying, "Stopping the app").on(vec![app.reference()])))
+    (!is_settled).then(|| {
+        Plan::wait(
+            Wait::new(Reason::Applying, text!(StoppingApp, "Stopping the app")).on(vec![app.reference()]),
+        )
+    })
 }

@@ -5,10 +5,10 @@ use hearth_backends::{BackendError, Backends};
 use hearth_engine::controller::StepContext;
 use hearth_kinds::r#move::MovePhase;
 use hearth_kinds::{Move, MoveSpec, MoveStatus};
-use hearth_meta::Time;
+use hearth_meta::{Text, Time, text};
 
 use super::clean_up::remove_containers;
-use super::copy::list_directories;
+use super::copy::{CopyError, list_directories};
 use super::left_behind::record_copy;
 use super::parts::{self, store_error};
 use super::prepare::Readiness;
@@ -42,12 +42,15 @@ impl MoveOperation {
             }
             MoveStep::GiveUp(failure) => self.give_up(record, failure.clone()),
             MoveStep::Abandon => self.abandon(record).await,
-            MoveStep::Copy => self.unless_failed(record, self.copy(record, cx).await),
+            MoveStep::Copy => match self.copy_while_running(record, cx).await {
+                Ok(_) => self.unless_failed(record, self.end_copy(record).await),
+                Err(error) => self.copy_failed(record, error),
+            },
             MoveStep::Finish => match self.copy_rest(record, cx).await {
                 Ok(directories) => {
                     Ok(Some(self.enter(record, MovePhase::Switching, |it| it.directories = directories)))
                 }
-                Err(error) => self.unless_failed(record, Err(error)),
+                Err(error) => self.copy_failed(record, error),
             },
             MoveStep::Switch => self.unless_failed(record, self.switch(record).await),
             MoveStep::Return => {
@@ -77,7 +80,7 @@ impl MoveOperation {
         status
     }
 
-    fn give_up(&self, record: &Move, failure: Option<String>) -> Outcome {
+    fn give_up(&self, record: &Move, failure: Option<Text>) -> Outcome {
         let may_be_assigned = matches!(record.phase(), MovePhase::Switching | MovePhase::Starting);
         let phase = if may_be_assigned { MovePhase::Returning } else { MovePhase::Discarding };
         Ok(Some(self.enter(record, phase, |it| it.failure = failure)))
@@ -87,15 +90,26 @@ impl MoveOperation {
     fn unless_failed(&self, record: &Move, result: Outcome) -> Outcome {
         match result {
             Ok(_) | Err(BackendError::Unavailable(_)) => result,
-            Err(BackendError::Rejected(why)) => self.give_up(record, Some(why)),
-            Err(error) => {
-                self.give_up(record, Some(format!("Its data could not be copied: {}", error.message())))
-            }
+            Err(BackendError::Rejected(why)) => self.give_up(record, Some(Text::detail(why))),
+            Err(error) => self.give_up(
+                record,
+                Some(text!(
+                    MoveCopyFailed,
+                    "Its data could not be copied: {cause}",
+                    cause = Text::detail(error.message())
+                )),
+            ),
         }
     }
 
-    async fn copy(&self, record: &Move, cx: &StepContext) -> Outcome {
-        self.copy_while_running(record, cx).await?;
+    fn copy_failed(&self, record: &Move, error: CopyError) -> Outcome {
+        match error {
+            CopyError::Refused(why) => self.give_up(record, Some(why)),
+            CopyError::Backend(error) => self.unless_failed(record, Err(error)),
+        }
+    }
+
+    async fn end_copy(&self, record: &Move) -> Outcome {
         // That may have taken days, and the app may have other images or grants by now.
         let is_ready = matches!(self.check_readiness(record).await?, Readiness::Ready);
         let phase = if is_ready { MovePhase::Stopping } else { MovePhase::Preparing };

@@ -11,7 +11,7 @@ use hearth_backends::volumes::DataDir;
 use hearth_backends::{BackendError, Backends};
 use hearth_engine::controller::StepContext;
 use hearth_kinds::{App, Move, MoveSpec, Volume};
-use hearth_meta::{Progress, Unit};
+use hearth_meta::{Progress, Text, Unit, text};
 
 use super::{MoveOperation, clean_up, parts};
 use crate::support::typed::ResourceExt;
@@ -27,6 +27,19 @@ const SHORT_PASS: Duration = Duration::from_secs(2);
 const PATIENCE: Duration = Duration::from_mins(2);
 const RETRY_DELAY: Duration = Duration::from_secs(2);
 
+/// Why the data was not copied.
+pub(super) enum CopyError {
+    /// The move cannot succeed until a person changes something.
+    Refused(Text),
+    Backend(BackendError),
+}
+
+impl From<BackendError> for CopyError {
+    fn from(error: BackendError) -> Self {
+        Self::Backend(error)
+    }
+}
+
 pub(super) async fn list_directories(
     machine: &Backends,
     instance: &str,
@@ -39,11 +52,12 @@ pub(super) async fn list_directories(
 pub(super) async fn check_vacant(
     machine: &Backends,
     MoveSpec { app, to, instance, .. }: &MoveSpec,
-) -> Result<(), BackendError> {
+) -> Result<(), CopyError> {
     if list_directories(machine, instance).await?.is_empty() {
         return Ok(());
     }
-    Err(BackendError::Rejected(format!(
+    Err(CopyError::Refused(text!(
+        OldCopyInTheWay,
         "The machine {to} has an old copy of its data; once you no longer need that, delete it with `hearth move {app} {to} --discard-copy`"
     )))
 }
@@ -65,11 +79,7 @@ async fn place(machine: &Backends, instance: &str, to: Place) -> Result<(), Back
 }
 
 impl MoveOperation {
-    pub(super) async fn copy_while_running(
-        &self,
-        record: &Move,
-        cx: &StepContext,
-    ) -> Result<(), BackendError> {
+    pub(super) async fn copy_while_running(&self, record: &Move, cx: &StepContext) -> Result<(), CopyError> {
         let clock = self.store.clock();
         for _ in 0..MAX_PASSES {
             let started_at = clock.elapsed();
@@ -82,11 +92,7 @@ impl MoveOperation {
     }
 
     /// The app is down, so a machine that stays away is a failure.
-    pub(super) async fn copy_rest(
-        &self,
-        record: &Move,
-        cx: &StepContext,
-    ) -> Result<Directories, BackendError> {
+    pub(super) async fn copy_rest(&self, record: &Move, cx: &StepContext) -> Result<Directories, CopyError> {
         let (clock, instance, mut deadline) = (self.store.clock(), &record.spec.instance, None);
         loop {
             let attempt = async {
@@ -99,10 +105,10 @@ impl MoveOperation {
                 Ok(directories)
             };
             match attempt.await {
-                Err(BackendError::Unavailable(why)) => {
+                Err(CopyError::Backend(BackendError::Unavailable(why))) => {
                     match clock.elapsed() < *deadline.get_or_insert(clock.elapsed() + PATIENCE) {
                         true => clock.sleep(RETRY_DELAY).await,
-                        false => return Err(BackendError::Failed(why)),
+                        false => return Err(BackendError::Failed(why).into()),
                     }
                 }
                 other => return other,
@@ -115,7 +121,7 @@ impl MoveOperation {
         record: &Move,
         is_in_use: bool,
         cx: &StepContext,
-    ) -> Result<Directories, BackendError> {
+    ) -> Result<Directories, CopyError> {
         let ((from, to), spec) = (self.backends(record)?, &record.spec);
         let app = self.store.by_uid(&spec.instance);
         place(
@@ -132,9 +138,10 @@ impl MoveOperation {
         if let Some(lost) =
             created.find(|it| directories.get(&it.spec.path).is_none_or(|marker| marker != it.uid()))
         {
-            return Err(BackendError::Rejected(format!(
-                "Its data directory {} is missing or was replaced; mount its disk, or restore the app",
-                lost.spec.path
+            return Err(CopyError::Refused(text!(
+                DataDirectoryLost,
+                "Its data directory {path} is missing or was replaced; mount its disk, or restore the app",
+                path = lost.spec.path
             )));
         }
         for (index, path) in (1..).zip(directories.keys()) {
@@ -156,10 +163,11 @@ impl MoveOperation {
             if let Copied::NoRoom { missing_bytes } =
                 copy_tree((&from, &source), (&to, &copy), is_in_use, &report).await?
             {
-                return Err(BackendError::Rejected(format!(
-                    "The machine {} has no room for another {} and a reserve; free some space, or choose another disk",
-                    spec.to,
-                    rounded_up(missing_bytes)
+                return Err(CopyError::Refused(text!(
+                    NoRoomOnMachine,
+                    "The machine {to} has no room for another {size} and a reserve; free some space, or choose another disk",
+                    to = spec.to,
+                    size = rounded_up(missing_bytes)
                 )));
             }
         }

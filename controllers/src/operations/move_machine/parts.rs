@@ -43,7 +43,7 @@ pub(super) fn list_typed<K: Resource>(store: &Store, instance: &str) -> Result<V
         .dependents(instance)
         .iter()
         .filter(|it| it.is::<K>())
-        .map(|it| it.typed().map_err(BackendError::Unavailable))
+        .map(|it| it.typed().map_err(|why| BackendError::Unavailable(why.into())))
         .collect()
 }
 

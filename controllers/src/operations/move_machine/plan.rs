@@ -5,7 +5,7 @@ use hearth_kinds::container::ContainerType;
 use hearth_kinds::r#move::MovePhase;
 use hearth_kinds::{App, Container, Move, MoveSpec};
 use hearth_meta::node::node_of;
-use hearth_meta::{Reason, SignedDuration, Summary, Timestamp};
+use hearth_meta::{Reason, SignedDuration, Summary, Text, Timestamp, text};
 
 use super::prepare::Readiness;
 use super::{MoveObservation, MoveStep, Presence};
@@ -27,20 +27,23 @@ fn step(step: MoveStep) -> Plan<MoveStep> {
     Plan::steps(vec![step])
 }
 
-fn fail(failure: String) -> Plan<MoveStep> {
+fn fail(failure: Text) -> Plan<MoveStep> {
     step(MoveStep::GiveUp(Some(failure)))
 }
 
-fn wait(message: impl Into<String>) -> Wait {
-    Wait::new(Reason::Applying, message.into())
+fn wait(message: Text) -> Wait {
+    Wait::new(Reason::Applying, message)
 }
 
 fn wait_for_end(holder: &Holder) -> Plan<MoveStep> {
-    Plan::wait(wait(format!("Waiting for the {} of the app", holder.noun())))
+    Plan::wait(wait(text!(HolderAwaited, "Waiting for {holder} of the app", holder = holder.name())))
 }
 
 fn wait_for(node: &str) -> Wait {
-    Wait::new(Reason::DependencyNotReady, format!("Waiting for the machine {node}, which does not answer"))
+    Wait::new(
+        Reason::DependencyNotReady,
+        text!(SilentMachineAwaited, "Waiting for the machine {node}, which does not answer"),
+    )
 }
 
 fn wait_to_discard(desired: &Desired<Move>, observed: &MoveObservation) -> Wait {
@@ -50,7 +53,8 @@ fn wait_to_discard(desired: &Desired<Move>, observed: &MoveObservation) -> Wait 
     let command = format!("`{}hearth machine remove {to}`", cancel.unwrap_or_default());
     Wait::new(
         Reason::DependencyNotReady,
-        format!(
+        text!(
+            CleanUpAwaited,
             "Waiting to clean up on the machine {to}, which does not answer. If it is lost, run {command}"
         ),
     )
@@ -100,12 +104,14 @@ pub(super) fn plan(desired: &Desired<Move>, observed: &MoveObservation) -> Plan<
         MovePhase::Returning if observed.from == Presence::Removed => step(MoveStep::Abandon),
         MovePhase::Returning if observed.from == Presence::Away => Plan::wait(wait_for(&spec.from)),
         MovePhase::Returning if observed.status.started && !is_stopped(desired, observed) => {
-            Plan::wait(wait(format!("Waiting for the app to stop on {}", spec.to)))
+            Plan::wait(wait(text!(StopOnMachineAwaited, "Waiting for the app to stop on {to}", to = spec.to)))
         }
         MovePhase::Returning => step(MoveStep::Return),
         _ => match find_willing_app(desired, observed) {
             None => step(MoveStep::GiveUp(None)),
-            Some(_) if observed.to == Presence::Removed => fail(format!("There is no machine {}", spec.to)),
+            Some(_) if observed.to == Presence::Removed => {
+                fail(text!(MachineUnknown, "There is no machine {to}", to = spec.to))
+            }
             Some(app) => plan_forward(desired, observed, app),
         },
     }
@@ -117,7 +123,9 @@ fn plan_forward(desired: &Desired<Move>, observed: &MoveObservation, app: &App) 
     match (observed.status.phase, &observed.readiness) {
         (MovePhase::Starting, _) => judge(desired, observed, app),
         (MovePhase::Switching, _) if desired.now < after(observed.since, PATIENCE) => step(MoveStep::Switch),
-        (MovePhase::Switching, _) => fail(format!("The machine {} stopped answering", spec.to)),
+        (MovePhase::Switching, _) => {
+            fail(text!(MachineStoppedAnswering, "The machine {to} stopped answering", to = spec.to))
+        }
         _ if node_of(&app.metadata) != spec.from => step(MoveStep::GiveUp(None)),
         (MovePhase::Finishing, _) => step(MoveStep::Finish),
         (MovePhase::Stopping, _) if is_stopped(desired, observed) => {
@@ -126,7 +134,9 @@ fn plan_forward(desired: &Desired<Move>, observed: &MoveObservation, app: &App) 
                 None => step(MoveStep::Enter(MovePhase::Finishing)),
             }
         }
-        (MovePhase::Stopping, _) => Plan::wait(wait("Waiting for the app to stop").on(vec![app.reference()])),
+        (MovePhase::Stopping, _) => {
+            Plan::wait(wait(text!(AppStopAwaited, "Waiting for the app to stop")).on(vec![app.reference()]))
+        }
         // The app runs meanwhile, so there is no hurry.
         _ if observed.to == Presence::Away => Plan::wait(wait_for(&spec.to)),
         _ if observed.from != Presence::Connected => Plan::wait(wait_for(&spec.from)),
@@ -147,7 +157,8 @@ fn is_stopped(desired: &Desired<Move>, observed: &MoveObservation) -> bool {
 
 /// An App that is held is never Ready, so a status that is comes from the new machine.
 fn judge(desired: &Desired<Move>, observed: &MoveObservation, app: &App) -> Plan<MoveStep> {
-    let checking = Wait::new(Reason::Starting, "Checking that the app works").on(vec![app.reference()]);
+    let checking = Wait::new(Reason::Starting, text!(CheckingApp, "Checking that the app works"))
+        .on(vec![app.reference()]);
     let statuses = || observed.containers.iter().filter_map(ResourceExt::current_status);
     let unchecked = statuses()
         .filter(|it| it.state.as_deref() == Some("running") && it.health.is_none() && it.port.is_none());
@@ -173,12 +184,12 @@ fn judge(desired: &Desired<Move>, observed: &MoveObservation, app: &App) -> Plan
         (Some(Summary::Ready), Some(proven_at)) => Plan::wait(checking.until(proven_at)),
         _ if failed.is_none() && desired.now < deadline => Plan::wait(checking.until(deadline)),
         _ => {
-            let cause =
-                failed.or(app.status.as_ref().map(|it| &it.common)).and_then(|it| it.message.as_deref());
-            fail(format!(
-                "It did not start on {}: {}",
-                desired.object.spec.to,
-                cause.unwrap_or("it took too long")
+            let cause = failed.or(app.status.as_ref().map(|it| &it.common)).and_then(|it| it.message.clone());
+            let cause = cause.unwrap_or(text!(TookTooLong, "it took too long"));
+            fail(text!(
+                DidNotStartThere,
+                "It did not start on {node}: {cause}",
+                node = desired.object.spec.to
             ))
         }
     }
@@ -193,7 +204,7 @@ fn plan_ended(desired: &Desired<Move>, observed: &MoveObservation) -> Plan<MoveS
         _ if desired.deleting => Plan::nothing(),
         // Every attempt may stop the app, so only a person starts another.
         Some(failure) if is_still_due => {
-            Plan::blocked(Reason::MoveFailed, format!("The app stays on {from}. {failure}"))
+            Plan::blocked(Reason::MoveFailed, text!(AppStays, "The app stays on {from}. {failure}"))
         }
         None if !has_expired && observed.app.is_some() && !desired.object.spec.left_behind => Plan::nothing(),
         _ => step(MoveStep::Expire),
@@ -207,16 +218,17 @@ fn plan_left_copy(desired: &Desired<Move>, observed: &MoveObservation) -> Plan<M
         Presence::Removed => step(MoveStep::Expire),
         // The copy is recorded before the App is assigned.
         _ if observed.app.as_ref().is_some_and(|app| node_of(&app.metadata) == spec.from) => {
-            Plan::wait(wait(format!("The app is still on {}", spec.from)))
+            Plan::wait(wait(text!(AppStillOnMachine, "The app is still on {from}", from = spec.from)))
         }
         _ if status.phase == MovePhase::LeftBehind && !spec.discard => Plan::blocked(
             Reason::CopyLeftBehind,
-            format!(
-                "{from} has a stopped copy of {app}, which may hold changes that no backup has: {}. Delete it with \
+            text!(
+                CopyLeftBehind,
+                "{from} has a stopped copy of {app}, which may hold changes that no backup has: {paths}. Delete it with \
                  `hearth move {app} {from} --discard-copy`",
-                status.host_paths.join(", "),
                 from = spec.from,
                 app = spec.app,
+                paths = status.host_paths.join(", ")
             ),
         ),
         Presence::Away => Plan::wait(wait_for(&spec.from)),

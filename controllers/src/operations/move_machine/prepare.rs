@@ -14,8 +14,9 @@ use hearth_kinds::image::Pull;
 use hearth_kinds::r#move::{MOVE_LABEL, MovePhase, PLACEHOLDER_FOR};
 use hearth_kinds::{App, Container, ContainerSpec, Image, ImageSpec, Machine, Move, Power, Volume};
 use hearth_meta::labels::OWNER_UID;
-use hearth_meta::{APP_CAPABILITIES, Reason, Summary};
+use hearth_meta::{APP_CAPABILITIES, Reason, Summary, Text, text};
 
+use super::copy::CopyError;
 use super::{MoveOperation, parts};
 use crate::apps::host_ports::{check_firewall, check_listeners};
 use crate::apps::image::{find_image, pinned};
@@ -30,7 +31,7 @@ const MAX_COPIES: usize = 2;
 pub(super) enum Readiness {
     Undeclared(Vec<Object>),
     Waiting(Wait),
-    Refused(String),
+    Refused(Text),
     Ready,
 }
 
@@ -39,17 +40,30 @@ struct Halt(Result<Readiness, BackendError>);
 
 impl From<BackendError> for Halt {
     fn from(error: BackendError) -> Self {
-        Self(if let BackendError::Rejected(why) = error { Ok(Readiness::Refused(why)) } else { Err(error) })
+        Self(if let BackendError::Rejected(why) = error {
+            Ok(Readiness::Refused(Text::detail(why)))
+        } else {
+            Err(error)
+        })
+    }
+}
+
+impl From<CopyError> for Halt {
+    fn from(error: CopyError) -> Self {
+        match error {
+            CopyError::Refused(why) => Self(Ok(Readiness::Refused(why))),
+            CopyError::Backend(error) => error.into(),
+        }
     }
 }
 
 impl From<Unavailable> for Halt {
     fn from(error: Unavailable) -> Self {
-        Self(Err(BackendError::Unavailable(error.0)))
+        Self(Err(BackendError::Unavailable(error.0.into())))
     }
 }
 
-fn refuse<T>(why: String) -> Result<T, Halt> {
+fn refuse<T>(why: Text) -> Result<T, Halt> {
     Err(Halt(Ok(Readiness::Refused(why))))
 }
 
@@ -83,7 +97,7 @@ impl Check<'_> {
         self.check_approvals(&containers).await
     }
 
-    fn wait<T>(&self, reason: Reason, message: String) -> Result<T, Halt> {
+    fn wait<T>(&self, reason: Reason, message: Text) -> Result<T, Halt> {
         Err(Halt(Ok(Readiness::Waiting(wait_for_machine(reason, message, self.store.clock().now())))))
     }
 
@@ -105,14 +119,16 @@ impl Check<'_> {
         let is_busy = self.record.phase() == MovePhase::Preparing
             && all.iter().filter(|it| is_copying(it)).count() >= MAX_COPIES;
         match is_busy || list_moves(self.store, &spec.instance).iter().any(is_in_the_way) {
-            true => self.wait(Reason::Applying, "Waiting for another move".into()),
+            true => self.wait(Reason::Applying, text!(OtherMoveAwaited, "Waiting for another move")),
             false => Ok(()),
         }
     }
 
     async fn check_data(&self) -> Result<(), Halt> {
         let (spec, store) = (&self.record.spec, self.store);
-        let app = store.by_uid(&spec.instance).ok_or_else(|| Unavailable("the app was deleted".into()))?;
+        let app = store
+            .by_uid(&spec.instance)
+            .ok_or_else(|| Unavailable(text!(AppWasDeleted, "the app was deleted")))?;
         let dry_run = WriteOptions { dry_run: true, ..parts::options() };
         store.assign_node((&app.key(), app.uid()), &spec.to, &dry_run).await.map_err(parts::store_error)?;
         if let Some(disk) = app
@@ -120,15 +136,17 @@ impl Check<'_> {
             .and_then(|spec| spec.storage.as_deref())
             .filter(|disk| !crate::storage::disk::is_usable(&store.on_node(&spec.to), disk))
         {
-            return refuse(format!(
-                "The disk {disk} is not mounted on {}; mount it, or change spec.storage",
-                spec.to
+            return refuse(text!(
+                DiskNotMountedThere,
+                "The disk {disk} is not mounted on {to}; mount it, or change spec.storage",
+                to = spec.to
             ));
         }
         if let Some(folder) =
             parts::list_typed::<Volume>(store, &spec.instance)?.into_iter().find_map(|it| it.spec.folder)
         {
-            return refuse(format!(
+            return refuse(text!(
+                FoldersDoNotMove,
                 "It keeps files in the folder {folder}, and folders do not move between machines"
             ));
         }
@@ -142,12 +160,16 @@ impl Check<'_> {
         for mount in &container.folders {
             let (name, _) = hearth_kinds::paths::split_reference(&mount.folder);
             if find_folder(&view, namespace, name).is_none() {
-                return refuse(format!("The folder {name} is not on {to}; remove it from the app first"));
+                return refuse(text!(
+                    FolderNotThere,
+                    "The folder {name} is not on {to}; remove it from the app first"
+                ));
             }
         }
         for path in &container.devices {
             if host.find_devices(path).await?.is_empty() {
-                return refuse(format!(
+                return refuse(text!(
+                    DeviceNotThere,
                     "The device {path} is not on {to}; plug it in there, or remove it from the app"
                 ));
             }
@@ -164,7 +186,7 @@ impl Check<'_> {
             if let Some(problem) =
                 check_listeners(&view, host, number, port.protocol, &addresses).await?.or(closed)
             {
-                return refuse(format!("On {to}: {}", problem.message));
+                return refuse(text!(OnMachine, "On {to}: {message}", message = problem.message));
             }
         }
         Ok(())
@@ -198,17 +220,20 @@ impl Check<'_> {
             Some(status) if status.present || !is_pulled => Ok(()),
             Some(status) if status.common.summary == Some(Summary::Failed) => {
                 // The pull is tried again by itself, and the app runs meanwhile.
-                let cause = status.common.message.as_deref().unwrap_or(&reference);
-                self.wait(Reason::ImagePullFailed, format!("The machine {node} cannot get an image: {cause}"))
+                let cause = status.common.message.clone().unwrap_or_else(|| Text::verbatim(&reference));
+                self.wait(
+                    Reason::ImagePullFailed,
+                    text!(MachineCannotPull, "The machine {node} cannot get an image: {cause}"),
+                )
             }
-            _ => self.wait(Reason::Pulling, format!("Pulling {reference} on {node}")),
+            _ => self.wait(Reason::Pulling, text!(PullingOnMachine, "Pulling {reference} on {node}")),
         }
     }
 
     async fn check_image(&self, pin: &ImagePin) -> Result<(), Halt> {
         let (store, to) = (self.store, &self.record.spec.to);
         let Some(image) = store.get(&Key::of::<Image>("", &pin.image)) else {
-            return self.wait(Reason::Pulling, "Waiting for the images of the app".into());
+            return self.wait(Reason::Pulling, text!(AppImagesAwaited, "Waiting for the images of the app"));
         };
         let tagged =
             ImageSpec { pull_requested_at: None, ..image.typed::<Image>().map_err(Unavailable)?.spec };
@@ -221,14 +246,16 @@ impl Check<'_> {
             (new, _) = find_image(store, &*self.to.images, pin).await?;
         }
         let Some(new) = new else {
-            return refuse(format!(
+            return refuse(text!(
+                OtherImageThere,
                 "{reference} is another image on {to}; copy it there with `docker save` and `docker load`"
             ));
         };
         // Docker pulls an image of a single platform on any machine. An ID that is no digest names one platform.
         let is_same_code = old.is_some_and(|old| old.id == new.id) && new.digest.as_ref() != Some(&new.id);
         match (self.from.host.architecture().await?, self.to.host.architecture().await?) {
-            (old, new) if is_same_code && old != new => refuse(format!(
+            (old, new) if is_same_code && old != new => refuse(text!(
+                OtherArchitecture,
                 "The image {reference} is made for {old} processors, and {to} has {new}; choose another machine"
             )),
             _ => Ok(()),
@@ -251,7 +278,8 @@ impl Check<'_> {
             for stored in placeholders.iter().filter_map(|it| self.store.get(&it.key())) {
                 match backends.host.check_approval(stored.uid()).await {
                     Err(BackendError::ApprovalRequired(_)) if *node == spec.to => {
-                        let message = format!(
+                        let message = text!(
+                            GrantsNeedApproval,
                             "The app's grants need an approval; run `sudo hearth agent approve` on {node}"
                         );
                         return self.wait(Reason::ApprovalRequired, message);

@@ -6,7 +6,7 @@ use hearth_backends::shares::SambaState;
 use hearth_engine::accept_change::accept_field;
 use hearth_engine::controller::{Comparison, Desired};
 use hearth_kinds::Share;
-use hearth_meta::FieldDiff;
+use hearth_meta::{FieldDiff, text};
 use serde_json::Value;
 
 use super::ShareObservation;
@@ -18,7 +18,8 @@ pub(super) fn compare(desired: &Desired<Share>, observed: &ShareObservation) -> 
         return Comparison::Owned(Vec::new());
     }
     if machine.is_taken(name, &config.lineage) {
-        return Comparison::Foreign(format!(
+        return Comparison::Foreign(text!(
+            ShareIsForeign,
             "Samba already has a share {name} that this server did not create; use another name, or remove it from \
              smb.conf or with `net conf delshare {name}`"
         ));

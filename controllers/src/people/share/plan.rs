@@ -4,7 +4,7 @@ use hearth_backends::folders::share_path;
 use hearth_backends::shares::{SambaState, ShareConfig};
 use hearth_engine::controller::{Comparison, Desired, Plan, Step};
 use hearth_kinds::Share;
-use hearth_meta::Reason;
+use hearth_meta::{Reason, Text, text};
 
 use super::ShareObservation;
 use super::diff::{compare, join};
@@ -62,20 +62,30 @@ fn without_new_rights(old: &ShareConfig, new: &ShareConfig) -> Option<ShareConfi
 
 fn wait_until_usable(desired: &Desired<Share>, observed: &ShareObservation) -> Plan<ShareStep> {
     let message = match observed.machine.samba {
-        SambaState::NotInstalled => "Samba is not installed; install it with `apt-get install samba`",
-        SambaState::Stopped => "Samba does not run; start it with `systemctl start smbd`",
+        SambaState::NotInstalled => {
+            text!(SambaNotInstalled, "Samba is not installed; install it with `apt-get install samba`")
+        }
+        SambaState::Stopped => {
+            text!(SambaStopped, "Samba does not run; start it with `systemctl start smbd`")
+        }
         SambaState::Running if desired.object.spec.time_machine && !observed.machine.has_time_machine => {
-            "Samba lacks the modules for Time Machine; install them with `apt-get install samba-vfs-modules`"
+            text!(
+                SambaLacksTimeMachine,
+                "Samba lacks the modules for Time Machine; install them with `apt-get install samba-vfs-modules`"
+            )
         }
         SambaState::Running
             if desired.object.spec.has_recycle_bin() && !observed.machine.has_time_machine =>
         {
-            "Samba lacks the modules for the recycle bin and for iPhones; install them with `apt-get install \
+            text!(
+                SambaLacksRecycleBin,
+                "Samba lacks the modules for the recycle bin and for iPhones; install them with `apt-get install \
              samba-vfs-modules`"
+            )
         }
         SambaState::Running => return observed.folder_wait.clone().map_or_else(Plan::nothing, Plan::wait),
     };
-    Plan::wait(wait_for_machine(Reason::BackendUnavailable, message.to_owned(), desired.now))
+    Plan::wait(wait_for_machine(Reason::BackendUnavailable, message, desired.now))
 }
 
 pub(super) fn find_missing_package(
@@ -91,10 +101,12 @@ pub(super) fn find_missing_package(
 }
 
 impl Step for ShareStep {
-    fn description(&self) -> String {
+    fn description(&self) -> Text {
         match self {
-            Self::Write { name, config, .. } => format!("Share {name} ({})", describe_rights(config)),
-            Self::Remove { name, .. } => format!("Stop sharing {name}"),
+            Self::Write { name, config, .. } => {
+                text!(WriteShare, "Share {name} ({rights})", rights = describe_rights(config))
+            }
+            Self::Remove { name, .. } => text!(RemoveShare, "Stop sharing {name}"),
         }
     }
 
@@ -102,18 +114,20 @@ impl Step for ShareStep {
         matches!(self, Self::Write { only_revokes: true, .. } | Self::Remove { .. })
     }
 
-    fn event(&self) -> (&'static str, String) {
+    fn event(&self) -> (&'static str, Text) {
         match self {
             Self::Write { name, config, .. } => {
-                ("Shared", format!("Shared {name} ({})", describe_rights(config)))
+                ("Shared", text!(ShareWritten, "Shared {name} ({rights})", rights = describe_rights(config)))
             }
-            Self::Remove { name, .. } => ("Unshared", format!("Stopped sharing {name}; its files stay")),
+            Self::Remove { name, .. } => {
+                ("Unshared", text!(ShareRemoved, "Stopped sharing {name}; its files stay"))
+            }
         }
     }
 }
 
-fn describe_rights(config: &ShareConfig) -> String {
-    let [read, write] =
-        [&config.read, &config.write].map(|people| join(people).unwrap_or_else(|| "nobody".into()));
-    format!("write: {write}; read: {read}")
+fn describe_rights(config: &ShareConfig) -> Text {
+    let [read, write] = [&config.read, &config.write]
+        .map(|people| join(people).map_or_else(|| text!(Nobody, "nobody"), Text::verbatim));
+    text!(ShareRights, "write: {write}; read: {read}")
 }

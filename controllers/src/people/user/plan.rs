@@ -6,7 +6,7 @@ use hearth_engine::controller::{Comparison, Plan};
 use hearth_kinds::User;
 use hearth_kinds::user::{Allow, OWN_FOLDER};
 use hearth_meta::labels::API_VERSION;
-use hearth_meta::{FieldDiff, Reason};
+use hearth_meta::{FieldDiff, Reason, text};
 use serde_json::{Value, json};
 
 use super::{UserObservation, UserStep};
@@ -31,11 +31,13 @@ pub(super) fn diff(user: &User, account: &AccountState) -> Comparison {
     match account {
         AccountState::Absent => Comparison::Absent,
         AccountState::Orphaned if user.spec.adopt => Comparison::Absent,
-        AccountState::Orphaned => Comparison::Foreign(format!(
+        AccountState::Orphaned => Comparison::Foreign(text!(
+            AccountOrphaned,
             "The account and files of an earlier person named {name} still exist. If this is the same person, run \
              `hearth set user/{name} adopt=true`; otherwise remove this person and choose another name"
         )),
-        AccountState::Foreign => Comparison::Foreign(format!(
+        AccountState::Foreign => Comparison::Foreign(text!(
+            AccountIsForeign,
             "The machine already has an account or group named {name}, which Hearth leaves alone. Remove this person \
              and choose another name"
         )),
@@ -125,9 +127,10 @@ pub(super) fn plan(user: &User, observed: &UserObservation) -> Plan<UserStep> {
     match &observed.share {
         Some(other) if steps.is_empty() && other.namespace != user.name() => Plan::blocked(
             Reason::NameConflict,
-            format!(
-                "The person's own folder cannot be shared, because another Share is named {}",
-                other.name
+            text!(
+                OwnShareNameTaken,
+                "The person's own folder cannot be shared, because another Share is named {name}",
+                name = other.name
             ),
         ),
         _ => Plan::steps(steps),

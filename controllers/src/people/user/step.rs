@@ -5,7 +5,7 @@ use hearth_engine::controller::{Controller, Step, StepError};
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, Object, WriteError, WriteOptions};
 use hearth_kinds::{SYSTEM, User};
-use hearth_meta::{ObjectMeta, Reason};
+use hearth_meta::{ObjectMeta, Reason, Text, text};
 use serde_json::Value;
 
 use super::{UserController, plan, teardown};
@@ -108,41 +108,34 @@ fn options() -> WriteOptions {
 fn written<T>(result: Result<T, WriteError>) -> Result<(), StepError> {
     match result {
         Ok(_) | Err(WriteError::AlreadyExists(_) | WriteError::NotFound(_)) => Ok(()),
-        Err(error) => Err(StepError::new(Reason::StepFailed, error.to_string())),
-    }
-}
-
-impl UserStep {
-    /// The verb in the imperative and in the past tense, and the rest of the sentence.
-    fn sentence(&self) -> (&'static str, &'static str, String) {
-        match self {
-            Self::CreateAccount => ("Create", "Created", "the account".into()),
-            Self::UpdateAccount | Self::RestrictAccount(_) => ("Update", "Updated", "the account".into()),
-            Self::EnableAccount => ("Enable", "Enabled", "the account".into()),
-            Self::DisableAccount => {
-                ("Disable", "Disabled", "the account, including shared folders and SSH".into())
-            }
-            Self::EndSessions => ("End", "Ended", "sessions that are no longer allowed".into()),
-            Self::AdoptAccount => ("Adopt", "Adopted", "the account of an earlier User".into()),
-            Self::RemoveAccount(Reservation { archive_path, home, .. }) => (
-                "Remove",
-                "Removed",
-                format!("the account; the person's files stay in {archive_path} and {home}"),
-            ),
-            Self::Create(object) => ("Create", "Created", object.key().to_string()),
-            Self::RevokeAccess(key) => ("Revoke", "Revoked", format!("access to {key}")),
-            Self::Release(key) => ("Release", "Released", format!("{key} for deletion")),
-            Self::RetainData(key) => ("Retain", "Retained", format!("the data of {key}")),
-            Self::ArchiveSecret { key, name } => ("Move", "Moved", format!("{key} to {SYSTEM}/{name}")),
-            Self::Delete(key) | Self::DeleteWayIn(key) => ("Delete", "Deleted", key.to_string()),
-        }
+        Err(error) => Err(StepError::new(Reason::StepFailed, Text::detail(error))),
     }
 }
 
 impl Step for UserStep {
-    fn description(&self) -> String {
-        let (verb, _, rest) = self.sentence();
-        format!("{verb} {rest}")
+    fn description(&self) -> Text {
+        match self {
+            Self::CreateAccount => text!(CreateAccount, "Create the account"),
+            Self::UpdateAccount | Self::RestrictAccount(_) => text!(UpdateAccount, "Update the account"),
+            Self::EnableAccount => text!(EnableAccount, "Enable the account"),
+            Self::DisableAccount => {
+                text!(DisableAccount, "Disable the account, including shared folders and SSH")
+            }
+            Self::EndSessions => text!(EndSessions, "End sessions that are no longer allowed"),
+            Self::AdoptAccount => text!(AdoptAccount, "Adopt the account of an earlier User"),
+            Self::RemoveAccount(Reservation { archive_path, home, .. }) => text!(
+                RemoveAccount,
+                "Remove the account; the person's files stay in {archive_path} and {home}"
+            ),
+            Self::Create(object) => text!(CreateOwnObject, "Create {key}", key = object.key()),
+            Self::RevokeAccess(key) => text!(RevokeAccess, "Revoke access to {key}"),
+            Self::Release(key) => text!(ReleaseOwnObject, "Release {key} for deletion"),
+            Self::RetainData(key) => text!(RetainData, "Retain the data of {key}"),
+            Self::ArchiveSecret { key, name } => {
+                text!(MoveSecret, "Move {key} to {system}/{name}", system = SYSTEM)
+            }
+            Self::Delete(key) | Self::DeleteWayIn(key) => text!(DeleteOwnObject, "Delete {key}"),
+        }
     }
 
     fn revokes_access(&self) -> bool {
@@ -152,8 +145,37 @@ impl Step for UserStep {
         )
     }
 
-    fn event(&self) -> (&'static str, String) {
-        let (_, verb, rest) = self.sentence();
-        (verb, format!("{verb} {rest}"))
+    fn event(&self) -> (&'static str, Text) {
+        match self {
+            Self::CreateAccount => ("Created", text!(AccountCreated, "Created the account")),
+            Self::UpdateAccount | Self::RestrictAccount(_) => {
+                ("Updated", text!(AccountUpdated, "Updated the account"))
+            }
+            Self::EnableAccount => ("Enabled", text!(AccountEnabled, "Enabled the account")),
+            Self::DisableAccount => {
+                ("Disabled", text!(AccountDisabled, "Disabled the account, including shared folders and SSH"))
+            }
+            Self::EndSessions => ("Ended", text!(SessionsEnded, "Ended sessions that are no longer allowed")),
+            Self::AdoptAccount => {
+                ("Adopted", text!(AccountAdopted, "Adopted the account of an earlier User"))
+            }
+            Self::RemoveAccount(Reservation { archive_path, home, .. }) => (
+                "Removed",
+                text!(
+                    AccountRemoved,
+                    "Removed the account; the person's files stay in {archive_path} and {home}"
+                ),
+            ),
+            Self::Create(object) => ("Created", text!(OwnObjectCreated, "Created {key}", key = object.key())),
+            Self::RevokeAccess(key) => ("Revoked", text!(AccessRevoked, "Revoked access to {key}")),
+            Self::Release(key) => ("Released", text!(OwnObjectReleased, "Released {key} for deletion")),
+            Self::RetainData(key) => ("Retained", text!(DataRetained, "Retained the data of {key}")),
+            Self::ArchiveSecret { key, name } => {
+                ("Moved", text!(SecretMoved, "Moved {key} to {system}/{name}", system = SYSTEM))
+            }
+            Self::Delete(key) | Self::DeleteWayIn(key) => {
+                ("Deleted", text!(OwnObjectDeleted, "Deleted {key}"))
+            }
+        }
     }
 }

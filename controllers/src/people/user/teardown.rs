@@ -13,8 +13,8 @@ use hearth_kinds::core::{Namespace, Secret};
 use hearth_kinds::kind::Rights;
 use hearth_kinds::registry::Entry;
 use hearth_kinds::{RemoteDevice, Route, User};
-use hearth_meta::Reason;
 use hearth_meta::labels::{PAUSED_UNTIL, finalizer};
+use hearth_meta::{Reason, text};
 use serde_json::Value;
 
 use super::plan::update;
@@ -44,8 +44,11 @@ pub(super) fn plan(desired: &Desired<User>, observed: &UserObservation) -> Plan<
     if !steps.is_empty() {
         return Plan::steps(steps);
     }
-    let wait =
-        wait_for_machine(Reason::Removing, "Removing the person's apps and shares".into(), desired.now);
+    let wait = wait_for_machine(
+        Reason::Removing,
+        text!(RemovingPersonsObjects, "Removing the person's apps and shares"),
+        desired.now,
+    );
     Plan::wait(wait.on(current.map(|object| object.key().reference()).collect()))
 }
 

@@ -6,7 +6,7 @@ use hearth_backends::disks::{DiskState, ObservedMirror};
 use hearth_engine::controller::{Desired, Plan, Step, Wait};
 use hearth_kinds::Disk;
 use hearth_kinds::disk::Upkeep;
-use hearth_meta::{ObjectRef, Reason, SignedDuration};
+use hearth_meta::{ObjectRef, Reason, SignedDuration, Text, text};
 
 use super::DiskObservation;
 use crate::support::triggers::wait_for_machine;
@@ -16,7 +16,13 @@ const SPIN_UP_TIME: Duration = Duration::from_secs(60);
 const SCRUB_INTERVAL: SignedDuration = SignedDuration::from_hours(30 * 24);
 /// A drive that keeps failing must not be scrubbed without a pause.
 const REPAIR_INTERVAL: SignedDuration = SignedDuration::from_hours(24);
-const DRIVE_ERRORS: &str = "One of its drives has errors, so some data may have only one copy; Hearth checks and repairs both once a day";
+
+fn drive_errors() -> Text {
+    text!(
+        MirrorDriveErrors,
+        "One of its drives has errors, so some data may have only one copy; Hearth checks and repairs both once a day"
+    )
+}
 /// Replaying the journal of a large disk takes minutes.
 const MOUNT_TIMEOUT: Duration = Duration::from_mins(15);
 
@@ -31,7 +37,7 @@ pub(crate) enum DiskStep {
 
 pub(super) fn plan(desired: &Desired<Disk>, observed: &DiskObservation) -> Plan<DiskStep> {
     let DiskObservation { disk, missing_approval, missing_parts, .. } = observed;
-    let wait = |reason, message: &str| wait_for_machine(reason, message.to_owned(), desired.now);
+    let wait = |reason, message| wait_for_machine(reason, message, desired.now);
     let is_released = desired.deleting || desired.object.spec.ejected;
     // Half of a combined disk would look as if files had been deleted.
     let must_not_be_mounted = is_released || missing_approval.is_some() || !missing_parts.is_empty();
@@ -39,13 +45,20 @@ pub(super) fn plan(desired: &Desired<Disk>, observed: &DiskObservation) -> Plan<
         return Plan::steps(vec![DiskStep::Unmount]);
     }
     if is_released {
-        let holder =
-            observed.whole.as_ref().map_or("its apps and shares".into(), |it| format!("the disk {it}"));
-        let busy = format!("Waiting for {holder} to close their files; do not unplug it yet");
+        let busy = match &observed.whole {
+            Some(whole) => text!(
+                PoolClosingAwaited,
+                "Waiting for the disk {whole} to close its files; do not unplug it yet"
+            ),
+            None => text!(
+                FilesClosingAwaited,
+                "Waiting for its apps and shares to close their files; do not unplug it yet"
+            ),
+        };
         return match disk.state {
             // A combined disk holds its parts until then.
             DiskState::Busy if !desired.deleting || desired.object.spec.uuid.is_none() => {
-                Plan::wait(wait(Reason::Applying, &busy))
+                Plan::wait(wait(Reason::Applying, busy))
             }
             _ => Plan::nothing(),
         };
@@ -54,17 +67,23 @@ pub(super) fn plan(desired: &Desired<Disk>, observed: &DiskObservation) -> Plan<
     if let Some(erasure) =
         observed.erasure.as_ref().filter(|_| disk.state != DiskState::Mounted && is_new(desired))
     {
-        let wait = Wait::new(Reason::DependencyNotReady, "Waiting for its drives to be erased");
+        let wait = Wait::new(
+            Reason::DependencyNotReady,
+            text!(DrivesErasureAwaited, "Waiting for its drives to be erased"),
+        );
         return Plan::wait(wait.on(vec![erasure.clone()]));
     }
     if let Some(message) = missing_approval {
-        return Plan::wait(wait(Reason::ApprovalRequired, message));
+        return Plan::wait(wait(Reason::ApprovalRequired, message.clone()));
     }
     if let Some(part) = missing_parts.first() {
         let parts = missing_parts.iter().map(|name| ObjectRef::cluster("Disk", name)).collect();
         return Plan::wait(
-            wait(Reason::DiskMissing, &format!("Waiting for the disk {part}, which is a part of it"))
-                .on(parts),
+            wait(
+                Reason::DiskMissing,
+                text!(DiskPartAwaited, "Waiting for the disk {part}, which is a part of it"),
+            )
+            .on(parts),
         );
     }
     let (reason, message) = match &disk.state {
@@ -72,25 +91,31 @@ pub(super) fn plan(desired: &Desired<Disk>, observed: &DiskObservation) -> Plan<
             return disk.mirror.as_ref().map_or_else(Plan::nothing, |it| plan_mirror(desired, it, observed));
         }
         DiskState::Incomplete(time) if *time < SPIN_UP_TIME => {
-            (Reason::Applying, "Waiting for its other drive")
+            (Reason::Applying, text!(OtherDriveAwaited, "Waiting for its other drive"))
         }
         DiskState::Incomplete(_) | DiskState::Busy | DiskState::Unmounted => {
             return Plan::steps(vec![DiskStep::Mount]);
         }
         DiskState::Absent if desired.object.spec.uuid.is_none() => (
             Reason::DiskMissing,
-            "Waiting for its parts, which must be mounted and not be combined themselves",
+            text!(
+                DiskPartsAwaited,
+                "Waiting for its parts, which must be mounted and not be combined themselves"
+            ),
         ),
-        DiskState::Absent => {
-            (Reason::DiskMissing, "It is not plugged in; no other disk is taken in its place")
-        }
-        DiskState::Unusable(message) => (Reason::DiskUnusable, message.as_str()),
-        DiskState::Locked => {
-            (Reason::DiskLocked, "It is locked, and needs its passphrase or its recovery key")
-        }
-        DiskState::KeyUnconfirmed => {
-            (Reason::DiskKeyUnconfirmed, "It is not used until its recovery key is kept elsewhere")
-        }
+        DiskState::Absent => (
+            Reason::DiskMissing,
+            text!(DiskUnplugged, "It is not plugged in; no other disk is taken in its place"),
+        ),
+        DiskState::Unusable(message) => (Reason::DiskUnusable, Text::detail(message)),
+        DiskState::Locked => (
+            Reason::DiskLocked,
+            text!(DiskLocked, "It is locked, and needs its passphrase or its recovery key"),
+        ),
+        DiskState::KeyUnconfirmed => (
+            Reason::DiskKeyUnconfirmed,
+            text!(DiskKeyUnconfirmed, "It is not used until its recovery key is kept elsewhere"),
+        ),
     };
     Plan::wait(wait(reason, message))
 }
@@ -104,7 +129,7 @@ fn plan_mirror(
     mirror: &ObservedMirror,
     observed: &DiskObservation,
 ) -> Plan<DiskStep> {
-    let wait = |reason, message: &str| wait_for_machine(reason, message.to_owned(), desired.now);
+    let wait = |reason, message| wait_for_machine(reason, message, desired.now);
     let interval = if mirror.has_unrepaired_errors { REPAIR_INTERVAL } else { SCRUB_INTERVAL };
     let next_scrub = mirror.scrubbed_at.as_ref().and_then(|time| time.0.checked_add(interval).ok());
     // A clock that was once far ahead must not put it off.
@@ -112,25 +137,35 @@ fn plan_mirror(
         next_scrub.filter(|next| *next > desired.now && next.duration_since(desired.now) < interval * 2);
     let wait = match (mirror.running.map(|running| running.task), next_scrub) {
         _ if mirror.lacks_drive && !mirror.has_run_alone => return Plan::steps(vec![DiskStep::RecordLoss]),
-        (Some(Upkeep::Replace), _) => wait(Reason::Applying, "Copying its data to the new drive"),
+        (Some(Upkeep::Replace), _) => {
+            wait(Reason::Applying, text!(MirrorReplacing, "Copying its data to the new drive"))
+        }
         _ if mirror.lacks_drive && mirror.has_unused_drive => wait(
             Reason::MirrorDegraded,
-            "Its other drive is back; eject the disk and mount it again to use both",
+            text!(MirrorDriveBack, "Its other drive is back; eject the disk and mount it again to use both"),
         ),
-        _ if mirror.lacks_drive => {
-            wait(Reason::MirrorDegraded, "One of its drives is missing, so its data has no second copy")
-                .on(observed.erasure.iter().cloned().collect())
+        _ if mirror.lacks_drive => wait(
+            Reason::MirrorDegraded,
+            text!(MirrorDriveMissing, "One of its drives is missing, so its data has no second copy"),
+        )
+        .on(observed.erasure.iter().cloned().collect()),
+        (Some(Upkeep::Convert), _) => {
+            wait(Reason::Applying, text!(MirrorConverting, "Making a second copy of the newest data"))
         }
-        (Some(Upkeep::Convert), _) => wait(Reason::Applying, "Making a second copy of the newest data"),
-        (Some(Upkeep::Scrub), _) if mirror.has_unrepaired_errors => wait(Reason::MirrorFailing, DRIVE_ERRORS),
-        (Some(Upkeep::Scrub), _) => wait(Reason::InSync, ""),
+        (Some(Upkeep::Scrub), _) if mirror.has_unrepaired_errors => {
+            wait(Reason::MirrorFailing, drive_errors())
+        }
+        (Some(Upkeep::Scrub), _) => wait(Reason::InSync, Text::default()),
         (None, _) if mirror.has_single_copies => return Plan::steps(vec![DiskStep::Start(Upkeep::Convert)]),
         // A drive that was away has old data, which only a scrub brings up to date.
         (None, Some(next)) if !mirror.has_run_alone => match mirror.lost_blocks {
-            0 if mirror.has_unrepaired_errors => Wait::new(Reason::MirrorFailing, DRIVE_ERRORS).until(next),
-            0 => Wait::new(Reason::InSync, "").until(next),
-            lost => Wait::new(Reason::MirrorDamaged, format!("{lost} blocks are damaged on both drives"))
-                .until(next),
+            0 if mirror.has_unrepaired_errors => Wait::new(Reason::MirrorFailing, drive_errors()).until(next),
+            0 => Wait::new(Reason::InSync, Text::default()).until(next),
+            lost => Wait::new(
+                Reason::MirrorDamaged,
+                text!(MirrorBlocksLost, "{lost} blocks are damaged on both drives"),
+            )
+            .until(next),
         },
         (None, _) => return Plan::steps(vec![DiskStep::Start(Upkeep::Scrub)]),
     };
@@ -138,26 +173,30 @@ fn plan_mirror(
 }
 
 impl Step for DiskStep {
-    fn description(&self) -> String {
+    fn description(&self) -> Text {
         match self {
-            Self::Mount => "Mount the disk",
-            Self::Unmount => "Unmount the disk",
-            Self::RecordLoss => "Record that a drive is missing",
-            Self::Start(Upkeep::Scrub) => "Start to check both copies of all data",
-            Self::Start(_) => "Start to make a second copy of the newest data",
+            Self::Mount => text!(MountDisk, "Mount the disk"),
+            Self::Unmount => text!(UnmountDisk, "Unmount the disk"),
+            Self::RecordLoss => text!(RecordDriveLoss, "Record that a drive is missing"),
+            Self::Start(Upkeep::Scrub) => text!(StartScrub, "Start to check both copies of all data"),
+            Self::Start(_) => text!(StartMirrorRepair, "Start to make a second copy of the newest data"),
         }
-        .into()
     }
 
-    fn event(&self) -> (&'static str, String) {
+    fn event(&self) -> (&'static str, Text) {
         let (reason, message) = match self {
-            Self::Mount => ("Mounted", "Mounted the disk, unless it is locked"),
-            Self::Unmount => ("Unmounted", "Unmounted the disk"),
-            Self::RecordLoss => ("DriveLost", "Recorded that a drive is missing"),
-            Self::Start(Upkeep::Scrub) => ("ScrubStarted", "Started to check both copies of all data"),
-            Self::Start(_) => ("RepairStarted", "Started to make a second copy of the newest data"),
+            Self::Mount => ("Mounted", text!(DiskMounted, "Mounted the disk, unless it is locked")),
+            Self::Unmount => ("Unmounted", text!(DiskUnmounted, "Unmounted the disk")),
+            Self::RecordLoss => ("DriveLost", text!(DriveLossRecorded, "Recorded that a drive is missing")),
+            Self::Start(Upkeep::Scrub) => {
+                ("ScrubStarted", text!(ScrubStarted, "Started to check both copies of all data"))
+            }
+            Self::Start(_) => (
+                "RepairStarted",
+                text!(MirrorRepairStarted, "Started to make a second copy of the newest data"),
+            ),
         };
-        (reason, message.into())
+        (reason, message)
     }
 
     fn is_slow(&self) -> bool {

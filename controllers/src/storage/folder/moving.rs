@@ -5,7 +5,7 @@ use hearth_backends::moves::MoveWork;
 use hearth_backends::placement::{Place, Placement};
 use hearth_engine::controller::{Desired, Plan, Wait};
 use hearth_kinds::Folder;
-use hearth_meta::{ObjectRef, Reason};
+use hearth_meta::{ObjectRef, Reason, text};
 
 use super::{FolderObservation, FolderStep};
 
@@ -36,8 +36,10 @@ pub(super) fn plan(desired: &Desired<Folder>, observed: &FolderObservation) -> P
         (None, None) if !is_moving || !is_present => return Plan::nothing(),
         (None, None) if is_usable(&to) => MoveWork::Copy(to),
         (None, None) => {
-            let wait =
-                Wait::new(Reason::DiskMissing, format!("Waiting for {to}, which its files are moved to"));
+            let wait = Wait::new(
+                Reason::DiskMissing,
+                text!(FolderDestinationAwaited, "Waiting for {to}, which its files are moved to"),
+            );
             return Plan::wait(
                 wait.on(to.disk().map(|name| ObjectRef::cluster("Disk", name)).into_iter().collect()),
             );

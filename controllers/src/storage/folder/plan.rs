@@ -12,7 +12,7 @@ use hearth_backends::placement::Place;
 use hearth_engine::controller::{Blocked, DEFAULT_STEP_TIMEOUT, Desired, Plan, Step};
 use hearth_kinds::paths::split_path;
 use hearth_kinds::{Folder, FolderStatus};
-use hearth_meta::{ObjectRef, Reason};
+use hearth_meta::{ObjectRef, Reason, Text, text};
 
 use super::{FolderObservation, moving};
 use crate::support::triggers::wait_for_machine;
@@ -97,45 +97,54 @@ pub(crate) fn find_problem(folder: &Folder, observed: &ObservedFolder) -> Option
     let placement = &observed.placement;
     let missing = match &observed.state {
         FolderState::Unsafe(message) => {
-            return Some(Blocked { reason: Reason::UnsafePath, message: message.clone() });
+            return Some(Blocked { reason: Reason::UnsafePath, message: Text::detail(message) });
         }
         FolderState::Unapproved(message) => {
-            return Some(Blocked { reason: Reason::ApprovalRequired, message: message.clone() });
+            return Some(Blocked { reason: Reason::ApprovalRequired, message: Text::detail(message) });
         }
         FolderState::Absent if is_new(folder, observed) => return None,
         FolderState::Absent => match find_disk(observed) {
-            Some(disk) => format!("its directory on the disk {disk}"),
-            None => format!("the directory {}", observed.path),
+            Some(disk) => text!(DirectoryOnDisk, "its directory on the disk {disk}"),
+            None => text!(DirectoryAtPath, "the directory {path}", path = observed.path),
         },
         // The files of an empty Folder may be on that Disk already, as after a new installation.
         FolderState::Present { .. }
             if placement.closed_for.is_some()
                 || placement.is_empty && moving::is_misplaced(folder, placement) =>
         {
-            let message = format!("Waiting for its move to {}", moving::desired_place(folder));
+            let message = text!(
+                FolderMoveAwaited,
+                "Waiting for its move to {place}",
+                place = moving::desired_place(folder)
+            );
             return Some(Blocked { reason: Reason::DependencyNotReady, message });
         }
         FolderState::Present { disk, .. } => {
             let before = last_found(folder, observed)?.disk.as_ref()?;
             // The mount point of a missing disk is a directory of the disk above it.
-            (!Path::new(disk).starts_with(before)).then(|| format!("the disk at {before}"))?
+            (!Path::new(disk).starts_with(before)).then(|| text!(DiskAtPath, "the disk at {before}"))?
         }
     };
-    let message = format!(
-        "Waiting for {missing}; if it will not return, set another path, or start again with `hearth delete folder/{}`",
-        folder.name()
+    let message = text!(
+        FolderPlaceAwaited,
+        "Waiting for {missing}; if it will not return, set another path, or start again with `hearth delete folder/{name}`",
+        name = folder.name()
     );
     Some(Blocked { reason: Reason::FolderMissing, message })
 }
 
 impl Step for FolderStep {
-    fn description(&self) -> String {
+    fn description(&self) -> Text {
         match self {
-            Self::Create(path) => format!("Create directory {path}"),
-            Self::HandOver(path) => format!("Give {path} to user {APP_USER}, which apps run as"),
-            Self::Protect(path) => format!("Disable setuid programs in {path}"),
-            Self::Mount(folder) => format!("Mount folder {folder}"),
-            Self::Unmount(folder) => format!("Unmount folder {folder}"),
+            Self::Create(path) => text!(CreateDirectory, "Create directory {path}"),
+            Self::HandOver(path) => text!(
+                HandOverDirectory,
+                "Give {path} to user {app_user}, which apps run as",
+                app_user = APP_USER
+            ),
+            Self::Protect(path) => text!(ProtectDirectory, "Disable setuid programs in {path}"),
+            Self::Mount(folder) => text!(MountFolder, "Mount folder {folder}"),
+            Self::Unmount(folder) => text!(UnmountFolder, "Unmount folder {folder}"),
             Self::Move(work) => crate::storage::moves::describe(work).0,
         }
     }
@@ -152,15 +161,22 @@ impl Step for FolderStep {
         }
     }
 
-    fn event(&self) -> (&'static str, String) {
+    fn event(&self) -> (&'static str, Text) {
         match self {
-            Self::Create(path) => ("Created", format!("Created directory {path}")),
-            Self::HandOver(path) => {
-                ("HandedOver", format!("Gave {path} to user {APP_USER}, which apps run as"))
+            Self::Create(path) => ("Created", text!(DirectoryCreated, "Created directory {path}")),
+            Self::HandOver(path) => (
+                "HandedOver",
+                text!(
+                    DirectoryHandedOver,
+                    "Gave {path} to user {app_user}, which apps run as",
+                    app_user = APP_USER
+                ),
+            ),
+            Self::Protect(path) => {
+                ("Protected", text!(DirectoryProtected, "Disabled setuid programs in {path}"))
             }
-            Self::Protect(path) => ("Protected", format!("Disabled setuid programs in {path}")),
-            Self::Mount(folder) => ("Mounted", format!("Mounted folder {folder}")),
-            Self::Unmount(folder) => ("Unmounted", format!("Unmounted folder {folder}")),
+            Self::Mount(folder) => ("Mounted", text!(FolderMounted, "Mounted folder {folder}")),
+            Self::Unmount(folder) => ("Unmounted", text!(FolderUnmounted, "Unmounted folder {folder}")),
             Self::Move(work) => {
                 let (_, reason, message) = crate::storage::moves::describe(work);
                 (reason, message)

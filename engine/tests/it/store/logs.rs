@@ -4,7 +4,7 @@
 use std::time::Duration;
 
 use hearth_engine::store::{EventKind, EventQuery, Intent, NewEvent};
-use hearth_meta::{ObjectRef, Timestamp};
+use hearth_meta::{ObjectRef, Text, Timestamp};
 use serde_json::{Value, json};
 use sqlx::{Connection, SqliteConnection};
 
@@ -94,7 +94,7 @@ fn event(message: &str) -> NewEvent {
         uid: "u".into(),
         kind: EventKind::Warning,
         reason: "Tried".into(),
-        message: message.into(),
+        message: Text::detail(message),
         reporter: "controller/card".into(),
     }
 }
@@ -217,7 +217,7 @@ async fn keeps_newest_events_of_each_namespace() {
         test.store.record_event(event(&format!("the {number}th"))).await;
     }
     let messages = |rows: Vec<hearth_engine::store::EventRecord>| -> Vec<String> {
-        rows.into_iter().map(|row| row.event.message).collect()
+        rows.into_iter().map(|row| row.event.message.into()).collect()
     };
     test.store.events(&EventQuery::default()).await.unwrap();
     let test = test.reopen().await;

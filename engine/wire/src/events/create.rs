@@ -5,7 +5,7 @@ use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
 use hearth_engine::store::{EventKind, NewEvent};
 use hearth_engine::{Store, WriteError};
-use hearth_meta::{ObjectRef, Problem};
+use hearth_meta::{ObjectRef, Problem, Text};
 use serde_json::Value;
 
 use super::{CLUSTER_SCOPE_NAMESPACE, EventRequest};
@@ -52,7 +52,7 @@ fn parse(body: &Value, caller: &str) -> NewEvent {
         uid: text(&about["uid"]),
         kind: if body["type"] == "Warning" { EventKind::Warning } else { EventKind::Normal },
         reason: text(&body["reason"]),
-        message: first_of("note", "message"),
+        message: Text::from_stored(first_of("note", "message"), None),
         reporter: Some(first_of("reportingController", "reportingComponent"))
             .filter(|name| !name.is_empty())
             .unwrap_or_else(|| caller.into()),
@@ -66,7 +66,7 @@ fn problems(event: &NewEvent) -> Vec<Problem> {
         ("involvedObject.name", &event.about.name, MAX_NAME_BYTES, true),
         ("involvedObject.uid", &event.uid, MAX_NAME_BYTES, false),
         ("reason", &event.reason, max_reason, true),
-        ("message", &event.message, max_message, false),
+        ("message", &event.message.to_string(), max_message, false),
         ("reportingComponent", &event.reporter, max_reason, false),
     ];
     let invalid = |(field, value, max, is_required): (&str, &String, usize, bool)| match value.len() {

@@ -1,6 +1,7 @@
 //! Commands that an App runs around backups, restores and updates.
 
-use hearth_meta::Problem;
+use hearth_meta::text::field;
+use hearth_meta::{Problem, Text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -36,14 +37,16 @@ pub enum HookEvent {
 
 /// How a hook has ended.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(transform = field::add_coded)]
 pub struct HookResult {
     /// When it ran.
     pub on: HookEvent,
     /// The backup, restore, update or rollback that it ran for.
     pub occasion: String,
     /// Why it failed.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub failure: Option<String>,
+    #[serde(flatten, with = "field::failure", default, skip_serializing_if = "Option::is_none")]
+    #[schemars(!flatten, with = "Option<Text>")]
+    pub failure: Option<Text>,
 }
 
 pub(super) fn validate(hooks: &[Hook]) -> Vec<Problem> {

@@ -1,7 +1,8 @@
 //! An App with `node: Any`, whose services Docker Swarm runs as replicas.
 
-use hearth_meta::Problem;
 use hearth_meta::node::ANY;
+use hearth_meta::text::ErrorText;
+use hearth_meta::{Problem, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -59,9 +60,13 @@ pub(super) fn validate(new: &App, old: Option<&App>) -> Vec<Problem> {
 }
 
 /// The problem of a field that an app with `node: Any` cannot have.
-pub fn refuse_for_replicas(field: &str, reason: &str) -> Problem {
+pub fn refuse_for_replicas(field: &str, reason: impl ErrorText) -> Problem {
+    let reason = reason.into_text();
     Problem::new(
         field,
-        format!("does not work with node: Any, because {reason}; change it, or run the app on one machine"),
+        text!(
+            NotWithReplicas,
+            "does not work with node: Any, because {reason}; change it, or run the app on one machine"
+        ),
     )
 }

@@ -2,7 +2,8 @@
 
 use std::collections::BTreeMap;
 
-use hearth_meta::{CommonStatus, HasCommonStatus, Summary};
+use hearth_meta::text::field;
+use hearth_meta::{CommonStatus, HasCommonStatus, Summary, Text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -11,6 +12,7 @@ use super::{AppData, AvailableUpdate, HookResult, UpdateCheck, UpdateStatus};
 /// Observed state of an App.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct AppStatus {
     /// Fields that every status has.
     #[serde(flatten)]
@@ -71,11 +73,13 @@ pub struct AppStatus {
     #[schemars(extend("x-kubernetes-list-type" = "map", "x-kubernetes-list-map-keys" = ["name"]))]
     pub services: Vec<ServiceStatus>,
     /// What the app was granted, with one sentence for each grant.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub granted: Vec<String>,
+    #[serde(flatten, with = "field::granted", default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(!flatten, with = "Vec<Text>")]
+    pub granted: Vec<Text>,
     /// Changes made to the compose file on import, and options that were ignored.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub warnings: Vec<String>,
+    #[serde(flatten, with = "field::warnings", default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(!flatten, with = "Vec<Text>")]
+    pub warnings: Vec<Text>,
 }
 
 impl HasCommonStatus for AppStatus {
@@ -90,6 +94,7 @@ impl HasCommonStatus for AppStatus {
 /// Result of a request to pull an app's images again.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct ImageUpdate {
     /// The request: the value of the annotation `hearth.dev/pull-requested-at`.
     pub requested_at: String,
@@ -97,8 +102,9 @@ pub struct ImageUpdate {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub services: Vec<String>,
     /// Why an image could not be pulled. The app then keeps all its images.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub error: Option<String>,
+    #[serde(flatten, with = "field::error", default, skip_serializing_if = "Option::is_none")]
+    #[schemars(!flatten, with = "Option<Text>")]
+    pub error: Option<Text>,
 }
 
 /// Observed state of one service.

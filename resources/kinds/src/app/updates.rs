@@ -1,6 +1,7 @@
 //! What an App declares about its updates, and what it reports about them.
 
-use hearth_meta::{Problem, Time};
+use hearth_meta::text::field;
+use hearth_meta::{Problem, Text, Time};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -76,6 +77,7 @@ pub struct ImagePullSecret {
 /// A version that is newer than the one that runs.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct AvailableUpdate {
     /// Version of the package in the catalogue.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -90,28 +92,33 @@ pub struct AvailableUpdate {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub images: Vec<RevisionImage>,
     /// Permissions that the app does not have yet, with one sentence for each.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub new_permissions: Vec<String>,
+    #[serde(flatten, with = "field::new_permissions", default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(!flatten, with = "Vec<Text>")]
+    pub new_permissions: Vec<Text>,
     /// Why it is not installed automatically.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub message: Option<String>,
+    #[serde(flatten, with = "field::message", default, skip_serializing_if = "Option::is_none")]
+    #[schemars(!flatten, with = "Option<Text>")]
+    pub message: Option<Text>,
 }
 
 /// How the last search for a newer version ended.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct UpdateCheck {
     /// The last value of the annotation `hearth.dev/check-requested-at` that was carried out.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub requested_at: Option<String>,
     /// Why it is unknown whether there is a newer version.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub error: Option<String>,
+    #[serde(flatten, with = "field::error", default, skip_serializing_if = "Option::is_none")]
+    #[schemars(!flatten, with = "Option<Text>")]
+    pub error: Option<Text>,
 }
 
 /// An update or a rollback.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct UpdateStatus {
     /// How far it is, or how it ended.
     pub phase: UpdatePhase,
@@ -155,8 +162,9 @@ pub struct UpdateStatus {
     #[serde(default)]
     pub failures: i32,
     /// Why it failed or was refused.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub message: Option<String>,
+    #[serde(flatten, with = "field::message", default, skip_serializing_if = "Option::is_none")]
+    #[schemars(!flatten, with = "Option<Text>")]
+    pub message: Option<Text>,
     /// Known dangers of this update.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub hazards: Vec<UpdateHazard>,
@@ -207,11 +215,14 @@ pub enum UpdateTrigger {
 /// A known danger of an update.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct UpdateHazard {
     /// Name of the service.
     pub service: String,
     /// What would go wrong, and what to do.
-    pub message: String,
+    #[serde(flatten, with = "field::message")]
+    #[schemars(!flatten, with = "Text")]
+    pub message: Text,
     /// Whether Hearth can dump and restore the database if a person agrees.
     #[serde(default)]
     pub can_migrate: bool,

@@ -65,3 +65,5 @@ pub(crate) fn check_items(field: &str, items: &[String]) -> Vec<Problem> {
     };
     items.iter().enumerate().filter_map(check).collect()
 }
+
+hearth_meta::text_values!(Item);

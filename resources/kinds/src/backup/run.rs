@@ -1,6 +1,7 @@
 //! The progress of a Backup or a Restore. Its controller continues from here after a crash.
 
-use hearth_meta::{ObjectRef, Time};
+use hearth_meta::text::field;
+use hearth_meta::{ObjectRef, Text, Time, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -9,6 +10,7 @@ use crate::restore_source::RestoreSource;
 /// Progress and results of a Backup or a Restore.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct Run {
     /// How far it is.
     #[serde(default)]
@@ -25,20 +27,26 @@ pub struct Run {
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub items: Vec<ItemStatus>,
     /// What is not part of it, with the reason.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub left_out: Vec<String>,
+    #[serde(flatten, with = "field::left_out", default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(!flatten, with = "Vec<Text>")]
+    pub left_out: Vec<Text>,
     /// What went wrong with the run as a whole, such as a target that cannot be reached.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub failure: Option<String>,
+    #[serde(flatten, with = "field::failure", default, skip_serializing_if = "Option::is_none")]
+    #[schemars(!flatten, with = "Option<Text>")]
+    pub failure: Option<Text>,
     /// Whether the target itself has failed, so that no further item was tried.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub target_failed: bool,
+    /// Whether `failure` is that the target is full.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub target_full: bool,
     /// Whether a restore has failed only because its backup has no such paths. That raises no issue.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub not_found: bool,
     /// What went wrong without harm to its result, such as the removal of old backups.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub warning: Option<String>,
+    #[serde(flatten, with = "field::warning", default, skip_serializing_if = "Option::is_none")]
+    #[schemars(!flatten, with = "Option<Text>")]
+    pub warning: Option<Text>,
 }
 
 /// How far a Backup or a Restore is.
@@ -60,6 +68,7 @@ pub enum RunPhase {
 /// Progress and result of one item.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct ItemStatus {
     /// `home`, or such as `app/immich`, `folder/photos` or `folder/anna/files`.
     pub item: String,
@@ -96,12 +105,17 @@ pub struct ItemStatus {
     /// How long the app was stopped, in milliseconds.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stopped_milliseconds: Option<i64>,
+    /// Whether the app's hook `beforeBackup` has failed, so that the backup is incomplete.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub hook_failed: bool,
     /// Why it failed, or what else a person should know.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub message: Option<String>,
+    #[serde(flatten, with = "field::message", default, skip_serializing_if = "Option::is_none")]
+    #[schemars(!flatten, with = "Option<Text>")]
+    pub message: Option<Text>,
     /// Directories and files that were left out, with the reason; at most 20.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub left_out: Vec<String>,
+    #[serde(flatten, with = "field::left_out", default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(!flatten, with = "Vec<Text>")]
+    pub left_out: Vec<Text>,
 }
 
 /// How many files differ between two backups of an item. A file that was renamed counts as removed and as added.
@@ -167,12 +181,16 @@ impl Run {
     }
 
     /// What went wrong, in one sentence.
-    pub fn problem(&self) -> Option<String> {
+    pub fn problem(&self) -> Option<Text> {
         let failed = Vec::from_iter(self.items.iter().filter(|item| item.phase == ItemPhase::Failed));
         let of_items = failed.split_first().map(|(first, others)| {
-            let more =
-                if others.is_empty() { String::new() } else { format!(" (and {} more)", others.len()) };
-            format!("{}: {}{more}", first.item, first.message.as_deref().unwrap_or_default())
+            let first =
+                Text::verbatim(&first.item).followed_by(": ", first.message.clone().unwrap_or_default());
+            if others.is_empty() {
+                first
+            } else {
+                text!(AndMoreItems, "{first} (and {count} more)", count = others.len())
+            }
         });
         self.failure.clone().or(of_items)
     }

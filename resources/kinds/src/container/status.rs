@@ -1,6 +1,7 @@
 //! Observed state of a Container.
 
-use hearth_meta::{CommonStatus, HasCommonStatus, Time};
+use hearth_meta::text::field;
+use hearth_meta::{CommonStatus, HasCommonStatus, Text, Time};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -15,6 +16,7 @@ pub const OUT_OF_MEMORY: &str = "OutOfMemory";
 /// Observed state of a Container.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct ContainerStatus {
     /// Fields that every status has.
     #[serde(flatten)]
@@ -87,8 +89,9 @@ pub struct ContainerStatus {
     #[serde(default, skip_serializing_if = "Limits::is_empty")]
     pub limits: Limits,
     /// Settings that have no effect on this machine.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub warnings: Vec<String>,
+    #[serde(flatten, with = "field::warnings", default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(!flatten, with = "Vec<Text>")]
+    pub warnings: Vec<Text>,
 }
 
 /// How a container exited.

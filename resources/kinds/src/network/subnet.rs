@@ -72,6 +72,8 @@ impl fmt::Display for Subnet {
     }
 }
 
+hearth_meta::text_values!(Subnet);
+
 #[cfg(test)]
 mod tests {
     use super::Subnet;

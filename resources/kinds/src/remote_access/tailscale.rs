@@ -1,7 +1,8 @@
 //! The settings and the state of Tailscale, whose client also works with a Headscale server.
 
 use hearth_meta::name::check_host_name;
-use hearth_meta::{Problem, Time};
+use hearth_meta::text::field;
+use hearth_meta::{Problem, Text, Time};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -19,6 +20,7 @@ pub struct TailscaleSettings {
 /// Observed state of Tailscale.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
 pub struct TailscaleStatus {
     /// How far it has come.
     pub state: TailscaleState,
@@ -36,8 +38,9 @@ pub struct TailscaleStatus {
     #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
     pub key_expires_at: Option<Time>,
     /// What a person has to do or know.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub advice: Vec<String>,
+    #[serde(flatten, with = "field::advice", default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(!flatten, with = "Vec<Text>")]
+    pub advice: Vec<Text>,
 }
 
 /// How far Tailscale has come.

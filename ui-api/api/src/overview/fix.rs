@@ -1,6 +1,7 @@
 //! What a caller can do about a root cause: a request to the API, or a page to open.
 
-use hearth_meta::ObjectRef;
+use hearth_meta::text::field;
+use hearth_meta::{ObjectRef, Text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -8,18 +9,23 @@ use serde_json::Value;
 use super::Params;
 
 #[derive(Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[schemars(transform = field::add_coded)]
 pub struct Fix {
     pub id: String,
     pub params: Params,
     /// In English.
     pub title: String,
+    /// What an approval allows, one sentence for each grant of the request.
+    #[serde(flatten, with = "field::granted", default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(!flatten, with = "Vec<Text>")]
+    pub granted: Vec<Text>,
     #[serde(flatten)]
     pub action: Action,
 }
 
 impl Fix {
     pub fn new(id: &str, title: &str, action: Action) -> Self {
-        Self { id: id.into(), params: Params::new(), title: title.into(), action }
+        Self { id: id.into(), params: Params::new(), title: title.into(), granted: Vec::new(), action }
     }
 }
 

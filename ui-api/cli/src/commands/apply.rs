@@ -7,12 +7,13 @@ use std::path::PathBuf;
 use std::time::Duration;
 
 use clap::Args;
+use hearth_kinds::App;
 use hearth_meta::Problem;
 use http::Method;
 use serde_json::Value;
 
 use super::rollback::undo_hint;
-use crate::client::{ApiError, Client, ClientError, JSON};
+use crate::client::{ApiError, Client, ClientError, JSON, as_kind};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::manifest::{Manifest, Manifests};
 use crate::output::{Output, Style, paint};
@@ -290,7 +291,7 @@ async fn report_on_apps(written: &[(&Target, Value)], client: &Client) -> Result
     let mut result = Ok(());
     for (target, before) in written {
         let app = client.find(target).await?.unwrap_or_default();
-        let warnings = app["status"]["warnings"].as_array().into_iter().flatten().filter_map(Value::as_str);
+        let warnings = as_kind::<App>(&app).and_then(|app| app.status).into_iter().flat_map(|it| it.warnings);
         warnings.for_each(|warning| client.print_warning(&format!("{target}: {warning}")));
         result = result.and(follow::check_not_failed(target, before, &app, client));
     }

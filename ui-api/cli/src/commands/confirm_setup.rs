@@ -1,11 +1,12 @@
 //! `hearth confirm-setup`: sets `spec.access.setup.done` of an app.
 
 use clap::Args;
+use hearth_kinds::App;
 use hearth_kinds::access::{Access, Audience};
 use serde_json::{Value, json};
 
 use super::install::parse_app;
-use crate::client::Client;
+use crate::client::{Client, as_kind};
 use crate::complete;
 use crate::exit::{Exit, Outcome};
 use crate::output::Output;
@@ -52,5 +53,5 @@ pub(super) fn reminder(app: &Value, namespace: &str) -> Option<String> {
 }
 
 fn access_of(app: &Value) -> Access {
-    serde_json::from_value(app["spec"]["access"].clone()).unwrap_or_default()
+    as_kind::<App>(app).and_then(|app| app.spec.access).unwrap_or_default()
 }

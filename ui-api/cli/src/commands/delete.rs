@@ -3,11 +3,13 @@
 use std::path::PathBuf;
 
 use clap::{ArgAction, Args, ValueEnum};
+use hearth_kinds::snapshot::SnapshotReason;
+use hearth_kinds::{Folder, Snapshot, User, Volume};
 use hearth_meta::labels::{APP, DECLARED_IN};
 use http::Method;
 use serde_json::{Value, json};
 
-use crate::client::{Client, JSON};
+use crate::client::{Client, JSON, as_kind};
 use crate::complete;
 use crate::exit::{Exit, Failure, Outcome};
 use crate::manifest::Manifests;
@@ -216,7 +218,9 @@ async fn warn_of_snapshots(
     }
     let names = Vec::from_iter(snapshots.iter().filter_map(|snapshot| snapshot["metadata"]["name"].as_str()));
     let mut effect = format!("{target}: its snapshots are deleted ({})", names.join(", "));
-    if snapshots.iter().any(|snapshot| snapshot["spec"]["reason"] == "BeforeRollback") {
+    if snapshots.iter().any(|snapshot| {
+        as_kind::<Snapshot>(snapshot).is_some_and(|it| it.spec.reason == SnapshotReason::BeforeRollback)
+    }) {
         effect.push_str(", and with them the newer data that a rollback set aside");
         if !options.is_confirmed() && prompt::is_interactive(out) {
             return prompt::confirm(&effect, "add --yes to confirm", out).await;
@@ -228,24 +232,16 @@ async fn warn_of_snapshots(
 
 /// What a deletion does to other objects, if that needs a confirmation.
 fn side_effect(target: &Target, object: &Value) -> Option<String> {
-    let status = &object["status"];
-    match target.kind.kind {
-        "Folder" => {
-            let users: Vec<_> = status["usedBy"].as_array()?.iter().filter_map(Value::as_str).collect();
-            let path = object["spec"]["path"].as_str().filter(|_| !users.is_empty())?;
-            Some(format!(
-                "{target}: the files stay in {path}, but {} will no longer see them",
-                users.join(", ")
-            ))
-        }
-        "User" => Some(format!(
-            "{target}: their account, apps and shares are removed. Their files stay in {} and {}; \
-             `hearth configuration status` lists the data of their apps",
-            status["archivePath"].as_str()?,
-            status["home"].as_str()?
-        )),
-        _ => None,
+    if let Some(Folder { spec, status: Some(status), .. }) = as_kind(object) {
+        let (path, users) = (spec.path.filter(|_| !status.used_by.is_empty())?, status.used_by.join(", "));
+        return Some(format!("{target}: the files stay in {path}, but {users} will no longer see them"));
     }
+    let status = as_kind::<User>(object)?.status?;
+    Some(format!(
+        "{target}: their account, apps and shares are removed. Their files stay in {} and {}; \
+         `hearth configuration status` lists the data of their apps",
+        status.archive_path?, status.home?
+    ))
 }
 
 async fn delete_object(
@@ -304,7 +300,7 @@ async fn list_dependents(kind: &str, target: &Target, client: &Client) -> Vec<Va
 async fn data_locations(target: &Target, client: &Client) -> String {
     let locations = list_dependents("Volume", target, client).await.into_iter().map(|volume| {
         let name = volume["metadata"]["name"].as_str().unwrap_or_default();
-        match volume["status"]["hostPath"].as_str() {
+        match as_kind::<Volume>(&volume).and_then(|it| it.status?.host_path) {
             Some(path) => format!("volume/{name} at {path}"),
             None => format!("volume/{name}"),
         }

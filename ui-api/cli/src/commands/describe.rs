@@ -1,14 +1,14 @@
 //! `hearth describe`: all details of one object. The first line summarizes its state.
 
 use clap::Args;
-use hearth_kinds::permissions::Permissions;
+use hearth_kinds::App;
 use hearth_meta::Timestamp;
 use hearth_server::duration;
 use serde_json::{Value, json};
 
 use super::get::hide_details;
 use super::{drift, events};
-use crate::client::Client;
+use crate::client::{Client, as_kind};
 use crate::complete;
 use crate::exit::{Exit, Outcome};
 use crate::output::table::{Table, age};
@@ -52,8 +52,12 @@ pub(super) async fn run(args: Describe, client: &Client, out: &Output) -> Outcom
     let now = client.now();
     out.line(&summary_line(&target, &tree.object, out));
     section("", details(&tree.object, now), out);
-    let permissions = serde_json::from_value::<Permissions>(tree.object["spec"]["permissions"].clone());
-    section("Permissions", permissions.unwrap_or_default().sentences(), out);
+    let permissions = as_kind::<App>(&tree.object).map(|app| app.spec.permissions);
+    section(
+        "Permissions",
+        permissions.unwrap_or_default().sentences().iter().map(ToString::to_string).collect(),
+        out,
+    );
     section("Updates", status_text::details(&target, &tree.object, now), out);
     section("Rejected packages", rejected_packages(&tree.object), out);
     section("Conditions", conditions(&tree.object, now, out), out);

@@ -7,7 +7,7 @@ use hearth_meta::Summary;
 use hearth_server::config::{Config, ServeOptions};
 use hearth_server::diagnose::disk_usage::PATH;
 
-use crate::client::{Client, parse_answer};
+use crate::client::{Client, parse_answer, parse_object};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
 use crate::output::table::Table;
@@ -126,7 +126,8 @@ pub(crate) async fn run(args: Disk, client: &Client, out: &Output) -> Outcome {
 
 async fn eject(disk: &DiskName, client: &Client, out: &Output) -> Outcome {
     let target = disk.target(client)?;
-    let is_combined = client.get_existing(&target).await?["spec"]["combine"].is_array();
+    let is_combined =
+        !parse_object::<hearth_kinds::Disk>(&client.get_existing(&target).await?)?.spec.combine.is_empty();
     client.patch(&target, &serde_json::json!({ "spec": { "ejected": true } })).await?;
     let (goal, timeout) = (Goal::Summary(Summary::Ready), client.wait_timeout(wait::DEFAULT_TIMEOUT));
     let exit = wait::wait_for_all(client, out, std::slice::from_ref(&target), &goal, timeout).await?;

@@ -6,6 +6,7 @@ use std::time::Instant;
 use clap::{Args, ValueEnum};
 use hearth_api::doctor::{Check, CheckStatus, Report};
 use hearth_meta::former_names::{DOCTOR, with_former_names};
+use hearth_meta::text::ErrorText;
 use hearth_server::VERSION;
 use hearth_server::config::ServeOptions;
 use hearth_server::diagnose::doctor::check_data_dir;
@@ -69,8 +70,10 @@ async fn check_without_server(args: &Doctor, data_dir: &Path) -> Result<Vec<Chec
     let is_absent = |name: &str| matches!(data_dir.join(name).try_exists(), Ok(false));
     match data_dir.join("agent/membership.json").try_exists() {
         Ok(true) => Ok(vec![match hearth_agent::joined::find_name(&data_dir.join("agent")) {
-            Ok(_) => Check::warning("machine", HAS_JOINED, next),
-            Err(error) => Check::failure("machine", format!("{HAS_JOINED}; {error:#}"), next),
+            Ok(_) => Check::warning("machine", HAS_JOINED.into_text(), next.into_text()),
+            Err(error) => {
+                Check::failure("machine", format!("{HAS_JOINED}; {error:#}").into_text(), next.into_text())
+            }
         }]),
         // Only root can look into the agent's directory.
         Err(_) if ["admin.kubeconfig", "store.db", "server/store.db"].into_iter().all(is_absent) => {
@@ -78,7 +81,7 @@ async fn check_without_server(args: &Doctor, data_dir: &Path) -> Result<Vec<Chec
             checks.retain(|check| matches!(check.name.as_str(), "agent" | "docker" | "disk" | "clock"));
             let message = "this machine has joined a home, or its server has never started";
             let next = format!("`sudo hearth doctor` says if it has joined; then {next}");
-            checks.push(Check::warning("machine", message, next));
+            checks.push(Check::warning("machine", message.into_text(), next.into_text()));
             Ok(checks)
         }
         _ => check_offline(args).await,
@@ -118,10 +121,14 @@ async fn check_server(args: &Doctor, connection: &ConnectionOptions<'_>) -> Resu
     let version = response["version"].as_str().unwrap_or("(unknown version)");
     let message = format!("hearth {version} at {} answered in {milliseconds} ms", client.address());
     let server = if version == VERSION {
-        Check::ok("server", message)
+        Check::ok("server", message.into_text())
     } else {
         let next = "install the same version of hearth on both machines";
-        Check::warning("server", format!("{message}; this program is {VERSION}"), next)
+        Check::warning(
+            "server",
+            format!("{message}; this program is {VERSION}").into_text(),
+            next.into_text(),
+        )
     };
     Ok(std::iter::once(server).chain(checks(&response)?).collect())
 }

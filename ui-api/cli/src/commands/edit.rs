@@ -209,7 +209,7 @@ impl EditSession<'_> {
 
 fn unresolved(problems: &[Problem]) -> Failure {
     let details = problems.iter().map(ToString::to_string).collect();
-    let is_conflict = problems.iter().any(|problem| problem.message.starts_with(merge::CHANGED_MEANWHILE));
+    let is_conflict = problems.iter().any(|problem| problem.message.code() == Some("ChangedMeanwhile"));
     let exit = if is_conflict { Exit::Conflict } else { Exit::Rejected };
     Failure::new(exit, "the text was saved with unresolved problems; nothing was changed")
         .with_details(details)

@@ -6,13 +6,13 @@ use clap::{ArgGroup, Args};
 use hearth_kinds::domain::{DomainCheckName, DomainCheckResult, alias};
 use hearth_kinds::exposure::{DASHBOARD, DASHBOARD_HOST};
 use hearth_kinds::{App, Domain, Exposure, ExposureSpec, SYSTEM};
-use hearth_meta::Reason;
+use hearth_meta::{Reason, Text};
 use http::Method;
 use serde_json::json;
 
 use super::install::parse_app;
 use super::{approval, domain};
-use crate::client::{Client, JSON, MERGE_PATCH, parse_answer};
+use crate::client::{Client, JSON, MERGE_PATCH, as_kind, parse_answer, parse_object};
 use crate::complete;
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, prompt};
@@ -85,9 +85,9 @@ async fn offer_approval(subject: &Target, client: &Client, out: &Output) -> Resu
     while stopwatch.elapsed() < TIMEOUT {
         tokio::time::sleep(POLL_INTERVAL).await;
         let exposure = client.find(&target).await?.unwrap_or_default();
-        match exposure["status"]["reason"].as_str() {
+        match as_kind::<Exposure>(&exposure).and_then(|it| it.status?.common.reason) {
             None => {}
-            Some(reason) if reason != Reason::ApprovalRequired.as_str() => break,
+            Some(reason) if reason != Reason::ApprovalRequired => break,
             Some(_) => return approval::approve(&["Exposure"], &target.name, client, out).await.map(drop),
         }
     }
@@ -100,7 +100,7 @@ async fn can_withdraw(args: &Expose, target: &Target, client: &Client) -> Result
     if !args.dashboard {
         let app = client.get_existing(target).await?;
         client.send(Method::PATCH, &path, MERGE_PATCH, &json!({ "spec": { "exposure": null } })).await?;
-        return Ok(app["spec"]["exposure"] == "Internet");
+        return Ok(!parse_object::<App>(&app)?.spec.exposure.is_home());
     }
     let is_exposed = client.find(target).await?.is_some();
     if is_exposed {
@@ -161,7 +161,9 @@ async fn show(client: &Client, out: &Output) -> Outcome {
         let status = status.unwrap_or_default();
         let host = domain.as_ref().and_then(|domain| alias(&spec.host, &domain.spec.name));
         let problem = match (&domain, &host) {
-            (Some(domain), Some(host)) => status.common.message.or_else(|| find_record_problem(domain, host)),
+            (Some(domain), Some(host)) => {
+                status.common.message.map(String::from).or_else(|| find_record_problem(domain, host))
+            }
             _ => Some("The home has no domain with a certificate; see `hearth domain`".to_owned()),
         };
         let is_ready = problem.is_none() && status.approved.is_some();
@@ -169,7 +171,7 @@ async fn show(client: &Client, out: &Output) -> Outcome {
         let target = Target::new(find_kind("exposure")?, &namespace, &metadata.name.unwrap_or_default());
         out.record_fields(
             &target,
-            json!({ "host": host, "isReady": is_ready, "problem": problem, "advice": status.advice }),
+            json!({ "host": host, "isReady": is_ready, "problem": problem, "advice": Vec::from_iter(status.advice.iter().map(Text::as_str)) }),
         );
         out.line(&format!("{host}: {}", if is_ready { "ready" } else { "not ready" }));
         problem.iter().for_each(|problem| out.line(&format!("  found: {problem}")));

@@ -130,10 +130,10 @@ fn details(issue: &Issue, now: Timestamp) -> Vec<String> {
         format!("{} ({:?}{since}{snooze})", record.name, record.severity)
     });
     let parts = [
-        ("", issue.message.clone()),
+        ("", issue.message.to_string()),
         ("Affects: ", affected.join(", ")),
         ("Blocks: ", blocked.join("; ")),
-        ("You can: ", issue.advice.clone()),
+        ("You can: ", issue.advice.to_string()),
         ("Issue: ", record.unwrap_or_default()),
     ];
     parts

@@ -4,11 +4,12 @@ use std::time::Duration;
 
 use clap::Args;
 use futures::future::try_join_all;
+use hearth_kinds::App;
 use hearth_meta::Timestamp;
 use hearth_server::log_query::parse_time;
 use serde_json::{Value, json};
 
-use crate::client::{Client, ClientError};
+use crate::client::{Client, ClientError, as_kind};
 use crate::complete;
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, Style, paint};
@@ -136,9 +137,8 @@ async fn services(
     client: &Client,
 ) -> Result<Vec<(String, String)>, ClientError> {
     let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
-    let items = app["status"]["services"].as_array().into_iter().flatten();
-    let services: Vec<_> =
-        items.map(|service| (text(&service["name"]), text(&service["container"]))).collect();
+    let items = as_kind::<App>(app).and_then(|app| app.status).into_iter().flat_map(|it| it.services);
+    let services: Vec<_> = items.map(|service| (service.name, service.container)).collect();
     if !services.is_empty() {
         return Ok(services);
     }

@@ -4,16 +4,16 @@ use std::time::Duration;
 
 use clap::Args;
 use hearth_backends::snapshots::rounded_up;
-use hearth_kinds::Move;
 use hearth_kinds::r#move::MovePhase;
-use hearth_meta::Reason;
+use hearth_kinds::{App, Move};
 use hearth_meta::node::node_of_value;
+use hearth_meta::{Reason, Text};
 use http::Method;
 use serde_json::{Value, json};
 
 use super::backup::{Placement, item_of};
 use super::install::parse_app;
-use crate::client::{Client, JSON, MERGE_PATCH, parse_answer};
+use crate::client::{Client, JSON, MERGE_PATCH, parse_answer, parse_object};
 use crate::complete;
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, prompt};
@@ -81,17 +81,18 @@ async fn list_moves(app: &Target, client: &Client) -> Result<Vec<(Target, Move)>
 async fn move_app(args: &MoveApp, app: &Target, client: &Client, out: &Output) -> Outcome {
     let (stored, machine) = (client.get_existing(app).await?, args.machine.as_str());
     let node = node_of_value(&stored);
-    let is_declared = stored["spec"]["node"].as_str().unwrap_or(node) == machine;
+    let App { spec, status, .. } = parse_object(&stored)?;
+    let is_declared = spec.node.as_deref().unwrap_or(node) == machine;
     let storage = match &args.disk {
-        None if is_declared => stored["spec"]["storage"].clone(),
-        None if node == machine => stored["status"]["storage"].clone(),
-        disk => json!(disk),
+        None if is_declared => spec.storage.clone(),
+        None if node == machine => status.and_then(|it| it.storage),
+        disk => disk.clone(),
     };
-    if is_declared && storage == stored["spec"]["storage"] {
+    if is_declared && storage == spec.storage {
         out.record(app, "unchanged");
     } else {
-        if storage.is_string() || machine == hearth_meta::node::MAIN {
-            let placement = Placement { disk: storage.as_str(), item: item_of(app) };
+        if storage.is_some() || machine == hearth_meta::node::MAIN {
+            let placement = Placement { disk: storage.as_deref(), item: item_of(app) };
             placement.warn(!args.yes && !args.dry_run && node != machine, client, out).await?;
         }
         let path =
@@ -128,13 +129,14 @@ async fn follow(app: &Target, machine: &str, client: &Client, out: &Output) -> O
     loop {
         let (stored, mut moves) = (client.get_existing(app).await?, list_moves(app, client).await?);
         moves.retain(|(_, it)| !it.spec.left_behind && stored["metadata"]["uid"] == it.spec.instance);
-        let node = node_of_value(&stored);
+        let (node, App { spec, status, .. }) = (node_of_value(&stored), parse_object(&stored)?);
+        let common = status.unwrap_or_default().common;
         let current =
             moves.iter().find(|(_, it)| !matches!(it.phase(), Releasing | Done | Discarding | Returned));
         let failure = moves.iter().filter(|(_, it)| it.spec.to == machine).find_map(|(_, it)| it.failure());
         out.record_fields(app, json!({ "node": node }));
         let line = match (current, failure) {
-            _ if stored["spec"]["node"].as_str().unwrap_or(node) != machine => {
+            _ if spec.node.as_deref().unwrap_or(node) != machine => {
                 return Err(Failure::new(Exit::Unhealthy, "the move was cancelled"));
             }
             (Some((_, record)), _) => Some(describe(record)?),
@@ -148,15 +150,15 @@ async fn follow(app: &Target, machine: &str, client: &Client, out: &Output) -> O
             (None, _)
                 if node == machine
                     && !moves.iter().any(|(_, it)| is_releasing(it))
-                    && stored["status"]["summary"] != "Progressing" =>
+                    && common.summary != Some(hearth_meta::Summary::Progressing) =>
             {
                 out.line(&format!("{app} is on {machine}"));
                 return Ok(Exit::Done);
             }
-            (None, _) => stored["status"]["message"].as_str().map(str::to_owned),
+            (None, _) => common.message.map(String::from),
         };
         if shown != line {
-            line.iter().for_each(|line| out.note(&as_progress(line)));
+            line.iter().for_each(|line| out.note(line));
             shown = line;
         }
         tokio::time::sleep(POLL_INTERVAL).await;
@@ -164,14 +166,20 @@ async fn follow(app: &Target, machine: &str, client: &Client, out: &Output) -> O
 }
 
 /// A status names a step in the imperative, which would read as an order among the lines of progress.
-fn as_progress(message: &str) -> String {
-    let (verb, rest) = message.split_once(' ').unwrap_or_default();
-    match verb {
-        "Assign" | "Copy" | "Create" | "Delete" | "Enter" | "Give" | "Prepare" | "Remove" | "Update" => {
-            format!("{}ing {rest}", verb.trim_end_matches('e'))
-        }
-        _ => message.to_owned(),
+fn as_progress(message: &Text) -> String {
+    match message.code() {
+        Some("PrepareMachines") => "Preparing the machines",
+        Some("EnterNextPhase") => "Entering the next phase",
+        Some("GiveUpMove") => "Giving up the move",
+        Some("CopyWhileRunning") => "Copying the data while the app runs",
+        Some("CopyLastChanges") => "Copying the last changes",
+        Some("SwitchMachine") => "Assigning the app to its new machine",
+        Some("ReturnToMachine") => "Assigning the app to its old machine",
+        Some("DeleteOldCopy") => "Deleting the old copy",
+        Some("DeleteUnfinishedCopy") => "Deleting the unfinished copy",
+        _ => message,
     }
+    .to_owned()
 }
 
 /// An old machine that does not answer is not waited for.
@@ -183,7 +191,7 @@ fn is_releasing(record: &Move) -> bool {
 /// Fails if a person has to act.
 fn describe(record: &Move) -> Result<String, Failure> {
     let common = record.status.clone().unwrap_or_default().common;
-    let message = common.message.unwrap_or_else(|| "Checking the machine".into());
+    let message = common.message.as_ref().map_or_else(|| "Checking the machine".into(), as_progress);
     if matches!(common.reason, Some(Reason::ApprovalRequired | Reason::ImagePullFailed)) {
         return Err(Failure::new(Exit::Unhealthy, message)
             .hint("the app keeps running, and the move then continues by itself"));
@@ -228,16 +236,4 @@ async fn discard_copy(args: &MoveApp, app: &Target, client: &Client, out: &Outpu
     out.record(&target, result);
     out.line(&format!("{result} the old copy of {app} on {machine}"));
     Ok(Exit::Done)
-}
-
-#[cfg(test)]
-mod tests {
-    use super::as_progress;
-
-    #[test]
-    fn steps_of_move_read_as_progress() {
-        assert_eq!(as_progress("Copy the last changes"), "Copying the last changes");
-        assert_eq!(as_progress("Delete the old copy"), "Deleting the old copy");
-        assert_eq!(as_progress("Checking the machine"), "Checking the machine");
-    }
 }

@@ -13,6 +13,7 @@ use crate::complete;
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
 use crate::resource::{Target, parse_one};
+use crate::wait::status_text::status_of;
 
 mod app;
 
@@ -66,7 +67,7 @@ pub(super) async fn run(args: Rollback, client: &Client, out: &Output) -> Outcom
         return Err(why);
     }
     let is_app = target.kind.kind == "App";
-    let was_updated = object["status"]["update"].is_object();
+    let was_updated = status_of(&object).update.is_some();
     let means_update = was_updated || app_name.is_some() || args.keep_data || args.discard_database;
     if is_app && args.to.as_ref().map_or(means_update, |to| to.parse::<i64>().is_err()) {
         return app::roll_back(args, &target, client, out).await;

@@ -12,7 +12,7 @@ use http::Method;
 use serde_json::{Value, json};
 
 use super::power::patch_as_manifest;
-use crate::client::Client;
+use crate::client::{Client, as_kind};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
 use crate::resource::parse_one;
@@ -100,7 +100,9 @@ pub(super) async fn run(args: Share, client: &Client, out: &Output) -> Outcome {
     }
     let target = target_of("share", &args.name(client.namespace()))?;
     let before = client.find(&target).await?.unwrap_or_default();
-    if let Some(other) = before["spec"]["folder"].as_str().filter(|other| *other != args.folder) {
+    if let Some(other) =
+        as_kind::<hearth_kinds::Share>(&before).map(|it| it.spec.folder).filter(|other| *other != args.folder)
+    {
         return Err(Failure::usage(format!("{target} already shares {other}; choose another --name")));
     }
     let spec = args.spec(&before["spec"]);

@@ -64,7 +64,7 @@ pub(crate) async fn print_reason(object: &[String], client: &Client, out: &Outpu
     }
     print_details(root, client, out).await?;
     // An update may be why the app fails, or why it does not run the version in its spec.
-    if object["status"]["update"].is_object() {
+    if status_text::status_of(&object).update.is_some() {
         section("Updates", status_text::details(&target, &object, client.now()), out);
     }
     Ok(())

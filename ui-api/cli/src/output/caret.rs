@@ -28,7 +28,7 @@ pub(crate) fn show(problem: &Problem, text: &str) -> Vec<String> {
 
 fn describe(problem: &Problem) -> String {
     if problem.field.is_empty() {
-        problem.message.clone()
+        problem.message.to_string()
     } else {
         format!("{}: {}", problem.field, problem.message)
     }

@@ -99,7 +99,7 @@ async fn keep_failing_output(target: &Target, client: &Client, output: &mut Vec<
         tokio::time::sleep(OUTPUT_INTERVAL).await;
         // The wait itself reports errors.
         if let Ok(Some(app)) = client.find(target).await
-            && app["status"]["update"]["phase"] == "Starting"
+            && status_of(&app).update.is_some_and(|it| it.phase == UpdatePhase::Starting)
             && let Ok(tree) = load_tree(client, app).await
         {
             let mut lines = Vec::new();
@@ -148,7 +148,7 @@ async fn show_progress(
         WaitResult::Unhealthy(_) => (Exit::Unhealthy, "cannot continue"),
         WaitResult::TimedOut => (Exit::TimedOut, "has not finished yet"),
     };
-    let message = format!("{target} {state}: {}", app["status"]["message"].as_str().unwrap_or_default());
+    let message = format!("{target} {state}: {}", status_of(&app).common.message.unwrap_or_default());
     let hint =
         format!("the server continues when it can; see `hearth why {}`", status_text::argument(target));
     Err(Failure::new(exit, message).hint(hint))
@@ -161,7 +161,7 @@ fn step_of(app: &Value) -> String {
         _ if current_summary(app).is_none() => String::new(),
         (None, _) | (_, Some(Reason::Stopped)) => String::new(),
         (_, Some(Reason::ImagePullFailed | Reason::BackendUnavailable | Reason::DiskFull)) => {
-            format!("waiting: {}", app["status"]["message"].as_str().unwrap_or_default())
+            format!("waiting: {}", status_of(app).common.message.unwrap_or_default())
         }
         (Some(update), _) => status_text::activity(update.phase).to_owned(),
     }

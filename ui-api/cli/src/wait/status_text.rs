@@ -1,20 +1,21 @@
 //! Words for what the status of an App says about its updates.
 
-use hearth_kinds::app::{UpdatePhase, UpdatePolicy, UpdateStatus, UpdateTrigger, Updates};
-use hearth_kinds::{AppStatus, HOUSEHOLD};
+use hearth_kinds::app::{UpdatePhase, UpdatePolicy, UpdateStatus, UpdateTrigger};
+use hearth_kinds::{App, AppStatus, HOUSEHOLD};
 use hearth_meta::Timestamp;
 use hearth_server::duration;
 use serde_json::Value;
 
+use crate::client::as_kind;
 use crate::resource::Target;
 
 pub(crate) fn status_of(app: &Value) -> AppStatus {
-    serde_json::from_value(app["status"].clone()).unwrap_or_default()
+    as_kind::<App>(app).and_then(|app| app.status).unwrap_or_default()
 }
 
 /// Until then, a new image is an ordinary edit.
 pub(crate) fn has_run(app: &Value) -> bool {
-    app["status"]["revision"].is_string()
+    status_of(app).revision.is_some()
 }
 
 /// The app in a suggested command.
@@ -23,7 +24,7 @@ pub(crate) fn argument(target: &Target) -> String {
 }
 
 pub(crate) fn policy(app: &Value) -> String {
-    let updates: Updates = serde_json::from_value(app["spec"]["updates"].clone()).unwrap_or_default();
+    let updates = as_kind::<App>(app).and_then(|app| app.spec.updates).unwrap_or_default();
     let window = updates.window.unwrap_or_default();
     match updates.policy {
         UpdatePolicy::Manual => "Manual".into(),
@@ -143,10 +144,10 @@ pub(crate) fn details(target: &Target, app: &Value, now: Timestamp) -> Vec<Strin
         ("Policy", Some(policy(app))),
         ("Data", (!data.is_empty()).then(|| data.join(", "))),
         ("Available", available(&status).map(install)),
-        ("Needs you", found.and_then(|found| found.message.clone())),
-        ("Check failed", status.update_check.clone().and_then(|check| check.error)),
+        ("Needs you", found.and_then(|found| found.message.clone()).map(String::from)),
+        ("Check failed", status.update_check.clone().and_then(|check| check.error).map(String::from)),
         ("Last update", update.map(|update| dated_outcome(update, now))),
-        ("Cause", update.and_then(|update| update.message.clone())),
+        ("Cause", update.and_then(|update| update.message.clone()).map(String::from)),
         ("Failures", update.filter(|update| update.failures > 1).map(|update| update.failures.to_string())),
         ("You can", update.and_then(|update| next_step(target, update, now))),
     ];

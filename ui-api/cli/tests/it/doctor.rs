@@ -96,7 +96,11 @@ async fn reports_unavailable_backends_separately() {
     let (status, _, next) = find_check(&report, "names");
     assert_eq!(
         (exit, status, next),
-        (Exit::Done, "Warning", "install it with `apt-get install avahi-daemon`")
+        (
+            Exit::Done,
+            "Warning",
+            "install it with `apt-get install avahi-daemon`, or start it with `systemctl start avahi-daemon`"
+        )
     );
     server.machine.set_backend_unreachable(Backend::Engine, true);
     let (exit, report) = run_doctor(&server).await;

@@ -8,7 +8,7 @@ use hearth_cli::exit::Exit;
 use hearth_cli::output::{CapturedOutput, Output};
 use hearth_engine::store::{EventKind, NewEvent};
 use hearth_engine::{Key, Object, OpenOptions, Store, SystemClock, WriteOptions};
-use hearth_meta::ObjectRef;
+use hearth_meta::{ObjectRef, Text};
 use hearth_server::http::{Server, ServerOptions};
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -223,7 +223,7 @@ impl TestServer {
             uid: object.uid().to_owned(),
             kind,
             reason: reason.to_owned(),
-            message: message.to_owned(),
+            message: Text::detail(message),
             reporter: "controller/app".to_owned(),
         };
         self.store.record_event(event).await;

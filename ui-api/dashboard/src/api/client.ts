@@ -1,6 +1,8 @@
 /** Requests to the server. Everything else in `api/` uses these functions. */
+
 import { setServerTime } from '../lib/clock';
 import { saveFile } from '../lib/save-file';
+import { parseTranslated } from '../texts/server';
 import { openedBundle } from './bundle';
 import { answer } from './bundle/answers';
 import { parseError, RequestError } from './errors';
@@ -46,7 +48,7 @@ export async function send(path: string, options: RequestOptions = {}): Promise<
 
 export async function request<T>(path: string, options?: RequestOptions): Promise<T> {
   const text = await (await send(path, options)).text();
-  return (text ? JSON.parse(text) : undefined) as T;
+  return (text ? parseTranslated(text) : undefined) as T;
 }
 
 /** Saves the answer as a file, with the name that the server proposes. */

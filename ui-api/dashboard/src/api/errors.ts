@@ -1,4 +1,4 @@
-import { translate } from '../texts/server';
+import { parseTranslated } from '../texts/server';
 import { t } from '../texts/texts';
 
 /** An answer of the server that is not a success, or no answer at all. */
@@ -19,29 +19,25 @@ export class RequestError extends Error {
 export interface FieldProblem {
   field: string;
   message: string;
+  messageCoded?: unknown;
 }
 
 interface Status {
   message?: string;
   reason?: string;
-  details?: { causes?: { field?: string; message?: string }[]; retryAfterSeconds?: number };
+  details?: { causes?: Partial<FieldProblem>[]; retryAfterSeconds?: number };
 }
 
 /** Reads the `Status` object that the Kubernetes protocol answers with. */
 export function parseError(status: number, text: string): RequestError {
   try {
-    const body: Status = JSON.parse(text);
-    const causes = (body.details?.causes ?? []).map(({ field = '', message = '' }) => ({
+    const body: Status = parseTranslated(text);
+    const causes = (body.details?.causes ?? []).map(({ field = '', message = '', messageCoded }) => ({
       field,
-      message: translate(message),
+      message,
+      messageCoded,
     }));
-    return new RequestError(
-      status,
-      translate(body.message ?? text),
-      body.reason,
-      causes,
-      body.details?.retryAfterSeconds,
-    );
+    return new RequestError(status, body.message ?? text, body.reason, causes, body.details?.retryAfterSeconds);
   } catch {
     // An empty 502 is the proxy's answer while the server is away.
     return new RequestError(status, text || (status === 502 ? t.shell.offline : t.shell.answeredWith(status)));

@@ -1,6 +1,8 @@
 /** What installing an app would do, as the server answers `POST /hearth/v1/plan`. Nothing is written. */
 
-import { translate } from '../texts/server';
+import { capitalise, fieldName } from '../lib/field-name';
+import { findParam } from '../texts/server';
+import { t } from '../texts/texts';
 import type { Requests, Responses } from './bodies';
 import { request } from './client';
 import type { App } from './resources';
@@ -13,35 +15,38 @@ export type Conflict = Responses['Conflict'];
 export type Question = Responses['Question'];
 export type Grant = Responses['Grant'];
 
-/** What is said about a compose file begins with the path of a field. People know the service and the last word. */
-const FIELD = /^(Left out )?services\.([\w-]+)(?:\S*\.([\w-]+)\S*)?: /;
-const SECTION = /^(Left out )?(network|volume|config|secret)s\.([\w-]+)\S*: /;
+/** What is said about a compose file names the path of a field. People know the service and the last word. */
+const FIELD = /^services\.([\w-]+)(?:\S*\.([\w-]+)\S*)?$/;
+const SECTION = /^(network|volume|config|secret)s\.([\w-]+)\S*$/;
 /** A note about the whole app needs no subject. */
-const OF_APP = /^(?:mainPort|mainService|access|volumes): (.)/;
+const OF_APP = ['mainPort', 'mainService', 'access', 'volumes'];
 
-export const withoutFieldPath = (sentence: string) =>
-  sentence
-    .replace(FIELD, (_, start, service, field) => `${start ?? ''}${service}${field ? ` (${field})` : ''}: `)
-    .replace(SECTION, '$1$3 ($2): ')
-    .replace(OF_APP, (_, letter) => letter.toUpperCase())
-    .replace('mainPort of the App', "the app's main port under Advanced");
+export const shortField = (field: string) =>
+  field.replace(FIELD, (_, service, name) => (name ? `${service} (${name})` : service)).replace(SECTION, '$2 ($1)');
 
-const inWords = (sentence: string) => withoutFieldPath(translate(sentence));
+function withShortField(note: string, coded: unknown): string {
+  const field = findParam(coded, 'AboutField', 'field');
+  if (!field) return note;
+  const isOfApp = OF_APP.includes(field) && note.startsWith(field);
+  const short = isOfApp
+    ? capitalise(note.slice(field.length).replace(/^\s?: /, ''))
+    : note.replace(field, () => shortField(field));
+  return short.replace(/\bmainPort\b/, t.files.quoted(fieldName('spec.mainPort')));
+}
 
-/** The plan with the server's sentences in the language of this person. */
-export function translatePlan<Plan extends { notes: string[]; warnings?: string[]; grants?: Grant[] }>(
-  plan: Plan,
-): Plan {
-  const grants = plan.grants?.map((grant) => ({
-    ...grant,
-    sentence: translate(grant.sentence),
-    obstacle: grant.obstacle && translate(grant.obstacle),
-  }));
-  return { ...plan, grants, notes: plan.notes.map(inWords), warnings: plan.warnings?.map(inWords) };
+type Notes = { notes: string[]; notesCoded?: unknown[]; warnings?: string[]; warningsCoded?: unknown[] };
+
+/** The plan with people's names for the fields of a compose file. */
+export function withShortFields<Plan extends Notes>(plan: Plan): Plan {
+  return {
+    ...plan,
+    notes: plan.notes.map((note, at) => withShortField(note, plan.notesCoded?.[at])),
+    warnings: plan.warnings?.map((warning, at) => withShortField(warning, plan.warningsCoded?.[at])),
+  };
 }
 
 export function loadPlan(wanted: PlanRequest): Promise<InstallPlan> {
-  return request<InstallPlan>('/hearth/v1/plan', { method: 'POST', body: wanted }).then(translatePlan);
+  return request<InstallPlan>('/hearth/v1/plan', { method: 'POST', body: wanted }).then(withShortFields);
 }
 
 /** The plan for a new version of an installed app. */

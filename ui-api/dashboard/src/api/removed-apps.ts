@@ -1,5 +1,6 @@
 /** Apps that were removed and left their data. */
 
+import { codeOf } from '../texts/server';
 import { t } from '../texts/texts';
 import type { Responses } from './bodies';
 import { request } from './client';
@@ -30,8 +31,8 @@ export async function bringBack({ uid }: RemovedApp): Promise<void> {
     method: 'POST',
     body: { items: [uid] },
   });
-  const reason = refused[0]?.reason;
-  if (reason) throw new Error(reason.includes('exists already') ? t.app.deleteData.hasNamesake : reason);
+  const { reason, reasonCoded } = refused[0] ?? {};
+  if (reason) throw new Error(codeOf(reasonCoded) === 'AdoptedNameTaken' ? t.app.deleteData.hasNamesake : reason);
 }
 
 export async function deleteData({ uid }: RemovedApp): Promise<void> {

@@ -1,7 +1,7 @@
 /** Updates and rollbacks of an app. With `dryRun` the server only answers with the plan. */
 import type { Requests, Responses } from './bodies';
 import { request } from './client';
-import { translatePlan } from './plan';
+import { withShortFields } from './plan';
 import type { App } from './resources';
 
 type AppStatus = NonNullable<App['status']>;
@@ -15,10 +15,10 @@ export type RollbackPlan = Responses['RollbackPlan'];
 const appPath = ({ metadata }: App) => `/hearth/v1/namespaces/${metadata.namespace}/apps/${metadata.name}`;
 
 export function requestUpdate(app: App, body: UpdateRequest): Promise<UpdatePlan> {
-  return request<UpdatePlan>(`${appPath(app)}/update`, { method: 'POST', body }).then(translatePlan);
+  return request<UpdatePlan>(`${appPath(app)}/update`, { method: 'POST', body }).then(withShortFields);
 }
 
 /** `to` names a Snapshot or a Revision. By default the last update or rollback is undone. */
 export function requestRollback(app: App, body: Requests['RollbackOptions']): Promise<RollbackPlan> {
-  return request<RollbackPlan>(`${appPath(app)}/rollback`, { method: 'POST', body }).then(translatePlan);
+  return request<RollbackPlan>(`${appPath(app)}/rollback`, { method: 'POST', body }).then(withShortFields);
 }

@@ -14,8 +14,8 @@ import './approve-button.css';
 
 interface ApproveButtonProps {
   request: FixRequest;
-  /** One sentence on each line. */
-  grants: string;
+  /** One sentence for each grant. */
+  grants: string[];
   title: string;
   look?: 'main' | 'plain';
 }

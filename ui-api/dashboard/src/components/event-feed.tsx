@@ -2,6 +2,7 @@ import { useObjects } from '../api/live';
 import type { Event } from '../api/resources';
 import { clock, exact } from '../lib/format';
 import { t } from '../texts/texts';
+import { Sentence } from '../ui/sentence';
 import { Loading } from '../ui/states';
 
 type StoredEvent = Event & { apiVersion: string; kind: string; spec: unknown };
@@ -34,7 +35,9 @@ export function EventFeed({ namespace, textOf, limit = 12 }: EventFeedProps) {
             <time dateTime={lastTimestamp} title={exact(date)}>
               {clock(date, true)}
             </time>
-            <span className={type === 'Warning' ? 'warning' : ''}>{text}</span>
+            <span className={type === 'Warning' ? 'warning' : ''}>
+              <Sentence>{text}</Sentence>
+            </span>
           </div>
         );
       })}

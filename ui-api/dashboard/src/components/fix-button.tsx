@@ -21,10 +21,10 @@ interface FixButtonProps {
 }
 
 export function FixButton(props: FixButtonProps) {
-  const { request, open, params } = props.fix;
+  const { request, open, granted } = props.fix;
   // The next fix in the same place must not inherit the typed password.
   const key = JSON.stringify(request);
-  if (request && params.grants) return <ApproveButton key={key} {...props} request={request} grants={params.grants} />;
+  if (request && granted) return <ApproveButton key={key} {...props} request={request} grants={granted} />;
   if (request) return <RequestButton key={key} {...props} request={request} />;
   if (!open) return null;
   const { object, view, plural } = open;

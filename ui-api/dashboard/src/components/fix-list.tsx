@@ -15,6 +15,7 @@ import type { Issue } from '../api/overview';
 import { clock } from '../lib/format';
 import { canVisit, paths } from '../paths';
 import { t } from '../texts/texts';
+import { Sentence } from '../ui/sentence';
 import { FixButton } from './fix-button';
 import {
   findDisk,
@@ -129,7 +130,10 @@ export function FixList({ issue }: { issue: Issue }) {
       </ol>
       {issue.message && (
         <p className="exact-message">
-          {t.issues.exact} <samp>{issue.message}</samp>
+          {t.issues.exact}{' '}
+          <samp>
+            <Sentence>{issue.message}</Sentence>
+          </samp>
         </p>
       )}
     </>

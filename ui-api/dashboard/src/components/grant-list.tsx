@@ -2,7 +2,6 @@
 import { MAIN } from '../api/machines';
 import type { FixRequest } from '../api/overview';
 import { type Drive, driveName, useStorage } from '../api/storage';
-import { translate } from '../texts/server';
 import { t } from '../texts/texts';
 import './approve-button.css';
 
@@ -32,13 +31,13 @@ function explain(privilege: Privilege, all: Privilege[], drives: Drive[]): strin
   }
 }
 
-/** `sentences` has a line for each grant in the request. */
-export function GrantList({ request, sentences }: { request: FixRequest; sentences: string }) {
+/** `sentences` has one for each grant in the request. */
+export function GrantList({ request, sentences }: { request: FixRequest; sentences: string[] }) {
   const { grants = [] } = request.body as { grants?: { privilege: Privilege }[] };
   const all = grants.map(({ privilege }) => privilege);
   const isAboutDrives = all.some(({ Erase, Disk, BackupLocation }) => Erase || Disk || BackupLocation);
   const drives = useStorage([], MAIN, isAboutDrives).data?.drives ?? [];
-  const lines = sentences.split('\n').map((line, index) => explain(all[index] ?? {}, all, drives) ?? translate(line));
+  const lines = sentences.map((line, index) => explain(all[index] ?? {}, all, drives) ?? line);
   // What cannot be undone comes first.
   const erased = lines.filter((_, index) => all[index]?.Erase);
   return (

@@ -6,6 +6,7 @@ import { canVisit, paths } from '../paths';
 import { t } from '../texts/texts';
 import { Button } from '../ui/button';
 import { Mark } from '../ui/mark';
+import { Sentence } from '../ui/sentence';
 import { Time } from '../ui/time';
 import { FixButton } from './fix-button';
 import { isAboutSafety, issueDetail, issueTitle, SEVERITY_MARKS } from './issue-words';
@@ -62,7 +63,9 @@ function IssueRow({ issue, showsTime }: { issue: Issue; showsTime: boolean }) {
             </button>
           )}
         </h3>
-        <p>{issueDetail(issue)}</p>
+        <p>
+          <Sentence>{issueDetail(issue)}</Sentence>
+        </p>
         {showsTime && since && (
           <p>
             {t.issues.began} <Time at={since} />

@@ -1,4 +1,5 @@
-/** The server's overview in the language of this person. A code without words keeps the server's English. Pure. */
+/** The server's overview in the language of this person. A code without words keeps the server's text. Pure. */
+
 import { isBackupKind } from '../api/backup-targets';
 import { MAIN } from '../api/machines';
 import type { Fix, Issue, Overview, Subject } from '../api/overview';
@@ -6,7 +7,7 @@ import { refKey } from '../api/resources';
 import { exact, memory } from '../lib/format';
 import { displayName } from '../lib/known-apps';
 import { plainMessage } from '../lib/plain-message';
-import { translate } from '../texts/server';
+import { findParam } from '../texts/server';
 import { t } from '../texts/texts';
 
 export const SEVERITY_MARKS = { Failed: 'fault', NeedsYou: 'need', Degraded: 'flaw' } as const;
@@ -79,14 +80,16 @@ export function issueTitle(issue: Issue): string {
   if (issue.reason === 'MachineUnreachable') return t.machines.doesNotAnswer(machine);
   const isSwarmApproval = issue.reason === 'ApprovalOnMachine' && issue.cause?.object.kind === 'SwarmMember';
   if (isSwarmApproval) return t.machines.replicas.approve(machine);
-  return t.machines.on(titleOf({ ...issue, title: issue.title.replace(` (on ${machine})`, '') }), machine);
+  // The server's title names the machine itself.
+  const isServersTitle = issue.reason === 'CheckFailed' && !findBackupCheck(issue);
+  return isServersTitle ? issue.title : t.machines.on(titleOf(issue), machine);
 }
 
 function titleOf(issue: Issue): string {
   const { reason, affected, params, message, cause } = issue;
   if (isBackupApproval(issue)) return t.backups.approval[cause?.object.kind === 'Restore' ? 'Restore' : 'BackupTarget'];
   if (isNetworkApproval(issue)) return t.settings.network.approve;
-  if (reason === 'CheckFailed') return findBackupCheck(issue)?.title ?? translate(issue.title);
+  if (reason === 'CheckFailed') return findBackupCheck(issue)?.title ?? issue.title;
   const first = cause?.object.kind === 'BackupTarget' ? { object: cause.object, chain: [cause] } : affected[0];
   const subject = first ? subjectName(first) : displayName(params.namespace ?? '');
   const name = reason === 'FilesChanged' && params.item ? itemName(params.item) : (findDisk(issue) ?? subject);
@@ -117,7 +120,7 @@ export function issueFact(issue: Issue): string | undefined {
   const secrets = fixes.flatMap((fix) => (fix.id === 'SetSecret' && fix.params.name) || []);
   if (secrets.length > 0) return t.issues.missingSecrets(list(secrets));
   if (reason === 'ImageUnknown' && image) return t.issues.unknownImage(image);
-  const device = reason === 'DeviceMissing' && message?.match(/\/dev\/\S+/)?.[0];
+  const device = reason === 'DeviceMissing' && findParam(issue.messageCoded, 'DeviceAwaited', 'path');
   if (device) return t.issues.missingDevice(device);
   if (reason === 'CrashLoopBackOff' && Number(restarts) > 1) return t.issues.crashed(`${restarts}`);
   if (reason === 'OutOfMemory' && memoryBytes) return t.issues.tooLittleMemory(memory(Number(memoryBytes)));

@@ -5,7 +5,7 @@ import { FieldDifference } from './field-difference';
 /** Without these, the server's own words are shown. */
 export interface PreviewWords {
   nameOf?: (field: string) => string;
-  textOf?: (effect: string) => string;
+  textOf?: (effect: string, coded: unknown) => string;
 }
 
 /** What a change would do, and the fields that it changes. */
@@ -14,7 +14,7 @@ export function PreviewList({ preview, nameOf = String, textOf = String }: Previ
   return (
     <ul className="plan">
       {[...new Set(preview.effects)].map((effect) => (
-        <li key={effect}>{textOf(effect)}</li>
+        <li key={effect}>{textOf(effect, preview.effectsCoded?.[preview.effects.indexOf(effect)])}</li>
       ))}
       {preview.effectsUnknown && <li>{texts.unknown}</li>}
       {preview.differences.map((difference) => (

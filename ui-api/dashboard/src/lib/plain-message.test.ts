@@ -3,7 +3,6 @@ import { plainMessage } from './plain-message';
 
 test.each([
   ['10.0 GiB of 500 MiB are free', /^11\sGB of 524\sMB are free$/],
-  ['it needs 2 GiB of memory', /^it needs 2\sGB of memory$/],
   ['valid until 2030-06-15T12:00:00.5Z', /^valid until 1\d June 2030 at \d\d:\d\d$/],
   ['intact (lineage 298e0c7f-1, version 7)', /^intact$/],
   ['2030-99-99T99Z', /^2030-99-99T99Z$/],

@@ -1,4 +1,4 @@
-import { bytes, fullDate, memory } from './format';
+import { bytes, fullDate } from './format';
 
 const TIME = /\d{4}-\d\d-\d\dT[\d:.]+Z/g;
 const SIZE = /(\d+(?:\.\d+)?) ([KMGT])iB/g;
@@ -6,9 +6,8 @@ const IDENTIFIER = / \((?:lineage|uid) [^)]*\)/g;
 
 /** A message of the server with the times and sizes of the dashboard, and without internal identifiers. */
 export function plainMessage(message: string): string {
-  const size = /memory/i.test(message) ? memory : bytes;
   return message
     .replace(IDENTIFIER, '')
     .replace(TIME, (time) => (Number.isNaN(Date.parse(time)) ? time : fullDate(new Date(time), false)))
-    .replace(SIZE, (_, count, unit) => size(Number(count) * 1024 ** ('KMGT'.indexOf(unit) + 1)));
+    .replace(SIZE, (_, count, unit) => bytes(Number(count) * 1024 ** ('KMGT'.indexOf(unit) + 1)));
 }

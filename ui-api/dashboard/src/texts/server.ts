@@ -1,39 +1,82 @@
 /**
- * Translates sentences that the server sends without a reason code. The English sentence is the key, so one whose wording
- * changes is shown in English, and never with an outdated meaning.
+ * Translates the texts of the server. Beside each field with an English text, such as `message`, the server sends its
+ * code and parameters, as `messageCoded`. `schemas/texts.json` has the English template of every code.
  */
+import type english from '../../../../schemas/texts.json';
 
-/** `{name}` matches any text and keeps it. `{phrase}` matches only what is a key itself, and is translated too. */
-export type Sentences = Record<string, string>;
+export type Code = keyof typeof english;
+/** A template for every code. `{name}` is a parameter, and `{{` and `}}` are braces. */
+export type Sentences = Record<Code, string>;
 
-export const PLACEHOLDER = /\{(\w+)\}/g;
-/** Longer texts are logs and the like, on which the patterns would only waste time. */
-const MAX_LENGTH = 400;
+/** A name or a number, a sentence, what a backend or another program has reported, or several of these in a row. */
+type Coded = string | { code: Code; params?: Record<string, Coded> } | { detail: string } | { parts: Coded[] };
 
-let patterns: [RegExp, string][] = [];
+/** The Unicode isolates around a detail, which is not translated. They are invisible; `Sentence` folds what they hold. */
+export const [DETAIL_START, DETAIL_END] = ['\u2068', '\u2069'];
+const SUFFIX = 'Coded';
 
-export function setSentences(sentences: Sentences): void {
-  const fixedLength = (key: string) => key.replace(PLACEHOLDER, '').length;
-  const toPattern = (key: string) =>
-    new RegExp(`^${key.replace(/[.*+?^$()|[\]\\]/g, '\\$&').replace(PLACEHOLDER, '(?<$1>.+?)')}$`);
-  patterns = Object.entries(sentences)
-    .sort(([a], [b]) => fixedLength(b) - fixedLength(a))
-    .map(([key, translation]) => [toPattern(key), translation]);
+let sentences: Partial<Sentences> | undefined;
+
+export function setSentences(translated: Partial<Sentences> | undefined): void {
+  sentences = translated;
 }
 
-function find(sentence: string): string | undefined {
-  for (const [pattern, translation] of patterns) {
-    const match = sentence.match(pattern);
-    if (!match) continue;
-    const values = match.groups ?? {};
-    const phrase = values.phrase && find(values.phrase);
-    if (values.phrase && !phrase) continue;
-    return translation.replace(PLACEHOLDER, (_, name) => (name === 'phrase' ? phrase : values[name]) ?? '');
+/** Parses an answer of the server, with its texts in the language of this person. */
+// biome-ignore lint/suspicious/noExplicitAny: it stands in for `JSON.parse`.
+export function parseTranslated(json: string): any {
+  const answer = JSON.parse(json);
+  if (sentences && json.includes(`${SUFFIX}"`)) translateFields(answer);
+  return answer;
+}
+
+function translateFields(value: unknown): void {
+  if (typeof value !== 'object' || value === null) return;
+  const fields = value as Record<string, unknown>;
+  for (const [name, inner] of Object.entries(fields)) {
+    const coded = fields[name + SUFFIX];
+    if (Array.isArray(inner) && Array.isArray(coded)) fields[name] = inner.map((it, at) => translate(it, coded[at]));
+    else if (coded) fields[name] = translate(inner, coded);
+    else if (!name.endsWith(SUFFIX)) translateFields(inner);
   }
-  return undefined;
 }
 
-/** A sentence of the server in the language of this person, or unchanged if that has no translation. */
-export function translate(sentence: string): string {
-  return (sentence.length <= MAX_LENGTH && find(sentence)) || sentence;
+/** A text stays English as a whole if it has a code that this dashboard does not know, as from a newer machine. */
+function translate(text: unknown, coded: unknown): unknown {
+  if (typeof text !== 'string' || typeof coded !== 'object') return text;
+  try {
+    const translated = render(coded as Coded);
+    return /^[A-Z]/.test(text) ? translated.charAt(0).toUpperCase() + translated.slice(1) : translated;
+  } catch {
+    return text;
+  }
+}
+
+function render(coded: Coded): string {
+  if (typeof coded === 'string') return coded;
+  if ('detail' in coded) return coded.detail && DETAIL_START + coded.detail + DETAIL_END;
+  if ('parts' in coded) return coded.parts.map(render).join('');
+  const template = sentences?.[coded.code];
+  if (typeof template !== 'string') throw new Error(`the code ${coded.code} is unknown`);
+  return template.replace(/\{\{|\}\}|\{(\w+)\}/g, (match, name) =>
+    name ? render(coded.params?.[name] as Coded) : match.charAt(0),
+  );
+}
+
+/** The code of the outermost sentence. */
+export const codeOf = (coded: unknown) => (coded as { code?: Code } | undefined)?.code;
+
+/** The parameters of the sentence with this code, wherever it stands in a text. */
+export function findParams(coded: unknown, code: Code): Record<string, unknown> | undefined {
+  if (typeof coded !== 'object' || coded === null) return undefined;
+  const { params = {}, parts } = coded as { params?: Record<string, unknown>; parts?: unknown[] };
+  if (codeOf(coded) === code) return params;
+  return Object.values(parts ?? params)
+    .map((inner) => findParams(inner, code))
+    .find(Boolean);
+}
+
+/** A name, a number or a time of the sentence with this code. */
+export function findParam(coded: unknown, code: Code, name: string): string | undefined {
+  const value = findParams(coded, code)?.[name];
+  return typeof value === 'string' ? value : undefined;
 }

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import { missingKeys, withFallback } from './fallback';
 import { firstKnown } from './language';
-import { PLACEHOLDER, setSentences, translate } from './server';
+import { findParam, parseTranslated, setSentences } from './server';
 import { TRANSLATIONS } from './texts';
 
 test.each([
@@ -24,26 +24,34 @@ test('missing texts are English, and are listed', () => {
   expect(missingKeys(english, own)).toEqual(['page.hint', 'rows.0.id', 'last']);
 });
 
+const pull = (reference: unknown) => ({ code: 'PullImage', params: { reference } });
+
 test.each([
-  ['It can read (photos).', 'CAN photos READ'],
-  ['It can read (stop).', 'CAN stop READ'],
-  ['It can read ($& {name}).', 'CAN $& {name} READ'],
-  ['It can stop. Really.', 'CAN STOP REALLY'],
-  ['It can delete (photos).', 'It can delete (photos).'],
-  ['It can stop!', 'It can stop!'],
-])('the sentence "%s" becomes "%s"', (sentence, translated) => {
-  setSentences({
-    'It can {phrase}.': 'CAN {phrase}',
-    '{phrase} Really.': '{phrase} REALLY',
-    'read ({name})': '{name} READ',
-    stop: 'STOP',
-  });
-  expect(translate(sentence)).toBe(translated);
+  ['Pull image web', pull('web'), 'Web laden'],
+  ['pull image $& {x}', pull('$& {x}'), '$& {x} laden'],
+  ['Both', { parts: [pull('a'), '; ', { code: 'SetMainPort' }] }, 'A laden; {Port}'],
+  [
+    'x failed: 404',
+    { code: 'StepFailed', params: { step: pull('x'), cause: { detail: '404' } } },
+    'x laden: \u2068404\u2069',
+  ],
+  ['Of a newer machine', { parts: [pull('a'), { code: 'Later' }] }, 'Of a newer machine'],
+  ['Without its parameter', { code: 'PullImage' }, 'Without its parameter'],
+  ['A key of a ConfigMap', 'text', 'A key of a ConfigMap'],
+])('the text "%s" is translated by its code', (message, messageCoded, translated) => {
+  setSentences({ PullImage: '{reference} laden', StepFailed: '{step}: {cause}', SetMainPort: '{{Port}}' });
+  const answer = { items: [{ message, messageCoded, notes: [message], notesCoded: [messageCoded] }] };
+  expect(parseTranslated(JSON.stringify(answer)).items[0]).toMatchObject({ message: translated, notes: [translated] });
 });
 
-test.each(Object.entries(TRANSLATIONS))('%s keeps the placeholders of sentences', async (code, load) => {
-  const [texts, sentences] = await load();
-  expect(new Intl.Locale(texts.language ?? '').language).toBe(code);
-  const names = (text: string) => String(text.match(PLACEHOLDER)?.sort());
-  expect(Object.entries(sentences).filter(([key, text]) => names(key) !== names(text))).toEqual([]);
+test('a parameter is found inside other sentences', () => {
+  const coded = { code: 'StepFailed', params: { step: { parts: ['x', pull('web')] } } };
+  expect([findParam(coded, 'PullImage', 'reference'), findParam(coded, 'StepFailed', 'step')]).toEqual([
+    'web',
+    undefined,
+  ]);
+});
+
+test.each(Object.entries(TRANSLATIONS))('%s has the tag of its language', async (code, load) => {
+  expect(new Intl.Locale((await load())[0].language ?? '').language).toBe(code);
 });

@@ -7,9 +7,9 @@ import type { Translation } from './translation';
 
 /** The texts of the dashboard and the sentences of the server. A browser downloads only those that it shows. */
 export const TRANSLATIONS: Record<Exclude<Language, 'en'>, () => Promise<[Translation, Sentences]>> = {
-  de: () => Promise.all([import('./de').then(({ de }) => de), import('./server/de').then(({ de }) => de)]),
-  fr: () => Promise.all([import('./fr').then(({ fr }) => fr), import('./server/fr').then(({ fr }) => fr)]),
-  es: () => Promise.all([import('./es').then(({ es }) => es), import('./server/es').then(({ es }) => es)]),
+  de: () => Promise.all([import('./de').then(({ de }) => de), import('./server/de.json').then((it) => it.default)]),
+  fr: () => Promise.all([import('./fr').then(({ fr }) => fr), import('./server/fr.json').then((it) => it.default)]),
+  es: () => Promise.all([import('./es').then(({ es }) => es), import('./server/es.json').then((it) => it.default)]),
 };
 
 /** The texts in the language of this person. They are set before any page is imported, so modules may keep parts. */

@@ -1,6 +1,6 @@
 import type { Texts } from './en';
 
-/** The shape of English texts in another language. Every text may be missing, and is then shown in English. */
+/** The shape of English texts in another language. `scripts/texts.mjs` refuses one that lacks a text. */
 export type Translated<T> = T extends string
   ? string
   : T extends (...parameters: infer Parameters) => infer Result

@@ -1,10 +1,12 @@
 /** What a panel shows instead of its content. */
+
 import { type ReactNode, useEffect, useState } from 'react';
 import { fieldName } from '../lib/field-name';
 import { plainMessage } from '../lib/plain-message';
 import { t } from '../texts/texts';
 import { Button } from './button';
 import { Mark } from './mark';
+import { Sentence } from './sentence';
 import './states.css';
 
 const SLOW = 8000;
@@ -49,9 +51,11 @@ interface FailureProps {
   onRetry?: () => void;
 }
 
+type Refusal = { reason?: string; causes?: { field: string; message: string }[] };
+
 /** The server refuses an object by its kind and the paths of its fields. People know the labels of those fields. */
-function messageOf({ message, causes = [] }: Error & { causes?: { field: string; message: string }[] }): string {
-  if (causes.length === 0 || !/^[\w.]+ ".*" is invalid: /.test(message)) return plainMessage(message);
+function messageOf({ message, reason, causes = [] }: Error & Refusal): string {
+  if (causes.length === 0 || reason !== 'Invalid') return plainMessage(message);
   return causes.map((cause) => `${fieldName(cause.field)}: ${cause.message}`).join('; ');
 }
 
@@ -64,7 +68,11 @@ export function Failure({ title, error, onRetry }: FailureProps) {
       <Mark name="fault" />
       <div>
         <b>{title}</b>
-        {error !== undefined && <p className="small">{message}</p>}
+        {error !== undefined && (
+          <p className="small">
+            <Sentence>{message}</Sentence>
+          </p>
+        )}
         {status === 403 && <p className="small">{t.shell.forbiddenHint}</p>}
       </div>
       {onRetry && (

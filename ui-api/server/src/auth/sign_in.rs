@@ -23,6 +23,8 @@ use axum::response::{IntoResponse, Response};
 use hearth_backends::{Accounts, Backends, Repositories};
 use hearth_engine::store::{EventKind, NewEvent};
 use hearth_engine::{Object, Store, WriteError};
+use hearth_meta::text::ErrorText;
+use hearth_meta::{Problem, Text};
 use hearth_wire::ApiError;
 use links::{DashboardAddress, SignInLinks};
 use serde::de::DeserializeOwned;
@@ -105,7 +107,7 @@ impl SignInState {
     }
 
     /// Credentials are no objects, so the history does not show their changes.
-    async fn emit(&self, person: &Object, reason: &str, message: String) {
+    async fn emit(&self, person: &Object, reason: &str, message: Text) {
         let event = NewEvent {
             about: person.key().reference(),
             uid: person.uid().to_owned(),
@@ -191,11 +193,12 @@ fn forbidden(message: &str) -> ApiError {
     ApiError::new(StatusCode::FORBIDDEN, "Forbidden", message)
 }
 
-pub(crate) fn unavailable(message: impl Into<String>) -> ApiError {
+pub(crate) fn unavailable(message: impl ErrorText) -> ApiError {
     ApiError::new(StatusCode::SERVICE_UNAVAILABLE, "ServiceUnavailable", message)
 }
 
-pub(crate) fn invalid(field: &str, message: &str) -> ApiError {
-    ApiError::new(StatusCode::UNPROCESSABLE_ENTITY, "Invalid", format!("{field}: {message}"))
-        .with_details(json!({ "causes": [{ "field": field, "message": message }] }))
+pub(crate) fn invalid(field: &str, message: impl ErrorText) -> ApiError {
+    let problem = Problem::new(field, message);
+    ApiError::new(StatusCode::UNPROCESSABLE_ENTITY, "Invalid", problem.to_text())
+        .with_details(json!({ "causes": [problem] }))
 }

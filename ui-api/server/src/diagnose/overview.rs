@@ -15,7 +15,8 @@ use hearth_engine::pause::Pause;
 use hearth_kinds::{App, Backup, Exposure, HealthIssue, HomeNetwork, Image, MdnsName, Move, Restore, SYSTEM};
 use hearth_meta::labels::DISPLAY_NAME;
 use hearth_meta::labels::{OWNER_UID, RESTORE_TEST};
-use hearth_meta::{ObjectRef, Reason, Summary};
+use hearth_meta::text::ErrorText;
+use hearth_meta::{ObjectRef, Reason, Summary, Text, text};
 use hearth_wire::Caller;
 use serde_json::json;
 
@@ -42,14 +43,14 @@ pub const PATH: &str = crate::paths::OVERVIEW;
 #[derive(Default)]
 pub struct ServerConditions {
     /// Why the server changes nothing until an admin approves its store.
-    pub observe_only: Option<String>,
-    pub low_disk_space: Option<String>,
+    pub observe_only: Option<Text>,
+    pub low_disk_space: Option<Text>,
     /// The disk is filling up, but nothing is refused yet.
-    pub disk_space_warning: Option<String>,
+    pub disk_space_warning: Option<Text>,
     pub pauses: Vec<Pause>,
     pub silent_machines: Vec<Silence>,
     /// Why the installed version of Hearth does not run.
-    pub failed_upgrade: Option<String>,
+    pub failed_upgrade: Option<Text>,
     /// The HealthIssues that last, each with a snooze only if that lasts too.
     pub open_issues: Vec<HealthIssue>,
 }
@@ -168,9 +169,12 @@ fn server_issues(server: &ServerConditions, caller: &Caller) -> Vec<Issue> {
             id: namespace.to_string(),
             severity: Severity::Degraded,
             params: params([("until", pause.until.to_string()), ("namespace", pause.namespace.clone())]),
-            advice: diagnosis::advice(reason, Some(&namespace)),
+            advice: diagnosis::advice(reason, Some(&namespace)).into_text(),
             fixes: fixes::resume(&namespace, caller).into_iter().collect(),
-            ..new_issue(reason, format!("Repairs are paused until {}", pause.until))
+            ..new_issue(
+                reason,
+                text!(RepairsPausedUntil, "Repairs are paused until {until}", until = pause.until),
+            )
         }
     });
     let upgrade = server.failed_upgrade.clone().map(|message| Issue {
@@ -227,7 +231,7 @@ fn merge_into_agent(issues: &mut Vec<Issue>) {
         Diagnosis::DockerUnavailable
         | Diagnosis::ProxyDown
         | Diagnosis::Status(Reason::BackendUnavailable) => true,
-        _ => issue.id != id && issue.message.contains(&message),
+        _ => issue.id != id && issue.message.has_part(&message),
     };
     for issue in Vec::from_iter(issues.extract_if(.., is_consequence)) {
         merge(issues, Issue { id: id.clone(), ..issue });
@@ -264,15 +268,15 @@ fn params<const N: usize>(pairs: [(&str, String); N]) -> Params {
     pairs.into_iter().map(|(name, value)| (name.to_owned(), value)).collect()
 }
 
-fn new_issue(reason: Diagnosis, message: String) -> Issue {
+fn new_issue(reason: Diagnosis, message: Text) -> Issue {
     Issue {
         id: reason.to_string(),
         severity: Severity::NeedsYou,
         reason,
         params: Params::new(),
-        title: String::new(),
+        title: Text::default(),
         message,
-        advice: diagnosis::advice(reason, None),
+        advice: diagnosis::advice(reason, None).into_text(),
         is_machine_wide: reason.is_machine_wide(),
         cause: None,
         affected: Vec::new(),
@@ -291,7 +295,9 @@ fn issue_of_chain(chain: &[&Object], objects: &Objects, caller: &Caller) -> Issu
         id: if reason.is_machine_wide() { reason.to_string() } else { reference.to_string() },
         severity: diagnosis::severity(reason, subject, cause),
         params: diagnosis::params(cause),
-        advice: advise_on_memory(cause).unwrap_or_else(|| diagnosis::advice(reason, Some(&reference))),
+        advice: advise_on_memory(cause)
+            .unwrap_or_else(|| diagnosis::advice(reason, Some(&reference)))
+            .into_text(),
         cause: Some(link_of(cause)),
         affected: is_known_to_people.then(|| subject_of(chain)).into_iter().collect(),
         fixes: fixes::Situation { subject, cause, objects, caller }.fixes(reason),

@@ -109,10 +109,19 @@ mod tests {
         for sample in samples.chars() {
             seconds += if sample == 'W' { 8 * 86_400 } else { 60 };
             let check = match sample {
-                'b' => Check::failure("drive", "it fails", "").about("a"),
-                'z' => Check::ok("drive", "it sleeps").about("a").unknown(),
-                'x' => Check::failure("agent", "it does not answer", ""),
-                _ => Check::ok("drive", "it works").about("a"),
+                'b' => Check::failure(
+                    "drive",
+                    hearth_meta::Text::detail("it fails"),
+                    hearth_meta::Text::default(),
+                )
+                .about("a"),
+                'z' => Check::ok("drive", hearth_meta::Text::detail("it sleeps")).about("a").unknown(),
+                'x' => Check::failure(
+                    "agent",
+                    hearth_meta::Text::detail("it does not answer"),
+                    hearth_meta::Text::default(),
+                ),
+                _ => Check::ok("drive", hearth_meta::Text::detail("it works")).about("a"),
             };
             let time = (Duration::from_secs(seconds), Timestamp::from_second(seconds.cast_signed()).unwrap());
             ledger.apply(&mut issues, &Checks(vec![check], Vec::new()), time);

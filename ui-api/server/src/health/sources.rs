@@ -7,7 +7,7 @@ use hearth_api::doctor::{Check, CheckStatus};
 use hearth_api::overview::{self, Diagnosis, Issue, Overview};
 use hearth_kinds::health_issue::{Blocked, Severity};
 use hearth_kinds::{HealthIssue, HealthIssueStatus};
-use hearth_meta::{CommonStatus, ObjectRef, Reason};
+use hearth_meta::{CommonStatus, ObjectRef, Reason, Text, text};
 
 use crate::diagnose::overview::machines::{machine_of, title_on};
 use crate::diagnose::overview::records::{name, name_of_cause};
@@ -178,15 +178,16 @@ impl Checks {
             _ if self.find(&name).is_some() || !self.is_complete(issue) => return None,
             // Its machine was removed.
             _ if issue.node.is_some() && self.0.iter().all(|check| check.node != issue.node) => return None,
-            "drive" | "drive-errors" => "A damaged drive has disappeared",
-            "pool" => "A pool that lacked a disk has disappeared",
-            VANISHED if stored.spec.snoozed_until.is_none() => &issue.title,
+            "drive" | "drive-errors" => text!(TitleDriveVanished, "A damaged drive has disappeared"),
+            "pool" => text!(TitlePoolVanished, "A pool that lacked a disk has disappeared"),
+            VANISHED if stored.spec.snoozed_until.is_none() => issue.title.clone(),
             _ => return None,
         };
-        let advice =
-            "If you have removed it, snooze this issue, which ends it; if not, restore what was on it".into();
-        let status =
-            HealthIssueStatus { check: VANISHED.into(), title: title.into(), advice, ..issue.clone() };
+        let advice = text!(
+            SnoozeIfRemoved,
+            "If you have removed it, snooze this issue, which ends it; if not, restore what was on it"
+        );
+        let status = HealthIssueStatus { check: VANISHED.into(), title, advice, ..issue.clone() };
         Some(Finding { name, status, delay: CHECK_DELAY, is_crash: false })
     }
 }
@@ -200,84 +201,149 @@ fn name_of_check(check: &Check) -> String {
 
 /// The checks that are not listed repeat a root cause, or are only worth a remark.
 fn finding_of_check(check: &Check) -> Option<Finding> {
-    use Blocked::{Apps, Users, Writes};
-    use CheckStatus::{Failure, Warning};
-    use Severity::{Critical, Error, Info};
-    let (severity, title, blocks): (_, _, &[Blocked]) = match (check.name.as_str(), check.status) {
-        ("data-disk", Failure) => (Critical, "The disk PLACE is full", &[Apps]),
-        ("data-disk", Warning) => (Severity::Warning, "The disk PLACE is running out of space", &[]),
-        // On the first machine, the store itself reports this.
-        ("disk", Failure) if check.node.is_some() => (Critical, "The disk is full", &[Apps, Writes]),
-        ("disk", Warning) if check.node.is_some() => {
-            (Severity::Warning, "The disk is running out of space", &[])
-        }
-        ("disk-forecast", Warning) => (Severity::Warning, "The disk PLACE will soon be full", &[]),
-        ("docker-disk", Failure) => (Error, "Docker's disk is full", &[Apps]),
-        ("docker-disk", Warning) => (Severity::Warning, "Docker's disk is running out of space", &[]),
-        ("disk-writes", Failure) => {
-            (Critical, "The disk with Hearth's data is read-only", &[Apps, Writes, Users])
-        }
-        ("data-disk-writes", Failure) => (Critical, "The disk PLACE is read-only", &[Apps]),
-        ("system-disk-writes", Failure) => (Critical, "The system's disk is read-only", &[Users]),
-        ("drive", Failure) => (Critical, "A drive is about to fail", &[]),
-        ("drive", Warning) => (Severity::Warning, "A drive shows signs of damage", &[]),
-        ("pool", Failure) => (Critical, "A pool has lost a disk", &[]),
-        ("backup-drive", Warning) => (Error, "Data is on the same drive as its only backup", &[]),
-        ("backup-missing", Warning) => (Error, "The drive with the backups is missing", &[]),
-        ("backup-overdue", Warning) => (Severity::Warning, "The last backup is too old", &[]),
-        ("backup-hardware", Warning) => {
-            (Info, "It is not known whether the backups are on another drive", &[])
-        }
-        ("drive-errors", Failure) => (Critical, "A drive has refused to write", &[]),
-        ("drive-errors", Warning) => (Severity::Warning, "A drive shows signs of damage", &[]),
-        ("memory", Warning) => (Severity::Warning, "The machine is short of memory", &[]),
-        ("time", Failure) => (Error, "The clock is wrong", &[]),
-        ("time-server", Warning) => (Severity::Warning, "The clock is not set automatically", &[]),
-        ("edge", Warning) => (Error, "The machine has no network", &[]),
-        ("certificates", Failure) => (Error, "The server's certificate cannot be used", &[]),
-        ("certificates", Warning) => (Severity::Warning, "The server's certificate needs renewing", &[]),
-        ("keys", Failure) => (Error, "Other accounts can read the server's keys", &[]),
-        ("admins", Warning) => (Error, "No admin can sign in", &[]),
-        ("member-setting", Warning) => (Severity::Warning, "A member's setting needs your review", &[]),
-        ("copies", Warning) => (Severity::Warning, "Hearth cannot copy its store", &[]),
-        ("manifests", Failure) => (Error, "The folder of manifests has errors", &[]),
-        ("manifests" | "question", Warning) => (Severity::Warning, "Hearth waits for a decision", &[]),
-        ("machine", Warning) => (Severity::Warning, "The machine cannot be checked", &[]),
-        ("firewall", Warning) => (Info, "The firewall keeps other devices out", &[]),
-        ("own-update", Warning) => (Severity::Warning, "Hearth could not update itself", &[]),
-        ("update-source", Warning) => (Severity::Warning, "Hearth cannot look for updates", &[]),
-        ("new-version", Warning) => (Info, "A new version of Hearth is available", &[]),
-        ("security-updates", Warning) => (Info, "Security updates are available", &[]),
-        ("restart", Warning) => (Info, "The machine needs a restart", &[]),
-        _ => return None,
-    };
+    let (severity, title, blocks) = assess_storage(check).or_else(|| assess_machine(check))?;
     let status = HealthIssueStatus {
         check: check.name.clone(),
         severity,
-        advice: capitalize(&check.next),
+        advice: check.next.clone().capitalized(),
         affects: check.affects.clone(),
         node: check.node.clone(),
         machine_wide: ["disk", "docker-disk", "disk-writes"].contains(&check.name.as_str()),
         blocks: blocks.to_vec(),
-        ..describe(
-            &title_on(check.node.as_deref(), title.replace("PLACE", &name_disk(&check.subject))),
-            &check.message,
-        )
+        ..describe(&title_on(check.node.as_deref(), title), &check.message)
     };
     Some(Finding { name: name_of_check(check), status, delay: CHECK_DELAY, is_crash: false })
 }
 
 /// Both texts may contain what people or apps have written.
-fn describe(title: &str, message: &str) -> HealthIssueStatus {
-    let line = |text: &str, length| {
-        String::from_iter(text.chars().map(|it| if it.is_control() { ' ' } else { it }).take(length))
+fn describe(title: &Text, message: &Text) -> HealthIssueStatus {
+    let line = |text: &Text, length| {
+        text.clone()
+            .map(|text| text.chars().map(|it| if it.is_control() { ' ' } else { it }).take(length).collect())
     };
-    let message = Some(capitalize(&line(message, MAX_MESSAGE_CHARS))).filter(|message| !message.is_empty());
+    let message = Some(line(message, MAX_MESSAGE_CHARS).capitalized()).filter(|message| !message.is_empty());
     let common = CommonStatus { message, ..CommonStatus::default() };
     HealthIssueStatus { common, title: line(title, MAX_MESSAGE_CHARS / 5), ..HealthIssueStatus::default() }
 }
 
-fn capitalize(text: &str) -> String {
-    let mut letters = text.chars();
-    letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()
+/// How severe a finding is, its title, and what it blocks.
+type Assessment = (Severity, Text, &'static [Blocked]);
+
+fn assess_storage(check: &Check) -> Option<Assessment> {
+    use Blocked::{Apps, Users, Writes};
+    use CheckStatus::{Failure, Warning};
+    use Severity::{Critical, Error, Info};
+    let place = name_disk(&check.subject);
+    Some(match (check.name.as_str(), check.status) {
+        ("data-disk", Failure) => (Critical, text!(TitlePlaceFull, "The disk {place} is full"), &[Apps]),
+        ("data-disk", Warning) => {
+            (Severity::Warning, text!(TitlePlaceLow, "The disk {place} is running out of space"), &[])
+        }
+        // On the first machine, the store itself reports this.
+        ("disk", Failure) if check.node.is_some() => {
+            (Critical, text!(TitleDiskFull, "The disk is full"), &[Apps, Writes])
+        }
+        ("disk", Warning) if check.node.is_some() => {
+            (Severity::Warning, text!(TitleDiskLow, "The disk is running out of space"), &[])
+        }
+        ("disk-forecast", Warning) => {
+            (Severity::Warning, text!(TitlePlaceSoonFull, "The disk {place} will soon be full"), &[])
+        }
+        ("docker-disk", Failure) => (Error, text!(TitleDockerDiskFull, "Docker's disk is full"), &[Apps]),
+        ("docker-disk", Warning) => {
+            (Severity::Warning, text!(TitleDockerDiskLow, "Docker's disk is running out of space"), &[])
+        }
+        ("disk-writes", Failure) => (
+            Critical,
+            text!(TitleOwnDiskReadOnly, "The disk with Hearth's data is read-only"),
+            &[Apps, Writes, Users],
+        ),
+        ("data-disk-writes", Failure) => {
+            (Critical, text!(TitlePlaceReadOnly, "The disk {place} is read-only"), &[Apps])
+        }
+        ("system-disk-writes", Failure) => {
+            (Critical, text!(TitleSystemDiskReadOnly, "The system's disk is read-only"), &[Users])
+        }
+        ("drive", Failure) => (Critical, text!(TitleDriveFailing, "A drive is about to fail"), &[]),
+        ("drive", Warning) => {
+            (Severity::Warning, text!(TitleDriveWorn, "A drive shows signs of damage"), &[])
+        }
+        ("pool", Failure) => (Critical, text!(TitlePoolDegraded, "A pool has lost a disk"), &[]),
+        ("backup-drive", Warning) => {
+            (Error, text!(TitleBackupOnSameDrive, "Data is on the same drive as its only backup"), &[])
+        }
+        ("backup-missing", Warning) => {
+            (Error, text!(TitleBackupDriveMissing, "The drive with the backups is missing"), &[])
+        }
+        ("backup-overdue", Warning) => {
+            (Severity::Warning, text!(TitleBackupTooOld, "The last backup is too old"), &[])
+        }
+        ("backup-hardware", Warning) => (
+            Info,
+            text!(TitleBackupHardwareUnknown, "It is not known whether the backups are on another drive"),
+            &[],
+        ),
+        ("drive-errors", Failure) => {
+            (Critical, text!(TitleDriveRefusedWrite, "A drive has refused to write"), &[])
+        }
+        ("drive-errors", Warning) => {
+            (Severity::Warning, text!(TitleDriveWorn, "A drive shows signs of damage"), &[])
+        }
+        _ => return None,
+    })
+}
+
+fn assess_machine(check: &Check) -> Option<Assessment> {
+    use CheckStatus::{Failure, Warning};
+    use Severity::{Error, Info};
+    Some(match (check.name.as_str(), check.status) {
+        ("memory", Warning) => {
+            (Severity::Warning, text!(TitleMemoryShort, "The machine is short of memory"), &[])
+        }
+        ("time", Failure) => (Error, text!(TitleClockWrong, "The clock is wrong"), &[]),
+        ("time-server", Warning) => {
+            (Severity::Warning, text!(TitleClockManual, "The clock is not set automatically"), &[])
+        }
+        ("edge", Warning) => (Error, text!(TitleNoNetwork, "The machine has no network"), &[]),
+        ("certificates", Failure) => {
+            (Error, text!(TitleCertificateUnusable, "The server's certificate cannot be used"), &[])
+        }
+        ("certificates", Warning) => {
+            (Severity::Warning, text!(TitleCertificateOld, "The server's certificate needs renewing"), &[])
+        }
+        ("keys", Failure) => {
+            (Error, text!(TitleKeysReadable, "Other accounts can read the server's keys"), &[])
+        }
+        ("admins", Warning) => (Error, text!(TitleNoAdmin, "No admin can sign in"), &[]),
+        ("member-setting", Warning) => {
+            (Severity::Warning, text!(TitleMemberSetting, "A member's setting needs your review"), &[])
+        }
+        ("copies", Warning) => {
+            (Severity::Warning, text!(TitleStoreNotCopied, "Hearth cannot copy its store"), &[])
+        }
+        ("manifests", Failure) => {
+            (Error, text!(TitleManifestErrors, "The folder of manifests has errors"), &[])
+        }
+        ("manifests" | "question", Warning) => {
+            (Severity::Warning, text!(TitleDecisionAwaited, "Hearth waits for a decision"), &[])
+        }
+        ("machine", Warning) => {
+            (Severity::Warning, text!(TitleMachineUnchecked, "The machine cannot be checked"), &[])
+        }
+        ("firewall", Warning) => (Info, text!(TitleFirewall, "The firewall keeps other devices out"), &[]),
+        ("own-update", Warning) => {
+            (Severity::Warning, text!(TitleOwnUpdateFailed, "Hearth could not update itself"), &[])
+        }
+        ("update-source", Warning) => {
+            (Severity::Warning, text!(TitleUpdateSourceFailed, "Hearth cannot look for updates"), &[])
+        }
+        ("new-version", Warning) => {
+            (Info, text!(TitleNewVersion, "A new version of Hearth is available"), &[])
+        }
+        ("security-updates", Warning) => {
+            (Info, text!(TitleSecurityUpdates, "Security updates are available"), &[])
+        }
+        ("restart", Warning) => (Info, text!(TitleRestartNeeded, "The machine needs a restart"), &[]),
+        _ => return None,
+    })
 }

@@ -13,7 +13,7 @@ use hearth_engine::controller::spec_hash;
 use hearth_engine::{Key, Object, WriteError};
 use hearth_kinds::App;
 use hearth_kinds::app::DataClass;
-use hearth_meta::{KindInfo, Problem};
+use hearth_meta::{KindInfo, Problem, Text};
 use hearth_wire::{AccessRequest, ApiError, Caller};
 use serde_json::json;
 
@@ -175,7 +175,7 @@ impl<'a> WritableApp<'a> {
             spec_hash(&(self.stored.uid(), self.stored.spec(), package_digest, plan.is_retry));
         if let Some(package) = package.cloned() {
             (plan.grants, plan.questions) = (package.grants, package.questions);
-            let is_listed = |note: &String| plan.grants.iter().any(|grant| note.ends_with(&grant.sentence));
+            let is_listed = |note: &Text| plan.grants.iter().any(|grant| note.has_part(&grant.sentence));
             plan.change.notes.extend(package.notes.into_iter().filter(|note| !is_listed(note)));
             plan.change.problems.extend(package.problems);
         }

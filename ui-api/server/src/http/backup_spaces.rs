@@ -25,7 +25,7 @@ pub(super) async fn create_code(
         access.store().get(&key).ok_or_else(absent)?.typed().map_err(internal)?;
     let status = status.unwrap_or_default();
     let Some((port, certificate)) = spec.port.zip(status.certificate) else {
-        let reason = status.common.message.unwrap_or_else(|| "try again in a moment".into());
+        let reason = status.common.message.as_deref().unwrap_or("try again in a moment");
         return Err(api_error(BackendError::Conflict(format!("the space receives nothing yet: {reason}"))));
     };
     let password = generate_token().map_err(internal)?;

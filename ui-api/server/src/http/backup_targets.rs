@@ -11,6 +11,7 @@ use hearth_api::safety::{PlaceSafety, Safety};
 use hearth_backends::BackendError;
 use hearth_kinds::RestoreSpec;
 use hearth_kinds::backup::Item;
+use hearth_meta::text;
 use hearth_wire::ApiError;
 use serde::Deserialize;
 
@@ -127,7 +128,7 @@ pub(super) async fn enter_key(
     let opens = open(&access, &name)?.enter_key(&read_key(&body)?).await.map_err(api_error)?;
     opens
         .then_some(StatusCode::NO_CONTENT)
-        .ok_or_else(|| invalid("key", "this key does not open the backups"))
+        .ok_or_else(|| invalid("key", text!(WrongBackupKey, "this key does not open the backups")))
 }
 
 /// `POST /hearth/v1/backup-targets/{name}/key/confirm`

@@ -51,7 +51,7 @@ pub(super) async fn preview(
     for result in results {
         match result {
             Ok(effects) => sentences.extend(effects),
-            Err(unavailable) => effects_unknown = Some(unavailable.0),
+            Err(unavailable) => effects_unknown = Some(unavailable.0.into()),
         }
     }
     Ok(Json(Preview { exists: old.is_some(), differences, effects: sentences, effects_unknown }))

@@ -3,6 +3,7 @@
 use axum::Json;
 use hearth_api::doctor::{Check, Report};
 use hearth_kinds::{HealthIssue, SYSTEM};
+use hearth_meta::Text;
 use hearth_wire::{AccessRequest, ApiError};
 use serde_json::{Value, json};
 
@@ -39,9 +40,8 @@ pub(super) async fn diagnose(Authorized(access): Authorized) -> Json<Report> {
 /// The other issues are among the checks already.
 fn check_of_cause(issue: &HealthIssue) -> Option<Check> {
     let status = issue.status.as_ref().filter(|status| !status.is_of_check())?;
-    let message =
-        Vec::from_iter([&status.title].into_iter().chain(&status.common.message).cloned()).join(": ");
-    Some(Check::warning("issue", message, &status.advice).about(issue.metadata.name.as_deref()?))
+    let message = Text::join([&status.title].into_iter().chain(&status.common.message).cloned(), ": ");
+    Some(Check::warning("issue", message, status.advice.clone()).about(issue.metadata.name.as_deref()?))
 }
 
 /// `POST /hearth/v1/doctor/time`: an admin confirms that the clock is right.

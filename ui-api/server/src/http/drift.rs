@@ -8,7 +8,7 @@ use axum::{Extension, Json};
 use hearth_engine::store::{EventKind, NewEvent};
 use hearth_engine::{Key, Object, WriteError, WriteOptions};
 use hearth_meta::labels::PUT_BACK_AT;
-use hearth_meta::{CommonStatus, Drift, FieldDiff, KindInfo, Problem};
+use hearth_meta::{CommonStatus, Drift, FieldDiff, KindInfo, Problem, text};
 use hearth_wire::{AccessRequest, ApiError, Caller};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -193,10 +193,11 @@ impl DriftDecision<'_> {
             uid: object.uid().to_owned(),
             kind: EventKind::Normal,
             reason: "DriftAccepted".to_owned(),
-            message: format!(
-                "{} accepted a change made outside of Hearth: {}",
-                self.options.actor,
-                accepted.join("; ")
+            message: text!(
+                ChangeAccepted,
+                "{actor} accepted a change made outside of Hearth: {changes}",
+                actor = self.options.actor,
+                changes = accepted.join("; ")
             ),
             reporter: "api".to_owned(),
         };

@@ -5,9 +5,10 @@ use std::future::Future;
 use std::pin::Pin;
 use std::time::Duration;
 
-use hearth_engine::controller::{PreviewedStep, Unavailable};
+use hearth_engine::controller::{PreviewedStep, Unavailable, join_problems};
 use hearth_engine::{Object, Store, WriteError, WriteOptions};
 use hearth_kinds::{App, Image, Route, Volume};
+use hearth_meta::{Text, text};
 
 use super::placed;
 use super::state::ServerAccess;
@@ -15,24 +16,28 @@ use super::state::ServerAccess;
 /// An App writes its dependents, which write nothing themselves.
 const MAX_DEPTH: usize = 3;
 const TIMEOUT: Duration = Duration::from_secs(15);
-const DATA_DIRECTORY: &str = "data directory";
 
 /// The effects of updating an object to the given state; empty if its kind has no controller.
 ///
 /// # Errors
 /// If a backend is unavailable, so that the effects are unknown.
-pub(super) async fn of(access: &ServerAccess, object: &Object) -> Result<Vec<String>, Unavailable> {
+pub(super) async fn of(access: &ServerAccess, object: &Object) -> Result<Vec<Text>, Unavailable> {
     if let Some(mirror) = placed::mirror_of(access, object) {
-        let steps = mirror.preview(object).await.map_err(|error| Unavailable(error.to_string()))?;
+        let steps = mirror.preview(object).await.map_err(|error| Unavailable(Text::detail(error)))?;
         return Ok(own_effects(object, &steps).into_iter().map(|effect| effect.description).collect());
     }
     let preview = Preview { store: access.store(), access };
     let effects = hearth_patience::timeout(TIMEOUT, preview.effects_of(object, 0)).await;
-    let mut effects = effects
-        .unwrap_or_else(|| Err(Unavailable(format!("no answer within {} seconds", TIMEOUT.as_secs()))))?;
+    let mut effects = effects.unwrap_or_else(|| {
+        Err(Unavailable(text!(
+            NoAnswerWithin,
+            "no answer within {seconds} seconds",
+            seconds = TIMEOUT.as_secs()
+        )))
+    })?;
     let is_disruptive = effects.iter().any(|effect| effect.is_disruptive);
     if object.is::<App>() && is_disruptive && has_data(access.store(), object) {
-        effects.push(Effect::of("its data is kept".into()));
+        effects.push(Effect::of(text!(DataIsKept, "its data is kept")));
     }
     Ok(effects.into_iter().map(|effect| effect.description).collect())
 }
@@ -42,23 +47,26 @@ pub(super) async fn of_new_app(
     access: &ServerAccess,
     app: &Object,
     has_data: bool,
-) -> Result<Vec<String>, Unavailable> {
+) -> Result<Vec<Text>, Unavailable> {
     let mut effects = of(access, app).await?;
     let mut seen = BTreeSet::new();
     // The steps of the App itself only keep records, and its Route is written more than once.
-    effects.retain(|effect| !effect.starts_with("app/") && seen.insert(effect.clone()));
-    effects.retain(|effect| !(has_data && effect.starts_with(DATA_DIRECTORY)));
+    effects.retain(|effect| {
+        effect.find_param("StepsOfObject", "name").is_none_or(|name| !name.starts_with("app/"))
+            && seen.insert(effect.clone())
+    });
+    effects.retain(|effect| !(has_data && effect.code() == Some("DataDirectoryIsCreated")));
     Ok(effects)
 }
 
 struct Effect {
-    description: String,
+    description: Text,
     is_disruptive: bool,
 }
 
 impl Effect {
     /// An effect that stops or removes nothing.
-    fn of(description: String) -> Self {
+    fn of(description: Text) -> Self {
         Self { description, is_disruptive: false }
     }
 }
@@ -115,14 +123,17 @@ fn rejected_effects(child: &Object, error: WriteError) -> Result<Vec<Effect>, Un
     let reason = match error {
         // Deleted in the meantime, so it would be created.
         WriteError::NotFound(_) => return Ok(creation_effect(child).map(Effect::of).into_iter().collect()),
-        WriteError::Invalid(problems) => {
-            let problems: Vec<String> = problems.iter().map(ToString::to_string).collect();
-            problems.join("; ")
+        WriteError::Invalid(problems) => join_problems(&problems),
+        WriteError::Forbidden(reason) => Text::detail(reason),
+        other => {
+            return Err(Unavailable(text!(
+                DryRunFailed,
+                "a dry run of {name} failed: {other}",
+                other = Text::detail(other)
+            )));
         }
-        WriteError::Forbidden(reason) => reason,
-        other => return Err(Unavailable(format!("a dry run of {name} failed: {other}"))),
     };
-    Ok(vec![Effect::of(format!("{name} is not changed, since its spec is rejected: {reason}"))])
+    Ok(vec![Effect::of(text!(SpecIsRejected, "{name} is not changed, since its spec is rejected: {reason}"))])
 }
 
 /// Summarizes the steps that act on the machine in one line.
@@ -134,32 +145,39 @@ fn own_effects(object: &Object, steps: &[PreviewedStep]) -> Vec<Effect> {
     let name = format!("{}/{}", object.kind.to_lowercase(), object.name());
     let is_disruptive = steps.iter().any(|step| step.is_destructive);
     let description = if is_disruptive && !object.is_terminating() {
-        format!("{name} is recreated")
+        text!(IsRecreated, "{name} is recreated")
     } else {
-        let descriptions: Vec<String> = steps.iter().map(|step| lower_first(&step.description)).collect();
-        format!("{name}: {}", descriptions.join(", "))
+        let steps = Text::join(steps.iter().map(|step| step.description.clone().uncapitalized()), ", ");
+        text!(StepsOfObject, "{name}: {steps}")
     };
     vec![Effect { description, is_disruptive }]
 }
 
 /// Describes a new dependent, if people care about its kind.
-fn creation_effect(child: &Object) -> Option<String> {
+fn creation_effect(child: &Object) -> Option<Text> {
     Some(match child.kind.as_str() {
-        "Image" => format!("image {} is pulled if it is missing", child.spec_of::<Image>()?.reference),
-        "Container" => format!("container/{} is created", child.name()),
-        "Volume" => format!("{DATA_DIRECTORY} {} is created", child.spec_of::<Volume>()?.path),
-        "Route" => format!("it is reachable at {}", child.spec_of::<Route>()?.hosts.join(", ")),
+        "Image" => text!(
+            ImageIsPulled,
+            "image {reference} is pulled if it is missing",
+            reference = child.spec_of::<Image>()?.reference
+        ),
+        "Container" => text!(ContainerIsCreated, "container/{name} is created", name = child.name()),
+        "Volume" => text!(
+            DataDirectoryIsCreated,
+            "data directory {path} is created",
+            path = child.spec_of::<Volume>()?.path
+        ),
+        "Route" => text!(
+            IsReachableAt,
+            "it is reachable at {hosts}",
+            hosts = child.spec_of::<Route>()?.hosts.join(", ")
+        ),
         _ => return None,
     })
 }
 
 fn has_data(store: &Store, app: &Object) -> bool {
     store.dependents(app.uid()).iter().any(|child| child.kind == "Volume")
-}
-
-fn lower_first(sentence: &str) -> String {
-    let mut letters = sentence.chars();
-    letters.next().map_or_else(String::new, |first| first.to_lowercase().chain(letters).collect())
 }
 
 #[cfg(test)]
@@ -176,9 +194,11 @@ mod tests {
             json!({ "apiVersion": "hearth.dev/v1", "kind": "Container", "metadata": { "name": "web" } });
         let child = Object::from_value(child).unwrap();
         let effects = |error| match rejected_effects(&child, error) {
-            Ok(effects) => {
-                effects.into_iter().map(|effect| effect.description).collect::<Vec<_>>().join(", ")
-            }
+            Ok(effects) => effects
+                .into_iter()
+                .map(|effect| effect.description.to_string())
+                .collect::<Vec<_>>()
+                .join(", "),
             Err(unavailable) => format!("unknown: {}", unavailable.0),
         };
         assert_eq!(effects(WriteError::NotFound(child.key())), "container/web is created");

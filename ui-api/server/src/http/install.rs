@@ -207,7 +207,7 @@ async fn dry_run(plan: &mut InstallPlan, observed: &Observed, access: &ServerAcc
             plan.app.spec.slug = created.spec_of::<App>().and_then(|spec| spec.slug.clone());
             match effects::of_new_app(access, &created, observed.removed.is_some()).await {
                 Ok(effects) => plan.effects = effects,
-                Err(unavailable) => plan.effects_unknown = Some(unavailable.0),
+                Err(unavailable) => plan.effects_unknown = Some(unavailable.0.into()),
             }
         }
         Err(WriteError::Invalid(problems)) => plan.problems = problems,

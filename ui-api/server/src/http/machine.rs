@@ -10,6 +10,7 @@ use hearth_backends::Backends;
 use hearth_backends::interfaces::Interface;
 use hearth_engine::Key;
 use hearth_kinds::NetworkChange;
+use hearth_meta::text;
 use hearth_wire::ApiError;
 
 use super::state::{Authorized, ServerAccess};
@@ -44,9 +45,13 @@ pub(super) async fn shut_down(Authorized(access): Authorized, body: Bytes) -> Re
         Json::from_bytes(&body).map_err(|error| ApiError::bad_request(error.body_text()))?;
     let restarts = action == PowerAction::Restart;
     backends(&access)?.system.shut_down(restarts).await.map_err(api_error)?;
-    let (reason, verb) =
-        if restarts { ("RestartRequested", "restart") } else { ("SwitchOffRequested", "switch off") };
-    let message = format!("{} asked the machine to {verb}", access.caller().audit_name());
+    let caller = access.caller().audit_name();
+    let (reason, message) = match restarts {
+        true => ("RestartRequested", text!(RestartRequested, "{caller} asked the machine to restart")),
+        false => {
+            ("SwitchOffRequested", text!(SwitchOffRequested, "{caller} asked the machine to switch off"))
+        }
+    };
     record_event(access.store(), "api", reason, message).await;
     Ok(StatusCode::NO_CONTENT)
 }

@@ -3,12 +3,14 @@
 use axum::Json;
 use axum::body::Bytes;
 use axum::extract::Path;
+use axum::http::StatusCode;
 use hearth_api::machine_recovery::{MachineRecovery, MachineRecoveryRequest, RecoveredItem};
 use hearth_backends::BackendError;
 use hearth_controllers::operations::backups::recovery::{Backups, Recovery, plan};
 use hearth_controllers::operations::backups::{LostItem, find_outage, list_lost};
 use hearth_engine::{Key, Query};
 use hearth_kinds::{BackupTarget, Machine};
+use hearth_meta::{Text, text};
 use hearth_wire::ApiError;
 
 use super::state::{Authorized, ServerAccess};
@@ -35,17 +37,17 @@ pub(super) async fn recover(
         return Err(api_error(BackendError::NotFound(message)));
     }
     if let Some(outage) = find_outage(store, &to) {
-        return Err(invalid("to", &format!("{outage}; choose a machine that is connected")));
+        return Err(invalid(
+            "to",
+            text!(ChooseConnectedMachine, "{outage}; choose a machine that is connected"),
+        ));
     }
     let backups = list_backups(&access, &mut recovery.warnings).await;
     recovery.warnings.extend(lost.iter().filter_map(|LostItem { item, original_on, .. }| {
-Some(format!(
-            "The machine {} still has the original of {item}. Only a recovery to that machine uses it, if it is complete and newer than the backup",
-            original_on.as_ref()?
-))
+Some(text!(OriginalStillOnMachine, "The machine {node} still has the original of {item}. Only a recovery to that machine uses it, if it is complete and newer than the backup", node = original_on.as_ref()?))
 }));
-    for mut item in
-        plan(store, lost, &backups, &snapshots).map_err(|why| api_error(BackendError::Conflict(why)))?
+    for mut item in plan(store, lost, &backups, &snapshots)
+        .map_err(|why| ApiError::new(StatusCode::CONFLICT, "Conflict", why))?
     {
         if !dry_run {
             item.start(store, &to, &access.write_options(false)).await.map_err(internal)?;
@@ -55,7 +57,7 @@ Some(format!(
     Ok(Json(recovery))
 }
 
-async fn list_backups(access: &ServerAccess, warnings: &mut Vec<String>) -> Backups {
+async fn list_backups(access: &ServerAccess, warnings: &mut Vec<Text>) -> Backups {
     let mut all = Backups::new();
     for target in access.store().list(&Query::of::<BackupTarget>()).items {
         let name = target.name();
@@ -65,8 +67,11 @@ async fn list_backups(access: &ServerAccess, warnings: &mut Vec<String>) -> Back
         };
         match listed {
             Ok(backups) => drop(all.insert(name.to_owned(), backups)),
-            Err(cause) => warnings
-                .push(format!("The target {name} may have newer backups, but cannot be read: {cause}")),
+            Err(cause) => warnings.push(text!(
+                TargetMayHaveNewer,
+                "The target {name} may have newer backups, but cannot be read: {cause}",
+                cause = Text::detail(cause)
+            )),
         }
     }
     all

@@ -10,6 +10,7 @@ use hearth_api::machine::{MachineUpdates, ReleaseRequest};
 use hearth_backends::{BackendError, Releases};
 use hearth_kinds::machine::updates::UpdateReport;
 use hearth_meta::node::MAIN;
+use hearth_meta::{Text, text};
 use hearth_wire::ApiError;
 use serde::Deserialize;
 
@@ -63,7 +64,7 @@ pub(super) async fn install(
     let Json(ReleaseRequest { version }) =
         Json::from_bytes(&body).map_err(|error| ApiError::bad_request(error.body_text()))?;
     choice.releases(&access)?.download(&version, false).await.map_err(api_error)?;
-    announce(access, &choice, &format!("Hearth {version}")).await
+    announce(access, &choice, Text::verbatim(format!("Hearth {version}"))).await
 }
 
 /// `POST /hearth/v1/machine/updates/security`
@@ -76,11 +77,15 @@ pub(super) async fn install_security_updates(
         return Err(api_error(BackendError::Conflict(message)));
     }
     choice.releases(&access)?.install_security_updates(false).await.map_err(api_error)?;
-    announce(access, &choice, "security updates").await
+    announce(access, &choice, text!(SecurityUpdates, "security updates")).await
 }
 
-async fn announce(access: ServerAccess, choice: &Choice, subject: &str) -> Reply {
-    let message = format!("{} asked the machine to install {subject}", access.caller().audit_name());
+async fn announce(access: ServerAccess, choice: &Choice, subject: Text) -> Reply {
+    let message = text!(
+        InstallationRequested,
+        "{caller} asked the machine to install {subject}",
+        caller = access.caller().audit_name()
+    );
     record_event(&access.store().on_node(choice.node()), "api", "UpdateRequested", message).await;
     let report = choice.releases(&access)?.inspect().await;
     access.state().machine.iter().for_each(|machine| machine.update_request.notify_one());

@@ -9,6 +9,7 @@ use hearth_kinds::folder::STANDARD_FOLDERS;
 use hearth_kinds::paths::split_reference;
 use hearth_kinds::permissions::Permissions;
 use hearth_kinds::placement::desired_node;
+use hearth_meta::{Text, text};
 
 use super::placed;
 use super::state::ServerAccess;
@@ -17,7 +18,7 @@ fn permissions(app: Option<&Object>) -> Permissions {
     app.and_then(|app| Some(app.spec_of::<App>()?.permissions.clone())).unwrap_or_default()
 }
 
-pub(super) fn sentences(old: Option<&Object>, new: &Object) -> Vec<String> {
+pub(super) fn sentences(old: Option<&Object>, new: &Object) -> Vec<Text> {
     let before = permissions(old).sentences();
     permissions(Some(new)).sentences().into_iter().filter(|sentence| !before.contains(sentence)).collect()
 }
@@ -27,7 +28,7 @@ pub(super) async fn conflicts(
     access: &ServerAccess,
     old: Option<&Object>,
     new: &Object,
-) -> Result<Vec<String>, Unavailable> {
+) -> Result<Vec<Text>, Unavailable> {
     if access.state().machine.is_none() {
         return Ok(Vec::new());
     }
@@ -37,7 +38,7 @@ pub(super) async fn conflicts(
     if permissions(old) == permissions(Some(new)) {
         return Ok(Vec::new());
     }
-    let backends = placed::find_backends(access, &node).map_err(Unavailable)?;
+    let backends = placed::find_backends(access, &node).map_err(|why| Unavailable(Text::detail(why)))?;
     let (store, host, key) = (&access.store().on_node(&node), &*backends.host, new.key());
     let (old, mut added) = (permissions(old), permissions(Some(new)));
     added.ports.retain(|grant| !old.ports.contains(grant));
@@ -48,14 +49,20 @@ pub(super) async fn conflicts(
         conflicts.extend(check_port(store, host, grant, &key).await?.map(|problem| problem.message));
     }
     for grant in &added.devices {
-        if host.find_devices(&grant.path).await.map_err(|error| Unavailable(error.to_string()))?.is_empty() {
-            conflicts.push(format!("Device {} is not plugged in; the app waits for it", grant.path));
+        if host.find_devices(&grant.path).await.map_err(|error| Unavailable(Text::detail(error)))?.is_empty()
+        {
+            conflicts.push(text!(
+                GrantedDeviceUnplugged,
+                "Device {path} is not plugged in; the app waits for it",
+                path = grant.path
+            ));
         }
     }
     for (name, _) in added.folders.iter().map(|grant| split_reference(&grant.folder)) {
         let is_standard = STANDARD_FOLDERS.iter().any(|standard| standard.name == name);
         if !is_standard && find_folder(store, &key.namespace, name).is_none() {
-            conflicts.push(format!("Folder {name} does not exist yet; the app waits for it"));
+            conflicts
+                .push(text!(GrantedFolderAbsent, "Folder {name} does not exist yet; the app waits for it"));
         }
     }
     Ok(conflicts)

@@ -16,6 +16,7 @@ use hearth_engine::Store;
 use hearth_engine::store::{EventKind, NewEvent};
 use hearth_kinds::HomeNetwork;
 use hearth_kinds::home_network::{Reach, VISITOR_REFUSED, is_private};
+use hearth_meta::text;
 use hearth_wire::ApiError;
 
 use super::listen::Proxied;
@@ -69,7 +70,8 @@ impl Outsiders {
             uid: home.uid().to_owned(),
             kind: EventKind::Warning,
             reason: VISITOR_REFUSED.to_owned(),
-            message: format!(
+            message: text!(
+                OutsiderRefused,
                 "Refused a visitor from {visitor}, which is not at home. To admit a network, add it to spec.networks \
                  of homenetwork/home"
             ),

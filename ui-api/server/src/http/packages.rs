@@ -79,7 +79,7 @@ async fn list(access: &ServerAccess) -> Vec<Object> {
         let notes = [
             (labels::LISTED_AS, entry.listed_as),
             (labels::OBSTACLE, entry.obstacle),
-            (labels::WARNING, entry.warnings.into_iter().next()),
+            (labels::WARNING, entry.warnings.into_iter().next().map(String::from)),
         ];
         let notes =
             BTreeMap::from_iter(notes.into_iter().filter_map(|(name, text)| Some((name.to_owned(), text?))));

@@ -35,7 +35,7 @@ pub(super) async fn order_tiles(
     let person = find_person(access.store(), &caller).ok_or_else(needs_person)?;
     let TileOrder { order } = parse(&body)?;
     if order.len() > MAX_TILES {
-        return Err(invalid("order", &format!("at most {MAX_TILES} apps can be arranged")));
+        return Err(invalid("order", format!("at most {MAX_TILES} apps can be arranged")));
     }
     let is_app = |entry: &String| {
         entry.split_once('/').is_some_and(|(namespace, name)| {

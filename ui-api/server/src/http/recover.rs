@@ -55,7 +55,7 @@ async fn recovery_status(access: &ServerAccess) -> RecoveryStatus {
         paused: hearth_engine::pause::active_pauses(store).iter().map(describe).collect(),
         volumes: lost_volumes(store),
         secrets: missing_secrets(store),
-        disk: store.low_disk_space(),
+        disk: store.low_disk_space().map(String::from),
         copies: CopyStatus { newest: copies.newest.map(|at| at.to_string()), failing: copies.error },
         tokens: store.observe_only().map(|_| tokens::valid_token_names(store)),
         ..RecoveryStatus::default()

@@ -12,6 +12,7 @@ use axum::response::Response;
 use hearth_engine::store::{EventKind, NewEvent};
 use hearth_engine::{Key, Store};
 use hearth_kinds::User;
+use hearth_meta::{Text, text};
 use hearth_wire::Caller;
 use k8s_openapi::apimachinery::pkg::apis::meta::v1::Status;
 
@@ -46,8 +47,13 @@ impl Refusals {
 
     async fn record(&self, caller: &Caller, request: &str, reason: &str) {
         let message = match self.count(&caller.name) {
-            ..=MAX_DETAILED_PER_DAY => format!("Refused {request} by {}: {reason}", caller.audit_name()),
-            _ => format!("Refused further requests by {}", caller.name),
+            ..=MAX_DETAILED_PER_DAY => text!(
+                RequestRefused,
+                "Refused {request} by {caller}: {reason}",
+                caller = caller.audit_name(),
+                reason = Text::detail(reason)
+            ),
+            _ => text!(FurtherRequestsRefused, "Refused further requests by {name}", name = caller.name),
         };
         let key = Key::of::<User>("", &caller.name);
         let uid = self.store.get(&key).map(|user| user.uid().to_owned()).unwrap_or_default();

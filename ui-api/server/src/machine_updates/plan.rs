@@ -1,7 +1,7 @@
 //! The pure decision what to do next: Hearth first, then the system, then the restart, each at most once a night.
 
 use hearth_kinds::machine::updates::{Attempt, AttemptPhase, AutomaticUpdates, UpdateReport};
-use hearth_meta::Time;
+use hearth_meta::{Text, Time, text};
 use k8s_openapi::jiff::Zoned;
 
 use crate::apps::updates::opening_day;
@@ -18,12 +18,20 @@ pub(super) enum Action {
 }
 
 impl Action {
-    pub(super) fn event(&self) -> (&'static str, String) {
+    pub(super) fn event(&self) -> (&'static str, Text) {
         match self {
-            Self::Download(version) => ("UpdateRequested", format!("Began to download Hearth {version}")),
-            Self::Install(version) => ("UpdateStarted", format!("Began to install Hearth {version}")),
-            Self::InstallSecurityUpdates => ("UpdateStarted", "Began to install security updates".into()),
-            Self::Restart => ("RestartRequested", "Asked the machine to restart for an update".into()),
+            Self::Download(version) => {
+                ("UpdateRequested", text!(DownloadBegan, "Began to download Hearth {version}"))
+            }
+            Self::Install(version) => {
+                ("UpdateStarted", text!(InstallationBegan, "Began to install Hearth {version}"))
+            }
+            Self::InstallSecurityUpdates => {
+                ("UpdateStarted", text!(SecurityUpdatesBegan, "Began to install security updates"))
+            }
+            Self::Restart => {
+                ("RestartRequested", text!(RestartForUpdate, "Asked the machine to restart for an update"))
+            }
         }
     }
 }

@@ -3,7 +3,7 @@
 use hearth_kinds::health_issue::Severity;
 use hearth_kinds::notification_channel::ReportedIssue;
 use hearth_kinds::{HealthIssue, HealthIssueStatus, NotificationChannel};
-use hearth_meta::{CommonStatus, ObjectRef, Reason, SignedDuration};
+use hearth_meta::{CommonStatus, ObjectRef, Reason, SignedDuration, Text, text};
 use k8s_openapi::jiff::Zoned;
 use kube::ResourceExt;
 
@@ -37,7 +37,7 @@ impl Notice {
             name: self.name.clone(),
             severity,
             checks,
-            title,
+            title: title.into(),
         }));
     }
 }
@@ -66,8 +66,13 @@ pub(super) fn notices(
         if status.is_none_or(|status| has_settled(status, now)) {
             let (since, resolved_at) =
                 status.map(|it| (it.since.clone(), it.resolved_at.clone())).unwrap_or_default();
-            let issue =
-                HealthIssueStatus { severity, title, since, resolved_at, ..HealthIssueStatus::default() };
+            let issue = HealthIssueStatus {
+                severity,
+                title: Text::from_stored(title, None),
+                since,
+                resolved_at,
+                ..HealthIssueStatus::default()
+            };
             notices.push(Notice { name, issue, is_over: true });
         }
     }
@@ -122,11 +127,15 @@ fn for_member(issue: &HealthIssueStatus, namespace: &str) -> Option<HealthIssueS
         return Some(issue.clone());
     }
     let title = match affects.first() {
-        Some(first) => format!("{} is affected by a problem that Hearth shows to the admins", first.name),
+        Some(first) => text!(
+            AffectedByHiddenProblem,
+            "{name} is affected by a problem that Hearth shows to the admins",
+            name = first.name
+        ),
         None if issue.machine_wide && issue.node.is_none() && !issue.blocks.is_empty() => issue.title.clone(),
         None => return None,
     };
-    let (common, advice) = (CommonStatus::default(), String::new());
+    let (common, advice) = (CommonStatus::default(), Text::default());
     Some(HealthIssueStatus { common, advice, title, affects, subject: None, ..issue.clone() })
 }
 

@@ -85,7 +85,7 @@ impl NamedIssue {
     fn of(Notice { name, issue, is_over }: &Notice) -> Self {
         let HealthIssueStatus { severity, title, since, resolved_at, affects, .. } = issue.clone();
         let event = if *is_over { Event::Resolved } else { Event::Raised };
-        Self { name: name.clone(), event, severity, title, since, resolved_at, affects }
+        Self { name: name.clone(), event, severity, title: title.into(), since, resolved_at, affects }
     }
 }
 
@@ -102,7 +102,7 @@ fn details(Notice { issue, is_over, .. }: &Notice) -> String {
         (issue.affects.len() > MAX_NAMED).then(|| format!("and {} more", issue.affects.len() - MAX_NAMED)),
     );
     let paragraphs = [
-        Some(issue.common.message.clone().unwrap_or_else(|| issue.title.clone())),
+        Some(issue.common.message.as_ref().unwrap_or(&issue.title).to_string()),
         (!names.is_empty()).then(|| format!("It affects {}.", names.join(", "))),
         (!issue.advice.is_empty()).then(|| format!("What to do: {}", issue.advice)),
     ];

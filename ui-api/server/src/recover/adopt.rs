@@ -17,6 +17,7 @@ use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, Store, WriteError, WriteOptions};
 use hearth_kinds::{SYSTEM, Volume};
 use hearth_meta::node::MAIN;
+use hearth_meta::{Text, text};
 
 use super::inventory::{Inventory, ManagedResource, qualified_name, read_inventory};
 use super::joined;
@@ -31,7 +32,7 @@ pub struct AdoptionReport {
     /// Items that belong to this store now, as they were requested.
     pub adopted: Vec<String>,
     /// Items that were not adopted, and the reasons.
-    pub refused: Vec<(String, String)>,
+    pub refused: Vec<(String, Text)>,
     /// Dependents and Secrets that the adopted apps need and that were not restored.
     pub missing: Vec<String>,
 }
@@ -95,13 +96,13 @@ impl Adoption<'_> {
         }
         for item in items {
             let result = if item == SYSTEM_RESOURCES {
-                self.adopt_system_resources(&inventory).await.map(|()| Vec::new())
+                self.adopt_system_resources(&inventory).await.map(|()| Vec::new()).map_err(Text::detail)
             } else if let Some(name) = item.strip_prefix("volume/") {
-                self.adopt_volume(name).await.map(|()| Vec::new())
+                self.adopt_volume(name).await.map(|()| Vec::new()).map_err(Text::detail)
             } else {
                 match find(&adoptable_apps(self.store, &inventory), item) {
                     Ok(app) => self.adopt_app(&app, &inventory).await,
-                    Err(reason) => Err(reason),
+                    Err(reason) => Err(Text::detail(reason)),
                 }
             };
             report.record(item, result);
@@ -111,8 +112,10 @@ impl Adoption<'_> {
 
     async fn adopt_all(&self, inventory: &Inventory, report: &mut AdoptionReport) {
         if !system_resources(self.store, inventory).is_empty() {
-            report
-                .record(SYSTEM_RESOURCES, self.adopt_system_resources(inventory).await.map(|()| Vec::new()));
+            report.record(
+                SYSTEM_RESOURCES,
+                self.adopt_system_resources(inventory).await.map(|()| Vec::new()).map_err(Text::detail),
+            );
         }
         for app in adoptable_apps(self.store, inventory).iter().filter(|app| !app.record.is_deleted) {
             let result = self.adopt_app(app, inventory).await;
@@ -125,22 +128,23 @@ impl Adoption<'_> {
         &self,
         app: &AdoptableApp<'_>,
         inventory: &Inventory,
-    ) -> Result<Vec<String>, String> {
+    ) -> Result<Vec<String>, Text> {
         let key = app.record.app.key();
         if let Some(existing) = self.store.get(&key) {
-            return Err(format!(
-                "{key} exists already (uid {}); rename or delete one of the two",
-                existing.uid()
+            return Err(text!(
+                AdoptedNameTaken,
+                "{key} exists already (uid {uid}); rename or delete one of the two",
+                uid = existing.uid()
             ));
         }
         let (record, left_out) = match self.node {
             MAIN => (app.record.clone(), None),
-            node => joined::confine(self.store, app.record, node)?,
+            node => joined::confine(self.store, app.record, node).map_err(Text::detail)?,
         };
         let resources = || inventory.resources.iter().filter(|resource| resource.owner_uid == app.uid);
         // Before the objects exist, so that no reconcile treats their resources as foreign.
         for lineage in resources().map(|resource| resource.lineage.as_str()).collect::<BTreeSet<_>>() {
-            self.adopt_lineage(lineage).await?;
+            self.adopt_lineage(lineage).await.map_err(Text::detail)?;
         }
         let is_recorded =
             |resource: &&ManagedResource| app.record.children.iter().any(|part| part.uid() == resource.uid);
@@ -153,8 +157,14 @@ impl Adoption<'_> {
             uids.retain(|(part, _)| part.namespace == key.namespace);
             uids.extend(joined::database_parts(self.store, inventory, self.node));
         }
-        self.store.reserve_uids(uids).await.map_err(|error| error.to_string())?;
-        Ok(restore(self.store, &record, &self.options).await?.problems.into_iter().chain(left_out).collect())
+        self.store.reserve_uids(uids).await.map_err(Text::detail)?;
+        Ok(restore(self.store, &record, &self.options)
+            .await
+            .map_err(Text::detail)?
+            .problems
+            .into_iter()
+            .chain(left_out)
+            .collect())
     }
 
     async fn adopt_lineage(&self, lineage: &str) -> Result<(), String> {
@@ -219,7 +229,7 @@ impl Adoption<'_> {
 }
 
 impl AdoptionReport {
-    fn record(&mut self, item: &str, result: Result<Vec<String>, String>) {
+    fn record(&mut self, item: &str, result: Result<Vec<String>, Text>) {
         match result {
             Ok(missing) => {
                 self.adopted.push(item.to_owned());

@@ -2,7 +2,7 @@
 
 use axum::http::{Method, StatusCode};
 use hearth_kinds::App;
-use hearth_meta::ObjectRef;
+use hearth_meta::{ObjectRef, Text};
 use kube::Api;
 use kube::api::ListParams;
 use kube::discovery::{Discovery, verbs};
@@ -167,7 +167,7 @@ async fn events_exist_in_both_groups_and_can_be_selected() {
         uid: uid.to_owned(),
         kind: EventKind::Warning,
         reason: "Restarted".into(),
-        message: message.into(),
+        message: Text::detail(message),
         reporter: "controller/container".into(),
     };
     server

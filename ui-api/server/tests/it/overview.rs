@@ -6,7 +6,7 @@ use hearth_api::overview::{Diagnosis, Overview};
 use hearth_controllers::support::silence::Silence;
 use hearth_engine::Object;
 use hearth_engine::pause::Pause;
-use hearth_meta::{Reason, ReasonClass};
+use hearth_meta::{Reason, ReasonClass, Text};
 use hearth_server::diagnose::overview::{PATH, ServerConditions, summarize};
 use hearth_wire::Caller;
 use serde_json::{Value, json};
@@ -195,7 +195,7 @@ fn examples() -> Vec<Overview> {
             Pause { namespace: name.into(), is_global, until: "2030-01-01T18:00:00Z".parse().unwrap() };
         ServerConditions { pauses: vec![pause], ..ServerConditions::default() }
     });
-    let failed_upgrade = Some("Hearth 2.0.0 failed: its agent did not answer".into());
+    let failed_upgrade = Some(Text::detail("Hearth 2.0.0 failed: its agent did not answer"));
     let servers = pauses
         .into_iter()
         .chain([ServerConditions { failed_upgrade, ..ServerConditions::default() }])

@@ -79,7 +79,7 @@ pub(super) fn compare_events(
 
 fn event(row: &EventRecord) -> Value {
     json!({
-        "reason": row.event.reason, "message": row.event.message, "type": row.event.kind.as_str(),
+        "reason": row.event.reason, "message": row.event.message.as_str(), "type": row.event.kind.as_str(),
         "reporter": row.event.reporter, "count": row.count,
     })
 }

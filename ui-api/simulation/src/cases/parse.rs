@@ -6,6 +6,7 @@ use std::time::Duration;
 use hearth_charts::yaml::Document;
 use hearth_engine::Key;
 use hearth_fake::Op;
+use hearth_meta::text::ErrorText;
 use hearth_meta::{Problem, schema};
 use hearth_server::duration;
 use hearth_server::resource::{Target, find_kind};
@@ -307,7 +308,7 @@ impl<'a> Parser<'a> {
         result.map_err(|message| self.problem(at, message)).ok()
     }
 
-    pub(super) fn problem(&mut self, at: &str, message: impl Into<String>) {
+    pub(super) fn problem(&mut self, at: &str, message: impl ErrorText) {
         self.problems.push(Problem::new(at, message));
     }
 }

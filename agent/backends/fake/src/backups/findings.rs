@@ -9,6 +9,7 @@ use hearth_backends::saved_item::{SavedItem, Series};
 use hearth_backends::target_record::{DamagedFiles, TargetRecord, describe_mass_change};
 use hearth_kinds::backup::FileChanges;
 use hearth_kinds::backup_target::Retention;
+use hearth_meta::Text;
 
 use super::Directories;
 use crate::state::State;
@@ -34,7 +35,7 @@ pub(super) fn list(state: &mut State, target: &Target) -> Result<Vec<SavedItem>,
 /// Only a target that is reached can be found without its repository.
 pub(super) fn note_unusable(state: &mut State, target: &Target, error: &BackendError) {
     if state.backups.reach(target).is_ok() && state.backups.targets.contains_key(&target.uid) {
-        record(state, target).unusable = Some(error.message().to_owned());
+        record(state, target).unusable = Some(Text::detail(error.message()));
     }
 }
 

@@ -6,6 +6,7 @@ use hearth_backends::saved_item::{ItemLabel, SavedItem};
 use hearth_backends::snapshots::CopyProgress;
 use hearth_backends::transfers::{Destination, Lane, Report, Saved, Selection, Source, Transfer, Work};
 use hearth_backends::{BackendError, Op, Transfers};
+use hearth_meta::Text;
 
 use super::{Directories, StoredItem, findings, folders, relay};
 use crate::machine::Machine;
@@ -22,7 +23,7 @@ impl Transfers for Machine {
                     work.target()
                         .into_iter()
                         .for_each(|target| findings::note_unusable(state, target, &error));
-                    Transfer::TargetFailed(error.message().into())
+                    Transfer::TargetFailed(Text::detail(error.message()).into())
                 }
                 _ => execute(state, work).unwrap_or_else(|error| Transfer::Failed(error.message().into())),
             })

@@ -201,7 +201,7 @@ impl Machine {
                     && let Err(failure) = damage::check(&restic, &file, None)
                 {
                     tracing::warn!(
-                        error = failure.into_message(),
+                        error = %failure.into_message(),
                         "cannot check the repository after a restore"
                     );
                 }

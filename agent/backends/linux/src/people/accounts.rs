@@ -116,7 +116,7 @@ impl Accounts for LinuxAccounts {
     }
 
     async fn set_password(&self, account: &AccountRef, password: &str) -> Result<(), BackendError> {
-        check_password(password).map_err(BackendError::Rejected)?;
+        check_password(password).map_err(|why| BackendError::Rejected(why.into()))?;
         self.restrict_ssh(account, true).await?;
         let (account, password) = (account.clone(), password.to_owned());
         run_blocking(move || set_password(&account, &password)).await

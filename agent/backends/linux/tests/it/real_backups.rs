@@ -133,7 +133,10 @@ impl Fixture {
     async fn fail(&self, work: Work) -> String {
         match finish(&*self.backends.transfers, &work).await {
             Transfer::Failed(why) => why,
-            Transfer::TargetFailed(why) => format!("target: {why}"),
+            Transfer::TargetFailed(fault) => {
+                assert_eq!(fault.is_full, fault.message.contains("The target is full"), "{fault:?}");
+                format!("target: {}", fault.message)
+            }
             _ => panic!("{} did not fail", work.name()),
         }
     }

@@ -7,7 +7,7 @@ use hearth_charts::admit::Service;
 use hearth_engine::controller::{Plan, Wait};
 use hearth_kinds::app::UpdateHazard;
 use hearth_kinds::{Container, ContainerSpec, ContainerStatus, Power};
-use hearth_meta::{Reason, Summary};
+use hearth_meta::{Reason, Summary, Text, text};
 
 use super::data::only_state;
 use super::journal::Transaction;
@@ -41,7 +41,10 @@ pub(super) fn migrate(transaction: &Transaction, target: &Rendering<'_>, childre
         let jobs =
             update.filter(|it| it.old.spec.power == Power::Stopped).and_then(|it| migration::jobs(&it));
         let Some(jobs) = jobs else {
-            return failure(service, "its container or image was changed meanwhile");
+            return failure(
+                service,
+                text!(ChangedDuringMigration, "its container or image was changed meanwhile"),
+            );
         };
         for job in jobs {
             match run_job(service, job, target, children) {
@@ -78,17 +81,20 @@ fn run_job(
             failure(service, migration::describe_failure(status.exit_code))
         }
         Some(status) if has_failed(status) || status.common.summary == Some(Summary::NeedsYou) => {
-            failure(service, status.common.message.as_deref().unwrap_or_default())
+            failure(service, status.common.message.clone().unwrap_or_default())
         }
         _ => {
-            let wait = Wait::new(Reason::Applying, format!("Migrating the database of {service} ({action})"));
+            let wait = Wait::new(
+                Reason::Applying,
+                text!(MigratingDatabase, "Migrating the database of {service} ({action})"),
+            );
             Work::Pending(Plan::wait(wait.on(vec![job.reference()])))
         }
     }
 }
 
-fn failure(service: &str, cause: &str) -> Work {
-    Work::Failed(format!("The database of {service} could not be migrated: {cause}"))
+fn failure(service: &str, cause: Text) -> Work {
+    Work::Failed(text!(MigrationFailed, "The database of {service} could not be migrated: {cause}"))
 }
 
 /// `None` unless the service is a known database before and after the update.

@@ -2,7 +2,7 @@
 
 use hearth_kinds::container::{ContainerType, DependencyCondition};
 use hearth_kinds::{Container, ContainerSpec, ContainerStatus};
-use hearth_meta::{Reason, SignedDuration, Summary, Timestamp};
+use hearth_meta::{Reason, SignedDuration, Summary, Text, Timestamp, text};
 
 use super::journal::Transaction;
 use crate::apps::app::children::Children;
@@ -22,7 +22,7 @@ const RECHECK: SignedDuration = SignedDuration::from_secs(600);
 #[derive(Debug, PartialEq, Eq)]
 pub(super) enum Health {
     Healthy,
-    Failed(String),
+    Failed(Text),
     /// It has to be judged again at this time at the latest.
     Open(Timestamp),
 }
@@ -58,7 +58,11 @@ pub(super) fn judge(
         match judge_container(children.container(&rendering.container_name(&service.name)), is_new, &clock) {
             Health::Healthy => {}
             Health::Failed(message) => {
-                return Health::Failed(format!("Service {}: {message}", service.name));
+                return Health::Failed(text!(
+                    ServiceReports,
+                    "Service {name}: {message}",
+                    name = service.name
+                ));
             }
             Health::Open(until) => open.push(until),
         }
@@ -167,11 +171,11 @@ fn judge_container(container: Option<&Container>, is_new: bool, clock: &Deadline
 }
 
 /// Names the port also if the container happens to be restarting at the deadline.
-fn describe_failure(status: &ContainerStatus) -> String {
-    let message = status.common.message.clone().unwrap_or_else(|| "It did not start".to_owned());
+fn describe_failure(status: &ContainerStatus) -> Text {
+    let message = status.common.message.clone().unwrap_or_else(|| text!(DidNotStart, "It did not start"));
     let has_crashed = matches!(status.common.reason, Some(Reason::Restarting | Reason::CrashLoopBackOff));
     match status.port.and_then(|port| port.awaited()).filter(|_| has_crashed) {
-        Some(port) => format!("{message}, and port {port} does not answer"),
+        Some(port) => text!(AndPortSilent, "{message}, and port {port} does not answer"),
         None => message,
     }
 }

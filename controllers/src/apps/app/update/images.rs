@@ -5,7 +5,7 @@ use hearth_engine::Object;
 use hearth_kinds::app::UpdateTrigger;
 use hearth_kinds::{Image, ImageStatus};
 use hearth_meta::labels::PULL_REQUESTED_AT;
-use hearth_meta::{Reason, Summary};
+use hearth_meta::{Reason, Summary, Text};
 
 use super::journal::Transaction;
 use super::version::Version;
@@ -79,7 +79,7 @@ pub(super) fn resolve(
     transaction: &Transaction,
     target: &Rendering<'_>,
     children: &Children,
-) -> Result<Option<Version>, String> {
+) -> Result<Option<Version>, Text> {
     let mut version = transaction.to.clone();
     let mut is_complete = true;
     for service in target.services() {
@@ -104,7 +104,7 @@ fn pulled_image<'a>(
     transaction: &Transaction,
     service: &Service,
     image: &'a Image,
-) -> Result<Option<&'a ImageStatus>, String> {
+) -> Result<Option<&'a ImageStatus>, Text> {
     // A new spec waits for its images. An automatic update must not begin hours after its window.
     if let Some(failure) = pull_failure(image).filter(|_| transaction.trigger != UpdateTrigger::Manual) {
         return Err(failure.clone());
@@ -114,14 +114,14 @@ fn pulled_image<'a>(
         let is_new_reference = transaction.to.pinned_image(&service.name).is_none();
         match pull_result(image, request) {
             None => return Ok(None),
-            Some(Err(error)) if !is_new_reference => return Err(error.clone()),
+            Some(Err(error)) if !is_new_reference => return Err(Text::detail(error)),
             Some(_) => {}
         }
     }
     Ok(image.current_status().filter(|status| !image.is_terminating() && status.pinned_id().is_some()))
 }
 
-fn pull_failure(image: &Image) -> Option<&String> {
+fn pull_failure(image: &Image) -> Option<&Text> {
     let status = &image.current_status()?.common;
     let has_failed = status.summary == Some(Summary::Failed)
         && matches!(status.reason, Some(Reason::ImagePullFailed | Reason::Stalled));

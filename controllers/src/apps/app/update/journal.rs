@@ -7,8 +7,9 @@ use std::collections::BTreeMap;
 
 use hearth_kinds::App;
 use hearth_kinds::app::{HookEvent, HookResult, ImageUpdate, UpdateHazard, UpdateStatus, UpdateTrigger};
-use hearth_meta::Time;
 use hearth_meta::labels::{MIGRATION_REQUESTED_AT, PULL_REQUESTED_AT, RETRY_REQUESTED_AT, ROLLBACK};
+use hearth_meta::text::field;
+use hearth_meta::{Text, Time, text};
 use serde::{Deserialize, Serialize};
 
 use super::machine::{Cancellation, Event, Stage};
@@ -73,7 +74,8 @@ pub(in crate::apps::app) struct Transaction {
     /// Whether the pull found only what runs already or is held back.
     pub(super) is_needless: bool,
     pub(super) cancellation: Option<Cancellation>,
-    pub(super) message: Option<String>,
+    #[serde(flatten, with = "field::message")]
+    pub(super) message: Option<Text>,
 }
 
 /// A version that failed or was undone, and is not installed again until it changes or a retry is requested.
@@ -114,11 +116,13 @@ impl Transaction {
             Event::Failed(message) => self.message = Some(message),
             Event::Cancelled(cause) => {
                 let message = match cause {
-                    Cancellation::Deleted => "The app was deleted",
-                    Cancellation::Undone => "A rollback was requested",
-                    Cancellation::Edited => "The app was changed during the update",
+                    Cancellation::Deleted => text!(UpdateCancelledByDeletion, "The app was deleted"),
+                    Cancellation::Undone => text!(UpdateCancelledByRollback, "A rollback was requested"),
+                    Cancellation::Edited => {
+                        text!(UpdateCancelledByEdit, "The app was changed during the update")
+                    }
                 };
-                (self.cancellation, self.message) = (Some(cause), Some(message.to_owned()));
+                (self.cancellation, self.message) = (Some(cause), Some(message));
             }
         }
     }
@@ -140,13 +144,11 @@ impl Transaction {
 impl Journal {
     /// # Errors
     /// The file is damaged, so it is unknown which version may run on the data.
-    pub(crate) fn parse(files: &Files) -> Result<Self, String> {
+    pub(crate) fn parse(files: &Files) -> Result<Self, Text> {
         let Some(bytes) = files.get(JOURNAL_FILE) else { return Ok(Self::default()) };
         serde_json::from_slice(bytes).map_err(|error| {
-            format!(
-                "{JOURNAL_FILE} in the instance folder is not valid: {error}; repair it, or delete it to run the \
-                 version in the spec on the present data"
-            )
+            text!(JournalInvalid, "{journal_file} in the instance folder is not valid: {error}; repair it, or delete it to run the \
+                 version in the spec on the present data", journal_file = JOURNAL_FILE, error = Text::detail(error))
         })
     }
 

@@ -12,7 +12,7 @@
 
 use hearth_kinds::app::UpdateTrigger;
 use hearth_meta::labels::{PULL_REQUESTED_AT, RETRY_REQUESTED_AT};
-use hearth_meta::{Time, Timestamp};
+use hearth_meta::{Text, Time, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use super::journal::{Hold, Journal, Transaction};
@@ -50,7 +50,7 @@ pub(in crate::apps::app) enum Ending {
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub(super) enum Event {
     Done,
-    Failed(String),
+    Failed(Text),
     /// A person wants something else now. That does not count against the new version.
     Cancelled(Cancellation),
 }

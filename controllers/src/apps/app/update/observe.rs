@@ -7,7 +7,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 use hearth_engine::controller::{Desired, Unavailable};
 use hearth_kinds::{App, Power};
 use hearth_meta::labels::PULL_REQUESTED_AT;
-use hearth_meta::{Problem, Timestamp};
+use hearth_meta::{Problem, Text, Timestamp, text};
 
 use super::health::is_suspended;
 use super::journal::Journal;
@@ -32,7 +32,7 @@ pub(in crate::apps::app) struct UpdateObservation {
     /// The source that it returns to if it fails.
     pub(super) fallback: Option<Source>,
     /// Why a kept source cannot run.
-    pub(super) problem: Option<String>,
+    pub(super) problem: Option<Text>,
     /// The services whose granted ports stay closed until the commit.
     pub(in crate::apps::app) closed_services: Vec<String>,
     pub(super) notes: StageNotes,
@@ -47,7 +47,7 @@ pub(super) struct StageNotes {
     pub(super) since: Timestamp,
     was_suspended: bool,
     /// Whether the data can be copied.
-    pub(super) space: Option<Result<(), String>>,
+    pub(super) space: Option<Result<(), Text>>,
 }
 
 /// By the uid of the App.
@@ -55,7 +55,7 @@ pub(super) struct StageNotes {
 pub(in crate::apps::app) struct NotesByApp(Mutex<BTreeMap<String, StageNotes>>);
 
 impl NotesByApp {
-    pub(in crate::apps::app) fn record_space(&self, uid: &str, space: Result<(), String>) {
+    pub(in crate::apps::app) fn record_space(&self, uid: &str, space: Result<(), Text>) {
         if let Some(notes) = self.lock().get_mut(uid) {
             notes.space = Some(space);
         }
@@ -157,9 +157,11 @@ impl AppController {
         *declared = observed.source.take();
         let mut admit = |version: &Version| {
             let admitted = sources.admit(version, desired, &observed.settings);
-            let name = version.revision.as_deref().unwrap_or("The new version");
-            let (mut source, files) =
-                admitted.map_err(|it| *problem = Some(format!("{name} cannot run: {it}"))).ok()?;
+            let name =
+                version.revision.as_ref().map(Text::verbatim).unwrap_or(text!(NewVersion, "The new version"));
+            let (mut source, files) = admitted
+                .map_err(|it| *problem = Some(text!(VersionCannotRun, "{name} cannot run: {it}")))
+                .ok()?;
             self.hash_mounted_files(&mut source, &files);
             Some(source)
         };

@@ -4,7 +4,7 @@ use hearth_engine::controller::StatusEvent;
 use hearth_engine::store::EventKind;
 use hearth_kinds::AppStatus;
 use hearth_kinds::app::{AppData, ImageUpdate, UpdatePhase, UpdateStatus, UpdateTrigger};
-use hearth_meta::{Time, Timestamp};
+use hearth_meta::{Text, Time, Timestamp, text};
 
 use super::data::volume_path;
 use super::journal::{Journal, Transaction};
@@ -50,12 +50,19 @@ fn add_data(status: &mut AppStatus, observed: &AppObservation) {
         return;
     }
     if declared.is_some_and(|declared| journal.holds_source(&declared.version)) {
-        status.warnings.push("The declared version is held back, and an earlier one runs".to_owned());
+        status
+            .warnings
+            .push(text!(DeclaredVersionHeld, "The declared version is held back, and an earlier one runs"));
     } else if journal.current.is_some() {
         let unknown =
             rendering.app().spec.data.iter().filter(|data| !paths.contains(volume_path(&data.path)));
-        let warning =
-            |data: &AppData| format!("spec.data: {} has no effect, because no service mounts it", data.path);
+        let warning = |data: &AppData| {
+            text!(
+                DataPathUnused,
+                "spec.data: {path} has no effect, because no service mounts it",
+                path = data.path
+            )
+        };
         status.warnings.extend(unknown.map(warning));
     }
 }
@@ -115,16 +122,16 @@ pub(super) fn image_update(transaction: &Transaction, request: &str, ending: End
 }
 
 /// What begins with a decision, to follow "Begin" and "Began"; `None` if it ends the transaction.
-pub(in crate::apps::app) fn activity(journal: &Journal) -> Option<&'static str> {
+pub(in crate::apps::app) fn activity(journal: &Journal) -> Option<Text> {
     Some(match journal.transaction.as_ref()?.stage {
-        Stage::Pulling => "pulling the images of the update",
-        Stage::Checking => "checking the update",
-        Stage::Stopping => "stopping the app",
-        Stage::Snapshotting => "copying the app's data",
-        Stage::Migrating => "converting the app's databases",
-        Stage::Restoring | Stage::Reverting => "restoring the app's data",
-        Stage::Starting => "switching the version",
-        Stage::Reopening(_) | Stage::Finished(_) => "opening the app",
+        Stage::Pulling => text!(ActivityPulling, "pulling the images of the update"),
+        Stage::Checking => text!(ActivityChecking, "checking the update"),
+        Stage::Stopping => text!(ActivityStopping, "stopping the app"),
+        Stage::Snapshotting => text!(ActivityCopying, "copying the app's data"),
+        Stage::Migrating => text!(ActivityMigrating, "converting the app's databases"),
+        Stage::Restoring | Stage::Reverting => text!(ActivityRestoring, "restoring the app's data"),
+        Stage::Starting => text!(ActivitySwitching, "switching the version"),
+        Stage::Reopening(_) | Stage::Finished(_) => text!(ActivityOpening, "opening the app"),
     })
 }
 
@@ -140,7 +147,7 @@ pub(in crate::apps::app) fn event(before: Option<&AppStatus>, after: &AppStatus)
     (pull.services.is_empty() && pull.error.is_none()).then(|| StatusEvent {
         kind: EventKind::Normal,
         reason: "ImagesUpToDate",
-        message: "All images are up to date".to_owned(),
+        message: text!(ImagesUpToDate, "All images are up to date"),
     })
 }
 
@@ -154,26 +161,31 @@ fn has_just_ended(known: Option<&UpdateStatus>, update: &UpdateStatus) -> bool {
 }
 
 fn ending_event(update: &UpdateStatus) -> StatusEvent {
+    use EventKind::{Normal, Warning};
+
     let version = update.to_version.as_ref().filter(|_| update.to_version != update.from_version);
     let target = match (version, &update.to_revision) {
-        (Some(version), _) => format!(" to version {version}"),
-        (None, Some(revision)) => format!(" to revision {revision}"),
-        (None, None) => String::new(),
+        (Some(version), _) => text!(ToVersion, " to version {version}"),
+        (None, Some(revision)) => text!(ToRevision, " to revision {revision}"),
+        (None, None) => Text::default(),
     };
     let is_rollback = update.trigger == UpdateTrigger::Rollback;
-    let change = if is_rollback { "rollback" } else { "update" };
-    let cause = update.message.as_deref().unwrap_or_default();
-    let (kind, reason, message) = match update.phase {
-        UpdatePhase::Succeeded if is_rollback => {
-            (EventKind::Normal, "RolledBack", format!("Rolled back{target}"))
+    let (kind, reason, message) = match (update.phase, is_rollback) {
+        (UpdatePhase::Succeeded, true) => (Normal, "RolledBack", text!(RolledBack, "Rolled back{target}")),
+        (UpdatePhase::Succeeded, false) => (Normal, "Updated", text!(AppUpdated, "Updated{target}")),
+        (UpdatePhase::RolledBack, true) => {
+            (Warning, "UpdateRolledBack", text!(RollbackUndone, "Undid the rollback{target}."))
         }
-        UpdatePhase::Succeeded => (EventKind::Normal, "Updated", format!("Updated{target}")),
-        UpdatePhase::RolledBack => {
-            (EventKind::Warning, "UpdateRolledBack", format!("Undid the {change}{target}. {cause}"))
+        (UpdatePhase::RolledBack, false) => {
+            (Warning, "UpdateRolledBack", text!(UpdateUndone, "Undid the update{target}."))
         }
-        _ => {
-            (EventKind::Warning, "UpdateAborted", format!("Did not carry out the {change}{target}. {cause}"))
+        (_, true) => {
+            (Warning, "UpdateAborted", text!(RollbackAborted, "Did not carry out the rollback{target}."))
+        }
+        (_, false) => {
+            (Warning, "UpdateAborted", text!(UpdateAborted, "Did not carry out the update{target}."))
         }
     };
-    StatusEvent { kind, reason, message }
+    let cause = update.message.clone().filter(|_| kind == Warning).unwrap_or_default();
+    StatusEvent { kind, reason, message: message.followed_by(" ", cause) }
 }

@@ -7,8 +7,8 @@ use std::sync::Arc;
 use hearth_engine::controller::Desired;
 use hearth_kinds::App;
 use hearth_kinds::app::HookEvent;
-use hearth_meta::Timestamp;
 use hearth_meta::labels::PACKAGE_VERSION;
+use hearth_meta::{Text, Timestamp};
 
 use super::journal::{Hold, Journal};
 use super::sources::Sources;
@@ -58,7 +58,7 @@ pub(crate) fn recreated(app: &App, lineage: &str, mut saved: Files) -> Result<Fi
 }
 
 /// Makes the hook `afterRestore` due, if the App has one.
-pub(crate) fn request_hook(app: &App, occasion: &str, files: &mut Files) -> Result<(), String> {
+pub(crate) fn request_hook(app: &App, occasion: &str, files: &mut Files) -> Result<(), Text> {
     let has_hook = app.spec.hooks.iter().any(|hook| hook.on == HookEvent::AfterRestore);
     let due_hook = has_hook.then(|| (HookEvent::AfterRestore, occasion.to_owned()));
     Journal { due_hook, last_hook: None, ..Journal::parse(files)? }.write(&Sources::read(files), files);

@@ -12,6 +12,7 @@ use hearth_kinds::permissions::{FolderAccess, FolderGrant, PortGrant};
 use hearth_kinds::{App, AppSpec};
 use hearth_meta::database::DatabaseRequest;
 use hearth_meta::labels::PACKAGE_VERSION;
+use hearth_meta::{Text, text};
 use serde::{Deserialize, Serialize};
 
 use super::data::declared_classes;
@@ -119,8 +120,14 @@ impl Sources {
         version: &Version,
         desired: &Desired<App>,
         settings: &AppSettings,
-    ) -> Result<(Source, Files), String> {
-        let missing = || format!("its files are missing from {SOURCES_DIR} in the instance folder");
+    ) -> Result<(Source, Files), Text> {
+        let missing = || {
+            text!(
+                VersionFilesMissing,
+                "its files are missing from {sources_dir} in the instance folder",
+                sources_dir = SOURCES_DIR
+            )
+        };
         let kept = self.find(&version.source).ok_or_else(missing)?;
         let mut files = kept.compose.as_deref().map(inline_files).unwrap_or_default();
         for (path, hash) in kept.files {

@@ -7,7 +7,7 @@ use hearth_kinds::route::Splash;
 use hearth_kinds::snapshot::SnapshotReason;
 use hearth_kinds::{App, Container, Power, Snapshot, SnapshotSpec};
 use hearth_meta::labels::ROLLBACK;
-use hearth_meta::{Reason, Summary, Timestamp};
+use hearth_meta::{Reason, Summary, Text, Timestamp, text};
 
 use super::data::{FAILED, restored_paths, state_paths};
 use super::databases::{hazards, migrate};
@@ -35,7 +35,7 @@ const MAX_APP_NAME: usize = 48;
 pub(super) enum Work {
     Pending(Plan<AppStep>),
     Done,
-    Failed(String),
+    Failed(Text),
 }
 
 /// Plans the current stage. What it notes in the transaction is saved when the stage ends.
@@ -69,7 +69,7 @@ fn pull(transaction: &mut Transaction, target: &Source, observed: &AppObservatio
     let abandoned = abandoned_data(&rendering, children);
     if !abandoned.is_empty() && !transaction.is_rollback() {
         // The new version would start without the data. The user has to decide.
-        return while_serving(Plan::blocked(Reason::InvalidSpec, abandoned.join("; ")), observed);
+        return while_serving(Plan::blocked(Reason::InvalidSpec, Text::join(abandoned, "; ")), observed);
     }
     let images = apply_changed(&needed_images(observed), children);
     if !images.is_empty() {
@@ -77,7 +77,12 @@ fn pull(transaction: &mut Transaction, target: &Source, observed: &AppObservatio
     }
     let version = match resolve(transaction, &rendering, children) {
         Ok(Some(version)) => version,
-        Ok(None) => return while_serving(Plan::wait(Wait::new(Reason::Pulling, "Pulling images")), observed),
+        Ok(None) => {
+            return while_serving(
+                Plan::wait(Wait::new(Reason::Pulling, text!(PullingImages, "Pulling images"))),
+                observed,
+            );
+        }
         Err(message) => return Work::Failed(message),
     };
     let target = Source { version, ..target.clone() };
@@ -94,7 +99,7 @@ fn pull(transaction: &mut Transaction, target: &Source, observed: &AppObservatio
     if !transaction.is_needless && is_held(transaction, observed) {
         transaction.is_needless = true;
         transaction.message =
-            Some("The newest version is held back; request a retry to install it".to_owned());
+            Some(text!(NewestVersionHeld, "The newest version is held back; request a retry to install it"));
     }
     Work::Done
 }
@@ -119,7 +124,7 @@ fn check(transaction: &mut Transaction, target: &Rendering<'_>, observed: &AppOb
         // It is unknown which data exists, or the app could be closed but not stopped.
         return Work::Pending(wait_for(
             children.unready(target).into_iter(),
-            "Waiting for the state of the app",
+            text!(AppStateAwaited, "Waiting for the state of the app"),
         ));
     }
     let paths = state_paths(transaction, children);
@@ -132,7 +137,8 @@ fn check(transaction: &mut Transaction, target: &Rendering<'_>, observed: &AppOb
     if let Some(service) =
         transaction.to.downgraded_service(&transaction.from).filter(|_| copies && !is_deliberate)
     {
-        return Work::Failed(format!(
+        return Work::Failed(text!(
+            EarlierImageOnNewerData,
             "Service {service} would run an earlier image on data that a newer one has changed; roll back to restore \
              the data too, or retry to run it anyway"
         ));
@@ -172,7 +178,10 @@ fn stop(desired: &Desired<App>, children: &Children) -> Work {
     }
     if !children.of_kind("Route").all(is_settled) {
         // The proxy would lead people to the new version while its data may still be put back.
-        return Work::Pending(wait_for(children.of_kind("Route"), "Waiting for the maintenance page"));
+        return Work::Pending(wait_for(
+            children.of_kind("Route"),
+            text!(MaintenancePageAwaited, "Waiting for the maintenance page"),
+        ));
     }
     let running: Vec<_> =
         children.containers.iter().filter(|it| !is_stopped(it) && !is_job(it)).cloned().collect();
@@ -180,7 +189,7 @@ fn stop(desired: &Desired<App>, children: &Children) -> Work {
     match next.filter_map(|container| stop_container(container)).collect::<Vec<_>>() {
         _ if running.is_empty() => Work::Done,
         stops if stops.is_empty() => {
-            Work::Pending(wait_for(children.of_kind("Container"), "Stopping the app"))
+            Work::Pending(wait_for(children.of_kind("Container"), text!(StoppingApp, "Stopping the app")))
         }
         stops => steps(stops),
     }
@@ -209,7 +218,7 @@ fn is_settled(route: &Child) -> bool {
 fn take_snapshot(transaction: &Transaction, desired: &Desired<App>, children: &Children) -> Work {
     let mut snapshot = own_snapshot(transaction, desired);
     snapshot.spec.paths = state_paths(transaction, children);
-    ensure_taken(&snapshot, children, "Copying the app's data")
+    ensure_taken(&snapshot, children, text!(CopyingAppData, "Copying the app's data"))
 }
 
 /// Replaces the data with that of `source`, and keeps it in `aside`. The Containers are deleted first, so that nothing
@@ -227,7 +236,10 @@ fn restore(
         return steps(deletions);
     }
     if services().next().is_some() {
-        return Work::Pending(wait_for(children.of_kind("Container"), "Stopping the app"));
+        return Work::Pending(wait_for(
+            children.of_kind("Container"),
+            text!(StoppingApp, "Stopping the app"),
+        ));
     }
     let is_requested = transaction.stage == Stage::Restoring;
     let request = transaction.requests.get(ROLLBACK).filter(|_| is_requested);
@@ -246,11 +258,11 @@ fn restore(
     match children.snapshot(source) {
         Some(source) => aside.spec.paths = restored_paths(transaction, source, children),
         None if children.snapshot(aside.name()).is_some() => {}
-        None => return Work::Failed(format!("Snapshot {source} no longer exists")),
+        None => return Work::Failed(text!(SnapshotVanished, "Snapshot {source} no longer exists")),
     }
     aside.spec.reason = SnapshotReason::BeforeRollback;
     aside.spec.restore_from = Some(source.to_owned());
-    ensure_taken(&aside, children, "Restoring the app's data")
+    ensure_taken(&aside, children, text!(RestoringAppData, "Restoring the app's data"))
 }
 
 fn restore_own_snapshot(
@@ -275,7 +287,8 @@ fn revert(transaction: &Transaction, desired: &Desired<App>, observed: &AppObser
     match restore_own_snapshot(transaction, desired, observed) {
         // The old version must not run on what the new one left, unless a person says so.
         Work::Failed(problem) => {
-            let message = format!(
+            let message = text!(
+                RevertFailed,
                 "The update failed, and the earlier data cannot be restored: {problem}; roll back to another \
                  snapshot, or with keep-data to run a revision on the present data"
             );
@@ -292,7 +305,10 @@ fn start(transaction: &Transaction, target: &Rendering<'_>, observed: &AppObserv
     let is_running = target.app().spec.state == Power::Running;
     if !children.are_applied(&containers) {
         if target.desired.now >= final_deadline(target, since) && !is_any_working(children) {
-            return Work::Failed("The containers of the new version could not be created".to_owned());
+            return Work::Failed(text!(
+                NewContainersNotCreated,
+                "The containers of the new version could not be created"
+            ));
         }
         // All get their new spec before any starts, or a service could take the old run of a job for the new one.
         containers.retain(|new| {
@@ -320,7 +336,9 @@ fn start(transaction: &Transaction, target: &Rendering<'_>, observed: &AppObserv
     match judge(transaction, target, children, since) {
         Health::Healthy => Work::Done,
         Health::Failed(message) => Work::Failed(message),
-        Health::Open(until) => wait_until(until, "Checking that the new version works", observed),
+        Health::Open(until) => {
+            wait_until(until, text!(CheckingNewVersion, "Checking that the new version works"), observed)
+        }
     }
 }
 
@@ -338,7 +356,7 @@ fn reopen(observed: &AppObservation) -> Work {
         || children.any_container_starting()
         || !children.of_kind("Route").all(is_settled);
     if is_busy && rendering.desired.now < deadline {
-        wait_until(deadline, "Opening the app", observed)
+        wait_until(deadline, text!(OpeningApp, "Opening the app"), observed)
     } else {
         Work::Done
     }
@@ -369,7 +387,7 @@ fn new_snapshot(name: &str, version: &Version, desired: &Desired<App>) -> Snapsh
     Snapshot { metadata: child_metadata(desired, name), spec, status: None }
 }
 
-fn ensure_taken(snapshot: &Snapshot, children: &Children, activity: &str) -> Work {
+fn ensure_taken(snapshot: &Snapshot, children: &Children, activity: Text) -> Work {
     let Some(stored) = children.snapshot(snapshot.name()) else { return steps(vec![apply_one(snapshot)]) };
     match stored.failure() {
         Some(failure) => Work::Failed(failure.to_owned()),
@@ -388,11 +406,11 @@ fn while_serving(waiting: Plan<AppStep>, observed: &AppObservation) -> Work {
     Work::Pending(if plan.steps.is_empty() { waiting } else { plan })
 }
 
-fn wait_until(until: Timestamp, activity: &str, observed: &AppObservation) -> Work {
+fn wait_until(until: Timestamp, activity: Text, observed: &AppObservation) -> Work {
     while_serving(Plan::wait(Wait::new(Reason::Starting, activity).until(until)), observed)
 }
 
-fn wait_for<'a>(children: impl Iterator<Item = &'a Child>, activity: &str) -> Plan<AppStep> {
+fn wait_for<'a>(children: impl Iterator<Item = &'a Child>, activity: Text) -> Plan<AppStep> {
     Plan::wait(
         Wait::new(Reason::Applying, activity).on(children.map(|it| it.object.key().reference()).collect()),
     )

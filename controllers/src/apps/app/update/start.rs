@@ -3,8 +3,8 @@
 use hearth_engine::controller::Desired;
 use hearth_kinds::App;
 use hearth_kinds::app::{RollbackRequest, UpdateTrigger};
-use hearth_meta::Time;
 use hearth_meta::labels::{AUTOMATIC_REQUEST_PREFIX, ROLLBACK};
+use hearth_meta::{Text, Time, text};
 
 use super::data::{snapshot_for_rollback, state_paths};
 use super::images::has_lost_image_for_good;
@@ -49,18 +49,15 @@ pub(super) fn begin(desired: &Desired<App>, observed: &AppObservation) -> Option
 ///
 /// # Errors
 /// Why it is refused.
-fn aim_rollback(
-    transaction: &mut Transaction,
-    request: &str,
-    observed: &AppObservation,
-) -> Result<(), String> {
+fn aim_rollback(transaction: &mut Transaction, request: &str, observed: &AppObservation) -> Result<(), Text> {
     let RollbackRequest { target, keep_data, .. } = RollbackRequest::parse(request);
     let children = &observed.children;
     let named = children.snapshot(&target);
     let name = named.map_or(&target, |snapshot| &snapshot.spec.revision);
     let version = observed.updates.journal.revisions.get(name);
-    transaction.to =
-        version.cloned().ok_or_else(|| format!("{name} is not a kept revision or snapshot of this app"))?;
+    transaction.to = version.cloned().ok_or_else(|| {
+        text!(RollbackTargetUnknown, "{name} is not a kept revision or snapshot of this app")
+    })?;
     let needs_data =
         !transaction.to.has_same_images(&transaction.from) && !state_paths(transaction, children).is_empty();
     if keep_data || named.is_none() && !needs_data {
@@ -72,10 +69,8 @@ fn aim_rollback(
         snapshot_for_rollback(revision, revisions(), children.snapshots.iter().map(AsRef::as_ref))
     };
     let snapshot = named.or_else(newest).filter(|snapshot| snapshot.is_usable()).ok_or_else(|| {
-        format!(
-            "The data of {name} is no longer kept, and that version may not understand the present data; to try it \
-             anyway, roll back with keep-data"
-        )
+        text!(RollbackDataGone, "The data of {name} is no longer kept, and that version may not understand the present data; to try it \
+             anyway, roll back with keep-data")
     })?;
     transaction.restore_from = Some(snapshot.name().to_owned());
     Ok(())

@@ -7,7 +7,7 @@ use hearth_engine::controller::{Desired, Unavailable, Wait};
 use hearth_kinds::container::{HealthCheck, Replica};
 use hearth_kinds::{Container, ContainerSpec, Image, SwarmMember};
 use hearth_meta::labels::UID;
-use hearth_meta::{ObjectRef, Reason};
+use hearth_meta::{ObjectRef, Reason, Text, text};
 use serde_json::json;
 
 use super::WithReplicas;
@@ -28,7 +28,7 @@ pub struct ServiceObservation {
     /// The tasks that have a container on a known machine.
     pub(super) replicas: Vec<(Task, Replica)>,
     /// One sentence for each machine that cannot be in the swarm.
-    pub(super) left_out: Vec<String>,
+    pub(super) left_out: Vec<Text>,
 }
 
 impl WithReplicas {
@@ -54,10 +54,11 @@ impl WithReplicas {
         let replicas = Vec::from_iter(tasks.map(|task| self.observe_replica(desired, task, &members, port)));
         let replicas = join_all(replicas).await.into_iter().flatten().collect();
         let left_out = |it: &SwarmMember| {
-            Some(format!(
-                "The machine {} runs no replicas: {}",
-                it.name(),
-                it.status.as_ref()?.obstacle.as_ref()?
+            Some(text!(
+                MachineRunsNoReplicas,
+                "The machine {name} runs no replicas: {obstacle}",
+                name = it.name(),
+                obstacle = Text::detail(it.status.as_ref()?.obstacle.as_ref()?)
             ))
         };
         Ok(ServiceObservation {
@@ -103,7 +104,8 @@ impl ContainerController {
         let mut spec = Box::new(desired.object.spec.clone());
         let (image, reference) = find_image(&self.store, &*self.backends.images, &spec.image).await?;
         let Some(image) = image else {
-            let wait = Wait::new(Reason::DependencyNotReady, format!("Waiting for image {reference}"));
+            let wait =
+                Wait::new(Reason::DependencyNotReady, text!(ImageAwaited, "Waiting for image {reference}"));
             return Ok(Err(wait.on(vec![ObjectRef::cluster("Image", &spec.image.image)])));
         };
         let image = if image.digest.is_some() {
@@ -125,7 +127,9 @@ impl ContainerController {
                 (Ok(files), Ok(env), Ok(credentials)) => (files, env, credentials),
                 (Err((reason, message)), ..) => return Ok(Err(Wait::new(reason, message))),
                 (_, Err(error), _) => return Ok(Err(Wait::new(error.reason, error.message))),
-                (.., Err(error)) => return Ok(Err(Wait::new(Reason::SecretNotFound, error.message()))),
+                (.., Err(error)) => {
+                    return Ok(Err(Wait::new(Reason::SecretNotFound, Text::detail(error.message()))));
+                }
             };
         let content = json!([template(&spec), env, files, credentials]).to_string();
         let host = self.host_info().await?;

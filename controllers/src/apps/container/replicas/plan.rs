@@ -4,7 +4,7 @@ use hearth_backends::services::{ObservedService, Task, TaskState};
 use hearth_engine::controller::{Comparison, Desired, Plan, Wait, spec_hash};
 use hearth_kinds::{Container, Power};
 use hearth_meta::labels::APPLIED_HASH;
-use hearth_meta::{FieldDiff, Reason, SignedDuration, Timestamp};
+use hearth_meta::{FieldDiff, Reason, SignedDuration, Text, Timestamp, text};
 
 use super::observe::ServiceObservation;
 use crate::apps::container::plan::wait_for_dependencies;
@@ -28,19 +28,23 @@ pub enum ServiceAction {
 }
 
 impl ServiceAction {
-    pub(in crate::apps::container) fn description(&self, name: &str) -> String {
+    pub(in crate::apps::container) fn description(&self, name: &str) -> Text {
         match self {
-            Self::Apply => format!("Roll out the replicas of {name}"),
-            Self::Scale { replicas, .. } => format!("Set the replicas of {name} to {replicas}"),
-            Self::Remove => format!("Remove the service {name}"),
+            Self::Apply => text!(RollOutReplicas, "Roll out the replicas of {name}"),
+            Self::Scale { replicas, .. } => {
+                text!(ScaleReplicas, "Set the replicas of {name} to {replicas}")
+            }
+            Self::Remove => text!(RemoveService, "Remove the service {name}"),
         }
     }
 
-    pub(in crate::apps::container) fn event(&self, name: &str) -> (&'static str, String) {
+    pub(in crate::apps::container) fn event(&self, name: &str) -> (&'static str, Text) {
         match self {
-            Self::Apply => ("Updated", format!("Began to roll out the replicas of {name}")),
-            Self::Scale { replicas, .. } => ("Scaled", format!("Set the replicas of {name} to {replicas}")),
-            Self::Remove => ("Removed", format!("Removed the service {name}")),
+            Self::Apply => ("Updated", text!(RolloutBegan, "Began to roll out the replicas of {name}")),
+            Self::Scale { replicas, .. } => {
+                ("Scaled", text!(ReplicasScaled, "Set the replicas of {name} to {replicas}"))
+            }
+            Self::Remove => ("Removed", text!(ServiceRemoved, "Removed the service {name}")),
         }
     }
 }
@@ -104,7 +108,7 @@ fn plan_service(desired: &Desired<Container>, observed: &ServiceObservation) -> 
         (Some(service), _) if count == 0 && service.replicas > 0 => scale(0, ""),
         // Its database is copied next, or its network is removed.
         (Some(service), _) if count == 0 && service.tasks.iter().any(is_active) => {
-            Plan::wait(Wait::new(Reason::Applying, "Stopping the replicas"))
+            Plan::wait(Wait::new(Reason::Applying, text!(StoppingReplicas, "Stopping the replicas")))
         }
         (Some(_), _) if desired.deleting => step(ServiceAction::Remove),
         _ if count == 0 => Plan::nothing(),
@@ -177,11 +181,16 @@ fn wait_for_replicas(desired: &Desired<Container>, service: &ObservedService, re
         .iter()
         .map(|task| task.since.0)
         .fold(waiting_since.map_or(desired.now, |it| it.0), Timestamp::max);
-    let counts = format!("{} of {} replicas are ready", ready.len(), service.replicas);
+    let counts = text!(
+        ReplicasReady,
+        "{count} of {replicas} replicas are ready",
+        count = ready.len(),
+        replicas = service.replicas
+    );
     let (reason, message) = if is_crashing {
-        (Reason::CrashLoopBackOff, "A replica crashes repeatedly".into())
+        (Reason::CrashLoopBackOff, text!(ReplicaCrashes, "A replica crashes repeatedly"))
     } else if after(since, desired.object.spec.start_deadline_seconds()) <= desired.now {
-        (Reason::HealthDeadlineExceeded, format!("Only {counts} in time"))
+        (Reason::HealthDeadlineExceeded, text!(ReplicasLate, "Only {counts} in time"))
     } else {
         (Reason::Starting, counts)
     };
@@ -189,8 +198,8 @@ fn wait_for_replicas(desired: &Desired<Container>, service: &ObservedService, re
         .filter(|task| is_crashing || task.since.0 >= since)
         .filter_map(|task| task.error.as_ref())
         .next_back();
-    let cause = error.map(|error| format!(": {error}")).unwrap_or_default();
-    Wait::new(reason, format!("{message}{cause}")).until(after(desired.now, RECHECK_SECONDS))
+    let cause = error.map(Text::detail).unwrap_or_default();
+    Wait::new(reason, message.followed_by(": ", cause)).until(after(desired.now, RECHECK_SECONDS))
 }
 
 fn after(time: Timestamp, seconds: i64) -> Timestamp {

@@ -6,8 +6,8 @@ use hearth_backends::containers::BindMount;
 use hearth_engine::controller::{Comparison, Desired, Plan};
 use hearth_kinds::container::{EnvPart, MountedFile};
 use hearth_kinds::{Container, ContainerSpec, Power};
-use hearth_meta::Reason;
 use hearth_meta::labels::RECONCILE_REQUESTED_AT;
+use hearth_meta::{Reason, Text};
 
 use super::{desired, fields, first_step, job, observed, spec, stop, with};
 use crate::apps::completed_jobs::CompletedJob;
@@ -65,7 +65,7 @@ fn recreates_container_after_change_of_mounted_file() {
 #[test]
 fn missing_secret_blocks_only_new_container() {
     let (spec, mut observed) = with_file();
-    observed.files = Err((Reason::SecretNotFound, "Secret door does not exist".into()));
+    observed.files = Err((Reason::SecretNotFound, Text::detail("Secret door does not exist")));
     let desired = desired(spec);
     assert_eq!(fields(&desired, &observed), [""; 0]);
     assert_eq!(plan(&desired, &observed), Plan::nothing());
@@ -165,6 +165,6 @@ fn restarts_with_replaced_data_directory_on_request() {
     Arc::make_mut(&mut desired.object).metadata.annotations = Some([request].into());
     assert_eq!(plan(&desired, &observed).steps, [stop("c1"), ContainerAction::Start("c1".into())]);
     // There is nothing to restart with if other data is in its place.
-    observed.volumes.insert("data".into(), Err("The data directory of volume data is missing".into()));
+    observed.volumes.insert("data".into(), Err(Text::detail("The data directory of volume data is missing")));
     assert_eq!(plan(&desired, &observed), Plan::nothing());
 }

@@ -10,7 +10,7 @@ use hearth_kinds::backup::{ItemPhase, ItemStatus, Run};
 use hearth_kinds::core::Secret;
 use hearth_kinds::{App, Backup, Power, Revision, Volume};
 use hearth_meta::node::MAIN;
-use hearth_meta::{Reason, SignedDuration, Summary};
+use hearth_meta::{Reason, SignedDuration, Summary, Text, text};
 
 use crate::apps::app::{RECORD, Record};
 use crate::apps::volume::data_dir;
@@ -20,13 +20,14 @@ use crate::operations::backups::procedure::Halt;
 use crate::support::typed::ResourceExt;
 
 /// How the message of an item begins whose hook has failed.
-const HOOK_FAILURE: &str = "Its data was saved, but its hook beforeBackup failed";
+/// How earlier releases recorded a failed hook in a backup that is still running.
+const FORMER_HOOK_FAILURE: &str = "Its data was saved, but its hook beforeBackup failed";
 const HOOK_DEADLINE: SignedDuration = SignedDuration::from_hours(1);
 
 pub(super) struct AppContents {
     pub(super) instance: String,
     pub(super) description: Description,
-    pub(super) left_out: Vec<String>,
+    pub(super) left_out: Vec<Text>,
 }
 
 impl AppContents {
@@ -42,22 +43,31 @@ impl AppContents {
             let path = volume.spec.path.clone();
             let class = find_class(&app, &path).unwrap_or_default();
             match home.backends.volumes.inspect(&data_dir(&volume)).await? {
-                _ if class == DataClass::Cache => left_out.push(format!("{path}: the app creates it again")),
+                _ if class == DataClass::Cache => {
+                    left_out.push(text!(LeftOutAsCache, "{path}: the app creates it again"))
+                }
                 DataDirState::Absent if volume.spec.folder.is_some() => {
                     let folder = volume.spec.folder.unwrap_or_default();
-                    left_out.push(format!("{path}: it is backed up with the folder {folder}"));
+                    left_out
+                        .push(text!(LeftOutWithFolder, "{path}: it is backed up with the folder {folder}"));
                 }
                 DataDirState::Present(found) if found.marker.as_deref() == Some(volume.uid()) => data
                     .push(SavedDirectory { path, class, uid: found.uid, gid: found.gid, mode: found.mode }),
                 DataDirState::DiskMissing(disk) => {
-                    return Err(format!("Its data is on the disk {disk}, which is not mounted").into());
+                    return Err(text!(
+                        DataDiskNotMounted,
+                        "Its data is on the disk {disk}, which is not mounted"
+                    )
+                    .into());
                 }
                 DataDirState::Absent
                     if volume.status.as_ref().is_none_or(|status| status.made_at.is_none()) => {}
-                _ => return Err(format!(
-                    "Its data directory {path} is missing or was replaced; mount its disk, or restore the app"
-                )
-                .into()),
+                _ => {
+                    return Err(text!(
+                        DataDirectoryLost,
+                        "Its data directory {path} is missing or was replaced; mount its disk, or restore the app"
+                    ).into());
+                }
             }
         }
         // A restored app has its data before it has its Volumes.
@@ -65,11 +75,18 @@ impl AppContents {
             |it: &ListedDataDir| it.data_dir.instance == app.uid() && store.by_uid(&it.marker).is_none();
         for loose in home.backends.volumes.list().await?.into_iter().filter(is_loose) {
             if app.summary() != Some(Summary::Ready) {
-                return Err(
-                    format!("It has not taken over its data directory {} yet", loose.data_dir.path).into()
-                );
+                return Err(text!(
+                    DataNotTakenOver,
+                    "It has not taken over its data directory {path} yet",
+                    path = loose.data_dir.path
+                )
+                .into());
             }
-            left_out.push(format!("{}: the app does not use it", loose.data_dir.path));
+            left_out.push(text!(
+                LeftOutAsUnused,
+                "{path}: the app does not use it",
+                path = loose.data_dir.path
+            ));
         }
         data.sort_by(|one, other| one.path.cmp(&other.path));
         let files = home.backends.instance_files.load_files(app.uid()).await?.unwrap_or_default();
@@ -100,8 +117,9 @@ fn find_hook_result<'a>(app: &'a App, backup: &Backup) -> Option<&'a HookResult>
     app.status.as_ref()?.last_hook.as_ref().filter(|last| last.occasion == backup.uid())
 }
 
-pub(super) fn find_hook_failure(item: &ItemStatus) -> Option<&String> {
-    item.message.as_ref().filter(|message| message.starts_with(HOOK_FAILURE))
+pub(super) fn find_hook_failure(item: &ItemStatus) -> Option<&Text> {
+    let is_former = |message: &Text| message.as_coded().is_none() && message.starts_with(FORMER_HOOK_FAILURE);
+    item.message.as_ref().filter(|message| item.hook_failed || is_former(message))
 }
 
 /// `None` also after the deadline.
@@ -110,7 +128,9 @@ pub(super) fn wait_for_hook(store: &Store, desired: &Desired<Backup>, run: &Run)
     let app: App = store.by_uid(item.instance.as_ref()?)?.typed().ok()?;
     let deadline =
         item.since.as_ref()?.0.checked_add(HOOK_DEADLINE).ok().filter(|deadline| desired.now < *deadline)?;
-    let wait = Wait::new(Reason::Applying, format!("Waiting for the hook of {}", item.item)).until(deadline);
+    let wait =
+        Wait::new(Reason::Applying, text!(HookAwaited, "Waiting for the hook of {item}", item = item.item))
+            .until(deadline);
     find_hook_result(&app, &desired.object).is_none().then_some(wait)
 }
 
@@ -123,14 +143,18 @@ pub(super) fn run_hook(app: &App, backup: &Backup, item: &mut ItemStatus) -> boo
         }
         ItemPhase::Pending if is_ready => item.phase = ItemPhase::Preparing,
         ItemPhase::Pending => {
-            (item.phase, item.message) =
-                (ItemPhase::Copying, Some("Its hook did not run, because the app was not ready".into()))
+            (item.phase, item.message) = (
+                ItemPhase::Copying,
+                Some(text!(HookSkipped, "Its hook did not run, because the app was not ready")),
+            )
         }
         ItemPhase::Preparing => {
             let failure = find_hook_result(app, backup)
-                .map_or(Some("it did not end within an hour"), |it| it.failure.as_deref());
-            (item.phase, item.message) =
-                (ItemPhase::Copying, failure.map(|failure| format!("{HOOK_FAILURE}: {failure}")));
+                .map_or(Some(text!(HookTimedOut, "it did not end within an hour")), |it| it.failure.clone());
+            (item.phase, item.hook_failed) = (ItemPhase::Copying, failure.is_some());
+            item.message = failure.map(|failure| {
+                text!(BackupHookFailed, "Its data was saved, but its hook beforeBackup failed: {failure}")
+            });
         }
         _ => return false,
     }

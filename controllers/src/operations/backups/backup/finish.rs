@@ -1,11 +1,12 @@
 //! What a Backup does with its target before the first item and after the last one.
 
 use hearth_backends::repositories::Target;
-use hearth_backends::transfers::{Lane, TARGET_FULL, Work};
+use hearth_backends::transfers::{Lane, Work};
 use hearth_engine::Query;
 use hearth_kinds::backup::{Item, ItemPhase, ItemStatus, RunPhase};
 use hearth_kinds::backup_target::MassChange;
 use hearth_kinds::{Backup, BackupTarget, Restore};
+use hearth_meta::text;
 
 use super::{has_begun, item_of, unfinished};
 use crate::operations::backups::procedure::{Halt, Phase};
@@ -24,7 +25,11 @@ pub(super) async fn begin(
     phase: &Phase<'_>,
 ) -> Result<(), Halt> {
     if backup.spec.repair && settings.spec.append_only {
-        return Err("A target that refuses deletions cannot be repaired; add another one".to_owned().into());
+        return Err(text!(
+            AppendOnlyNotRepairable,
+            "A target that refuses deletions cannot be repaired; add another one"
+        )
+        .into());
     }
     let backends = &phase.home.backends;
     phase.run_in(Lane::Survey, backends, survey(backup, &target, phase)).await?;
@@ -41,7 +46,7 @@ pub(super) async fn clean_up(
     phase: &mut Phase<'_>,
 ) -> Result<(), Halt> {
     let store = &phase.home.store;
-    let is_full = phase.run.failure.as_ref().is_some_and(|failure| failure.starts_with(TARGET_FULL));
+    let is_full = phase.run.target_full;
     let is_reachable = is_full || !phase.run.target_failed;
     remove_copies(phase).await?;
     if is_reachable {
@@ -74,11 +79,16 @@ async fn note_findings(target: &Target, phase: &mut Phase<'_>) -> Result<(), Hal
         let is_good = contents.newest.iter().any(|good| Some(&good.snapshot) == item.snapshot.as_ref());
         let change = contents.mass_changes.iter().find(|change| change.item == item.item);
         if contents.damage.is_some() && !is_good {
-            let message = "It uses data that is damaged on the target; run `hearth backup now --repair`";
-            (item.phase, item.message) = (ItemPhase::Failed, Some(message.into()));
+            let message = text!(
+                ItemUsesDamagedData,
+                "It uses data that is damaged on the target; run `hearth backup now --repair`"
+            );
+            (item.phase, item.message) = (ItemPhase::Failed, Some(message));
         } else if let Some(MassChange { kept_backup, .. }) = change {
-            let message =
-                format!("Most of its files have changed or vanished since {kept_backup}, which is kept");
+            let message = text!(
+                ItemMassChanged,
+                "Most of its files have changed or vanished since {kept_backup}, which is kept"
+            );
             item.message.get_or_insert(message);
         }
     }
@@ -89,13 +99,17 @@ async fn note_findings(target: &Target, phase: &mut Phase<'_>) -> Result<(), Hal
 async fn salvage(target: &Target, phase: &mut Phase<'_>) -> Result<(), Halt> {
     let is_unsent = |item: &&ItemStatus| item.phase == ItemPhase::Failed && item.snapshot.is_none();
     if let Some(ItemStatus { item, message, .. }) = phase.run.items.iter().find(is_unsent) {
-        let cause = message.as_deref().unwrap_or_default();
-        return Err(format!("The repair needs {item}, which has failed ({cause}); correct that or exclude it, and repair again").into());
+        let cause = message.clone().unwrap_or_default();
+        return Err(text!(
+            RepairNeedsItem,
+            "The repair needs {item}, which has failed ({cause}); correct that or exclude it, and repair again"
+        ).into());
     }
     let home = phase.home.store.lineage().to_owned();
     let lost = phase.complete(Work::Salvage { target: target.clone(), home }).await?.lost_snapshots;
     if lost > 0 {
-        phase.run.warning = Some(format!(
+        phase.run.warning = Some(text!(
+            OlderBackupsIncomplete,
             "{lost} older backups of single items stay incomplete, because this machine no longer has the damaged data"
         ));
     }

@@ -50,7 +50,7 @@ fn describe(lines: &str, mut spec: Value, returning: Option<&str>) -> String {
         format!("{}/{}{}", it.source.installation, it.source.backup, String::from_iter(causes))
     };
     choose(&spec, &saved, &own)
-        .map_or_else(|it| it, |all| Vec::from_iter(all.into_iter().map(words)).join(", "))
+        .map_or_else(String::from, |all| Vec::from_iter(all.into_iter().map(words)).join(", "))
 }
 
 #[test]

@@ -1,14 +1,15 @@
 //! One phase of a Backup or a Restore: what its work can use, and how it ends early.
 
+use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::Duration;
 
 use hearth_backends::snapshots::CopyProgress;
-use hearth_backends::transfers::{Lane, Report, Transfer, Work};
+use hearth_backends::transfers::{Lane, Report, TargetFault, Transfer, Work};
 use hearth_backends::{BackendError, Backends};
 use hearth_engine::WriteError;
 use hearth_engine::controller::{StepContext, StepError};
 use hearth_kinds::backup::{ItemStatus, Run};
-use hearth_meta::{Progress, Reason, Timestamp, Unit};
+use hearth_meta::{Progress, Reason, Text, Timestamp, Unit, text};
 
 use crate::operations::backups::{Home, relay};
 use crate::support::errors::step_error;
@@ -18,9 +19,9 @@ const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// Why a phase ended early.
 pub(in crate::operations::backups) enum Halt {
     /// The current item has failed, or the run if it has none.
-    Failed(String),
+    Failed(Text),
     /// No further item is tried.
-    TargetFailed(String),
+    TargetFailed(Text),
     /// The phase is repeated.
     Retry(StepError),
 }
@@ -35,8 +36,8 @@ impl Halt {
     }
 }
 
-impl From<String> for Halt {
-    fn from(message: String) -> Self {
+impl From<Text> for Halt {
+    fn from(message: Text) -> Self {
         Self::Failed(message)
     }
 }
@@ -45,8 +46,8 @@ impl From<BackendError> for Halt {
     fn from(error: BackendError) -> Self {
         match error {
             BackendError::Unavailable(_) => Self::Retry(step_error(error)),
-            BackendError::ApprovalRequired(message) => Self::TargetFailed(message),
-            other => Self::Failed(other.message().to_owned()),
+            BackendError::ApprovalRequired(message) => Self::TargetFailed(Text::detail(message)),
+            other => Self::Failed(Text::detail(other.message())),
         }
     }
 }
@@ -57,8 +58,8 @@ impl From<WriteError> for Halt {
             WriteError::Invalid(_)
             | WriteError::AlreadyExists(_)
             | WriteError::Conflict(_)
-            | WriteError::NotFound(_) => Self::Failed(error.to_string()),
-            _ => Self::Retry(StepError::new(Reason::StepFailed, error.to_string())),
+            | WriteError::NotFound(_) => Self::Failed(Text::detail(error)),
+            _ => Self::Retry(StepError::new(Reason::StepFailed, Text::detail(error))),
         }
     }
 }
@@ -69,6 +70,8 @@ pub(in crate::operations::backups) struct Phase<'a> {
     /// The current item. It is written back to the run.
     pub(in crate::operations::backups) item: ItemStatus,
     pub(in crate::operations::backups) home: &'a Home,
+    /// Whether a transfer of this phase has failed because the target is full.
+    pub(super) is_target_full: AtomicBool,
     pub(super) lane: Lane,
     pub(super) progress: Progress,
     pub(super) context: &'a StepContext,
@@ -113,8 +116,11 @@ impl Phase<'_> {
         loop {
             match backends.transfers.run(lane, &work).await? {
                 Transfer::Running(copied) => self.report(copied),
-                Transfer::Failed(message) => return Err(Halt::Failed(message)),
-                Transfer::TargetFailed(message) => return Err(Halt::TargetFailed(message)),
+                Transfer::Failed(message) => return Err(Halt::Failed(Text::detail(message))),
+                Transfer::TargetFailed(TargetFault { message, is_full }) => {
+                    self.is_target_full.store(is_full, Ordering::Relaxed);
+                    return Err(Halt::TargetFailed(message));
+                }
                 ended => return Ok(ended),
             }
         }
@@ -124,7 +130,7 @@ impl Phase<'_> {
     pub(in crate::operations::backups) async fn complete(&self, work: Work) -> Result<Report, Halt> {
         match self.transfer(work).await? {
             Transfer::Done(report) => Ok(report),
-            _ => Err(Halt::Failed("the transfer ended without a result".into())),
+            _ => Err(Halt::Failed(text!(TransferWithoutResult, "the transfer ended without a result"))),
         }
     }
 

@@ -18,6 +18,7 @@ use hearth_kinds::app::DataClass;
 use hearth_kinds::backup::{Item, ItemPhase, ItemStatus};
 use hearth_kinds::{App, Restore, Volume};
 use hearth_meta::node::{ANY, MAIN, node_of, set_node};
+use hearth_meta::{Text, text};
 
 use super::{copy, files, lost_disks, machine, secrets, storage, survivor};
 use crate::apps::app::{data_folders, database_directory, restored};
@@ -50,17 +51,24 @@ pub(super) fn read(
     restore: &Restore,
     status: &ItemStatus,
     description: &Description,
-) -> Result<Restored, String> {
+) -> Result<Restored, Text> {
     let (item, node) = (&status.item, node_of_item(status));
-    let Item::App { namespace, name } = item.parse()? else { return Err(format!("{item} is no app")) };
+    let Item::App { namespace, name } = item.parse().map_err(Text::detail)? else {
+        return Err(text!(ItemIsNoApp, "{item} is no app"));
+    };
     let mut app: App = portable(&Object::from_typed(&description.find::<App>()?)).typed()?;
     (app.metadata.name, app.metadata.namespace) = (Some(name), Some(namespace.clone()));
     let restored =
         Restored { app, files: description.files(), secrets: secrets::of(description, &namespace) };
-    let mut restored = if copy::is_copy(restore) { copy::make(restore, restored)? } else { restored };
+    let mut restored =
+        if copy::is_copy(restore) { copy::make(restore, restored).map_err(Text::detail)? } else { restored };
     let App { metadata, spec, .. } = &mut restored.app;
     if spec.replica_count().is_some() && node != MAIN {
-        return Err(format!("It cannot be restored on {node}, because only {MAIN} manages replicas"));
+        return Err(text!(
+            ReplicasOnlyOnMain,
+            "It cannot be restored on {node}, because only {main} manages replicas",
+            main = MAIN
+        ));
     }
     set_node(metadata, node);
     spec.node = spec.node.take().filter(|it| it == node || it == ANY).or_else(|| status.node.clone());
@@ -73,7 +81,7 @@ pub(super) fn check_fits_replicas(
     restore: &Restore,
     description: &Description,
     item: &ItemStatus,
-) -> Result<(), String> {
+) -> Result<(), Text> {
     let live = find_object(&home.store, &item.item)
         .filter(|it| it.spec_of::<App>().is_some_and(|spec| spec.node.as_deref() == Some(ANY)));
     let Some(live) = live.filter(|_| !copy::is_copy(restore)) else { return Ok(()) };
@@ -86,11 +94,18 @@ pub(super) fn check_fits_replicas(
     let databases =
         Vec::from_iter(saved.spec.databases.iter().chain(&app.spec.databases).map(database_directory));
     let reason = match (description.data.iter().find(|it| !databases.contains(&it.path)), refusal) {
-        (Some(data), _) => format!("its replicas cannot have the backup's data directory {}", data.path),
-        (None, Some(refusal)) => format!("cannot run the backup's version ({refusal})"),
+        (Some(data), _) => text!(
+            ReplicasCannotHaveData,
+            "its replicas cannot have the backup's data directory {path}",
+            path = data.path
+        ),
+        (None, Some(refusal)) => {
+            text!(ReplicasCannotRunVersion, "cannot run the backup's version ({refusal})")
+        }
         (None, None) => return Ok(()),
     };
-    Err(format!(
+    Err(text!(
+        BackupDoesNotFitReplicas,
         "The app has node: Any, and {reason}; restore a copy with `--as NAME`, or delete the app first"
     ))
 }
@@ -114,7 +129,7 @@ pub(super) async fn prepare(
     let lost = live.as_ref().filter(|_| machine::is_recovery(restore));
     if let Some(lost) = lost {
         if Box::pin(lost::return_to_original(home, lost, &from, &phase.item)).await? {
-            phase.item.message = Some(format!("It keeps the newer data that it has on {node}"));
+            phase.item.message = Some(text!(KeepsNewerData, "It keeps the newer data that it has on {node}"));
             return files::finish(phase);
         }
         lost::check_app(&home.store, lost, &description, &node).await?;
@@ -122,8 +137,11 @@ pub(super) async fn prepare(
     if let Some(live) = &live {
         description.keep_files_of(live);
         for moved in description.data.extract_if(.., |it| data_folders::find(live, &it.path).is_some()) {
-            phase.item.message =
-                Some(format!("{} has become a Folder since, which is left as it is", moved.path));
+            phase.item.message = Some(text!(
+                PathBecameFolder,
+                "{path} has become a Folder since, which is left as it is",
+                path = moved.path
+            ));
         }
     }
     let Some(instance) = phase.item.instance.clone() else {
@@ -131,7 +149,7 @@ pub(super) async fn prepare(
         let app = Object::from_typed(&app);
         let instance = match home.store.get(&app.key()) {
             Some(_) if copy::is_copy(restore) => {
-                return Err(format!("{} exists; choose another name", app.key()).into());
+                return Err(text!(CopyNameTaken, "{key} exists; choose another name", key = app.key()).into());
             }
             Some(live) if lost.is_some() => {
                 storage::place(home, live.uid(), live.read::<App>()?.spec.storage.as_deref(), phase).await?;
@@ -195,7 +213,8 @@ async fn check_new(home: &Home, app: Object, description: &Description) -> Resul
         ) {
             let Key { namespace, name, .. } = app.key();
             let command = format!("hearth configuration adopt app/{namespace}/{name}");
-            return Err(format!(
+            return Err(text!(
+                AdoptKeptDataFirst,
                 "Its data was kept when it was removed; bring it back with `{command}`, and then restore it"
             )
             .into());
@@ -222,8 +241,12 @@ pub(super) async fn claim(home: &Home, restore: &Restore, data_dir: &DataDir) ->
         }
         DataDirState::Absent => Ok(volume.unwrap_or_else(new)),
         DataDirState::DiskMissing(disk) => Err(storage::not_mounted(&disk)),
-        DataDirState::Unsafe(found) => {
-            Err(format!("Its data directory {} cannot be used: {found}; remove that", data_dir.path).into())
-        }
+        DataDirState::Unsafe(found) => Err(text!(
+            RestoreDirectoryUnsafe,
+            "Its data directory {path} cannot be used: {found}; remove that",
+            path = data_dir.path,
+            found = Text::detail(found)
+        )
+        .into()),
     }
 }

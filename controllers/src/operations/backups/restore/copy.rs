@@ -9,9 +9,9 @@ use hearth_engine::WriteError;
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_kinds::app::Permissions;
 use hearth_kinds::{AppSpec, DataPolicy, Power, Restore};
-use hearth_meta::ObjectMeta;
 use hearth_meta::labels::{PACKAGE_VERSION, RESTORE_TEST};
 use hearth_meta::node::MAIN;
+use hearth_meta::{ObjectMeta, text};
 
 use super::app::{Restored, derive_uid, snapshot_id};
 use crate::apps::app::{owner, restored};
@@ -93,7 +93,8 @@ pub(super) async fn remove(home: &Home, restore: &Restore, phase: &Phase<'_>) ->
         }
         let has_ended = || store.by_uid(&instance).is_none() || find_outage(store, node).is_some();
         let removed = phase.wait_for(REMOVAL_DEADLINE, || has_ended().then_some(())).await;
-        removed.ok_or_else(|| format!("{} is still being deleted", app.key()))?;
+        removed
+            .ok_or_else(|| text!(CopyStillBeingDeleted, "{key} is still being deleted", key = app.key()))?;
     }
     let backends = home.on(node)?.backends;
     backends.snapshots.remove(&snapshot_id(restore, &instance)).await?;

@@ -12,7 +12,7 @@ use hearth_kinds::backup::ItemPhase;
 use hearth_kinds::snapshot::SnapshotReason;
 use hearth_kinds::{App, Restore, Snapshot, SnapshotSpec, SnapshotStatus, Volume};
 use hearth_meta::labels::{APP, OWNER_UID};
-use hearth_meta::{Reason, Time};
+use hearth_meta::{Reason, Text, Time, text};
 
 use super::app::{claim, read, snapshot_id};
 use super::{copy, files, machine, secrets};
@@ -35,7 +35,7 @@ pub(super) async fn replace(home: &Home, restore: &Restore, phase: &mut Phase<'_
         return Err(Halt::Retry(StepError::new(Reason::BackendUnavailable, outage)));
     }
     if machine::is_elsewhere(&home.store, &phase.item) && !machine::is_recovery(restore) {
-        return Err(format!("The app has left the machine {node} meanwhile").into());
+        return Err(text!(AppLeftMachine, "The app has left the machine {node} meanwhile").into());
     }
     let home = &home.on(node)?;
     let result = exchange(home, restore, &id, phase).await;
@@ -48,7 +48,7 @@ pub(super) async fn replace(home: &Home, restore: &Restore, phase: &mut Phase<'_
         )
     {
         // The app must not run on data of another version.
-        return Err(Halt::Retry(StepError::new(Reason::StepFailed, message)));
+        return Err(Halt::Retry(StepError::new(Reason::StepFailed, message.clone())));
     }
     result?;
     files::finish(phase)?;
@@ -86,8 +86,9 @@ async fn exchange(
         Some(_) => restored::in_place(
             backends.instance_files.load_files(instance).await?.unwrap_or_default(),
             &restored.files,
-        )?,
-        None => restored::recreated(&restored.app, store.lineage(), restored.files)?,
+        )
+        .map_err(Text::detail)?,
+        None => restored::recreated(&restored.app, store.lineage(), restored.files).map_err(Text::detail)?,
     };
     if !restore.spec.test {
         restored::request_hook(live.as_ref().unwrap_or(&restored.app), restore.name(), &mut files)?;
@@ -106,14 +107,16 @@ async fn exchange(
         if store.by_uid(&id.uid).is_none() {
             store.restore(Object::from_typed(&snapshot), &write_options()).await?;
         }
-        phase.item.message = Some(format!(
-            "The State that it replaced is kept for 7 days, as the snapshot {}",
-            snapshot.name()
+        phase.item.message = Some(text!(
+            ReplacedStateInSnapshot,
+            "The State that it replaced is kept for 7 days, as the snapshot {name}",
+            name = snapshot.name()
         ));
     } else if replaced.is_some() || lost.is_some() && has_replaced_data(home, id).await? {
-        phase.item.message = Some(format!(
-            "The State that it replaced is kept for 7 days, in instances/{instance}/snapshots/{}",
-            id.uid
+        phase.item.message = Some(text!(
+            ReplacedStateInDirectory,
+            "The State that it replaced is kept for 7 days, in instances/{instance}/snapshots/{uid}",
+            uid = id.uid
         ));
     }
     backends.instance_files.save_files(instance, &files).await?;

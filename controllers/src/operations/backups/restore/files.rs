@@ -12,8 +12,8 @@ use hearth_engine::{Key, Object, Store, WriteError};
 use hearth_kinds::backup::{Item, ItemPhase, ItemStatus};
 use hearth_kinds::restore::ChangedFiles;
 use hearth_kinds::{Folder, Restore};
-use hearth_meta::Summary;
 use hearth_meta::node::node_of;
+use hearth_meta::{Summary, Text, text};
 
 use super::{lost_disks, storage};
 use crate::operations::backups::backup::item_of;
@@ -35,8 +35,8 @@ pub(super) async fn prepare_folder(
     phase: &Phase<'_>,
 ) -> Result<Option<Folder>, Halt> {
     let (store, item, node) = (&home.store, &phase.item.item, node_of_item(&phase.item));
-    let Item::Folder { namespace, name } = item.parse()? else {
-        return Err(format!("{item} is no folder").into());
+    let Item::Folder { namespace, name } = item.parse().map_err(Text::detail)? else {
+        return Err(text!(ItemIsNoFolder, "{item} is no folder").into());
     };
     let key = Key::of::<Folder>(&namespace, &name);
     let elsewhere = store.get(&key).filter(|live| live.node() != node);
@@ -114,8 +114,8 @@ async fn leave_lost_disk(
     Ok(lost_disks::change_spec::<Folder>(store, &live.key(), move |old| old.clone_from(&spec)).await?)
 }
 
-fn not_ready(name: &str) -> String {
-    format!("The Folder did not become ready; see `hearth why folder/{name}`")
+fn not_ready(name: &str) -> Text {
+    text!(FolderNotReady, "The Folder did not become ready; see `hearth why folder/{name}`")
 }
 
 /// Waits for the directory of the Folder.
@@ -137,14 +137,19 @@ pub(super) async fn ensure_folder(
     match find_problem(&folder, &observed) {
         // The last part of a move is short.
         Some(problem) if observed.placement.closed_for.is_some() => {
-            Err(BackendError::Unavailable(problem.message).into())
+            Err(BackendError::Unavailable(problem.message.into()).into())
         }
         Some(problem) => Err(match disk.filter(|disk| !is_usable(store, disk)) {
             Some(disk) => storage::not_mounted(disk),
-            None => format!("{}; then restore this folder again", problem.message).into(),
+            None => text!(
+                ThenRestoreFolder,
+                "{message}; then restore this folder again",
+                message = problem.message
+            )
+            .into(),
         }),
         None if observed.state == FolderState::Absent => {
-            Err("Its directory does not exist".to_owned().into())
+            Err(text!(FolderDirectoryAbsent, "Its directory does not exist").into())
         }
         None => Ok(folder_ref(&folder)),
     }
@@ -177,7 +182,8 @@ pub(super) async fn restore_app_paths(
         description.data.iter().all(|it| select(std::slice::from_ref(*path), &it.path).is_none())
     };
     let unknown = restore.spec.paths.iter().filter(is_unknown).take(20);
-    phase.item.left_out = unknown.map(|path| format!("{path}: not in this backup")).collect();
+    phase.item.left_out =
+        unknown.map(|path| text!(LeftOutNotInBackup, "{path}: not in this backup")).collect();
     phase.run.not_found = !phase.item.left_out.is_empty();
     for directory in description.data.iter().map(|data| &data.path) {
         let Some(selection) = select(&restore.spec.paths, directory) else { continue };
@@ -217,12 +223,13 @@ pub(super) async fn restore_into(
             && !restore.spec.paths.is_empty()
             && report.absent_paths == report.unreadable.len();
     }
-    phase.item.left_out.extend(report.unreadable);
+    phase.item.left_out.extend(report.unreadable.iter().map(Text::detail));
     phase.item.left_out.truncate(20);
     if report.kept_files > 0 {
-        phase.item.message = Some(
-            "Files that were changed after the backup are kept, with before-restore in their names".into(),
-        );
+        phase.item.message = Some(text!(
+            ChangedFilesKept,
+            "Files that were changed after the backup are kept, with before-restore in their names"
+        ));
     }
     Ok(())
 }
@@ -236,7 +243,7 @@ pub(super) fn has_all_files(item: &ItemStatus) -> bool {
 pub(super) fn finish(phase: &mut Phase<'_>) -> Result<(), Halt> {
     phase.item.phase = ItemPhase::Succeeded;
     match phase.item.left_out.first() {
-        Some(first) => Err(format!("Some files were not restored, such as {first}").into()),
+        Some(first) => Err(text!(FilesNotRestored, "Some files were not restored, such as {first}").into()),
         None => Ok(()),
     }
 }

@@ -4,7 +4,7 @@ use hearth_engine::controller::Wait;
 use hearth_engine::{Object, Query, Store, WriteError};
 use hearth_kinds::backup::{Item, Run};
 use hearth_kinds::{App, Backup, BackupSpec, BackupTarget, Restore};
-use hearth_meta::{Reason, SignedDuration, Summary, Timestamp};
+use hearth_meta::{Reason, SignedDuration, Summary, Timestamp, text};
 
 use super::parking::is_parked;
 use crate::operations::backups::procedure::write_options;
@@ -40,7 +40,7 @@ pub(in crate::operations::backups) fn wait_for_home(store: &Store, now: Timestam
     of_home.find_map(|restore| {
         let run = restore.typed::<Restore>().ok()?.status?.run;
         let Some(end) = &run.finished_at else {
-            let message = format!("Waiting for {} to end", restore.key().reference());
+            let message = text!(EndAwaited, "Waiting for {other} to end", other = restore.key().reference());
             return Some(Wait::new(Reason::DependencyNotReady, message));
         };
         let deadline = end.0.checked_add(START_ALLOWANCE).ok().filter(|it| (end.0..*it).contains(&now))?;
@@ -50,8 +50,11 @@ pub(in crate::operations::backups) fn wait_for_home(store: &Store, now: Timestam
         };
         let item = run.items.iter().find(|it| it.instance.as_deref().is_some_and(is_starting))?;
         Some(
-            Wait::new(Reason::DependencyNotReady, format!("Waiting for {} to start", item.item))
-                .until(deadline),
+            Wait::new(
+                Reason::DependencyNotReady,
+                text!(StartAwaited, "Waiting for {item} to start", item = item.item),
+            )
+            .until(deadline),
         )
     })
 }

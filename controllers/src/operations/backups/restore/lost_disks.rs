@@ -8,6 +8,7 @@ use hearth_engine::{Key, Object, Query, Store, WriteError};
 use hearth_kinds::restore::LostDisk;
 use hearth_kinds::{Disk, Folder, Restore};
 use hearth_meta::node::MAIN;
+use hearth_meta::text;
 
 use crate::operations::backups::missing_files::find_disk_of;
 use crate::operations::backups::procedure::{Halt, write_options};
@@ -79,7 +80,10 @@ pub(super) async fn apply_answers(store: &Store, restore: &Restore) -> Result<()
 pub(super) async fn apply_answers_now(store: &Store, restore: &Restore) -> Result<(), Halt> {
     let mut places = restore.spec.lost_disks.iter().filter_map(|it| it.to.as_ref());
     match places.find(|to| !is_usable(store, to)) {
-        Some(to) => Err(format!("There is no mounted disk {to}; `hearth disk list` shows the disks").into()),
+        Some(to) => {
+            Err(text!(NoMountedDisk, "There is no mounted disk {to}; `hearth disk list` shows the disks")
+                .into())
+        }
         None if restore.spec.lost_disks.is_empty() => Ok(()),
         None => apply_answers(store, restore).await,
     }

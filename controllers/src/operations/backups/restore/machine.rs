@@ -8,6 +8,7 @@ use hearth_kinds::backup::{ItemPhase, ItemStatus, Run, RunPhase};
 use hearth_kinds::machine::Connection;
 use hearth_kinds::{Backup, Machine, Restore, RestoreSpec};
 use hearth_meta::node::MAIN;
+use hearth_meta::text;
 
 use super::copy::is_copy;
 use crate::operations::backups::Home;
@@ -34,10 +35,7 @@ pub(super) fn choose(
     let former = saved.objects.first().map(Object::node).filter(|node| has_machine(&home.store, node));
     let node = restore.spec.node.as_deref().or(live.as_deref().map(Object::node)).or(former).unwrap_or(MAIN);
     home.place(item, node).map_err(|halt| match halt {
-        Halt::Failed(outage) if restore.spec.node.is_none() && !restore.spec.test => Halt::Failed(format!(
-            "{outage}; restore again once it is back. If it is lost, run `hearth backup restore {} --node {MAIN}`",
-            item.item
-        )),
+        Halt::Failed(outage) if restore.spec.node.is_none() && !restore.spec.test => Halt::Failed(text!(RestoreWhenBack, "{outage}; restore again once it is back. If it is lost, run `hearth backup restore {item} --node {main}`", item = item.item, main = MAIN)),
         other => other,
     })
 }

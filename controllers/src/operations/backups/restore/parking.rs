@@ -7,7 +7,7 @@ use hearth_engine::controller::Wait;
 use hearth_engine::{Key, Object, Store};
 use hearth_kinds::backup::{ItemPhase, ItemStatus, Run};
 use hearth_kinds::{App, Disk, Folder, Restore};
-use hearth_meta::{ObjectRef, Reason, Summary};
+use hearth_meta::{ObjectRef, Reason, Summary, Text, text};
 
 use super::lost_disks;
 use crate::operations::backups::backup::item_of;
@@ -101,12 +101,12 @@ fn is_blocked(store: &Store, run: &Run, item: &ItemStatus, by: &ObjectRef) -> bo
 }
 
 /// Why an item that has waited is not restored any more.
-fn find_withdrawal(store: &Store, item: &ItemStatus) -> Option<&'static str> {
+fn find_withdrawal(store: &Store, item: &ItemStatus) -> Option<Text> {
     match (item.item.starts_with("app/"), find_object(store, &item.item)) {
-        (true, Some(_)) => Some("it exists; restore it on its own to replace it"),
-        (false, None) => Some("it was removed while it waited"),
+        (true, Some(_)) => Some(text!(ExistsAlready, "it exists; restore it on its own to replace it")),
+        (false, None) => Some(text!(RemovedWhileWaiting, "it was removed while it waited")),
         (false, Some(folder)) if missing_files::is_given_up(&folder) => {
-            Some("it no longer waits for its files")
+            Some(text!(NoLongerWaitsForFiles, "it no longer waits for its files"))
         }
         _ => None,
     }
@@ -141,17 +141,37 @@ pub(super) fn wait(store: &Store, restore: &Restore, run: &Run) -> Option<Wait> 
         let answer = restore.spec.lost_disks.iter().find(|it| it.name == disk.name);
         let message = match answer.and_then(|it| it.to.as_ref()) {
             Some(to) => {
-                format!("Waiting for the disk {to}, which gets {} and is not mounted", items_of(disk))
+                text!(
+                    ReplacementDiskAwaited,
+                    "Waiting for the disk {to}, which gets {items} and is not mounted",
+                    items = items_of(disk)
+                )
             }
-            None => format!("The disk {} is not plugged in, and is needed for {}", disk.name, items_of(disk)),
+            None => text!(
+                NeededDiskUnplugged,
+                "The disk {name} is not plugged in, and is needed for {items}",
+                name = disk.name,
+                items = items_of(disk)
+            ),
         };
         return Some(Wait::new(Reason::RestoreNeedsDisk, message));
     }
     let (_, by) = waiting().next()?;
     let key = Key::new(&by.kind, by.namespace.as_deref().unwrap_or_default(), &by.name);
-    let cause = store.get(&key).and_then(|it| Some(format!(": {}", it.common().message.as_ref()?)));
-    let (kind, cause) = (by.kind.to_lowercase(), cause.unwrap_or_default());
-    let message = format!("Waiting for the {kind} {} to restore {}{cause}", by.name, items_of(by));
+    let cause = store.get(&key).and_then(|it| it.common().message.clone()).unwrap_or_default();
+    let (name, items) = (&by.name, items_of(by));
+    let message = match by.kind.as_str() {
+        "Disk" => text!(DiskAwaitedForRestore, "Waiting for the disk {name} to restore {items}"),
+        "Machine" => {
+            text!(MachineAwaitedForRestore, "Waiting for the machine {name} to restore {items}")
+        }
+        kind => text!(
+            ObjectAwaitedForRestore,
+            "Waiting for the {kind} {name} to restore {items}",
+            kind = kind.to_lowercase()
+        ),
+    };
+    let message = message.followed_by(": ", cause);
     Some(Wait::new(Reason::DependencyNotReady, message).on(vec![by.clone()]))
 }
 
@@ -164,7 +184,7 @@ pub(super) async fn resume(home: &Home, restore: &Restore, phase: &mut Phase<'_>
     run.items[index].waiting_for = None;
     phase.item = run.items[index].clone();
     if let Some(cause) = find_withdrawal(store, &phase.item) {
-        let (item, message) = (phase.item.item.clone(), Some(format!("It was left out: {cause}")));
+        let (item, message) = (phase.item.item.clone(), Some(text!(ItemLeftOut, "It was left out: {cause}")));
         phase.item = ItemStatus { item, message, phase: ItemPhase::Succeeded, ..ItemStatus::default() };
     }
     lost_disks::apply_answers(store, restore).await

@@ -4,7 +4,7 @@ use hearth_engine::{Object, Query, Store};
 use hearth_kinds::App;
 use hearth_kinds::backup::ItemStatus;
 use hearth_kinds::core::Secret;
-use hearth_meta::ObjectMeta;
+use hearth_meta::{ObjectMeta, text};
 use serde_json::Value;
 
 use crate::operations::backups::description::{Description, portable};
@@ -39,9 +39,10 @@ pub(super) async fn restore(
         }
         if live.body.get("immutable") == Some(&Value::Bool(true)) || is_used_by_other(store, &live, instance)
         {
-            item.left_out.push(format!(
-                "{}: it has other values, but is immutable or used by another app",
-                live.key()
+            item.left_out.push(text!(
+                LeftOutSecret,
+                "{key}: it has other values, but is immutable or used by another app",
+                key = live.key()
             ));
             continue;
         }
@@ -61,8 +62,8 @@ pub(super) async fn restore(
             Ok(new)
         };
         store.update(&live.key(), &write_options(), change).await?;
-        let before = item.message.take().map(|message| format!("{message}. ")).unwrap_or_default();
-        item.message = Some(format!("{before}The passwords that it replaced are in the Secret {name}"));
+        let kept = text!(ReplacedPasswordsKept, "The passwords that it replaced are in the Secret {name}");
+        item.message = Some(item.message.take().unwrap_or_default().followed_by(". ", kept));
     }
     Ok(())
 }

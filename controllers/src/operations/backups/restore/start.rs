@@ -4,7 +4,7 @@ use hearth_engine::Store;
 use hearth_engine::controller::Wait;
 use hearth_kinds::backup::{ItemPhase, Run};
 use hearth_kinds::{App, Restore};
-use hearth_meta::{Reason, SignedDuration, Summary, Timestamp};
+use hearth_meta::{Reason, SignedDuration, Summary, Text, Timestamp, text};
 
 use crate::apps::app::databases::{is_save, list_containers};
 use crate::apps::app::hooks::describe_failure;
@@ -44,19 +44,21 @@ pub(super) fn wait_for_start(store: &Store, run: &Run, now: Timestamp) -> Option
     let deadline = item.since.as_ref()?.0.checked_add(allowance).ok().filter(|deadline| now < *deadline)?;
     let is_decided =
         matches!(summarize_start(store, &app), Some(Summary::Ready | Summary::Failed | Summary::NeedsYou));
-    (!is_decided)
-        .then(|| Wait::new(Reason::Starting, format!("Waiting for {} to start", item.item)).until(deadline))
+    (!is_decided).then(|| {
+        Wait::new(Reason::Starting, text!(StartAwaited, "Waiting for {item} to start", item = item.item))
+            .until(deadline)
+    })
 }
 
 pub(super) fn judge(store: &Store, restore: &Restore, phase: &mut Phase<'_>) -> Result<(), Halt> {
     let app = find_started(store, phase.item.instance.as_deref());
-    let app = app.ok_or_else(|| "The app was deleted".to_owned())?;
+    let app = app.ok_or_else(|| text!(RestoredAppDeleted, "The app was deleted"))?;
     let (is_ready, status) =
         (summarize_start(store, &app) == Some(Summary::Ready), app.status.unwrap_or_default());
     let hook = status.last_hook.filter(|hook| hook.occasion == restore.name());
     let news = if is_ready { hook.as_ref().and_then(describe_failure) } else { status.common.message };
     let sentences = Vec::from_iter(news.into_iter().chain(phase.item.message.take()));
-    phase.item.message = (!sentences.is_empty()).then(|| sentences.join(". "));
+    phase.item.message = (!sentences.is_empty()).then(|| Text::join(sentences, ". "));
     phase.item.phase = if is_ready { ItemPhase::Succeeded } else { ItemPhase::NotStarted };
     Ok(())
 }

@@ -4,6 +4,7 @@ use hearth_backends::moves::{MoveWork, Moved};
 use hearth_backends::placement::Place;
 use hearth_engine::Object;
 use hearth_kinds::{App, Restore};
+use hearth_meta::text;
 
 use super::lost_disks;
 use crate::operations::backups::joined::node_of_item;
@@ -11,11 +12,11 @@ use crate::operations::backups::procedure::{Halt, Phase};
 use crate::operations::backups::{Home, missing_files};
 
 pub(super) fn not_mounted(disk: &str) -> Halt {
-    format!(
+    text!(
+        RestoreDiskNotMounted,
         "Its data belongs on the disk {disk}, which is not mounted; restore it again once that is mounted, or remove \
          the disk if it is lost"
-    )
-    .into()
+    ).into()
 }
 
 /// Gives an app whose Disk was removed the place in its spec or in the Restore, or else the disk of Hearth's own data.
@@ -66,7 +67,8 @@ pub(super) async fn place(
         while moves.run(&moved, &work).await?.is_some() {}
     }
     if home.backends.volumes.list().await?.iter().any(|it| it.data_dir.instance == instance) {
-        phase.item.message = Some(format!(
+        phase.item.message = Some(text!(
+            FilesOnDiskKept,
             "Its files on the disk {disk} were kept. The State that was there stays for 7 days in \
              hearth-data/apps/{instance}/snapshots on that disk"
         ));

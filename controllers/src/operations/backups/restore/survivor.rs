@@ -8,6 +8,7 @@ use hearth_engine::{Key, Object};
 use hearth_kinds::backup::ItemStatus;
 use hearth_kinds::{Restore, SYSTEM, Snapshot, Volume, database_server};
 use hearth_meta::labels::{LINEAGE, OWNER_UID, UID};
+use hearth_meta::{Text, text};
 
 use super::app::Restored;
 use super::secrets;
@@ -61,7 +62,8 @@ async fn check_not_moved(home: &Home, saved: &Restored, item: &ItemStatus) -> Re
             && generation(find_record(&joined, saved.app.uid()).await.ok().flatten()) > at_backup
         {
             let command = format!("hearth backup restore {} --node {node}", item.item);
-            return Err(format!(
+            return Err(text!(
+                MovedSinceBackup,
                 "It has moved to {node} since the backup; `{command}` takes it back with its newer data"
             )
             .into());
@@ -94,9 +96,12 @@ async fn adopt(
     let options = write_options();
     futures::future::join_all(Vec::from_iter(parts.into_iter().map(|part| store.restore(part, &options))))
         .await;
-    let settings =
-        if record.app.spec() == app.spec() { "" } else { ", but its settings are those of the backup" };
-    item.message = Some(format!("It keeps the newer data that it has on {node}{settings}"));
+    let settings = if record.app.spec() == app.spec() {
+        Text::default()
+    } else {
+        text!(SettingsFromBackup, ", but its settings are those of the backup")
+    };
+    item.message = Some(text!(SurvivorKeepsData, "It keeps the newer data that it has on {node}{settings}"));
     Ok(())
 }
 

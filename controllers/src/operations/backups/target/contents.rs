@@ -7,7 +7,7 @@ use hearth_kinds::backup::{Item, ItemPhase};
 use hearth_kinds::backup_target::{LatestBackup, MassChange, TestResult};
 use hearth_kinds::{BackupTarget, BackupTargetStatus};
 use hearth_meta::labels::ACCEPTED;
-use hearth_meta::{Reason, SignedDuration, Time};
+use hearth_meta::{Reason, SignedDuration, Text, Time, text};
 use k8s_openapi::jiff::tz::TimeZone;
 
 use super::TargetObservation;
@@ -93,15 +93,18 @@ pub(super) fn find_accepted(target: &BackupTarget, observed: &TargetObservation)
 }
 
 /// The reason and the message of each finding: damage, then vanished backups, then each of `mass_changes`.
-pub fn describe_findings(status: &BackupTargetStatus) -> Vec<(Reason, String)> {
+pub fn describe_findings(status: &BackupTargetStatus) -> Vec<(Reason, Text)> {
     let damage = status.damage.iter().map(|damage| {
         let message = match (damage.files.as_slice(), damage.file_count) {
-            ([], _) => format!("The backups are damaged: {}", damage.cause),
-            ([only], _) => format!("The backup of {only} is damaged"),
+            ([], _) => {
+                text!(BackupsDamaged, "The backups are damaged: {cause}", cause = Text::detail(&damage.cause))
+            }
+            ([only], _) => text!(FileBackupDamaged, "The backup of {only} is damaged"),
             (files, count) => {
-                format!(
-                    "The backups of {count} files may be damaged, such as {}",
-                    files[..files.len().min(3)].join(", ")
+                text!(
+                    FileBackupsDamaged,
+                    "The backups of {count} files may be damaged, such as {files}",
+                    files = files[..files.len().min(3)].join(", ")
                 )
             }
         };
@@ -109,15 +112,16 @@ pub fn describe_findings(status: &BackupTargetStatus) -> Vec<(Reason, String)> {
     });
     let vanished = status.vanished.iter().map(|vanished| {
         let items = vanished.items[..vanished.items.len().min(5)].join(", ");
-        let message = format!(
-            "Backups that Hearth has not removed are gone: {} of single items, such as {items}",
-            vanished.snapshots
+        let message = text!(
+            BackupsVanished,
+            "Backups that Hearth has not removed are gone: {count} of single items, such as {items}",
+            count = vanished.snapshots
         );
         (Reason::BackupsVanished, message)
     });
     let changes = status.mass_changes.iter().map(|MassChange { item, directory, files, files_before, kept_backup, .. }| {
         let place = directory.as_ref().map_or_else(|| item.clone(), |directory| format!("{item}/{directory}"));
-        let message = format!("{files} of {files_before} files in {place} have changed or vanished; the backup {kept_backup} from before is kept");
+        let message = text!(MassChange, "{files} of {files_before} files in {place} have changed or vanished; the backup {kept_backup} from before is kept");
         (Reason::FilesChanged, message)
     });
     damage.chain(vanished).chain(changes).collect()

@@ -8,7 +8,7 @@ use hearth_engine::{Key, Object};
 use hearth_kinds::backup::{ItemPhase, Run, RunPhase};
 use hearth_kinds::backup_target::{BackupRecord, TestResult};
 use hearth_kinds::{Backup, BackupSpec, BackupTarget, BackupTargetStatus, Restore, RestoreSpec};
-use hearth_meta::{Reason, Resource, SignedDuration, Time, Timestamp};
+use hearth_meta::{Reason, Resource, SignedDuration, Text, Time, Timestamp, text};
 use k8s_openapi::jiff::tz::TimeZone;
 
 use super::TargetObservation;
@@ -131,15 +131,16 @@ pub(super) fn plan(
 fn report(
     desired: &Desired<BackupTarget>,
     observed: &TargetObservation,
-    problem: Option<(Reason, String)>,
+    problem: Option<(Reason, Text)>,
 ) -> Plan<TargetStep> {
     let approved = observed.repository.approved_keep.filter(|it| !desired.object.spec.keep.covers(*it));
     match (problem, approved) {
         (None | Some((Reason::BackupKeyUnconfirmed, _)), Some(approved)) => {
-            let message = format!(
-                "Hearth keeps at least {} backups until an admin approves fewer, in the dashboard or with `sudo \
+            let message = text!(
+                RetentionNeedsApproval,
+                "Hearth keeps at least {counts} backups until an admin approves fewer, in the dashboard or with `sudo \
                  hearth agent approve` on the server",
-                approved.describe()
+                counts = approved.describe()
             );
             Plan::wait(wait_for_machine(Reason::ApprovalRequired, message, desired.now))
         }
@@ -162,7 +163,10 @@ fn plan_removal(runs: Vec<&RunObject>) -> Plan<TargetStep> {
         (_, finished) if runs.iter().all(|it| !it.is_terminating) => {
             Plan::steps(vec![TargetStep::Remove(finished)])
         }
-        _ => Plan::wait(Wait::new(Reason::Removing, "Waiting for its backups and restores to end")),
+        _ => Plan::wait(Wait::new(
+            Reason::Removing,
+            text!(RunsEndAwaited, "Waiting for its backups and restores to end"),
+        )),
     }
 }
 
@@ -223,7 +227,7 @@ fn find_problem(
     desired: &Desired<BackupTarget>,
     status: &BackupTargetStatus,
     zone: &TimeZone,
-) -> Option<(Reason, String)> {
+) -> Option<(Reason, Text)> {
     let spec = &desired.object.spec;
     let since = status.last_success.as_ref().map(|it| it.time.0).or(desired
         .object
@@ -250,49 +254,65 @@ fn find_problem(
         // The overview shows the other findings as issues of their own, so they must not hide a failure.
         _ if status.damage.is_some() => finding?,
         (Some((false, failure)), _) => {
-            (Reason::BackupFailed, format!("The last backup is incomplete: {failure}"))
+            (Reason::BackupFailed, text!(LastBackupIncomplete, "The last backup is incomplete: {failure}"))
         }
-        _ if is_overdue => {
-            (Reason::BackupOverdue, format!("No backup has succeeded since {}", since.strftime("%Y-%m-%d")))
-        }
+        _ if is_overdue => (
+            Reason::BackupOverdue,
+            text!(
+                BackupOverdue,
+                "No backup has succeeded since {day}",
+                day = since.strftime("%Y-%m-%d").to_string()
+            ),
+        ),
         (_, Some(test)) => (
             Reason::BackupFailed,
-            format!(
-                "The restore test failed: {}; test again with `hearth backup restore {} --test`",
-                test.message.as_deref().unwrap_or_default(),
-                test.item.as_deref().unwrap_or("home")
+            text!(
+                RestoreTestFailed,
+                "The restore test failed: {cause}; test again with `hearth backup restore {item} --test`",
+                cause = test.message.clone().unwrap_or_default(),
+                item = test.item.as_deref().unwrap_or("home")
             ),
         ),
         _ if finding.is_some() => finding?,
         _ if is_key_confirmed => return None,
         _ => (
             Reason::BackupKeyUnconfirmed,
-            "Without their key nobody can open the backups; confirm that you have it outside this machine"
-                .into(),
+            text!(
+                BackupKeyUnconfirmed,
+                "Without their key nobody can open the backups; confirm that you have it outside this machine"
+            ),
         ),
     })
 }
 
 impl Step for TargetStep {
-    fn description(&self) -> String {
+    fn description(&self) -> Text {
         match self {
-            Self::Connect { .. } => "Open the repository".into(),
-            Self::Accept(_) => "End the findings that were accepted".into(),
-            Self::Create(run) => format!("Start {}", run.key()),
-            Self::Delete(_) | Self::Remove(_) => "Delete the objects of earlier backups and restores".into(),
+            Self::Connect { .. } => text!(OpenRepository, "Open the repository"),
+            Self::Accept(_) => text!(AcceptFindings, "End the findings that were accepted"),
+            Self::Create(run) => text!(StartRun, "Start {key}", key = run.key()),
+            Self::Delete(_) | Self::Remove(_) => {
+                text!(DeleteOldRuns, "Delete the objects of earlier backups and restores")
+            }
         }
     }
 
-    fn event(&self) -> (&'static str, String) {
+    fn event(&self) -> (&'static str, Text) {
         match self {
-            Self::Connect { .. } => ("Connected", "Opened the repository".into()),
-            Self::Accept(ids) => ("Accepted", format!("Accepted {}", ids.join(", "))),
+            Self::Connect { .. } => ("Connected", text!(RepositoryOpened, "Opened the repository")),
+            Self::Accept(ids) => {
+                ("Accepted", text!(FindingsAccepted, "Accepted {ids}", ids = ids.join(", ")))
+            }
             Self::Create(run) => (
                 "Started",
-                format!("Started a {}", if run.is::<Backup>() { "backup" } else { "restore test" }),
+                if run.is::<Backup>() {
+                    text!(BackupStarted, "Started a backup")
+                } else {
+                    text!(RestoreTestStarted, "Started a restore test")
+                },
             ),
             Self::Delete(_) | Self::Remove(_) => {
-                ("Deleted", "Deleted the objects of earlier backups and restores".into())
+                ("Deleted", text!(OldRunsDeleted, "Deleted the objects of earlier backups and restores"))
             }
         }
     }

@@ -7,7 +7,7 @@ use std::time::Duration;
 use axum::http::{HeaderMap, Uri};
 use hearth_engine::store::{EventKind, EventQuery, NewEvent};
 use hearth_engine::{ManualClock, OpenOptions, Store};
-use hearth_meta::ObjectRef;
+use hearth_meta::{ObjectRef, Text};
 use serde_json::Value;
 use tempfile::TempDir;
 use tokio_util::sync::CancellationToken;
@@ -43,7 +43,7 @@ impl Fixture {
             uid: "u".into(),
             kind: EventKind::Normal,
             reason: "Tried".into(),
-            message,
+            message: Text::detail(message),
             reporter: "test".into(),
         };
         self.store.record_event(event).await;
@@ -126,6 +126,6 @@ async fn pruning_known_events_neither_repeats_nor_loses_any() {
     }
     let records = fixture.store.events(&EventQuery::default()).await.unwrap();
     let stored: BTreeMap<String, i64> =
-        records.into_iter().map(|record| (record.event.message, record.count)).collect();
+        records.into_iter().map(|record| (record.event.message.into(), record.count)).collect();
     assert_eq!(sent, stored);
 }

@@ -14,7 +14,7 @@ use http::Method;
 use serde_json::{Value, json};
 
 use super::{KINDS_PATH, drive, key};
-use crate::client::{Client, JSON, parse_answer};
+use crate::client::{Client, JSON, parse_answer, parse_object};
 use crate::commands::disk::erase_for_backups;
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, prompt};
@@ -124,17 +124,25 @@ impl PlaceOptions {
     ) -> Result<(), Failure> {
         let path = format!("{KINDS_PATH}/backuptargets/{name}");
         let has_password = self.password || self.username.is_some() || self.friend;
-        let is_same = |target: &Value| {
-            parse_answer::<BackupTarget>(target).is_ok_and(|it| it.spec.location == spec.location)
-        };
-        let is_new = |target: &Value| target["status"]["repositoryId"].is_null();
+        let is_same = |target: &BackupTarget| target.spec.location == spec.location;
+        let is_new =
+            |target: &BackupTarget| target.status.as_ref().is_none_or(|it| it.repository_id.is_none());
         let mut exists = false;
-        match client.get(&path).await {
-            Ok(target) if is_same(&target) && has_password == target["spec"]["credentials"].is_string() => {
+        let stored = match client.get(&path).await {
+            Ok(target) => Ok(parse_object::<BackupTarget>(&target)?),
+            Err(error) => Err(error),
+        };
+        match stored {
+            Ok(target) if is_same(&target) && has_password == target.spec.credentials.is_some() => {
                 exists = true
             }
             // The friend has another address. The target still accepts only its own repository.
-            Ok(target) if self.friend && target["spec"]["rest"]["certificate"].is_string() => exists = true,
+            Ok(target)
+                if self.friend
+                    && target.spec.location.rest.as_ref().is_some_and(|it| it.certificate.is_some()) =>
+            {
+                exists = true
+            }
             Ok(target) if is_new(&target) => remove(&path, client).await?,
             Ok(_) => {
                 let failure = Failure::new(

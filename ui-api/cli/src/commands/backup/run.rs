@@ -121,11 +121,20 @@ fn describe(item: &ItemStatus) -> String {
     let stopped = item.stopped_milliseconds.map(|time| format!("stopped for {:.1} s", time as f64 / 1000.0));
     let source = item.source.as_ref().map(|source| format!("from {source}"));
     let (result, facts) = match item.phase {
-        ItemPhase::Failed => ("failed", vec![source, item.message.clone()]),
-        ItemPhase::NotStarted => ("restored, not started", vec![source, item.message.clone()]),
-        _ => {
-            ("done", vec![bytes, show::describe_changes(item.changes), stopped, source, item.message.clone()])
+        ItemPhase::Failed => ("failed", vec![source, item.message.clone().map(String::from)]),
+        ItemPhase::NotStarted => {
+            ("restored, not started", vec![source, item.message.clone().map(String::from)])
         }
+        _ => (
+            "done",
+            vec![
+                bytes,
+                show::describe_changes(item.changes),
+                stopped,
+                source,
+                item.message.clone().map(String::from),
+            ],
+        ),
     };
     let facts = String::from_iter(facts.into_iter().flatten().map(|fact| format!("; {fact}")));
     format!("{}: {result}{facts}", item.item)
@@ -134,7 +143,11 @@ fn describe(item: &ItemStatus) -> String {
 fn conclude(run: &Run, kind: &str, name: &str, out: &Output) -> Outcome {
     let of_items =
         run.items.iter().flat_map(|item| item.left_out.iter().map(move |it| format!("{}: {it}", item.item)));
-    run.left_out.iter().cloned().chain(of_items).for_each(|what| out.note(&format!("left out {what}")));
+    run.left_out
+        .iter()
+        .map(ToString::to_string)
+        .chain(of_items)
+        .for_each(|what| out.note(&format!("left out {what}")));
     run.warning.iter().for_each(|warning| out.note(&format!("warning: {warning}")));
     let problem = match (run.problem(), run.items.iter().find(|item| item.phase == ItemPhase::NotStarted)) {
         (Some(problem), _) => format!("the {kind} failed: {problem}"),

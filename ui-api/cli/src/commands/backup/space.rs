@@ -10,7 +10,7 @@ use hearth_meta::{Reason, Summary};
 use http::Method;
 use serde_json::json;
 
-use crate::client::{Client, JSON, parse_answer};
+use crate::client::{Client, JSON, parse_answer, parse_object};
 use crate::commands::approval;
 use crate::complete;
 use crate::exit::{Exit, Failure, Outcome};
@@ -59,7 +59,7 @@ pub(super) async fn offer(args: Offer, client: &Client, out: &Output) -> Outcome
     let spec = BackupSpaceSpec { quota, address, port, disk, ..BackupSpaceSpec::default() };
     match client.find(&target).await? {
         // A new code would end the backups of the friend who has it.
-        Some(stored) if stored["spec"]["passwordSha256"].is_string() => {
+        Some(stored) if parse_object::<BackupSpace>(&stored)?.spec.password_sha256.is_some() => {
             let hint =
                 format!("change it with `hearth set backupspace/{name}`, or run `hearth backup code {name}`");
             return Err(

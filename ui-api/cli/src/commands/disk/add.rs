@@ -10,7 +10,7 @@ use serde_json::json;
 
 use super::follow::until_mounted;
 use super::{DiskName, KINDS_PATH, OnMachine, list};
-use crate::client::{Client, JSON};
+use crate::client::{Client, JSON, parse_object};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, prompt};
 
@@ -152,8 +152,8 @@ pub(super) async fn combine(Combine { disk, parts }: Combine, client: &Client, o
             create(disk.name()?, DiskSpec { combine: parts, node, ..DiskSpec::default() }, client).await?
         }
         Some(existing) => {
-            let mut all = existing["spec"]["combine"].as_array().cloned().unwrap_or_default();
-            all.extend(Vec::from_iter(parts.into_iter().map(Into::into).filter(|part| !all.contains(part))));
+            let mut all = parse_object::<Disk>(&existing)?.spec.combine;
+            all.extend(Vec::from_iter(parts.into_iter().filter(|part| !all.contains(part))));
             client.patch(&disk.target(client)?, &json!({ "spec": { "combine": all } })).await?;
         }
     }

@@ -3,7 +3,7 @@
 use clap::Args;
 use hearth_kinds::app::{AppData, DataClass};
 use hearth_kinds::paths::{split_path, split_reference};
-use hearth_kinds::{App, HOUSEHOLD};
+use hearth_kinds::{App, Disk, HOUSEHOLD};
 use hearth_meta::Summary;
 use hearth_meta::node::{MAIN, node_of_value};
 use hearth_server::resource::collection;
@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 use super::super::power::patch_as_manifest;
 use super::{DiskName, OnMachine};
-use crate::client::{Client, JSON, parse_answer};
+use crate::client::{Client, JSON, parse_answer, parse_object};
 use crate::commands::backup::{Placement, item_of};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
@@ -86,7 +86,8 @@ async fn check_mounted(name: &str, client: &Client) -> Result<OnMachine, Failure
         Failure::new(Exit::Unhealthy, format!("the disk {name} is not mounted"))
             .hint(format!("run `hearth disk mount {name}`"))
     };
-    disk["status"]["mountPoint"].is_string().then(|| OnMachine::of(&disk)).ok_or_else(unmounted)
+    let mount_point = parse_object::<Disk>(&disk)?.status.and_then(|it| it.mount_point);
+    mount_point.is_some().then(|| OnMachine::of(&disk)).ok_or_else(unmounted)
 }
 
 async fn spec_on_disk(place: &str, client: &Client) -> Result<Value, Failure> {

@@ -3,13 +3,13 @@
 use std::time::Duration;
 
 use hearth_api::storage::{self, DiskKey};
-use hearth_kinds::Disk;
+use hearth_kinds::{Disk, Erasure};
 use hearth_meta::{CommonStatus, Reason, Summary};
 use http::Method;
 use serde_json::{Value, json};
 
 use super::{DiskName, KINDS_PATH};
-use crate::client::{Client, JSON, parse_answer};
+use crate::client::{Client, JSON, as_kind, parse_answer, parse_object};
 use crate::commands::approval;
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, prompt};
@@ -33,18 +33,20 @@ pub(super) async fn until_mounted(disk: &DiskName, client: &Client, out: &Output
         let object = client.get_existing(&disk.target(client)?).await?;
         let erasure = match client.get(&format!("{KINDS_PATH}/erasures/{name}")).await {
             Err(error) if error.is_not_found() => None,
-            other => Some(other?).filter(|it| it["status"]["reason"] != Reason::Completed.as_str()),
+            other => Some(other?).filter(|it| {
+                as_kind::<Erasure>(it).and_then(|it| it.status?.common.reason) != Some(Reason::Completed)
+            }),
         };
         let Some(status) = current(erasure.as_ref().unwrap_or(&object)) else { continue };
-        let (message, is_mounted) =
-            (status.message.unwrap_or_default(), object["status"]["mountPoint"].is_string());
+        let mount_point = parse_object::<Disk>(&object)?.status.and_then(|it| it.mount_point);
+        let (message, is_mounted) = (status.message.unwrap_or_default(), mount_point.is_some());
         let is_stale = answered
             .is_some_and(|(reason, at)| reason == status.reason && stopwatch.elapsed() < at + SETTLING_TIME);
         match (status.reason, status.summary) {
             _ if is_mounted && erasure.is_none() => {
                 out.record_fields(
                     &disk.target(client)?,
-                    json!({ "result": "mounted", "mountPoint": object["status"]["mountPoint"] }),
+                    json!({ "result": "mounted", "mountPoint": mount_point }),
                 );
                 out.line(&format!("disk/{name} is mounted at {}", hearth_kinds::paths::mount_point(name)));
                 return Ok(());
@@ -117,7 +119,7 @@ async fn confirm_key(disk: &Disk, client: &Client, out: &Output) -> Result<(), F
 
 pub(super) async fn mount(disk: &DiskName, client: &Client, out: &Output) -> Outcome {
     let target = disk.target(client)?;
-    if client.get_existing(&target).await?["spec"]["ejected"] == true {
+    if parse_object::<Disk>(&client.get_existing(&target).await?)?.spec.ejected {
         client.patch(&target, &json!({ "spec": { "ejected": null } })).await?;
     }
     until_mounted(disk, client, out).await.map(|()| Exit::Done)

@@ -41,7 +41,7 @@ pub(super) async fn run(machine: &OnMachine, client: &Client, out: &Output) -> O
             space.map_or("-".into(), |it| format!("{} of {}", size(it.free_bytes), size(it.total_bytes))),
             [status.devices, spec.combine].concat().join(", "),
             shared.filter(|it| !it.targets.is_empty()).map_or("-".into(), |it| it.targets.join(", ")),
-            upkeep.or(status.common.message).unwrap_or_default(),
+            upkeep.or(status.common.message.map(String::from)).unwrap_or_default(),
         ]);
     }
     if !table.is_empty() {

@@ -2,10 +2,8 @@
 
 use std::collections::BTreeSet;
 
+use hearth_meta::{Text, text};
 use serde_json::{Map, Value};
-
-/// The beginning of conflict messages.
-pub(super) const CHANGED_MEANWHILE: &str = "was changed meanwhile";
 
 /// The result of a merge.
 pub(super) struct Merged {
@@ -23,12 +21,15 @@ pub(super) struct Conflict {
 }
 
 impl Conflict {
-    pub(super) fn message(&self) -> String {
+    pub(super) fn message(&self) -> Text {
         let current = self
             .theirs
             .as_deref()
             .map_or("it was removed".to_owned(), |theirs| format!("it is {theirs} now"));
-        format!("{CHANGED_MEANWHILE}: {current}; to keep your value, save the file again with any change")
+        text!(
+            ChangedMeanwhile,
+            "was changed meanwhile: {current}; to keep your value, save the file again with any change"
+        )
     }
 }
 

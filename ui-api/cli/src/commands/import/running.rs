@@ -237,7 +237,7 @@ async fn follow_to_end(target: &Target, client: &Client, out: &Output) -> Outcom
             _ if phase == ImportPhase::Returned || common.reason == Some(Reason::ImportFailed) => {
                 let message = failure
                     .map(|failure| format!("Hearth went back to the original, because {failure}"))
-                    .or(common.message);
+                    .or(common.message.map(String::from));
                 return Err(Failure::new(Exit::Unhealthy, message.unwrap_or_default()).hint(format!(
                     "see `hearth logs app/{app}`; before another attempt, run `hearth uninstall {app} --data` and `hearth delete {target}`"
                 )));

@@ -41,12 +41,12 @@ pub(crate) fn print_plan(plan: &InstallPlan, request: &PlanRequest, out: &Output
     section("Not granted:", grants(false).flat_map(grant_lines).collect());
     section("Conflicts:", plan.conflicts.iter().map(conflict).collect());
     let unknown = plan.effects_unknown.iter().map(|reason| format!("unknown: {reason}"));
-    section("Effects:", plan.effects.iter().cloned().chain(unknown).collect());
+    section("Effects:", plan.effects.iter().map(ToString::to_string).chain(unknown).collect());
     section("Machine:", plan.machines.iter().map(|it| machine_line(it, chosen_machine(plan))).collect());
     section(&format!("Free on {}:", joined_machine(plan).unwrap_or("the server")), capacity_lines(plan));
     let notes = plan.notes.iter().filter(|note| !plan.warnings.contains(note));
-    section("Notes:", notes.cloned().chain(files_note(request)).collect());
-    section("Warnings:", plan.warnings.clone());
+    section("Notes:", notes.map(ToString::to_string).chain(files_note(request)).collect());
+    section("Warnings:", plan.warnings.iter().map(ToString::to_string).collect());
 }
 
 /// The plan for `-o json`, which ends up in the logs of scripts.
@@ -128,7 +128,7 @@ pub(crate) fn grant_lines(grant: &Grant) -> [String; 2] {
         flag += &format!(", or --grant {}:everybody", grant.id);
     }
     let obstacle = grant.obstacle.as_ref().map(|obstacle| format!(" ({obstacle})")).unwrap_or_default();
-    [grant.sentence.clone(), format!("  {}{obstacle}  {}", grant.reason, paint(Style::Dim, &flag))]
+    [grant.sentence.to_string(), format!("  {}{obstacle}  {}", grant.reason, paint(Style::Dim, &flag))]
 }
 
 /// The address and the first sign-in.

@@ -50,7 +50,7 @@ async fn check(target: Target, mut app: Value, client: &Client) -> Result<Checke
         }
     };
     let error = match result {
-        WaitResult::Reached => status_of(&app).update_check.and_then(|check| check.error),
+        WaitResult::Reached => status_of(&app).update_check.and_then(|check| check.error).map(String::from),
         _ => Some("the check did not finish in time".into()),
     };
     Ok(CheckedApp { target, app, error })

@@ -19,6 +19,7 @@ use crate::commands::install::{parse_value, read_compose};
 use crate::exit::Failure;
 use crate::output::{Output, one_line};
 use crate::resource::{Target, find_kind};
+use crate::wait::status_text::status_of;
 
 pub(super) struct NewVersion {
     pub(super) options: UpdateOptions,
@@ -46,7 +47,7 @@ impl NewVersion {
             ..UpdateOptions::default()
         };
         // With a version of the catalogue, `--set` answers its questions.
-        let takes_package = args.catalog || app["status"]["available"]["version"].is_string();
+        let takes_package = args.catalog || status_of(app).available.is_some_and(|it| it.version.is_some());
         let mut secrets = Vec::new();
         if let Some(file) = source.compose.as_deref().filter(|_| package_label(app) == Some(OWN_FILE)) {
             let plan = convert(file, target, &options, client, out).await?;
@@ -98,7 +99,11 @@ async fn convert(
     }
     let plan = send("plan", &request, client).await?;
     reject_problems(&plan.problems, "the app was not changed")?;
-    plan.notes.iter().chain(&files_note(&request)).for_each(|note| out.message(&one_line(note)));
+    plan.notes
+        .iter()
+        .map(ToString::to_string)
+        .chain(files_note(&request))
+        .for_each(|note| out.message(&one_line(&note)));
     Ok(plan)
 }
 

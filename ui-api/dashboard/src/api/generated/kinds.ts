@@ -333,8 +333,12 @@ export interface components {
                     }[];
                     /** @description Why it is not installed automatically. */
                     message?: string | null;
+                    /** @description `message` as codes with parameters, for translation. */
+                    messageCoded?: Record<string, unknown>;
                     /** @description Permissions that the app does not have yet, with one sentence for each. */
                     newPermissions?: string[];
+                    /** @description `newPermissions` as codes with parameters, for translation. */
+                    newPermissionsCoded?: Record<string, unknown>[];
                     /** @description Release notes. */
                     notes?: string | null;
                     /** @description The tag of that version, if the package follows the tags of its image. */
@@ -435,10 +439,14 @@ export interface components {
                 } | null;
                 /** @description What the app was granted, with one sentence for each grant. */
                 granted?: string[];
+                /** @description `granted` as codes with parameters, for translation. */
+                grantedCoded?: Record<string, unknown>[];
                 /** @description Result of the last request to pull the app's images again. */
                 imageUpdate?: {
                     /** @description Why an image could not be pulled. The app then keeps all its images. */
                     error?: string | null;
+                    /** @description `error` as codes with parameters, for translation. */
+                    errorCoded?: Record<string, unknown>;
                     /** @description The request: the value of the annotation `hearth.dev/pull-requested-at`. */
                     requestedAt: string;
                     /** @description Services whose image has changed. Without any and without an error, all images were up to date. */
@@ -448,6 +456,8 @@ export interface components {
                 lastHook?: {
                     /** @description Why it failed. */
                     failure?: string | null;
+                    /** @description `failure` as codes with parameters, for translation. */
+                    failureCoded?: Record<string, unknown>;
                     /** @description The backup, restore, update or rollback that it ran for. */
                     occasion: string;
                     /**
@@ -458,6 +468,8 @@ export interface components {
                 } | null;
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /** @description Whether the name in the URL does not lead to this machine, so that only the port works. */
                 nameUnpublished?: boolean;
                 /**
@@ -607,6 +619,8 @@ export interface components {
                         canMigrate?: boolean;
                         /** @description What would go wrong, and what to do. */
                         message: string;
+                        /** @description `message` as codes with parameters, for translation. */
+                        messageCoded?: Record<string, unknown>;
                         /** @description Name of the service. */
                         service: string;
                     }[];
@@ -626,6 +640,8 @@ export interface components {
                     }[];
                     /** @description Why it failed or was refused. */
                     message?: string | null;
+                    /** @description `message` as codes with parameters, for translation. */
+                    messageCoded?: Record<string, unknown>;
                     /**
                      * @description How far it is, or how it ended.
                      * @enum {string}
@@ -657,6 +673,8 @@ export interface components {
                 updateCheck?: {
                     /** @description Why it is unknown whether there is a newer version. */
                     error?: string | null;
+                    /** @description `error` as codes with parameters, for translation. */
+                    errorCoded?: Record<string, unknown>;
                     /** @description The last value of the annotation `hearth.dev/check-requested-at` that was carried out. */
                     requestedAt?: string | null;
                 } | null;
@@ -664,6 +682,8 @@ export interface components {
                 url?: string | null;
                 /** @description Changes made to the compose file on import, and options that were ignored. */
                 warnings?: string[];
+                /** @description `warnings` as codes with parameters, for translation. */
+                warningsCoded?: Record<string, unknown>[];
             } | null;
         };
         Backup: {
@@ -754,6 +774,8 @@ export interface components {
                 } | null;
                 /** @description What went wrong with the run as a whole, such as a target that cannot be reached. */
                 failure?: string | null;
+                /** @description `failure` as codes with parameters, for translation. */
+                failureCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time at which it ended.
@@ -789,14 +811,20 @@ export interface components {
                          */
                         removed: number;
                     } | null;
+                    /** @description Whether the app's hook `beforeBackup` has failed, so that the backup is incomplete. */
+                    hookFailed?: boolean;
                     /** @description UID of the App that is backed up or restored. */
                     instance?: string | null;
                     /** @description `home`, or such as `app/immich`, `folder/photos` or `folder/anna/files`. */
                     item: string;
                     /** @description Directories and files that were left out, with the reason; at most 20. */
                     leftOut?: string[];
+                    /** @description `leftOut` as codes with parameters, for translation. */
+                    leftOutCoded?: Record<string, unknown>[];
                     /** @description Why it failed, or what else a person should know. */
                     message?: string | null;
+                    /** @description `message` as codes with parameters, for translation. */
+                    messageCoded?: Record<string, unknown>;
                     /** @description The joined Machine that has its data. It is absent for the first machine. */
                     node?: string | null;
                     /**
@@ -863,8 +891,12 @@ export interface components {
                 }[];
                 /** @description What is not part of it, with the reason. */
                 leftOut?: string[];
+                /** @description `leftOut` as codes with parameters, for translation. */
+                leftOutCoded?: Record<string, unknown>[];
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.
@@ -940,8 +972,12 @@ export interface components {
                 summary?: "Ready" | "Progressing" | "Waiting" | "NeedsYou" | "Degraded" | "Failed" | "Paused" | "Removing" | null;
                 /** @description Whether the target itself has failed, so that no further item was tried. */
                 targetFailed?: boolean;
+                /** @description Whether `failure` is that the target is full. */
+                targetFull?: boolean;
                 /** @description What went wrong without harm to its result, such as the removal of old backups. */
                 warning?: string | null;
+                /** @description `warning` as codes with parameters, for translation. */
+                warningCoded?: Record<string, unknown>;
             } | null;
         };
         Backupspace: {
@@ -976,6 +1012,8 @@ export interface components {
             status?: {
                 /** @description What a person has to do, and Hearth cannot check. */
                 advice?: string[];
+                /** @description `advice` as codes with parameters, for translation. */
+                adviceCoded?: Record<string, unknown>[];
                 /** @description Objects that this one waits for. `hearth why` follows them to the root cause. */
                 blockedBy?: {
                     /** @description Kind of the object, such as `Container`. */
@@ -1064,6 +1102,8 @@ export interface components {
                 lastBackupAt?: string | null;
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.
@@ -1382,6 +1422,8 @@ export interface components {
                     item?: string | null;
                     /** @description Why it failed, or why the app did not start. */
                     message?: string | null;
+                    /** @description `message` as codes with parameters, for translation. */
+                    messageCoded?: Record<string, unknown>;
                     /** @description Name of the Restore. */
                     restore: string;
                     /**
@@ -1421,6 +1463,8 @@ export interface components {
                     backup: string;
                     /** @description What went wrong. */
                     failure?: string | null;
+                    /** @description `failure` as codes with parameters, for translation. */
+                    failureCoded?: Record<string, unknown>;
                     /** @description Whether the target itself failed, so that another attempt follows after an hour. */
                     targetFailed?: boolean;
                     /**
@@ -1440,6 +1484,8 @@ export interface components {
                     item?: string | null;
                     /** @description Why it failed, or why the app did not start. */
                     message?: string | null;
+                    /** @description `message` as codes with parameters, for translation. */
+                    messageCoded?: Record<string, unknown>;
                     /** @description Name of the Restore. */
                     restore: string;
                     /**
@@ -1459,6 +1505,8 @@ export interface components {
                     backup: string;
                     /** @description What went wrong. */
                     failure?: string | null;
+                    /** @description `failure` as codes with parameters, for translation. */
+                    failureCoded?: Record<string, unknown>;
                     /** @description Whether the target itself failed, so that another attempt follows after an hour. */
                     targetFailed?: boolean;
                     /**
@@ -1518,6 +1566,8 @@ export interface components {
                 }[];
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time of the next scheduled backup.
@@ -1591,6 +1641,8 @@ export interface components {
                 summary?: "Ready" | "Progressing" | "Waiting" | "NeedsYou" | "Degraded" | "Failed" | "Paused" | "Removing" | null;
                 /** @description Why the repository could not be opened although its place was reached. None of its backups counts meanwhile. */
                 unusable?: string | null;
+                /** @description `unusable` as codes with parameters, for translation. */
+                unusableCoded?: Record<string, unknown>;
                 /** @description Backups that have disappeared. */
                 vanished?: {
                     /** @description For the annotation `hearth.dev/accepted`. It changes when more disappear. */
@@ -1717,6 +1769,8 @@ export interface components {
                 } | null;
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.
@@ -2377,6 +2431,8 @@ export interface components {
                 };
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.
@@ -2480,6 +2536,8 @@ export interface components {
                 waitingSince?: string | null;
                 /** @description Settings that have no effect on this machine. */
                 warnings?: string[];
+                /** @description `warnings` as codes with parameters, for translation. */
+                warningsCoded?: Record<string, unknown>[];
             } | null;
         };
         Database: {
@@ -2601,6 +2659,8 @@ export interface components {
                 } | null;
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.
@@ -2775,6 +2835,8 @@ export interface components {
                 } | null;
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.
@@ -2941,6 +3003,8 @@ export interface components {
                 layout?: "Single" | "Mirrored" | "Combined" | null;
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /** @description Where it is mounted. Absent while it is not. */
                 mountPoint?: string | null;
                 /**
@@ -3094,8 +3158,12 @@ export interface components {
                 checks?: {
                     /** @description What a person can do. */
                     advice?: string | null;
+                    /** @description `advice` as codes with parameters, for translation. */
+                    adviceCoded?: Record<string, unknown>;
                     /** @description What should be found. */
                     expected: string;
+                    /** @description `expected` as codes with parameters, for translation. */
+                    expectedCoded?: Record<string, unknown>;
                     /** @description Whether `spec.dns.replaceRecord` would solve it. */
                     isReplaceable?: boolean;
                     /**
@@ -3105,6 +3173,8 @@ export interface components {
                     name: "Record" | "Certificate" | "Reachability" | "RemoteRecord" | "PublicRecord";
                     /** @description What was found. */
                     observed: string;
+                    /** @description `observed` as codes with parameters, for translation. */
+                    observedCoded?: Record<string, unknown>;
                     /**
                      * @description How it has turned out.
                      * @enum {string}
@@ -3180,6 +3250,8 @@ export interface components {
                 inUse?: boolean;
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.
@@ -3343,6 +3415,8 @@ export interface components {
                 } | null;
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.
@@ -3420,6 +3494,8 @@ export interface components {
             status?: {
                 /** @description What a person has to do or know, and Hearth cannot check. */
                 advice?: string[];
+                /** @description `advice` as codes with parameters, for translation. */
+                adviceCoded?: Record<string, unknown>[];
                 /** @description The spec as it was approved. The proxy follows only this. */
                 approved?: {
                     /**
@@ -3506,6 +3582,8 @@ export interface components {
                 } | null;
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.
@@ -3670,6 +3748,8 @@ export interface components {
                 } | null;
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.
@@ -3752,6 +3832,8 @@ export interface components {
             status?: {
                 /** @description What to do about it. */
                 advice?: string;
+                /** @description `advice` as codes with parameters, for translation. */
+                adviceCoded?: Record<string, unknown>;
                 /** @description The Apps, Folders and other objects that suffer from it. */
                 affects?: {
                     /** @description Kind of the object, such as `Container`. */
@@ -3846,6 +3928,8 @@ export interface components {
                 machineWide?: boolean;
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.
@@ -3944,6 +4028,8 @@ export interface components {
                  * @default
                  */
                 title?: string;
+                /** @description `title` as codes with parameters, for translation. */
+                titleCoded?: Record<string, unknown>;
             } | null;
         };
         Homenetwork: {
@@ -4066,6 +4152,8 @@ export interface components {
                 machineNetworks?: string[];
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.
@@ -4237,6 +4325,8 @@ export interface components {
                 } | null;
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.
@@ -4397,6 +4487,8 @@ export interface components {
                 lastHandledReconcileAt?: string | null;
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.
@@ -4557,6 +4649,8 @@ export interface components {
                 } | null;
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.
@@ -4746,6 +4840,8 @@ export interface components {
                 imageId?: string | null;
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.
@@ -4956,8 +5052,12 @@ export interface components {
                 earlierPort?: number | null;
                 /** @description Why the move was given up. */
                 failure?: string | null;
+                /** @description `failure` as codes with parameters, for translation. */
+                failureCoded?: Record<string, unknown>;
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.
@@ -5162,6 +5262,8 @@ export interface components {
                 hostName?: string | null;
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.
@@ -5314,6 +5416,8 @@ export interface components {
                 } | null;
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.
@@ -5478,6 +5582,8 @@ export interface components {
                 folders?: string[];
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.
@@ -5641,10 +5747,14 @@ export interface components {
                 } | null;
                 /** @description Why the app stays on the old machine. A move that was cancelled has none. */
                 failure?: string | null;
+                /** @description `failure` as codes with parameters, for translation. */
+                failureCoded?: Record<string, unknown>;
                 /** @description Where the data that was left behind is on its machine. */
                 hostPaths?: string[];
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.
@@ -5850,6 +5960,8 @@ export interface components {
                 } | null;
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /** @description Docker's ID of the network. */
                 networkId?: string | null;
                 /**
@@ -6016,6 +6128,8 @@ export interface components {
                 } | null;
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.
@@ -6234,6 +6348,8 @@ export interface components {
                 lastSentAt?: string | null;
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.
@@ -6355,6 +6471,8 @@ export interface components {
             status?: {
                 /** @description What a person has to do or know, and Hearth cannot check. */
                 advice?: string[];
+                /** @description `advice` as codes with parameters, for translation. */
+                adviceCoded?: Record<string, unknown>[];
                 /** @description Objects that this one waits for. `hearth why` follows them to the root cause. */
                 blockedBy?: {
                     /** @description Kind of the object, such as `Container`. */
@@ -6437,6 +6555,8 @@ export interface components {
                 lanAddress?: string | null;
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.
@@ -6507,6 +6627,8 @@ export interface components {
                     address?: string | null;
                     /** @description What a person has to do or know. */
                     advice?: string[];
+                    /** @description `advice` as codes with parameters, for translation. */
+                    adviceCoded?: Record<string, unknown>[];
                     /**
                      * Format: date-time
                      * @description When an admin has to sign in again. Absent if the key does not expire.
@@ -6641,6 +6763,8 @@ export interface components {
                 lastSeenAt?: string | null;
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.
@@ -6841,6 +6965,8 @@ export interface components {
                 } | null;
                 /** @description What went wrong with the run as a whole, such as a target that cannot be reached. */
                 failure?: string | null;
+                /** @description `failure` as codes with parameters, for translation. */
+                failureCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time at which it ended.
@@ -6876,14 +7002,20 @@ export interface components {
                          */
                         removed: number;
                     } | null;
+                    /** @description Whether the app's hook `beforeBackup` has failed, so that the backup is incomplete. */
+                    hookFailed?: boolean;
                     /** @description UID of the App that is backed up or restored. */
                     instance?: string | null;
                     /** @description `home`, or such as `app/immich`, `folder/photos` or `folder/anna/files`. */
                     item: string;
                     /** @description Directories and files that were left out, with the reason; at most 20. */
                     leftOut?: string[];
+                    /** @description `leftOut` as codes with parameters, for translation. */
+                    leftOutCoded?: Record<string, unknown>[];
                     /** @description Why it failed, or what else a person should know. */
                     message?: string | null;
+                    /** @description `message` as codes with parameters, for translation. */
+                    messageCoded?: Record<string, unknown>;
                     /** @description The joined Machine that has its data. It is absent for the first machine. */
                     node?: string | null;
                     /**
@@ -6950,8 +7082,12 @@ export interface components {
                 }[];
                 /** @description What is not part of it, with the reason. */
                 leftOut?: string[];
+                /** @description `leftOut` as codes with parameters, for translation. */
+                leftOutCoded?: Record<string, unknown>[];
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.
@@ -7027,8 +7163,12 @@ export interface components {
                 summary?: "Ready" | "Progressing" | "Waiting" | "NeedsYou" | "Degraded" | "Failed" | "Paused" | "Removing" | null;
                 /** @description Whether the target itself has failed, so that no further item was tried. */
                 targetFailed?: boolean;
+                /** @description Whether `failure` is that the target is full. */
+                targetFull?: boolean;
                 /** @description What went wrong without harm to its result, such as the removal of old backups. */
                 warning?: string | null;
+                /** @description `warning` as codes with parameters, for translation. */
+                warningCoded?: Record<string, unknown>;
             } | null;
         };
         Revision: {
@@ -7140,6 +7280,8 @@ export interface components {
                 } | null;
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.
@@ -7349,8 +7491,12 @@ export interface components {
                 exposed?: boolean;
                 /** @description Why the route does not answer over HTTPS. */
                 httpsProblem?: string | null;
+                /** @description `httpsProblem` as codes with parameters, for translation. */
+                httpsProblemCoded?: Record<string, unknown>;
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.
@@ -7368,6 +7514,8 @@ export interface components {
                 port?: number | null;
                 /** @description Why the route does not answer at its port. Its host names work without it. */
                 portProblem?: string | null;
+                /** @description `portProblem` as codes with parameters, for translation. */
+                portProblemCoded?: Record<string, unknown>;
                 /** @description Progress of the running operation. */
                 progress?: {
                     /**
@@ -7531,6 +7679,8 @@ export interface components {
                 } | null;
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /** @description Package that has to be installed on the machine before the share works. */
                 missingPackage?: string | null;
                 /**
@@ -7705,8 +7855,12 @@ export interface components {
                 expiresAt?: string | null;
                 /** @description Why it could not be taken. The app's data is unchanged, and there is no further attempt. */
                 failure?: string | null;
+                /** @description `failure` as codes with parameters, for translation. */
+                failureCoded?: Record<string, unknown>;
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /**
                  * @description How a Snapshot is stored.
                  * @enum {string|null}
@@ -7892,6 +8046,8 @@ export interface components {
                 fingerprint?: string | null;
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.
@@ -8061,6 +8217,8 @@ export interface components {
                 lastUsedAt?: string | null;
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.
@@ -8256,6 +8414,8 @@ export interface components {
                 home?: string | null;
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.
@@ -8465,6 +8625,8 @@ export interface components {
                 measuredAt?: string | null;
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
                 /** @description Current mode of the directory, in octal. */
                 mode?: string | null;
                 /**

@@ -160,10 +160,14 @@ export interface components {
             /** @description The check has no result, so an issue that it has found before goes on. */
             isUnknown?: boolean;
             message: string;
+            /** @description `message` as codes with parameters, for translation. */
+            messageCoded?: Record<string, unknown>;
             /** @description The part that was checked, in one word. */
             name: string;
             /** @description What to do about it; empty if nothing is wrong. */
             next?: string;
+            /** @description `next` as codes with parameters, for translation. */
+            nextCoded?: Record<string, unknown>;
             /** @description The joined machine that was checked; absent for `main`. */
             node?: string;
             status: components["schemas"]["CheckStatus"];
@@ -502,6 +506,10 @@ export interface components {
             visitorBecomesAdmin?: boolean;
         };
         Fix: {
+            /** @description What an approval allows, one sentence for each grant of the request. */
+            granted?: string[];
+            /** @description `granted` as codes with parameters, for translation. */
+            grantedCoded?: Record<string, unknown>[];
             id: string;
             params: {
                 [key: string]: string;
@@ -559,12 +567,16 @@ export interface components {
             need: components["schemas"]["Need"];
             /** @description Why it would not work now. */
             obstacle: string | null;
+            /** @description `obstacle` as codes with parameters, for translation. */
+            obstacleCoded?: Record<string, unknown>;
             /** @description What it adds to `spec.permissions`. */
             permissions: components["schemas"]["Permissions"];
             /** @description Why the app requests it, in the package's words. */
             reason: string;
             /** @description What it allows, in Hearth's words. */
             sentence: string;
+            /** @description `sentence` as codes with parameters, for translation. */
+            sentenceCoded?: Record<string, unknown>;
         };
         /** @description One piece of hardware below a file system or a backup target. */
         Hardware: {
@@ -648,6 +660,8 @@ export interface components {
             diskCapacity: components["schemas"]["Capacity"] | null;
             /** @description What the controllers would do for a new app. */
             effects: string[];
+            /** @description `effects` as codes with parameters, for translation. */
+            effectsCoded?: Record<string, unknown>[];
             /** @description Why `effects` could not be computed. */
             effectsUnknown: string | null;
             /** @description With the password itself instead of its name. */
@@ -660,6 +674,8 @@ export interface components {
             /** @description `None` if it is unknown. */
             memoryCapacity: components["schemas"]["Capacity"] | null;
             notes: string[];
+            /** @description `notes` as codes with parameters, for translation. */
+            notesCoded?: Record<string, unknown>[];
             /** @description Why the app cannot be installed like this. */
             problems: components["schemas"]["Problem"][];
             questions: components["schemas"]["Question"][];
@@ -671,6 +687,8 @@ export interface components {
              * @default []
              */
             warnings: string[];
+            /** @description `warnings` as codes with parameters, for translation. */
+            warningsCoded?: Record<string, unknown>[];
         };
         /** @description How Hearth was installed, which decides how it is updated. */
         Installation: "Package" | "Tarball" | "Appliance" | "Executable";
@@ -688,6 +706,8 @@ export interface components {
         Issue: {
             /** @description What to do on the command line. */
             advice: string;
+            /** @description `advice` as codes with parameters, for translation. */
+            adviceCoded?: Record<string, unknown>;
             affected: components["schemas"]["Subject"][];
             /** @description The object where it began, if there is one. */
             cause: components["schemas"]["Link"] | null;
@@ -698,6 +718,8 @@ export interface components {
             isMachineWide: boolean;
             /** @description What is wrong, in exact terms. */
             message: string;
+            /** @description `message` as codes with parameters, for translation. */
+            messageCoded?: Record<string, unknown>;
             params: {
                 [key: string]: string;
             };
@@ -710,6 +732,8 @@ export interface components {
              * @default
              */
             title: string;
+            /** @description `title` as codes with parameters, for translation. */
+            titleCoded?: Record<string, unknown>;
         };
         /** @description The fields are those of a HealthIssue. */
         IssueRecord: {
@@ -793,6 +817,8 @@ export interface components {
             health: components["schemas"]["MachineHealth"];
             /** @description What is wrong with it or with something on it, each in one English sentence. The worst is first. */
             issues: string[];
+            /** @description `issues` as codes with parameters, for translation. */
+            issuesCoded?: Record<string, unknown>[];
             memory: components["schemas"]["Capacity"] | null;
             name: string;
             /** Format: uint32 */
@@ -834,6 +860,8 @@ export interface components {
         /** @description A Volume whose data is missing or not its own. */
         LostVolume: {
             message: string | null;
+            /** @description `message` as codes with parameters, for translation. */
+            messageCoded?: Record<string, unknown>;
             name: string;
             reason: string;
         };
@@ -844,6 +872,8 @@ export interface components {
             name: string;
             /** @description The same in one English sentence, with the details. */
             obstacle: string | null;
+            /** @description `obstacle` as codes with parameters, for translation. */
+            obstacleCoded?: Record<string, unknown>;
         };
         MachineConnection: ("Connected" | "Disconnected") | "Invited";
         MachineHealth: ("Good" | "Warning" | "Unknown") | "Failing";
@@ -866,6 +896,8 @@ export interface components {
             items: components["schemas"]["RecoveredItem"][];
             /** @description Such as a target that cannot be read, and may have newer backups. */
             warnings: string[];
+            /** @description `warnings` as codes with parameters, for translation. */
+            warningsCoded?: Record<string, unknown>[];
         };
         /** @description `GET /hearth/v1/machine`: what the machine has at present. The kinds Machine and NetworkChange change it. */
         MachineSettings: {
@@ -952,6 +984,8 @@ export interface components {
             isPartial: boolean;
             /** @description Why it can only be copied. */
             obstacle: string | null;
+            /** @description `obstacle` as codes with parameters, for translation. */
+            obstacleCoded?: Record<string, unknown>;
             path: string;
             /** @description Its name in the compose file, if it is a volume of Docker; empty for an anonymous one. */
             volume: string | null;
@@ -1108,6 +1142,8 @@ export interface components {
             differences: components["schemas"]["FieldDiff"][];
             /** @description What the controllers would do, in sentences. */
             effects: string[];
+            /** @description `effects` as codes with parameters, for translation. */
+            effectsCoded?: Record<string, unknown>[];
             /** @description Why some effects could not be computed. Unknown effects must not look like no effects. */
             effectsUnknown?: string;
             exists: boolean;
@@ -1119,6 +1155,8 @@ export interface components {
             file?: string;
             /** @description What is wrong and how to fix it. */
             message: string;
+            /** @description `message` as codes with parameters, for translation. */
+            messageCoded?: Record<string, unknown>;
             position?: components["schemas"]["Position"];
         };
         /** @description Progress of a running operation. */
@@ -1189,6 +1227,8 @@ export interface components {
             item: string;
             /** @description Why it stays on the lost machine. */
             problem: string | null;
+            /** @description `problem` as codes with parameters, for translation. */
+            problemCoded?: Record<string, unknown>;
             /** @description The name of the Restore that is working on it. */
             restore: string | null;
             /**
@@ -1259,6 +1299,8 @@ export interface components {
         RefusedItem: {
             item: string;
             reason: string;
+            /** @description `reason` as codes with parameters, for translation. */
+            reasonCoded?: Record<string, unknown>;
         };
         /** @description A version of Hearth that is newer than the one that runs. */
         Release: {
@@ -1330,6 +1372,8 @@ export interface components {
             isCurrent: boolean;
             /** @default [] */
             notes: string[];
+            /** @description `notes` as codes with parameters, for translation. */
+            notesCoded?: Record<string, unknown>[];
             /**
              * @description Why it cannot be carried out like this.
              * @default []
@@ -1362,6 +1406,8 @@ export interface components {
             items: components["schemas"]["ItemSafety"][];
             /** @description The same as an English sentence, with the items that it is about. */
             message: string;
+            /** @description `message` as codes with parameters, for translation. */
+            messageCoded?: Record<string, unknown>;
             /** @description The worst of the items that are not excluded. */
             rating: components["schemas"]["Rating"];
             targets: components["schemas"]["TargetSafety"][];
@@ -1474,6 +1520,8 @@ export interface components {
         /** @description The answer of `POST /hearth/v1/setup/restore` and `POST /hearth/v1/setup/restore/progress`. */
         SetupProgress: {
             message: string | null;
+            /** @description `message` as codes with parameters, for translation. */
+            messageCoded?: Record<string, unknown>;
             phase: components["schemas"]["RunPhase"];
         };
         /**
@@ -1589,6 +1637,8 @@ export interface components {
             canMigrate: boolean;
             /** @description What would go wrong, and what to do. */
             message: string;
+            /** @description `message` as codes with parameters, for translation. */
+            messageCoded?: Record<string, unknown>;
             /** @description Name of the service. */
             service: string;
         };
@@ -1632,6 +1682,8 @@ export interface components {
             isRetry: boolean;
             /** @default [] */
             notes: string[];
+            /** @description `notes` as codes with parameters, for translation. */
+            notesCoded?: Record<string, unknown>[];
             /**
              * @description Why it cannot be carried out like this.
              * @default []

@@ -2,6 +2,7 @@
  * Watch events through one WebSocket. Browsers allow only six HTTP/1.1 connections to a server, so that a seventh tab with
  * an event stream would hang; sockets are not counted.
  */
+import { parseTranslated } from '../../texts/server';
 import { isSessionRefused, sessionHeaders } from '../session-key';
 import { type Connection, type Listener, selector } from './connection';
 import { keepConnected } from './keep-connected';
@@ -40,7 +41,7 @@ export function connectSocket(listener: Listener): Connection {
     opened.onmessage = ({ data }) => {
       alive();
       listener.onAlive();
-      const event = JSON.parse(data);
+      const event = parseTranslated(data);
       if (event.type !== 'BEAT') listener.onEvent(event);
     };
     return opened;

@@ -13,8 +13,8 @@ const OBJECT = {
 
 describe('manifest', () => {
   const text = toText(OBJECT);
-  const words = (field: string, message: string) => {
-    const { from, to, suggestion } = locate(text, { field, message });
+  const words = (field: string, message: string, messageCoded?: unknown) => {
+    const { from, to, suggestion } = locate(text, { field, message, messageCoded });
     return [text.slice(from, to), suggestion];
   };
 
@@ -29,14 +29,18 @@ describe('manifest', () => {
   test('marks the exact words of a problem', () => {
     expect(words('spec.resources.memoryLimit', 'is not a size')).toEqual(['4 gigs', undefined]);
     expect(words('spec.resources.missing', 'is required')).toEqual(['resources', undefined]);
-    expect(words('spec.resources', 'unknown field "resources"; did you mean "resource"?')).toEqual([
-      'resources',
-      'resource',
-    ]);
-    expect(words('spec.compose', 'compose.yaml:2:10: the key `imagee` does not exist; did you mean `image`?')).toEqual([
-      'imagee',
-      'image',
-    ]);
+    expect(
+      words('spec.resources', 'unknown field "resources"; did you mean "resource"?', {
+        code: 'UnknownField',
+        params: { hint: { code: 'DidYouMean', params: { meant: 'resource' } } },
+      }),
+    ).toEqual(['resources', 'resource']);
+    expect(
+      words('spec.compose', 'compose.yaml:2:10: the key `imagee` does not exist; did you mean `image`?', {
+        code: 'DidYouMeanKey',
+        params: { meant: 'image' },
+      }),
+    ).toEqual(['imagee', 'image']);
   });
 
   test('a changed field leaves comments alone', () => {

@@ -1,4 +1,5 @@
 /** The text that people edit: an object without what only the server writes. Pure. */
+
 import {
   type Document,
   isCollection,
@@ -12,6 +13,7 @@ import {
 } from 'yaml';
 import type { FieldProblem } from '../../api/errors';
 import { DISPLAY_NAME, type Resource } from '../../api/resources';
+import { codeOf, findParam } from '../../texts/server';
 
 /** What a person may change. */
 export interface Editable {
@@ -90,16 +92,17 @@ function removeField(document: Document, path: (string | number)[]): void {
 }
 
 /** Finds the words that a problem of the server is about. */
-export function locate(text: string, { field, message }: FieldProblem): TextProblem {
+export function locate(text: string, { field, message, messageCoded }: FieldProblem): TextProblem {
   const pair = findPair(parseDocument(text), field.replace(/\[(\d+)\]/g, '.$1').split('.'));
-  const suggestion = message.match(/did you mean [`"]([^`"]+)[`"]/)?.[1];
+  const suggestion =
+    findParam(messageCoded, 'DidYouMean', 'meant') ?? findParam(messageCoded, 'DidYouMeanKey', 'meant');
   const inner = message.match(/^\S+\.yaml:(\d+):(\d+): (.*)$/s);
   if (inner && isScalar(pair?.value)) {
     const from = positionInBlock(text, pair.value, Number(inner[1]), Number(inner[2]));
     const word = text.slice(from).match(/^[\w.-]+/)?.[0] ?? ' ';
     return { from, to: from + word.length, message: inner[3] ?? message, suggestion };
   }
-  const isUnknown = message.startsWith('unknown field');
+  const isUnknown = codeOf(messageCoded) === 'UnknownField';
   const node = (isScalar(pair?.value) && !isUnknown ? pair?.value : pair?.key) as Scalar | undefined;
   const [from = 0, to = 0] = node?.range ?? [];
   return { from, to, message, suggestion: isUnknown ? suggestion : undefined };

@@ -12,7 +12,6 @@ import { useNow } from '../../lib/clock';
 import { memory, parseBytes } from '../../lib/format';
 import { imagesOf, parseImage } from '../../lib/images';
 import { canVisit, paths } from '../../paths';
-import { translate } from '../../texts/server';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { CopyButton } from '../../ui/copy-button';
@@ -107,7 +106,7 @@ function AppFacts({ app }: { app: App }) {
       {status?.granted && (
         <Fact label={facts.granted} action={change(facts.granted)}>
           {[...new Set(status.granted)].map((sentence) => (
-            <div key={sentence}>{translate(sentence)}</div>
+            <div key={sentence}>{sentence}</div>
           ))}
         </Fact>
       )}

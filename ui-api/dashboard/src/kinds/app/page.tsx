@@ -14,6 +14,7 @@ import { type AppTab, paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Mark } from '../../ui/mark';
+import { Sentence } from '../../ui/sentence';
 import { Empty, Forbidden, Loading } from '../../ui/states';
 import { startApp } from './actions';
 import { openUrl } from './address';
@@ -89,7 +90,7 @@ function Head({ app }: { app: App }) {
         </h1>
         <p className="soft">
           {issue?.reason === 'MachineUnreachable' && `${issueTitle(issue)}. `}
-          {issue ? issueDetail(issue) : subtitle(app, mark, now)}
+          <Sentence>{issue ? issueDetail(issue) : subtitle(app, mark, now)}</Sentence>
         </p>
       </div>
       <div className="acts">

@@ -1,5 +1,5 @@
 import type { FieldProblem } from '../../api/errors';
-import { type InstallPlan, withoutFieldPath } from '../../api/plan';
+import { type InstallPlan, shortField } from '../../api/plan';
 import { t } from '../../texts/texts';
 
 /** Problems of answers are shown at their questions. */
@@ -11,7 +11,7 @@ export function otherProblems({ problems, questions }: Pick<InstallPlan, 'proble
 function lineOf({ field, message }: FieldProblem): { line?: number; text: string } {
   const [, line, text] = message.match(/^\S+\.ya?ml:(\d+):\d+: (.*)$/s) ?? [];
   if (line) return { line: Number(line), text: text ?? message };
-  return { text: field ? withoutFieldPath(`${field}: ${message}`) : message };
+  return { text: field ? `${shortField(field)}: ${message}` : message };
 }
 
 export function PlanProblems({ problems }: { problems: FieldProblem[] }) {

@@ -1,8 +1,10 @@
 /** The state of an app in words. Pure; every screen uses the same. */
+
 import type { SharedApp } from '../../api/overview';
 import { type App, type CommonStatus, type Container, DISPLAY_NAME } from '../../api/resources';
 import { bytes, clock, dayAndTime } from '../../lib/format';
 import { displayName, findKnownApp } from '../../lib/known-apps';
+import { findParam } from '../../texts/server';
 import { t } from '../../texts/texts';
 import { updateProgress } from './updates/status';
 
@@ -44,7 +46,7 @@ export function namedPurpose(name: string): string | undefined {
 
 /** Since when its machine has not answered. The rest of its status is from before. */
 export function unknownSince({ status }: Pick<App, 'status'>): Date | undefined {
-  const since = new Date(status?.message?.match(/Not known since (\S+), because the machine/)?.[1] ?? '');
+  const since = new Date(findParam(status?.messageCoded, 'AppUnknownSince', 'since') ?? '');
   return Number.isNaN(since.getTime()) ? undefined : since;
 }
 

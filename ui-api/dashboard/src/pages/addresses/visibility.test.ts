@@ -12,7 +12,10 @@ test('groups names by the answer that devices get, problems first', () => {
     name('new.local'),
     name('unplugged.local', { summary: 'Ready' }),
     name('stale.local', { reason: 'BackendUnavailable', addresses }),
-    name('tv.local', { reason: 'NameConflict', message: 'Another device with the address 192.168.1.9 already has' }),
+    name('tv.local', {
+      reason: 'NameConflict',
+      messageCoded: { code: 'DeviceWithAddress', params: { address: '192.168.1.9' } },
+    }),
   ]);
   expect(groups).toEqual([
     { state: 'taken', addresses: ['192.168.1.9'], hosts: ['tv.local'] },

@@ -1,5 +1,7 @@
 /** What other devices get when they ask the local network for a name. */
+
 import type { MdnsName } from '../../api/resources';
+import { findParam } from '../../texts/server';
 
 /** Problems first. */
 const STATES = ['taken', 'unannounced', 'offline', 'pending', 'found'] as const;
@@ -12,7 +14,8 @@ export interface Visibility {
 
 export function visibilityOf({ status }: Pick<MdnsName, 'status'>): Visibility {
   if (status?.reason === 'NameConflict') {
-    return { state: 'taken', addresses: status.message?.match(/\d+(?:\.\d+){3}/g) ?? [] };
+    const address = findParam(status.messageCoded, 'DeviceWithAddress', 'address');
+    return { state: 'taken', addresses: address ? [address] : [] };
   }
   // The addresses in the status may be those from before.
   if (status?.reason === 'BackendUnavailable') return { state: 'unannounced', addresses: [] };

@@ -2,6 +2,7 @@ import type { Resource } from '../../api/resources';
 import { EventFeed } from '../../components/event-feed';
 import { t } from '../../texts/texts';
 import { Mark, type MarkName } from '../../ui/mark';
+import { Sentence } from '../../ui/sentence';
 import { Time } from '../../ui/time';
 import { ResourceTree } from './resource-tree';
 import '../../ui/table.css';
@@ -14,7 +15,11 @@ export function ObjectState({ object }: { object: Resource }) {
   return (
     <div className="two">
       <div>
-        {status?.message && <p>{status.message}</p>}
+        {status?.message && (
+          <p>
+            <Sentence>{status.message}</Sentence>
+          </p>
+        )}
         <section>
           <h2>{texts.conditions}</h2>
           {!status?.conditions?.length && <p className="soft">{texts.noState}</p>}

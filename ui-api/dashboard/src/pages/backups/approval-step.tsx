@@ -20,7 +20,7 @@ export function ApprovalStep({ object: { kind, metadata }, refusal }: ApprovalSt
   const key = refKey({ kind, name: metadata.name });
   const issue = useOverview()?.issues.find(({ cause }) => cause && refKey(cause.object) === key);
   if (issue?.reason === 'ApprovalOnMachine') return <MachineApproval machine={issue.params.machine ?? ''} />;
-  const { request, params } = issue?.fixes.find(({ id }) => id === 'Approve') ?? {};
+  const { request, granted = [] } = issue?.fixes.find(({ id }) => id === 'Approve') ?? {};
   if (!request) return <Loading />;
   return (
     // Other grants must not inherit the typed password.
@@ -32,7 +32,7 @@ export function ApprovalStep({ object: { kind, metadata }, refusal }: ApprovalSt
       {(problem) => (
         <div className="approval">
           <p>{texts.why}</p>
-          <GrantList request={request} sentences={params?.grants ?? ''} />
+          <GrantList request={request} sentences={granted} />
           <ApprovalPassword autoFocus problem={problem('password') ?? refusal} />
         </div>
       )}

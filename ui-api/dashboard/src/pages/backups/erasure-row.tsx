@@ -4,6 +4,7 @@ import { Row } from '../../kinds/app/updates/rows';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Mark } from '../../ui/mark';
+import { Sentence } from '../../ui/sentence';
 
 const texts = t.drives;
 
@@ -19,7 +20,9 @@ export function ErasureRow({ erasure: { status }, actions }: { erasure: Erasure;
     return <Row icon={<Mark name="busy" />} title={texts.erasing} actions={actions} />;
   return (
     <Row icon={<Mark name="fault" />} title={texts.eraseFailed} actions={actions}>
-      <p>{status.message}</p>
+      <p>
+        <Sentence>{status.message}</Sentence>
+      </p>
     </Row>
   );
 }

@@ -1,4 +1,5 @@
 /** What Hearth has found in the backups of a target. Each finding stays until it is repaired or an admin answers. */
+
 import { useQuery } from '@tanstack/react-query';
 import { acceptFindings, loadSavedBackups, startBackup, useTargets } from '../../api/backup-targets';
 import type { BackupTarget } from '../../api/resources';
@@ -11,6 +12,7 @@ import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Mark } from '../../ui/mark';
+import { Sentence } from '../../ui/sentence';
 import { Sheet } from '../../ui/sheet';
 import { Empty, Failure, Loading } from '../../ui/states';
 import { FilesSheet } from './files-sheet';
@@ -31,7 +33,11 @@ export function Findings({ target, isBusy }: { target: BackupTarget; isBusy: boo
     <>
       {unusable && (
         <Row icon={<Mark name="fault" />} title={texts.unusable(targetName(target))}>
-          {!message?.toLowerCase().includes(unusable.toLowerCase()) && <p>{capitalise(unusable)}</p>}
+          {!message?.toLowerCase().includes(unusable.toLowerCase()) && (
+            <p>
+              <Sentence>{capitalise(unusable)}</Sentence>
+            </p>
+          )}
           <p>{texts.unusableHint}</p>
         </Row>
       )}

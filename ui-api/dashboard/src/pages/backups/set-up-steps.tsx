@@ -1,4 +1,5 @@
 /** One sheet from a place to the first backup. The step follows from the objects, so it survives a reload. */
+
 import { useEffect, useState } from 'react';
 import { removeTarget, useBackups, useTargets } from '../../api/backup-targets';
 import type { BackupTarget } from '../../api/resources';
@@ -12,6 +13,7 @@ import { capitalise } from '../../lib/field-name';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Mark } from '../../ui/mark';
+import { Sentence } from '../../ui/sentence';
 import { Sheet } from '../../ui/sheet';
 import { Failure, Loading } from '../../ui/states';
 import { ApprovalStep } from './approval-step';
@@ -114,7 +116,9 @@ function FirstBackup({ target }: { target: BackupTarget }) {
         <RunRow run={running} title={texts.running} />
       ) : lastAttempt?.failure ? (
         <Row icon={<Mark name="fault" />} title={texts.failed}>
-          <p>{capitalise(lastAttempt.failure)}</p>
+          <p>
+            <Sentence>{capitalise(lastAttempt.failure)}</Sentence>
+          </p>
         </Row>
       ) : lastSuccess ? (
         <Result target={target} />

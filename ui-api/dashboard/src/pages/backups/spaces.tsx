@@ -1,4 +1,5 @@
 /** The room that this home offers for the backups of others. */
+
 import { useId } from 'react';
 import { spaceName, useSpaces } from '../../api/backup-spaces';
 import type { BackupSpace } from '../../api/resources';
@@ -8,6 +9,7 @@ import { bytes, dayAndTime, fullDate, parseBytes } from '../../lib/format';
 import { t } from '../../texts/texts';
 import { Fact, Facts } from '../../ui/facts';
 import { Mark } from '../../ui/mark';
+import { Sentence } from '../../ui/sentence';
 import { ApprovalButton } from './run-row';
 import { CodeSheet, RemoveSheet, SpaceSheet, UndoSheet } from './space-sheets';
 
@@ -92,7 +94,9 @@ function State({ space: { status } }: { space: BackupSpace }) {
   const message = status?.reason === 'ApprovalRequired' ? texts.needsApproval : capitalise(status?.message ?? '');
   return (
     <p>
-      <Mark name={isBusy ? 'busy' : 'need'}>{message || texts.starting}</Mark>
+      <Mark name={isBusy ? 'busy' : 'need'}>
+        <Sentence>{message || texts.starting}</Sentence>
+      </Mark>
     </p>
   );
 }

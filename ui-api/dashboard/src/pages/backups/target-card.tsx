@@ -1,4 +1,5 @@
 /** One place for backups: how it is, what it needs, and what can be done with it. */
+
 import { useId } from 'react';
 import { startBackup } from '../../api/backup-targets';
 import type { Backup, BackupTarget } from '../../api/resources';
@@ -15,6 +16,7 @@ import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Fact, Facts } from '../../ui/facts';
 import { Mark } from '../../ui/mark';
+import { Sentence } from '../../ui/sentence';
 import { Failure } from '../../ui/states';
 import { Findings } from './findings';
 import { describeLocation } from './location';
@@ -110,18 +112,22 @@ function History({ target, backups }: TargetProps) {
   const excluded = spec.exclude ?? [];
   // The run names the excluded items too, in the server's words.
   const unasked = (last ? leftOutOf(last, nameOf) : []).filter(
-    (line) => !excluded.includes(line.split(/[: ]/)[0] ?? ''),
+    (line) => !excluded.includes(line.split(/[:\s]/)[0] ?? ''),
   );
   const leftOut = excluded.length > 0 ? [texts.byChoice(list(excluded.map(nameOf))), ...unasked] : unasked;
   return (
     <>
       {!!status?.bytes && <Fact label={t.safety.size}>{bytes(status.bytes)}</Fact>}
       {lastAttempt?.failure && (
-        <Fact label={texts.lastAttempt} note={capitalise(lastAttempt.failure)}>
+        <Fact label={texts.lastAttempt} note={<Sentence>{capitalise(lastAttempt.failure)}</Sentence>}>
           <Mark name="fault">{texts.attemptFailed(ago(new Date(lastAttempt.time), now))}</Mark>
         </Fact>
       )}
-      {last?.status?.warning && <Fact label={texts.warning}>{capitalise(last.status.warning)}</Fact>}
+      {last?.status?.warning && (
+        <Fact label={texts.warning}>
+          <Sentence>{capitalise(last.status.warning)}</Sentence>
+        </Fact>
+      )}
       {leftOut.length > 0 && (
         <Fact label={texts.leftOut}>
           {leftOut.map((line, index) => (

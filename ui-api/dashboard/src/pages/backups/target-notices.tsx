@@ -1,4 +1,5 @@
 /** What a target needs from a person, each in a row with the button that does it. */
+
 import { type ReactNode, useState } from 'react';
 import { enterKey, retryTarget } from '../../api/backup-targets';
 import type { BackupTarget } from '../../api/resources';
@@ -12,6 +13,7 @@ import { Button } from '../../ui/button';
 import { CopyButton } from '../../ui/copy-button';
 import { Field } from '../../ui/field';
 import { Mark } from '../../ui/mark';
+import { Sentence } from '../../ui/sentence';
 import { Sheet } from '../../ui/sheet';
 import { Failure } from '../../ui/states';
 import { CredentialForm, VERBATIM } from '../sign-in/credential-form';
@@ -108,7 +110,9 @@ function ReasonRow({ target, reason, message, more, children }: ReasonRowProps) 
   const title = words?.title?.(name) ?? t.issues.titled(name, words?.state ?? reason);
   return (
     <Row icon={<Mark name="need" />} title={title} actions={children}>
-      <p>{message ? capitalise(message) : words?.advice}</p>
+      <p>
+        <Sentence>{message ? capitalise(message) : words?.advice}</Sentence>
+      </p>
       {more}
     </Row>
   );

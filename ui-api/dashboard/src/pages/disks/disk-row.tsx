@@ -13,6 +13,7 @@ import { Button } from '../../ui/button';
 import { Mark, type MarkName } from '../../ui/mark';
 import { PasswordField } from '../../ui/password-field';
 import { ProgressBar } from '../../ui/progress';
+import { Sentence } from '../../ui/sentence';
 import { Sheet } from '../../ui/sheet';
 import { Failure } from '../../ui/states';
 import { Time } from '../../ui/time';
@@ -61,7 +62,7 @@ export function DiskRow({ targets, ...props }: DiskRowProps & { targets: string[
           </p>
         )}
         <p className="soft">{summarize(disk, mounted)}</p>
-        <p role="status">{upkeep ? texts.upkeep[upkeep.task] : state && capitalise(state)}</p>
+        <p role="status">{upkeep ? texts.upkeep[upkeep.task] : state && <Sentence>{capitalise(state)}</Sentence>}</p>
         {typeof upkeep?.percent === 'number' ? (
           <ProgressBar done={upkeep.percent / 100} label={texts.upkeep[upkeep.task]} />
         ) : (

@@ -1,4 +1,5 @@
 /** On which disk each folder and each app's data is, and moving them. */
+
 import type { ReactNode } from 'react';
 import { use } from 'react';
 import { itemOf } from '../../api/backup-targets';
@@ -13,6 +14,7 @@ import { appName } from '../../kinds/app/status';
 import { capitalise } from '../../lib/field-name';
 import { t } from '../../texts/texts';
 import { ProgressBar } from '../../ui/progress';
+import { Sentence } from '../../ui/sentence';
 import { useEntries } from '../shares/use-entries';
 import { type MovableData, MoveSheet } from './move-sheet';
 
@@ -103,7 +105,9 @@ function MovableRow({ object: { spec, status }, path, safety, choices, ...data }
       </p>
       {desired !== place && <p>{moving}</p>}
       {status?.message && !['Progressing', 'Ready'].includes(status.summary ?? '') && (
-        <p>{capitalise(status.message)}</p>
+        <p>
+          <Sentence>{capitalise(status.message)}</Sentence>
+        </p>
       )}
       {desired !== place && !!of && <ProgressBar done={(done ?? 0) / of} label={moving} />}
     </PlaceRow>

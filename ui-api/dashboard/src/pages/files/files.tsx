@@ -1,4 +1,5 @@
 /** The folders that a person may open, and for admins the household's other folders. */
+
 import { useNavigate } from '@tanstack/react-router';
 import { Folder } from 'lucide-react';
 import { openedBundle } from '../../api/bundle';
@@ -10,8 +11,8 @@ import { setRight } from '../../api/shares';
 import { isHosted } from '../../api/sign-in';
 import { useAction } from '../../components/use-action';
 import { useTitle } from '../../components/use-title';
+import { folderDescription } from '../../lib/folder-description';
 import { paths } from '../../paths';
-import { translate } from '../../texts/server';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Empty, Failure, Loading } from '../../ui/states';
@@ -84,7 +85,7 @@ function FolderRow({ folder: { name, title, description, right } }: { folder: Op
       <Folder className="i pic" aria-hidden="true" />
       <div>
         <a href={paths.folder({ share: name, path: '' })}>{title}</a>
-        <p className="small soft">{right === 'read' ? texts.readOnly : translate(description ?? '')}</p>
+        <p className="small soft">{right === 'read' ? texts.readOnly : folderDescription(description)}</p>
       </div>
     </li>
   );

@@ -15,6 +15,7 @@ import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Tick } from '../../ui/field';
 import { Mark } from '../../ui/mark';
+import { Sentence } from '../../ui/sentence';
 import { Failure, Loading } from '../../ui/states';
 import { NotificationsLine } from '../notifications/notifications-line';
 import { DiskSpace } from './disk-space';
@@ -140,7 +141,7 @@ function CheckRow({
       <Mark name={mark} label={t.app.marks[mark]} />
       <b>{node ? t.machines.on(title, node) : title}</b>
       <span>
-        {capitalise(isExact ? message : passed || plainMessage(message))}
+        <Sentence>{capitalise(isExact ? message : passed || plainMessage(message))}</Sentence>
         {next && (
           <>
             <br />

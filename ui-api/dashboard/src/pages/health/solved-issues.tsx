@@ -1,6 +1,5 @@
 import { useObjects } from '../../api/live';
 import type { HealthIssue } from '../../api/resources';
-import { translate } from '../../texts/server';
 import { t } from '../../texts/texts';
 import { Time } from '../../ui/time';
 
@@ -18,7 +17,7 @@ export function SolvedIssues() {
       <ul className="log">
         {solved.map(({ name, title, at }) => (
           <li key={name}>
-            <span>{title && translate(title)}</span>
+            <span>{title}</span>
             <Time at={at} />
           </li>
         ))}

@@ -1,16 +1,17 @@
 /** Shows the last backup of everything on a lost machine, and restores it on another one. */
+
 import { useMutation, useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { MAIN, recoverMachine, useDestinations } from '../../api/machines';
 import { useConnectionReason } from '../../components/use-action';
 import { capitalise } from '../../lib/field-name';
 import { dayAndTime } from '../../lib/format';
-import { translate } from '../../texts/server';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Fact, Facts } from '../../ui/facts';
 import { Select } from '../../ui/field';
 import { Mark } from '../../ui/mark';
+import { Sentence } from '../../ui/sentence';
 import { Sheet } from '../../ui/sheet';
 import { Failure, Loading } from '../../ui/states';
 import { makerOf, sourceNotes } from '../backups/source';
@@ -67,7 +68,7 @@ export function RecoverSheet({ name, onClose }: { name: string; onClose: () => v
       {plan.data && items.length === 0 && <p>{texts.nothing}</p>}
       {warnings.map((warning) => (
         <Mark key={warning} name="flaw">
-          {capitalise(translate(warning))}
+          <Sentence>{capitalise(warning)}</Sentence>
         </Mark>
       ))}
       <Facts>
@@ -75,7 +76,7 @@ export function RecoverSheet({ name, onClose }: { name: string; onClose: () => v
           <Fact
             key={item}
             label={nameOf(item)}
-            note={problem ? capitalise(translate(problem)) : restore ? t.app.marks.busy : source && makerOf(source)}
+            note={problem ? capitalise(problem) : restore ? t.app.marks.busy : source && makerOf(source)}
           >
             {problem ? <Mark name="flaw">{texts.stays}</Mark> : time && texts.from(dayAndTime(new Date(time)))}
           </Fact>

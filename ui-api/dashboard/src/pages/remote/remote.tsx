@@ -9,6 +9,7 @@ import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Mark } from '../../ui/mark';
+import { Sentence } from '../../ui/sentence';
 import { Forbidden, Loading } from '../../ui/states';
 import { Time } from '../../ui/time';
 import { ApprovalButton } from '../backups/run-row';
@@ -47,7 +48,7 @@ function Problem({ access }: { access: RemoteAccess }) {
     <div className="remote-section">
       <p role="status">
         <Mark name={summary === 'Progressing' ? 'busy' : 'need'}>
-          {reason === 'ApprovalRequired' ? t.issues.approval.why : message}
+          <Sentence>{reason === 'ApprovalRequired' ? t.issues.approval.why : message}</Sentence>
         </Mark>
       </p>
       {reason === 'ApprovalRequired' && <ApprovalButton object={access} />}

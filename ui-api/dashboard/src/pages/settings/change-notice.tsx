@@ -1,14 +1,15 @@
 /** A change of the address, from its approval to its outcome. */
+
 import { useConnection } from '../../api/live';
 import type { NetworkChange } from '../../api/resources';
 import { confirmNetworkChange, deleteNetworkChange } from '../../api/settings';
 import { useAction } from '../../components/use-action';
 import { useNow } from '../../lib/clock';
 import { plainMessage } from '../../lib/plain-message';
-import { translate } from '../../texts/server';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Mark } from '../../ui/mark';
+import { Sentence } from '../../ui/sentence';
 import { Failure } from '../../ui/states';
 import { ApprovalButton } from '../backups/run-row';
 import { AddressLink, NextSteps } from './address-link';
@@ -39,7 +40,11 @@ export function ChangeNotice({ change, present }: { change: NetworkChange; prese
         {isOnTrial && <Mark name="need">{texts.onTrial}</Mark>}
         {phase === 'Kept' && <Mark name="ready">{texts.kept}</Mark>}
         {phase === 'Reverted' && <Mark name="flaw">{texts.reverted}</Mark>}
-        {phase === 'Reverted' && message && <p className="small soft">{plainMessage(translate(message))}</p>}
+        {phase === 'Reverted' && message && (
+          <p className="small soft">
+            <Sentence>{plainMessage(message)}</Sentence>
+          </p>
+        )}
       </div>
       {!phase && <NextSteps host={host} />}
       {isOnTrial && revertsAt && <TimeLeft until={revertsAt} />}

@@ -3,6 +3,7 @@ import { capitalise } from '../../lib/field-name';
 import { plainMessage } from '../../lib/plain-message';
 import { t } from '../../texts/texts';
 import { Mark } from '../../ui/mark';
+import { Sentence } from '../../ui/sentence';
 
 /** The state of a setting that the machine does not have yet. `busy` is shown unless something is in the way. */
 export function StateLine({ status, busy }: { status?: CommonStatus; busy: string }) {
@@ -14,7 +15,11 @@ export function StateLine({ status, busy }: { status?: CommonStatus; busy: strin
       <Mark name={summary === 'Waiting' ? 'wait' : 'need'}>
         {capitalise(t.reasons[reason]?.state ?? t.settings.stuck)}
       </Mark>
-      {message && <p className="small soft">{plainMessage(message)}</p>}
+      {message && (
+        <p className="small soft">
+          <Sentence>{plainMessage(message)}</Sentence>
+        </p>
+      )}
     </>
   );
 }

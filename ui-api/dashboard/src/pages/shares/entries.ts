@@ -1,9 +1,10 @@
 /** People know one thing, a folder. Here it is put together from Folders, Shares and what others share. Pure. */
+
 import { DISPLAY_NAME, type Folder, HOUSEHOLD, type Share } from '../../api/resources';
 import type { SharedWithMe, ShareTarget } from '../../api/shares';
 import { capitalise } from '../../lib/field-name';
+import { folderDescription } from '../../lib/folder-description';
 import { readableName } from '../../lib/known-apps';
-import { translate } from '../../texts/server';
 import { t } from '../../texts/texts';
 import type { MarkName } from '../../ui/mark';
 
@@ -33,7 +34,7 @@ export function listEntries(
     const title = (!part && source?.metadata.annotations?.[DISPLAY_NAME]) || titleOf(namespace, name);
     const description = part
       ? texts.partOf(readableName(parent))
-      : translate(source?.spec.description ?? '') || undefined;
+      : folderDescription(source?.spec.description) || undefined;
     return { namespace, name, folder, title, description, source, share };
   };
   const entries = shares.map((share) =>

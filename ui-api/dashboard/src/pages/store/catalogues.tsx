@@ -7,6 +7,7 @@ import { useAction } from '../../components/use-action';
 import { readableName } from '../../lib/known-apps';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
+import { Sentence } from '../../ui/sentence';
 import { Failure } from '../../ui/states';
 import { CatalogueForm } from './catalogue-form';
 
@@ -57,7 +58,11 @@ function Catalogue({ name, source, add }: { name: string; source?: CatalogSource
       </span>
       <div>
         <h3>{name}</h3>
-        {source && <p>{summary === 'Ready' ? texts.apps(packages ?? 0) : (message ?? texts.reading)}</p>}
+        {source && (
+          <p>
+            <Sentence>{summary === 'Ready' ? texts.apps(packages ?? 0) : (message ?? texts.reading)}</Sentence>
+          </p>
+        )}
         {action.error && <Failure title={texts.failed} error={action.error} />}
       </div>
       <Button look={source && 'plain'} unavailable={action.unavailable} onClick={() => action.run()}>

@@ -6,6 +6,7 @@ import type { App } from '../../api/resources';
 import { AccessFact, AccessFields } from '../../kinds/app/access';
 import { describeEffect } from '../../kinds/app/effects';
 import { GrantRow } from '../../kinds/app/grant-row';
+import { codeOf } from '../../texts/server';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Fact, Facts } from '../../ui/facts';
@@ -55,7 +56,7 @@ export function PlanFacts({ plan, onRename, onGrant, onAccess }: PlanFactsProps)
       <Address plan={plan} onRename={onRename} />
       <Lines
         label={texts.notes}
-        lines={plan.notes.filter((note) => !plan.warnings.includes(note) && !isProposal(note))}
+        lines={plan.notes.filter((note, at) => !plan.warnings.includes(note) && !isProposal(plan.notesCoded?.[at]))}
       />
       {hasPages(plan.app) && <Audience app={plan.app} onAccess={onAccess} />}
       {kinds.map((kind) => (
@@ -71,8 +72,8 @@ export function PlanFacts({ plan, onRename, onGrant, onAccess }: PlanFactsProps)
       <PlanCapacity plan={plan} />
       {(plan.effects.length > 0 || plan.effectsUnknown) && (
         <Fact label={texts.effects} note={plan.effectsUnknown && t.details.effects.unknown}>
-          {plan.effects.map((effect) => (
-            <p key={effect}>{describeEffect(effect, plan.app.metadata.name)}</p>
+          {plan.effects.map((effect, at) => (
+            <p key={effect}>{describeEffect(effect, plan.effectsCoded?.[at], plan.app.metadata.name)}</p>
           ))}
         </Fact>
       )}
@@ -81,7 +82,7 @@ export function PlanFacts({ plan, onRename, onGrant, onAccess }: PlanFactsProps)
 }
 
 /** The choice of the machine says the same. */
-const isProposal = (note: string) => note.startsWith('It runs on the machine ');
+const isProposal = (coded: unknown) => codeOf(coded) === 'RunsOnOtherMachine';
 
 const hasPages = ({ spec }: App) => Boolean(spec.mainPort) || !spec.permissions?.ports;
 

@@ -7,6 +7,7 @@ export const issues: Translation['issues'] = {
   help: { title: 'Hilfe holen', effect: 'Du kommst nicht weiter? Schicke eine Datei an jemanden, der helfen kann.' },
   began: 'Beginn:',
   exact: 'Die genaue Meldung',
+  detail: 'Technische Angabe',
   crashed: (times) => `Die App hat ${times}-mal gestoppt.`,
   missingSecrets: (names) => `Zum Starten braucht die App ${names}.`,
   unknownImage: (image) => `Die Version ${image} gibt es nicht.`,

@@ -3,6 +3,12 @@ import type { Translation } from '../translation';
 const PASTE = 'Gib diese Adresse ein:';
 
 export const shares: Translation['shares'] = {
+  descriptions: {
+    media: 'Filme, Serien, Musik und Downloads',
+    photos: 'Fotos und eigene Videos',
+    documents: 'Dokumente und Scans',
+    own: 'Persönliche Dateien',
+  },
   title: 'Ordner & Freigaben',
   sentence: (count) =>
     count === 0

@@ -12,6 +12,7 @@ export const issues = {
   help: { title: 'Get help', effect: 'Stuck? Send one file to somebody who can help.' },
   began: 'Began:',
   exact: 'The exact message',
+  detail: 'Technical detail',
   crashed: (times: string) => `It has stopped ${times} times.`,
   missingSecrets: (names: string) => `It needs ${names} to start.`,
   unknownImage: (image: string) => `The version ${image} does not exist.`,

@@ -1,6 +1,13 @@
 const PASTE = 'Enter this address:';
 
 export const shares = {
+  /** The descriptions that the standard folders have until somebody changes them. */
+  descriptions: {
+    media: 'Movies, series, music and downloads',
+    photos: 'Photos and home videos',
+    documents: 'Documents and scans',
+    own: 'Personal files',
+  },
   title: 'Folders & sharing',
   sentence: (count: number) =>
     count === 0

@@ -7,6 +7,7 @@ export const issues: Translation['issues'] = {
   help: { title: 'Pedir ayuda', effect: '¿No sabes cómo seguir? Envía un solo archivo a alguien que pueda ayudarte.' },
   began: 'Empezó:',
   exact: 'El mensaje exacto',
+  detail: 'Detalle técnico',
   crashed: (times) => `Se ha detenido ${times} ${times === '1' ? 'vez' : 'veces'}.`,
   missingSecrets: (names) => `Necesita ${names} para iniciarse.`,
   unknownImage: (image) => `La versión ${image} no existe.`,

@@ -3,6 +3,12 @@ import type { Translation } from '../translation';
 const PASTE = 'Escribe esta dirección:';
 
 export const shares: Translation['shares'] = {
+  descriptions: {
+    media: 'Películas, series, música y descargas',
+    photos: 'Fotos y vídeos caseros',
+    documents: 'Documentos y escaneos',
+    own: 'Archivos personales',
+  },
   title: 'Carpetas compartidas',
   sentence: (count) =>
     count === 0

@@ -11,6 +11,7 @@ export const issues: Translation['issues'] = {
   },
   began: 'Début :',
   exact: 'Le message exact',
+  detail: 'Détail technique',
   crashed: (times) => `L’appli s’est arrêtée ${times} fois.`,
   missingSecrets: (names) => `Il lui faut ${names} pour démarrer.`,
   unknownImage: (image) => `La version ${image} n’existe pas.`,

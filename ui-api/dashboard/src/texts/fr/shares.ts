@@ -4,6 +4,12 @@ import { counted, de } from './numbers';
 const PASTE = 'Saisissez cette adresse :';
 
 export const shares: Translation['shares'] = {
+  descriptions: {
+    media: 'Films, séries, musique et téléchargements',
+    photos: 'Photos et vidéos de famille',
+    documents: 'Documents et numérisations',
+    own: 'Fichiers personnels',
+  },
   title: 'Dossiers et partages',
   sentence: (count) =>
     count === 0

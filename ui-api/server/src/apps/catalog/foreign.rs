@@ -4,7 +4,9 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::{Path, PathBuf};
 
-use hearth_charts::import::{ImportRequest, ImportResult, LocalFiles, ReadError, import, read_from_disk};
+use hearth_charts::import::{
+    ImportRequest, ImportResult, LocalFiles, ReadError, ReportEntry, import, read_from_disk,
+};
 use hearth_charts::package::PackageFile;
 use hearth_engine::controller::{content_hash, join_problems, spec_hash};
 use hearth_meta::name::check_slug;
@@ -94,7 +96,7 @@ fn convert(
     }
     let package = Package { file, compose };
     let obstacle =
-        rejection.or_else(|| package.example_objects().err().map(|problems| join_problems(&problems)));
-    let warnings = report.warnings.iter().map(ToString::to_string).collect();
+        rejection.or_else(|| package.example_objects().err().map(|problems| join_problems(&problems).into()));
+    let warnings = report.warnings.iter().map(ReportEntry::to_text).collect();
     Ok(CheckedPackage { package, digests, notes: report.notes(), warnings, obstacle })
 }

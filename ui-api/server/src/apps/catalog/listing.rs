@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
 use hearth_charts::package::embedded_packages;
+use hearth_meta::Text;
 
 use super::built_in;
 use super::source::{CheckedPackage, Packages};
@@ -19,8 +20,8 @@ pub(crate) struct CatalogEntry {
     /// Whether it comes with Hearth, or replaces a package that does.
     pub(crate) is_built_in: bool,
     pub(crate) package: Package,
-    pub(crate) notes: Vec<String>,
-    pub(crate) warnings: Vec<String>,
+    pub(crate) notes: Vec<Text>,
+    pub(crate) warnings: Vec<Text>,
     /// Why it cannot be installed on this machine.
     pub(crate) obstacle: Option<String>,
     /// The entry under which the Store lists the same app.

@@ -10,7 +10,9 @@ use hearth_backends::remote::Remote;
 use hearth_charts::package::{COMPOSE_FILE, PACKAGE_FILE};
 use hearth_engine::controller::join_problems;
 use hearth_kinds::CatalogSourceSpec;
+use hearth_meta::Text;
 use hearth_meta::name::check_slug;
+use hearth_meta::text::field;
 use ring::signature::{ED25519, UnparsedPublicKey};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -38,10 +40,10 @@ pub(super) struct CheckedPackage {
     /// By file name.
     pub(super) digests: BTreeMap<String, String>,
     /// What the conversion of another product's app has guessed, changed or left out.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub(super) notes: Vec<String>,
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub(super) warnings: Vec<String>,
+    #[serde(flatten, with = "field::notes", default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) notes: Vec<Text>,
+    #[serde(flatten, with = "field::warnings", default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) warnings: Vec<Text>,
     /// Why it is only listed, and cannot be installed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) obstacle: Option<String>,

@@ -4,6 +4,7 @@ use hearth_charts::package::PackageSpec;
 use hearth_controllers::apps::app::outline;
 use hearth_kinds::{App, AppSpec};
 use hearth_meta::database::DatabaseRequest;
+use hearth_meta::{Text, text};
 
 /// An app with data keeps a database that it has as a service of its own, and so does one on the host's network.
 pub(super) fn add(spec: &mut AppSpec, package: &PackageSpec, earlier: Option<&AppSpec>) {
@@ -28,8 +29,8 @@ pub(super) fn add(spec: &mut AppSpec, package: &PackageSpec, earlier: Option<&Ap
 }
 
 /// What a person should know before the installation.
-pub(super) fn notes(spec: &AppSpec) -> impl Iterator<Item = String> {
+pub(super) fn notes(spec: &AppSpec) -> impl Iterator<Item = Text> {
     spec.databases.iter().filter(|it| it.engine.is_shared()).map(|DatabaseRequest { engine, version, .. }| {
-        format!("It gets its own database on the {engine} {version} that apps share. That is part of its backups.")
+        text!(GetsSharedDatabase, "It gets its own database on the {engine} {version} that apps share. That is part of its backups.", engine = engine.to_string())
     })
 }

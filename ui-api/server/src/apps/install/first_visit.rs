@@ -3,6 +3,7 @@
 use hearth_charts::package::PackageSpec;
 use hearth_kinds::AppSpec;
 use hearth_kinds::access::{Access, Setup};
+use hearth_meta::{Text, text};
 
 use super::observe::Observed;
 
@@ -21,18 +22,28 @@ pub(super) fn protect(access: Option<Access>, package: &PackageSpec, observed: &
     Some(access)
 }
 
-pub(super) fn notes(package: &PackageSpec, spec: &AppSpec, observed: &Observed) -> Vec<String> {
+pub(super) fn notes(package: &PackageSpec, spec: &AppSpec, observed: &Observed) -> Vec<Text> {
     let setup = spec.access.as_ref().and_then(Access::pending_setup).filter(|_| observed.installed.is_none());
     let setup = setup.map(|setup| {
-        let who = if setup.by.is_some() { "you" } else { "admins" };
         let reason = match observed.removed {
-            Some(_) => "Hearth does not know whether the kept data has an administrator",
-            None => "Its first visitor becomes its administrator",
+            Some(_) => {
+                text!(KeptDataMayLackAdmin, "Hearth does not know whether the kept data has an administrator")
+            }
+            None => text!(FirstVisitorIsAdmin, "Its first visitor becomes its administrator"),
         };
-        format!("{reason}, so Hearth lets only {who} open it until you confirm that it is set up.")
+        match setup.by {
+            Some(_) => text!(
+                OnlyYouUntilSetUp,
+                "{reason}, so Hearth lets only you open it until you confirm that it is set up."
+            ),
+            None => text!(
+                OnlyAdminsUntilSetUp,
+                "{reason}, so Hearth lets only admins open it until you confirm that it is set up."
+            ),
+        }
     });
     let password = has_accounts_from_before_password(package, observed).then(|| {
-        "Existing accounts keep their passwords. The password that Hearth generates is only for a first account.".to_owned()
+        text!(AccountsKeepPasswords, "Existing accounts keep their passwords. The password that Hearth generates is only for a first account.")
     });
     setup.into_iter().chain(password).collect()
 }

@@ -15,7 +15,7 @@ use hearth_kinds::permissions::{
     CapabilityGrant, DeviceGrant, FolderAccess, FolderGrant, Permissions, PortAddress, PortGrant, PortReach,
     Protocol,
 };
-use hearth_meta::{DeviceClass, Problem};
+use hearth_meta::{DeviceClass, Problem, Text, text};
 
 use super::MAX_UNKNOWN_NAMES;
 use super::observe::{Observed, TakenPort};
@@ -31,8 +31,8 @@ pub(super) struct Grants<'a> {
     pub(super) permissions: Permissions,
     pub(super) list: Vec<Grant>,
     pub(super) conflicts: Vec<Conflict>,
-    pub(super) notes: Vec<String>,
-    pub(super) warnings: Vec<String>,
+    pub(super) notes: Vec<Text>,
+    pub(super) warnings: Vec<Text>,
     pub(super) problems: Vec<Problem>,
 }
 
@@ -84,33 +84,37 @@ impl Grants<'_> {
         id: String,
         permissions: Permissions,
         (need, reason): (Need, &str),
-        obstacle: Option<String>,
+        obstacle: Option<Text>,
     ) -> &mut Grant {
         let can_grant = self.observed.can_grant;
-        let obstacle = if can_grant { obstacle } else { Some("Only an admin can allow it".to_owned()) };
+        let obstacle =
+            if can_grant { obstacle } else { Some(text!(OnlyAdminAllows, "Only an admin can allow it")) };
         let default = need == Need::Required || need == Need::Recommended && obstacle.is_none();
         let is_chosen = self.decisions.get(&id).copied().unwrap_or(default);
         if is_chosen && !can_grant {
-            let message = "only an admin can allow it; ask one to install the app";
+            let message = text!(AskAdminToInstall, "only an admin can allow it; ask one to install the app");
             self.problems.push(Problem::new(format!("grants.{id}"), message));
         } else if !is_chosen && need == Need::Required {
-            let permission = permissions.sentences().concat();
-            self.warnings.push(format!("It will probably not work without this permission: {permission}"));
+            let permission = Text::join(permissions.sentences(), " ");
+            self.warnings.push(text!(
+                NeedsPermission,
+                "It will probably not work without this permission: {permission}"
+            ));
         }
         let is_granted = is_chosen && can_grant;
         if is_granted {
             extend(&mut self.permissions, &permissions);
         }
-        let (sentence, reason) = (permissions.sentences().concat(), reason.to_owned());
+        let (sentence, reason) = (Text::join(permissions.sentences(), " "), reason.to_owned());
         self.list.push(Grant { id, sentence, reason, permissions, need, is_granted, obstacle });
         self.list.last_mut().expect("a grant was just added")
     }
 
     /// Warns if the request that was added last is granted although something is in its way.
-    fn warn_if_hindered(&mut self, warning: impl FnOnce(&str) -> String) {
+    fn warn_if_hindered(&mut self, warning: impl FnOnce(&Text) -> Text) {
         // An update keeps the permissions that the app has, whatever an installation would get.
         let granted = self.list.last().filter(|grant| grant.is_granted && self.observed.installed.is_none());
-        let warning = granted.and_then(|grant| grant.obstacle.as_deref()).map(warning);
+        let warning = granted.and_then(|grant| grant.obstacle.as_ref()).map(warning);
         if let Some(warning) = warning.filter(|warning| !self.warnings.contains(warning)) {
             self.warnings.push(warning);
         }
@@ -121,40 +125,46 @@ impl Grants<'_> {
         let is_on_host =
             self.permissions.host_network && grant.service.as_ref().is_none_or(|name| name == main_service);
         let (need, warning) = match is_on_host && grant.name.starts_with("NET_") {
-            true => (Need::Optional, " That includes all traffic of this machine and its apps."),
-            false => (request.need, ""),
+            true => (
+                Need::Optional,
+                text!(IncludesAllTraffic, "That includes all traffic of this machine and its apps."),
+            ),
+            false => (request.need, Text::default()),
         };
         let alone = Permissions { capabilities: vec![grant], ..Permissions::default() };
-        self.add(format!("capability:{}", request.name), alone, (need, &request.reason), None).sentence +=
-            warning;
+        let grant = self.add(format!("capability:{}", request.name), alone, (need, &request.reason), None);
+        grant.sentence = grant.sentence.clone().followed_by(" ", warning);
     }
 
     /// On the network of the machine an app cannot move to other ports.
     fn add_host_network(&mut self, package: &PackageSpec) {
         let Some(request) = &package.permissions.host_network else { return };
         let taken = self.observed.taken_ports.first_key_value();
-        let obstacle =
-            taken.map(|((port, protocol), taken)| format!("{port}/{protocol} is used by {}", taken.holder));
+        let obstacle = taken.map(|((port, protocol), taken)| {
+            text!(HostPortUsedBy, "{port}/{protocol} is used by {holder}", holder = taken.name_holder())
+        });
         let alone = Permissions { host_network: true, ..Permissions::default() };
         self.add("host-network".into(), alone, (request.need, &request.reason), obstacle);
-        self.warn_if_hindered(|_| "It may not start, because one of its ports is in use.".to_owned());
+        self.warn_if_hindered(|_| {
+            text!(MayNotStartForPort, "It may not start, because one of its ports is in use.")
+        });
     }
 
     fn add_folder(&mut self, request: &RequestedFolder) {
         let RequestedFolder { folder, service, path, access, need, reason } = request.clone();
         let name = folder.split('/').next().unwrap_or_default();
-        let obstacle =
-            (!self.observed.folders.contains(name)).then(|| format!("There is no folder called {name} yet"));
+        let obstacle = (!self.observed.folders.contains(name))
+            .then(|| text!(NoSuchFolderYet, "There is no folder called {name} yet"));
         let distant = self
             .observed
             .distant_folders
             .get(name)
-            .map(|node| format!("The folder {name} is on the machine {node}"));
+            .map(|node| text!(FolderIsOnMachine, "The folder {name} is on the machine {node}"));
         let access = match access {
             package::FolderAccess::Read => FolderAccess::Read,
             package::FolderAccess::Write => FolderAccess::Write,
         };
-        let warning = format!("It does not start until there is a folder called {name}.");
+        let warning = text!(StartsWithFolder, "It does not start until there is a folder called {name}.");
         let grant = FolderGrant { folder, service, path, access };
         let alone = Permissions { folders: vec![grant], ..Permissions::default() };
         // The store would refuse the app with it, so only a person's decision grants it.
@@ -162,7 +172,10 @@ impl Grants<'_> {
         if let Some(distant) = distant {
             let is_news = need != Need::Optional && self.observed.installed.is_none();
             self.warnings.extend(is_news.then(|| {
-                format!("{distant}, so the app does not get it. Grant it a folder of its own machine.")
+                text!(
+                    DistantFolderNotGranted,
+                    "{distant}, so the app does not get it. Grant it a folder of its own machine."
+                )
             }));
             self.add(id, alone, (Need::Optional, &reason), Some(distant));
             return;
@@ -178,19 +191,21 @@ impl Grants<'_> {
         if is_pattern && found.is_empty() {
             let is_needed = request.need == Need::Required && self.observed.installed.is_none();
             let lines = if is_needed { &mut self.warnings } else { &mut self.notes };
-            lines.push(format!(
-                "{}: no such device is plugged in. An admin can add one later.",
-                request.reason
+            lines.push(text!(
+                NoSuchDevicePluggedIn,
+                "{reason}: no such device is plugged in. An admin can add one later.",
+                reason = request.reason
             ));
         }
-        let obstacle =
-            found.is_empty().then(|| "This machine has no such device; the app would wait for it".to_owned());
+        let obstacle = found
+            .is_empty()
+            .then(|| text!(NoSuchDevice, "This machine has no such device; the app would wait for it"));
         for path in if is_pattern { found } else { vec![request.path.clone()] } {
             // The system itself may be on a USB disk.
             let need =
                 if DeviceClass::of(&path) == Some(DeviceClass::Usb) { Need::Optional } else { request.need };
             let id = format!("device:{path}");
-            let warning = format!("It does not start until the device {path} is plugged in.");
+            let warning = text!(StartsWithDevice, "It does not start until the device {path} is plugged in.");
             let grant = DeviceGrant { path, service: request.service.clone() };
             let alone = Permissions { devices: vec![grant], ..Permissions::default() };
             self.add(id, alone, (need, &request.reason), obstacle.clone());
@@ -214,9 +229,10 @@ impl Grants<'_> {
         grant.address = (taken.is_some() && grant.is_lan_only()).then_some(PortAddress::Lan);
         grant.host_port = taken.map_or(port, |taken| taken.next_free);
         let obstacle = taken.map(|taken| {
-            format!(
-                "Devices that expect port {port} reach {} instead",
-                taken.holder.trim_start_matches("app/")
+            text!(
+                PortLeadsElsewhere,
+                "Devices that expect port {port} reach {holder} instead",
+                holder = taken.describe_holder()
             )
         });
         let obstacle = obstacle.or_else(|| self.observed.port_warnings.get(&(port, protocol)).cloned());
@@ -228,12 +244,9 @@ impl Grants<'_> {
             self.conflicts.extend(conflict);
         }
         self.warn_if_hindered(|obstacle| match taken {
-            Some(TakenPort { holder, next_free }) => format!(
-                "It gets port {next_free}, because {} uses port {port}. Devices that expect port {port} do not \
-                 reach this app.",
-                holder.trim_start_matches("app/")
-            ),
-            None => obstacle.to_owned(),
+            Some(taken @ TakenPort { next_free, .. }) => text!(GetsOtherPort, "It gets port {next_free}, because {holder} uses port {port}. Devices that expect port {port} do not \
+                 reach this app.", holder = taken.describe_holder()),
+            None => obstacle.clone(),
         });
     }
 

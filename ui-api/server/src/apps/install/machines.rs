@@ -10,6 +10,7 @@ use hearth_kinds::Disk;
 use hearth_kinds::paths::split_reference;
 use hearth_meta::node::MAIN;
 use hearth_meta::quantity::parse_bytes;
+use hearth_meta::{Text, text};
 
 use super::observe::{Observed, Observer};
 use super::source::Source;
@@ -53,13 +54,20 @@ impl Candidates {
         if let Some(why) =
             self.0.first().and_then(|main| main.choice.obstacle.as_ref()).filter(|_| is_proposal)
         {
-            plan.notes
-                .insert(0, format!("It runs on the machine {node}, because {MAIN} does not fit. {why}."));
+            plan.notes.insert(
+                0,
+                text!(
+                    RunsOnOtherMachine,
+                    "It runs on the machine {node}, because {main} does not fit. {why}.",
+                    main = MAIN
+                ),
+            );
         }
         for other in self.0.iter().filter(|it| it.has_data && it.choice.name != node) {
-            let warning = format!(
-                "A removed app of this name has left its data on the machine {}. Choose that one to continue with it.",
-                other.choice.name
+            let warning = text!(
+                DataLeftOnMachine,
+                "A removed app of this name has left its data on the machine {name}. Choose that one to continue with it.",
+                name = other.choice.name
             );
             plan.notes.push(warning.clone());
             plan.warnings.push(warning);
@@ -80,12 +88,13 @@ async fn read_one(
     let disk = request.storage.as_ref().and_then(|disk| store.get(&Key::of::<Disk>("", disk)));
     let lack = match (&observed, disk.filter(|disk| disk.node() != name)) {
         (None, _) if Silence::find(store, &name).is_some() => {
-            Some((MachineLack::Connection, "It is not connected".to_owned()))
+            Some((MachineLack::Connection, text!(CandidateNotConnected, "It is not connected")))
         }
-        (None, _) => Some((MachineLack::Connection, "It could not be checked".to_owned())),
-        (_, Some(disk)) => {
-            Some((MachineLack::Disk, format!("The disk {} is on {}", disk.name(), disk.node())))
-        }
+        (None, _) => Some((MachineLack::Connection, text!(CandidateNotChecked, "It could not be checked"))),
+        (_, Some(disk)) => Some((
+            MachineLack::Disk,
+            text!(DiskIsOn, "The disk {name} is on {node}", name = disk.name(), node = disk.node()),
+        )),
         (Some(observed), None) => find_lack(source, &request, observed),
     };
     let ((lacks, obstacle), memory) = (lack.unzip(), observed.as_ref().and_then(|it| it.memory));
@@ -95,7 +104,7 @@ async fn read_one(
     }
 }
 
-fn find_lack(source: &Source, request: &PlanRequest, observed: &Observed) -> Option<(MachineLack, String)> {
+fn find_lack(source: &Source, request: &PlanRequest, observed: &Observed) -> Option<(MachineLack, Text)> {
     let package = &source.package.file.spec;
     let is_wanted =
         |id: String, need: Need| request.grants.get(&id).copied().unwrap_or(need != Need::Optional);
@@ -104,19 +113,32 @@ fn find_lack(source: &Source, request: &PlanRequest, observed: &Observed) -> Opt
     {
         if let Some((name, node)) = observed.distant_folders.get_key_value(split_reference(&folder.folder).0)
         {
-            return Some((MachineLack::Folder, format!("The folder {name} is on {node}")));
+            return Some((MachineLack::Folder, text!(FolderIsOn, "The folder {name} is on {node}")));
         }
     }
     let mut devices =
         package.permissions.devices.iter().filter(|it| is_wanted(format!("device:{}", it.path), it.need));
     if let Some(device) = devices.find(|it| observed.devices.get(&it.path).is_none_or(Vec::is_empty)) {
-        return Some((MachineLack::Device, format!("It has no device {}", device.path)));
+        return Some((
+            MachineLack::Device,
+            text!(CandidateLacksDevice, "It has no device {path}", path = device.path),
+        ));
     }
     // Only the catalogue knows what an app needs.
     let needed = parse_bytes(&package.memory).ok().filter(|_| source.catalog_name.is_some());
     if needed.zip(observed.memory).is_some_and(|(needed, memory)| needed.unsigned_abs() > memory.free_bytes) {
-        return Some((MachineLack::Memory, format!("It has less than {} of free memory", package.memory)));
+        return Some((
+            MachineLack::Memory,
+            text!(CandidateLacksMemory, "It has less than {memory} of free memory", memory = package.memory),
+        ));
     }
     let ((port, protocol), taken) = observed.taken_ports.first_key_value()?;
-    Some((MachineLack::Port, format!("Its port {port}/{protocol} is used by {}", taken.holder)))
+    Some((
+        MachineLack::Port,
+        text!(
+            CandidatePortUsed,
+            "Its port {port}/{protocol} is used by {holder}",
+            holder = taken.name_holder()
+        ),
+    ))
 }

@@ -13,10 +13,11 @@ use hearth_controllers::support::naming::{child_name, dns_label};
 use hearth_engine::{Key, Object, Query, Store, WriteError, WriteOptions};
 use hearth_kinds::import::{ImportCopy, ImportPlan, Original};
 use hearth_kinds::{Folder, FolderSpec, Import, ImportSpec, Power};
-use hearth_meta::Problem;
 use hearth_meta::labels::IMPORTED_BY;
 use hearth_meta::name::check_slug;
 use hearth_meta::node::MAIN;
+use hearth_meta::text::ErrorText;
+use hearth_meta::{Problem, Text, text};
 use kube::ResourceExt;
 use serde_json::Value;
 
@@ -41,7 +42,7 @@ impl From<BackendError> for MoveError {
     }
 }
 
-fn invalid(message: impl Into<String>) -> MoveError {
+fn invalid(message: impl ErrorText) -> MoveError {
     MoveError::Invalid(vec![Problem::new("import", message)])
 }
 
@@ -64,7 +65,7 @@ pub(crate) async fn list(backends: &Backends) -> Result<Vec<ListedOriginal>, Bac
         original => Some(ListedOriginal {
             source: source.clone(),
             name: app_name(original),
-            description: original.describe(),
+            description: original.describe().into(),
         }),
     });
     Ok(listed.collect())
@@ -75,19 +76,22 @@ pub(crate) async fn offer(backends: &Backends, source: &Source, plan: &mut Insta
     let sources = match backends.other_containers.list().await {
         Ok(sources) => sources,
         Err(error) => {
-            return plan
-                .notes
-                .push(format!("Hearth cannot tell whether Docker has this app already: {error}"));
+            return plan.notes.push(text!(
+                OriginalsUnknown,
+                "Hearth cannot tell whether Docker has this app already: {error}",
+                error = Text::detail(error)
+            ));
         }
     };
     let names = [source.package.file.metadata.name.clone(), plan.app.name_any()];
     let mut originals = sources.iter().filter_map(|source| Original::parse(source));
     if let Some(original) = originals.find(|original| names.contains(&app_name(*original))) {
-        let warning = format!(
-            "Docker already has {}, and this app starts without its data. To keep that, move it in instead: Bring \
-             your apps in the Store, or `hearth import --running {}`.",
-            original.describe(),
-            app_name(original)
+        let warning = text!(
+            DockerHasOriginal,
+            "Docker already has {original}, and this app starts without its data. To keep that, move it in instead: Bring \
+             your apps in the Store, or `hearth import --running {name}`.",
+            original = original.describe(),
+            name = app_name(original)
         );
         plan.notes.push(warning.clone());
         plan.warnings.push(warning);
@@ -130,9 +134,9 @@ pub(crate) async fn load(
             OtherPath::Directory { bytes, is_partial, folder_problem } => {
                 let users = backends.other_containers.find_users(source, path).await?;
                 let obstacle = if mounted.volume.is_some() {
-                    Some("it is a volume of Docker".into())
+                    Some(text!(IsDockerVolume, "it is a volume of Docker"))
                 } else {
-                    folder_problem
+                    folder_problem.map(Text::detail)
                 };
                 let mut directory = MovedDirectory {
                     path: path.clone(),
@@ -155,7 +159,10 @@ pub(crate) async fn load(
             OtherPath::Absent => {
                 problems.push(Problem::new(
                     "import",
-                    format!("{path} does not exist; mount its disk, or create it if it was empty"),
+                    text!(
+                        OriginalPathMissing,
+                        "{path} does not exist; mount its disk, or create it if it was empty"
+                    ),
                 ));
                 continue;
             }
@@ -172,9 +179,9 @@ pub(crate) async fn load(
         treatments.insert(mounted.path, treatment);
     }
     let unknown = request.adopt.keys().filter(|path| directories.iter().all(|it| it.path != **path));
-    problems.extend(
-        unknown.map(|path| Problem::new("adopt", format!("the original mounts no directory {path}"))),
-    );
+    problems.extend(unknown.map(|path| {
+        Problem::new("adopt", text!(OriginalLacksDirectory, "the original mounts no directory {path}"))
+    }));
     if !problems.is_empty() {
         return Err(MoveError::Invalid(problems));
     }
@@ -193,7 +200,7 @@ async fn read_model(
     source: &str,
     original: Original<'_>,
     backends: &Backends,
-) -> Result<(Value, Vec<String>), MoveError> {
+) -> Result<(Value, Vec<Text>), MoveError> {
     if let Original::Installation(_, folder) = original {
         let installed = backends.other_files.read(source).await?;
         let derive = |label: &str| {
@@ -240,13 +247,14 @@ fn should_adopt(
     let chosen = request.adopt.get(path).copied();
     match (chosen, obstacle, users.first()) {
         (Some(true), Some(obstacle), _) => {
-            Err(Problem::new("adopt", format!("{path} can only be copied: {obstacle}")))
+            Err(Problem::new("adopt", text!(CanOnlyBeCopied, "{path} can only be copied: {obstacle}")))
         }
         (Some(true), None, _) => Ok(true),
         (None, None, _) if is_large && !mounted.is_database => Ok(true),
         // A copy of files that change meanwhile may be useless.
         (None, _, Some(user)) => {
-            let message = format!(
+            let message = text!(
+                OtherContainerWrites,
                 "the container {user} can write to {path}; stop it first, or choose whether to adopt or to copy that"
             );
             Err(Problem::new("adopt", message))
@@ -285,15 +293,22 @@ impl Move {
         plan.directories.clone_from(&self.directories);
         // They are the original's, and nobody has to choose them.
         let secrets = Vec::from_iter(plan.questions.drain(..).map(|question| question.name));
+        plan.notes.extend((!secrets.is_empty()).then(|| {
+            text!(
+                ValuesMoveIntoSecret,
+                "These move into its Secret: {secrets}.",
+                secrets = secrets.join(", ")
+            )
+        }));
         plan.notes.extend(
-            (!secrets.is_empty()).then(|| format!("These move into its Secret: {}.", secrets.join(", "))),
+            self.web_port.map(|port| text!(PagesKeepPort, "Its pages keep answering at port {port}.")),
         );
-        plan.notes.extend(self.web_port.map(|port| format!("Its pages keep answering at port {port}.")));
-        plan.notes.push("The original is stopped, and its data is kept. If the app does not work, the original runs again.".into());
+        plan.notes.push(text!(OriginalIsKept, "The original is stopped, and its data is kept. If the app does not work, the original runs again."));
         if observed.removed.is_some() {
-            let message = format!(
-                "the removed app {} has left data, which the copy would replace; choose another name",
-                observed.name
+            let message = text!(
+                CopyWouldReplaceData,
+                "the removed app {name} has left data, which the copy would replace; choose another name",
+                name = observed.name
             );
             plan.problems.push(Problem::new("name", message));
         }

@@ -14,8 +14,8 @@ use hearth_kinds::core::Secret;
 use hearth_kinds::folder::STANDARD_FOLDERS;
 use hearth_kinds::permissions::{PortGrant, Protocol, port_claim_on};
 use hearth_kinds::{App, AppSpec, Folder, HOUSEHOLD};
-use hearth_meta::labels;
 use hearth_meta::node::{ANY, MAIN};
+use hearth_meta::{Text, labels, text};
 
 use super::Package;
 use super::grants::{main_port_grant, port_grant};
@@ -46,7 +46,7 @@ pub(crate) struct Observed {
     pub(super) can_grant: bool,
     pub(super) taken_ports: BTreeMap<(u16, Protocol), TakenPort>,
     /// Why a free port would not be reachable, such as a firewall.
-    pub(super) port_warnings: BTreeMap<(u16, Protocol), String>,
+    pub(super) port_warnings: BTreeMap<(u16, Protocol), Text>,
     /// The devices of the machine, by the path or pattern that requests them.
     pub(super) devices: BTreeMap<String, Vec<String>>,
     pub(super) folders: BTreeSet<String>,
@@ -299,4 +299,16 @@ fn removed_app(instance: &Instance, source: &Source) -> Option<RemovedApp> {
     let volumes = record.children.iter().filter(|child| child.kind == "Volume");
     let recorded = volumes.chain([&record.app]).map(|object| (object.key(), object.uid().to_owned()));
     Some(RemovedApp { spec, uids: recorded.chain(instance.unrecorded_volumes()).collect() })
+}
+
+impl TakenPort {
+    /// The holder in words: an app by its name, or another program.
+    pub(super) fn describe_holder(&self) -> Text {
+        self.holder.strip_prefix("app/").map_or(text!(AnotherProgram, "another program"), Text::verbatim)
+    }
+
+    /// The same, with the kind of an app.
+    pub(super) fn name_holder(&self) -> Text {
+        if self.holder.starts_with("app/") { Text::verbatim(&self.holder) } else { self.describe_holder() }
+    }
 }

@@ -9,7 +9,7 @@ use hearth_kinds::access::{Access, Audience};
 use hearth_kinds::app::{AppData, DataClass, Hook, HookEvent, default_health_deadline};
 use hearth_kinds::core::Secret;
 use hearth_kinds::{App, AppSpec, HOUSEHOLD};
-use hearth_meta::{ObjectMeta, Problem, labels};
+use hearth_meta::{ObjectMeta, Problem, Text, labels, text};
 
 use super::observe::Observed;
 use super::source::Source;
@@ -65,7 +65,9 @@ pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) 
     let own_notes = notes(source, &spec, observed, kept_data.is_empty());
     let mut source_notes = source.notes.clone();
     // An upgrade keeps who may open the app.
-    source_notes.retain(|note| observed.installed.is_none() || !note.starts_with("access: "));
+    source_notes.retain(|note| {
+        observed.installed.is_none() || note.find_param("AboutField", "field") != Some("access")
+    });
     InstallPlan {
         title: package.title.clone(),
         digest,
@@ -146,7 +148,8 @@ fn check_kept_data(source: &Source, request: &PlanRequest, observed: &Observed) 
         .as_ref()
         .is_some_and(|removed| removed.spec.compose.as_ref() != Some(&source.package.compose));
     let name = &observed.name;
-    let message = format!(
+    let message = text!(
+        KeptDataOfOtherFile,
         "the removed app {name} had a different compose file; to give this one its data and passwords, enter the name \
          yourself (--name {name}), or choose another name to start empty"
     );
@@ -163,15 +166,14 @@ fn name_conflict(source: &Source, request: &PlanRequest, observed: &Observed) ->
     })
 }
 
-fn notes(source: &Source, spec: &AppSpec, observed: &Observed, can_use_kept_data: bool) -> Vec<String> {
+fn notes(source: &Source, spec: &AppSpec, observed: &Observed, can_use_kept_data: bool) -> Vec<Text> {
     let name = &observed.name;
     let mut notes = Vec::new();
     if observed.removed.is_some() {
-        notes.extend(can_use_kept_data.then(|| format!(
-            "It continues with the data and passwords of the removed app {name}. Choose another name to start empty."
-        )));
+        notes.extend(can_use_kept_data.then(|| text!(ContinuesWithKeptData, "It continues with the data and passwords of the removed app {name}. Choose another name to start empty.")));
     } else if observed.has_unrelated_data {
-        notes.push(format!(
+        notes.push(text!(
+            StartsEmpty,
             "It starts empty. The data of another removed app called {name} is kept, but not used."
         ));
     }
@@ -180,12 +182,15 @@ fn notes(source: &Source, spec: &AppSpec, observed: &Observed, can_use_kept_data
     notes.extend(spec.sign_in_bypass());
     notes.extend(databases::notes(spec).filter(|_| observed.installed.is_none()));
     if observed.installed.is_none() && spec.enabled_oidc().is_some() {
-        notes.push("People who may open it sign in to it with their Hearth account.".to_owned());
+        notes.push(text!(
+            SignsInWithHearth,
+            "People who may open it sign in to it with their Hearth account."
+        ));
     }
     let is_open = spec.access.as_ref().is_none_or(|access| access.who == Audience::Everyone);
     if is_open && source.package.file.spec.access == package::Access::Household {
-        notes.push("It has no sign-in: everybody in your network can open it.".to_owned());
+        notes.push(text!(HasNoSignIn, "It has no sign-in: everybody in your network can open it."));
     }
-    notes.extend(source.package.file.spec.notes.iter().cloned());
+    notes.extend(source.package.file.spec.notes.iter().map(Text::verbatim));
     notes
 }

@@ -11,8 +11,8 @@ use hearth_charts::package::{COMPOSE_FILE, PACKAGE_FILE};
 use hearth_charts::yaml;
 use hearth_engine::Store;
 use hearth_kinds::AppSpec;
-use hearth_meta::Problem;
 use hearth_meta::problem::nearest;
+use hearth_meta::{Problem, Text};
 use url::Url;
 
 use super::limits::run_parser;
@@ -31,9 +31,9 @@ pub(crate) struct Source {
     /// Name of its CatalogSource, if it has one.
     pub(crate) catalog_source: Option<String>,
     /// What the import has guessed, changed or left out.
-    pub(crate) notes: Vec<String>,
+    pub(crate) notes: Vec<Text>,
     /// What the import knows against the app.
-    pub(crate) warnings: Vec<String>,
+    pub(crate) warnings: Vec<Text>,
     /// The capabilities that the import requests although the files do not name them.
     pub(crate) guessed_capabilities: BTreeSet<String>,
     /// The same files with the passwords that they spell out, if the import has replaced any.
@@ -196,7 +196,7 @@ fn add_literals(imported: ImportResult, request: &ImportRequest<'_>) -> Result<S
 fn source_of(ImportResult { package, report, .. }: ImportResult) -> Result<Source, Vec<Problem>> {
     let problem = |entry: &ReportEntry| Problem::new(&entry.field, &entry.reason);
     let Some(package) = package else { return Err(report.rejected.iter().map(problem).collect()) };
-    let warnings = report.warnings.iter().map(ToString::to_string).collect();
+    let warnings = report.warnings.iter().map(ReportEntry::to_text).collect();
     let package = Package { file: package.file, compose: package.compose };
     Ok(Source {
         notes: report.notes(),

@@ -8,7 +8,7 @@ use hearth_engine::{Object, Store, WriteError, WriteOptions};
 use hearth_kinds::app::default_health_deadline;
 use hearth_kinds::permissions::Permissions;
 use hearth_kinds::{App, AppSpec};
-use hearth_meta::Problem;
+use hearth_meta::{Problem, Text, text};
 use kube::ResourceExt;
 use serde_json::json;
 
@@ -24,15 +24,19 @@ mod tests;
 const INTERNET: &str = "internet";
 
 /// What a person should know before the package replaces the app's compose file.
-pub(crate) fn find_warning(source: &Source, installed: &App) -> Option<&'static str> {
+pub(crate) fn find_warning(source: &Source, installed: &App) -> Option<Text> {
     source.catalog_name.as_ref()?;
     match Origin::of(installed) {
-        None => Some("The update replaces the compose file, including any changes that were made to it."),
-        Some(origin) if origin.catalog_source != source.catalog_source => {
-            Some("The new version comes from another source than the installed one.")
-        }
+        None => Some(text!(
+            UpdateReplacesFile,
+            "The update replaces the compose file, including any changes that were made to it."
+        )),
+        Some(origin) if origin.catalog_source != source.catalog_source => Some(text!(
+            UpdateFromOtherSource,
+            "The new version comes from another source than the installed one."
+        )),
         Some(origin) if origin.compose_hash != spec_hash(&installed.spec.compose) => {
-            Some("The compose file was edited, and the update replaces it.")
+            Some(text!(UpdateReplacesEdits, "The compose file was edited, and the update replaces it."))
         }
         Some(_) => None,
     }
@@ -60,7 +64,7 @@ pub(crate) async fn prepare(
     plan.problems
         .extend(versions::find_gap(source, installed).map(|message| Problem::new("version", message)));
     keep_settings(&mut plan, installed, request);
-    plan.notes.extend(find_warning(source, installed).map(str::to_owned));
+    plan.notes.extend(find_warning(source, installed));
     ask_for_new_grants(&mut plan, source, request);
     Ok(plan)
 }
@@ -73,7 +77,11 @@ fn ask_for_new_grants(plan: &mut InstallPlan, source: &Source, request: &PlanReq
     for grant in
         plan.grants.iter().filter(|grant| !request.grants.contains_key(&grant.id) && !is_guessed(grant))
     {
-        let message = format!("is a new permission; allow or decline it. {}", grant.sentence);
+        let message = text!(
+            NewPermission,
+            "is a new permission; allow or decline it. {sentence}",
+            sentence = grant.sentence
+        );
         plan.problems.push(Problem::new(format!("grants.{}", grant.id), message));
     }
 }
@@ -100,12 +108,17 @@ fn keep_settings(plan: &mut InstallPlan, installed: &App, request: &PlanRequest)
         if grant.is_granted {
             add_grant(&mut plan.app.spec.permissions, grant);
         } else {
-            plan.notes.push(format!("Requested, but not in its permissions: {}", grant.sentence));
+            plan.notes.push(text!(
+                RequestedNotGranted,
+                "Requested, but not in its permissions: {sentence}",
+                sentence = grant.sentence
+            ));
         }
     }
     merge(&mut plan.app.spec, new, origin.as_ref(), request);
     if let Some((old, new)) = installed.spec.main_port.zip(plan.app.spec.main_port).filter(|(a, b)| a != b) {
-        plan.notes.push(format!("The app's address will lead to its port {new} instead of {old}."));
+        plan.notes
+            .push(text!(MainPortChanges, "The app's address will lead to its port {new} instead of {old}."));
     }
     let is_kept = |name: &str| installed.spec.values.iter().any(|value| value.name == name);
     plan.questions.retain(|question| !is_kept(&question.name));
@@ -168,7 +181,7 @@ fn keep_new_grants(plan: &mut InstallPlan, origin: Option<&Origin>, needs_intern
     if needs_internet && !granted.internet && origin.is_some_and(|origin| !origin.internet) {
         plan.grants.push(Grant {
             id: INTERNET.to_owned(),
-            sentence: "It can reach the internet.".to_owned(),
+            sentence: text!(CanReachInternet, "It can reach the internet."),
             reason: "The new version asks for it".to_owned(),
             permissions: Permissions::default(),
             need: Need::Recommended,

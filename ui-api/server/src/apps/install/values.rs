@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use hearth_charts::package::{PROVIDED_VARIABLES, Question, QuestionType};
 use hearth_kinds::app::{AppValue, ValueSource};
 use hearth_kinds::fields::SecretKeyRef;
-use hearth_meta::Problem;
+use hearth_meta::{Problem, Text, text};
 
 use super::MAX_UNKNOWN_NAMES;
 use super::observe::Observed;
@@ -17,7 +17,7 @@ pub(super) struct Values {
     pub(super) questions: Vec<Question>,
     pub(super) plain: BTreeMap<String, String>,
     pub(super) secret: BTreeMap<String, String>,
-    pub(super) notes: Vec<String>,
+    pub(super) notes: Vec<Text>,
     pub(super) problems: Vec<Problem>,
 }
 
@@ -30,10 +30,11 @@ pub(super) fn decide(source: &Source, answers: &BTreeMap<String, String>, observ
     for name in spec.secrets.iter().map(|secret| &secret.name) {
         let known = answers.get(name).filter(|answer| !answer.is_empty()).or(observed.kept_secrets.get(name));
         if known.is_none() && earlier_value(observed, name).is_some() {
-            let message = format!(
-                "the existing data needs this password, which is no longer in the Secret {}; \
+            let message = text!(
+                KeptDataNeedsPassword,
+                "the existing data needs this password, which is no longer in the Secret {secret_name}; \
                  enter it, or install the app under another name",
-                observed.secret_name
+                secret_name = observed.secret_name
             );
             values.reject(name, message);
         }
@@ -50,7 +51,7 @@ pub(super) fn decide(source: &Source, answers: &BTreeMap<String, String>, observ
         {
             let known: Vec<&str> = spec.questions.iter().map(|question| question.name.as_str()).collect();
             let known = if known.is_empty() { "none".to_owned() } else { known.join(", ") };
-            values.reject(name, format!("is not a question of this app; it has {known}"));
+            values.reject(name, text!(NotAQuestion, "is not a question of this app; it has {known}"));
         }
     }
     values
@@ -68,7 +69,10 @@ impl Values {
         let answer = answer.filter(|answer| kept.is_none() || !answer.is_empty());
         if answer.is_none() && !question.default.is_empty() && kept.is_some_and(|it| *it != question.default)
         {
-            self.notes.push(format!("{name} keeps the value in the app's Secret, not that of the file."));
+            self.notes.push(text!(
+                KeepsSecretValue,
+                "{name} keeps the value in the app's Secret, not that of the file."
+            ));
         }
         let value = answer.or(kept).unwrap_or(&question.default).clone();
         if let Some(message) = problem_of(&question, &value) {
@@ -79,7 +83,7 @@ impl Values {
         self.questions.push(question);
     }
 
-    fn reject(&mut self, name: &str, message: String) {
+    fn reject(&mut self, name: &str, message: Text) {
         self.problems.push(Problem::new(format!("answers.{name}"), message));
     }
 
@@ -101,15 +105,19 @@ fn earlier_value<'a>(observed: &'a Observed, name: &str) -> Option<&'a AppValue>
     observed.earlier_spec()?.values.iter().find(|value| value.name == name)
 }
 
-fn problem_of(question: &Question, answer: &str) -> Option<String> {
+fn problem_of(question: &Question, answer: &str) -> Option<Text> {
     let choices: Vec<&str> = question.choices.iter().map(|choice| choice.value.as_str()).collect();
     match question.r#type {
-        _ if answer.is_empty() && question.required => Some("needs an answer".into()),
+        _ if answer.is_empty() && question.required => Some(text!(NeedsAnswer, "needs an answer")),
         _ if answer == question.default => None,
-        QuestionType::Number if answer.parse::<i64>().is_err() => Some("must be a whole number".into()),
-        QuestionType::Boolean if answer.parse::<bool>().is_err() => Some("must be true or false".into()),
+        QuestionType::Number if answer.parse::<i64>().is_err() => {
+            Some(text!(MustBeWholeNumber, "must be a whole number"))
+        }
+        QuestionType::Boolean if answer.parse::<bool>().is_err() => {
+            Some(text!(MustBeBoolean, "must be true or false"))
+        }
         QuestionType::Choice if !choices.contains(&answer) => {
-            Some(format!("must be one of {}", choices.join(", ")))
+            Some(text!(MustBeOneOf, "must be one of {choices}", choices = choices.join(", ")))
         }
         _ => None,
     }

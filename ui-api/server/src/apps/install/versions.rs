@@ -6,6 +6,7 @@
 use hearth_charts::package::images::{self, match_tag};
 use hearth_kinds::App;
 use hearth_meta::labels::{PACKAGE, PACKAGE_VERSION};
+use hearth_meta::{Text, text};
 use kube::ResourceExt;
 
 use super::Package;
@@ -117,7 +118,7 @@ pub(crate) fn is_new_major(source: &Source, installed: &App) -> bool {
 }
 
 /// Why the app cannot go to this version directly.
-pub(super) fn find_gap(source: &Source, installed: &App) -> Option<String> {
+pub(super) fn find_gap(source: &Source, installed: &App) -> Option<Text> {
     let (spec, old) = (&source.package.file.spec, installed.annotations().get(PACKAGE_VERSION)?);
     let oldest = spec.upgrade_from.as_ref()?;
     // A person may have set a newer tag by hand.
@@ -129,12 +130,13 @@ pub(super) fn find_gap(source: &Source, installed: &App) -> Option<String> {
     let from = old_numbers.max(tag);
     (from < needed && major(&to) > major(&needed)).then(|| {
         let advice = match spec.follow {
-            Some(_) => "Hearth offers that once it reaches the registry of the image",
-            None => "set that tag in the app's compose file first",
+            Some(_) => text!(GapOfferedLater, "Hearth offers that once it reaches the registry of the image"),
+            None => text!(GapSetTagFirst, "set that tag in the app's compose file first"),
         };
-        format!(
-            "{} cannot read the data of {old}, which needs version {oldest} in between; {advice}",
-            spec.version
+        text!(
+            VersionGap,
+            "{version} cannot read the data of {old}, which needs version {oldest} in between; {advice}",
+            version = spec.version
         )
     })
 }

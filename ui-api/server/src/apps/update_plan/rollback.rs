@@ -6,7 +6,7 @@ use hearth_engine::controller::spec_hash;
 use hearth_kinds::app::{DataClass, RollbackRequest, UpdatePhase, UpdateTrigger};
 use hearth_kinds::{Revision, Snapshot};
 use hearth_meta::labels::ROLLBACK;
-use hearth_meta::{Problem, Reason, Timestamp};
+use hearth_meta::{Problem, Reason, Text, Timestamp, text};
 use kube::ResourceExt;
 
 use super::{InstalledApp, image_changes, references};
@@ -27,12 +27,13 @@ fn try_plan(
     installed: &InstalledApp,
     options: &RollbackOptions,
     now: Timestamp,
-) -> Result<RollbackPlan, String> {
-    let current = installed.current_revision().ok_or("the app has not run yet")?;
+) -> Result<RollbackPlan, Text> {
+    let current = installed.current_revision().ok_or(text!(AppHasNotRun, "the app has not run yet"))?;
     let name = options.to.clone().map_or_else(|| default_target(installed, current), Ok)?;
     let named = find_snapshot(installed, &name);
     let target = installed.revision(named.map_or(&name, |snapshot| &snapshot.spec.revision));
-    let target = target.ok_or_else(|| format!("{name} is not kept; {}", choices(installed)))?;
+    let target = target
+        .ok_or_else(|| text!(NotKept, "{name} is not kept; {choices}", choices = choices(installed)))?;
     let mut change = VersionChange {
         from_version: installed.version_of(current),
         to_version: installed.version_of(target),
@@ -44,22 +45,37 @@ fn try_plan(
     let newest = snapshot_for_rollback(target, &installed.revisions, &installed.snapshots);
     let snapshot = named.or(newest.filter(|_| needs_data)).filter(|_| !options.keep_data);
     if needs_data && options.keep_data {
-        change.notes.push("That version may not understand the present data, which is copied first.".into());
+        change.notes.push(text!(
+            RollbackKeepsData,
+            "That version may not understand the present data, which is copied first."
+        ));
     } else if needs_data && snapshot.is_none() {
-        let message = "the data of that version is no longer kept; it can only run on the present data, which it \
-                       may not understand";
+        let message = text!(
+            RollbackDataNotKept,
+            "the data of that version is no longer kept; it can only run on the present data, which it \
+                       may not understand"
+        );
         change.problems.push(Problem::new("keepData", message));
     }
     if !options.keep_data && needs_lost_snapshot(installed, named) {
-        let message = "the data from before the update cannot be restored; unless you choose another snapshot, that \
-                       version can only run on what the failed one has left";
+        let message = text!(
+            RollbackSnapshotLost,
+            "the data from before the update cannot be restored; unless you choose another snapshot, that \
+                       version can only run on what the failed one has left"
+        );
         change.problems.push(Problem::new("keepData", message));
     }
     let is_current = target == current && snapshot.is_none();
     if installed.unfinished_update().is_some() {
-        change.notes.push("The update in progress is cancelled, and its changes are undone.".into());
+        change.notes.push(text!(
+            RollbackCancelsUpdate,
+            "The update in progress is cancelled, and its changes are undone."
+        ));
     } else if is_current {
-        change.notes.push("A version that is held back is skipped. Later ones are offered again.".into());
+        change.notes.push(text!(
+            RollbackSkipsVersion,
+            "A version that is held back is skipped. Later ones are offered again."
+        ));
     }
     let (revision, snapshot_name) = (target.name_any(), snapshot.map(ResourceExt::name_any));
     change.digest = digest(&current.name_any(), &revision, snapshot_name.as_deref());
@@ -83,16 +99,23 @@ fn needs_lost_snapshot(installed: &InstalledApp, named: Option<&Snapshot>) -> bo
 }
 
 /// The Snapshot or Revision that undoes the last update or rollback. Older data is restored only by its name.
-fn default_target(installed: &InstalledApp, current: &Revision) -> Result<String, String> {
-    let update = installed.status.update.as_ref().ok_or("the app has never been updated")?;
+fn default_target(installed: &InstalledApp, current: &Revision) -> Result<String, Text> {
+    let update =
+        installed.status.update.as_ref().ok_or(text!(NeverUpdated, "the app has never been updated"))?;
     let is_rollback = update.trigger == UpdateTrigger::Rollback;
     let snapshot = update.snapshot.as_ref().filter(|name| find_snapshot(installed, name).is_some());
     let has_switched = update.to_revision.as_ref() != Some(&update.from_revision) || snapshot.is_some();
     match update.phase {
         UpdatePhase::Succeeded if has_switched => Ok(snapshot.unwrap_or(&update.from_revision).clone()),
-        phase if is_rollback && !phase.is_finished() => Err("a rollback is already in progress".into()),
+        phase if is_rollback && !phase.is_finished() => {
+            Err(text!(RollbackInProgress, "a rollback is already in progress"))
+        }
         phase if !is_rollback && (update.held || !phase.is_finished()) => Ok(current.name_any()),
-        _ => Err(format!("the last attempt has left nothing to undo; {}", choices(installed))),
+        _ => Err(text!(
+            NothingToUndo,
+            "the last attempt has left nothing to undo; {choices}",
+            choices = choices(installed)
+        )),
     }
 }
 
@@ -100,10 +123,10 @@ fn find_snapshot<'a>(installed: &'a InstalledApp, name: &str) -> Option<&'a Snap
     installed.snapshots.iter().find(|snapshot| snapshot.is_usable() && snapshot.name_any() == name)
 }
 
-fn choices(installed: &InstalledApp) -> String {
+fn choices(installed: &InstalledApp) -> Text {
     let snapshots = installed.snapshots.iter().filter(|it| it.is_usable()).map(ResourceExt::name_any);
     let names: Vec<String> = snapshots.chain(installed.revisions.iter().map(ResourceExt::name_any)).collect();
-    format!("choose a snapshot or a revision: {}", names.join(", "))
+    text!(ChooseRollbackTarget, "choose a snapshot or a revision: {names}", names = names.join(", "))
 }
 
 #[cfg(test)]

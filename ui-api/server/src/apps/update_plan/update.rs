@@ -10,7 +10,7 @@ use hearth_meta::labels::{
     DECLARED_IN, MIGRATION_REQUESTED_AT, PACKAGE_VERSION, PULL_REQUESTED_AT, RECONCILE_REQUESTED_AT,
     RETRY_REQUESTED_AT,
 };
-use hearth_meta::{Problem, Timestamp};
+use hearth_meta::{Problem, Text, Timestamp, text};
 use kube::ResourceExt;
 use serde_json::json;
 
@@ -144,7 +144,8 @@ impl Update<'_> {
             plan.hazards.clone_from(&last.hazards);
         }
         if !self.options.migrate && plan.hazards.iter().any(|hazard| hazard.can_migrate) {
-            let message = "a database has to be converted, which needs your consent";
+            let message =
+                text!(MigrationNeedsConsent, "a database has to be converted, which needs your consent");
             plan.change.problems.push(Problem::new("migrate", message));
         }
     }
@@ -152,34 +153,44 @@ impl Update<'_> {
     /// The file would put the old images back, on the data of the new ones.
     fn check_manifest(&self, plan: &UpdatePlan) -> Option<Problem> {
         let file = self.installed.app.annotations().get(DECLARED_IN)?;
-        let message = format!("is declared by {file} in the manifests folder; change the version there");
+        let message = text!(
+            VersionDeclaredInManifest,
+            "is declared by {file} in the manifests folder; change the version there"
+        );
         (self.is_edited() && !plan.change.images.is_empty()).then(|| Problem::new("spec", message))
     }
 
-    fn notes(&self, plan: &UpdatePlan) -> Vec<String> {
+    fn notes(&self, plan: &UpdatePlan) -> Vec<Text> {
         let known = compose_warnings(&self.installed.app);
         let mut notes = compose_warnings(self.target);
         // Only the author of a compose file can act on its warnings.
         notes.retain(|warning| self.options.spec.is_some() && !known.contains(warning));
         if let Some(package) = &self.target.spec.package {
-            notes.push(format!("The server reads {} again; changes in it are not shown here.", package.path));
+            notes.push(text!(
+                PackageReadAgain,
+                "The server reads {path} again; changes in it are not shown here.",
+                path = package.path
+            ));
         }
         if let Some(cause) = self.retried().and_then(|last| last.message.as_ref()) {
-            notes.push(format!("The last attempt ended with: {cause}"));
+            notes.push(text!(LastAttemptEnded, "The last attempt ended with: {cause}"));
         } else if self.held().is_some() && self.pulls_tags() && !self.is_edited() {
             notes.extend(self.installed.status.available.iter().filter_map(|it| it.message.clone()));
         }
         if self.retried().is_some_and(|last| last.undo_until.is_some()) {
-            notes.push(
+            notes.push(text!(
+                StartsOnPresentData,
                 "It starts on the present data. Only a second rollback brings back what was kept aside."
-                    .into(),
-            );
+            ));
         }
         if self.stays_undone() {
-            notes.push("The version that was undone stays held back.".into());
+            notes.push(text!(UndoneStaysHeld, "The version that was undone stays held back."));
         }
         if self.target.spec.state == Power::Stopped && plan.is_update() {
-            notes.push("The app is stopped. The new version is tested when you start it.".into());
+            notes.push(text!(
+                TestedAtNextStart,
+                "The app is stopped. The new version is tested when you start it."
+            ));
         }
         notes
     }
@@ -187,7 +198,8 @@ impl Update<'_> {
 
 fn check_downgrade(plan: &UpdatePlan) -> Option<Problem> {
     let revision = plan.earlier_revision.as_ref()?;
-    let message = format!(
+    let message = text!(
+        NamesEarlierVersion,
         "names an earlier version, which may not understand the present data; roll back to {revision} instead"
     );
     (!plan.change.paths_of(DataClass::State).is_empty()).then(|| Problem::new("spec", message))

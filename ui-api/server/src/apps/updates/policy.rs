@@ -4,7 +4,7 @@ use hearth_kinds::App;
 use hearth_kinds::app::{AvailableUpdate, UpdatePhase, UpdatePolicy, UpdateTrigger, UpdateWindow};
 use hearth_kinds::policy::Power;
 use hearth_meta::labels::{AUTOMATIC_REQUEST_PREFIX, PULL_REQUESTED_AT};
-use hearth_meta::{SignedDuration, Summary, Timestamp};
+use hearth_meta::{SignedDuration, Summary, Text, Timestamp, text};
 use k8s_openapi::jiff::Zoned;
 use k8s_openapi::jiff::civil::Date;
 use kube::ResourceExt;
@@ -38,7 +38,7 @@ pub(super) fn decide(
     app: &App,
     baseline: &Baseline,
     found: &AvailableUpdate,
-) -> Result<Option<Action>, &'static str> {
+) -> Result<Option<Action>, Text> {
     if found.version.is_some() && found.message.is_none() {
         return Ok(Some(Action::InstallPackage));
     }
@@ -48,11 +48,11 @@ pub(super) fn decide(
         Ok(Some(Action::Pull))
     } else if held.trigger == UpdateTrigger::Rollback || held.failures == 0 {
         // A version that is held back without having failed was undone.
-        Err("It includes the version that was undone.")
+        Err(text!(IncludesUndoneVersion, "It includes the version that was undone."))
     } else if !held.hazards.is_empty() {
-        Err("It includes a change of a database that needs your decision.")
+        Err(text!(IncludesDatabaseChange, "It includes a change of a database that needs your decision."))
     } else if held.failures >= MAX_FAILURES {
-        Err("It includes the version that failed three times.")
+        Err(text!(IncludesFailedVersion, "It includes the version that failed three times."))
     } else {
         Ok(Some(Action::Retry))
     }

@@ -13,8 +13,8 @@ use hearth_kinds::app::{AvailableUpdate, UpdateCheck};
 use hearth_kinds::core::Secret;
 use hearth_kinds::revision::RevisionImage;
 use hearth_kinds::{App, CatalogSource, Image};
-use hearth_meta::Reason;
 use hearth_meta::labels::{CHECK_REQUESTED_AT, DECLARED_IN, PACKAGE};
+use hearth_meta::{Reason, Text, text};
 use kube::ResourceExt;
 use tokio::sync::OnceCell;
 
@@ -57,7 +57,7 @@ struct Answer<T> {
     /// Hash of everything in the store that the answer depends on.
     inputs: String,
     found: T,
-    error: Option<String>,
+    error: Option<Text>,
 }
 
 impl Search {
@@ -78,7 +78,7 @@ impl Updater {
             let known = self.findings.get(app);
             if known.check.requested_at != requested_at {
                 // Answers the request now. The error makes the search follow as soon as it can.
-                let error = Some("the app is still being installed or updated".to_owned());
+                let error = Some(text!(StillInstalling, "the app is still being installed or updated"));
                 self.findings.publish(app, Finding { check: UpdateCheck { requested_at, error }, ..known });
                 search.images.inputs.clear();
             }
@@ -90,10 +90,11 @@ impl Updater {
         let mut found =
             AvailableUpdate { images: search.images.found.clone(), ..search.package.found.clone() };
         let decision = policy::decide(app, &baseline, &found);
-        search.action = decision.ok().flatten().map(|action| (action, state_hash(app)));
-        found.message = found.message.or(decision.err().map(str::to_owned));
+        search.action = decision.clone().ok().flatten().map(|action| (action, state_hash(app)));
+        found.message = found.message.or(decision.err());
         let is_newer = found.version.is_some() || !found.images.is_empty();
-        let error = search.images.error.as_deref().or(search.package.error.as_deref()).map(shorten);
+        let error =
+            search.images.error.clone().or(search.package.error.clone()).map(|error| error.map(shorten));
         let available = is_newer.then_some((found, baseline.revision));
         self.findings.publish(app, Finding { available, check: UpdateCheck { requested_at, error } });
     }
@@ -119,7 +120,7 @@ impl Updater {
                 Err(message) => error = error.or(Some(message)),
             }
             search.due = Some(now + if error.is_some() { INTERVAL_AFTER_ERROR } else { INTERVAL });
-            search.images = Answer { inputs, found, error };
+            search.images = Answer { inputs, found, error: error.map(Text::detail) };
         }
     }
 
@@ -213,18 +214,21 @@ impl Updater {
             Ok(offer) => {
                 Answer { inputs, found: offer.unzip().0.unwrap_or_default(), error: self.catalog_error(app) }
             }
-            Err(error) => Answer { error: Some(format!("{error:#}")), ..Answer::default() },
+            Err(error) => Answer { error: Some(Text::detail(format!("{error:#}"))), ..Answer::default() },
         };
     }
 
     /// The copy of a source that cannot be read may lack a newer version.
-    fn catalog_error(&self, app: &App) -> Option<String> {
+    fn catalog_error(&self, app: &App) -> Option<Text> {
         let name = Origin::of(app)?.catalog_source?;
         let Some(source) = self.store.get(&Key::of::<CatalogSource>("", &name)) else {
-            return Some(format!("the catalogue {name} was removed; add it again to get updates"));
+            return Some(text!(
+                CatalogueRemoved,
+                "the catalogue {name} was removed; add it again to get updates"
+            ));
         };
         let is_failing = source.common().reason == Some(Reason::StepFailed);
-        is_failing.then(|| format!("the catalogue {name} cannot be read"))
+        is_failing.then(|| text!(CatalogueUnreadable, "the catalogue {name} cannot be read"))
     }
 
     /// A newer version of the app's package, and its plan without any decision of a person.
@@ -254,7 +258,7 @@ impl Updater {
             None => self.find_obstacle(app, &plan).await,
         };
         let message = message.or_else(|| {
-            versions::is_new_major(&source, app).then(|| "It is a new major version.".to_owned())
+            versions::is_new_major(&source, app).then(|| text!(NewMajorVersion, "It is a new major version."))
         });
         let tag = versions::followed_tag(&source.package);
         let package = source.package.file.spec;
@@ -270,27 +274,34 @@ impl Updater {
     }
 
     /// Why a plan cannot be carried out without a person.
-    async fn find_obstacle(&self, app: &App, plan: &InstallPlan) -> Option<String> {
+    async fn find_obstacle(&self, app: &App, plan: &InstallPlan) -> Option<Text> {
         if !plan.grants.is_empty() {
-            return Some("The new version asks for more permissions.".to_owned());
+            return Some(text!(AsksForMorePermissions, "The new version asks for more permissions."));
         }
         if let Some(gap) = plan.problems.iter().find(|problem| problem.field == "version") {
-            return Some(format!("Version {}.", gap.message));
+            return Some(text!(VersionHasGap, "Version {gap}.", gap = gap.message));
         }
         if !plan.problems.is_empty() {
-            return Some("The new version has a question for you.".to_owned());
+            return Some(text!(HasQuestion, "The new version has a question for you."));
         }
         if let Some(file) = app.annotations().get(DECLARED_IN) {
-            return Some(format!("The app is declared in {file}; change that file to update it."));
+            return Some(text!(
+                AppDeclaredInFile,
+                "The app is declared in {file}; change that file to update it."
+            ));
         }
         let dry_run = WriteOptions { dry_run: true, ..WriteOptions::controller("updates") };
         let Err(WriteError::Invalid(problems)) = self.save(app, plan.app.clone(), &dry_run).await else {
             return None;
         };
-        Some(shorten(&format!(
-            "The new version does not fit the app's settings: {}",
-            join_problems(&problems)
-        )))
+        Some(
+            text!(
+                DoesNotFitSettings,
+                "The new version does not fit the app's settings: {problems}",
+                problems = join_problems(&problems)
+            )
+            .map(shorten),
+        )
     }
 }
 

@@ -11,6 +11,7 @@ use axum::http::{HeaderMap, StatusCode};
 use axum::{Extension, Json};
 use hearth_engine::{Key, Object};
 use hearth_kinds::Token;
+use hearth_meta::text;
 use hearth_wire::{ApiError, Caller};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -81,7 +82,11 @@ pub(crate) async fn create(
     })?;
     let now = sessions.store.clock().elapsed();
     let code = authorize(&sessions, &caller, &headers, request).ok_or_else(|| {
-        ApiError::new(StatusCode::FORBIDDEN, "Forbidden", "there is no app at this address that you may open")
+        ApiError::new(
+            StatusCode::FORBIDDEN,
+            "Forbidden",
+            text!(NoAppAtAddress, "there is no app at this address that you may open"),
+        )
     })?;
     let target = code.target.clone();
     let url = page_at(&target, RETURN_PATH, &[("code", &sessions.codes.add(code, now)?)]);

@@ -9,7 +9,7 @@ use axum::response::Response;
 use hearth_api::people::{FirstSecondFactor, InviteLink};
 use hearth_engine::{Key, WriteError};
 use hearth_kinds::User;
-use hearth_meta::Time;
+use hearth_meta::{Time, text};
 use hearth_wire::{AccessRequest, ApiError, Caller};
 use serde::Deserialize;
 
@@ -56,7 +56,13 @@ pub(crate) async fn create(
         created_by: person::uid_of_caller(&caller).map(str::to_owned),
     };
     state.records.update(&person, |record| record.invite = Some(invite)).await?;
-    state.emit(&person, "Invited", format!("{} created an invitation for {name}", caller.name)).await;
+    state
+        .emit(
+            &person,
+            "Invited",
+            text!(Invited, "{admin} created an invitation for {name}", admin = caller.name),
+        )
+        .await;
     Ok(uncached(body))
 }
 

@@ -5,7 +5,7 @@ use axum::extract::{Path, State};
 use axum::http::StatusCode;
 use axum::http::header::ORIGIN;
 use axum::response::Response;
-use hearth_meta::Time;
+use hearth_meta::{Time, text};
 use hearth_wire::{ApiError, Caller};
 use serde::Deserialize;
 use serde_json::json;
@@ -76,10 +76,12 @@ pub(crate) async fn add(
         return Err(invalid("publicKey", "this kind of passkey is not supported"));
     }
     if state.records.load_record(&person)?.passkeys.len() >= MAX_PASSKEYS {
-        return Err(invalid("id", &format!("you have {MAX_PASSKEYS} passkeys; remove one first")));
+        return Err(invalid("id", format!("you have {MAX_PASSKEYS} passkeys; remove one first")));
     }
     state.records.update(&person, |record| record.passkeys.push(passkey)).await?;
-    state.emit(&person, "PasskeyAdded", format!("Added a passkey of {}", person.name())).await;
+    state
+        .emit(&person, "PasskeyAdded", text!(PasskeyAdded, "Added a passkey of {name}", name = person.name()))
+        .await;
     Ok(StatusCode::NO_CONTENT)
 }
 

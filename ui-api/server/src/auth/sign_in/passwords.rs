@@ -12,7 +12,7 @@ use hearth_backends::accounts::{AccountRef, check_password};
 use hearth_engine::{Object, WriteOptions};
 use hearth_kinds::User;
 use hearth_meta::labels::RECONCILE_REQUESTED_AT;
-use hearth_meta::{Summary, Time};
+use hearth_meta::{Summary, Time, text};
 use hearth_wire::{ApiError, Caller};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -148,7 +148,7 @@ pub(super) async fn confirm<'a>(
     let attempt = Attempt::KnownDevice(caller.audit_name());
     let check = verify(state, Some(account::person_of(state, caller)?), password);
     let verified = state.throttle.run(&attempt, check).await?;
-    verified.ok_or_else(|| invalid("currentPassword", "this is not your password"))
+    verified.ok_or_else(|| invalid("currentPassword", text!(WrongPassword, "this is not your password")))
 }
 
 /// The person, if the password is theirs. It stays theirs while the lock is held.
@@ -160,12 +160,10 @@ async fn verify<'a>(
     let Some(person) = person else { return Ok(None) };
     let changes = state.records.load_record(&person)?.password_changes;
     let is_right = state.accounts()?.verify_password(&account_of(&person), password).await.map_err(|error| {
-        if hearth_agent_client::is_agent_away(&error) {
-            return unavailable(
-                "passwords cannot be checked now, because Hearth's agent does not answer; try again in a moment",
-            );
-        }
         tracing::warn!(error = %error, "cannot check a password");
+if matches!(error, BackendError::Unavailable(_)) {
+return unavailable(text!(PasswordsUnavailable, "passwords cannot be checked now, because the machine or Hearth's agent does not answer; try again in a moment"));
+}
         unavailable("passwords cannot be checked now; the server's log says why")
     })?;
     if !is_right {
@@ -237,7 +235,13 @@ pub(crate) async fn change(
             record.invite = None;
         });
         recorded.await?;
-        state.emit(&person, "PasswordChanged", format!("Changed the password of {}", person.name())).await;
+        state
+            .emit(
+                &person,
+                "PasswordChanged",
+                text!(PasswordChanged, "Changed the password of {name}", name = person.name()),
+            )
+            .await;
         Ok(StatusCode::NO_CONTENT)
     })
     .await
@@ -266,7 +270,13 @@ pub(super) async fn reset(
     });
     recorded.await?;
     setup::remove_code(state);
-    state.emit(person, "PasswordSet", format!("Set a new password for {}", person.name())).await;
+    state
+        .emit(
+            person,
+            "PasswordSet",
+            text!(PasswordSet, "Set a new password for {name}", name = person.name()),
+        )
+        .await;
     let body = json!({ "recoveryCode": code, "lasting": ways_in::list_lasting(state, person) });
     start_session_with(state, visitor, person, body).await
 }

@@ -4,6 +4,7 @@ use axum::Extension;
 use axum::extract::State;
 use axum::response::Response;
 use hearth_api::people::FirstSecondFactor;
+use hearth_meta::text;
 use hearth_wire::{ApiError, Caller};
 use serde::Deserialize;
 use serde_json::json;
@@ -68,7 +69,11 @@ pub(crate) async fn replace(
         let (code, hash) = codes::generate_hashed().await?;
         state.records.update(&person, |record| record.recovery_code = Some(hash)).await?;
         state
-            .emit(&person, "RecoveryCodeReplaced", format!("Replaced the recovery code of {}", person.name()))
+            .emit(
+                &person,
+                "RecoveryCodeReplaced",
+                text!(RecoveryCodeReplaced, "Replaced the recovery code of {name}", name = person.name()),
+            )
             .await;
         Ok(uncached(json!({ "recoveryCode": code })))
     })

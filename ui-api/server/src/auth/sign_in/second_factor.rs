@@ -8,6 +8,7 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::Response;
 use hearth_api::people::{FirstSecondFactor, NewSecondFactor, SECOND_FACTOR_FIELD, SecondFactorSecret};
+use hearth_meta::text;
 use hearth_wire::{ApiError, Caller};
 use serde_json::json;
 
@@ -42,8 +43,11 @@ pub(super) async fn redeem(
     let find = || totp.find_period(code, state.store.clock().now());
     let found = state.throttle.check_code(attempt, person.uid(), find);
     let Some(period) = found.map_err(|wait| rate_limited("too many wrong codes", wait))? else {
-        let message =
-            format!("Refused a sign-in as {} with the right password and a wrong code", person.name());
+        let message = text!(
+            SecondFactorRefused,
+            "Refused a sign-in as {name} with the right password and a wrong code",
+            name = person.name()
+        );
         state.emit(person, "SecondFactorRefused", message).await;
         return Ok(false);
     };
@@ -74,10 +78,8 @@ fn prove(state: &SignInState, secret: String, code: &str, prefix: &str) -> Resul
     let (mut totp, now) = (Totp::new(secret).ok_or_else(not_proposed)?, state.store.clock().now());
     totp.used_period = Some(totp.find_period(code, now).ok_or_else(|| {
         let time = now.strftime("%H:%M");
-        let message = format!(
-            "this is not the code that the app should show now; if it keeps failing, compare your clock with the \
-             server's, which says {time} UTC"
-        );
+        let message = text!(WrongSecondFactor, "this is not the code that the app should show now; if it keeps failing, compare your clock with the \
+             server's, which says {time} UTC", time = time.to_string());
         invalid(&format!("{prefix}code"), &message)
     })?);
     Ok(totp)
@@ -106,7 +108,11 @@ pub(crate) async fn add(
         let (person, _lock) = passwords::confirm(&state, &caller, &new.current_password).await?;
         state.records.update(&person, |record| record.second_factor = Some(totp)).await?;
         state
-            .emit(&person, "SecondFactorAdded", format!("Set up the second factor of {}", person.name()))
+            .emit(
+                &person,
+                "SecondFactorAdded",
+                text!(SecondFactorAdded, "Set up the second factor of {name}", name = person.name()),
+            )
             .await;
         Ok(StatusCode::NO_CONTENT)
     })
@@ -126,7 +132,8 @@ pub(crate) async fn remove(
         let (person, _lock) = passwords::confirm(&state, &caller, &request.current_password).await?;
         if state.records.load_record(&person)?.second_factor.is_some() {
             state.records.update(&person, |record| record.second_factor = None).await?;
-            let message = format!("Removed the second factor of {}", person.name());
+            let message =
+                text!(SecondFactorRemoved, "Removed the second factor of {name}", name = person.name());
             state.emit(&person, "SecondFactorRemoved", message).await;
         }
         Ok(StatusCode::NO_CONTENT)

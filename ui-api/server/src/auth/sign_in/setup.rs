@@ -10,6 +10,7 @@ use axum::response::Response;
 use hearth_api::people::FirstSecondFactor;
 use hearth_backends::accounts::{AccountRef, AccountState};
 use hearth_engine::{Object, WriteError, WriteOptions};
+use hearth_meta::text;
 use hearth_wire::{AccessRequest, ApiError, Caller};
 use serde::Deserialize;
 use serde_json::json;
@@ -63,7 +64,10 @@ pub(super) fn check_code(state: &SignInState, entered: &str) -> Result<(), ApiEr
         true => Ok(()),
         false => Err(invalid(
             "code",
-            "this is not the code that the server shows; `hearth dashboard` prints it again",
+            text!(
+                WrongSetupCode,
+                "this is not the code that the server shows; `hearth dashboard` prints it again"
+            ),
         )),
     }
 }
@@ -156,7 +160,7 @@ async fn ensure_user(
     if account == AccountState::Foreign {
         return Err(invalid(
             "metadata.name",
-            "the server has an account of this name already; choose another",
+            text!(AccountNameTaken, "the server has an account of this name already; choose another"),
         ));
     }
     // After the store was lost, admins get their account and their files back.
@@ -174,6 +178,9 @@ async fn ensure_user(
     match Person::find(&state.store, &admin.name).filter(|person| person.is_admin() && !person.has_password())
     {
         Some(person) if state.records.load_record(&person)?.password_changes == 0 => Ok(person),
-        _ => Err(invalid("metadata.name", "somebody has this name already; choose another")),
+        _ => Err(invalid(
+            "metadata.name",
+            text!(PersonNameTaken, "somebody has this name already; choose another"),
+        )),
     }
 }

@@ -12,7 +12,7 @@ use hearth_backends::{BackendError, Repositories};
 use hearth_engine::{Key, Object, Store, WriteError, WriteOptions};
 use hearth_kinds::backup::RunPhase;
 use hearth_kinds::{BackupTarget, BackupTargetSpec, Restore, RestoreSpec, SYSTEM};
-use hearth_meta::Summary;
+use hearth_meta::{Summary, text};
 use hearth_wire::ApiError;
 use serde_json::json;
 
@@ -48,7 +48,7 @@ pub(crate) async fn list_backups(
 ) -> Result<Json<List<SavedBackup>>, ApiError> {
     let repositories = admit(&state, &visitor, &form.code)?;
     let _lock = state.credential_lock.lock().await;
-    form.location.place().map_err(|problem| invalid("location", &problem.to_string()))?;
+    form.location.place().map_err(|problem| invalid("location", problem.to_text()))?;
     if find_restore(&state.store)
         .is_some_and(|restore| restore.status.is_none_or(|status| !status.run.is_finished()))
     {
@@ -63,7 +63,7 @@ pub(crate) async fn list_backups(
         other => api_error(other),
     };
     if !target.enter_key(&form.key).await.map_err(explain)? {
-        return Err(invalid("key", "this key does not open the backups"));
+        return Err(invalid("key", text!(WrongBackupKey, "this key does not open the backups")));
     }
     let has_home = |backup: &SavedBackup| backup.items.iter().any(|item| item.item == "home");
     Ok(Json(target.list_backups().await.map_err(explain)?.into_iter().filter(has_home).collect()))
@@ -162,7 +162,7 @@ fn progress(store: &Store) -> Result<Json<SetupProgress>, ApiError> {
 
 fn write_error(error: WriteError) -> ApiError {
     if matches!(error, WriteError::Invalid(_)) {
-        invalid("location", &error.to_string())
+        invalid("location", error.to_string())
     } else {
         internal(error)
     }

@@ -12,6 +12,7 @@ use hearth_api::List;
 use hearth_api::ways_in::{WayIn, WayInKind};
 use hearth_engine::{Key, Object, WriteError, WriteOptions};
 use hearth_kinds::{RemoteDevice, Token, User, UserSpec};
+use hearth_meta::text;
 use hearth_wire::{AccessRequest, ApiError, Caller};
 
 use super::{SignInState, internal, run_to_end};
@@ -91,7 +92,13 @@ pub(crate) async fn remove(
         // Not as a request of the API, which a nearly full disk may refuse.
         let options = WriteOptions { source: "sign-in".into(), ..sessions::write_options(&caller) };
         end(&state, &provider, &user, way, &options).await?;
-        state.emit(&user, "AccessRemoved", format!("{} removed {reference} of {name}", caller.name)).await;
+        state
+            .emit(
+                &user,
+                "AccessRemoved",
+                text!(WayInRemoved, "{admin} removed {reference} of {name}", admin = caller.name),
+            )
+            .await;
         Ok(StatusCode::NO_CONTENT)
     })
     .await

@@ -7,19 +7,27 @@ use hearth_backends::containers::EngineInfo;
 use hearth_backends::proxy::{ObservedProxy, ObservedRoute};
 use hearth_backends::{BackendError, Containers, Names, Proxy};
 use hearth_engine::Clock;
+use hearth_meta::{Text, text};
 
 /// People wait for the result, so a backend that takes longer counts as not answering.
 const TIMEOUT: Duration = Duration::from_secs(8);
 /// Docker normally answers within milliseconds.
 const SLOW_RESPONSE: Duration = Duration::from_secs(2);
 
-const DOCKER_ADVICE: &str = "start it with `systemctl start docker`, and read `journalctl -u docker`; `docker` in \
-                             /etc/hearth/hearth.toml sets its address";
-const PROXY_ADVICE: &str = "see why with `hearth why container/caddy -n system`";
-
 pub(super) fn agent_failure(error: &BackendError) -> Check {
-    let next = "start it with `systemctl restart hearth-agent`, and read `journalctl -u hearth-agent`";
-    Check::failure("agent", format!("the machine cannot be checked or changed: {error}"), next)
+    let next = text!(
+        RestartAgent,
+        "start it with `systemctl restart hearth-agent`, and read `journalctl -u hearth-agent`"
+    );
+    Check::failure(
+        "agent",
+        text!(
+            MachineUnmanageable,
+            "the machine cannot be checked or changed: {error}",
+            error = Text::detail(error)
+        ),
+        next,
+    )
 }
 
 /// Also returns what Docker reports about itself.
@@ -32,21 +40,42 @@ pub(super) async fn check_docker(
     let duration = clock.elapsed().saturating_sub(started_at);
     match answer {
         Err(error) if duration >= TIMEOUT => {
-            let next =
-                "see what keeps the machine busy with `top`; if nothing does, run `systemctl restart docker`";
-            (Check::failure("docker", format!("Docker does not answer: {error}"), next), None)
+            let next = text!(
+                FindDockerLoad,
+                "see what keeps the machine busy with `top`; if nothing does, run `systemctl restart docker`"
+            );
+            (
+                Check::failure(
+                    "docker",
+                    text!(DockerSilent, "Docker does not answer: {error}", error = Text::detail(error)),
+                    next,
+                ),
+                None,
+            )
         }
-        Err(error) => {
-            (Check::failure("docker", format!("Docker does not answer: {error}"), DOCKER_ADVICE), None)
-        }
+        Err(error) => (
+            Check::failure(
+                "docker",
+                text!(DockerSilent, "Docker does not answer: {error}", error = Text::detail(error)),
+                docker_advice(),
+            ),
+            None,
+        ),
         Ok(observed) => {
-            let message =
-                format!("Docker {} answered within {} ms", observed.version, duration.as_millis() + 1);
+            let message = text!(
+                DockerAnsweredIn,
+                "Docker {version} answered within {milliseconds} ms",
+                version = observed.version,
+                milliseconds = duration.as_millis() + 1
+            );
             let check = if duration > SLOW_RESPONSE {
                 Check::warning(
                     "docker",
                     message,
-                    "that is slow; see what keeps the machine busy with `top` and `iostat`",
+                    text!(
+                        DockerIsSlow,
+                        "that is slow; see what keeps the machine busy with `top` and `iostat`"
+                    ),
                 )
             } else {
                 Check::ok("docker", message)
@@ -61,23 +90,42 @@ pub(super) async fn check_proxy(proxy: &dyn Proxy, clock: &dyn Clock) -> Check {
     let answer = with_timeout(proxy.read()).await;
     let duration = clock.elapsed().saturating_sub(started_at);
     match answer {
-        Err(error) => Check::failure("proxy", format!("Caddy does not answer: {error}"), PROXY_ADVICE),
+        Err(error) => Check::failure(
+            "proxy",
+            text!(CaddySilent, "Caddy does not answer: {error}", error = Text::detail(error)),
+            proxy_advice(),
+        ),
         Ok(observed) => check_proxy_config(&observed, duration),
     }
 }
 
 fn check_proxy_config(observed: &ObservedProxy, duration: Duration) -> Check {
-    if observed
-        .base_problem
-        .as_ref()
-        .is_some_and(|it| observed.routes.is_empty() || it.contains(".listen is"))
+    if observed.base_problem.as_ref().is_some_and(|it| observed.routes.is_empty() || it.contains(".listen "))
     {
-        let next = "if that lasts, `hearth get routes -A` says why, such as another program on its port";
-        return Check::failure("proxy", "Caddy runs, but does not answer at its HTTP port", next);
+        let next = text!(
+            SeeRoutes,
+            "if that lasts, `hearth get routes -A` says why, such as another program on its port"
+        );
+        return Check::failure(
+            "proxy",
+            text!(CaddyNotListening, "Caddy runs, but does not answer at its HTTP port"),
+            next,
+        );
     }
     if let Some(problem) = &observed.base_problem {
-        let next = "Hearth restores it within a minute; if not, see `hearth events -n system`";
-        return Check::failure("proxy", format!("Caddy's configuration was changed: {problem}"), next);
+        let next = text!(
+            ProxyIsRestored,
+            "Hearth restores it within a minute; if not, see `hearth events -n system`"
+        );
+        return Check::failure(
+            "proxy",
+            text!(
+                CaddyChanged,
+                "Caddy's configuration was changed: {problem}",
+                problem = Text::detail(problem)
+            ),
+            next,
+        );
     }
     let others: Vec<&str> = observed
         .routes
@@ -88,32 +136,52 @@ fn check_proxy_config(observed: &ObservedProxy, duration: Duration) -> Check {
         })
         .collect();
     if !others.is_empty() {
-        let message = format!("Caddy has routes that Hearth did not create: {}", others.join("; "));
+        let message = text!(
+            CaddyHasOtherRoutes,
+            "Caddy has routes that Hearth did not create: {others}",
+            others = others.join("; ")
+        );
         return Check::warning(
             "proxy",
             message,
-            "Hearth removes them within a minute; find out which program creates them",
+            text!(
+                OtherRoutesAreRemoved,
+                "Hearth removes them within a minute; find out which program creates them"
+            ),
         );
     }
     let routes = observed.routes.iter().filter(|route| matches!(route, ObservedRoute::Managed(_))).count();
     Check::ok(
         "proxy",
-        format!("Caddy answered within {} ms and has {routes} routes", duration.as_millis() + 1),
+        text!(
+            CaddyAnsweredIn,
+            "Caddy answered within {milliseconds} ms and has {routes} routes",
+            milliseconds = duration.as_millis() + 1
+        ),
     )
 }
 
 /// Apps work without names, so a problem is only a warning.
 pub(super) async fn check_names(names: &dyn Names) -> Check {
-    let problem = match with_timeout(names.read()).await {
+    let (problem, next) = match with_timeout(names.read()).await {
         Ok(observed) if observed.problem.is_none() => {
-            let message = format!("published on the local network: {}", observed.names.len());
+            let message = text!(
+                NamesPublished,
+                "published on the local network: {count}",
+                count = observed.names.len()
+            );
             return Check::ok("names", message);
         }
-        Ok(observed) => observed.problem.unwrap_or_default(),
-        Err(error) => format!("{error}; read `journalctl -u avahi-daemon`"),
+        Ok(observed) => (
+            Text::detail(observed.problem.unwrap_or_default()),
+            text!(
+                StartAvahi,
+                "install it with `apt-get install avahi-daemon`, or start it with `systemctl start avahi-daemon`"
+            ),
+        ),
+        Err(error) => (Text::detail(error), text!(ReadAvahiLog, "read `journalctl -u avahi-daemon`")),
     };
-    let (problem, next) = problem.split_once("; ").unwrap_or((&problem, ""));
-    Check::warning("names", format!("other devices cannot find apps by name: {problem}"), next)
+    Check::warning("names", text!(NamesNotFound, "other devices cannot find apps by name: {problem}"), next)
 }
 
 pub(super) async fn with_timeout<T>(
@@ -123,4 +191,16 @@ pub(super) async fn with_timeout<T>(
         BackendError::Unavailable(format!("timed out with no answer within {} seconds", TIMEOUT.as_secs()))
     };
     tokio::time::timeout(TIMEOUT, call).await.unwrap_or_else(|_| Err(timeout_error()))
+}
+
+fn docker_advice() -> Text {
+    text!(
+        StartDocker,
+        "start it with `systemctl start docker`, and read `journalctl -u docker`; `docker` in \
+                             /etc/hearth/hearth.toml sets its address"
+    )
+}
+
+fn proxy_advice() -> Text {
+    text!(SeeWhyProxy, "see why with `hearth why container/caddy -n system`")
 }

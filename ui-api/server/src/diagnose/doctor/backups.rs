@@ -4,34 +4,38 @@ use hearth_api::doctor::Check;
 use hearth_api::safety::{ItemSafety, Rating};
 use hearth_engine::Store;
 use hearth_kinds::backup::Item;
-use hearth_meta::ObjectRef;
+use hearth_meta::{ObjectRef, Text, text};
 
 use super::backends::with_timeout;
 use crate::machine::MachineAccess;
 use crate::safety::{Situation, describe};
 
-const CHECKS: [(&str, Rating, &str); 4] = [
-    (
-        "backup-drive",
-        Rating::SameHardware,
-        "add a target on another drive with `hearth backup add`, or move the data",
-    ),
-    ("backup-missing", Rating::Missing, "plug it in, or add another target with `hearth backup add`"),
-    ("backup-overdue", Rating::Overdue, "run `hearth backup now`"),
-    (
-        "backup-hardware",
-        Rating::UnknownHardware,
-        "see the drives with `hearth backup status`, and add a target elsewhere if in doubt",
-    ),
+const CHECKS: [(&str, Rating, Advice); 4] = [
+    ("backup-drive", Rating::SameHardware, || {
+        text!(
+            AddTargetOnOtherDrive,
+            "add a target on another drive with `hearth backup add`, or move the data"
+        )
+    }),
+    ("backup-missing", Rating::Missing, || {
+        text!(PlugInTarget, "plug it in, or add another target with `hearth backup add`")
+    }),
+    ("backup-overdue", Rating::Overdue, || text!(RunBackupNow, "run `hearth backup now`")),
+    ("backup-hardware", Rating::UnknownHardware, || {
+        text!(
+            SeeBackupDrives,
+            "see the drives with `hearth backup status`, and add a target elsewhere if in doubt"
+        )
+    }),
 ];
 
 pub(super) async fn check_backups(store: &Store, machine: &MachineAccess) -> Vec<Check> {
     let situation = match with_timeout(Situation::read(store, machine)).await {
         Ok(situation) => situation,
-        Err(error) => return vec![super::vitals::unreadable("backups", &error)],
+        Err(error) => return vec![super::vitals::unreadable(text!(Backups, "backups"), &error)],
     };
     let safety = situation.assess();
-    let check = |&(name, rating, next): &(&str, Rating, &str)| {
+    let check = |&(name, rating, next): &(&str, Rating, Advice)| {
         let is_reported = |item: &ItemSafety| {
             matches!(rating, Rating::Missing | Rating::Overdue)
                 && item
@@ -43,16 +47,23 @@ pub(super) async fn check_backups(store: &Store, machine: &MachineAccess) -> Vec
             Vec::from_iter(safety.items.iter().filter(|item| item.rating == rating && !is_reported(item)));
         let affects = items.iter().filter_map(|item| find_reference(&item.item)).collect();
         let names = Vec::from_iter(items.iter().map(|item| item.item.as_str()));
-        (!items.is_empty()).then(|| Check { affects, ..Check::warning(name, describe(rating, &names), next) })
+        (!items.is_empty())
+            .then(|| Check { affects, ..Check::warning(name, describe(rating, &names), next()) })
     };
     let mut checks = Vec::from_iter(CHECKS.iter().filter_map(check));
     if checks.iter().all(|check| check.message != safety.message) {
         checks.push(match safety.rating {
             Rating::Safe => Check::ok("backups", safety.message),
-            _ if safety.targets.is_empty() => {
-                Check::warning("backups", safety.message, "add a target with `hearth backup add`")
-            }
-            _ => Check::warning("backups", safety.message, "see `hearth backup status`"),
+            _ if safety.targets.is_empty() => Check::warning(
+                "backups",
+                safety.message,
+                text!(AddTarget, "add a target with `hearth backup add`"),
+            ),
+            _ => Check::warning(
+                "backups",
+                safety.message,
+                text!(SeeBackupStatus, "see `hearth backup status`"),
+            ),
         });
     }
     checks
@@ -65,3 +76,5 @@ fn find_reference(item: &str) -> Option<ObjectRef> {
         Item::App { namespace, name } => Some(ObjectRef::namespaced("App", &namespace, &name)),
     }
 }
+
+type Advice = fn() -> Text;

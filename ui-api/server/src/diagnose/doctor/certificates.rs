@@ -5,7 +5,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 
 use hearth_api::doctor::Check;
-use hearth_meta::{SignedDuration, Timestamp};
+use hearth_meta::{SignedDuration, Text, Timestamp, text};
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
 
@@ -33,44 +33,72 @@ pub(super) fn check_files(data_dir: &Path, now: Timestamp) -> Vec<Check> {
 fn check_certificate(data_dir: &Path, now: Timestamp) -> Check {
     let (key, file) = (data_dir.join("pki/ca.key"), data_dir.join("pki/server.pem"));
     if let Err(error) = std::fs::metadata(&key) {
-        let message =
-            format!("the key of the certificate authority, {}, cannot be read: {error}", key.display());
+        let message = text!(
+            AuthorityKeyUnreadable,
+            "the key of the certificate authority, {key}, cannot be read: {error}",
+            key = key.display(),
+            error = Text::detail(error)
+        );
         return Check::failure(
             "certificates",
             message,
-            "restore it from a backup; the server does not start without it",
+            text!(RestoreAuthorityKey, "restore it from a backup; the server does not start without it"),
         );
     }
-    let advice = "restart the server; it creates a new certificate";
+    let advice = text!(RestartForCertificate, "restart the server; it creates a new certificate");
     let text = match std::fs::read_to_string(&file) {
         Ok(text) => text,
         Err(error) => {
-            let message = format!("the server's certificate, {}, cannot be read: {error}", file.display());
+            let message = text!(
+                CertificateUnreadable,
+                "the server's certificate, {file}, cannot be read: {error}",
+                file = file.display(),
+                error = Text::detail(error)
+            );
             return Check::warning("certificates", message, advice);
         }
     };
     let until = text.lines().next().and_then(|line| line.rsplit_once(" until ")?.1.parse::<Timestamp>().ok());
     let Some(until) = until else {
-        let message = format!("{} does not contain its expiry date", file.display());
+        let message =
+            text!(CertificateLacksExpiry, "{file} does not contain its expiry date", file = file.display());
         return Check::warning("certificates", message, advice);
     };
     let expires_at = Timestamp::from_second(until.as_second()).unwrap_or(until);
     let left = until.duration_since(now);
     if left <= SignedDuration::ZERO {
-        let message = format!("the server's certificate expired at {expires_at}");
+        let message = text!(
+            ServerCertificateExpired,
+            "the server's certificate expired at {expires_at}",
+            expires_at = expires_at.to_string()
+        );
         return Check::failure("certificates", message, advice);
     }
     if left < RENEWAL_OVERDUE {
-        let message = format!("the server's certificate expires at {expires_at} and was not renewed");
+        let message = text!(
+            ServerCertificateNotRenewed,
+            "the server's certificate expires at {expires_at} and was not renewed",
+            expires_at = expires_at.to_string()
+        );
         return Check::warning("certificates", message, advice);
     }
     // `hearth login` on another machine shows it for comparison.
     let authority = CertificateDer::from_pem_file(data_dir.join("pki/ca.crt"));
-    let print = authority
-        .map(|authority| format!("; the authority's SHA-256 fingerprint is {}", fingerprint(&authority)));
+    let print = authority.map(|authority| {
+        text!(
+            AuthorityFingerprint,
+            "; the authority's SHA-256 fingerprint is {fingerprint}",
+            fingerprint = fingerprint(&authority)
+        )
+    });
     Check::ok(
         "certificates",
-        format!("the server's certificate is valid until {expires_at}{}", print.unwrap_or_default()),
+        text!(
+            ServerCertificateValid,
+            "the server's certificate is valid until {expires_at}{fingerprint}",
+            expires_at = expires_at.to_string(),
+            fingerprint = print.unwrap_or_default()
+        ),
     )
 }
 
@@ -84,12 +112,21 @@ fn check_key_permissions(data_dir: &Path) -> Option<Check> {
             Ok(_) => {}
             Err(error) if error.kind() == ErrorKind::NotFound => {}
             Err(error) => {
-                let message = format!("{} cannot be read: {error}", path.display());
-                return Some(Check::warning("keys", message, "run `hearth doctor` as root"));
+                let message = text!(
+                    PathUnreadable,
+                    "{path} cannot be read: {error}",
+                    path = path.display(),
+                    error = Text::detail(error)
+                );
+                return Some(Check::warning(
+                    "keys",
+                    message,
+                    text!(RunDoctorAsRoot, "run `hearth doctor` as root"),
+                ));
             }
         }
     }
-    let message = || format!("other users can read {}", open.join(", "));
-    let next = || format!("chmod 600 {}", open.join(" "));
+    let message = || text!(KeysReadable, "other users can read {files}", files = open.join(", "));
+    let next = || Text::verbatim(format!("chmod 600 {}", open.join(" ")));
     (!open.is_empty()).then(|| Check::failure("keys", message(), next()))
 }

@@ -6,7 +6,7 @@ use hearth_api::doctor::Check;
 use hearth_engine::{Clock, Key, Object, Store, WriteError, WriteOptions};
 use hearth_kinds::core::Namespace;
 use hearth_kinds::{HealthIssue, SYSTEM};
-use hearth_meta::Timestamp;
+use hearth_meta::{Text, Timestamp, text};
 
 /// This program did not exist before.
 const RELEASE_DATE: &str = "2026-01-01T00:00:00Z";
@@ -15,9 +15,6 @@ const MAX_JUMP_SECONDS: i64 = 60;
 
 /// Annotation of the system's Namespace: `FIRST/LAST`, the timestamps that a wrong clock has written.
 const WRONG_TIMES: &str = "hearth.dev/wrong-times";
-
-const CLOCK_ADVICE: &str =
-    "see `timedatectl`, and set the clock automatically with `timedatectl set-ntp true`";
 
 /// Wall clock and monotonic clock at one moment.
 #[derive(Clone, Copy, Debug)]
@@ -42,19 +39,23 @@ pub(super) fn check_clock(now: Timestamp, newest: Option<Timestamp>) -> Check {
     let earliest: Timestamp = RELEASE_DATE.parse().unwrap_or(Timestamp::UNIX_EPOCH);
     let time = Timestamp::from_second(now.as_second()).unwrap_or(now);
     if now < earliest {
-        let message = format!("the clock shows {time}, which is before this program was released");
-        return Check::failure("time", message, CLOCK_ADVICE);
+        let message =
+            text!(ClockBeforeRelease, "the clock shows {time}, which is before this program was released");
+        return Check::failure("time", message, clock_advice());
     }
     match newest {
         Some(newest) if newest.as_second() - now.as_second() > MAX_JUMP_SECONDS => {
             let newest = Timestamp::from_second(newest.as_second()).unwrap_or(newest);
-            let message = format!("the clock shows {time}, but the newest data was made at {newest}");
-            let next = format!(
-                "{CLOCK_ADVICE}; if it is right and was ahead before, run `hearth doctor --confirm-time`"
+            let message =
+                text!(ClockBeforeData, "the clock shows {time}, but the newest data was made at {newest}");
+            let next = text!(
+                ConfirmTime,
+                "{advice}; if it is right and was ahead before, run `hearth doctor --confirm-time`",
+                advice = clock_advice()
             );
             Check::failure("time", message, next)
         }
-        _ => Check::ok("time", format!("the clock shows {time}")),
+        _ => Check::ok("time", text!(ClockShows, "the clock shows {time}")),
     }
 }
 
@@ -75,13 +76,24 @@ pub(super) fn check_server_clock(store: &Store, started: &ClockReading) -> Check
     if jump.abs() <= MAX_JUMP_SECONDS {
         return check;
     }
-    let direction = if jump > 0 { "forwards" } else { "backwards" };
-    let message =
-        format!("{}; since the server started it jumped {direction} by {} s", check.message, jump.abs());
+    let (shown, seconds) = (check.message, jump.abs());
+    let message = match jump > 0 {
+        true => {
+            text!(ClockJumpedForwards, "{shown}; since the server started it jumped forwards by {seconds} s")
+        }
+        false => text!(
+            ClockJumpedBackwards,
+            "{shown}; since the server started it jumped backwards by {seconds} s"
+        ),
+    };
     Check::warning(
         "time",
         message,
-        format!("timeouts are not affected, but events may be out of order; {CLOCK_ADVICE}"),
+        text!(
+            EventsOutOfOrder,
+            "timeouts are not affected, but events may be out of order; {advice}",
+            advice = clock_advice()
+        ),
     )
 }
 
@@ -113,4 +125,11 @@ fn creation_times(store: &Store) -> impl Iterator<Item = Timestamp> {
 
 fn system_namespace() -> Key {
     Key::of::<Namespace>("", SYSTEM)
+}
+
+fn clock_advice() -> Text {
+    text!(
+        SetClockAutomatically,
+        "see `timedatectl`, and set the clock automatically with `timedatectl set-ntp true`"
+    )
 }

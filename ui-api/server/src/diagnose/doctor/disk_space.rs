@@ -10,33 +10,40 @@ use hearth_backends::volumes::DataDirState;
 use hearth_backends::{BackendError, Backends, FileSystems};
 use hearth_engine::store::DiskSpace;
 use hearth_kinds::paths::{mount_point, split_path};
+use hearth_meta::{Text, text};
 
 /// A typical image needs up to 2 GiB.
 const MIN_FREE_BYTES: u64 = 2 << 30;
 /// On small disks, one part in this many must be free instead.
 const MIN_FREE_SHARE: u64 = 20;
 
-const FREE_SPACE_ADVICE: &str = "delete what `hearth disk` shows and you do not need, or use a larger disk; deleting, \
-                                 pausing and stopping still work";
-
 /// Checks the disk of the data directory.
 pub(super) fn check_disk(name: &str, folder: &Path) -> Check {
     match DiskSpace::of(folder) {
-        Ok(space) if space.is_low() => Check::failure(name, describe(folder, space), FREE_SPACE_ADVICE),
+        Ok(space) if space.is_low() => Check::failure(name, describe(folder, space), free_space_advice()),
         Ok(space) if DiskSpace::lacks_inodes(folder) => Check::warning(
             name,
-            format!("running out of inodes: {}", describe(folder, space)),
-            FREE_SPACE_ADVICE,
+            text!(OutOfInodes, "running out of inodes: {space}", space = describe(folder, space)),
+            free_space_advice(),
         ),
         Ok(space) if space.is_running_out() => Check::warning(
             name,
-            format!("running out of space: {}", describe(folder, space)),
-            FREE_SPACE_ADVICE,
+            text!(OutOfSpace, "running out of space: {space}", space = describe(folder, space)),
+            free_space_advice(),
         ),
         Ok(space) => Check::ok(name, describe(folder, space)),
         Err(error) => {
-            let message = format!("the free space of {} cannot be read: {error}", folder.display());
-            Check::warning(name, message, format!("check it with `df {}` as root", folder.display()))
+            let message = text!(
+                FreeSpaceUnreadable,
+                "the free space of {folder} cannot be read: {error}",
+                folder = folder.display(),
+                error = Text::detail(error)
+            );
+            Check::warning(
+                name,
+                message,
+                text!(CheckWithDf, "check it with `df {path}` as root", path = folder.display()),
+            )
         }
     }
 }
@@ -58,18 +65,31 @@ async fn read_space(file_systems: &dyn FileSystems, path: &str) -> Result<DiskSp
 pub(super) fn check_docker_space(root: &Path, space: Result<DiskSpace, BackendError>) -> Check {
     match space {
         Ok(space) if space.is_low() => {
-            let message = format!("{}: no image can be pulled", describe(root, space));
+            let message =
+                text!(NoImageFits, "{space}: no image can be pulled", space = describe(root, space));
             Check::failure(
                 "docker-disk",
                 message,
-                "remove unused images with `docker image prune`; `docker system df` shows what uses the space",
+                text!(
+                    PruneImages,
+                    "remove unused images with `docker image prune`; `docker system df` shows what uses the space"
+                ),
             )
         }
         Ok(space) => check_space("docker-disk", root, space),
         Err(error) => {
-            let message = format!("Docker's folder {} cannot be read: {error}", root.display());
-            Check::warning("docker-disk", message, format!("check it with `df {}` as root", root.display()))
-                .unknown()
+            let message = text!(
+                DockerFolderUnreadable,
+                "Docker's folder {root} cannot be read: {error}",
+                root = root.display(),
+                error = Text::detail(error)
+            );
+            Check::warning(
+                "docker-disk",
+                message,
+                text!(CheckWithDf, "check it with `df {path}` as root", path = root.display()),
+            )
+            .unknown()
         }
     }
 }
@@ -83,8 +103,12 @@ pub(super) async fn check_data_disks(backends: &Backends, server_folder: &Path) 
             others.map(|(_, (path, space))| check_data_disk(&path, space)).collect()
         }
         Err(error) => {
-            let message = format!("the disks of the apps' data cannot be checked: {error}");
-            vec![Check::warning("data-disk", message, "check them with `df` as root")]
+            let message = text!(
+                DataDisksUnchecked,
+                "the disks of the apps' data cannot be checked: {error}",
+                error = Text::detail(error)
+            );
+            vec![Check::warning("data-disk", message, text!(CheckAllWithDf, "check them with `df` as root"))]
         }
     }
 }
@@ -109,12 +133,14 @@ async fn data_disks(
 
 pub(super) fn check_data_disk(path: &str, space: DiskSpace) -> Check {
     let message = match split_path(path) {
-        Some((name, _)) => format!("{space} on the disk {name}"),
-        None => format!("{space} on the disk of {path}"),
+        Some((name, _)) => text!(SpaceOnDisk, "{space} on the disk {name}"),
+        None => text!(SpaceOnDiskOf, "{space} on the disk of {path}"),
     };
-    let advice = "delete files there that you do not need, or move the data to a larger disk";
+    let advice =
+        text!(DeleteOrMoveData, "delete files there that you do not need, or move the data to a larger disk");
     if space.is_low() {
-        let message = format!("{message}: the apps with data there cannot save anything any more");
+        let message =
+            text!(AppsCannotSave, "{message}: the apps with data there cannot save anything any more");
         Check::failure("data-disk", message, advice)
     } else if space.is_running_out() {
         Check::warning("data-disk", message, advice)
@@ -126,12 +152,29 @@ pub(super) fn check_data_disk(path: &str, space: DiskSpace) -> Check {
 fn check_space(name: &str, folder: &Path, space: DiskSpace) -> Check {
     let message = describe(folder, space);
     if space.free_bytes < MIN_FREE_BYTES.min(space.total_bytes / MIN_FREE_SHARE) {
-        return Check::warning(name, message, "a new image may not fit; delete files that you do not need");
+        return Check::warning(
+            name,
+            message,
+            text!(ImageMayNotFit, "a new image may not fit; delete files that you do not need"),
+        );
     }
     Check::ok(name, message)
 }
 
-fn describe(folder: &Path, space: DiskSpace) -> String {
+fn describe(folder: &Path, space: DiskSpace) -> Text {
     let floor = space.floor_text();
-    format!("{space} on the disk of {}; new objects are refused below {floor}", folder.display())
+    text!(
+        SpaceWithFloor,
+        "{space} on the disk of {folder}; new objects are refused below {floor}",
+        folder = folder.display()
+    )
+}
+
+fn free_space_advice() -> Text {
+    text!(
+        FreeSpace,
+        "delete what {command} shows and you do not need, or use a larger disk; deleting, \
+                                 pausing and stopping still work",
+        command = "`hearth disk`"
+    )
 }

@@ -4,7 +4,7 @@ use hearth_api::doctor::Check;
 use hearth_backends::sensors::{Drive, DriveHealth};
 use hearth_backends::{BackendError, Backends, Sensors};
 use hearth_engine::Store;
-use hearth_meta::Timestamp;
+use hearth_meta::{Text, Timestamp, text};
 
 use super::backends::with_timeout;
 use super::disk_space::check_data_disk;
@@ -26,7 +26,7 @@ pub(super) fn check_listed(
 ) -> Vec<Check> {
     let disks = match disks {
         Ok(disks) => disks,
-        Err(error) => return vec![unreadable("disks", &error)],
+        Err(error) => return vec![unreadable(text!(Disks, "disks"), &error)],
     };
     let check = |disk: &UsedDisk| {
         let checks =
@@ -42,9 +42,14 @@ fn check_space(UsedDisk { role, space, mount_point, .. }: &UsedDisk) -> Option<C
     (*role != Role::DataDirectory).then(|| match space {
         Ok(space) => check_data_disk(mount_point, *space),
         Err(error) => {
-            let message =
-                format!("the free space of the disk {} cannot be read: {error}", name_disk(mount_point));
-            Check::warning("data-disk", message, "check it with `df` as root").unknown()
+            let message = text!(
+                DiskSpaceUnreadable,
+                "the free space of the disk {disk} cannot be read: {error}",
+                disk = name_disk(mount_point),
+                error = Text::detail(error)
+            );
+            Check::warning("data-disk", message, text!(CheckDiskWithDf, "check it with `df` as root"))
+                .unknown()
         }
     })
 }
@@ -54,16 +59,24 @@ fn check_forecast(disk: &UsedDisk, usage: &UsageHistory, now: Timestamp) -> Opti
     let name = name_disk(place);
     let Some(days) = usage.days_left(place, space.free_bytes, now) else {
         // A full disk stops growing, which is no all-clear.
-        let message = format!("the disk {name} has too little space left for a forecast");
+        let message = text!(TooFullForForecast, "the disk {name} has too little space left for a forecast");
         return space.is_running_out().then(|| Check::ok("disk-forecast", message).unknown());
     };
-    let time = if days < 1.5 { "a day or less".to_owned() } else { format!("about {days:.0} days") };
-    let message = format!("at its present rate, the disk {name} is full in {time}");
+    let time = if days < 1.5 {
+        text!(DayOrLess, "a day or less")
+    } else {
+        text!(AboutDays, "about {days} days", days = format!("{days:.0}"))
+    };
+    let message = text!(DiskFullIn, "at its present rate, the disk {name} is full in {time}");
     Some(match days < MIN_DAYS_LEFT {
         true => Check::warning(
             "disk-forecast",
             message,
-            "see which app writes with `hearth top --last day`, and what is large with `hearth disk`",
+            text!(
+                FindWriter,
+                "see which app writes with `hearth top --last day`, and what is large with {command}",
+                command = "`hearth disk`"
+            ),
         ),
         false => Check::ok("disk-forecast", message),
     })
@@ -75,10 +88,15 @@ fn check_writes(disk: &UsedDisk) -> Option<Check> {
         Role::Data => "data-disk-writes",
         Role::System => "system-disk-writes",
     };
-    let message =
-        format!("the disk {} has become read-only, as it does after an error", name_disk(&disk.mount_point));
-    let next =
-        "copy what is not backed up, read `dmesg`, check the cable, and restart the machine to repair it";
+    let message = text!(
+        DiskBecameReadOnly,
+        "the disk {disk} has become read-only, as it does after an error",
+        disk = name_disk(&disk.mount_point)
+    );
+    let next = text!(
+        RepairReadOnlyDisk,
+        "copy what is not backed up, read `dmesg`, check the cable, and restart the machine to repair it"
+    );
     disk.refuses_writes.then(|| Check::failure(name, message, next))
 }
 
@@ -87,31 +105,51 @@ pub(super) async fn check_drives(sensors: &dyn Sensors) -> Vec<Check> {
     match with_timeout(sensors.drives()).await {
         Ok(drives) => drives.iter().map(|drive| check_drive(drive).about(&drive.id)).collect(),
         Err(error) => {
-            vec![Check::ok("drive", format!("the drives were not asked: {}", error.message())).unknown()]
+            vec![
+                Check::ok(
+                    "drive",
+                    text!(
+                        DrivesNotAsked,
+                        "the drives were not asked: {cause}",
+                        cause = Text::detail(error.message())
+                    ),
+                )
+                .unknown(),
+            ]
         }
     }
 }
 
 fn check_drive(drive: &Drive) -> Check {
-    let serial = drive.serial.as_ref().map(|serial| format!(", serial number {serial}")).unwrap_or_default();
-    let name = format!("{} ({}{serial})", drive.model.as_deref().unwrap_or("the drive"), drive.device);
-    let temperature =
-        drive.temperature_celsius.map(|degrees| format!(", at {degrees} °C")).unwrap_or_default();
+    let model = drive.model.as_ref().map_or(text!(UnnamedDrive, "the drive"), Text::verbatim);
+    let serial = drive
+        .serial
+        .as_ref()
+        .map(|serial| text!(SerialNumber, ", serial number {serial}"))
+        .unwrap_or_default();
+    let name = text!(DriveName, "{model} ({device}{serial})", device = drive.device);
+    let temperature = drive
+        .temperature_celsius
+        .map(|degrees| text!(AtTemperature, ", at {degrees} °C"))
+        .unwrap_or_default();
     match &drive.health {
-        DriveHealth::Good => Check::ok("drive", format!("{name} reports no problem{temperature}")),
-        DriveHealth::Unknown(why) => Check::ok("drive", format!("{name} {why}")).unknown(),
+        DriveHealth::Good => Check::ok("drive", text!(DriveIsFine, "{name} reports no problem{temperature}")),
+        DriveHealth::Unknown(why) => {
+            Check::ok("drive", text!(DriveUnknown, "{name} {why}", why = Text::detail(why))).unknown()
+        }
         DriveHealth::Worn(how) => Check::warning(
             "drive",
-            format!("{name} {how}{temperature}"),
-            format!(
-                "keep the backups current, and plan to replace it; `smartctl -a {}` has the details",
-                drive.device
+            text!(DriveWorn, "{name} {how}{temperature}", how = Text::detail(how)),
+            text!(
+                PlanDriveReplacement,
+                "keep the backups current, and plan to replace it; `smartctl -a {device}` has the details",
+                device = drive.device
             ),
         ),
         DriveHealth::Failing(how) => Check::failure(
             "drive",
-            format!("{name} {how}"),
-            "run `hearth backup now`, then replace the drive",
+            text!(DriveFailing, "{name} {how}", how = Text::detail(how)),
+            text!(BackUpAndReplace, "run `hearth backup now`, then replace the drive"),
         ),
     }
 }

@@ -6,6 +6,7 @@ use hearth_api::doctor::{Check, CheckStatus};
 use hearth_backends::BackendError;
 use hearth_controllers::support::silence::Silence;
 use hearth_engine::Store;
+use hearth_meta::{Text, text};
 
 use super::{agent, disk_space, disks, objects, vitals};
 use crate::machine::joined::{JoinedMachine, JoinedMachines};
@@ -22,12 +23,16 @@ pub(super) async fn check_all(store: &Store, joined: &JoinedMachines, usage: &Us
                 let checks = check(&store.on_node(&node), &machine, readings, &usage.on_node(&node)).await;
                 checks
                     .into_iter()
-                    .map(|it| Check { message: format!("on {node}: {}", it.message), ..it })
+                    .map(|it| Check {
+                        message: text!(CheckOnMachine, "on {node}: {message}", message = it.message),
+                        ..it
+                    })
                     .collect()
             }
         };
         for check in &mut checks {
-            check.next = check.next.replace("`hearth disk`", &format!("`hearth disk --node {node}`"));
+            check.next = std::mem::take(&mut check.next)
+                .map(|it| it.replace("`hearth disk`", &format!("`hearth disk --node {node}`")));
             check.node = Some(node.clone());
         }
         all.extend(checks);
@@ -37,21 +42,38 @@ pub(super) async fn check_all(store: &Store, joined: &JoinedMachines, usage: &Us
 
 fn check_silence(silence: &Silence) -> Check {
     if silence.since.is_none() {
-        let next = format!("`hearth machine add {}` shows the command for it", silence.node);
-        return Check::warning("agent", silence.to_string(), next).unknown();
+        let next = text!(
+            ShowJoinCommand,
+            "`hearth machine add {node}` shows the command for it",
+            node = silence.node
+        );
+        return Check::warning("agent", silence.describe(), next).unknown();
     }
-    let next = "check its power and its network, and read `journalctl -u hearth-agent` there";
-    Check::failure("agent", silence.to_string(), next)
+    let next = text!(
+        CheckJoinedMachine,
+        "check its power and its network, and read `journalctl -u hearth-agent` there"
+    );
+    Check::failure("agent", silence.describe(), next)
 }
 
 fn check_agent(state: &AgentState) -> Vec<Check> {
     let mut check = agent::check_agent(state);
     if check.status == CheckStatus::Warning && !state.unknown.is_empty() {
-        check.next = "`hearth configuration status` lists the apps there that can be adopted".into();
+        check.next =
+            text!(SeeAdoptable, "`hearth configuration status` lists the apps there that can be adopted");
     }
     let held = state.heartbeat.as_ref().and_then(|heartbeat| heartbeat.held.as_ref()).map(|held| {
-        let message = format!("Hearth {} failed: {}", held.version, held.reason);
-        Check::warning("own-update", message, "install another version there")
+        let message = text!(
+            HearthVersionFailed,
+            "Hearth {version} failed: {reason}",
+            version = held.version,
+            reason = Text::detail(&held.reason)
+        );
+        Check::warning(
+            "own-update",
+            message,
+            text!(InstallOtherVersionThere, "install another version there"),
+        )
     });
     [check].into_iter().chain(held).collect()
 }
@@ -64,15 +86,19 @@ async fn check(
 ) -> Vec<Check> {
     let mut checks = machine.mirror.as_ref().map(|mirror| check_agent(&mirror.state())).unwrap_or_default();
     let Some(readings) = readings else {
-        checks.push(Check::ok("machine", "its condition is not known yet").unknown());
+        checks.push(
+            Check::ok("machine", text!(ConditionUnknownYet, "its condition is not known yet")).unknown(),
+        );
         return checks;
     };
     checks.push(match &readings.docker {
-        Ok(docker) => Check::ok("docker", format!("Docker {} answers", docker.version)),
+        Ok(docker) => {
+            Check::ok("docker", text!(DockerAnswers, "Docker {version} answers", version = docker.version))
+        }
         Err(why) => Check::failure(
             "docker",
-            format!("Docker does not answer: {why}"),
-            "run `systemctl start docker` there",
+            text!(DockerSilent, "Docker does not answer: {error}", error = Text::detail(why)),
+            text!(StartDockerThere, "run `systemctl start docker` there"),
         ),
     });
     if let Some(root) = readings.docker.as_ref().ok().map(|it| &it.data_root).filter(|it| !it.is_empty()) {
@@ -81,9 +107,12 @@ async fn check(
     }
     checks.push(match used_disks::space_in(&readings, &readings.data_dir) {
         Ok(space) => Check { name: "disk".into(), ..disk_space::check_data_disk(&readings.data_dir, space) },
-        Err(why) => {
-            Check::warning("disk", format!("its space cannot be read: {why}"), "check it with `df`").unknown()
-        }
+        Err(why) => Check::warning(
+            "disk",
+            text!(SpaceUnreadableThere, "its space cannot be read: {why}", why = Text::detail(why)),
+            text!(CheckWithDfThere, "check it with `df`"),
+        )
+        .unknown(),
     });
     checks.extend(disks::check_listed(used_disks::list_in(store, &readings), store, usage));
     checks.extend(disks::check_drives(&readings).await);

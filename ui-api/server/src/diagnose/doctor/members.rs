@@ -11,7 +11,7 @@ use hearth_kinds::token::ALL_NAMESPACES;
 use hearth_kinds::{App, HOUSEHOLD, Role, Token, User};
 use hearth_meta::labels::{ACCEPTED, PAUSED_UNTIL};
 use hearth_meta::members::{Change, MemberRules, Situation};
-use hearth_meta::{KindInfo, Timestamp};
+use hearth_meta::{KindInfo, Text, Timestamp, text};
 use serde_json::{Value, json};
 
 use crate::resource::namespace_flag;
@@ -42,8 +42,16 @@ pub(super) async fn check_settings(store: &Store) -> Vec<Check> {
             match review.find_settings(&mut roles).await {
                 Ok(found) => checks.extend(describe(object, &found)),
                 Err(error) => {
-                    let message = format!("the history of {} cannot be read: {error}", object.key());
-                    return vec![Check::warning(NAME, message, "see the check of the store").unknown()];
+                    let message = text!(
+                        HistoryUnreadable,
+                        "the history of {key} cannot be read: {error}",
+                        key = object.key(),
+                        error = Text::detail(error)
+                    );
+                    return vec![
+                        Check::warning(NAME, message, text!(SeeStoreCheck, "see the check of the store"))
+                            .unknown(),
+                    ];
                 }
             }
         }
@@ -167,11 +175,16 @@ fn describe(object: &Object, found: &[Authorship]) -> Option<Check> {
     let name = format!("{}/{}", object.kind.to_lowercase(), object.name());
     let name = name + &namespace_flag(object.metadata.namespace.as_deref(), HOUSEHOLD);
     let settings = Vec::from_iter(found.iter().map(|it| it.change.setting.as_str())).join(", ");
-    let message = format!("{} has changed {settings} of {name}, which only an admin may decide", last.member);
-    let next = format!(
-        "look at it with `hearth history {name}`; change it, or agree with `hearth set {name} '{}={}'`",
-        annotation(ACCEPTED),
-        last.resource_version
+    let message = text!(
+        MemberChangedSetting,
+        "{member} has changed {settings} of {name}, which only an admin may decide",
+        member = last.member
+    );
+    let next = text!(
+        ReviewMemberSetting,
+        "look at it with `hearth history {name}`; change it, or agree with `hearth set {name} '{annotation}={version}'`",
+        annotation = annotation(ACCEPTED),
+        version = last.resource_version
     );
     Some(Check::warning(NAME, message, next).about(&format!("{name} {}", last.resource_version)))
 }

@@ -8,7 +8,7 @@ use hearth_engine::{Engine, Key, Object, Query, Store, pause};
 use hearth_kinds::core::Namespace;
 use hearth_kinds::home_network::Reach;
 use hearth_kinds::{Container, ContainerStatus, HOUSEHOLD, SYSTEM, User, UserRole};
-use hearth_meta::{CommonStatus, Reason, ReasonClass, SignedDuration, Summary, Timestamp};
+use hearth_meta::{CommonStatus, Reason, ReasonClass, SignedDuration, Summary, Text, Timestamp, text};
 
 use crate::manifests::ManifestsStatus;
 use crate::resource;
@@ -19,23 +19,26 @@ const RECENT_CRASH: SignedDuration = SignedDuration::from_mins(10);
 
 /// Checks that the proxy is ready, and names the port of the apps.
 pub(super) fn check_app_port(store: &Store, addresses: &[IpAddr], port: u16) -> Check {
-    let advice = "see why with `hearth why container/caddy -n system`";
+    let advice = text!(SeeWhyProxy, "see why with `hearth why container/caddy -n system`");
     let Some(caddy) = store.get(&Key::of::<Container>(SYSTEM, "caddy")) else {
-        let next = "see the proxy's image with `hearth get images`, and `hearth events -n system`";
+        let next = text!(
+            SeeProxyImage,
+            "see the proxy's image with `hearth get images`, and `hearth events -n system`"
+        );
         return Check::failure(
             "edge",
-            "the proxy has not been created yet, since its image is missing",
+            text!(ProxyNotCreated, "the proxy has not been created yet, since its image is missing"),
             next,
         );
     };
     let (summary, message) = (
         caddy.common().summary.map_or("", Summary::as_str),
-        caddy.common().message.as_deref().unwrap_or_default(),
+        caddy.common().message.clone().unwrap_or_default(),
     );
     if !caddy.is_ready() {
         return Check::failure(
             "edge",
-            format!("apps are unreachable, since the proxy is {summary}: {message}"),
+            text!(AppsUnreachable, "apps are unreachable, since the proxy is {summary}: {message}"),
             advice,
         );
     }
@@ -44,11 +47,16 @@ pub(super) fn check_app_port(store: &Store, addresses: &[IpAddr], port: u16) -> 
 
 fn check_address(addresses: &[IpAddr], port: u16) -> Check {
     match addresses.first() {
-        Some(address) => Check::ok("edge", format!("apps are reachable on port {port} of {address}")),
+        Some(address) => {
+            Check::ok("edge", text!(AppsReachable, "apps are reachable on port {port} of {address}"))
+        }
         None => Check::warning(
             "edge",
-            "other devices cannot reach apps, since no network address of this machine is known",
-            "check its cable or Wi-Fi, and the router; `ip address` shows its addresses",
+            text!(
+                NoNetworkAddress,
+                "other devices cannot reach apps, since no network address of this machine is known"
+            ),
+            text!(CheckNetwork, "check its cable or Wi-Fi, and the router; `ip address` shows its addresses"),
         ),
     }
 }
@@ -59,8 +67,11 @@ pub(super) fn check_reach(store: &Store) -> Option<Check> {
     is_undecided.then(|| {
         Check::warning(
             "reach",
-            "the dashboard, apps and shares answer everybody who reaches this machine",
-            "decide with `hearth set homenetwork/home reach=Home`, or with `reach=Everybody`",
+            text!(ReachUndecided, "the dashboard, apps and shares answer everybody who reaches this machine"),
+            text!(
+                DecideReach,
+                "decide with `hearth set homenetwork/home reach=Home`, or with `reach=Everybody`"
+            ),
         )
     })
 }
@@ -75,8 +86,14 @@ pub(super) fn check_admins(store: &Store) -> Option<Check> {
     (users.iter().any(has_password) && !users.iter().any(can_manage)).then(|| {
         Check::warning(
             "admins",
-            "no admin is enabled and has a password, so nobody can sign in to manage this home",
-            "run `sudo hearth dashboard` at the machine, and make somebody an admin under People",
+            text!(
+                NoAdminCanSignIn,
+                "no admin is enabled and has a password, so nobody can sign in to manage this home"
+            ),
+            text!(
+                MakeAnAdmin,
+                "run `sudo hearth dashboard` at the machine, and make somebody an admin under People"
+            ),
         )
     })
 }
@@ -89,17 +106,24 @@ pub(super) fn check_objects(store: &Store) -> Check {
     let name = |object: &Object| format!("{}/{}", object.kind.to_lowercase(), object.name());
     let failing = Vec::from_iter(failing.into_iter().map(|object| (name(object), namespace_flag(object))));
     if failing.is_empty() {
-        return Check::ok("objects", format!("none of the {} objects has a problem", objects.len()));
+        return Check::ok(
+            "objects",
+            text!(NoObjectHasProblem, "none of the {count} objects has a problem", count = objects.len()),
+        );
     }
     let named = failing.iter().take(MAX_NAMED).map(|(name, _)| name.as_str()).collect::<Vec<_>>().join(", ");
     let more = if failing.len() > MAX_NAMED {
-        format!(" and {} more", failing.len() - MAX_NAMED)
+        text!(AndMore, " and {count} more", count = failing.len() - MAX_NAMED)
     } else {
-        String::new()
+        Text::default()
     };
-    let message = format!("with a problem: {named}{more}");
+    let message = text!(ObjectsWithProblem, "with a problem: {named}{more}");
     let (name, namespace_flag) = &failing[0];
-    Check::warning("objects", message, format!("see why with `hearth why {name}{namespace_flag}`"))
+    Check::warning(
+        "objects",
+        message,
+        text!(SeeWhyObject, "see why with `hearth why {name}{namespace_flag}`"),
+    )
 }
 
 /// Only a wait that ends by itself is no problem.
@@ -125,61 +149,98 @@ pub(super) fn check_controllers(engine: &Engine) -> Check {
     let diagnostics = engine.diagnostics();
     let failing: Vec<&Diagnostics> = diagnostics.iter().filter(|controller| controller.failing > 0).collect();
     if failing.is_empty() {
-        return Check::ok("controllers", format!("all {} controllers work", diagnostics.len()));
+        return Check::ok(
+            "controllers",
+            text!(AllControllersWork, "all {count} controllers work", count = diagnostics.len()),
+        );
     }
     let describe = |controller: &&Diagnostics| {
-        format!(
-            "{} of kind {}: {}",
-            controller.failing,
-            controller.kind,
-            controller.last_error.as_deref().unwrap_or("unknown error")
-        )
+        let cause = controller.last_error.as_ref().map(Text::detail).unwrap_or_default();
+        text!(FailingOfKind, "{count} of kind {kind}", count = controller.failing, kind = controller.kind)
+            .followed_by(": ", cause)
     };
-    let message = format!("failing: {}", failing.iter().map(describe).collect::<Vec<_>>().join("; "));
-    Check::warning("controllers", message, "Hearth retries by itself; see `hearth get all -A`")
+    let message =
+        text!(ControllersFailing, "failing: {kinds}", kinds = Text::join(failing.iter().map(describe), "; "));
+    Check::warning(
+        "controllers",
+        message,
+        text!(ControllersRetry, "Hearth retries by itself; see `hearth get all -A`"),
+    )
 }
 
 pub(super) fn check_manifests(status: &ManifestsStatus) -> Check {
     let name = &status.folder;
-    let advice = "see `hearth configuration status`";
+    let advice = text!(SeeConfigurationStatus, "see `hearth configuration status`");
     if let Some(reason) = &status.unreadable {
-        return Check::failure("manifests", format!("{name} cannot be read completely: {reason}"), advice);
+        return Check::failure(
+            "manifests",
+            text!(
+                ManifestsUnreadable,
+                "{name} cannot be read completely: {reason}",
+                reason = Text::detail(reason)
+            ),
+            advice,
+        );
     }
     if let Some(problem) = status.problems.first() {
-        let message = format!("{name} has {} problems, the first: {problem}", status.problems.len());
+        let message = text!(
+            ManifestProblems,
+            "{name} has {count} problems, the first: {problem}",
+            count = status.problems.len(),
+            problem = problem.to_text()
+        );
         return Check::failure("manifests", message, advice);
     }
     if let Some(removal) = &status.pending_removal {
-        return Check::warning("manifests", removal.reason.clone(), advice);
+        return Check::warning("manifests", Text::detail(&removal.reason), advice);
     }
     if let Some(reason) = &status.watch_error {
-        let message = format!("changes in {name} take up to a minute: {reason}");
-        return Check::warning("manifests", message, "move the folder to a local disk");
+        let message = text!(
+            ManifestsUnwatched,
+            "changes in {name} take up to a minute: {reason}",
+            reason = Text::detail(reason)
+        );
+        return Check::warning("manifests", message, text!(MoveManifests, "move the folder to a local disk"));
     }
-    Check::ok("manifests", format!("{} declares {} objects in {} files", name, status.objects, status.files))
+    Check::ok(
+        "manifests",
+        text!(
+            ManifestsDeclare,
+            "{name} declares {objects} objects in {files} files",
+            objects = status.objects,
+            files = status.files
+        ),
+    )
 }
 
 pub(super) fn check_pauses(store: &Store) -> Vec<Check> {
     let namespaces = pause::active_pauses(store).into_iter().map(|pause| {
         let (what, end) = if pause.is_global {
-            ("everything".to_owned(), "hearth resume --all".to_owned())
+            (text!(Everything, "everything"), "hearth resume --all".to_owned())
         } else {
             let name = &pause.namespace;
-            (format!("everything in namespace {name}"), format!("hearth resume namespace/{name}"))
+            (
+                text!(EverythingInNamespace, "everything in namespace {name}"),
+                format!("hearth resume namespace/{name}"),
+            )
         };
-        let message = format!("{what} is paused until {}: nothing is changed or repaired", pause.until);
-        Check::warning("paused", message, format!("resume with `{end}`"))
+        let message = text!(
+            PausedScope,
+            "{what} is paused until {until}: nothing is changed or repaired",
+            until = pause.until
+        );
+        Check::warning("paused", message, text!(ResumeWith, "resume with `{end}`"))
     });
     let mut checks: Vec<Check> = namespaces.collect();
     let now = store.clock().now();
     checks.extend(store.all().iter().filter_map(|object| {
         let until = (!object.is::<Namespace>()).then(|| pause::of_object(object, now)).flatten()?;
         let name = format!("{}/{}", object.kind.to_lowercase(), object.name());
-        let message = format!("{name} is paused until {until}");
+        let message = text!(ObjectPausedUntil, "{name} is paused until {until}");
         Some(Check::warning(
             "paused",
             message,
-            format!("resume with `hearth resume {name}{}`", namespace_flag(object)),
+            text!(ResumeObject, "resume with `hearth resume {name}{flag}`", flag = namespace_flag(object)),
         ))
     }));
     checks
@@ -189,9 +250,18 @@ pub(super) fn check_pauses(store: &Store) -> Vec<Check> {
 pub(super) fn check_orphans(engine: &Engine) -> Vec<Check> {
     let undecided = engine.orphans().into_iter().filter_map(|orphans| {
         let (reason, set) = (orphans.reason?, orphans.undecided?);
-        let message =
-            format!("{} orphans of kind {} need a decision: {reason}", set.items.len(), orphans.kind);
-        Some(Check::warning("question", message, "see `hearth configuration status`"))
+        let message = text!(
+            OrphansNeedDecision,
+            "{count} orphans of kind {kind} need a decision: {reason}",
+            count = set.items.len(),
+            kind = orphans.kind,
+            reason = Text::detail(reason)
+        );
+        Some(Check::warning(
+            "question",
+            message,
+            text!(SeeConfigurationStatus, "see `hearth configuration status`"),
+        ))
     });
     undecided.collect()
 }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 
 use hearth_api::doctor::Check;
 use hearth_engine::{Clock, SystemClock};
-use hearth_meta::Timestamp;
+use hearth_meta::{Text, Timestamp, text};
 
 use super::{backends, certificates, clock, disk_space, store};
 use crate::config::Config;
@@ -18,8 +18,12 @@ pub async fn check_data_dir(config: &Config) -> Vec<Check> {
     let data_dir = &config.data_dir;
     // Connecting the backends would create directories on the system's disk.
     if let Some(missing) = hearth_linux::storage::data_disk::DataDisks::default().find_missing(data_dir) {
-        let next = format!("mount the disk at {}", missing.mount_point.display());
-        return vec![Check::failure("disk", missing.to_string(), next)];
+        let next = text!(
+            MountDiskAt,
+            "mount the disk at {mount_point}",
+            mount_point = missing.mount_point.display()
+        );
+        return vec![Check::failure("disk", Text::detail(missing), next)];
     }
     let mut checks = match config.fake {
         true => Vec::new(),
@@ -38,8 +42,16 @@ async fn check_backends(config: &Config, clock: &Arc<dyn Clock>) -> Vec<Check> {
     let backends = match machine::connect_backends(config, clock) {
         Ok(backends) => backends,
         Err(error) => {
-            let message = format!("the connection to the machine cannot be set up: {error:#}");
-            return vec![Check::failure("docker", message, "correct what the message names")];
+            let message = text!(
+                NoConnectionToMachine,
+                "the connection to the machine cannot be set up: {error}",
+                error = Text::detail(format!("{error:#}"))
+            );
+            return vec![Check::failure(
+                "docker",
+                message,
+                text!(CorrectWhatIsNamed, "correct what the message names"),
+            )];
         }
     };
     if let Some(socket) = &config.agent
@@ -71,10 +83,15 @@ async fn check_store_files(data_dir: &Path) -> Check {
         .as_ref()
         .map(|store| format!(" (lineage {}, version {})", store.lineage, store.resource_version))
         .unwrap_or_default();
-    let (message, next) = (format!("{}{at}", found.message), found.next.join("; or: "));
+    let (message, next) =
+        (Text::detail(format!("{}{at}", found.message)), Text::detail(found.next.join("; or: ")));
     match found.state {
         "Ready" => Check::ok("store", message),
-        "InUse" => Check::warning("store", message, "a server is running; ask it with `hearth doctor`"),
+        "InUse" => Check::warning(
+            "store",
+            message,
+            text!(AskRunningServer, "a server is running; ask it with `hearth doctor`"),
+        ),
         "None" => Check::warning("store", message, next),
         _ => Check::failure("store", message, next),
     }
@@ -82,10 +99,21 @@ async fn check_store_files(data_dir: &Path) -> Check {
 
 fn check_manifests_dir(folder: &Path) -> Check {
     match std::fs::read_dir(folder) {
-        Ok(_) => Check::ok("manifests", format!("{} can be read", folder.display())),
+        Ok(_) => {
+            Check::ok("manifests", text!(FolderReadable, "{folder} can be read", folder = folder.display()))
+        }
         Err(error) => {
-            let message = format!("{} cannot be read: {error}", folder.display());
-            Check::failure("manifests", message, "restore the folder, or remove the setting `manifests`")
+            let message = text!(
+                PathUnreadable,
+                "{path} cannot be read: {error}",
+                path = folder.display(),
+                error = Text::detail(error)
+            );
+            Check::failure(
+                "manifests",
+                message,
+                text!(RestoreManifestsFolder, "restore the folder, or remove the setting `manifests`"),
+            )
         }
     }
 }

@@ -6,7 +6,7 @@ use std::time::Duration;
 use hearth_api::doctor::Check;
 use hearth_engine::Store;
 use hearth_engine::store::read_high_water_mark;
-use hearth_meta::Timestamp;
+use hearth_meta::{Text, Timestamp, text};
 
 /// Copies are made hourly if anything changed, so a server that just started may have none.
 const NEW_SERVER: Duration = Duration::from_secs(2 * 3600);
@@ -17,32 +17,64 @@ pub(super) fn check_running_store(store: &Store, age: Duration) -> Vec<Check> {
 }
 
 fn check_open_store(store: &Store) -> Check {
-    let at = format!("lineage {}, version {}", store.lineage(), store.resource_version());
+    let at = text!(
+        StorePosition,
+        "lineage {lineage}, version {version}",
+        lineage = store.lineage(),
+        version = store.resource_version()
+    );
     if let Some(reason) = store.observe_only() {
-        let message = format!("Hearth changes nothing on this machine: {reason} ({at})");
-        return Check::failure("store", message, "see `hearth configuration status`");
+        let message = text!(
+            StoreObservesOnly,
+            "Hearth changes nothing on this machine: {reason} ({at})",
+            reason = Text::detail(reason)
+        );
+        return Check::failure(
+            "store",
+            message,
+            text!(SeeConfigurationStatus, "see `hearth configuration status`"),
+        );
     }
     match read_high_water_mark(store.data_dir()) {
         Ok(Some((lineage, _))) if lineage == store.lineage() => {
-            Check::ok("store", format!("intact at the start of the server ({at})"))
+            Check::ok("store", text!(StoreIntact, "intact at the start of the server ({at})"))
         }
         Ok(Some((lineage, _))) => {
-            let message = format!("the file `high-water` belongs to another store, {lineage} ({at})");
+            let message = text!(
+                HighWaterOfOtherStore,
+                "the file `high-water` belongs to another store, {lineage} ({at})"
+            );
             Check::failure(
                 "store",
                 message,
-                "stop the server and run `hearth configuration status --data-dir DIR`",
+                text!(
+                    InspectStoreOffline,
+                    "stop the server and run `hearth configuration status --data-dir DIR`"
+                ),
             )
         }
         Ok(None) => {
-            let message = format!(
+            let message = text!(
+                HighWaterMissing,
                 "the file `high-water` is missing, so Hearth would not notice an older copy of the store ({at})"
             );
-            Check::warning("store", message, "the next change writes it again; find out what deleted it")
+            Check::warning(
+                "store",
+                message,
+                text!(HighWaterIsRewritten, "the next change writes it again; find out what deleted it"),
+            )
         }
         Err(error) => {
-            let message = format!("the file `high-water` cannot be read: {error}");
-            Check::warning("store", message, "check the permissions of the data directory, and its disk")
+            let message = text!(
+                HighWaterUnreadable,
+                "the file `high-water` cannot be read: {error}",
+                error = Text::detail(error)
+            );
+            Check::warning(
+                "store",
+                message,
+                text!(CheckDataDirectory, "check the permissions of the data directory, and its disk"),
+            )
         }
     }
 }
@@ -50,11 +82,15 @@ fn check_open_store(store: &Store) -> Check {
 fn check_copies(store: &Store, age: Duration) -> Check {
     let report = store.copy_status();
     if let Some(reason) = report.error {
-        let message = format!("the last copy of the store failed: {reason}");
+        let message = text!(
+            LastStoreCopyFailed,
+            "the last copy of the store failed: {reason}",
+            reason = Text::detail(reason)
+        );
         return Check::warning(
             "copies",
             message,
-            "correct what the message names; Hearth retries every five minutes",
+            text!(StoreCopyIsRetried, "correct what the message names; Hearth retries every five minutes"),
         );
     }
     check_newest_copy(report.newest, age < NEW_SERVER)
@@ -62,13 +98,16 @@ fn check_copies(store: &Store, age: Duration) -> Check {
 
 fn check_newest_copy(newest: Option<Timestamp>, is_new: bool) -> Check {
     match newest {
-        Some(at) => Check::ok("copies", format!("the newest copy of the store is from {at}")),
-        None if is_new => {
-            Check::ok("copies", "the store has no copy yet; Hearth creates one after the first changes")
-        }
-        None => {
-            Check::warning("copies", "the store has no copy", "create one with `hearth configuration save`")
-        }
+        Some(at) => Check::ok("copies", text!(NewestStoreCopy, "the newest copy of the store is from {at}")),
+        None if is_new => Check::ok(
+            "copies",
+            text!(NoStoreCopyYet, "the store has no copy yet; Hearth creates one after the first changes"),
+        ),
+        None => Check::warning(
+            "copies",
+            text!(NoStoreCopy, "the store has no copy"),
+            text!(CreateStoreCopy, "create one with `hearth configuration save`"),
+        ),
     }
 }
 
@@ -77,8 +116,16 @@ pub(super) fn check_copies_in(data_dir: &Path) -> Check {
     match crate::recover::backup::list_store_copies(data_dir) {
         Ok(copies) => check_newest_copy(copies.last().map(|copy| copy.at), false),
         Err(error) => {
-            let message = format!("the copies of the store cannot be read: {error:#}");
-            Check::warning("copies", message, "check the permissions of the data directory, and its disk")
+            let message = text!(
+                StoreCopiesUnreadable,
+                "the copies of the store cannot be read: {error}",
+                error = Text::detail(format!("{error:#}"))
+            );
+            Check::warning(
+                "copies",
+                message,
+                text!(CheckDataDirectory, "check the permissions of the data directory, and its disk"),
+            )
         }
     }
 }

@@ -6,6 +6,7 @@ use hearth_backends::{BackendError, Sensors};
 use hearth_engine::{Query, Store};
 use hearth_kinds::Disk;
 use hearth_kinds::disk::DiskLayout;
+use hearth_meta::{Text, text};
 
 use super::backends::with_timeout;
 use super::objects::MAX_NAMED;
@@ -17,7 +18,7 @@ const MIN_AVAILABLE_PERCENT: u64 = 3;
 pub(super) async fn check_vitals(store: &Store, sensors: &dyn Sensors) -> Vec<Check> {
     let vitals = match with_timeout(sensors.vitals()).await {
         Ok(vitals) => vitals,
-        Err(error) => return vec![unreadable("memory and pools", &error)],
+        Err(error) => return vec![unreadable(text!(MemoryAndPools, "memory and pools"), &error)],
     };
     let mut checks = vec![check_memory(&vitals)];
     let disks = store.list(&Query::of::<Disk>()).items;
@@ -35,36 +36,52 @@ pub(super) async fn check_vitals(store: &Store, sensors: &dyn Sensors) -> Vec<Ch
     checks.extend(vitals.restart_for.as_deref().map(check_restart));
     checks.extend(match vitals.is_clock_synchronized {
         Some(true) => None,
-        None => {
-            Some(Check::ok("time-server", "it is not known whether a time server sets the clock").unknown())
-        }
+        None => Some(
+            Check::ok(
+                "time-server",
+                text!(TimeServerUnknown, "it is not known whether a time server sets the clock"),
+            )
+            .unknown(),
+        ),
         Some(false) => Some(Check::warning(
             "time-server",
-            "no time server sets the clock, so schedules and certificates will go wrong",
-            "run `timedatectl set-ntp true`, and check the internet connection",
+            text!(NoTimeServer, "no time server sets the clock, so schedules and certificates will go wrong"),
+            text!(EnableTimeServer, "run `timedatectl set-ntp true`, and check the internet connection"),
         )),
     });
     checks
 }
 
-pub(super) fn unreadable(parts: &str, error: &BackendError) -> Check {
-    let message = format!("the {parts} cannot be checked: {}", error.message());
-    Check::warning("machine", message, "read the log with `journalctl -u hearth-agent`")
+pub(super) fn unreadable(parts: Text, error: &BackendError) -> Check {
+    let message = text!(
+        PartsUnchecked,
+        "the {parts} cannot be checked: {cause}",
+        cause = Text::detail(error.message())
+    );
+    Check::warning("machine", message, text!(ReadAgentLog, "read the log with `journalctl -u hearth-agent`"))
 }
 
 fn check_memory(vitals: &Vitals) -> Check {
     let available = vitals.memory_available_bytes.saturating_mul(100) / vitals.memory_total_bytes.max(1);
     let message = match vitals.memory_stall_percent {
         Some(stall) if stall > MAX_STALL_PERCENT => {
-            format!("all programs have waited for memory during {stall:.0} % of the last five minutes")
+            text!(
+                MemoryStalls,
+                "all programs have waited for memory during {stall} % of the last five minutes",
+                stall = format!("{stall:.0}")
+            )
         }
-        _ if available < MIN_AVAILABLE_PERCENT => format!("only {available} % of the memory is available"),
-        _ => return Check::ok("memory", format!("{available} % of the memory is available")),
+        _ if available < MIN_AVAILABLE_PERCENT => {
+            text!(MemoryLow, "only {available} % of the memory is available")
+        }
+        _ => {
+            return Check::ok("memory", text!(MemoryAvailable, "{available} % of the memory is available"));
+        }
     };
     Check::warning(
         "memory",
         message,
-        "see which apps use it with `hearth top -A --sort memory`, and stop one",
+        text!(FindMemoryUsers, "see which apps use it with `hearth top -A --sort memory`, and stop one"),
     )
 }
 
@@ -77,26 +94,31 @@ fn check_pool(Pool { name, program, is_degraded, .. }: &Pool) -> Check {
     match is_degraded {
         true => Check::failure(
             "pool",
-            format!("the pool {name} lacks a disk, and may lose its data if another one fails"),
-            format!(
+            text!(PoolLacksDisk, "the pool {name} lacks a disk, and may lose its data if another one fails"),
+            text!(
+                RepairPool,
                 "run `hearth backup now`, then find the disk with `{command}`, and connect or replace it"
             ),
         ),
-        false => Check::ok("pool", format!("the pool {name} has all its disks")),
+        false => Check::ok("pool", text!(PoolComplete, "the pool {name} has all its disks")),
     }
 }
 
 /// The counts outlast a restart. Only the owner of the file system knows when it is repaired, and resets them.
 fn check_errors(Pool { name, errors, .. }: &Pool) -> Check {
     if *errors == ErrorCounts::default() {
-        return Check::ok("drive-errors", format!("btrfs has counted no errors on {name}"));
+        return Check::ok("drive-errors", text!(NoBtrfsErrors, "btrfs has counted no errors on {name}"));
     }
     let ErrorCounts { failed_writes, failed_reads, damaged_blocks } = errors;
-    let message = format!(
+    let message = text!(
+        BtrfsErrors,
         "btrfs has counted {failed_writes} failed writes, {failed_reads} failed reads and {damaged_blocks} damaged blocks on {name}"
     );
-    let next = "run `hearth backup now`, find the drive with `btrfs device stats`, and check its cable or replace it; \
-                once `btrfs scrub` finds nothing, end this with `btrfs device stats --reset`";
+    let next = text!(
+        RepairBtrfs,
+        "run `hearth backup now`, find the drive with `btrfs device stats`, and check its cable or replace it; \
+                once `btrfs scrub` finds nothing, end this with `btrfs device stats --reset`"
+    );
     if *failed_writes > 0 {
         Check::failure("drive-errors", message, next)
     } else {
@@ -106,7 +128,11 @@ fn check_errors(Pool { name, errors, .. }: &Pool) -> Check {
 
 fn check_restart(packages: &[String]) -> Check {
     let named = packages[..packages.len().min(MAX_NAMED)].join(", ");
-    let updates = if named.is_empty() { "updates".to_owned() } else { format!("updates of {named}") };
-    let message = format!("{updates} take effect only after a restart of the machine");
-    Check::warning("restart", message, "run `sudo reboot` when nobody needs it")
+    let updates = if named.is_empty() {
+        text!(Updates, "updates")
+    } else {
+        text!(UpdatesOfPackages, "updates of {named}")
+    };
+    let message = text!(UpdatesNeedRestart, "{updates} take effect only after a restart of the machine");
+    Check::warning("restart", message, text!(RebootLater, "run `sudo reboot` when nobody needs it"))
 }

@@ -4,7 +4,7 @@ use hearth_api::overview::{Diagnosis, Issue, Link, Params, Severity};
 use hearth_controllers::operations::backups::describe_findings;
 use hearth_engine::Object;
 use hearth_kinds::BackupTarget;
-use hearth_meta::Reason;
+use hearth_meta::{Reason, Text};
 use hearth_wire::Caller;
 
 use super::causes::Objects;
@@ -36,7 +36,7 @@ fn list_findings(object: &Object, objects: &Objects, caller: &Caller) -> Vec<Iss
         ];
         (change.id.as_str(), params(facts))
     });
-    let issue = |((id, params), (reason, message)): ((&str, Params), (Reason, String))| {
+    let issue = |((id, params), (reason, message)): ((&str, Params), (Reason, Text))| {
         let reason = Diagnosis::Status(reason);
         Issue {
             id: format!("{}/{id}", object.key().reference()),

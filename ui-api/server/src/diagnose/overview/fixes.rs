@@ -7,7 +7,7 @@ use hearth_api::overview::{Action, Diagnosis, Fix, Input, View};
 use hearth_engine::Object;
 use hearth_kinds::{App, Container, Erasure};
 use hearth_meta::labels::{PAUSED_UNTIL, RECONCILE_REQUESTED_AT};
-use hearth_meta::{ObjectRef, Reason, Timestamp};
+use hearth_meta::{ObjectRef, Reason, Text, Timestamp};
 use hearth_wire::{AccessRequest, Caller};
 use serde_json::{Value, json};
 
@@ -171,8 +171,13 @@ impl Situation<'_> {
         }
         let password = Input::Secret(vec!["password".into()]);
         let action = post(paths::APPROVALS.into(), json!({ "grants": grants }), Some(password));
-        let sentences = Vec::from_iter(grants.iter().map(Grant::sentence)).join("\n");
-        Some(Fix { params: params([("grants", sentences)]), ..Fix::new("Approve", "Approve", action) })
+        let granted = Vec::from_iter(grants.iter().map(Grant::sentence));
+        let sentences = Text::join(granted.clone(), "\n").into();
+        Some(Fix {
+            params: params([("grants", sentences)]),
+            granted,
+            ..Fix::new("Approve", "Approve", action)
+        })
     }
 
     fn set_secrets(&self) -> Vec<Option<Fix>> {

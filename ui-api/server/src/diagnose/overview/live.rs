@@ -6,6 +6,7 @@ use hearth_controllers::support::silence::Silence;
 use hearth_engine::{Key, Query, Store, pause};
 use hearth_kinds::core::Namespace;
 use hearth_kinds::{HealthIssue, Machine};
+use hearth_meta::{Text, text};
 use hearth_wire::{AccessRequest, Caller};
 
 use super::{ServerConditions, summarize};
@@ -25,12 +26,12 @@ pub(crate) fn read(
     };
     // Everybody learns that the server has a problem. The message names paths and the apps of others.
     let can_diagnose = caller.is_allowed(&AccessRequest::path("get", "/hearth/v1/doctor"));
-    let redact = |message| if can_diagnose { message } else { String::new() };
+    let redact = |message| if can_diagnose { message } else { Text::default() };
     let mut pauses = pause::active_pauses(store);
     pauses.retain(|pause| pause.is_global || can_read(&Key::of::<Namespace>("", &pause.namespace)));
     let held = mirror.filter(|_| can_diagnose).and_then(|mirror| mirror.state().heartbeat?.held);
     let server = ServerConditions {
-        observe_only: store.observe_only().map(redact),
+        observe_only: store.observe_only().map(Text::detail).map(redact),
         low_disk_space: store.low_disk_space().map(redact),
         disk_space_warning: store.disk_space_warning().map(redact),
         pauses,
@@ -41,7 +42,14 @@ pub(crate) fn read(
             .iter()
             .filter_map(|it| Silence::of(it))
             .collect(),
-        failed_upgrade: held.map(|held| format!("Hearth {} failed: {}", held.version, held.reason)),
+        failed_upgrade: held.map(|held| {
+            text!(
+                HearthVersionFailed,
+                "Hearth {version} failed: {reason}",
+                version = held.version,
+                reason = Text::detail(&held.reason)
+            )
+        }),
     };
     let objects = store.all().into_iter().filter(|object| can_read(&object.key())).collect();
     Overview {

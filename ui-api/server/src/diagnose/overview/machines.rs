@@ -5,7 +5,7 @@ use hearth_controllers::support::silence::Silence;
 use hearth_engine::Object;
 use hearth_kinds::{App, Move};
 use hearth_meta::node::MAIN;
-use hearth_meta::{ObjectRef, Reason};
+use hearth_meta::{ObjectRef, Reason, Text, text};
 
 use super::causes::Objects;
 use super::{link_of, new_issue, params};
@@ -18,9 +18,9 @@ pub(crate) fn machine_of(issue: &Issue) -> Option<&str> {
     issue.params.get(MACHINE).map(String::as_str).filter(|node| *node != MAIN)
 }
 
-pub(crate) fn title_on(node: Option<&str>, title: String) -> String {
+pub(crate) fn title_on(node: Option<&str>, title: Text) -> Text {
     match node {
-        Some(node) => format!("{title} (on {node})"),
+        Some(node) => text!(TitleOnMachine, "{title} (on {node})"),
         None => title,
     }
 }
@@ -52,9 +52,10 @@ pub(super) fn locate(mut issue: Issue, cause: &Object) -> Issue {
         issue.id = format!("{} {node}", issue.id);
     }
     if is_approval || issue.reason == Diagnosis::DockerUnavailable {
-        issue.advice = format!("{} on the machine {node}", issue.advice);
+        issue.advice = issue.advice.map(|advice| format!("{advice} on the machine {node}"));
     }
-    issue.advice = issue.advice.replace("`hearth disk`", &format!("`hearth disk --node {node}`"));
+    issue.advice =
+        issue.advice.map(|it| it.replace("`hearth disk`", &format!("`hearth disk --node {node}`")));
     issue.params.insert(MACHINE.into(), node.into());
     issue
 }
@@ -87,7 +88,7 @@ pub(super) fn find_issue(silence: &Silence, objects: &Objects) -> Option<Issue> 
     };
     match &silence.since {
         Some(since) => drop(issue.params.insert("since".into(), since.clone())),
-        None => issue.advice = format!("`hearth machine add {node}` shows the command for it"),
+        None => issue.advice = text!(ShowJoinCommand, "`hearth machine add {node}` shows the command for it"),
     }
     Some(issue)
 }

@@ -4,6 +4,7 @@ use hearth_api::overview::{Diagnosis, Issue, Severity};
 use hearth_engine::Object;
 use hearth_kinds::HomeNetwork;
 use hearth_kinds::home_network::Reach;
+use hearth_meta::text;
 use hearth_wire::Caller;
 
 use super::causes::Objects;
@@ -15,8 +16,10 @@ pub(super) fn find_issue(home: &Object, objects: &Objects, caller: &Caller) -> O
         return None;
     }
     let reason = Diagnosis::ReachUndecided;
-    let message =
-        "The dashboard, apps and shares answer everybody who reaches this machine, also from the internet";
+    let message = text!(
+        AnswersEverybody,
+        "The dashboard, apps and shares answer everybody who reaches this machine, also from the internet"
+    );
     Some(Issue {
         severity: Severity::Degraded,
         fixes: Situation { subject: home, cause: home, objects, caller }.fixes(reason),

@@ -4,7 +4,7 @@ use hearth_api::overview::{Diagnosis, Issue, IssueRecord, Severity};
 use hearth_engine::controller::content_hash;
 use hearth_kinds::health_issue::Severity as IssueSeverity;
 use hearth_kinds::{HealthIssue, HealthIssueStatus};
-use hearth_meta::Reason;
+use hearth_meta::{Reason, Text};
 use hearth_wire::{AccessRequest, Caller};
 use kube::ResourceExt;
 
@@ -77,7 +77,7 @@ fn issue_of_check(status: &HealthIssueStatus, objects: &Objects, caller: &Caller
         params: params([("check", status.check.clone())]),
         title: status.title.clone(),
         affected,
-        ..new_issue(Diagnosis::CheckFailed, String::new())
+        ..new_issue(Diagnosis::CheckFailed, Text::default())
     };
     issue.params.extend(status.node.clone().map(|node| ("machine".to_owned(), node)));
     if !caller.is_allowed(&AccessRequest::path("get", "/hearth/v1/doctor")) {

@@ -2,83 +2,169 @@
 
 use super::machines::{machine_of, title_on};
 use hearth_api::overview::{Diagnosis, Issue, Severity};
-use hearth_meta::Reason;
+use hearth_meta::{Reason, Text, text};
 
-pub(super) fn of(issue: &Issue) -> String {
+pub(super) fn of(issue: &Issue) -> Text {
     use Diagnosis as D;
     // A gate quotes this to members, and the apps of several people may use one Folder.
     let folder =
         issue.cause.as_ref().filter(|cause| ["Folder", "Disk"].contains(&cause.object.kind.as_str()));
     let first = folder.or_else(|| issue.affected.first()?.chain.first()).or(issue.cause.as_ref());
-    let name = first.map_or("The server", |link| link.label.as_ref().unwrap_or(&link.object.name));
+    let name = first.map(|link| Text::verbatim(link.label.as_ref().unwrap_or(&link.object.name)));
+    let name = name.unwrap_or(text!(TheServer, "The server"));
     let sentence = match issue.reason {
         D::MachineUnreachable => {
-            return format!("The machine {} does not answer", machine_of(issue).unwrap_or(name));
+            return text!(
+                TitleMachineSilent,
+                "The machine {name} does not answer",
+                name = machine_of(issue).unwrap_or(&name)
+            );
         }
-        D::OutOfMemory => "NAME has too little memory",
-        D::DockerUnavailable => "Docker does not answer",
-        D::ProxyDown => "Apps cannot be opened",
-        D::NamesUnavailable => "Apps cannot be found by their names",
-        D::SambaUnavailable | D::SambaNotAnswering => "Shared folders cannot be opened",
-        D::ServerPaused | D::NamespacePaused | D::Status(Reason::Paused) => "Repairs are paused",
-        D::ReachUndecided | D::PortsUnguarded => "The server may be open to the internet",
-        D::UpgradeFailed => "The new version of Hearth has failed",
-        D::UpdateRolledBack => "The update of NAME has failed and was undone",
-        D::UpdateBlocked => "The update of NAME was not started",
-        D::Status(Reason::AgentUnavailable | Reason::AgentRefused) => "Hearth cannot change the machine",
-        D::Status(Reason::ObserveOnly) => "Hearth changes nothing until an admin accepts its store",
+        D::OutOfMemory => text!(TitleOutOfMemory, "{name} has too little memory"),
+        D::DockerUnavailable => text!(TitleDockerSilent, "Docker does not answer"),
+        D::ProxyDown => text!(TitleProxyDown, "Apps cannot be opened"),
+        D::NamesUnavailable => text!(TitleNamesUnavailable, "Apps cannot be found by their names"),
+        D::SambaUnavailable | D::SambaNotAnswering => {
+            text!(TitleSharesUnavailable, "Shared folders cannot be opened")
+        }
+        D::ServerPaused | D::NamespacePaused | D::Status(Reason::Paused) => {
+            text!(TitlePaused, "Repairs are paused")
+        }
+        D::ReachUndecided | D::PortsUnguarded => {
+            text!(TitleOpenToInternet, "The server may be open to the internet")
+        }
+        D::UpgradeFailed => text!(TitleUpgradeFailed, "The new version of Hearth has failed"),
+        D::UpdateRolledBack => {
+            text!(TitleUpdateUndone, "The update of {name} has failed and was undone")
+        }
+        D::UpdateBlocked => text!(TitleUpdateBlocked, "The update of {name} was not started"),
+        D::Status(Reason::AgentUnavailable | Reason::AgentRefused) => {
+            text!(TitleAgentAway, "Hearth cannot change the machine")
+        }
+        D::Status(Reason::ObserveOnly) => {
+            text!(TitleObservesOnly, "Hearth changes nothing until an admin accepts its store")
+        }
         D::Status(Reason::DiskFull) if issue.severity == Severity::Degraded => {
-            "The disk is running out of space"
+            text!(TitleDiskLow, "The disk is running out of space")
         }
-        D::Status(Reason::DiskFull) => "The disk is full",
-        D::Status(Reason::CrashLoopBackOff | Reason::Restarting) => "NAME keeps crashing",
+        D::Status(Reason::DiskFull) => text!(TitleDiskFull, "The disk is full"),
+        D::Status(Reason::CrashLoopBackOff | Reason::Restarting) => {
+            text!(TitleCrashing, "{name} keeps crashing")
+        }
         D::Status(Reason::FolderMissing | Reason::DataMissing) => {
-            "The files of NAME or their disk are missing"
+            text!(TitleFilesMissing, "The files of {name} or their disk are missing")
         }
         D::Status(Reason::DiskMissing) if issue.cause.as_ref().is_some_and(|it| it.object.kind == "Disk") => {
-            "The disk NAME is missing"
+            text!(TitleDiskMissing, "The disk {name} is missing")
         }
-        D::Status(Reason::DiskMissing) => "NAME waits for a disk",
-        D::Status(Reason::DiskUnusable) => "The disk NAME cannot be mounted",
-        D::Status(Reason::DiskLocked) => "The disk NAME is locked",
-        D::Status(Reason::DiskKeyUnconfirmed) => "The recovery key of the disk NAME must be kept elsewhere",
-        D::Status(Reason::MirrorDegraded) => "The mirror NAME has lost a drive",
-        D::Status(Reason::MirrorFailing) => "A drive of the mirror NAME has errors",
-        D::Status(Reason::MirrorDamaged) => "The mirror NAME has damaged files",
-        D::Status(Reason::DnsRecordWrong) => "The names of your domain do not lead to this server",
-        D::Status(Reason::CertificateFailed) => "Your domain needs a new certificate",
-        D::Status(Reason::DomainUnreachable) => "Your domain does not work at home",
-        D::Status(Reason::RemoteAccessBlocked) => "Devices cannot reach your home from outside",
-        D::Status(Reason::TailscaleNeedsSignIn) => "Tailscale needs you",
-        D::Status(Reason::DeviceNotPaired) => "The device NAME must be added again",
-        D::Status(Reason::ExposureBlocked) => "NAME cannot be reached from the internet",
-        D::Status(Reason::EraseFailed) => "Erasing the drive for NAME has failed",
-        D::Status(Reason::NetworkUnconfirmed) => "The new address of the server must be confirmed",
-        D::Status(Reason::NetworkReverted) => "The server has its former address again",
-        D::Status(Reason::ImportFailed) => "NAME could not move in",
-        D::Status(Reason::MoveFailed) => "An app could not move to another machine",
-        D::Status(Reason::CopyLeftBehind) => "A machine has an old copy of an app",
-        D::Status(Reason::DeviceMissing) => "A device of NAME is not plugged in",
-        D::Status(Reason::Drifted) => "NAME was changed outside Hearth",
-        D::ApprovalOnMachine | D::Status(Reason::ApprovalRequired) => "NAME waits for an approval",
-        D::Status(Reason::BackupFailed) => "The backup to NAME has failed",
-        D::Status(Reason::BackupDamaged) => "The backups on NAME are damaged",
-        D::Status(Reason::BackupsVanished) => "Backups have disappeared from NAME",
+        D::Status(Reason::DiskMissing) => text!(TitleWaitsForDisk, "{name} waits for a disk"),
+        D::Status(Reason::DeviceMissing) => {
+            text!(TitleDeviceMissing, "A device of {name} is not plugged in")
+        }
+        D::Status(Reason::Drifted) => text!(TitleDrifted, "{name} was changed outside Hearth"),
+        D::ApprovalOnMachine | D::Status(Reason::ApprovalRequired) => {
+            text!(TitleApproval, "{name} waits for an approval")
+        }
         D::Status(Reason::FilesChanged) => {
-            let item = issue.params.get("item").map_or("an app or a folder", String::as_str);
-            return format!("Most files of {item} have changed or vanished");
+            let item = issue.params.get("item").map_or(text!(SomeItem, "an app or a folder"), Text::verbatim);
+            return text!(TitleFilesChanged, "Most files of {item} have changed or vanished");
         }
-        D::Status(Reason::BackupOverdue) => "The backup to NAME is overdue",
-        D::Status(Reason::BackupTargetUnavailable) => "Backups cannot reach NAME",
-        D::Status(Reason::BackupKeyUnconfirmed) => "The key of the backups on NAME must be kept elsewhere",
-        D::Status(Reason::RestoreFailed) => "A restore has failed",
-        D::Status(Reason::RestoreNeedsDisk) => "The restore of your home needs a disk",
-        D::Status(Reason::DeliveryFailed) => "Notifications to NAME are not delivered",
+        D::Status(reason)
+            if let Some(title) = of_storage(reason, &name).or_else(|| of_connections(reason, &name)) =>
+        {
+            title
+        }
         _ => match issue.severity {
-            Severity::Failed => "NAME does not work",
-            Severity::NeedsYou => "NAME needs you",
-            Severity::Degraded => "NAME has a problem",
+            Severity::Failed => text!(TitleFailed, "{name} does not work"),
+            Severity::NeedsYou => text!(TitleNeedsYou, "{name} needs you"),
+            Severity::Degraded => text!(TitleDegraded, "{name} has a problem"),
         },
     };
-    title_on(machine_of(issue), sentence.replace("NAME", name))
+    title_on(machine_of(issue), sentence)
+}
+
+/// Disks, backups and restores.
+fn of_storage(reason: Reason, name: &Text) -> Option<Text> {
+    Some(match reason {
+        Reason::DiskUnusable => {
+            text!(TitleDiskUnusable, "The disk {name} cannot be mounted")
+        }
+        Reason::DiskLocked => text!(TitleDiskLocked, "The disk {name} is locked"),
+        Reason::DiskKeyUnconfirmed => {
+            text!(TitleDiskKey, "The recovery key of the disk {name} must be kept elsewhere")
+        }
+        Reason::MirrorDegraded => {
+            text!(TitleMirrorDegraded, "The mirror {name} has lost a drive")
+        }
+        Reason::MirrorFailing => {
+            text!(TitleMirrorFailing, "A drive of the mirror {name} has errors")
+        }
+        Reason::MirrorDamaged => {
+            text!(TitleMirrorDamaged, "The mirror {name} has damaged files")
+        }
+        Reason::EraseFailed => {
+            text!(TitleEraseFailed, "Erasing the drive for {name} has failed")
+        }
+        Reason::BackupFailed => text!(TitleBackupFailed, "The backup to {name} has failed"),
+        Reason::BackupDamaged => {
+            text!(TitleBackupDamaged, "The backups on {name} are damaged")
+        }
+        Reason::BackupsVanished => {
+            text!(TitleBackupsVanished, "Backups have disappeared from {name}")
+        }
+        Reason::BackupOverdue => {
+            text!(TitleBackupOverdue, "The backup to {name} is overdue")
+        }
+        Reason::BackupTargetUnavailable => {
+            text!(TitleTargetUnavailable, "Backups cannot reach {name}")
+        }
+        Reason::BackupKeyUnconfirmed => {
+            text!(TitleBackupKey, "The key of the backups on {name} must be kept elsewhere")
+        }
+        Reason::RestoreFailed => text!(TitleRestoreFailed, "A restore has failed"),
+        Reason::RestoreNeedsDisk => {
+            text!(TitleRestoreNeedsDisk, "The restore of your home needs a disk")
+        }
+        _ => return None,
+    })
+}
+
+/// The network, other machines, and what moves between them.
+fn of_connections(reason: Reason, name: &Text) -> Option<Text> {
+    Some(match reason {
+        Reason::DnsRecordWrong => {
+            text!(TitleDnsWrong, "The names of your domain do not lead to this server")
+        }
+        Reason::CertificateFailed => {
+            text!(TitleCertificateFailed, "Your domain needs a new certificate")
+        }
+        Reason::DomainUnreachable => {
+            text!(TitleDomainUnreachable, "Your domain does not work at home")
+        }
+        Reason::RemoteAccessBlocked => {
+            text!(TitleRemoteBlocked, "Devices cannot reach your home from outside")
+        }
+        Reason::TailscaleNeedsSignIn => text!(TitleTailscale, "Tailscale needs you"),
+        Reason::DeviceNotPaired => {
+            text!(TitleDeviceNotPaired, "The device {name} must be added again")
+        }
+        Reason::ExposureBlocked => {
+            text!(TitleExposureBlocked, "{name} cannot be reached from the internet")
+        }
+        Reason::NetworkUnconfirmed => {
+            text!(TitleAddressUnconfirmed, "The new address of the server must be confirmed")
+        }
+        Reason::NetworkReverted => {
+            text!(TitleAddressReverted, "The server has its former address again")
+        }
+        Reason::ImportFailed => text!(TitleImportFailed, "{name} could not move in"),
+        Reason::MoveFailed => text!(TitleMoveFailed, "An app could not move to another machine"),
+        Reason::CopyLeftBehind => {
+            text!(TitleCopyLeftBehind, "A machine has an old copy of an app")
+        }
+        Reason::DeliveryFailed => {
+            text!(TitleDeliveryFailed, "Notifications to {name} are not delivered")
+        }
+        _ => return None,
+    })
 }

@@ -4,6 +4,7 @@ use hearth_api::overview::{Diagnosis, Issue, Link, Severity};
 use hearth_engine::Object;
 use hearth_kinds::App;
 use hearth_kinds::app::{UpdatePhase, UpdateTrigger};
+use hearth_meta::text::ErrorText;
 use hearth_wire::Caller;
 
 use super::causes::Objects;
@@ -26,7 +27,7 @@ pub(super) fn find_issue(app: &Object, objects: &Objects, caller: &Caller) -> Op
         id: format!("{reference}/update"),
         severity: Severity::Degraded,
         params: update.to_version.map(|version| ("version".to_owned(), version)).into_iter().collect(),
-        advice: diagnosis::advice(reason, Some(&reference)),
+        advice: diagnosis::advice(reason, Some(&reference)).into_text(),
         cause: Some(Link {
             reason: Some(reason),
             since: update.finished_at.map(|time| time.0.to_string()),

@@ -83,7 +83,7 @@ impl Redactor {
                     self.add_secret_object(fields);
                 }
                 let own_name = fields.get("name").and_then(Value::as_str);
-                for (name, inner) in fields {
+                for (name, inner) in fields.iter().filter(|(name, _)| !is_coded_text(name)) {
                     let is_value = VALUE_FIELDS.contains(&name.as_str());
                     let has_secret_name = match own_name {
                         Some(own) if is_value => patterns::is_secret_name(own),
@@ -162,7 +162,7 @@ impl Redactor {
         // A `FieldDiff` has the name of its field.
         let field = fields.get("field").and_then(Value::as_str).map(str::to_owned);
         let mut clean = Map::new();
-        for (name, value) in fields {
+        for (name, value) in fields.iter().filter(|(name, _)| !is_coded_text(name)) {
             let new = match (name.as_str(), value) {
                 ("data" | "stringData", Value::Object(data)) if is_secret => {
                     Value::Object(data.keys().map(|key| (key.clone(), self.redacted())).collect())
@@ -227,6 +227,11 @@ fn is_variable(field: &str) -> bool {
 }
 
 /// Parses a string that contains a JSON object or list, as `FieldDiff` has for lists.
+/// The coded form of a text is left out: it has the text's values without the words around them that reveal a secret.
+fn is_coded_text(field: &str) -> bool {
+    field.ends_with("Coded")
+}
+
 fn parse_json(text: &str) -> Option<Value> {
     let text = text.trim();
     let is_one = text.starts_with(['[', '{']) && text.ends_with([']', '}']);

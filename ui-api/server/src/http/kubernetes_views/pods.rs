@@ -126,7 +126,7 @@ fn body(name: &str, container: &Container) -> Map<String, Value> {
         "conditions": conditions(container, is_ready, &status),
         "startTime": container.metadata.creation_timestamp,
         "qosClass": "BestEffort",
-        "message": status.common.message,
+        "message": status.common.message.as_deref(),
         "podIP": status.addresses.first().map(|address| &address.ip),
         "podIPs": (!ips.is_empty()).then_some(ips),
         "containerStatuses": [without_nulls(json!({

@@ -12,7 +12,7 @@ use hearth_kinds::remote_device::{Connection, PAIRING_SECONDS};
 use hearth_kinds::{HOUSEHOLD, RemoteDevice, RemoteDeviceSpec};
 use hearth_link::{Identity, Token, TunnelAccess, sha256};
 use hearth_meta::node::MAIN;
-use hearth_meta::{SignedDuration, Time};
+use hearth_meta::{SignedDuration, Text, Time};
 use serde_json::json;
 use x25519_dalek::{X25519_BASEPOINT_BYTES, x25519};
 
@@ -120,7 +120,7 @@ impl Links {
         device.metadata.namespace = Some(key.namespace);
         match self.store.create(Object::from_typed(&device), options).await {
             Err(WriteError::Invalid(problems)) => {
-                Err(conflict(Vec::from_iter(problems.into_iter().map(|it| it.message)).join("; ")))
+                Err(conflict(Text::join(problems.into_iter().map(|it| it.message), "; ").to_string()))
             }
             other => other.map(|_| BASE64_STANDARD.encode(private)),
         }

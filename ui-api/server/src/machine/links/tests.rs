@@ -8,6 +8,7 @@ use hearth_engine::store::{Deletion, EventKind, EventQuery, NewEvent, OpenOption
 use hearth_engine::{ManualClock, WriteError};
 use hearth_link::Token;
 use hearth_link::handshake::Dialer;
+use hearth_meta::Text;
 use serde_json::{Value, json};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::TcpListener;
@@ -193,7 +194,7 @@ async fn machine_reports_neither_on_others_nor_on_its_link() {
         uid: object.uid().into(),
         kind: EventKind::Normal,
         reason: if object.is::<Machine>() { "Renamed" } else { "Approved" }.into(),
-        message: "Invented".into(),
+        message: Text::detail("Invented"),
         reporter: "agent".into(),
     };
     let (events, status) = (

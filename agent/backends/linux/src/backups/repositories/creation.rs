@@ -9,6 +9,7 @@ use std::time::Duration;
 use hearth_backends::repositories::Target;
 use hearth_kinds::backup_target::Location;
 use hearth_kinds::paths::split_path;
+use hearth_meta::{Text, text};
 
 use super::diagnosis::Failure;
 use super::restic::{Call, Restic};
@@ -31,7 +32,13 @@ enum Contents {
 pub(super) fn remove_unfinished(restic: &Restic<'_>) -> Result<(), Failure> {
     // What cannot be read is named by the next step.
     if let Some(Ok(Contents::Unused(files))) = restic.local_path.as_deref().map(survey) {
-        let failed = |error| Failure::Target(format!("An unfinished repository cannot be removed: {error}"));
+        let failed = |error| {
+            Failure::Target(text!(
+                UnfinishedRepositoryStays,
+                "An unfinished repository cannot be removed: {error}",
+                error = Text::detail(error)
+            ))
+        };
         files.iter().try_for_each(fs::remove_file).map_err(failed)?;
     }
     Ok(())
@@ -43,15 +50,24 @@ pub(super) fn check_place(target: &Target, restic: &Restic<'_>) -> Result<(), Fa
         disk.as_ref().map(|disk| disk.path.as_str()).or_else(|| Some(split_path(folder.as_ref()?)?.1));
     let problem = match restic.local_path.as_deref().map(survey) {
         _ if on_disk.is_some_and(|path| layout::is_among_data(path.as_ref())) => {
-            "Hearth keeps moved folders and apps in this directory; name another one".into()
+            text!(TargetAmongData, "Hearth keeps moved folders and apps in this directory; name another one")
         }
         None | Some(Ok(Contents::Unused(_))) => return Ok(()),
         // A repository among other files is easily deleted with them.
-        Some(Ok(Contents::OtherFiles)) => "The directory has other files; name a new directory in it".into(),
-        Some(Ok(Contents::Backups)) => {
-            "The directory has backups that have lost their file `config`; keep them, and name another directory".into()
+        Some(Ok(Contents::OtherFiles)) => {
+            text!(TargetHasOtherFiles, "The directory has other files; name a new directory in it")
         }
-        Some(Err(error)) => format!("The directory cannot be read: {error}; check its disk"),
+        Some(Ok(Contents::Backups)) => {
+            text!(
+                TargetLostConfig,
+                "The directory has backups that have lost their file `config`; keep them, and name another directory"
+            )
+        }
+        Some(Err(error)) => text!(
+            TargetUnreadable,
+            "The directory cannot be read: {error}; check its disk",
+            error = Text::detail(error)
+        ),
     };
     Err(Failure::Target(problem))
 }
@@ -59,11 +75,11 @@ pub(super) fn check_place(target: &Target, restic: &Restic<'_>) -> Result<(), Fa
 pub(super) fn create(restic: &Restic<'_>) -> Result<(), Failure> {
     match restic.output(&Call::new(&["init"]).within(CREATE_TIME)) {
         // Hearth cannot look into the directory of a server.
-        Err(Failure::Other(message)) if message.contains("already contains") => Err(Failure::Target(
+        Err(Failure::Other(message)) if message.contains("already contains") => Err(Failure::Target(text!(
+            TargetHalfCreated,
             "The directory has a repository without its file `config`, perhaps from an attempt that ended halfway; \
              name another directory, or empty this one if it has no backups"
-                .into(),
-        )),
+        ))),
         other => other.map(drop),
     }
 }

@@ -99,7 +99,7 @@ pub(super) fn check(restic: &Restic<'_>, file: &RecordFile, group: Option<Group>
                 u8::from_str_radix(&id[..2], 16).is_ok_and(|it| group.is_some_and(|group| group.contains(it)))
             };
             faults.packs.extend(find_bad_packs(restic, is_in_group)?);
-            Faults { cause, ..faults }
+            Faults { cause: cause.into(), ..faults }
         }
         result => result?,
     };

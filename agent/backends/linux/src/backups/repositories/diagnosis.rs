@@ -3,7 +3,8 @@
 use std::io;
 
 use hearth_backends::BackendError;
-use hearth_backends::transfers::{TARGET_FULL, Transfer};
+use hearth_backends::transfers::{TargetFault, Transfer};
+use hearth_meta::{Text, text};
 
 /// Messages come from servers and from file names.
 const MAX_MESSAGE_LENGTH: usize = 300;
@@ -16,8 +17,10 @@ pub(super) enum Failure {
     WrongKey,
     Locked,
     /// Its disk is unplugged, or its server does not answer. The backups may well be there.
-    Away(String),
-    Target(String),
+    Away(Text),
+    Target(Text),
+    /// Removing old backups may help.
+    Full(Text),
     /// It concerns only this item.
     Other(String),
     Backend(BackendError),
@@ -26,20 +29,27 @@ pub(super) enum Failure {
 /// What restic, ssh and servers say, and what that means.
 struct Cause {
     signs: &'static [&'static str],
-    meaning: &'static str,
+    meaning: fn() -> Text,
     /// Whether further attempts are useless.
     is_final: bool,
 }
 
+const NO_SPACE: &[&str] = &["no space left", "insufficient storage", "(507)", "quota"];
+
 const CAUSES: &[Cause] = &[
     Cause {
-        signs: &["no space left", "insufficient storage", "(507)", "quota"],
-        meaning: TARGET_FULL,
+        signs: NO_SPACE,
+        meaning: || text!(TargetFull, "The target is full; free space there, or keep fewer backups"),
         is_final: true,
     },
     Cause {
         signs: &["host key verification failed", "host identification has changed"],
-        meaning: "The SFTP server has another host key than before; if you replaced it, add the target again",
+        meaning: || {
+            text!(
+                TargetHostKeyChanged,
+                "The SFTP server has another host key than before; if you replaced it, add the target again"
+            )
+        },
         is_final: true,
     },
     Cause {
@@ -52,22 +62,37 @@ const CAUSES: &[Cause] = &[
             "permission denied (",
             "authentication failures",
         ],
-        meaning: "The target refuses the credentials; check the name, the password or the key, or ask your friend for a new code",
+        meaning: || {
+            text!(
+                TargetRefusesCredentials,
+                "The target refuses the credentials; check the name, the password or the key, or ask your friend for a new code"
+            )
+        },
         is_final: true,
     },
     Cause {
         signs: &["read-only file system", "permission denied"],
-        meaning: "The target cannot be written to; check its permissions and its file system",
+        meaning: || {
+            text!(
+                TargetNotWritable,
+                "The target cannot be written to; check its permissions and its file system"
+            )
+        },
         is_final: true,
     },
     Cause {
         signs: &["x509:", "gave http response to https client"],
-        meaning: "The target has no certificate that this machine trusts; check its URL, or ask your friend for a new code",
+        meaning: || {
+            text!(
+                TargetCertificateUntrusted,
+                "The target has no certificate that this machine trusts; check its URL, or ask your friend for a new code"
+            )
+        },
         is_final: true,
     },
     Cause {
         signs: &["no such host", "could not resolve", "server misbehaving"],
-        meaning: "The name of the target is unknown; check it, and the network",
+        meaning: || text!(TargetNameUnknown, "The name of the target is unknown; check it, and the network"),
         is_final: false,
     },
     Cause {
@@ -81,12 +106,17 @@ const CAUSES: &[Cause] = &[
             "connection lost",
             "connection closed",
         ],
-        meaning: "The target cannot be reached; check that it runs, its address and the network",
+        meaning: || {
+            text!(
+                TargetUnreachable,
+                "The target cannot be reached; check that it runs, its address and the network"
+            )
+        },
         is_final: false,
     },
     Cause {
         signs: &["input/output error"],
-        meaning: "The disk of the target was removed or is failing",
+        meaning: || text!(TargetDiskFailing, "The disk of the target was removed or is failing"),
         is_final: true,
     },
 ];
@@ -111,8 +141,13 @@ pub(super) fn diagnose(messages: &[String]) -> Failure {
     let known = messages.iter().rev().find_map(|message| Some((find_cause(message)?, message)));
     match known {
         Some((cause, message)) => {
-            let text = format!("{} ({})", cause.meaning, shorten(message));
-            if cause.is_final { Failure::Target(text) } else { Failure::Away(text) }
+            let (meaning, detail) = ((cause.meaning)(), Text::detail(shorten(message)));
+            let text = text!(WithDetail, "{meaning} ({detail})");
+            match cause {
+                Cause { signs: NO_SPACE, .. } => Failure::Full(text),
+                Cause { is_final: true, .. } => Failure::Target(text),
+                Cause { is_final: false, .. } => Failure::Away(text),
+            }
         }
         None if messages.iter().any(|message| message.contains(NO_BUCKET)) => Failure::NoRepository,
         None => {
@@ -131,31 +166,41 @@ pub(super) fn shorten(message: &str) -> String {
 impl Failure {
     pub(super) fn into_transfer(self) -> Transfer {
         match self {
-            Self::Other(_) | Self::Backend(_) => Transfer::Failed(self.into_message()),
+            Self::Other(_) | Self::Backend(_) => Transfer::Failed(self.into_message().into()),
+            Self::Full(message) => Transfer::TargetFailed(TargetFault { message, is_full: true }),
             Self::NoRepository | Self::WrongKey | Self::Locked | Self::Away(_) | Self::Target(_) => {
-                Transfer::TargetFailed(self.into_message())
+                Transfer::TargetFailed(self.into_message().into())
             }
         }
     }
 
     pub(super) fn into_error(self) -> BackendError {
-        if let Self::Backend(error) = self { error } else { BackendError::Failed(self.into_message()) }
+        if let Self::Backend(error) = self { error } else { BackendError::Failed(self.into_message().into()) }
     }
 
-    pub(super) fn into_message(self) -> String {
+    pub(super) fn into_message(self) -> Text {
         match self {
             Self::NoRepository => {
-                "The backups are not at their place; mount their disk, or correct the location".into()
+                text!(
+                    BackupsNotAtPlace,
+                    "The backups are not at their place; mount their disk, or correct the location"
+                )
             }
             Self::WrongKey => {
-                "Other backups are at this place, which the key does not open; attach the right disk".into()
+                text!(
+                    OtherBackupsAtPlace,
+                    "Other backups are at this place, which the key does not open; attach the right disk"
+                )
             }
             Self::Locked => {
-                "Another program has locked the repository; a lock that it has left ends after 30 minutes"
-                    .into()
+                text!(
+                    RepositoryLocked,
+                    "Another program has locked the repository; a lock that it has left ends after 30 minutes"
+                )
             }
-            Self::Away(message) | Self::Target(message) | Self::Other(message) => message,
-            Self::Backend(error) => error.message().to_owned(),
+            Self::Away(message) | Self::Target(message) | Self::Full(message) => message,
+            Self::Other(message) => Text::detail(message),
+            Self::Backend(error) => Text::detail(error.message()),
         }
     }
 }

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use hearth_backends::BackendError;
+use hearth_meta::{Text, text};
 
 use super::catalog::is_id;
 use super::diagnosis::Failure;
@@ -123,6 +124,10 @@ fn list_directory(directory: &Path) -> Result<Vec<(String, u64)>, Failure> {
             .and_then(|all| all.map(describe).filter(|it| !it.as_ref().is_err_and(is_absent)).collect()),
     };
     listed.map_err(|error| {
-        Failure::Target(format!("The disk of the target was removed or is failing ({error})"))
+        Failure::Target(text!(
+            TargetDiskFailed,
+            "The disk of the target was removed or is failing ({error})",
+            error = Text::detail(error)
+        ))
     })
 }

@@ -10,6 +10,7 @@ use std::sync::mpsc::{RecvTimeoutError, SyncSender, sync_channel};
 use std::time::Duration;
 
 use hearth_backends::transfers::MAX_DESCRIPTION_BYTES;
+use hearth_meta::text;
 use hearth_trees::job::Job;
 use serde::Deserialize;
 
@@ -259,7 +260,9 @@ fn find_program() -> Result<PathBuf, Failure> {
     let path = std::env::var_os("PATH").unwrap_or_default();
     let directories = [PathBuf::from("/usr/lib/hearth")].into_iter().chain(std::env::split_paths(&path));
     let found = directories.map(|directory| directory.join("restic")).find(|program| program.is_file());
-    found.ok_or_else(|| Failure::Target("restic is not installed; install version 0.19 or newer".into()))
+    found.ok_or_else(|| {
+        Failure::Target(text!(ResticMissing, "restic is not installed; install version 0.19 or newer"))
+    })
 }
 
 pub(super) fn check_version() -> Result<(), Failure> {
@@ -269,9 +272,10 @@ pub(super) fn check_version() -> Result<(), Failure> {
     let numbers = Vec::from_iter(version.split('.').map_while(|number| number.parse::<u32>().ok()));
     match numbers >= vec![0, 19] {
         true => Ok(()),
-        false => Err(Failure::Target(format!(
-            "{} has version {version}, which reports some failures as success; install 0.19 or newer",
-            program.display()
+        false => Err(Failure::Target(text!(
+            ResticTooOld,
+            "{program} has version {version}, which reports some failures as success; install 0.19 or newer",
+            program = program.display()
         ))),
     }
 }

@@ -46,9 +46,10 @@ impl Machine {
                 Err(Failure::Away(failure.into_message()))
             }
             Err(failure) => {
+                let is_full = matches!(failure, Failure::Full(_));
                 let message = failure.into_message();
                 file.update(|record| record.known.unusable = Some(message.clone()))?;
-                Err(Failure::Target(message))
+                Err(if is_full { Failure::Full(message) } else { Failure::Target(message) })
             }
         }
     }
@@ -105,7 +106,7 @@ pub(super) fn take_over_list(
             (Some(inventory.snapshots.clone()), listing.stale_markers(home));
     })?;
     if let Err(failure) = add_markers(restic, file, (&record.known.list(), &listing.items)) {
-        tracing::warn!(error = failure.into_message(), "cannot mark a snapshot as incomplete or as held");
+        tracing::warn!(error = %failure.into_message(), "cannot mark a snapshot as incomplete or as held");
         file.update(|record| record.listed = None)?;
     }
     Ok(())

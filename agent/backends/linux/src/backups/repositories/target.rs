@@ -10,6 +10,7 @@ use std::time::Duration;
 use hearth_backends::BackendError;
 use hearth_backends::repositories::{Connection, Target, tidy_key};
 use hearth_kinds::backup_target::{DiskLocation, Place, SftpLocation, UrlLocation};
+use hearth_meta::{Text, text};
 use hearth_trees::directory::{Directory, Lookup};
 use hearth_trees::error::ReadResultExt;
 use hearth_trees::job::Job;
@@ -74,7 +75,7 @@ impl Machine {
     /// Opens a repository that was connected before.
     pub(super) fn open<'a>(&'a self, target: &Target, job: &'a Job) -> Result<Restic<'a>, Failure> {
         let files = TargetFiles::new(&self.state_dir, &target.uid)?;
-        let key = files.load_proven_key().map_err(|error| Failure::Target(error.message().to_owned()))?;
+        let key = files.load_proven_key().map_err(|error| Failure::Target(Text::detail(error.message())))?;
         let mut restic = self.reach(target, &files, false, job)?;
         restic.environment.push(("RESTIC_PASSWORD", key.into()));
         Ok(restic)
@@ -150,9 +151,10 @@ impl Machine {
                     .iter()
                     .any(|it| it.as_deref().is_none_or(str::is_empty)) =>
             {
-                return Err(Failure::Target(
-                    "S3 needs the ID and the secret of an access key; add them".into(),
-                ));
+                return Err(Failure::Target(text!(
+                    S3NeedsKey,
+                    "S3 needs the ID and the secret of an access key; add them"
+                )));
             }
             Place::S3(s3) => {
                 sign_in(["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"]);
@@ -176,11 +178,16 @@ impl Machine {
 
     fn mount_disk(&self, DiskLocation { uuid, .. }: &DiskLocation) -> Result<View<'_>, Failure> {
         let found = self.list_disks()?.into_iter().find(|(_, disk)| disk.uuid.eq_ignore_ascii_case(uuid));
-        let absent = || Failure::Away(format!("The disk {uuid} is not attached; plug it in"));
+        let absent =
+            || Failure::Away(text!(TargetDiskDetached, "The disk {uuid} is not attached; plug it in"));
         let (device, disk) = found.ok_or_else(absent)?;
         let mounted = self.views.of_device(&device, disks::driver(&disk.file_system).unwrap_or_default());
         mounted.map_err(|error| {
-            Failure::Target(format!("The disk {uuid} cannot be mounted ({})", error.message()))
+            Failure::Target(text!(
+                TargetDiskNotMountable,
+                "The disk {uuid} cannot be mounted ({cause})",
+                cause = Text::detail(error.message())
+            ))
         })
     }
 }
@@ -202,15 +209,16 @@ fn read_id(restic: &Restic<'_>) -> Result<String, Failure> {
     let id =
         serde_json::from_slice::<Value>(&config).ok().and_then(|it| it["id"].as_str().map(str::to_owned));
     id.filter(|id| super::catalog::is_id(id))
-        .ok_or_else(|| Failure::Target("The repository has no valid ID".into()))
+        .ok_or_else(|| Failure::Target(text!(RepositoryWithoutId, "The repository has no valid ID")))
 }
 
 fn check_id(found: &str, known: Option<&str>) -> Result<(), Failure> {
     match known.filter(|known| *known != found) {
-        Some(known) => Err(Failure::Target(format!(
-            "The repository {} is at this place instead of {}; attach the right disk, or add another target",
-            &found[..8],
-            known.get(..8).unwrap_or(known)
+        Some(known) => Err(Failure::Target(text!(
+            OtherRepository,
+            "The repository {found} is at this place instead of {known}; attach the right disk, or add another target",
+            found = &found[..8],
+            known = known.get(..8).unwrap_or(known)
         ))),
         None => Ok(()),
     }
@@ -219,11 +227,11 @@ fn check_id(found: &str, known: Option<&str>) -> Result<(), Failure> {
 /// Restoring from such a disk still works.
 fn check_writable(restic: &Restic<'_>) -> Result<(), Failure> {
     if restic.view.as_ref().is_some_and(|view| view.needs_chkdsk) {
-        return Err(Failure::Target(
+        return Err(Failure::Target(text!(
+            TargetDiskReadOnly,
             "The disk can only be read, as after a power cut, or when Windows has hibernated with it or has not ejected it; \
              restores still work. For new backups, plug it into Windows, run `chkdsk /f` on it, and eject it there"
-                .into(),
-        ));
+        )));
     }
     Ok(())
 }
@@ -237,7 +245,7 @@ fn identify(top: &Path, path: &str) -> Vec<(u64, u64)> {
 /// Follows no link, and creates only the last directory.
 fn open_folder(path: &str, may_create: bool) -> Result<Directory, Failure> {
     if let Some(point) = MountTable::load()?.find_unmounted(Path::new(path)) {
-        return Err(Failure::Target(format!("Nothing is mounted at {point}; mount it")));
+        return Err(Failure::Target(text!(TargetNotMounted, "Nothing is mounted at {point}; mount it")));
     }
     let root = host_path(Path::new("/"));
     let mut directory = Directory::open_root(&root).map_read_error("open", &root)?;
@@ -248,12 +256,17 @@ fn open_folder(path: &str, may_create: bool) -> Result<Directory, Failure> {
         directory = match if creates { directory.find_or_create(name) } else { directory.find(name) }? {
             Lookup::Directory(next) => next,
             Lookup::Absent => {
-                return Err(Failure::Target(format!(
+                return Err(Failure::Target(text!(
+                    TargetPathAbsent,
                     "{reached} does not exist; mount its disk, or correct the path"
                 )));
             }
             Lookup::Other(found) => {
-                return Err(Failure::Target(format!("{reached} is {found}; name a directory")));
+                return Err(Failure::Target(text!(
+                    TargetPathIsOther,
+                    "{reached} is {found}; name a directory",
+                    found = Text::detail(found)
+                )));
             }
         };
     }
@@ -268,7 +281,10 @@ fn configure_ssh(
     files: &TargetFiles,
 ) -> Result<String, Failure> {
     if !program::is_installed("ssh") {
-        return Err(Failure::Target("SFTP needs ssh; run `apt-get install openssh-client`".into()));
+        return Err(Failure::Target(text!(
+            SftpNeedsSsh,
+            "SFTP needs ssh; run `apt-get install openssh-client`"
+        )));
     }
     let file = |name: &str| files.directory.join(name).display().to_string();
     files.save("askpass", "#!/bin/sh\nprintf '%s\\n' \"$SFTP_PASSWORD\"\n", 0o700)?;

@@ -28,7 +28,7 @@ impl Record {
 
     /// Reserves an ID and a home directory. The account is created afterwards, so a crash never makes it foreign.
     pub(super) fn create(AccountRef { name, owner }: &AccountRef) -> Result<Self, BackendError> {
-        hearth_kinds::user::check_name(name).map_err(BackendError::Rejected)?;
+        hearth_kinds::user::check_name(name).map_err(|why| BackendError::Rejected(why.into()))?;
         check_owner(owner)?;
         let homes = std::fs::read_dir("/home").into_iter().flatten();
         let home_owners: Vec<_> = homes.filter_map(|home| Some(home.ok()?.metadata().ok()?.uid())).collect();

@@ -76,7 +76,7 @@ async fn long_hibernated_ntfs_is_named_and_still_restores() {
          (printf hibr; head -c 8192 /dev/zero) >/mnt/windows/hiberfil.sys; umount /mnt/windows"
     ));
     let opened = finish(&*backends.transfers, &survey(&from.target)).await;
-    assert!(matches!(&opened, Transfer::TargetFailed(why) if why.contains("hibernated")));
+    assert!(matches!(&opened, Transfer::TargetFailed(why) if why.message.contains("hibernated")));
     let location =
         serde_json::from_value(json!({ "disk": { "uuid": uuid_of(&device), "path": "new" } })).unwrap();
     let new = Target { uid: "new".into(), location, ..from.target.clone() };

@@ -1,7 +1,7 @@
 //! What holds on every path through the state machine.
 
 use hearth_kinds::app::{UpdateHazard, UpdatePhase, UpdateTrigger};
-use hearth_meta::{Time, Timestamp};
+use hearth_meta::{Text, Time, Timestamp};
 
 use super::super::journal::{Journal, Transaction};
 use super::super::version::{ServiceImage, Version};
@@ -39,8 +39,11 @@ fn begin(journal: Journal, trigger: UpdateTrigger, declared: &Version, to: &Vers
 
 fn finish(mut journal: Journal, failing: Option<Stage>) -> Journal {
     while let Some(transaction) = journal.transaction.clone() {
-        let event =
-            if Some(transaction.stage) == failing { Event::Failed("broken".into()) } else { Event::Done };
+        let event = if Some(transaction.stage) == failing {
+            Event::Failed(Text::detail("broken"))
+        } else {
+            Event::Done
+        };
         journal = advance(&journal, transaction, event, NOW);
     }
     journal
@@ -52,7 +55,8 @@ fn explore(journal: &Journal, data: &Version, is_saved: bool) {
         assert_eq!(journal.current.as_ref(), Some(data), "people use one version on the data of another");
     }
     let Some(transaction) = &journal.transaction else { return };
-    for event in [Event::Done, Event::Failed("broken".into()), Event::Cancelled(Cancellation::Edited)] {
+    for event in [Event::Done, Event::Failed(Text::detail("broken")), Event::Cancelled(Cancellation::Edited)]
+    {
         let (data, is_saved) = match (transaction.stage, &event) {
             (Stage::Snapshotting, Event::Done) => (data, true),
             (Stage::Restoring, Event::Done) => (&transaction.to, true),
@@ -71,7 +75,8 @@ fn every_path_ends_with_a_version_on_its_own_data() {
     explore(&begin(running(&new), UpdateTrigger::Rollback, &new, &old), &new, false);
     let mut update = begin(running(&old), UpdateTrigger::Manual, &new, &new);
     explore(&update, &old, false);
-    let hazard = UpdateHazard { service: "web".into(), message: String::new(), can_migrate: true };
+    let hazard =
+        UpdateHazard { service: "web".into(), message: Text::detail(String::new()), can_migrate: true };
     update.transaction.as_mut().unwrap().hazards.push(hazard);
     explore(&update, &old, false);
 }

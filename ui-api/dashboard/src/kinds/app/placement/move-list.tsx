@@ -1,4 +1,5 @@
 /** Moves that are under way or have failed, and the data that apps left on a lost machine. */
+
 import { discardLeftData, machineOf, retryMove } from '../../../api/machines';
 import type { App, Move } from '../../../api/resources';
 import { isMember } from '../../../api/role';
@@ -9,11 +10,11 @@ import { capitalise } from '../../../lib/field-name';
 import { bytes } from '../../../lib/format';
 import { displayName } from '../../../lib/known-apps';
 import { plainMessage } from '../../../lib/plain-message';
-import { translate } from '../../../texts/server';
 import { t } from '../../../texts/texts';
 import { Button } from '../../../ui/button';
 import { Mark } from '../../../ui/mark';
 import { ProgressBar } from '../../../ui/progress';
+import { Sentence } from '../../../ui/sentence';
 import { Sheet } from '../../../ui/sheet';
 import { Failure } from '../../../ui/states';
 import { patchApp } from '../actions';
@@ -53,7 +54,7 @@ function MoveRow({ move, app, hasFailed }: { move: Move; app: App; hasFailed: bo
         <b>{title}</b>
       </Mark>
       <p role="status">
-        {obstacle ? capitalise(plainMessage(translate(obstacle))) : !needsApproval && texts.phases[phase]}
+        {obstacle ? <Sentence>{capitalise(plainMessage(obstacle))}</Sentence> : !needsApproval && texts.phases[phase]}
       </p>
       {failure && <p>{texts.phases[phase]}</p>}
       {needsApproval && <MachineApproval machine={to} />}

@@ -1,4 +1,5 @@
 /** One row for each thing that is known about an app's updates. In a list of several apps, a row names its app. */
+
 import { CircleArrowUp } from 'lucide-react';
 import type { ReactNode } from 'react';
 import type { App } from '../../../api/resources';
@@ -8,6 +9,7 @@ import { paths } from '../../../paths';
 import { t } from '../../../texts/texts';
 import { Mark } from '../../../ui/mark';
 import { ProgressBar } from '../../../ui/progress';
+import { Sentence } from '../../../ui/sentence';
 import { Time } from '../../../ui/time';
 import { describeMessage } from '../parts';
 import { appName } from '../status';
@@ -55,7 +57,9 @@ export function ProgressRow(props: AppRowProps) {
     summary !== 'Progressing' && summary !== 'Ready' && message && describeMessage(message, props.app.metadata.name);
   return (
     <Row {...props} icon={<Mark name={obstacle ? 'wait' : 'busy'} />} title={progress.short} actions={cancel}>
-      <p>{obstacle || (progress.detail ?? progress.hint)}</p>
+      <p>
+        <Sentence>{obstacle || (progress.detail ?? progress.hint)}</Sentence>
+      </p>
       <ProgressBar done={progress.done} label={progress.title(appName(props.app))} />
     </Row>
   );
@@ -100,7 +104,11 @@ export function OutcomeRow(props: AppRowProps) {
   return (
     <Row {...props} icon={<Mark name={mark} />} title={title} at={update.finishedAt} actions={actions}>
       <p>{detail}</p>
-      {update.message && <p>{capitalise(describeMessage(update.message, app.metadata.name))}</p>}
+      {update.message && (
+        <p>
+          <Sentence>{capitalise(describeMessage(update.message, app.metadata.name))}</Sentence>
+        </p>
+      )}
     </Row>
   );
 }

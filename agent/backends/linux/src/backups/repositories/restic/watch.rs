@@ -3,6 +3,7 @@
 use std::time::{Duration, Instant};
 
 use hearth_backends::snapshots::CopyProgress;
+use hearth_meta::text;
 use hearth_trees::job::Job;
 
 use super::Message;
@@ -117,18 +118,21 @@ impl Watch {
             return Ok(());
         }
         Err(Failure::Away(match exhausted.filter(|_| self.retrying_since.is_none()) {
-            Some(_) if self.working_time >= MAX_WORKING_TIME => format!(
-                "restic timed out after {} minutes without a result; see what keeps the machine busy",
-                MAX_WORKING_TIME.as_secs() / 60
+            Some(_) if self.working_time >= MAX_WORKING_TIME => text!(
+                ResticTimedOut,
+                "restic timed out after {minutes} minutes without a result; see what keeps the machine busy",
+                minutes = MAX_WORKING_TIME.as_secs() / 60
             ),
-            Some(patience) if self.is_local => format!(
-                "Timed out: the disk of the target has not answered for {} seconds; check its cable and its power, or \
+            Some(patience) if self.is_local => text!(
+                TargetDiskTimedOut,
+                "Timed out: the disk of the target has not answered for {seconds} seconds; check its cable and its power, or \
                  the server that it is mounted from",
-                patience.as_secs()
+                seconds = patience.as_secs()
             ),
-            Some(patience) => format!(
-                "Timed out: the target has not answered for {} seconds; check that it runs, its address and the network",
-                patience.as_secs()
+            Some(patience) => text!(
+                TargetTimedOut,
+                "Timed out: the target has not answered for {seconds} seconds; check that it runs, its address and the network",
+                seconds = patience.as_secs()
             ),
             None => diagnosis::diagnose(&self.messages).into_message(),
         }))
@@ -179,7 +183,7 @@ mod tests {
     fn judge(mut watch: Watch) -> Option<String> {
         watch.advanced_at -= 2 * PATIENCE;
         watch.sampled_at = watch.advanced_at;
-        watch.check().err().map(super::Failure::into_message)
+        watch.check().err().map(|failure| failure.into_message().into())
     }
 
     #[test]
