@@ -166,6 +166,9 @@ async function expectRepositoriesToMatchDatabase(server: Box): Promise<void> {
 
 /** The agent dies while Gitea is stopped. */
 async function killAgentDuringBackup(server: Box, gitea: Session): Promise<void> {
+  // A restored home starts a backup by itself, which would stop Gitea first.
+  const states = "hearth get backups -o 'jsonpath={.items[*].status.summary}'";
+  await eventually(async () => expect(await server.run(states)).not.toMatch(/Progressing|Waiting/));
   const backup = (await server.run('hearth backup now app/gitea --no-wait')).match(/backup\/[\w-]+/)?.[0] ?? '';
   await server.run(`timeout 120 sh -c 'while [ -n "${containersOf('gitea-server')}" ]; do :; done'
     systemctl kill --signal KILL hearth-agent`);

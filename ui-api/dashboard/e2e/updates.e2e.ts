@@ -167,6 +167,8 @@ test('settings are saved, and Home reports an automatic update', LONG, async ({ 
   await sheet.getByLabel('User name').fill('ana');
   await sheet.getByLabel('Password or token').fill('secret');
   await confirm('Use this account');
+  // Saving waits for the preview of the last change.
+  await expect(page.getByRole('complementary')).toContainText('diary-registry-docker-io');
   await press('Save changes');
   await expect
     .poll(() => load(server, 'app/diary'))
