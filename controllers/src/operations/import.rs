@@ -28,6 +28,7 @@ use hearth_meta::{Progress, Reason, Text, Time, Unit, text};
 
 use crate::hold::{Requests, has_changed};
 use crate::operations::driver::{Operation, recorded};
+use crate::support::approval;
 use crate::support::errors::{step_error, unavailable};
 use crate::support::triggers::all_keys;
 
@@ -163,7 +164,7 @@ impl Operation for ImportOperation {
         let missing_approval = match status.phase {
             ImportPhase::Preparing if !desired.deleting => {
                 match self.backends.host.check_approval(desired.uid()).await {
-                    Err(BackendError::ApprovalRequired(message)) => Some(Text::detail(message)),
+                    Err(BackendError::ApprovalRequired(message)) => Some(approval::awaited(message)),
                     other => other.map(|()| None).map_err(unavailable)?,
                 }
             }

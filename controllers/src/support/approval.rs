@@ -5,7 +5,7 @@ use std::sync::Arc;
 use hearth_backends::BackendError;
 use hearth_engine::Object;
 use hearth_engine::controller::Unavailable;
-use hearth_meta::{Resource, Text};
+use hearth_meta::{Resource, Text, text};
 
 use crate::support::errors::unavailable;
 
@@ -19,8 +19,13 @@ impl CheckApproval {
     /// What a person has to do, if anything.
     pub(crate) fn find_missing<K: Resource>(&self, object: &K) -> Result<Option<Text>, Unavailable> {
         match self.0.as_ref().map_or(Ok(()), |check| check(&Object::from_typed(object))) {
-            Err(BackendError::ApprovalRequired(message)) => Ok(Some(Text::detail(message))),
+            Err(BackendError::ApprovalRequired(message)) => Ok(Some(awaited(message))),
             other => other.map(|()| None).map_err(unavailable),
         }
     }
+}
+
+/// The agent's own words say in English what to approve. Translations put a sentence of their own before them.
+pub(crate) fn awaited(request: impl std::fmt::Display) -> Text {
+    text!(ApprovalAwaited, "{request}", request = Text::detail(request))
 }

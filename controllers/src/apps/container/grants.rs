@@ -10,11 +10,12 @@ use hearth_engine::controller::{Desired, Unavailable, Wait};
 use hearth_kinds::container::{PublishedPort, RuntimeOptions};
 use hearth_kinds::paths::split_reference;
 use hearth_kinds::{Container, Folder, HOUSEHOLD, Power, SYSTEM};
-use hearth_meta::{APP_CAPABILITIES, Reason, Summary, Text, Timestamp, labels, text};
+use hearth_meta::{APP_CAPABILITIES, Reason, Summary, Timestamp, labels, text};
 
 use super::ContainerController;
 use crate::apps::host_ports::{check_firewall, check_listeners};
 use crate::storage::folder::{find_folder, find_problem, folder_ref};
+use crate::support::approval;
 use crate::support::errors::unavailable;
 use crate::support::triggers::wait_for_machine;
 use crate::support::typed::ResourceExt;
@@ -105,7 +106,7 @@ impl ContainerController {
         }
         match self.backends.host.check_approval(desired.uid()).await {
             Err(BackendError::ApprovalRequired(message)) => {
-                Ok(Some(wait_for_machine(Reason::ApprovalRequired, Text::detail(message), desired.now)))
+                Ok(Some(wait_for_machine(Reason::ApprovalRequired, approval::awaited(message), desired.now)))
             }
             other => other.map(|()| None).map_err(unavailable),
         }

@@ -27,6 +27,7 @@ use k8s_openapi::jiff::tz::TimeZone;
 
 use super::backup::{all_items, order};
 use super::{Home, find_series, find_target};
+use crate::support::approval;
 use crate::support::errors::{step_error, unavailable};
 use crate::support::ready::ready_condition;
 use crate::support::runs::phase_of;
@@ -173,7 +174,7 @@ impl Controller for TargetController {
             if desired.deleting { Ok(()) } else { backends.host.check_approval(desired.uid()).await };
         let obstacle = match (approval, find_target(store, desired.name())) {
             (Err(BackendError::ApprovalRequired(message)), _) => {
-                Some(Blocked { reason: Reason::ApprovalRequired, message: Text::detail(message) })
+                Some(Blocked { reason: Reason::ApprovalRequired, message: approval::awaited(message) })
             }
             (Err(error), _) => return Err(unavailable(error)),
             (Ok(()), found) => found.err().map(|message| Blocked { reason: Reason::SecretNotFound, message }),

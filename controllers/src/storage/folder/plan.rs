@@ -15,6 +15,7 @@ use hearth_kinds::{Folder, FolderStatus};
 use hearth_meta::{ObjectRef, Reason, Text, text};
 
 use super::{FolderObservation, moving};
+use crate::support::approval;
 use crate::support::triggers::wait_for_machine;
 use crate::support::typed::ResourceExt;
 
@@ -100,7 +101,7 @@ pub(crate) fn find_problem(folder: &Folder, observed: &ObservedFolder) -> Option
             return Some(Blocked { reason: Reason::UnsafePath, message: Text::detail(message) });
         }
         FolderState::Unapproved(message) => {
-            return Some(Blocked { reason: Reason::ApprovalRequired, message: Text::detail(message) });
+            return Some(Blocked { reason: Reason::ApprovalRequired, message: approval::awaited(message) });
         }
         FolderState::Absent if is_new(folder, observed) => return None,
         FolderState::Absent => match find_disk(observed) {

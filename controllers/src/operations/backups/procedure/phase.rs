@@ -12,6 +12,7 @@ use hearth_kinds::backup::{ItemStatus, Run};
 use hearth_meta::{Progress, Reason, Text, Timestamp, Unit, text};
 
 use crate::operations::backups::{Home, relay};
+use crate::support::approval;
 use crate::support::errors::step_error;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
@@ -46,7 +47,7 @@ impl From<BackendError> for Halt {
     fn from(error: BackendError) -> Self {
         match error {
             BackendError::Unavailable(_) => Self::Retry(step_error(error)),
-            BackendError::ApprovalRequired(message) => Self::TargetFailed(Text::detail(message)),
+            BackendError::ApprovalRequired(message) => Self::TargetFailed(approval::awaited(message)),
             other => Self::Failed(Text::detail(other.message())),
         }
     }
