@@ -96,6 +96,8 @@ async fn long_failed_upload_leaves_no_waste() {
     fixture
         .shell("truncate -s 64M image; mkfs.ext4 -q image; mkdir repository; mount -o loop image repository");
     let target = fixture.open_quick_folder().await;
+    // As after `restic init`. If the full disk has no room for one of them, restic reports only a missing file.
+    fixture.shell("mkdir -p $(printf 'repository/data/%02x ' $(seq 0 255))");
     fixture.fill_photos("echo saved > letter").await;
     fixture.back_up(&target).await;
     fixture.shell(&format!("head -c 80000000 /dev/urandom > {PHOTOS}/film"));
