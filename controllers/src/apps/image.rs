@@ -25,7 +25,7 @@ use hearth_kinds::{Container, Image, ImageSpec, ImageStatus};
 use hearth_meta::labels::OWNER_UID;
 use hearth_meta::{Condition, Progress, Reason, Text, Time, Unit, text};
 
-use self::canonical::canonical;
+use self::canonical::is_same_name;
 
 use crate::apps::database::find_database;
 use crate::support::backend_events;
@@ -134,8 +134,8 @@ impl Controller for ImageController {
         let status = desired.object.status.as_ref();
         let may_remove = desired.deleting || status.is_some_and(|status| !status.superseded.is_empty());
         let is_pulled = status.is_some_and(|status| status.pulled_at.is_some());
-        let name = canonical(&desired.object.spec.reference);
-        let has_same_name = |other: &ImageSpec| canonical(&other.reference) == name;
+        let has_same_name =
+            |other: &ImageSpec| is_same_name(&other.reference, &desired.object.spec.reference);
         let images = select::<Image>(&self.store, |other| may_remove || !is_pulled && has_same_name(other))?;
         let containers =
             select::<Container>(&self.store, |it| may_remove || it.image.image == desired.name())?;

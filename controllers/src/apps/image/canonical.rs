@@ -2,8 +2,19 @@
 
 use hearth_backends::images::split_registry;
 
+/// Whether two references name the same image. Every Image is compared with every other, so most pairs are decided
+/// without building their full names.
+pub(super) fn is_same_name(one: &str, other: &str) -> bool {
+    one == other || last_segment(one) == last_segment(other) && canonical(one) == canonical(other)
+}
+
+/// Such as `postgres`, which is the same in every spelling.
+fn last_segment(reference: &str) -> Option<&str> {
+    reference.split('@').next()?.rsplit('/').next()?.split(':').next()
+}
+
 /// The full name: registry, path, and digest or tag.
-pub(super) fn canonical(reference: &str) -> String {
+fn canonical(reference: &str) -> String {
     let (named, digest) = match reference.split_once('@') {
         Some((named, digest)) => (named, Some(digest)),
         None => (reference, None),
@@ -23,7 +34,7 @@ pub(super) fn canonical(reference: &str) -> String {
 
 #[cfg(test)]
 mod tests {
-    use super::canonical;
+    use super::{canonical, is_same_name};
 
     #[test]
     fn spellings_of_same_name_are_equal() {
@@ -36,6 +47,10 @@ mod tests {
             "index.docker.io/library/postgres:latest",
         ] {
             assert_eq!(canonical(spelling), "docker.io/library/postgres:latest", "{spelling}");
+            assert!(
+                is_same_name(spelling, "postgres") && !is_same_name(spelling, "ana/postgres"),
+                "{spelling}"
+            );
         }
         for (spelling, expected) in [
             ("ana/photos:1", "docker.io/ana/photos:1"),
@@ -45,6 +60,7 @@ mod tests {
             ("postgres:17@sha256:d", "docker.io/library/postgres@sha256:d"),
         ] {
             assert_eq!(canonical(spelling), expected);
+            assert!(is_same_name(spelling, expected), "{spelling}");
         }
     }
 }

@@ -8,7 +8,7 @@ use hearth_kinds::{Container, Image};
 use hearth_meta::labels::OWNER_UID;
 use hearth_meta::{ObjectMeta, ObjectRef, Time};
 
-use super::canonical::canonical;
+use super::canonical::is_same_name;
 use super::refresh::Superseded;
 use crate::support::typed::ResourceExt;
 
@@ -38,9 +38,9 @@ impl ImageObservation {
         images: &[Arc<Image>],
         containers: &[Arc<Container>],
     ) -> Self {
-        let name = canonical(&desired.object.spec.reference);
+        let name = &desired.object.spec.reference;
         let id = image.as_ref().map(|image| image.id.as_str());
-        let has_same_name = |other: &&Arc<Image>| canonical(&other.spec.reference) == name;
+        let has_same_name = |other: &&Arc<Image>| is_same_name(&other.spec.reference, name);
         let is_same = |other: &&Arc<Image>| {
             let has_same_id = id.is_some() && image_id(other) == id;
             // Removing one of two tags leaves the image. A digest goes with the last tag.
