@@ -188,7 +188,8 @@ impl ControllerRunner {
                 key = self.queue.take() => key,
             };
             // Not cancelled by `stop`: a reconcile is short and ends with writing the status.
-            if let Err(message) = catch_panic(self.reconcile(&key)).await {
+            // Boxed, so that an idle worker does not hold the memory of a reconcile.
+            if let Err(message) = catch_panic(Box::pin(self.reconcile(&key))).await {
                 tracing::error!(controller = self.name, name = %key, message, "controller panicked");
                 self.counters.failed(&message);
                 let retry = lock(&self.retries).observation_failed(&key, &*self.clock);

@@ -12,9 +12,9 @@ use super::cipher::Cipher;
 use super::error::OpenError;
 use super::intent::Intent;
 use super::meta;
-use super::recent::RECENT_CHANGES;
+use super::recent::{Json, RECENT_CHANGES, json};
 use super::rows::ChangeRow;
-use crate::object::Object;
+use crate::object::{Key, Object};
 
 pub(super) struct Loaded {
     pub(super) objects: Vec<Object>,
@@ -28,8 +28,9 @@ pub(super) struct Loaded {
 pub(super) struct StoredChange {
     pub(super) resource_version: u64,
     pub(super) is_deletion: bool,
+    pub(super) key: Key,
     /// The object after the change, or its last state.
-    pub(super) object: Object,
+    pub(super) after: Json,
 }
 
 /// Checks the structure of SQLite's pages.
@@ -105,25 +106,23 @@ pub(super) async fn load(
 ) -> Result<Loaded, OpenError> {
     let sql = "SELECT rv, 0 AS gone, kind, namespace, name, uid, sealed, body, sum FROM objects";
     let mut objects = Vec::new();
-    // Row by row, since all rows at once would hold every object in memory twice.
+    // Each row becomes text again at once, since the allocator would keep the memory of all their JSON values.
     let mut rows = sqlx::query(sql).fetch(&mut *connection);
     while let Some(row) = rows.try_next().await? {
-        objects.push(read_object(&row, cipher)?);
+        objects.push(read_object(&row, cipher)?.pack());
     }
     drop(rows);
     let sql = "SELECT rv, gone, kind, namespace, name, uid, sealed, body, sum FROM changes WHERE rv > ?
                ORDER BY rv DESC LIMIT ?";
     let [after, limit] =
         [compacted_up_to, RECENT_CHANGES as u64].map(|number| i64::try_from(number).unwrap_or(i64::MAX));
-    let rows = sqlx::query(sql).bind(after).bind(limit).fetch_all(&mut *connection).await?;
-    let change = |row| {
-        Ok(StoredChange {
-            resource_version: version(row)?,
-            is_deletion: row.try_get::<i64, _>("gone")? == 1,
-            object: read_object(row, cipher)?,
-        })
-    };
-    let changes = rows.iter().rev().map(change).collect::<Result<_, OpenError>>()?;
+    let mut changes = Vec::new();
+    let mut rows = sqlx::query(sql).bind(after).bind(limit).fetch(&mut *connection);
+    while let Some(row) = rows.try_next().await? {
+        changes.push(read_change(&row, cipher)?);
+    }
+    drop(rows);
+    changes.reverse();
     let rows = sqlx::query("SELECT uid, body, sum FROM intents").fetch_all(&mut *connection).await?;
     let intents = rows.iter().map(read_intent).collect::<Result<_, _>>()?;
     let resource_version = newest_version(connection).await?;
@@ -131,6 +130,16 @@ pub(super) async fn load(
         return Err(OpenError::damaged("it records more deleted changes than it ever had"));
     }
     Ok(Loaded { objects, changes, intents, resource_version })
+}
+
+fn read_change(row: &SqliteRow, cipher: &Cipher) -> Result<StoredChange, OpenError> {
+    let object = read_object(row, cipher)?;
+    Ok(StoredChange {
+        resource_version: version(row)?,
+        is_deletion: row.try_get::<i64, _>("gone")? == 1,
+        key: object.key(),
+        after: json(&object),
+    })
 }
 
 fn version(row: &SqliteRow) -> Result<u64, OpenError> {

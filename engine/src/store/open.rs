@@ -302,6 +302,6 @@ fn build_state(loaded: Loaded, kinds: &BTreeMap<&'static str, KindInfo>) -> Stat
         state.insert(&object.key(), &object, kind);
     }
     state.intents = loaded.intents.into_iter().map(|intent| (intent.uid.clone(), intent)).collect();
-    state.recent = Recent::from_stored(&loaded.changes);
+    state.recent = Recent::from_stored(loaded.changes);
     state
 }

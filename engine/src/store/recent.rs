@@ -12,7 +12,7 @@ use crate::object::{Key, Object};
 pub(super) const RECENT_CHANGES: usize = 1024;
 
 /// An object as JSON. The state after one change and the state before the next one share their bytes.
-type Json = Arc<[u8]>;
+pub(super) type Json = Arc<[u8]>;
 
 /// The newest changes, oldest first, without gaps.
 #[derive(Default)]
@@ -41,18 +41,17 @@ enum Before {
 
 impl Recent {
     /// The newest changes of the database.
-    pub(super) fn from_stored(changes: &[StoredChange]) -> Self {
+    pub(super) fn from_stored(changes: Vec<StoredChange>) -> Self {
         // If the first change ever is among them, then none is missing.
         let is_complete = changes.first().is_some_and(|first| first.resource_version == 1);
         let mut states: HashMap<Key, Before> = HashMap::new();
-        let changes = changes.iter().map(|change| {
-            let (key, after) = (change.object.key(), json(&change.object));
-            let state = if change.is_deletion { Before::Absent } else { Before::Exists(after.clone()) };
-            let unknown = if is_complete { Before::Absent } else { Before::Unknown };
-            let before = states.insert(key.clone(), state).unwrap_or(unknown);
-            let StoredChange { resource_version, is_deletion, .. } = *change;
-            Arc::new(RecentChange { resource_version, key, is_deletion, after, before })
-        });
+        let changes =
+            changes.into_iter().map(|StoredChange { resource_version, is_deletion, key, after }| {
+                let state = if is_deletion { Before::Absent } else { Before::Exists(after.clone()) };
+                let unknown = if is_complete { Before::Absent } else { Before::Unknown };
+                let before = states.insert(key.clone(), state).unwrap_or(unknown);
+                Arc::new(RecentChange { resource_version, key, is_deletion, after, before })
+            });
         Self { changes: changes.collect() }
     }
 
@@ -121,7 +120,7 @@ fn is_key_of(key: &Key, object: &Object) -> bool {
         && key.namespace == object.metadata.namespace.as_deref().unwrap_or_default()
 }
 
-fn json(object: &Object) -> Json {
+pub(super) fn json(object: &Object) -> Json {
     serde_json::to_vec(object).expect("an object always serialises").into()
 }
 

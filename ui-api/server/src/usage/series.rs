@@ -92,6 +92,7 @@ impl Steps {
             }
             self.averages.push_back(None);
         }
+        self.averages.shrink_to(length.unsigned_abs() as usize);
         (self.last, self.count) = (step, if distance == 0 { self.count } else { 0 });
     }
 }
