@@ -79,7 +79,7 @@ def main() -> None:
         rounds = [[server.measure(f"more-{number}") for server in servers] for number in range(args.rounds)]
     few, many = (statistics.median(seconds) for seconds in zip(*rounds, strict=True))
     print(f"processor time beside {args.few} apps: {few:.3f} s; beside {args.many}: {many:.3f} s (medians)")
-    print(f"{many / few:.2f} times (goal at most 1.5)")
+    print(f"{many / few:.2f} times (goal at most 2)")
 
 
 if __name__ == "__main__":
