@@ -26,6 +26,8 @@ const SIGNIFICANT_BYTES: u64 = 1 << 20;
 const MAX_MESSAGES: usize = 10;
 const RETRYING: &str = ", retrying after ";
 const RECOVERED: &str = "operation successful after";
+/// How Go begins the report of a crash. A stack trace follows, which would push the cause out of the last messages.
+const CRASH_PREFIXES: [&str; 2] = ["panic: ", "fatal error: "];
 
 pub(super) fn is_about_retry(text: &str) -> bool {
     text.contains(RETRYING) || text.contains(RECOVERED)
@@ -34,6 +36,7 @@ pub(super) fn is_about_retry(text: &str) -> bool {
 pub(super) struct Watch {
     /// restic's last words, oldest first.
     pub(super) messages: Vec<String>,
+    has_crashed: bool,
     process: Option<u32>,
     processes: Option<ProcessTree>,
     patience: Option<Duration>,
@@ -55,6 +58,7 @@ impl Watch {
         let now = Instant::now();
         Self {
             messages: Vec::new(),
+            has_crashed: false,
             process,
             processes: process.map(ProcessTree::new),
             patience,
@@ -89,7 +93,13 @@ impl Watch {
     }
 
     pub(super) fn note_text(&mut self, text: &str) -> Result<(), Failure> {
-        if text.contains(RECOVERED) {
+        if self.has_crashed {
+            return Ok(());
+        }
+        if let Some(cause) = CRASH_PREFIXES.iter().find_map(|prefix| text.strip_prefix(prefix)) {
+            self.has_crashed = true;
+            self.remember(&format!("restic has crashed: {cause}"));
+        } else if text.contains(RECOVERED) {
             self.retrying_since = None;
             self.messages.clear();
         } else if !text.is_empty() {
@@ -175,7 +185,7 @@ impl Watch {
 mod tests {
     use std::time::Duration;
 
-    use super::{MAX_WORKING_TIME, Watch};
+    use super::{Failure, MAX_MESSAGES, MAX_WORKING_TIME, Watch, diagnosis};
 
     const PATIENCE: Duration = Duration::from_secs(2);
 
@@ -194,6 +204,21 @@ mod tests {
         let mut endless = Watch { working_time: MAX_WORKING_TIME, ..working() };
         endless.advanced_at -= MAX_WORKING_TIME + 2 * PATIENCE;
         assert!(endless.check().unwrap_err().into_message().contains("keeps the machine busy"));
+    }
+
+    #[test]
+    fn stack_trace_hides_no_cause() {
+        let diagnose_crash = |before: &str| {
+            let mut watch = Watch::new(None, None, false);
+            let trace = ["golang.org/x/sync/errgroup/errgroup.go:78 +0x95"; 2 * MAX_MESSAGES];
+            for line in [before, "panic: send on closed channel"].into_iter().chain(trace) {
+                watch.note_text(line).unwrap();
+            }
+            diagnosis::diagnose(&watch.messages)
+        };
+        let full = "Save(<data/b7729a4689>) failed: unexpected HTTP response (507): 507 Insufficient Storage";
+        assert!(matches!(diagnose_crash(full), Failure::Full(_)));
+        assert_eq!(diagnose_crash(""), Failure::Other("restic has crashed: send on closed channel".into()));
     }
 
     #[test]
