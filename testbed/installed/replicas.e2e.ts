@@ -153,8 +153,10 @@ async function expectRollingUpdate({ server, laptop, attic, cellar }: Home): Pro
     await expectSpread(server, 'pages');
   });
   expect(failed).toBe(0);
+  // The last old replica may still be stopping.
   for (const box of [server, attic, cellar]) {
-    expect(await box.run(`docker exec ${replicaOf('pages')} env`)).toContain('SAMPLE_VERSION=2');
+    const readEnvironment = () => box.run(`docker exec ${replicaOf('pages')} env`);
+    await until(async () => expect(await readEnvironment()).toContain('SAMPLE_VERSION=2'));
   }
 }
 
