@@ -7,9 +7,7 @@
 use std::collections::VecDeque;
 use std::time::Duration;
 
-/// The time to collect changes while they all have one owner, whose page may be closed until they are written.
-const SINGLE_OWNER_DELAY: Duration = Duration::from_millis(50);
-/// Minimum time to collect other changes.
+/// Minimum time to collect changes.
 const MIN_DELAY: Duration = Duration::from_millis(300);
 /// This many writes within [`WINDOW`] are normal use; more are a burst.
 const MAX_IMMEDIATE_WRITES: usize = 4;
@@ -51,13 +49,10 @@ impl Debounce {
     /// How long to collect changes from now on.
     pub(super) fn delay(&self, now: Duration) -> Duration {
         let is_recent = |time: &Duration| now.saturating_sub(*time) < WINDOW;
-        let owners = self.owners.iter().filter(|(_, time)| is_recent(time)).count();
-        if owners == 1 {
-            return SINGLE_OWNER_DELAY;
-        }
         let is_burst = self.writes.len() == MAX_IMMEDIATE_WRITES
             && self.writes.iter().all(is_recent)
-            && owners == MIN_BURST_OWNERS;
+            && self.owners.len() == MIN_BURST_OWNERS
+            && self.owners.iter().all(|(_, time)| is_recent(time));
         let next = if is_burst { self.reconciled_at.saturating_add(BURST_INTERVAL) } else { now };
         next.saturating_sub(now).max(MIN_DELAY)
     }
@@ -67,7 +62,7 @@ impl Debounce {
 mod tests {
     use std::time::Duration;
 
-    use super::{BURST_INTERVAL, Debounce, MAX_IMMEDIATE_WRITES, MIN_DELAY, SINGLE_OWNER_DELAY, WINDOW};
+    use super::{BURST_INTERVAL, Debounce, MAX_IMMEDIATE_WRITES, MIN_DELAY, WINDOW};
 
     #[test]
     fn delays_writes_longer_during_burst() {
@@ -75,7 +70,7 @@ mod tests {
         let mut now = Duration::ZERO;
         for app in 0..MAX_IMMEDIATE_WRITES {
             debounce.record_change(&app.to_string(), now);
-            assert_eq!(debounce.delay(now), if app == 0 { SINGLE_OWNER_DELAY } else { MIN_DELAY });
+            assert_eq!(debounce.delay(now), MIN_DELAY);
             debounce.record_reconcile(now);
             debounce.record_write(now);
             now += Duration::from_millis(500);
@@ -91,7 +86,7 @@ mod tests {
         let mut debounce = Debounce::default();
         for now in (0..10).map(|step| Duration::from_millis(500 * step)) {
             debounce.record_change("photos", now);
-            assert_eq!(debounce.delay(now), SINGLE_OWNER_DELAY);
+            assert_eq!(debounce.delay(now), MIN_DELAY);
             debounce.record_reconcile(now);
             debounce.record_write(now);
         }
