@@ -24,7 +24,9 @@ run_part() {
     PART=$2 PART_COMMIT=$(current_commit) PART_START=$SECONDS
     about=$(parts get "$PART" about)
     echo "The part $PART: $about"
-    trap 'record_part $?' EXIT
+    # Not the exit code, which the trap sees as 0 when a signal ends the part.
+    PART_RESULT=1
+    trap record_part EXIT
     choose_seed long "$1"
     filter=$(parts get "$PART" rust)
     mapfile -t stories < <(parts get "$PART" stories)
@@ -47,13 +49,14 @@ run_part() {
     done
     FAILED=$((FAILED + ${#NOT_TRIED[@]}))
     summarize long
+    PART_RESULT=0
 }
 
 part_has() { [ -n "$(parts get "$PART" "$1")" ]; }
 
 record_part() {
     [ "$(current_commit)" = "$PART_COMMIT" ] || PART_COMMIT=${PART_COMMIT%-dirty}-dirty
-    parts record "$PART" "$PART_COMMIT" "$1" $((SECONDS - PART_START))
+    parts record "$PART" "$PART_COMMIT" "$PART_RESULT" $((SECONDS - PART_START))
 }
 
 # prepare_part STORIES: builds and images are kept, so only the first part that needs one makes it.
