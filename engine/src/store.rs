@@ -379,7 +379,7 @@ impl Store {
     /// # Errors
     /// A storage error.
     pub async fn history(&self, key: &Key) -> Result<Vec<HistoryRow>, WriteError> {
-        let _reading = self.inner.hooks.start_read();
+        let _reading = self.inner.hooks.start_read().await;
         self.inner.reader.history(key).await
     }
 
@@ -388,7 +388,7 @@ impl Store {
     /// # Errors
     /// A storage error.
     pub async fn history_page(&self, query: HistoryQuery) -> Result<Vec<HistoryEntry>, WriteError> {
-        let _reading = self.inner.hooks.start_read();
+        let _reading = self.inner.hooks.start_read().await;
         self.inner.reader.history_page(query).await
     }
 
@@ -401,7 +401,7 @@ impl Store {
         &self,
         uids: &[String],
     ) -> Result<BTreeMap<String, FormerObject>, WriteError> {
-        let _reading = self.inner.hooks.start_read();
+        let _reading = self.inner.hooks.start_read().await;
         self.inner.reader.former_objects(uids).await
     }
 

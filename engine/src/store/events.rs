@@ -267,7 +267,7 @@ impl Store {
         query: &EventQuery,
         since: Option<Timestamp>,
     ) -> Result<Vec<EventRecord>, WriteError> {
-        let _reading = self.inner.hooks.start_read();
+        let _reading = self.inner.hooks.start_read().await;
         let mut records = self.inner.reader.events(query, since).await?;
         records.retain(|record| {
             record

@@ -35,8 +35,8 @@ pub trait CommitHook: Send + Sync {
     /// All replies are sent, and the writer is idle again.
     fn batch_finished(&self);
 
-    /// A read of the database file starts.
-    fn read_started(&self) {}
+    /// Returns when a read of the database file may start.
+    async fn before_read(&self) {}
 
     /// A read ended or was cancelled.
     fn read_finished(&self) {}
@@ -63,8 +63,10 @@ pub struct Commit {
 }
 
 impl StoreHooks {
-    pub(super) fn start_read(&self) -> ReadGuard {
-        self.commit.iter().for_each(|hook| hook.read_started());
+    pub(super) async fn start_read(&self) -> ReadGuard {
+        if let Some(hook) = &self.commit {
+            hook.before_read().await;
+        }
         ReadGuard(self.commit.clone())
     }
 

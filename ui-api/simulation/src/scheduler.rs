@@ -17,6 +17,7 @@ use hearth_engine::store::{Commit, CommitHook};
 use hearth_fake::Op;
 use hearth_meta::Text;
 use hearth_meta::node::MAIN;
+use tokio::runtime::{self, Handle};
 use tokio::sync::{Notify, mpsc, oneshot};
 
 /// An item of a backend's event stream.
@@ -127,14 +128,34 @@ pub(crate) struct IdleDetector {
     /// The number of store operations in progress.
     busy: AtomicUsize,
     parked: Notify,
+    /// Reads of a store's file that wait for their turn, each with the runtime of its process.
+    readers: Mutex<Vec<(runtime::Id, oneshot::Sender<()>)>>,
 }
 
 impl IdleDetector {
     /// The runtime calls this before it parks its thread.
     pub(crate) fn on_park(&self) {
-        if self.busy.load(Ordering::SeqCst) == 0 && self.armed.swap(false, Ordering::SeqCst) {
+        if self.busy.load(Ordering::SeqCst) == 0
+            && !self.release_reader()
+            && self.armed.swap(false, Ordering::SeqCst)
+        {
             self.parked.notify_one();
         }
+    }
+
+    /// Waits until no other task can run. A read awaits a thread, so the machine's load would decide who continues first.
+    async fn wait_until_alone(&self) {
+        let (sender, released) = oneshot::channel();
+        self.readers.lock().unwrap_or_else(PoisonError::into_inner).push((Handle::current().id(), sender));
+        let _ = released.await;
+    }
+
+    /// Lets the oldest read of the current runtime start, and returns whether there was one.
+    fn release_reader(&self) -> bool {
+        let mut readers = self.readers.lock().unwrap_or_else(PoisonError::into_inner);
+        readers.retain(|(_, sender)| !sender.is_closed());
+        let oldest = readers.iter().position(|(runtime, _)| *runtime == Handle::current().id());
+        oldest.is_some_and(|index| readers.remove(index).1.send(()).is_ok())
     }
 
     /// Returns when no task can continue.
@@ -297,7 +318,8 @@ impl CommitHook for Scheduler {
         self.idle.busy.fetch_sub(1, Ordering::SeqCst);
     }
 
-    fn read_started(&self) {
+    async fn before_read(&self) {
+        self.idle.wait_until_alone().await;
         self.idle.busy.fetch_add(1, Ordering::SeqCst);
     }
 
