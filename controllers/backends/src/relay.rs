@@ -13,7 +13,7 @@ use hearth_backend_macros::backend;
 use serde::{Deserialize, Serialize};
 
 use crate::snapshots::CopyProgress;
-use crate::transfers::BackupTree;
+use crate::transfers::{BackupTree, Selection};
 use crate::volumes::DataDir;
 use crate::{BackendError, Backends};
 
@@ -65,6 +65,10 @@ pub struct Side {
     pub is_destination: bool,
     /// Whether the source may change meanwhile. A file that does so arrives as it was read.
     pub is_in_use: bool,
+    /// The files that a restore is about to compare with its backup. The sender compares them with their copies even if size
+    /// and times are unchanged, because damage changes neither.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub restored: Option<Selection>,
 }
 
 impl Side {
@@ -123,7 +127,7 @@ pub async fn copy_tree(
     is_in_use: bool,
     progress: &(dyn Fn(CopyProgress) + Sync),
 ) -> Result<Copied, BackendError> {
-    let (copied, unreadable) = copy_readable(from, to, is_in_use, progress).await?;
+    let (copied, unreadable) = copy_readable(from, to, is_in_use, None, progress).await?;
     unreadable.into_iter().next().map_or(Ok(copied), |first| Err(BackendError::Failed(first)))
 }
 
@@ -132,9 +136,15 @@ pub async fn copy_readable(
     (from, source): (&Backends, &Tree),
     (to, destination): (&Backends, &Tree),
     is_in_use: bool,
+    restored: Option<&Selection>,
     progress: &(dyn Fn(CopyProgress) + Sync),
 ) -> Result<(Copied, Vec<String>), BackendError> {
-    let side = |tree: &Tree, is_destination| Side { tree: tree.clone(), is_destination, is_in_use };
+    let side = |tree: &Tree, is_destination| Side {
+        tree: tree.clone(),
+        is_destination,
+        is_in_use,
+        restored: restored.cloned(),
+    };
     let sender = (&*from.relay, from.relay.begin_pass(&side(source, false)).await?);
     let result = async {
         let receiver = (&*to.relay, to.relay.begin_pass(&side(destination, true)).await?);

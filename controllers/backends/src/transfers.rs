@@ -226,7 +226,7 @@ impl Destination {
 }
 
 /// Which files of a [`Destination`] are restored.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Selection {
     All,
     /// Only those that are absent.

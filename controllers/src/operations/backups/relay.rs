@@ -106,7 +106,7 @@ impl Relay<'_> {
                 self.deliver(Some(id.instance.clone()), Work::AcceptDownload { id, paths }).await
             }
             Work::RestoreFiles { from, into, selection, keep_changed_as } => {
-                let (owner, path, unreadable) = self.keep_live(&into).await?;
+                let (owner, path, unreadable) = self.keep_live(&into, Some(&selection)).await?;
                 // It would count as missing, and be replaced.
                 if let Some(first) = unreadable.first().filter(|_| selection == Selection::Missing) {
                     return Err(text!(
@@ -141,7 +141,7 @@ impl Relay<'_> {
     async fn collect(&self, source: Source, backup: &str) -> Result<Option<Source>, Halt> {
         let (instance, sealed_paths, live_paths, description) = match source {
             Source::Folder { folder, description } => {
-                let (owner, path, unreadable) = self.keep_live(&Destination::Folder(folder)).await?;
+                let (owner, path, unreadable) = self.keep_live(&Destination::Folder(folder), None).await?;
                 return Ok(Some(Source::Kept { owner, paths: vec![path], description, unreadable }));
             }
             Source::LiveApp { instance, live_paths, description } => {
@@ -160,18 +160,22 @@ impl Relay<'_> {
         let mut unreadable = Vec::new();
         for path in &sealed_paths {
             let sealed = BackupTree::Sealed { data_dir: data_dir(path), backup: backup.to_owned() };
-            unreadable.extend(self.keep(sealed, &owner, path).await?);
+            unreadable.extend(self.keep(sealed, &owner, path, None).await?);
         }
         for path in &live_paths {
             let live = BackupTree::Live(Destination::DataDir(data_dir(path)));
-            unreadable.extend(self.keep(live, &owner, path).await?);
+            unreadable.extend(self.keep(live, &owner, path, None).await?);
         }
         unreadable.truncate(MAX_UNREADABLE);
         Ok(Some(Source::Kept { owner, paths: [sealed_paths, live_paths].concat(), description, unreadable }))
     }
 
     /// Returns the owner and the path of the copy, and some of the files that could not be read.
-    async fn keep_live(&self, live: &Destination) -> Result<(String, String, Vec<String>), Halt> {
+    async fn keep_live(
+        &self,
+        live: &Destination,
+        restored: Option<&Selection>,
+    ) -> Result<(String, String, Vec<String>), Halt> {
         let (owner, path) = match live {
             Destination::DataDir(it) => (kept_name(&it.instance, self.node), it.path.clone()),
             Destination::Folder(it) => {
@@ -185,14 +189,20 @@ impl Relay<'_> {
                 )
             }
         };
-        let unreadable = self.keep(BackupTree::Live(live.clone()), &owner, &path).await?;
+        let unreadable = self.keep(BackupTree::Live(live.clone()), &owner, &path, restored).await?;
         Ok((owner, path, unreadable))
     }
 
     /// Returns some of the files that could not be read, by their paths in the item.
-    async fn keep(&self, from: BackupTree, owner: &str, path: &str) -> Result<Vec<String>, Halt> {
+    async fn keep(
+        &self,
+        from: BackupTree,
+        owner: &str,
+        path: &str,
+        restored: Option<&Selection>,
+    ) -> Result<Vec<String>, Halt> {
         let (home, to) = (self.phase.home, BackupTree::Kept { owner: owner.into(), path: path.into() });
-        let (copied, unreadable) = self.copy((&self.joined, from), (&home.backends, to)).await?;
+        let (copied, unreadable) = self.copy((&self.joined, from), (&home.backends, to), restored).await?;
         let Copied::NoRoom { missing_bytes } = copied else {
             return Ok(unreadable
                 .iter()
@@ -218,7 +228,7 @@ impl Relay<'_> {
         // An acceptance from before a restart would move files away while they arrive.
         self.joined.transfers.cancel(Lane::Restore).await.map_err(Halt::of_item)?;
         let from = (&self.phase.home.backends, BackupTree::Fetched);
-        match self.copy(from, (&self.joined, BackupTree::Received { instance })).await?.0 {
+        match self.copy(from, (&self.joined, BackupTree::Received { instance }), None).await?.0 {
             Copied::Complete => self.on_joined(accept).await,
             Copied::NoRoom { missing_bytes } => Err(text!(
                 NoRoomForRestoredData,
@@ -233,10 +243,10 @@ impl Relay<'_> {
         &self,
         from: (&Backends, BackupTree),
         to: (&Backends, BackupTree),
+        restored: Option<&Selection>,
     ) -> Result<(Copied, Vec<String>), Halt> {
         let (is_in_use, report) = (matches!(from.1, BackupTree::Live(_)), |copied| self.phase.report(copied));
-        copy_readable((from.0, &Tree::Backup(from.1)), (to.0, &Tree::Backup(to.1)), is_in_use, &report)
-            .await
-            .map_err(Halt::of_item)
+        let (from, to) = ((from.0, &Tree::Backup(from.1)), (to.0, &Tree::Backup(to.1)));
+        copy_readable(from, to, is_in_use, restored, &report).await.map_err(Halt::of_item)
     }
 }

@@ -53,7 +53,11 @@ impl Machine {
 
     async fn begin(&self, is_destination: bool) -> String {
         let tree = if is_destination { Tree::Arriving(data_dir()) } else { Tree::Data(data_dir()) };
-        self.backends.relay.begin_pass(&Side { tree, is_destination, is_in_use: false }).await.unwrap()
+        self.backends
+            .relay
+            .begin_pass(&Side { tree, is_destination, is_in_use: false, restored: None })
+            .await
+            .unwrap()
     }
 }
 
@@ -206,7 +210,10 @@ async fn hostile_server_names_no_tree_outside() {
             [(Tree::Data(named.clone()), false), (Tree::Arriving(named.clone()), true)]
         {
             assert!(
-                relay.begin_pass(&Side { tree, is_destination, is_in_use: false }).await.is_err(),
+                relay
+                    .begin_pass(&Side { tree, is_destination, is_in_use: false, restored: None })
+                    .await
+                    .is_err(),
                 "{named}"
             );
         }

@@ -265,7 +265,12 @@ async fn directories_of_the_proxy_are_not_relayed() {
     let agent = start(&directory, false).await;
     for (instance, expected) in [(crate::gate::proxy::INSTANCE, "refused"), ("app", "allowed")] {
         let data_dir = DataDir { instance: instance.into(), path: "run".into() };
-        let side = Side { tree: Tree::Data(data_dir.clone()), is_destination: false, is_in_use: true };
+        let side = Side {
+            tree: Tree::Data(data_dir.clone()),
+            is_destination: false,
+            is_in_use: true,
+            restored: None,
+        };
         assert_eq!(ask(&agent, RelayRequest::BeginPass(side)).await, expected);
         assert_eq!(ask(&agent, RelayRequest::AcceptArrival { data_dir, marker: "a".into() }).await, expected);
     }

@@ -10,7 +10,7 @@ use std::os::fd::AsFd as _;
 use std::os::unix::fs::FileExt as _;
 
 use hearth_trees::job::Job;
-use hearth_trees::pass;
+use hearth_trees::{pass, walk};
 use rustix::fs::FallocateFlags;
 
 use super::ledger::{Ledger, Written};
@@ -56,6 +56,20 @@ fn hash_blocks(file: &File, range: &Range<u64>, job: &Job) -> io::Result<Vec<u8>
         job.advance(0)
     })?;
     Ok(hashes)
+}
+
+/// `None` if the file cannot be read.
+pub(super) fn hash_file(parent: &File, name: &[u8], job: &Job) -> io::Result<Option<blake3::Hash>> {
+    let mut hasher = blake3::Hasher::new();
+    let hashed = walk::open_file(parent, name).and_then(|file| {
+        read(&file, &(0..file.metadata()?.len()), |_, bytes| {
+            hasher.update(bytes);
+            job.advance(bytes.len() as u64)
+        })
+    });
+    // The error may have been that of a cancelled job.
+    job.advance(0)?;
+    Ok(hashed.ok().map(|()| hasher.finalize()))
 }
 
 fn find_changes(file: &File, window: &Range<u64>, wire: &mut Wire, job: &Job) -> io::Result<Vec<Range<u64>>> {

@@ -111,9 +111,14 @@ impl<'a> Ledger<'a> {
         self.earlier.is_empty()
     }
 
-    /// Whether an earlier pass has left this receipt, which is then kept.
+    /// Whether an earlier pass has left this receipt.
+    pub(super) fn has(&self, receipt: u64) -> bool {
+        self.earlier.contains(&receipt)
+    }
+
+    /// Like [`Self::has`], and the receipt is then kept.
     pub(super) fn renew(&mut self, receipt: u64) -> bool {
-        let is_current = self.earlier.contains(&receipt);
+        let is_current = self.has(receipt);
         if is_current {
             self.add_receipt(receipt);
         }

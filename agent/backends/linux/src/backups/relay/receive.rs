@@ -42,6 +42,8 @@ enum Expected {
 struct Receiver<'a> {
     top: File,
     is_in_use: bool,
+    /// Whether the sender has met a file that it cannot read.
+    has_discarded: bool,
     levels: Vec<Level>,
     /// With their paths.
     expected: Vec<(Vec<u8>, Expected)>,
@@ -68,7 +70,16 @@ pub(super) fn run(
     let received = pass::check_room(top.fd(), missing_bytes).and_then(|()| {
         let top = walk::open_dir(top.fd(), b".")?;
         let levels = vec![Level::open(top.try_clone()?, b".".to_vec())?];
-        let mut receiver = Receiver { top, is_in_use, levels, expected: Vec::new(), ledger, wire, job };
+        let mut receiver = Receiver {
+            top,
+            is_in_use,
+            has_discarded: false,
+            levels,
+            expected: Vec::new(),
+            ledger,
+            wire,
+            job,
+        };
         while !receiver.levels.is_empty() {
             receiver.receive_batch()?;
         }
@@ -142,9 +153,21 @@ impl Receiver<'_> {
                 self.expected.push((path, Expected::HardLink));
                 Ok(wire::SEND_ALL)
             }
-            wire::ENTRY => {
+            wire::ENTRY | wire::HASHED_ENTRY => {
                 let (version, is_linked) = (self.wire.read_number()?, self.wire.read_number()? != 0);
-                if found.is_some_and(|found| self.ledger.renew(receipt(version, &found, is_linked))) {
+                let receipt = found.map(|found| receipt(version, &found, is_linked));
+                if tag == wire::HASHED_ENTRY {
+                    let hash = self.wire.read_bytes(blake3::OUT_LEN)?;
+                    if receipt.is_some_and(|receipt| self.ledger.has(receipt))
+                        && content::hash_file(parent, name.to_bytes(), self.job)?
+                            .is_none_or(|own| own != *hash)
+                    {
+                        // One of the two is damaged, so the copy cannot be compared in blocks.
+                        self.expected.push((path, Expected::Entry { is_linked, has_copy: false }));
+                        return Ok(wire::SEND_ALL);
+                    }
+                }
+                if receipt.is_some_and(|receipt| self.ledger.renew(receipt)) {
                     return Ok(wire::CURRENT);
                 }
                 let has_copy = found.is_some_and(|found| can_change_in_place(&found));
@@ -168,6 +191,8 @@ impl Receiver<'_> {
         let first = self.wire.read_bytes(wire::MAX_PATH_BYTES)?.to_vec();
         let ((directory, first), (parent, name)) = (self.open_parent(&first)?, self.open_parent(path)?);
         let inode = match walk::stat(directory.as_fd(), &first) {
+            // An earlier version may not pass for its copy under this name either.
+            Err(_) if self.has_discarded => return clear(&parent, &name),
             // The sender has skipped it.
             Err(_) if self.is_in_use => return Ok(()),
             found => found?.stx_ino,
@@ -184,6 +209,7 @@ impl Receiver<'_> {
         if !self.is_in_use {
             return Err(invalid("an incomplete file"));
         }
+        self.has_discarded = true;
         self.ledger.forget_written(path);
         let (parent, name) = self.open_parent(path)?;
         clear(&parent, &name)

@@ -1,13 +1,16 @@
 //! The side that reads. It offers every entry, and sends those that the receiver asks for.
 
-use std::collections::HashMap;
+use std::collections::{HashMap, HashSet};
 use std::ffi::CString;
 use std::fs::File;
 use std::io;
 use std::os::fd::AsFd as _;
+use std::path::Path;
 use std::time::UNIX_EPOCH;
 
 use hearth_backends::relay::{MAX_UNREADABLE, Side};
+use hearth_backends::transfers::Selection;
+use hearth_kinds::restore::lossy_name;
 use hearth_trees::directory::Directory;
 use hearth_trees::job::Job;
 use hearth_trees::pass::changed_at;
@@ -34,6 +37,8 @@ enum Offer {
 struct Sender<'a> {
     top: &'a File,
     side: &'a Side,
+    /// The paths of [`Side::restored`].
+    selected: HashSet<&'a Path>,
     unreadable: Vec<String>,
     /// An entry that has changed since this second may change again without getting another time.
     started_at: i64,
@@ -60,9 +65,14 @@ pub(super) fn run(top: &Directory, side: &Side, wire: &mut Wire, job: &Job) -> i
     job.set_total(size.content_bytes, 1);
     wire.write_numbers(&[wire::FORMAT, size.disk_bytes])?;
     let (tree, top) = (top, &walk::open_dir(top.fd(), b".")?);
+    let selected = match &side.restored {
+        Some(Selection::Paths(paths)) => paths.iter().map(Path::new).collect(),
+        _ => HashSet::new(),
+    };
     let mut sender = Sender {
         top,
         side,
+        selected,
         unreadable: Vec::new(),
         started_at,
         files: 0,
@@ -146,7 +156,7 @@ impl Sender<'_> {
                     self.offer_directory(&child, &path, depth + 1)?;
                 }
                 FileType::RegularFile | FileType::Symlink | FileType::Fifo => {
-                    self.offer_entry(name, path, &stat)?
+                    self.offer_entry(directory, name, path, &stat)?
                 }
                 // Sockets and devices hold no data.
                 _ => {}
@@ -155,19 +165,46 @@ impl Sender<'_> {
         self.offer(wire::LEAVE, Offer::Leave(node))
     }
 
-    fn offer_entry(&mut self, name: &[u8], path: Vec<u8>, stat: &Statx) -> io::Result<()> {
-        self.files += u64::from(walk::file_type(stat) == FileType::RegularFile);
+    fn is_restored(&self, path: &[u8]) -> bool {
+        let name = || lossy_name(path.strip_prefix(b"./").unwrap_or(path));
+        match self.side.restored {
+            Some(Selection::All) => true,
+            Some(Selection::Paths(_)) => {
+                Path::new(&name()).ancestors().any(|above| self.selected.contains(above))
+            }
+            Some(Selection::Missing) | None => false,
+        }
+    }
+
+    fn offer_entry(&mut self, parent: &File, name: &[u8], path: Vec<u8>, stat: &Statx) -> io::Result<()> {
+        let is_file = walk::file_type(stat) == FileType::RegularFile;
+        let is_hashed = is_file && self.is_restored(&path);
+        self.files += u64::from(is_file);
         let is_linked = stat.stx_nlink > 1;
         if is_linked {
             let first = self.linked.entry(stat.stx_ino).or_insert_with(|| path.clone()).clone();
-            if first != path {
+            if first != path && (!is_hashed || self.is_restored(&first)) {
                 self.offer(wire::HARD_LINK, Offer::HardLink { first })?;
                 return self.wire.write_bytes(name);
             }
         }
-        self.offer(wire::ENTRY, Offer::Entry { path, bytes: stat.stx_size.min(stat.stx_blocks * 512) })?;
+        // Hashing counts as progress by itself.
+        let (tag, bytes) = match is_hashed {
+            true => (wire::HASHED_ENTRY, 0),
+            false => (wire::ENTRY, stat.stx_size.min(stat.stx_blocks * 512)),
+        };
+        self.offer(tag, Offer::Entry { path, bytes })?;
         self.wire.write_bytes(name)?;
-        self.wire.write_numbers(&[self.version(stat), is_linked.into()])
+        self.wire.write_numbers(&[self.version(stat), is_linked.into()])?;
+        if is_hashed { self.send_hash(parent, name, stat) } else { Ok(()) }
+    }
+
+    /// A file that cannot be read has no bytes for a hash.
+    fn send_hash(&mut self, parent: &File, name: &[u8], stat: &Statx) -> io::Result<()> {
+        let hash = content::hash_file(parent, name, self.job)?;
+        self.wire.write_bytes(hash.as_ref().map_or(&[][..], |hash| hash.as_slice()))?;
+        // The receiver reads its copy while the next file is read here.
+        if stat.stx_size >= content::MIN_COMPARED_BYTES { self.wire.flush() } else { Ok(()) }
     }
 
     fn send_batch(&mut self) -> io::Result<()> {

@@ -4,7 +4,7 @@
 //! receiver  FORMAT, and whether it wants the size
 //! sender    FORMAT, the size
 //! repeated:
-//!   sender    offers (ENTER name | ENTRY name version is_linked | HARD_LINK name | LEAVE), then END
+//!   sender    offers (ENTER name | ENTRY name version is_linked | HASHED_ENTRY ... hash | HARD_LINK name | LEAVE), then END
 //!   receiver  one answer for each offer
 //!   sender    for each offer that is not CURRENT: SKIPPED, UNREADABLE, or its kind with its metadata and content
 //! ```
@@ -35,6 +35,8 @@ pub(super) const HOLE: u64 = 10;
 pub(super) const COMPARE: u64 = 11;
 /// In place of an entry or of the rest of its content. The receiver deletes its copy.
 pub(super) const UNREADABLE: u64 = 12;
+/// An `ENTRY` with the hash of its content. Only a sender that is told of a restore offers it, so earlier versions never get it.
+pub(super) const HASHED_ENTRY: u64 = 13;
 
 pub(super) const CURRENT: u8 = 0;
 pub(super) const SEND_ALL: u8 = 1;

@@ -1,10 +1,10 @@
 //! The files of a joined machine on their way to a repository.
 
 use hearth_backends::relay::{Copied, Tree, copy_readable, copy_tree};
-use hearth_backends::transfers::{BackupTree, Destination, Source, Work};
+use hearth_backends::transfers::{BackupTree, Destination, Saved, Selection, Source, Work};
 use hearth_backends::volumes::DataDir;
 
-use super::{Fixture, label};
+use super::{Fixture, PHOTOS, label, photos};
 
 /// `bad` loses its inode. The others end in a read error: `compared` has an earlier copy, and `torn` has none.
 const DAMAGE: &str = r#"
@@ -31,7 +31,8 @@ async fn long_unreadable_files_stop_a_move_but_no_backup() {
     assert_eq!(copy_tree((from, &live), (to, &kept), true, &drop).await, Ok(Copied::Complete));
 
     joined.shell(DAMAGE);
-    let (copied, mut unreadable) = copy_readable((from, &live), (to, &kept), true, &drop).await.unwrap();
+    let (copied, mut unreadable) =
+        copy_readable((from, &live), (to, &kept), true, None, &drop).await.unwrap();
     assert_eq!(copied, Copied::Complete);
     unreadable.sort();
     let names = Vec::from_iter(unreadable.iter().filter_map(|it| it.split(':').next()));
@@ -49,4 +50,72 @@ async fn long_unreadable_files_stop_a_move_but_no_backup() {
         let error = copy_tree((from, &data), (to, &arriving), is_in_use, &drop).await.unwrap_err();
         assert!(error.message().contains("bad: "), "{error}");
     }
+}
+
+/// btrfs refuses to read a changed block, and ext4 returns it.
+#[tokio::test]
+async fn long_restores_damaged_files_on_joined_machine() {
+    for (mkfs, is_noticed) in [("mkfs.btrfs", true), ("mkfs.ext4", false)] {
+        let (Some(joined), Some(first)) = (Fixture::new(), Fixture::new()) else { return };
+        restore_damaged_files((&joined, &first), mkfs, is_noticed).await;
+    }
+}
+
+async fn restore_damaged_files((joined, first): (&Fixture, &Fixture), mkfs: &str, is_noticed: bool) {
+    joined.fill_photos("true").await;
+    // Only a file that is older than the pass gets a receipt.
+    joined.shell(&format!(
+        "truncate -s 120M image; {mkfs} -q image; mount -o loop image {PHOTOS}; mkdir -p saved/2026; cd saved
+         for name in 2026/beach tree lake; do head -c 70000 /dev/urandom > $name; done
+         head -c 1M /dev/urandom > film; head -c 1M /dev/urandom > intact
+         for name in tree lake film intact; do ln $name $name-again; done; cp -a . ../{PHOTOS}; sleep 2"
+    ));
+    let (from, to, owner) = (&joined.backends, &first.backends, "photos@attic".to_owned());
+    let live = Tree::Backup(BackupTree::Live(Destination::Folder(photos())));
+    let kept = Tree::Backup(BackupTree::Kept { owner: owner.clone(), path: String::new() });
+    let keep = async |restored: Option<&Selection>| {
+        copy_readable((from, &live), (to, &kept), true, restored, &drop).await.unwrap().1
+    };
+    let (target, unreadable) = (first.open_folder().await, keep(None).await);
+    let source = Source::Kept {
+        owner: owner.clone(),
+        paths: vec![String::new()],
+        description: "{}".into(),
+        unreadable,
+    };
+    let upload = Work::Upload { target: target.clone(), label: label("folder/household/photos"), source };
+    let saved = Saved { target, snapshot: first.complete(upload).await.snapshot.unwrap() };
+    let describe_intact = || first.shell("stat -c '%i %y' instances/.hearth-kept/*/*/intact*");
+    let intact = describe_intact();
+
+    joined.shell(&format!(
+        r#"umount {PHOTOS}
+           for name in 2026/beach tree lake film; do
+               python3 -c "image = open('image', 'r+b'); image.seek(image.read().rindex(open('saved/$name', 'rb').read()[8192:8300])); image.write(b'bad')"
+           done
+           mount -o loop image {PHOTOS}"#
+    ));
+    assert_eq!(keep(None).await, [""; 0], "their sizes and times are unchanged");
+    let chosen = Selection::Paths(["2026", "tree", "lake-again"].map(str::to_owned).to_vec());
+    for (selection, damaged) in
+        [(chosen, "2026/beach tree lake-again"), (Selection::All, "tree-again lake film film-again")]
+    {
+        let list_damaged = || {
+            joined.shell(&format!(
+                "for name in {damaged}; do cmp -s saved/$name {PHOTOS}/$name || echo $name; done | xargs"
+            ))
+        };
+        assert_eq!(list_damaged(), damaged);
+        assert_eq!(!keep(Some(&selection)).await.is_empty(), is_noticed);
+        let (owner, path) = (owner.clone(), String::new());
+        first.complete(Work::FetchFiles { from: saved.clone(), owner, path, selection }).await;
+        let (fetched, received) =
+            (Tree::Backup(BackupTree::Fetched), Tree::Backup(BackupTree::Received { instance: None }));
+        assert_eq!(copy_tree((to, &fetched), (from, &received), false, &drop).await, Ok(Copied::Complete));
+        joined
+            .complete(Work::AcceptFiles { into: Destination::Folder(photos()), keep_changed_as: None })
+            .await;
+        assert_eq!(list_damaged(), "", "{mkfs}");
+    }
+    assert_eq!(describe_intact(), intact, "it was not sent again");
 }

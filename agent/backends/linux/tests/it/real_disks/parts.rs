@@ -54,7 +54,8 @@ async fn failing_part_makes_the_backup_incomplete() {
     let (target, _) = add_target(&fixture, "nas", json!({ "folder": "/mnt/repository" })).await;
     let live = Tree::Backup(BackupTree::Live(Destination::Folder(photos())));
     let kept = Tree::Backup(BackupTree::Kept { owner: "photos@attic".into(), path: String::new() });
-    let send = async || copy_readable((backends, &live), (backends, &kept), true, &drop).await.unwrap().1;
+    let send =
+        async || copy_readable((backends, &live), (backends, &kept), true, None, &drop).await.unwrap().1;
 
     let unreadable = complete_transfer(&*backends.transfers, &upload_photos(&target)).await.unreadable;
     let is_named = |line: &String| line.starts_with("2026: ") && line.ends_with(" on the part right");
