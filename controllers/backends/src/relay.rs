@@ -65,8 +65,8 @@ pub struct Side {
     pub is_destination: bool,
     /// Whether the source may change meanwhile. A file that does so arrives as it was read.
     pub is_in_use: bool,
-    /// The files that a restore is about to compare with its backup. The sender compares them with their copies even if size
-    /// and times are unchanged, because damage changes neither.
+    /// The files that a restore is about to compare with its backup. Both sides hash them even if size and times are
+    /// unchanged, because damage changes neither.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub restored: Option<Selection>,
 }

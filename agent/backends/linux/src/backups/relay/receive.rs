@@ -191,7 +191,7 @@ impl Receiver<'_> {
         let first = self.wire.read_bytes(wire::MAX_PATH_BYTES)?.to_vec();
         let ((directory, first), (parent, name)) = (self.open_parent(&first)?, self.open_parent(path)?);
         let inode = match walk::stat(directory.as_fd(), &first) {
-            // An earlier version may not pass for its copy under this name either.
+            // Its first name was unreadable, so the old copy under this name is deleted too.
             Err(_) if self.has_discarded => return clear(&parent, &name),
             // The sender has skipped it.
             Err(_) if self.is_in_use => return Ok(()),

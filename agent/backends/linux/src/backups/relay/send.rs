@@ -196,15 +196,14 @@ impl Sender<'_> {
         self.offer(tag, Offer::Entry { path, bytes })?;
         self.wire.write_bytes(name)?;
         self.wire.write_numbers(&[self.version(stat), is_linked.into()])?;
-        if is_hashed { self.send_hash(parent, name, stat) } else { Ok(()) }
+        if is_hashed { self.send_hash(parent, name) } else { Ok(()) }
     }
 
-    /// A file that cannot be read has no bytes for a hash.
-    fn send_hash(&mut self, parent: &File, name: &[u8], stat: &Statx) -> io::Result<()> {
+    /// Sends no bytes if the file cannot be read. It does not flush: a receiver that hashes a large file takes no input, and a
+    /// further chunk would time out.
+    fn send_hash(&mut self, parent: &File, name: &[u8]) -> io::Result<()> {
         let hash = content::hash_file(parent, name, self.job)?;
-        self.wire.write_bytes(hash.as_ref().map_or(&[][..], |hash| hash.as_slice()))?;
-        // The receiver reads its copy while the next file is read here.
-        if stat.stx_size >= content::MIN_COMPARED_BYTES { self.wire.flush() } else { Ok(()) }
+        self.wire.write_bytes(hash.as_ref().map_or(&[][..], |hash| hash.as_slice()))
     }
 
     fn send_batch(&mut self) -> io::Result<()> {
