@@ -58,7 +58,7 @@ mod step;
 mod plan;
 mod stop;
 mod restart;
-mod storage;
+pub(crate) mod storage;
 mod update;
 mod teardown;
 mod act;

@@ -5,7 +5,7 @@ use std::time::Duration;
 use hearth_backends::other_containers::OtherContainer;
 use hearth_backends::other_files::OtherPath;
 use hearth_backends::{BackendError, Op};
-use hearth_fake::{Behaviour, Machine};
+use hearth_fake::{Behaviour, FILMS_UUID, Machine};
 use hearth_meta::labels::{EXPORTING_UNTIL, IMPORTED_BY};
 use hearth_simulation::crash::{self, Change};
 use hearth_simulation::invariants::all_containers;
@@ -178,14 +178,39 @@ fn back_up(simulation: &mut Simulation, name: &str) {
     simulation.wait(QUIET).unwrap();
 }
 
-fn export_until(simulation: &mut Simulation, until: &str) {
+fn change_app(simulation: &mut Simulation, edit: impl Fn(&mut Value)) {
     let mut app = json!(*simulation.store().get(&key("App", "notes")).unwrap());
-    app["metadata"]["annotations"][EXPORTING_UNTIL] = until.into();
+    edit(&mut app);
     app["metadata"] =
         json!({ "name": "notes", "namespace": "household", "annotations": app["metadata"]["annotations"] });
     app.as_object_mut().unwrap().remove("status");
     simulation.apply(&app);
     simulation.wait(QUIET).unwrap();
+}
+
+fn export_until(simulation: &mut Simulation, until: &str) {
+    change_app(simulation, |app| app["metadata"]["annotations"][EXPORTING_UNTIL] = until.into());
+}
+
+#[test]
+fn app_moves_in_while_the_move_of_its_data_waits() {
+    let mut simulation = prepared(61);
+    simulation.apply(&object("Disk", "tank", &json!({ "uuid": FILMS_UUID })));
+    simulation.wait(QUIET / 5).unwrap();
+    simulation.approve_grants().unwrap();
+    simulation.wait(QUIET).unwrap();
+    simulation.apply(&import(DATA, false));
+    while status_of(&simulation, "Import", "/notes")["phase"] != "Copying" {
+        simulation.step();
+    }
+    change_app(&mut simulation, |app| app["spec"]["storage"] = "tank".into());
+    assert_eq!(
+        status_of(&simulation, "Import", "/notes")["phase"],
+        "Done",
+        "{}",
+        simulation.describe_objects()
+    );
+    assert_eq!(status_of(&simulation, "App", "notes")["storage"], "tank");
 }
 
 #[test]

@@ -9,7 +9,7 @@ use hearth_engine::controller::{Desired, Plan, StepContext, StepError, Unavailab
 use hearth_engine::{Key, Object, Store};
 use hearth_kinds::route::Splash;
 use hearth_kinds::{App, Disk};
-use hearth_meta::{ObjectRef, Reason, Text, text};
+use hearth_meta::{ObjectRef, Reason, Summary, Text, text};
 
 use super::observe::AppObservation;
 use super::stop::{show_page, stop_container};
@@ -161,15 +161,24 @@ pub(super) fn plan_idle(
         (Some(copy), _) => step(MoveWork::RemoveCopy(copy.clone())),
         (None, Some(to)) => step(MoveWork::Copy(to)),
         _ if to == storage.placement.place || plan != Plan::nothing() => plan,
-        _ if storage.unusable.contains(&to) => {
-            wait_for(&to, text!(PlaceIsDestination, "which its data is moved to"))
-        }
+        _ if storage.unusable.contains(&to) => wait_for(&to, describe_destination()),
         _ => {
             let noun =
                 storage.file_user.as_ref().map_or(text!(PresentWork, "the present work"), Holder::name);
             Plan::wait(Wait::new(Reason::Applying, text!(DataMovesAfter, "Its data is moved after {noun}")))
         }
     }
+}
+
+fn describe_destination() -> Text {
+    text!(PlaceIsDestination, "which its data is moved to")
+}
+
+/// Returns the App's summary, or `Ready` if only the move of its data is waiting. That move may be waiting for the caller.
+pub(crate) fn summarize_without_move(app: &App) -> Option<Summary> {
+    let status = &app.current_status()?.common;
+    let is_of_move = |it: &Text| it.code() == Some("DataMovesAfter") || it.has_part(&describe_destination());
+    if status.message.as_ref().is_some_and(is_of_move) { Some(Summary::Ready) } else { status.summary }
 }
 
 /// Stops each service before those that it depends on. `None` once all have stopped.

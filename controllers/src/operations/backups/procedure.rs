@@ -18,6 +18,7 @@ use kube::core::object::HasStatus;
 
 use super::Home;
 use super::waits::wait_for_installation;
+use crate::apps::app::storage::summarize_without_move;
 use crate::operations::driver::{Operation, StatusOf};
 use crate::support::runs::{current_item, phase_of, run_of, unfinished};
 use crate::support::silence::connection_of;
@@ -224,9 +225,11 @@ impl<P: Procedure> Operation for RunOperation<P> {
             Watch::of::<Backup>(unfinished_runs::<P>).if_changed(has_advanced),
             Watch::of::<Restore>(unfinished_runs::<P>).if_changed(has_advanced),
             Watch::of::<App>(unfinished_runs::<P>).if_changed(|old, new| {
-                old.status_differs::<App, _>(new, |it| {
-                    (&it.stopped_for, it.common.summary, &it.last_hook, &it.node)
-                })
+                let summarize = |app: &Object| summarize_without_move(app.read::<App>().ok()?);
+                summarize(old) != summarize(new)
+                    || old.status_differs::<App, _>(new, |it| {
+                        (&it.stopped_for, it.common.summary, &it.last_hook, &it.node)
+                    })
             }),
             Watch::of::<Machine>(unfinished_runs::<P>)
                 .if_changed(|old, new| connection_of(old) != connection_of(new)),

@@ -7,6 +7,7 @@ use hearth_meta::node::MAIN;
 use hearth_meta::{Reason, SignedDuration, Summary, Text, text};
 
 use super::{ImportObservation, ImportStep};
+use crate::apps::app::storage::summarize_without_move;
 use crate::hold::Holder;
 use crate::support::moves::destination;
 use crate::support::triggers::wait_for_machine;
@@ -120,7 +121,7 @@ fn start(
     let (summary, reason) = status.map(|status| (status.summary, status.reason)).unwrap_or_default();
     let has_failed = matches!(summary, Some(Summary::Failed | Summary::NeedsYou))
         && reason != Some(Reason::ApprovalRequired);
-    if summary == Some(Summary::Ready) {
+    if status.is_some() && summarize_without_move(app) == Some(Summary::Ready) {
         step(ImportStep::Enter { phase: ImportPhase::Done, failure: None })
     } else if has_failed || desired.now >= deadline {
         let cause = status

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use hearth_contracts::disks::photos;
+use hearth_engine::Clock;
 use hearth_fake::{FILMS_UUID, Op};
 use hearth_simulation::{Fault, Operation};
 use serde_json::json;
@@ -59,6 +60,35 @@ fn app_is_restored_on_a_full_disk_that_is_named() {
 
     simulation.machine.fill_disk("tank", false);
     wait_until(&mut simulation, "the free space", |it| status(it, "Disk", "/tank")["summary"] == "Ready");
+}
+
+#[test]
+fn app_is_restored_while_the_move_of_its_data_waits() {
+    for is_plugged_in in [true, false] {
+        let mut simulation = home_with_disk(74);
+        succeed(&mut simulation, &backup("first"));
+        if !is_plugged_in {
+            simulation.machine.plug_drive("FAKE-7F2K", None);
+            wait_until(&mut simulation, "the loss", |it| status(it, "Disk", "/tank")["summary"] != "Ready");
+        }
+        let (request, started_at) =
+            (restore("back", json!({ "item": "app/ledger" })), simulation.clock.elapsed());
+        simulation.apply(&request);
+        while status(&simulation, "Restore", "/back")["items"][0]["phase"] != "Replacing" {
+            simulation.step();
+        }
+        simulation.apply(&with(ledger::manifest(OLD), &json!({ "storage": "tank" })));
+        assert_eq!(succeed(&mut simulation, &request)["items"][0]["phase"], "Succeeded");
+        assert!(
+            simulation.clock.elapsed() < started_at + Duration::from_mins(2),
+            "it waited for a time limit"
+        );
+        if is_plugged_in {
+            wait_until(&mut simulation, "the move", |it| status(it, "App", "ledger")["storage"] == "tank");
+        } else {
+            assert_eq!(status(&simulation, "App", "ledger")["reason"], "DiskMissing");
+        }
+    }
 }
 
 #[test]

@@ -13,6 +13,7 @@ use hearth_meta::node::MAIN;
 use hearth_meta::{Reason, SignedDuration, Summary, Text, text};
 
 use crate::apps::app::hooks::has_job;
+use crate::apps::app::storage::summarize_without_move;
 use crate::apps::app::{RECORD, Record};
 use crate::apps::volume::{data_dir, describe_missing_disk, find_missing_disk};
 use crate::operations::backups::Home;
@@ -70,7 +71,7 @@ impl AppContents {
         let is_loose =
             |it: &ListedDataDir| it.data_dir.instance == app.uid() && store.by_uid(&it.marker).is_none();
         for loose in home.backends.volumes.list().await?.into_iter().filter(is_loose) {
-            if app.summary() != Some(Summary::Ready) {
+            if summarize_without_move(&app) != Some(Summary::Ready) {
                 return Err(text!(
                     DataNotTakenOver,
                     "It has not taken over its data directory {path} yet",
@@ -140,7 +141,7 @@ pub(super) fn wait_for_hook(store: &Store, desired: &Desired<Backup>, run: &Run)
 /// An overdue backup begins right after a boot, when nobody knows yet whether the app works. Its controller finds that out.
 fn may_run_hook(app: &App) -> bool {
     let is_installed = app.status.as_ref().is_some_and(|status| status.revision.is_some());
-    let may_work = match app.summary() {
+    let may_work = match summarize_without_move(app) {
         Some(Summary::Ready) => true,
         Some(Summary::Progressing | Summary::Degraded) => is_installed,
         _ => false,

@@ -8,6 +8,7 @@ use hearth_meta::{Reason, SignedDuration, Summary, Text, Timestamp, text};
 
 use crate::apps::app::databases::{is_save, list_containers};
 use crate::apps::app::hooks::describe_failure;
+use crate::apps::app::storage::summarize_without_move;
 use crate::operations::backups::procedure::{Halt, Phase};
 use crate::support::typed::ResourceExt;
 
@@ -22,7 +23,7 @@ fn find_started(store: &Store, instance: Option<&str>) -> Option<App> {
 fn summarize_start(store: &Store, app: &App) -> Option<Summary> {
     let status = app.current_status()?;
     if status.common.reason != Some(Reason::DiskFull) {
-        return app.summary();
+        return summarize_without_move(app);
     }
     let containers = list_containers(store, app.uid());
     let summaries = Vec::from_iter(containers.iter().filter(|it| !is_save(it)).map(ResourceExt::summary));
