@@ -1,4 +1,4 @@
-//! Hostile files are read or rejected within a second and 200 MB; published files within a millisecond.
+//! Hostile files are read or rejected within a second of processor time and 200 MB; published files within a millisecond.
 //!
 //! These limits are for release builds. Debug builds have ten times as long.
 
@@ -195,6 +195,12 @@ fn peak() -> u64 {
     line.trim().split(' ').next().and_then(|number| number.parse::<u64>().ok()).unwrap_or(0) / 1024
 }
 
+/// The processor time of this thread, which other work on the machine does not lengthen.
+fn processor_time() -> Duration {
+    let counters = std::fs::read_to_string("/proc/thread-self/schedstat").unwrap();
+    Duration::from_nanos(counters.split(' ').next().unwrap().parse().unwrap())
+}
+
 #[test]
 fn long_hostile_files_stay_within_time_and_memory_limits() {
     let allowed = Duration::from_secs(1) * time_factor();
@@ -202,13 +208,13 @@ fn long_hostile_files_stay_within_time_and_memory_limits() {
     let large = hearth_charts::admit::Value::Plain("x".repeat(100_000));
     let values = BTreeMap::from([("LARGE".to_owned(), large)]);
     for (name, text) in expanding().into_iter().chain(crowded()).chain(multiplied()).chain(unusual()) {
-        let (before, start) = (peak(), Instant::now());
+        let (before, start) = (peak(), processor_time());
         let files = BTreeMap::from([("compose.yml".to_owned(), text.clone().into_bytes())]);
         let package = Package { files: &files, values: &values, devices: &[], main_service: Some("a") };
         let admitted = admit(&package).is_ok();
-        let admission_time = start.elapsed();
+        let admission_time = processor_time().saturating_sub(start);
         drop(crate::importing::imported(&text, &[]));
-        let with_import = start.elapsed();
+        let with_import = processor_time().saturating_sub(start);
         println!(
             "{admission_time:8.1?} {with_import:8.1?} {:4} MB more  admitted {admitted}  {name}",
             peak().saturating_sub(before)
