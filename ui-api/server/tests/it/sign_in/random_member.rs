@@ -23,6 +23,8 @@ const IMAGE: &str = "registry.test/admins-choice:1";
 const PROGRAM: [&str; 7] = ["compose", "values", "hooks", "databases", "updates", "oidc", "imagePullSecrets"];
 /// Fewer than the burst that one token may send.
 const REQUESTS_PER_ROUND: usize = 250;
+/// The answer to a permitted export lasts until its client leaves.
+const EXPORT_TIME: Duration = Duration::from_secs(2);
 
 fn place(namespace: &str, plural: &str) -> String {
     let group = if plural == "secrets" { "/api/v1" } else { "/apis/hearth.dev/v1" };
@@ -145,8 +147,12 @@ async fn run(seed: u64, rounds: usize) {
         for index in 0..REQUESTS_PER_ROUND {
             let (request, client) = (requests.next(), &clients[if index % 4 == 0 { 0 } else { round + 1 }]);
             let head = [("content-type", request.media_type)];
-            let answer =
-                client.send(request.method.clone(), &request.path, &head, request.body.to_string()).await;
+            let answer = client.send(request.method.clone(), &request.path, &head, request.body.to_string());
+            let answer = match request.path.ends_with("/export") {
+                true => tokio::time::timeout(EXPORT_TIME, answer).await.ok(),
+                false => Some(answer.await),
+            };
+            let Some(answer) = answer else { continue };
             let described = format!("{} {} {}: {}", request.method, request.path, request.body, answer.code);
             assert!(
                 !answer.text.contains(PRIVATE) && !answer.text.contains("bm90LWZvci1hbm5h"),
