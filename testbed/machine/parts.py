@@ -30,6 +30,7 @@ class Part:
     about: str
     needs: list[str] = field(default_factory=list)
     rust: str = ""
+    simulations: bool = False
     dashboard: bool = False
     stories: list[str] = field(default_factory=list)
     checks: bool = False
