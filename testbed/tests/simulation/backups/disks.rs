@@ -8,7 +8,10 @@ use hearth_fake::{FILMS_UUID, Op};
 use hearth_simulation::{Fault, Operation};
 use serde_json::json;
 
-use super::{backup, directory, home, read_state, restore, status, succeed, wait_until, wait_until_ready};
+use super::{
+    PAUSE, backup, complete, directory, home, read_state, restore, status, succeed, wait_until,
+    wait_until_ready,
+};
 use crate::manifests::{object, with};
 use crate::simulation::Simulation;
 use crate::updates::ledger::{self, OLD};
@@ -89,6 +92,25 @@ fn app_is_restored_while_the_move_of_its_data_waits() {
             assert_eq!(status(&simulation, "App", "ledger")["reason"], "DiskMissing");
         }
     }
+}
+
+#[test]
+fn long_app_without_its_folder_holds_up_no_restore() {
+    let mut simulation = home_with_disk(76);
+    simulation.apply(&object("Folder", "films", &json!({ "storage": "tank" })));
+    let grant = json!({ "permissions": { "folders": [{ "folder": "films", "path": "/films" }] } });
+    simulation.apply(&with(ledger::manifest(OLD), &grant));
+    simulation.settle_for(PAUSE).unwrap();
+    succeed(&mut simulation, &backup("first"));
+    simulation.machine.plug_drive("FAKE-7F2K", None);
+    wait_until(&mut simulation, "the loss", |it| status(it, "App", "ledger")["reason"] == "FolderMissing");
+
+    let started_at = simulation.clock.elapsed();
+    let run = complete(&mut simulation, &restore("back", json!({ "item": "app/ledger" })));
+
+    assert!(simulation.clock.elapsed() < started_at + Duration::from_mins(5), "it waited for a time limit");
+    let item = &run["items"][0];
+    assert!(item["phase"] == "NotStarted" && item["message"].to_string().contains("films"), "{run:#}");
 }
 
 #[test]

@@ -1,14 +1,19 @@
 //! Hooks run once for each occasion, beside the running app.
 
+use std::time::Duration;
+
+use hearth_backends::BackendError;
 use hearth_fake::manual_changes::Behaviour;
+use hearth_fake::{FILMS_UUID, Op};
 use hearth_meta::labels::ROLLBACK;
+use hearth_simulation::{Fault, Operation};
 use serde_json::{Value, json};
 
 use super::{
     Running, backup, complete, directory, home, read_state, restore, restore_ledger, status, succeed,
     wait_until, wait_until_ready,
 };
-use crate::manifests::with;
+use crate::manifests::{object, with};
 use crate::simulation::Simulation;
 use crate::updates::ledger::{self, NEW, OLD, PHOTOS};
 
@@ -61,6 +66,32 @@ fn long_each_hook_runs_once_at_its_occasion() {
 }
 
 #[test]
+fn long_hook_runs_while_move_waits_or_fails() {
+    for is_plugged_in in [false, true] {
+        let mut simulation = home_with_hooks(75);
+        simulation.apply(&object("Disk", "tank", &json!({ "uuid": FILMS_UUID })));
+        wait_until(&mut simulation, "the mount", |it| status(it, "Disk", "/tank")["summary"] == "Ready");
+        if !is_plugged_in {
+            simulation.machine.plug_drive("FAKE-7F2K", None);
+            wait_until(&mut simulation, "the loss", |it| status(it, "Disk", "/tank")["summary"] != "Ready");
+        }
+        simulation.faults = Box::new(|operation| match operation {
+            Operation::Call(Op::MoveFiles, _) => Fault::Error(BackendError::Failed("injected".into())),
+            _ => Fault::None,
+        });
+        simulation.apply(&with(manifest(OLD), &json!({ "storage": "tank" })));
+        Running::wait(&mut simulation, Duration::from_mins(20)).unwrap();
+        assert_ne!(status(&simulation, "App", "ledger")["summary"], "Ready");
+
+        let run = succeed(&mut simulation, &backup("first"));
+
+        let hook = status(&simulation, "App", "ledger")["lastHook"].take();
+        assert!(hook["on"] == "beforeBackup" && hook["skipped"] != true, "{hook} {run:#}");
+        assert!(!run.to_string().contains("HookSkipped"), "{run:#}");
+    }
+}
+
+#[test]
 fn long_failing_hook_stops_an_update_but_no_backup() {
     let mut simulation = home_with_hooks(72);
     succeed(&mut simulation, &backup("first"));
@@ -72,7 +103,7 @@ fn long_failing_hook_stops_an_update_but_no_backup() {
         .unwrap();
     simulation.machine.set_behaviour(
         started.rsplit(' ').next().unwrap(),
-        Behaviour::Exits { after: std::time::Duration::ZERO, code: 3 },
+        Behaviour::Exits { after: Duration::ZERO, code: 3 },
     );
     let run = complete(&mut simulation, &backup("second"));
     let item = run["items"].as_array().unwrap().iter().find(|item| item["item"] == "app/ledger").unwrap();

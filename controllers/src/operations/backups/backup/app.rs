@@ -12,6 +12,7 @@ use hearth_kinds::{App, Backup, Power, Revision, Volume};
 use hearth_meta::node::MAIN;
 use hearth_meta::{Reason, SignedDuration, Summary, Text, text};
 
+use crate::apps::app::databases::list_containers;
 use crate::apps::app::hooks::has_job;
 use crate::apps::app::storage::summarize_without_move;
 use crate::apps::app::{RECORD, Record};
@@ -139,12 +140,14 @@ pub(super) fn wait_for_hook(store: &Store, desired: &Desired<Backup>, run: &Run)
 }
 
 /// An overdue backup begins right after a boot, when nobody knows yet whether the app works. Its controller finds that out.
-fn may_run_hook(app: &App) -> bool {
+fn may_run_hook(store: &Store, app: &App) -> bool {
     let is_installed = app.status.as_ref().is_some_and(|status| status.revision.is_some());
+    let containers = list_containers(store, app.uid());
     let may_work = match summarize_without_move(app) {
         Some(Summary::Ready) => true,
         Some(Summary::Progressing | Summary::Degraded) => is_installed,
-        _ => false,
+        // Its services work although a move of its data has failed.
+        _ => !containers.is_empty() && containers.iter().all(|it| it.summary() == Some(Summary::Ready)),
     };
     may_work && app.spec.state == Power::Running
 }
@@ -158,7 +161,7 @@ pub(super) fn run_hook(store: &Store, app: &App, backup: &Backup, item: &mut Ite
         ItemPhase::Pending if app.spec.hooks.iter().all(|hook| hook.on != HookEvent::BeforeBackup) => {
             return false;
         }
-        ItemPhase::Pending if may_run_hook(app) => item.phase = ItemPhase::Preparing,
+        ItemPhase::Pending if may_run_hook(store, app) => item.phase = ItemPhase::Preparing,
         ItemPhase::Pending => (item.phase, item.message) = (ItemPhase::Copying, skipped()),
         ItemPhase::Preparing if is_skipped() => (item.phase, item.message) = (ItemPhase::Copying, skipped()),
         ItemPhase::Preparing => {

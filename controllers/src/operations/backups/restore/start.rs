@@ -14,6 +14,8 @@ use crate::support::typed::ResourceExt;
 
 /// Time to pull its images, and to wait for other installations.
 const START_ALLOWANCE: SignedDuration = SignedDuration::from_mins(10);
+/// For an app that lacks a folder or a device. The restore of that folder may be waiting behind this one.
+const MISSING_ALLOWANCE: SignedDuration = SignedDuration::from_mins(1);
 
 fn find_started(store: &Store, instance: Option<&str>) -> Option<App> {
     store.by_uid(instance?)?.typed().ok()
@@ -40,8 +42,10 @@ fn summarize_start(store: &Store, app: &App) -> Option<Summary> {
 pub(super) fn wait_for_start(store: &Store, run: &Run, now: Timestamp) -> Option<Wait> {
     let (_, item) = run.current().filter(|(_, item)| item.phase == ItemPhase::Starting)?;
     let app = find_started(store, item.instance.as_deref())?;
-    let allowance =
-        START_ALLOWANCE.saturating_add(SignedDuration::from_secs(app.spec.health_deadline_seconds));
+    let allowance = match app.current_status().and_then(|status| status.common.reason) {
+        Some(Reason::FolderMissing | Reason::DeviceMissing) => MISSING_ALLOWANCE,
+        _ => START_ALLOWANCE.saturating_add(SignedDuration::from_secs(app.spec.health_deadline_seconds)),
+    };
     let deadline = item.since.as_ref()?.0.checked_add(allowance).ok().filter(|deadline| now < *deadline)?;
     let is_decided =
         matches!(summarize_start(store, &app), Some(Summary::Ready | Summary::Failed | Summary::NeedsYou));
