@@ -54,6 +54,8 @@ test('upgrade, downgrade, removal and purge keep all files', LONG, ({ launchOpti
 
 test('a version whose agent fails goes back by itself', LONG, ({ launchOptions }) =>
   withInstalledHome(launchOptions, async (home) => {
+    // On an overloaded machine, the trial of an agent that hangs lasts up to ten minutes.
+    test.setTimeout(30 * 60_000);
     const { server, anna } = home;
     await expectReturn(home, '2.0.1', readFileSync(BINARY).subarray(0, 100), 'it cannot execute');
     await anna.goto(DASHBOARD);

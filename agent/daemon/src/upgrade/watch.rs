@@ -18,6 +18,7 @@ use super::directory::Directory;
 use super::plan::{Phase, Step, Trial};
 use super::trial::{Decision, Health, Probes};
 use crate::membership::Membership;
+use crate::systemd::Notifier;
 use crate::{Agent, Config, launch, probe};
 
 /// The only request between versions, so it is the same in every protocol.
@@ -58,8 +59,12 @@ pub async fn watch(config: &Config, agent: i32) -> Result<()> {
     let directory = Directory::of(config);
     let Some(mut trial) = directory.load()?.trial else { return Ok(()) };
     let (start, mut stopwatch, mut probes) = (Instant::now(), Stopwatch::start(), Probes::default());
+    // The trial judges a silent agent, also on an overloaded machine, where the limit of systemd would come first.
+    let mut starting = Notifier::extend_start();
     loop {
-        let decision = probes.add(observe(config).await, start.elapsed(), stopwatch.elapsed());
+        let health = observe(config).await;
+        starting = starting.filter(|_| health == Health::AgentSilent);
+        let decision = probes.add(health, start.elapsed(), stopwatch.elapsed());
         if test_kill_process(agent).is_err() {
             return Ok(());
         }
