@@ -30,7 +30,7 @@ mod lines;
 mod pages;
 mod error;
 mod identity;
-mod rate_limit;
+mod retry;
 mod selection;
 
 pub(super) use error::{ApiError, ClientError};
@@ -374,8 +374,7 @@ impl Client {
         request: http::Result<Request<Body>>,
     ) -> Result<Response<Body>, ClientError> {
         let request = request.map_err(|error| self.unreachable(&error))?;
-        let response =
-            rate_limit::send(&self.http, request).await.map_err(|error| self.unreachable(&error))?;
+        let response = retry::send(&self.http, request).await.map_err(|error| self.unreachable(&error))?;
         self.print_warnings(&response);
         Ok(response)
     }

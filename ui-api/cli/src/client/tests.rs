@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use hearth_server::credentials::{Endpoint, write_kubeconfig};
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::UnixListener;
 
 use super::{Client, ConnectionOptions, JSON, REQUEST_TIMEOUT};
@@ -51,6 +52,32 @@ async fn request_times_out_with_hint_if_server_is_silent() {
         assert!(failure.hint.contains("hearth doctor --data-dir DIR"), "{}", failure.hint);
     }
     silent.abort();
+}
+
+#[tokio::test]
+async fn only_a_read_is_repeated_after_its_connection_has_ended() {
+    let folder = tempfile::tempdir().unwrap();
+    let path = folder.path().join("hearth.sock");
+    let listener = UnixListener::bind(&path).unwrap();
+    // It hangs up on the second request of each connection.
+    let server = tokio::spawn(async move {
+        for number in 1.. {
+            let (mut caller, mut request) = (listener.accept().await.unwrap().0, [0; 4096]);
+            assert_ne!(caller.read(&mut request).await.unwrap(), 0);
+            let answer = format!("HTTP/1.1 200 OK\r\ncontent-length: 1\r\n\r\n{number}");
+            caller.write_all(answer.as_bytes()).await.unwrap();
+            assert_ne!(caller.read(&mut request).await.unwrap(), 0);
+        }
+    });
+    let client =
+        ConnectionOptions { kubeconfig: Some(&path), ..ConnectionOptions::default() }.client().await.unwrap();
+    for number in [1, 2] {
+        assert_eq!(client.get("/version").await.unwrap(), number);
+        // Until the connection is idle, the client would open another.
+        tokio::time::sleep(Duration::from_millis(50)).await;
+    }
+    assert!(client.put_bytes("/file", Vec::new()).await.unwrap_err().is_unreachable());
+    server.abort();
 }
 
 #[tokio::test]
