@@ -20,6 +20,7 @@ use hearth_engine::store::Query;
 use hearth_engine::{Key, Object, Store};
 use hearth_fake::{Machine, Op};
 use hearth_meta::labels;
+use hearth_meta::node::MAIN;
 use status::matches_machine;
 
 use super::scheduler::{Fault, Operation};
@@ -41,6 +42,8 @@ const CHECK_INTERVAL: Duration = Duration::from_secs(30);
 const MAX_STATUS_LAG: Duration = Duration::from_secs(15 * 60);
 /// Maximum age of the read that a status is based on. Reads time out after half a minute.
 const MAX_READ_AGE: Duration = Duration::from_secs(2 * 60);
+/// The agent of a joined machine also reads, so the last read may have followed that of the controller by this much.
+const MAX_AGENT_READ_LAG: Duration = Duration::from_secs(1);
 
 #[derive(Clone, Debug, Default)]
 struct ObjectHistory {
@@ -181,8 +184,10 @@ impl InvariantChecker {
         let has_own_reads = ["Container", "Network", "App"].contains(&object.kind.as_str());
         let is_recent = |time: Duration| now.saturating_sub(time) <= MAX_READ_AGE;
         let (is_wrong, was_falsified) = if has_own_reads {
+            let may_be_agents =
+                object.node() != MAIN && now.saturating_sub(history.confirmed_time) <= MAX_AGENT_READ_LAG;
             (
-                history.confirmed_at < history.read_at,
+                history.confirmed_at < history.read_at && !may_be_agents,
                 history.falsified.is_some_and(|(count, _)| count == history.read_at),
             )
         } else {
