@@ -81,7 +81,8 @@ fn long_hook_runs_while_move_waits_or_fails() {
         });
         simulation.apply(&with(manifest(OLD), &json!({ "storage": "tank" })));
         Running::wait(&mut simulation, Duration::from_mins(20)).unwrap();
-        assert_ne!(status(&simulation, "App", "ledger")["summary"], "Ready");
+        let expected = if is_plugged_in { "Failed" } else { "Waiting" };
+        assert_eq!(status(&simulation, "App", "ledger")["summary"], expected);
 
         let run = succeed(&mut simulation, &backup("first"));
 

@@ -146,8 +146,11 @@ fn may_run_hook(store: &Store, app: &App) -> bool {
     let may_work = match summarize_without_move(app) {
         Some(Summary::Ready) => true,
         Some(Summary::Progressing | Summary::Degraded) => is_installed,
-        // Its services work although a move of its data has failed.
-        _ => !containers.is_empty() && containers.iter().all(|it| it.summary() == Some(Summary::Ready)),
+        // Its services may work although a move of its data has failed.
+        Some(Summary::Failed | Summary::NeedsYou) => {
+            !containers.is_empty() && containers.iter().all(|it| it.summary() == Some(Summary::Ready))
+        }
+        _ => false,
     };
     may_work && app.spec.state == Power::Running
 }
