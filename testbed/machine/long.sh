@@ -65,6 +65,7 @@ prepare_part() {
     ensure_build_tools
     build_dashboard
     [ -z "${DASHBOARD_FAILED:-}" ] || fail "the long run needs the dashboard"
+    # shellcheck disable=SC2034 # read by testbed/test
     ! part_has simulations || TEST_BUILD=(--package hearth-testbed --test simulation --cargo-profile simulation)
     in_background build build_tests
     prepare_machine
