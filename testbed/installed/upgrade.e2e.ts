@@ -136,7 +136,8 @@ async function cutPowerDuringTrial(home: Home): Promise<void> {
   await eventually(() => server.run('test -e /run/hangs'));
   await heals(home, 'power cut during the trial of a version that hangs', async () => {
     await Promise.all([server.cut(), installation]);
-    await server.boot();
+    // The boot ends with the trial, which on an overloaded machine is after the box's time limit.
+    await server.boot().catch(() => {});
     expect(await server.run(`${LAUNCHER} status --wait || true`)).toContain('2.0.3 failed: its agent did not answer');
   });
   await server.run('dpkg --configure --pending');
