@@ -6,7 +6,9 @@ build_version() {
     local out=$WORK/shared/$1 package=$WORK/package
     [ ! -d "$out/system" ] || return 0
     rm -rf "$package"
-    quietly appliance-package "$REPO/agent/package/build" --only deb --binary "$2" --version "$1" --out "$package"
+    echo "$DIGESTS" >"$WORK/digests.json"
+    quietly appliance-package "$REPO/agent/package/build" --only deb --binary "$2" --version "$1" --out "$package" \
+        --digests "$WORK/digests.json"
     if [ -n "${3:-}" ]; then
         dpkg-deb --raw-extract "$package"/*.deb "$package/files"
         "$3" "$package/files"
