@@ -6,5 +6,5 @@ ensure_arm64_binary() {
     # Only unpacked, since the package would register itself with the kernel.
     has qemu-aarch64-static || unpack_only qemu-user-static qemu-aarch64-static
     export HEARTH_TEST_ARM64_BINARY=$RUN_DIR/arm64/hearth
-    quietly compile-arm64 "$REPO/agent/package/compile" arm64 "$HEARTH_TEST_ARM64_BINARY" dev
+    quietly compile-arm64 "$REPO/agent/package/compile" arm64 "$HEARTH_TEST_ARM64_BINARY" test
 }
