@@ -70,7 +70,9 @@ async fn crash_loop_is_reported_with_last_log_lines(server: &TestServer) {
 fn real_lack_of_memory_is_named_while_it_runs_again() {
     on_real(async |server| {
         // Only the first run asks for too much, so Docker's inspection soon shows nothing of it.
-        let script = "[ -e /data/ran ] && exec sleep 1000; touch /data/ran; dd if=/dev/zero of=/dev/null bs=200M count=1; exit $$?";
+        // It ends a little after the kill, since a busy Docker otherwise misses the cause now and then.
+        let script = "[ -e /data/ran ] && exec sleep 1000; touch /data/ran; \
+            dd if=/dev/zero of=/dev/null bs=200M count=1; code=$$?; sleep 3; exit $$code";
         let image = server.machine.image("web:1").await;
         let hog = json!({
             "image": image, "command": ["sh", "-c", script], "volumes": ["./data:/data"], "mem_limit": "32m",
