@@ -7,8 +7,8 @@ use hearth_meta::Timestamp;
 
 use super::TestServer;
 
-/// On an overloaded machine, Hearth itself waits 150 s for a Docker that hangs.
-const DEADLINE: Duration = Duration::from_secs(200);
+/// Far more than any condition needs on a busy machine.
+const DEADLINE: Duration = Duration::from_secs(100);
 const POLL_INTERVAL: Duration = Duration::from_millis(40);
 
 impl TestServer {
