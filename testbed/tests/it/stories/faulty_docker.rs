@@ -1,7 +1,7 @@
 //! Wrong, incomplete, late or missing responses of Docker remove nothing, create no duplicates, and are corrected by
 //! the next resync.
 
-use std::time::Duration;
+use std::time::{Duration, Instant};
 
 use hearth_engine::Query;
 
@@ -83,12 +83,7 @@ fn long_real_unresponsive_docker_makes_status_unknown() {
             let output = server.why("app/trio").await;
             assert!(output.contains("Docker") || output.contains("backend did not answer"), "{output}");
             docker.clear_faults();
-            server
-                .wait_for("the app is ready again", async || {
-                    server.advance_clock(Duration::from_secs(61));
-                    (server.summary("App", "trio") == "Ready").then_some(())
-                })
-                .await;
+            resync_until_ready(server, "trio").await;
             server.wait_until_ready("trio").await;
             assert_eq!(server.machine.recorded_changes().await, Vec::<String>::new(), "{fault:?}");
             assert_eq!(resource_state(server).await, before, "{fault:?}");
@@ -228,9 +223,14 @@ async fn count_starts(server: &TestServer) -> i64 {
 
 /// Waits until an app is ready while the clock moves on quickly, so that every change is found by a resync.
 async fn resync_until_ready(server: &TestServer, app: &str) {
+    let mut moved_at = Instant::now();
     server
         .wait_for(&format!("{app} is ready without events"), async || {
-            server.advance_clock(Duration::from_secs(61));
+            // Moving the clock makes a read time out, which only one that hangs should do.
+            if server.engine().is_idle() || moved_at.elapsed() > Duration::from_secs(10) {
+                server.advance_clock(Duration::from_secs(61));
+                moved_at = Instant::now();
+            }
             // The resync and Docker need some real time.
             tokio::time::sleep(Duration::from_millis(300)).await;
             (server.summary("App", app) == "Ready").then_some(())
