@@ -168,7 +168,10 @@ impl RealMachine {
             self.remove_container(&name).await;
         }
         for name in networks {
-            self.docker.remove_network(&name).await.unwrap();
+            // Docker sometimes counts a removed container until it restarts. Hearth then takes another subnet.
+            if let Err(error) = self.docker.remove_network(&name).await {
+                assert!(error.to_string().contains("has active endpoints"), "{error}");
+            }
         }
     }
 
