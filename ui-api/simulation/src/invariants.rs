@@ -184,10 +184,10 @@ impl InvariantChecker {
         let has_own_reads = ["Container", "Network", "App"].contains(&object.kind.as_str());
         let is_recent = |time: Duration| now.saturating_sub(time) <= MAX_READ_AGE;
         let (is_wrong, was_falsified) = if has_own_reads {
-            let may_be_agents =
+            let is_agent_ahead =
                 object.node() != MAIN && now.saturating_sub(history.confirmed_time) <= MAX_AGENT_READ_LAG;
             (
-                history.confirmed_at < history.read_at && !may_be_agents,
+                history.confirmed_at < history.read_at && !is_agent_ahead,
                 history.falsified.is_some_and(|(count, _)| count == history.read_at),
             )
         } else {
