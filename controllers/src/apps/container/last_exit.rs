@@ -70,7 +70,13 @@ pub(super) fn describe(exit: Option<&LastExit>) -> Option<Text> {
         6 => "SIGABRT",
         7 => "SIGBUS",
         8 => "SIGFPE",
-        9 => "SIGKILL",
+        // On a busy machine, Docker misses some kills for a lack of memory.
+        9 => {
+            return Some(text!(
+                ExitCodeOfKill,
+                "code {code} (killed by SIGKILL, perhaps for a lack of memory)"
+            ));
+        }
         11 => "SIGSEGV",
         15 => "SIGTERM",
         _ => return Some(text!(ExitCode, "code {code}")),

@@ -511,6 +511,18 @@ fn crash_loop_is_reported_with_exit_code() {
 }
 
 #[test]
+fn kill_without_known_cause_suggests_lack_of_memory() {
+    let mut observed = with(|container| {
+        (container.state.status, container.state.running) = ("restarting".into(), false);
+    });
+    observed.last_exit =
+        Some(LastExit { at: Time(Timestamp::UNIX_EPOCH), exit_code: Some(137), out_of_memory: false });
+    observed.crashes.looping_since = Some(Timestamp::UNIX_EPOCH);
+    let message = plan(&desired(spec()), &observed).wait.unwrap().message;
+    assert!(message.contains("code 137 (killed by SIGKILL, perhaps for a lack of memory)"), "{message}");
+}
+
+#[test]
 fn completed_job_without_container_is_not_repeated() {
     let job = desired(ContainerSpec { r#type: ContainerType::Job, ..spec() });
     let mut observed = ContainerObservation { container: None, ownership: Ownership::Foreign, ..observed() };
