@@ -18,7 +18,9 @@ pub(crate) enum Call {
 
 /// Messages whose meaning differs from that of their status.
 const CONFLICTS: &[&str] =
-    &["has active endpoints", "Pool overlaps with other one", "networks have overlapping", ADDRESS_TAKEN];
+    &[NETWORK_IN_USE, "Pool overlaps with other one", "networks have overlapping", ADDRESS_TAKEN];
+/// Docker counts a container in the network that is to be removed.
+pub(crate) const NETWORK_IN_USE: &str = "has active endpoints";
 /// A fixed address, or the gateway of a new network, is in use.
 pub(crate) const ADDRESS_TAKEN: &str = "Address already in use";
 const NOT_FOUND: &[&str] = &["bind source path does not exist"];

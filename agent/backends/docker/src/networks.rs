@@ -22,7 +22,7 @@ use hearth_meta::labels;
 
 use crate::client::{Docker, WRITE_TIMEOUT};
 use crate::containers::{endpoint_for, endpoints};
-use crate::error::{has_message, is_address_taken, none_if_absent};
+use crate::error::{NETWORK_IN_USE, has_message, is_address_taken, none_if_absent};
 use crate::names::check_name;
 
 const DRIVER: &str = "bridge";
@@ -84,9 +84,14 @@ impl Networks for Docker {
     }
 
     async fn remove(&self, id: &str) -> Result<(), BackendError> {
-        self.write(WRITE_TIMEOUT, self.api.remove_network(check_name(id)?).map(none_if_absent))
-            .await
-            .map(drop)
+        let removal = self.api.remove_network(check_name(id)?).map(none_if_absent);
+        match self.write(WRITE_TIMEOUT, removal).await {
+            // Docker sometimes goes on counting a container that it has removed.
+            Err(BackendError::Conflict(message)) if message.contains(NETWORK_IN_USE) => Err(
+                BackendError::Conflict(format!("{message}; if this lasts, run `systemctl restart docker`")),
+            ),
+            removed => removed.map(drop),
+        }
     }
 
     async fn connect(&self, network: &NetworkAttachment, container: &str) -> Result<(), BackendError> {

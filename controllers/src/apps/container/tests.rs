@@ -489,15 +489,19 @@ fn deletion_stops_and_then_removes_container() {
     assert_eq!(diff::compare(&deleting, &absent), Comparison::Absent);
 }
 
-#[test]
-fn crash_loop_is_reported_with_exit_code() {
+fn crash_loop(exit_code: i64) -> ContainerObservation {
     let mut observed = with(|container| {
         (container.state.status, container.state.running) = ("restarting".into(), false);
     });
     observed.last_exit =
-        Some(LastExit { at: Time(Timestamp::UNIX_EPOCH), exit_code: Some(3), out_of_memory: false });
+        Some(LastExit { at: Time(Timestamp::UNIX_EPOCH), exit_code: Some(exit_code), out_of_memory: false });
     observed.crashes.looping_since = Some(Timestamp::UNIX_EPOCH);
-    let desired = desired(spec());
+    observed
+}
+
+#[test]
+fn crash_loop_is_reported_with_exit_code() {
+    let (desired, observed) = (desired(spec()), crash_loop(3));
     let planned = plan(&desired, &observed);
     assert!(planned.steps.is_empty(), "{planned:?}");
     let outcome = Outcome::Waiting(planned.wait.unwrap());
@@ -512,13 +516,7 @@ fn crash_loop_is_reported_with_exit_code() {
 
 #[test]
 fn kill_without_known_cause_suggests_lack_of_memory() {
-    let mut observed = with(|container| {
-        (container.state.status, container.state.running) = ("restarting".into(), false);
-    });
-    observed.last_exit =
-        Some(LastExit { at: Time(Timestamp::UNIX_EPOCH), exit_code: Some(137), out_of_memory: false });
-    observed.crashes.looping_since = Some(Timestamp::UNIX_EPOCH);
-    let message = plan(&desired(spec()), &observed).wait.unwrap().message;
+    let message = plan(&desired(spec()), &crash_loop(137)).wait.unwrap().message;
     assert!(message.contains("code 137 (killed by SIGKILL, perhaps for a lack of memory)"), "{message}");
 }
 

@@ -331,3 +331,14 @@ async fn ambiguous_network_name_conflicts() {
         "{response:?}"
     );
 }
+
+#[tokio::test]
+async fn network_that_docker_counts_as_used_suggests_restart() {
+    let message = r#"{"message":"error while removing network: network net id c0 has active endpoints"}"#;
+    let docker = MockDocker::new("1.41", move |_| Response::Complete(403, message));
+    let response = Networks::remove(&docker.docker(), "c0").await;
+    assert!(
+        matches!(&response, Err(BackendError::Conflict(message)) if message.contains("restart docker")),
+        "{response:?}"
+    );
+}
