@@ -24,13 +24,13 @@ fn long_real_twenty_apps_are_updated_one_at_a_time() {
             apps.push((notebook.state(), notebook));
         }
         server.machine.move_tag(&image, "web:2").await;
-        // The night depends on the time zone of the machine.
-        let has_begun = async || {
+        // How far away the night is depends on the hour of the test, so the limit is on the server's clock.
+        let limit = server.now() + Duration::from_hours(36);
+        while server.get("App", "app-00")["status"].get("update").is_none() {
+            assert!(server.now() < limit, "a night has passed without an update");
             server.advance_clock(Duration::from_mins(40));
             server.wait_until_idle().await;
-            server.get("App", "app-00")["status"].get("update").map(drop)
-        };
-        server.wait_for("the first update begins", has_begun).await;
+        }
 
         let (began, mut periods) = (Instant::now(), Vec::new());
         for (number, (old, notebook)) in apps.iter().enumerate() {
