@@ -56,7 +56,8 @@ test('a failing drive is on Home until it is snoozed', { tag: '@long' }, async (
   const { page } = await ownHome({ machine: { readings: { drives: [FAILING_DRIVE] } } });
   await page.goto('/health');
   await page.getByRole('button', { name: 'A drive is about to fail' }).waitFor({ timeout: 60_000 });
-  await expect(heading(page)).toHaveText('One thing needs you.');
+  await expect(page.getByText('Nothing is backed up')).toBeVisible();
+  await expect(heading(page)).toHaveText('Two things need you.');
   await expectAccessible(page);
   await page.goto('/');
   await page.getByRole('button', { name: 'A drive is about to fail' }).click();
@@ -65,7 +66,7 @@ test('a failing drive is on Home until it is snoozed', { tag: '@long' }, async (
   await expect(heading(page)).toContainText('You have snoozed one thing.');
   await page.goto('/health');
   await page.getByRole('button', { name: 'Show it again' }).click();
-  await expect(heading(page)).toHaveText('One thing needs you.');
+  await expect(heading(page)).toHaveText('Two things need you.');
 });
 
 test('Home leads to the usage of the machine and of an app', async ({ page }) => {
