@@ -40,14 +40,15 @@ SCRIPT
     build_version "$FAULTY" "$WORK/faulty"
 }
 
-# build_unbootable ARGUMENT: the good kernel with one more argument, and a slot without a file system.
+# build_unbootable ARGUMENT: the running kernel with one more argument, and a slot without a file system.
 build_unbootable() {
-    local out=$WORK/shared/$UNBOOTABLE/system spare='fsck.repair=yes quiet loglevel=3'
+    local out=$WORK/shared/$UNBOOTABLE/system spare='fsck.repair=yes quiet loglevel=3' running
+    running=$(<"$WORK/version")
     mkdir -p "$out"
     head --bytes 1M /dev/zero >"$out/hearth_$UNBOOTABLE.usr"
     # Each replacement keeps the length.
-    LC_ALL=C sed -E "s/(IMAGE_VERSION=\"?|PARTLABEL=hearth_)$GOOD/\1$UNBOOTABLE/g; s|$spare|$(printf "%-${#spare}s" "$1")|" \
-        "$WORK/shared/$GOOD/system/hearth_$GOOD.efi" >"$out/hearth_$UNBOOTABLE.efi"
+    LC_ALL=C sed -E "s/(IMAGE_VERSION=\"?|PARTLABEL=hearth_)$running/\1$UNBOOTABLE/g; s|$spare|$(printf "%-${#spare}s" "$1")|" \
+        "$WORK/shared/$running/system/hearth_$running.efi" >"$out/hearth_$UNBOOTABLE.efi"
 }
 
 # publish VERSION: serves a release of it on the guest's loopback, and makes that Hearth's source.
