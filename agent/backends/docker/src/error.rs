@@ -19,7 +19,7 @@ pub(crate) enum Call {
 /// Messages whose meaning differs from that of their status.
 const CONFLICTS: &[&str] =
     &[NETWORK_IN_USE, "Pool overlaps with other one", "networks have overlapping", ADDRESS_TAKEN];
-/// Docker counts a container in the network that is to be removed.
+/// The network to be removed still has a container, by Docker's count.
 pub(crate) const NETWORK_IN_USE: &str = "has active endpoints";
 /// A fixed address, or the gateway of a new network, is in use.
 pub(crate) const ADDRESS_TAKEN: &str = "Address already in use";

@@ -87,9 +87,11 @@ impl Networks for Docker {
         let removal = self.api.remove_network(check_name(id)?).map(none_if_absent);
         match self.write(WRITE_TIMEOUT, removal).await {
             // Docker sometimes goes on counting a container that it has removed.
-            Err(BackendError::Conflict(message)) if message.contains(NETWORK_IN_USE) => Err(
-                BackendError::Conflict(format!("{message}; if this lasts, run `systemctl restart docker`")),
-            ),
+            Err(BackendError::Conflict(message)) if message.contains(NETWORK_IN_USE) => {
+                Err(BackendError::Conflict(format!(
+                    "{message}; if no container uses it, run `systemctl restart docker`"
+                )))
+            }
             removed => removed.map(drop),
         }
     }

@@ -168,7 +168,7 @@ impl RealMachine {
             self.remove_container(&name).await;
         }
         for name in networks {
-            // Docker may take a removed container for connected until it restarts. Later tests get other subnets.
+            // Docker may count a removed container as connected until it restarts. Later tests get other subnets.
             if let Err(error) = self.docker.remove_network(&name).await {
                 assert!(error.to_string().contains("has active endpoints"), "{error}");
             }
