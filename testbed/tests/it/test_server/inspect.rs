@@ -120,7 +120,7 @@ impl TestServer {
     }
 
     /// Every object with its summary, the latest events and the engine's state, for the message of a failed test.
-    pub(super) async fn describe_state(&self) -> String {
+    pub(crate) async fn describe_state(&self) -> String {
         let objects = self.store().all();
         let mut lines: Vec<String> = objects
             .iter()

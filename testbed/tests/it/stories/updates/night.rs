@@ -27,7 +27,11 @@ fn long_real_twenty_apps_are_updated_one_at_a_time() {
         // How far away the night is depends on the hour of the test, so the limit is on the server's clock.
         let limit = server.now() + Duration::from_hours(36);
         while server.get("App", "app-00")["status"].get("update").is_none() {
-            assert!(server.now() < limit, "a night has passed without an update");
+            assert!(
+                server.now() < limit,
+                "a night has passed without an update:\n{}",
+                server.describe_state().await
+            );
             server.advance_clock(Duration::from_mins(40));
             server.wait_until_idle().await;
         }
