@@ -126,6 +126,15 @@ pub(super) fn start_stopwatch(client: &Client) -> Stopwatch {
     if client.has_wait_timeout() { Stopwatch::start_exact() } else { Stopwatch::start() }
 }
 
+/// Runs a future for the time of `--timeout`, or else for `default` on such a stopwatch. Returns `None` if it takes longer.
+pub(super) fn timeout<T, F: Future<Output = T>>(
+    client: &Client,
+    default: Duration,
+    work: F,
+) -> impl Future<Output = Option<T>> + use<T, F> {
+    start_stopwatch(client).timeout(client.wait_timeout(default), work)
+}
+
 /// Watches an object until it reaches the goal, fails or the time is over. Without `--timeout`, the time begins again
 /// whenever its status shows new progress. `on_change` gets every state on the way.
 pub(super) async fn wait_until(

@@ -15,6 +15,7 @@ use crate::client::{Client, ClientError, JSON, parse_answer};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, prompt};
 use crate::resource::{Target, find_kind};
+use crate::wait::start_stopwatch;
 
 const PATH: &str = "/apis/hearth.dev/v1/domains";
 const CREDENTIALS: &str = "dns-token";
@@ -159,12 +160,12 @@ async fn write(domain: &mut Domain, method: &Method, path: &str, client: &Client
 
 /// Returns once it works or needs a person.
 async fn follow(before: Option<CommonStatus>, client: &Client, out: &Output) -> Result<(), Failure> {
-    let (started_at, mut shown) = (Instant::now(), None);
+    let (started_at, mut stopwatch, mut shown) = (Instant::now(), start_stopwatch(client), None);
     let is_stale = |status: &CommonStatus| {
         before.as_ref().is_some_and(|before| before.message == status.message)
             && started_at.elapsed() < SETTLING_TIME
     };
-    while started_at.elapsed() < client.wait_timeout(TIMEOUT) {
+    while stopwatch.elapsed() < client.wait_timeout(TIMEOUT) {
         tokio::time::sleep(POLL_INTERVAL).await;
         let Some(Domain { metadata, status, .. }) = find(client).await? else { break };
         let Some(status) = status

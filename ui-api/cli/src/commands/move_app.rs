@@ -18,6 +18,7 @@ use crate::complete;
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, prompt};
 use crate::resource::Target;
+use crate::wait;
 
 /// A few terabytes through the network.
 const TIMEOUT: Duration = Duration::from_hours(72);
@@ -62,7 +63,7 @@ pub(super) async fn run(args: MoveApp, client: &Client, out: &Output) -> Outcome
             false => move_app(&args, &app, client, out).await,
         }
     };
-    tokio::time::timeout(client.wait_timeout(TIMEOUT), work).await.map_err(|_| {
+    wait::timeout(client, TIMEOUT, work).await.ok_or_else(|| {
         Failure::new(Exit::TimedOut, format!("the move of {app} has not ended"))
             .hint("it continues; see `hearth get moves`")
     })?

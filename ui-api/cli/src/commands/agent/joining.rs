@@ -1,11 +1,12 @@
 //! `hearth agent join` and `hearth agent leave`. The agent does the work, so an interrupted command harms nothing.
 
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use clap::Args;
 use hearth_agent::joined::is_token;
 use hearth_agent_client::Client;
 use hearth_agent_client::joining::{JOIN_PATH, LEAVE_PATH, LinkStatus, STATUS_PATH};
+use hearth_patience::Stopwatch;
 use serde_json::json;
 
 use super::mirror::failure;
@@ -81,14 +82,14 @@ pub(super) async fn leave(args: &Leave, client: &Client, out: &Output) -> Outcom
 
 /// The agent restarts meanwhile.
 async fn wait_for<T>(client: &Client, find: impl Fn(Option<&LinkStatus>) -> Option<T>) -> Result<T, Failure> {
-    let start = Instant::now();
+    let mut stopwatch = Stopwatch::start();
     loop {
         tokio::time::sleep(POLL_INTERVAL).await;
         let status = load_status(client).await;
         if let Some(found) = status.as_ref().ok().and_then(|status| find(status.as_ref())) {
             return Ok(found);
         }
-        if start.elapsed() >= TIMEOUT {
+        if stopwatch.elapsed() >= TIMEOUT {
             let problem =
                 status?.and_then(|it| it.problem).unwrap_or_else(|| "the agent has not finished".into());
             return Err(Failure::new(Exit::Unreachable, problem)

@@ -14,6 +14,7 @@ use crate::client::Client;
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
 use crate::resource::parse_one;
+use crate::wait;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// The target may first have to wake up.
@@ -94,8 +95,8 @@ pub(super) async fn run(args: Accept, client: &Client, out: &Output) -> Outcome 
     for target in &targets {
         annotate(target, &findings, client).await?;
     }
-    let dropped = tokio::time::timeout(client.wait_timeout(TIMEOUT), wait_until_dropped(&findings, client));
-    dropped.await.map_err(|_| {
+    let dropped = wait::timeout(client, TIMEOUT, wait_until_dropped(&findings, client));
+    dropped.await.ok_or_else(|| {
         Failure::new(Exit::TimedOut, "the answer is recorded, but a target still reports the finding")
             .hint("check that its disk is plugged in; Hearth continues by itself")
     })??;

@@ -21,6 +21,7 @@ use crate::client::{Client, Lines, parse_answer};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
 use crate::resource::{Target, collection, find_kind};
+use crate::wait;
 
 /// How long the report of an interruption may be on its way.
 const LAST_WORD: Duration = Duration::from_millis(250);
@@ -91,9 +92,8 @@ async fn write(
     // The app stays stopped for as long as this is open.
     let mut hold =
         client.lines_of(Method::POST, &update_plan::path(target, "export"), "application/x-ndjson").await?;
-    let stopped =
-        tokio::time::timeout(client.wait_timeout(STOP_TIMEOUT), wait_for_stop(target, &mut hold)).await;
-    stopped.map_err(|_| {
+    let stopped = wait::timeout(client, STOP_TIMEOUT, wait_for_stop(target, &mut hold)).await;
+    stopped.ok_or_else(|| {
         Failure::new(Exit::TimedOut, format!("{target} did not stop; see `hearth why {target}`"))
     })??;
     let mut project =

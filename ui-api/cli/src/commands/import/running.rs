@@ -19,6 +19,7 @@ use crate::commands::install::{GrantFlags, dialog};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, prompt};
 use crate::resource::{Target, find_kind};
+use crate::wait;
 
 /// A few terabytes from a USB disk.
 const MOVE_TIMEOUT: Duration = Duration::from_hours(72);
@@ -209,9 +210,8 @@ fn print_directories(plan: &InstallPlan, out: &Output) {
 }
 
 async fn follow(target: &Target, client: &Client, out: &Output) -> Outcome {
-    let following =
-        tokio::time::timeout(client.wait_timeout(MOVE_TIMEOUT), follow_to_end(target, client, out));
-    following.await.map_err(|_| {
+    let following = wait::timeout(client, MOVE_TIMEOUT, follow_to_end(target, client, out));
+    following.await.ok_or_else(|| {
         Failure::new(Exit::TimedOut, format!("{target} has not ended"))
             .hint(format!("it continues; see `hearth why {target}`"))
     })?

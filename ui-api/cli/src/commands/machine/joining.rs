@@ -13,6 +13,7 @@ use crate::client::{Client, JSON, parse_answer};
 use crate::exit::{Exit, Failure};
 use crate::output::{Output, prompt};
 use crate::resource::{Target, find_kind};
+use crate::wait;
 
 /// Longer than the server lets a machine clean up.
 const REMOVAL_TIMEOUT: Duration = Duration::from_secs(90);
@@ -85,10 +86,10 @@ pub(super) async fn remove(args: &Remove, client: &Client, out: &Output) -> Resu
         }
         Ok::<_, Failure>(())
     };
-    let unfinished = |_| {
+    let unfinished = || {
         Failure::new(Exit::Unhealthy, format!("{target} is still being removed")).hint("see `hearth doctor`")
     };
-    tokio::time::timeout(REMOVAL_TIMEOUT, removal).await.map_err(unfinished)??;
+    wait::timeout(client, REMOVAL_TIMEOUT, removal).await.ok_or_else(unfinished)??;
     out.record(&target, "removed");
     out.line(&format!("{target} removed"));
     out.note("if that computer still runs, finish there with `sudo hearth agent leave`");
