@@ -89,7 +89,7 @@ impl Networks for Docker {
             // Docker sometimes goes on counting a container that it has removed.
             Err(BackendError::Conflict(message)) if message.contains(NETWORK_IN_USE) => {
                 Err(BackendError::Conflict(format!(
-                    "{message}; if no container uses it, run `systemctl restart docker`"
+                    "{message}; if no container uses it, restart Docker, which interrupts all apps"
                 )))
             }
             removed => removed.map(drop),

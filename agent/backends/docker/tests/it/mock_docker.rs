@@ -338,7 +338,7 @@ async fn network_that_docker_counts_as_used_suggests_restart() {
     let docker = MockDocker::new("1.41", move |_| Response::Complete(403, message));
     let response = Networks::remove(&docker.docker(), "c0").await;
     assert!(
-        matches!(&response, Err(BackendError::Conflict(message)) if message.contains("restart docker")),
+        matches!(&response, Err(BackendError::Conflict(message)) if message.contains("restart Docker")),
         "{response:?}"
     );
 }
