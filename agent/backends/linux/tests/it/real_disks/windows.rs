@@ -64,11 +64,12 @@ async fn long_ntfs_and_exfat_hold_backups() {
 #[tokio::test]
 async fn long_hibernated_ntfs_is_named_and_still_restores() {
     let Some(fixture) = Fixture::new() else { return };
-    // The kernel's driver does not look for hibernation.
-    if shell("cat /proc/filesystems").contains("ntfs3") {
-        println!("skipped: this kernel has ntfs3, so ntfs-3g would not be used");
-        return;
-    }
+    // The kernel's driver does not look for hibernation, so this machine must seem to lack it.
+    shell(
+        r#"cd /mnt; cp /usr/bin/mount mount
+           printf '#!/bin/sh\ncase " $* " in *" ntfs3 "*) exit 32;; esac\nexec /mnt/mount "$@"\n' >without-ntfs3
+           chmod +x without-ntfs3; mount --bind without-ntfs3 /usr/bin/mount"#,
+    );
     let (backends, device) = (&fixture.backends, fixture.attach(NTFS));
     let from = save_photos(&fixture, &device).await;
     shell(&format!(
