@@ -122,7 +122,7 @@ fn long_network_is_repaired_despite_crash() {
 
 #[test]
 fn long_lost_docker_state_is_repaired_despite_crash() {
-    for_each_seed(&[20], |seed| crash_during_repair(seed, 20, Machine::lose_docker_state));
+    for_each_seed(&[20, 485_609_961], |seed| crash_during_repair(seed, 20, Machine::lose_docker_state));
 }
 
 #[test]

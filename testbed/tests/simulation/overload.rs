@@ -55,7 +55,7 @@ fn longest_waits(reads: &[String]) -> BTreeMap<String, usize> {
 
 #[test]
 fn long_overload_starves_no_object_and_writes_nothing() {
-    for_each_seed(&[61], |seed| {
+    for_each_seed(&[61, 635_566_277], |seed| {
         let mut simulation = settled(seed);
         for number in 1..=APPS {
             simulation.apply(&page(&format!("app-{number}")));
@@ -89,6 +89,8 @@ fn long_overload_starves_no_object_and_writes_nothing() {
 
 /// A user's request takes precedence over resyncs.
 fn check_user_request(simulation: &mut Simulation, reads: &Reads) {
+    // Otherwise the count of reads would show how slow the seed makes the request's own operations.
+    simulation.has_even_weights = true;
     reads.borrow_mut().clear();
     drop(simulation.start_apply(&with(page("app-1"), &json!({ "state": "Stopped" }))));
     let is_stopped = |simulation: &Simulation| {
@@ -99,4 +101,5 @@ fn check_user_request(simulation: &mut Simulation, reads: &Reads) {
         simulation.engine().reconcile_all();
         simulation.step();
     }
+    println!("the request took {} reads", reads.borrow().len());
 }

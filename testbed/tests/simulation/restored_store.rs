@@ -125,7 +125,9 @@ fn run(base: &Simulation, seed: u64, history: &[UserAction]) {
 /// The state is that of the older store. Data that was deleted in the meantime is reported and not created
 /// again.
 fn check_final_state(simulation: &mut Simulation, base: &Simulation, history: &[UserAction]) {
-    let is_missing = |path: &&str| !data_dirs(simulation).keys().any(|data_dir| data_dir.ends_with(*path));
+    // An app that was installed again under the same name has other directories.
+    let app = simulation.store().get(&key("App", "shop")).unwrap();
+    let is_missing = |path: &&str| !data_dirs(simulation).contains_key(&format!("{}/{path}", app.uid()));
     let missing: Vec<&str> = ["rows", "migrations"].into_iter().filter(is_missing).collect();
     assert!(missing.is_empty() || history.contains(&UserAction::DeleteWithData), "{missing:?} are missing");
     for path in &missing {
@@ -173,6 +175,12 @@ fn long_older_store_needs_approval_after_any_history() {
         }
         assert!(failed.is_empty(), "{failed:?}");
     });
+}
+
+#[test]
+fn long_older_store_takes_no_data_of_later_app_with_same_name() {
+    let history = [UserAction::Delete, UserAction::DeleteWithData, UserAction::DeleteWithData];
+    run(&with_shop(319_562_153), 263_148_856_654_902_310, &history);
 }
 
 #[test]

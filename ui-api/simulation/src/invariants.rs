@@ -52,6 +52,8 @@ struct ObjectHistory {
     confirmed_time: Duration,
     /// The operation of the last read.
     read_at: u64,
+    /// The operation of the last new status.
+    written_at: u64,
     /// Operation and time of the last read with a falsified reply.
     falsified: Option<(u64, Duration)>,
 }
@@ -123,6 +125,7 @@ impl InvariantChecker {
         let first = || ObjectHistory {
             confirmed_at: observation.count,
             confirmed_time: observation.now,
+            written_at: observation.count,
             ..ObjectHistory::default()
         };
         self.objects.entry(object.uid().to_owned()).or_insert_with(first)
@@ -173,6 +176,7 @@ impl InvariantChecker {
     fn check_new_status(&mut self, observation: &Observation<'_>, object: &Object) -> Result<(), String> {
         let (is_correct, now) = (matches_machine(observation, object), observation.now);
         let history = self.history(observation, object);
+        let written_before = std::mem::replace(&mut history.written_at, observation.count);
         if is_correct || !is_ready(object) {
             if is_correct {
                 history.confirm(observation);
@@ -186,8 +190,12 @@ impl InvariantChecker {
         let (is_wrong, was_falsified) = if has_own_reads {
             let is_agent_ahead =
                 object.node() != MAIN && now.saturating_sub(history.confirmed_time) <= MAX_AGENT_READ_LAG;
+            // Its containers load the files of an app too. Its own read has at least followed its former status.
+            let is_container_ahead = object.kind == "App"
+                && history.confirmed_at > written_before
+                && is_recent(history.confirmed_time);
             (
-                history.confirmed_at < history.read_at && !is_agent_ahead,
+                history.confirmed_at < history.read_at && !is_agent_ahead && !is_container_ahead,
                 history.falsified.is_some_and(|(count, _)| count == history.read_at),
             )
         } else {

@@ -94,6 +94,8 @@ pub struct Simulation {
     pub is_store_full: bool,
     /// Whether operations are released as they arrive and take no time, so that their number does not depend on chance.
     pub is_in_order: bool,
+    /// Gives all pending operations the same chance, where the seed would delay some kinds of them.
+    pub has_even_weights: bool,
     /// How late events of these kinds arrive.
     pub event_delays: BTreeMap<EventKind, Duration>,
     pub checker: Option<Checker>,
@@ -172,6 +174,7 @@ impl Simulation {
             faults: Box::new(|_| Fault::None),
             is_store_full: false,
             is_in_order: false,
+            has_even_weights: false,
             event_delays: BTreeMap::new(),
             checker: None,
             recorder: None,

@@ -203,7 +203,11 @@ impl Simulation {
             })
         };
         let random = if self.is_in_order { 0 } else { self.random.next() };
-        self.scheduler.choose(random, weigh)
+        if self.has_even_weights {
+            self.scheduler.choose(random, |_| 1)
+        } else {
+            self.scheduler.choose(random, weigh)
+        }
     }
 
     fn record(&mut self, operation: &Operation, fault: &Fault, node: &str) -> Result<(), SimulationError> {

@@ -228,19 +228,28 @@ fn rejects_ready_app_with_dependent_that_is_not_ready() {
         let mut simulation = base.fork(1).unwrap();
         simulation.start().unwrap();
         simulation.settle().unwrap();
-        let (app, mut checker) = (app_object(&simulation, "App"), InvariantChecker::default());
-        let status_commit = Operation::Committed(format!("status {}", app.key()));
-        checker.check(&mut simulation.observation(&status_commit, &Fault::None, 1, Duration::ZERO)).unwrap();
+        let app = app_object(&simulation, "App");
+        let (read, status_commit) = (read_of(&app), Operation::Committed(format!("status {}", app.key())));
+        let check = |simulation: &Simulation, checker: &mut InvariantChecker, operation, count| {
+            checker.check(&mut simulation.observation(operation, &Fault::None, count, Duration::ZERO))
+        };
+        let [mut checker, mut after_early_read] = [(); 2].map(|()| InvariantChecker::default());
+        check(&simulation, &mut checker, &status_commit, 1).unwrap();
+        check(&simulation, &mut after_early_read, &status_commit, 1).unwrap();
+        check(&simulation, &mut after_early_read, &read, 2).unwrap();
         change(&simulation);
         // The dependent reports it before the app does.
         while is_ready(&app_object(&simulation, kind)) {
             simulation.step().unwrap();
         }
         assert!(is_ready(&app_object(&simulation, "App")), "{kind}");
-        checker.check(&mut simulation.observation(&read_of(&app), &Fault::None, 2, LATER)).unwrap();
-        let error =
-            checker.check(&mut simulation.observation(&status_commit, &Fault::None, 3, LATER)).unwrap_err();
+        check(&simulation, &mut checker, &read, 3).unwrap();
+        let error = check(&simulation, &mut checker, &status_commit, 4).unwrap_err();
         assert!(error.contains("App household/page reports Ready"), "{kind}: {error}");
+        // The later read may be that of a container, but only for one status.
+        check(&simulation, &mut after_early_read, &read, 3).unwrap();
+        check(&simulation, &mut after_early_read, &status_commit, 4).unwrap();
+        check(&simulation, &mut after_early_read, &status_commit, 5).unwrap_err();
     }
 }
 
