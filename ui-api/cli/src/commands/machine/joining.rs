@@ -13,7 +13,6 @@ use crate::client::{Client, JSON, parse_answer};
 use crate::exit::{Exit, Failure};
 use crate::output::{Output, prompt};
 use crate::resource::{Target, find_kind};
-use crate::wait;
 
 /// Longer than the server lets a machine clean up.
 const REMOVAL_TIMEOUT: Duration = Duration::from_secs(90);
@@ -89,7 +88,7 @@ pub(super) async fn remove(args: &Remove, client: &Client, out: &Output) -> Resu
     let unfinished = || {
         Failure::new(Exit::Unhealthy, format!("{target} is still being removed")).hint("see `hearth doctor`")
     };
-    wait::timeout(client, REMOVAL_TIMEOUT, removal).await.ok_or_else(unfinished)??;
+    hearth_patience::timeout(REMOVAL_TIMEOUT, removal).await.ok_or_else(unfinished)??;
     out.record(&target, "removed");
     out.line(&format!("{target} removed"));
     out.note("if that computer still runs, finish there with `sudo hearth agent leave`");

@@ -246,9 +246,9 @@ async fn follow(
         if attempt.is_finished() || args.no_wait {
             return Ok(updates);
         }
-        updates = match tokio::time::timeout(SILENCE_LIMIT, load_when_back(machine, client)).await {
-            Ok(updates) => updates,
-            Err(_) => load(machine, client).await?,
+        updates = match hearth_patience::timeout(SILENCE_LIMIT, load_when_back(machine, client)).await {
+            Some(updates) => updates,
+            None => load(machine, client).await?,
         };
     }
 }
@@ -256,7 +256,7 @@ async fn follow(
 async fn load_when_back(machine: &Choice, client: &Client) -> MachineUpdates {
     loop {
         tokio::time::sleep(POLL_INTERVAL).await;
-        if let Ok(Ok(updates)) = tokio::time::timeout(ANSWER_TIMEOUT, load(machine, client)).await {
+        if let Some(Ok(updates)) = hearth_patience::timeout(ANSWER_TIMEOUT, load(machine, client)).await {
             return updates;
         }
     }
