@@ -101,5 +101,5 @@ fn check_user_request(simulation: &mut Simulation, reads: &Reads) {
         simulation.engine().reconcile_all();
         simulation.step();
     }
-    println!("the request took {} reads", reads.borrow().len());
+    simulation.has_even_weights = false;
 }

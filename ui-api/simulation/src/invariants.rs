@@ -1,6 +1,6 @@
 //! Invariants that are checked after every operation, whatever faults are injected.
 //!
-//! - `status`: an object reports Ready only if the last read of the machine confirmed it, and never longer
+//! - `status`: an object reports Ready only if its last read of the machine confirmed it, and never longer
 //!   than `MAX_STATUS_LAG` after it stopped being true. An app is Ready only if all its parts are.
 //! - `data`: missing data is reported only after a read found it missing. Data is removed only for a deleted
 //!   Volume with the policy Delete, and never while a running container uses it.
@@ -50,8 +50,9 @@ struct ObjectHistory {
     /// Operation and time at which the machine last confirmed a Ready status.
     confirmed_at: u64,
     confirmed_time: Duration,
-    /// The operation of the last read.
+    /// The operations of the last read, and of the one before it.
     read_at: u64,
+    earlier_read_at: u64,
     /// The operation of the last new status.
     written_at: u64,
     /// Operation and time of the last read with a falsified reply.
@@ -190,9 +191,9 @@ impl InvariantChecker {
         let (is_wrong, was_falsified) = if has_own_reads {
             let is_agent_ahead =
                 object.node() != MAIN && now.saturating_sub(history.confirmed_time) <= MAX_AGENT_READ_LAG;
-            // Its containers load the files of an app too. Its own read has at least followed its former status.
+            // Its containers load the files of an app too, so any read since its former status may be its own.
             let is_container_ahead = object.kind == "App"
-                && history.confirmed_at > written_before
+                && history.earlier_read_at.min(history.confirmed_at) > written_before
                 && is_recent(history.confirmed_time);
             (
                 history.confirmed_at < history.read_at && !is_agent_ahead && !is_container_ahead,
@@ -225,7 +226,7 @@ impl InvariantChecker {
         for object in objects_read(&observation.store.on_node(observation.node), op, target) {
             let is_correct = matches_machine(observation, &object);
             let history = self.history(observation, &object);
-            history.read_at = observation.count;
+            history.earlier_read_at = std::mem::replace(&mut history.read_at, observation.count);
             if is_falsified {
                 history.falsified = Some((observation.count, observation.now));
             }
