@@ -181,7 +181,11 @@ fn run_step(simulation: &mut Simulation, step: &Step, spec: &mut ShopSpec) {
             *spec = spec.with(&VALID[*number]);
             drop(simulation.start_apply(&spec.app()));
         }
-        Step::InvalidEdit(number) => drop(simulation.start_apply(&spec.with(&INVALID[*number]).app())),
+        // Awaited, since it could otherwise reach the store after the last spec, and the system would never settle.
+        Step::InvalidEdit(number) => {
+            let reply = simulation.start_apply(&spec.with(&INVALID[*number]).app());
+            let _ = simulation.join(reply);
+        }
         Step::Reset => {
             *spec = ShopSpec::first();
             drop(simulation.start_apply(&spec.app()));
@@ -221,7 +225,7 @@ fn describe(step: &Step) -> String {
 
 #[test]
 fn long_final_state_depends_only_on_last_spec() {
-    for_each_seed(&[31], |seed| {
+    for_each_seed(&[31, 836_949_764], |seed| {
         let base = with_shop(seed);
         let mut random = Random::new(seed);
         let mut failed = Vec::new();
@@ -271,10 +275,10 @@ fn as_case(base: &Simulation, run_seed: u64, run: &[Step], last: &ShopSpec, expe
             Step::Edit(_) | Step::Reset => faults.push(json!({ "at": at, "apply": spec.app() })),
             Step::InvalidEdit(number) => {
                 let invalid = spec.with(&INVALID[*number]).app();
+                finish_faults(&mut steps, &mut faults, &mut at);
                 if case_file::is_valid(&invalid) {
-                    faults.push(json!({ "at": at, "apply": invalid }));
+                    steps.push(json!({ "apply": [invalid] }));
                 } else {
-                    finish_faults(&mut steps, &mut faults, &mut at);
                     steps.push(json!({ "apply": [invalid], "rejected": { "$not": "" } }));
                 }
             }
