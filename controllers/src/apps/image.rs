@@ -306,7 +306,14 @@ impl Step for ImageStep {
 /// Only an image that Hearth pulled is removed, and only with the last Image object that needs it.
 fn may_remove(desired: &Desired<Image>, observed: &ImageObservation) -> bool {
     let is_pulled = desired.object.status.as_ref().is_some_and(|status| status.pulled_at.is_some());
-    is_pulled && !observed.is_shared && !observed.is_used
+    (is_pulled || awaits_pull(&desired.object)) && !observed.is_shared && !observed.is_used
+}
+
+/// Whether the status says that the image was absent, so that an image that is present now was pulled for this object.
+fn awaits_pull(image: &Image) -> bool {
+    // The count of containers shows that Docker was really observed.
+    let was_absent = image.status.as_ref().is_some_and(|status| status.used_by.is_some() && !status.present);
+    was_absent && image.spec.pull == Pull::IfAbsent
 }
 
 /// When Hearth pulled the image; `None` if somebody else did or uses it.
@@ -320,10 +327,7 @@ fn pulled_at(
         return None;
     }
     let is_present = observed.image.is_some();
-    // An image that was absent and is now present was pulled for this object. The count of containers shows
-    // that Docker was really observed before.
-    let was_absent = before.used_by.is_some() && !before.present;
-    if is_present && was_absent {
+    if is_present && awaits_pull(&desired.object) {
         return Some(Time(desired.now));
     }
     let pulled_for_other = observed.pulled_for_other.clone().filter(|_| is_present && !desired.deleting);

@@ -29,7 +29,7 @@ pub(super) struct StepHistory<S> {
 
 /// What follows an observation.
 pub(super) enum NextAction<S> {
-    /// A step was carried out.
+    /// A step was carried out or cancelled.
     ObserveAgain,
     Finish(Outcome<S>),
     /// Write the status, then start this step.
@@ -49,7 +49,11 @@ impl ControllerRunner {
     ) -> NextAction<AnyStep> {
         let Plan { steps, wait, blocked, holds_slot } = plan;
         let Some(step) = steps.into_iter().next() else {
-            self.slow_steps.cancel(key).await;
+            // The step may have created something after the observation. Without its finalizer, an object would never
+            // be observed again.
+            if self.slow_steps.cancel(key).await && desired.iter().any(|desired| desired.deleting) {
+                return NextAction::ObserveAgain;
+            }
             if wait.is_some() && holds_slot {
                 self.slots.iter().for_each(|slots| lock(slots).take_if_free(key, &*self.clock));
             }

@@ -109,12 +109,11 @@ impl SlowSteps {
         steps.remove(key).map(|slow_step| (slow_step.step.clone(), result))
     }
 
-    /// Cancels the slow step of a key, if there is one, and waits until it has ended.
-    pub(super) async fn cancel(&self, key: &Key) {
-        let slow_step = self.lock().remove(key);
-        if let Some(slow_step) = slow_step {
-            slow_step.end().await;
-        }
+    /// Cancels the slow step of a key, if there is one, and waits until it has ended. Returns whether there was one.
+    pub(super) async fn cancel(&self, key: &Key) -> bool {
+        let Some(slow_step) = self.lock().remove(key) else { return false };
+        slow_step.end().await;
+        true
     }
 
     /// Starts a slow step. `work` receives the monitor, for progress and cancellation.

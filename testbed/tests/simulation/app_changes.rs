@@ -225,7 +225,7 @@ fn describe(step: &Step) -> String {
 
 #[test]
 fn long_final_state_depends_only_on_last_spec() {
-    for_each_seed(&[31, 836_949_764], |seed| {
+    for_each_seed(&[31, 836_949_764, 264_895_667], |seed| {
         let base = with_shop(seed);
         let mut random = Random::new(seed);
         let mut failed = Vec::new();

@@ -97,7 +97,7 @@ fn check_user_request(simulation: &mut Simulation, reads: &Reads) {
         simulation.machine.writes().contains_key("stop container hearth_household_app-1-web")
     };
     while !is_stopped(simulation) {
-        assert!(reads.borrow().len() < 20 * APPS, "the request of a user waits for resyncs");
+        assert!(reads.borrow().len() < 5 * APPS, "the request of a user waits for resyncs");
         simulation.engine().reconcile_all();
         simulation.step();
     }

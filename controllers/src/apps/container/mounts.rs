@@ -41,6 +41,12 @@ pub(super) fn compare_mounts(
         let (desired, current) =
             (describe_mounts(&mounts), describe_mounts(&cleaned(container.mounts.clone())));
         FieldDiff::compare(differences, "spec.mounts", &desired, &current);
+    } else {
+        // Where the data comes from is not known yet, but it is certain that the container lacks it.
+        let is_mounted = |path: &str| container.mounts.iter().any(|mount| clean(&mount.path) == clean(path));
+        differences.extend(spec.mounts.iter().filter(|mount| !is_mounted(&mount.path)).map(|mount| {
+            FieldDiff::new(format!("spec.mounts[{}]", mount.path), Some(mount.volume.clone()), None)
+        }));
     }
     let tmpfs: Vec<TmpfsMount> = spec.tmpfs.iter().map(tmpfs_mount).collect();
     FieldDiff::compare(differences, "spec.tmpfs", &describe_tmpfs(&tmpfs), &describe_tmpfs(&container.tmpfs));

@@ -372,6 +372,16 @@ fn keeps_old_container_until_new_one_can_be_created() {
 }
 
 #[test]
+fn container_without_its_new_mount_waits_for_volume() {
+    let mut observed = observed();
+    observed.volumes.insert("data".into(), Err(Text::detail("Volume data is missing")));
+    assert_eq!(plan(&desired(spec()), &observed), Plan::nothing(), "it has the mount already");
+    observed.container.as_mut().unwrap().mounts.clear();
+    assert_eq!(fields(&desired(spec()), &observed), ["spec.mounts[/data]"]);
+    assert!(plan(&desired(spec()), &observed).wait.unwrap().message.contains("is missing"));
+}
+
+#[test]
 fn running_container_ignores_unhealthy_dependency() {
     let mut observed = observed();
     observed.unmet_dependencies = vec![UnmetDependency {

@@ -7,6 +7,7 @@ use hearth_backends::BackendError;
 use hearth_backends::images::ObservedImage;
 use hearth_engine::controller::{Desired, Outcome, Plan, Unavailable};
 use hearth_kinds::container::ImagePin;
+use hearth_kinds::image::Pull;
 use hearth_kinds::{Container, ContainerSpec, ContainerStatus, Image, ImageSpec, ImageStatus};
 use hearth_meta::labels::PULLED_FOR;
 use hearth_meta::{Text, Time, Timestamp};
@@ -96,6 +97,18 @@ fn image_that_was_present_before_does_not_count_as_pulled() {
     assert!(!is_pulled(&[None, Some(present())]), "a failed observation does not show that it was absent");
     assert!(is_pulled(&[None, Some(None), None, Some(present())]));
     assert!(is_pulled(&[Some(None), Some(present()), None, Some(present())]), "the time is kept");
+}
+
+#[test]
+fn removes_image_whose_pull_ends_during_deletion() {
+    let mut desired = deleting(image("web", status_after(&[Some(None)], &[])));
+    assert_eq!(plan(&desired, &observe(&desired, present(), &[], &[])), removal("web:1"));
+    Arc::make_mut(&mut desired.object).spec.pull = Pull::Never;
+    assert_eq!(
+        plan(&desired, &observe(&desired, present(), &[], &[])),
+        Plan::nothing(),
+        "a person loaded it"
+    );
 }
 
 #[test]
