@@ -2,11 +2,11 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: jellyfin }
 spec:
-  version: 10.11.11-2
+  version: 10.11.11-3
   follow: "*.*.*"
   releaseNotes: >-
-    An update counts as working only after Jellyfin has converted its database. Existing covers and previews stay
-    where they are.
+    Jellyfin sees the address of each visitor, and whether they use https, which the sign-in with Hearth needs. Its rules
+    for remote access therefore apply to visitors from outside your home. Known proxies that you have entered stay.
   title: Jellyfin
   summary: Films, series and music from your own disk
   description: |

@@ -23,10 +23,17 @@ services:
       OVERWRITECLIURL: ${HEARTH_APP_URL:-http://localhost:8080}
       PHP_UPLOAD_LIMIT: 16G
       APACHE_BODY_LIMIT: "0"
+      OIDC_ISSUER: ${HEARTH_OIDC_ISSUER:-}
+      OIDC_CLIENT_ID: ${HEARTH_OIDC_CLIENT_ID:-}
+      OIDC_CLIENT_SECRET: ${HEARTH_OIDC_CLIENT_SECRET:-}
     configs:
       - source: trusted-names
         target: /docker-entrypoint-hooks.d/before-starting/trusted-names.sh
         # The image skips a script that is not executable.
+        mode: 0555
+      # The scripts run in the order of their names. This one is last, because it continues in the background.
+      - source: with-hearth
+        target: /docker-entrypoint-hooks.d/before-starting/with-hearth.sh
         mode: 0555
     ports:
       - "8080:80"
@@ -105,3 +112,47 @@ configs:
         php /var/www/html/occ config:system:set trusted_domains $$position --value="$$name" || exit 0
         position=$$((position + 1))
       done
+
+  # The sign-in with Hearth. Files named config/hearth-* record what this script has set, and it changes nothing else.
+  # It always succeeds, since the image would not start otherwise.
+  with-hearth:
+    content: |
+      #!/bin/sh
+      record=/var/www/html/config/hearth
+      occ() { php /var/www/html/occ "$$@" --no-interaction < /dev/null; }
+      # Turns on a setting that has no value, and removes it again when it is no longer needed.
+      allow() {
+        name=$$1 needed=$$2 scope=$$3
+        shift 3
+        if [ -z "$$needed" ]; then
+          [ -e "$$record-$$name" ] || return 0
+          value=$$(occ "config:$$scope:get" "$$@" --default-value=unset) || return
+          case $$value in *true | *1) occ "config:$$scope:delete" "$$@" || return ;; esac
+          rm "$$record-$$name"
+        elif occ "config:$$scope:get" "$$@" --default-value=unset | grep -qx unset; then
+          touch "$$record-$$name" && occ "config:$$scope:set" "$$@" --type=boolean --value=true
+        fi
+      }
+      save_provider() {
+        values=$$(echo "$$OIDC_ISSUER $$OIDC_CLIENT_ID $$OIDC_CLIENT_SECRET" | sha256sum)
+        ! grep -qsxF "$$values" "$$record-provider" || return 0
+        occ app:getpath user_oidc > /dev/null || occ app:install user_oidc || return
+        providers=$$(occ user_oidc:provider --output=json) || return
+        case $$providers in
+          *'"identifier":"Hearth"'*) [ -e "$$record-provider" ] || return 0 ;;
+          *"$$OIDC_CLIENT_ID"*) return 0 ;;
+          # People get the account of their name. Only a real mail address replaces the one that it has.
+          *) set -- --unique-uid=0 --mapping-uid=preferred_username --mapping-email=real_email ;;
+        esac
+        occ user_oidc:provider Hearth --clientid="$$OIDC_CLIENT_ID" --clientsecret-env=OIDC_CLIENT_SECRET \
+          --discoveryuri="$$OIDC_ISSUER/.well-known/openid-configuration" "$$@" || return
+        echo "$$values" > "$$record-provider"
+      }
+      # Nextcloud calls no address at home without the first, and offers the sign-in only over https without the second.
+      allow local-servers "$$OIDC_ISSUER" system allow_local_remote_servers
+      allow http "$$(echo "$$OIDC_ISSUER" | grep '^http:')" app user_oidc allow_insecure_http
+      # The download of user_oidc needs the internet, for which the start must not wait.
+      if [ -n "$$OIDC_ISSUER" ]; then
+        until save_provider; do sleep 600; done &
+      fi
+      exit 0

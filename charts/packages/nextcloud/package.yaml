@@ -2,12 +2,12 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: nextcloud }
 spec:
-  version: 34.0.3-3
+  version: 34.0.3-4
   follow: "*.*.*"
   upgradeFrom: "33"
   releaseNotes: >-
-    After a restore or an undone update, Nextcloud finds the files that were added in between. An update that leaves it
-    in maintenance mode is undone. It also answers at the server's other names and addresses.
+    People can sign in with their Hearth account, once you turn that on at the app's page. They get the Nextcloud account
+    of the same name. While the sign-in is on, Nextcloud may call addresses in your home, unless its settings forbid that.
   title: Nextcloud
   summary: Files, calendars and contacts for the whole family
   description: |
@@ -17,6 +17,9 @@ spec:
     - >-
       Pause the sync apps of your devices before you undo an update: they may delete their copies of files that were
       added since then.
+    - >-
+      While the sign-in with Hearth is on, people with an account in Nextcloud can make it call addresses in your home,
+      which it otherwise refuses.
   icon: nextcloud
   categories: [Files]
   links:
@@ -28,13 +31,16 @@ spec:
   memory: 1Gi
   healthDeadlineSeconds: 900
   migrationDeadlineSeconds: 7200
+  oidc:
+    redirects: [/apps/user_oidc/code, /index.php/apps/user_oidc/code]
   secrets:
     - { name: ADMIN_PASSWORD, bytes: 9 }
     - { name: DB_PASSWORD }
+    - { name: HEARTH_OIDC_CLIENT_SECRET, bytes: 32 }
   firstSignIn:
     user: admin
     password: ADMIN_PASSWORD
-    note: Create an account for each family member under Accounts.
+    note: People choose "Login with Hearth". Create accounts for others under Accounts.
   data:
     - { path: ./files, class: Files }
     - { path: ./html, class: State }

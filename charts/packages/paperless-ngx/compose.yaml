@@ -19,6 +19,16 @@ services:
       PAPERLESS_SECRET_KEY: ${SECRET_KEY:?set a long random text}
       PAPERLESS_TIME_ZONE: ${TZ:-Etc/UTC}
       PAPERLESS_OCR_LANGUAGE: ${OCR_LANGUAGE:-eng}
+      PAPERLESS_APPS: ${HEARTH_OIDC_ISSUER:+allauth.socialaccount.providers.openid_connect}
+      # This must always be JSON. While the sign-in is off, the list has an empty name, which Paperless ignores.
+      PAPERLESS_SOCIALACCOUNT_PROVIDERS: >-
+        {"openid_connect": {"${HEARTH_OIDC_ISSUER:+APPS}": [{"provider_id": "hearth", "name": "Hearth",
+        "client_id": "${HEARTH_OIDC_CLIENT_ID:-}", "secret": "${HEARTH_OIDC_CLIENT_SECRET:-}",
+        "settings": {"server_url": "${HEARTH_OIDC_ISSUER:-}", "oauth_pkce_enabled": true}}]}}
+      # With this, people return by the protocol that they came with. The default is always https.
+      PAPERLESS_ACCOUNT_DEFAULT_HTTP_PROTOCOL: http
+      # New accounts have no permissions. They join this group if it exists.
+      PAPERLESS_SOCIAL_ACCOUNT_DEFAULT_GROUPS: ${HEARTH_OIDC_ISSUER:+Hearth}
     ports:
       - "8000:8000"
     volumes:

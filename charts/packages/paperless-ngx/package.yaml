@@ -2,16 +2,20 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: paperless-ngx }
 spec:
-  version: 3.0.5-2
+  version: 3.0.5-3
   follow: "*.*.*"
   upgradeFrom: "2.20.15"
   releaseNotes: >-
-    Scanners can deliver to a shared folder called paperless-inbox. Wrong passwords lock out one device
-    instead of all. Existing accounts and their passwords stay as they are.
+    People can sign in with their Hearth account, once you turn that on at the app's page. Those who have an account in
+    Paperless connect it under My Profile first. Existing accounts and their passwords stay as they are.
   title: Paperless-ngx
   summary: Letters and receipts, scanned and found in seconds
   description: |
     Reads the text of scanned papers, sorts them by sender and kind, and finds every word in them again.
+  notes:
+    - >-
+      People who sign in with Hearth get the permissions of the group Hearth. Create that group in Paperless before their
+      first sign-in.
   icon: paperless-ngx
   categories: [Files]
   links:
@@ -23,6 +27,8 @@ spec:
   memory: 2Gi
   healthDeadlineSeconds: 600
   migrationDeadlineSeconds: 7200
+  oidc:
+    redirects: [/accounts/oidc/hearth/login/callback/]
   permissions:
     folders:
       - folder: paperless-inbox
@@ -44,6 +50,7 @@ spec:
   secrets:
     - { name: ADMIN_PASSWORD, bytes: 9 }
     - { name: SECRET_KEY, bytes: 32 }
+    - { name: HEARTH_OIDC_CLIENT_SECRET, bytes: 32 }
   firstSignIn:
     user: admin
     password: ADMIN_PASSWORD

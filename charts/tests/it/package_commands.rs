@@ -15,7 +15,7 @@ use serde_json::Value;
 use tempfile::TempDir;
 
 /// The paths that the commands use, which are moved below the temporary folder.
-const PATHS: [&str; 9] = [
+const PATHS: [&str; 10] = [
     "/config/",
     "/artwork/",
     "/cache/",
@@ -25,6 +25,7 @@ const PATHS: [&str; 9] = [
     "/init",
     "/app/data/",
     "/sbin/tini",
+    "/var/www/html/",
 ];
 
 struct Container {
@@ -35,15 +36,21 @@ struct Container {
 
 impl Container {
     fn of(name: &str) -> Self {
+        Self::with_variables(name, &[])
+    }
+
+    fn with_variables(name: &str, variables: &[(&str, &str)]) -> Self {
         let package = embedded_packages().iter().find(|package| package.name == name).unwrap();
         let spec = PackageFile::parse(package.package).unwrap().spec;
+        let secrets = spec.secrets.iter().map(|secret| (secret.name.as_str(), "x"));
+        let environment = secrets.chain(variables.iter().copied());
         let request = ConfigRequest {
             files: &package.files(),
             names: &[COMPOSE_FILE.to_owned()],
             folder: "/app",
             home: None,
             project: Some("app"),
-            environment: spec.secrets.iter().map(|secret| (secret.name.clone(), "x".to_owned())).collect(),
+            environment: environment.map(|(name, value)| (name.to_owned(), value.to_owned())).collect(),
             env_files: &[],
             profiles: &[],
         };
@@ -82,6 +89,7 @@ impl Container {
             ("no_proxy", "*"),
             ("FIRST_PASSWORD", "first-password"),
             ("OWN_NAMES", "cloud.example.com"),
+            ("PROXY_NETWORK", "10.89.0.0/16"),
         ]);
         command.output().unwrap().status.success()
     }
@@ -273,6 +281,116 @@ fn nextcloud_trusts_further_names_and_keeps_those_of_people() {
     }
     container.start();
     assert_eq!(container.read("writes"), writes);
+}
+
+/// Settings are files in `settings/`. The file `offline` makes one download fail.
+const OCC: &str = r#"shift
+case $1 in config:app:*) key=settings/$3 ;; *) key=settings/$2 ;; esac
+case "$1 $2" in
+  config:*:get*) cat "$key" 2> /dev/null || echo unset ;;
+  config:*:set*) echo true > "$key" ;;
+  config:*:delete*) rm "$key" ;;
+  app:getpath*) [ -e installed ] ;;
+  app:install*) ! rm offline 2> /dev/null && touch installed ;;
+  *--output=json) cat providers ;;
+  *) echo "$*" >> saved; echo '[{"identifier":"Hearth"}]' > providers ;;
+esac"#;
+
+fn nextcloud_with_providers(providers: &str) -> Container {
+    let container = Container::of("nextcloud");
+    for file in ["var/www/html/config/config.php", "settings/other", "saved"] {
+        container.write(file, "");
+    }
+    container.write("providers", providers);
+    container.add_program("bin/php", OCC);
+    container.add_program("bin/sleep", "");
+    container
+}
+
+/// Returns the values of the two guards afterwards, which are empty if they are not set.
+fn start_nextcloud(container: &Container, issuer: &str) -> [String; 2] {
+    let script = container.model["configs"]["with-hearth"]["content"].as_str().unwrap();
+    assert!(container.succeeds("sh", "-c", &format!("OIDC_ISSUER={issuer} OIDC_CLIENT_ID=own-id\n{script}")));
+    ["allow_local_remote_servers", "allow_insecure_http"]
+        .map(|name| fs::read_to_string(container.path("settings").join(name)).unwrap_or_default())
+}
+
+#[test]
+fn nextcloud_follows_the_issuer_and_restores_its_guards() {
+    let container = nextcloud_with_providers("[]");
+    assert_eq!(start_nextcloud(&container, ""), ["", ""]);
+    assert!(!container.path("installed").exists());
+    container.write("offline", "");
+    for (issuer, guards) in [
+        ("http://first", ["true\n", "true\n"]),
+        ("http://first", ["true\n", "true\n"]),
+        ("https://second", ["true\n", ""]),
+        ("", ["", ""]),
+    ] {
+        assert_eq!(start_nextcloud(&container, issuer), guards, "{issuer}");
+    }
+    let saved = container.read("saved");
+    let (created, updated) = saved.trim().split_once('\n').unwrap();
+    assert!(created.contains("=http://first/") && created.contains("--mapping-uid"), "{saved}");
+    assert!(updated.contains("=https://second/") && !updated.contains("--mapping"), "{saved}");
+    assert_eq!(saved.lines().count(), 2);
+}
+
+#[test]
+fn nextcloud_keeps_the_sign_in_settings_of_its_owner() {
+    for providers in [r#"[{"identifier":"Hearth"}]"#, r#"[{"identifier":"Home","clientId":"own-id"}]"#] {
+        let container = nextcloud_with_providers(providers);
+        container.write("settings/allow_local_remote_servers", "true\n");
+        container.write("settings/allow_insecure_http", "0\n");
+        for issuer in ["http://first", ""] {
+            assert_eq!(start_nextcloud(&container, issuer), ["true\n", "0\n"]);
+        }
+        assert_eq!(container.read("saved"), "");
+    }
+}
+
+#[test]
+fn nextcloud_keeps_a_guard_that_its_owner_has_restored() {
+    let container = nextcloud_with_providers("[]");
+    start_nextcloud(&container, "https://first");
+    container.write("settings/allow_local_remote_servers", "false\n");
+    for issuer in ["", "https://first"] {
+        assert_eq!(start_nextcloud(&container, issuer), ["false\n", ""]);
+    }
+}
+
+#[test]
+fn jellyfin_gets_the_proxy_once_unless_it_has_one() {
+    let file = "config/config/network.xml";
+    let settings = |proxies: &str| format!("<NetworkConfiguration>{proxies}</NetworkConfiguration>\n");
+    let list = |proxy: &str| settings(&format!("<KnownProxies><string>{proxy}</string></KnownProxies>"));
+    let empty = settings("<KnownProxies />");
+    for (before, proxy) in
+        [(None, "10.89.0.0/16"), (Some(empty.clone()), "10.89.0.0/16"), (Some(list("10.0.0.2")), "10.0.0.2")]
+    {
+        let container = Container::of("jellyfin");
+        container.add_program("jellyfin/jellyfin", "");
+        if let Some(before) = before {
+            container.write(file, &before);
+        }
+        container.start();
+        assert_eq!(container.read(file), list(proxy));
+        container.write(file, &empty);
+        container.start();
+        assert_eq!(container.read(file), empty);
+    }
+}
+
+#[test]
+fn paperless_lists_hearth_only_with_issuer() {
+    for (issuer, expected) in [("", None), ("http://issuer", Some("http://issuer"))] {
+        let container = Container::with_variables("paperless-ngx", &[("HEARTH_OIDC_ISSUER", issuer)]);
+        let variable = |name: &str| container.model["services"]["paperless"]["environment"][name].as_str();
+        let providers: Value =
+            serde_json::from_str(variable("PAPERLESS_SOCIALACCOUNT_PROVIDERS").unwrap()).unwrap();
+        assert_eq!(providers["openid_connect"]["APPS"][0]["settings"]["server_url"].as_str(), expected);
+        assert_eq!(variable("PAPERLESS_APPS").unwrap().is_empty(), expected.is_none());
+    }
 }
 
 #[test]

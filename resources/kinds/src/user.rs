@@ -2,17 +2,18 @@
 //!
 //! The name of the User is also that of their account, their Namespace and the Share of their own Folder.
 
-use hearth_meta::name::check_chosen_name;
+use hearth_meta::name::{check_chosen_name, check_host_name};
 use hearth_meta::resource::Gate;
-use hearth_meta::{CommonStatus, HasCommonStatus, Problem, Text, text};
+use hearth_meta::{Claim, CommonStatus, HasCommonStatus, KindInfo, Problem, Text, text};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 
 use crate::folder::STANDARD_FOLDERS;
 use crate::health_issue::gates;
 use crate::kind::{Kind, Placement, Rights};
-use crate::{DriftPolicy, Role};
+use crate::{DriftPolicy, Role, Settings};
 
 pub mod ssh_key;
 
@@ -20,6 +21,10 @@ pub mod ssh_key;
 pub const OWN_FOLDER: &str = "files";
 /// The languages of the dashboard.
 pub const LANGUAGES: [&str; 4] = ["en", "de", "fr", "es"];
+/// Apps get an address in this domain for a person who has none, since many need one. No mail arrives there.
+pub const SUBSTITUTE_MAIL_DOMAIN: &str = "hearth.local";
+/// The limit of SMTP.
+const MAX_EMAIL_LENGTH: usize = 254;
 /// The limit of `useradd`.
 const MAX_NAME_LENGTH: usize = 32;
 const MAX_DISPLAY_NAME_LENGTH: usize = 64;
@@ -51,6 +56,10 @@ pub struct UserSpec {
     /// The name that other people see, such as `Anna`.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub display_name: String,
+    /// Their mail address, which apps get at the sign-in. Some apps find accounts by it, so only admins set it, and no two
+    /// people can have the same one. Without it, apps get `NAME@hearth.local`.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub email: String,
     /// The language of their dashboard: `en`, `de`, `fr` or `es`. Without it, each browser's language is used.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub language: String,
@@ -76,6 +85,7 @@ impl Default for UserSpec {
     fn default() -> Self {
         Self {
             display_name: String::new(),
+            email: String::new(),
             language: String::new(),
             role: UserRole::Member,
             enabled: true,
@@ -196,6 +206,39 @@ pub fn check_name(name: &str) -> Result<(), Text> {
     Ok(())
 }
 
+/// Only ASCII is accepted, because apps fold other letters in different ways and could take two addresses for one.
+fn check_email(email: &str) -> Result<(), Text> {
+    let lowercase = email.to_ascii_lowercase();
+    let (mailbox, domain) = lowercase.split_once('@').unwrap_or_default();
+    let is_word = |word: &str| {
+        !word.is_empty() && word.chars().all(|c| c.is_ascii_alphanumeric() || "'+-=_".contains(c))
+    };
+    let has_domain = domain.contains('.') && check_host_name(domain).is_ok();
+    if email.len() > MAX_EMAIL_LENGTH || !mailbox.split('.').all(is_word) || !has_domain {
+        return Err(text!(
+            PersonMailInvalid,
+            "must be one mail address such as anna@example.org, without spaces or accents"
+        ));
+    }
+    if domain == SUBSTITUTE_MAIL_DOMAIN {
+        return Err(text!(
+            PersonMailReserved,
+            "addresses at hearth.local are for people without one; enter a real address, or none"
+        ));
+    }
+    Ok(())
+}
+
+/// Claims the mail address, in lower case as apps compare it.
+fn claims(user: &Value) -> Vec<Claim> {
+    let email = user["spec"]["email"].as_str().filter(|email| !email.is_empty());
+    Vec::from_iter(email.map(|email| Claim {
+        space: "email",
+        name: email.to_ascii_lowercase(),
+        field: "spec.email",
+    }))
+}
+
 /// Checks a list of names of Users. They need not exist yet.
 pub(crate) fn check_people(field: &str, names: &[String]) -> Vec<Problem> {
     check_each(field, names, |name| Ok(check_name(name)?))
@@ -235,6 +278,9 @@ impl Kind for User {
             );
             problems.push(Problem::new("spec.displayName", message));
         }
+        if !new.spec.email.is_empty() {
+            problems.extend(check_email(&new.spec.email).err().map(|text| Problem::new("spec.email", text)));
+        }
         if !new.spec.language.is_empty() && !LANGUAGES.contains(&new.spec.language.as_str()) {
             let message =
                 format!("must be one of {}, or empty for the browser's language", LANGUAGES.join(", "));
@@ -248,7 +294,30 @@ impl Kind for User {
         problems.extend(check_each("spec.sshKeys", &new.spec.ssh_keys, ssh_key::check));
         problems
     }
+
+    fn extend(info: KindInfo, _: &Settings) -> KindInfo {
+        KindInfo { claims: Some(claims), ..info }
+    }
 }
 
 /// Sections with a special meaning in Samba's configuration.
 pub(crate) const SAMBA_SECTIONS: [&str; 4] = ["global", "globals", "homes", "printers"];
+
+#[cfg(test)]
+mod tests {
+    use super::check_email;
+
+    #[test]
+    fn accepts_only_one_plain_mail_address() {
+        for email in ["anna@example.org", "Anna.O'Neil+photos@Mail.Example.org", "a@xn--bcher-kva.example"] {
+            assert!(check_email(email).is_ok(), "{email}");
+        }
+        let long = format!("{}@example.org", "a".repeat(250));
+        let invalid = "anna @example.org anna@ anna@example a@b@example.org a..b@example.org anna@example.org. \
+                       <anna@example.org> a@example.org,b@example.org änna@example.org ben@Hearth.local";
+        for email in invalid.split_whitespace().chain([" anna@example.org", "a@example.org\n", long.as_str()])
+        {
+            assert!(check_email(email).is_err(), "{email}");
+        }
+    }
+}

@@ -159,8 +159,8 @@ fn find_manifest_files(folder: &Path) -> std::io::Result<Vec<PathBuf>> {
     let mut files = Vec::new();
     for entry in std::fs::read_dir(folder)? {
         let path = entry?.path();
-        let extension = path.extension().and_then(OsStr::to_str);
-        let is_manifest = matches!(extension, Some("yaml" | "yml" | "json"));
+        let extension = path.extension().and_then(OsStr::to_str).map(str::to_ascii_lowercase);
+        let is_manifest = matches!(extension.as_deref(), Some("yaml" | "yml" | "json"));
         if is_manifest && path.is_file() {
             files.push(path);
         }

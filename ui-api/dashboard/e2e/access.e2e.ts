@@ -145,7 +145,8 @@ test.describe('behind Caddy', { tag: ['@real', '@long'] }, () => {
       const [anna, page] = [await member(browser, server, 'anna', home), await member(browser, server, 'ben', home)];
       await page.goto(diary);
       await expect(heading(page)).toHaveText('You cannot open this app');
-      await open(anna, diary);
+      // It looks like the code of a link that signs in to the dashboard.
+      await open(anna, `${diary}#the-first-day-of-spring`);
       await server.kill();
       await anna.reload();
       await expect(heading(anna)).toHaveText('Hearth is not answering');

@@ -18,6 +18,15 @@ test('a person is invited in three clicks, disabled and removed', async ({ ownHo
   await page.getByRole('link', { name: 'Zoë' }).click();
   await expect(page.getByRole('group', { name: 'Photos' }).getByLabel('Change')).toBeChecked();
   await expect(page.getByLabel('SSH')).toBeHidden();
+  await click('Change Mail address');
+  for (const [address, answer] of [
+    ['zoe', 'Must be one mail address'],
+    ['zoe@example.org', 'zoe@example.org'],
+  ] as const) {
+    await sheet.getByRole('textbox').fill(address);
+    await click('Save');
+    await expect(page.getByText(answer)).toBeVisible();
+  }
   await click('Disable');
   await expect(heading(page)).toHaveText('Zoë cannot sign in.');
   await expectAccessible(page);

@@ -173,6 +173,8 @@ fn parse_worker(node: &Value) -> Option<Worker> {
 
 fn find_obstacle(info: &Value, is_member: bool) -> Option<String> {
     let version = info["ServerVersion"].as_str().unwrap_or_default();
+    // Docker adds `+firewalld` to the name where that runs.
+    let firewall = info["FirewallBackend"]["Driver"].as_str().unwrap_or_default();
     if version.split('.').next().and_then(|major| major.parse().ok()) < Some(MIN_MAJOR_VERSION) {
         Some(format!(
             "Docker {version} cannot forbid a service new privileges; install Docker {MIN_MAJOR_VERSION} or newer"
@@ -180,6 +182,12 @@ fn find_obstacle(info: &Value, is_member: bool) -> Option<String> {
     } else if info["LiveRestoreEnabled"] == true {
         Some(
             "Docker has live-restore, which rules out a swarm; remove it from /etc/docker/daemon.json".into(),
+        )
+    } else if firewall.starts_with("nftables") {
+        Some(
+            "Docker has the firewall backend nftables, which rules out a swarm; remove firewall-backend from \
+             /etc/docker/daemon.json"
+                .into(),
         )
     } else if !is_member && parse_state(info) != SwarmState::Outside {
         Some("Docker is in a swarm that Hearth did not set up; `sudo docker swarm leave` ends that".into())
@@ -205,5 +213,17 @@ mod tests {
         assert!(obstacle("20.10.24+dfsg1", false, "inactive").unwrap().contains("new privileges"));
         assert!(obstacle("28.5.2", true, "inactive").unwrap().contains("live-restore"));
         assert!(obstacle("28.5.2", false, "active").unwrap().contains("did not set up"));
+    }
+
+    #[test]
+    fn nftables_keeps_docker_from_swarm() {
+        for (driver, is_obstacle) in [("iptables", false), ("nftables", true), ("nftables+firewalld", true)] {
+            let info = json!({
+                "ServerVersion": "29.0.0",
+                "FirewallBackend": { "Driver": driver },
+                "Swarm": { "LocalNodeState": "inactive" },
+            });
+            assert_eq!(find_obstacle(&info, false).is_some(), is_obstacle, "{driver}");
+        }
     }
 }

@@ -1,6 +1,8 @@
 //! Umbrel describes an app in `umbrel-app.yml`, sets variables in `exports.sh`, and names the main service in
 //! `app_proxy`, which is not a real service.
 
+use std::collections::BTreeSet;
+
 use hearth_meta::text;
 use serde_json::Value as Json;
 
@@ -142,5 +144,33 @@ fn read_proxy(conversion: &mut Conversion<'_>, root: &Node, settings: &Node) {
             "Umbrel's sign-in protected the app, which may have no accounts of its own"
         );
         conversion.report.leave_out("services.app_proxy", reason);
+        name_open_paths(conversion, settings);
     }
+}
+
+/// The paths are named and not opened: a public path includes all below it, while Umbrel has patterns and exceptions.
+fn name_open_paths(conversion: &mut Conversion<'_>, settings: &Node) {
+    let Some(paths) = list_paths(settings, "PROXY_AUTH_WHITELIST") else { return };
+    let reason = text!(
+        UmbrelOpenPaths,
+        "on Umbrel, phone apps and webhooks reach {paths} without its sign-in; here that needs `access.publicPaths` of the app"
+    );
+    conversion.report.leave_out("PROXY_AUTH_WHITELIST", reason);
+    if let Some(paths) = list_paths(settings, "PROXY_AUTH_BLACKLIST") {
+        let reason = text!(
+            UmbrelClosedPaths,
+            "Umbrel keeps {paths} behind its sign-in; a public path also opens all below it"
+        );
+        conversion.report.leave_out("PROXY_AUTH_BLACKLIST", reason);
+    }
+}
+
+/// Patterns such as `/api,/api/*`, as the list of their paths.
+fn list_paths(settings: &Node, variable: &str) -> Option<String> {
+    let patterns = text_of(settings, variable).split([',', ' ']).filter(|pattern| !pattern.is_empty());
+    let paths = patterns.take(MAX_ENTRIES).map(|pattern| {
+        let path = pattern.trim_end_matches(['*', '/']);
+        if path.is_empty() { pattern } else { path }
+    });
+    non_empty(Vec::from_iter(paths.collect::<BTreeSet<_>>()).join(", "))
 }

@@ -46,7 +46,7 @@ struct AppName {
 /// Turning it on restarts the app. Settings without a flag stay as they are.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Examples:\n  hearth oidc enable gitea\n  hearth oidc enable immich --redirect /auth/login --redirect app.immich:///oauth-callback"
+    after_help = "Examples:\n  hearth oidc enable gitea\n  hearth oidc enable immich --redirect /auth/login --redirect /user-settings --redirect app.immich:///oauth-callback"
 )]
 struct Enable {
     #[command(flatten)]

@@ -4,7 +4,7 @@
 use clap::{Args, Subcommand, ValueEnum};
 use hearth_api::people::{InviteLink, NewSecondFactor, SECOND_FACTOR_PATH, SecondFactorSecret};
 use http::Method;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::client::{Client, JSON, parse_answer};
 use crate::exit::{Exit, Failure, Outcome};
@@ -60,6 +60,9 @@ struct Invite {
     /// Name that other people see [default: NAME].
     #[arg(long, value_name = "TEXT")]
     display_name: Option<String>,
+    /// Mail address of a new person, by which some apps find their account.
+    #[arg(long, value_name = "ADDRESS")]
+    email: Option<String>,
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
@@ -109,9 +112,18 @@ async fn add_second_factor(client: &Client, out: &Output) -> Outcome {
 async fn print_link(invite: Invite, client: &Client, out: &Output) -> Outcome {
     let name = &invite.name;
     hearth_kinds::user::check_name(name).map_err(Failure::usage)?;
-    ensure_user(&invite, client, out).await?;
-    let link =
-        client.send(Method::POST, &format!("/hearth/v1/users/{name}/invite"), JSON, &json!({})).await?;
+    let created = ensure_user(&invite, client).await?;
+    let link = client.send(Method::POST, &format!("/hearth/v1/users/{name}/invite"), JSON, &json!({})).await;
+    match (created, &link) {
+        // The machine has an account of this name, so the new User could never get one.
+        (Some(user), Err(error)) if error.concerns("metadata.name") => {
+            let options = json!({ "preconditions": { "uid": user["metadata"]["uid"] } });
+            client.send(Method::DELETE, &format!("{USERS}/{name}"), JSON, &options).await?;
+        }
+        (Some(_), _) => out.note(&format!("user/{name} created")),
+        (None, _) => {}
+    }
+    let link = link?;
     out.answer(link.clone());
     out.line(link["url"].as_str().ok_or_else(|| Failure::new(Exit::Bug, "the server sent no link"))?);
     out.note(&format!(
@@ -124,10 +136,14 @@ async fn print_link(invite: Invite, client: &Client, out: &Output) -> Outcome {
     Ok(Exit::Done)
 }
 
-async fn ensure_user(invite: &Invite, client: &Client, out: &Output) -> Result<(), Failure> {
+/// Returns the User if it is new.
+async fn ensure_user(invite: &Invite, client: &Client) -> Result<Option<Value>, Failure> {
     let name = &invite.name;
-    let fields =
-        [("role", invite.role.map(|role| format!("{role:?}"))), ("displayName", invite.display_name.clone())];
+    let fields = [
+        ("role", invite.role.map(|role| format!("{role:?}"))),
+        ("displayName", invite.display_name.clone()),
+        ("email", invite.email.clone()),
+    ];
     let spec: serde_json::Map<_, _> =
         fields.into_iter().filter_map(|(field, value)| Some((field.to_owned(), value?.into()))).collect();
     match client.get(&format!("{USERS}/{name}")).await {
@@ -136,13 +152,11 @@ async fn ensure_user(invite: &Invite, client: &Client, out: &Output) -> Result<(
                 Err(Failure::new(Exit::Conflict, format!("{name} exists with another {field}"))
                     .hint(format!("choose another name, or change it with `hearth edit user/{name}`")))
             }
-            None => Ok(()),
+            None => Ok(None),
         },
         Err(error) if error.is_not_found() => {
             let user = json!({ "apiVersion": "hearth.dev/v1", "kind": "User", "metadata": { "name": name }, "spec": spec });
-            client.send(Method::POST, USERS, JSON, &user).await?;
-            out.note(&format!("user/{name} created"));
-            Ok(())
+            Ok(Some(client.send(Method::POST, USERS, JSON, &user).await?))
         }
         Err(error) => Err(error.into()),
     }

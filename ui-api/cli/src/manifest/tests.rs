@@ -19,6 +19,17 @@ fn read(manifest: &str) -> Result<Manifests, Failure> {
 }
 
 #[test]
+fn reads_files_of_folder_whatever_the_case_of_the_ending() {
+    let folder = tempfile::tempdir().unwrap();
+    for (file, name) in [("A.YAML", "a"), ("b.Yml", "b"), ("c.txt", "c")] {
+        let manifest = format!("apiVersion: v1\nkind: Secret\nmetadata: {{ name: {name} }}\n");
+        std::fs::write(folder.path().join(file), manifest).unwrap();
+    }
+    let manifests = Manifests::read(&[folder.path().to_owned()], "household", true).unwrap();
+    assert_eq!(Vec::from_iter(manifests.items.iter().map(|item| item.target.name.as_str())), ["a", "b"]);
+}
+
+#[test]
 fn reports_problems_of_all_documents_with_positions() {
     let failure = read(
         "apiVersion: hearth.dev/v1\nkind: App\nmetadata: { name: photos }\nspec:\n  compose: 'services: {}'\n  stte: Running\n  healthDeadlineSeconds: soon\n---\napiVersion: v1\nkind: Secrt\nmetadata: { name: x }\n",

@@ -70,7 +70,7 @@ fn is_ignored(name: &str) -> bool {
 fn is_manifest(name: &str) -> bool {
     Path::new(name)
         .extension()
-        .is_some_and(|ending| ["yaml", "yml", "json"].iter().any(|known| ending == *known))
+        .is_some_and(|ending| ["yaml", "yml", "json"].iter().any(|known| ending.eq_ignore_ascii_case(known)))
 }
 
 fn text_of(path: &Path, existing: &fs::Metadata) -> Result<String, String> {
@@ -101,7 +101,7 @@ mod tests {
             std::fs::write(path, name).unwrap();
         };
         for name in
-            ["a.yaml", "b.yml", "c.json", "in/d.yaml", ".hidden.yaml", ".git/e.yaml", "#f.yaml", "#g.yaml#"]
+            ["a.yaml", "b.yml", "c.JSON", "in/d.yaml", ".hidden.yaml", ".git/e.yaml", "#f.yaml", "#g.yaml#"]
         {
             put(name);
         }
@@ -110,7 +110,7 @@ mod tests {
         }
         let contents = read(folder.path()).unwrap();
         let names: Vec<&str> = contents.files.keys().map(String::as_str).collect();
-        assert_eq!(names, ["a.yaml", "b.yml", "c.json", "in/d.yaml"]);
+        assert_eq!(names, ["a.yaml", "b.yml", "c.JSON", "in/d.yaml"]);
         assert_eq!(contents.files["in/d.yaml"], Ok("in/d.yaml".into()));
     }
 

@@ -191,6 +191,33 @@ async fn code_goes_only_to_own_address_of_allowed_app() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn added_name_of_app_signs_in_at_added_name_of_dashboard() {
+    let diary = Diary::start().await;
+    let hosts = json!({ "spec": { "hosts": ["diary.local", "diary.home.arpa", "diary.lan"] } });
+    let changed = diary.server.merge("/apis/hearth.dev/v1/namespaces/household/routes/diary", &hosts).await;
+    assert_eq!(changed.code, StatusCode::OK, "{}", changed.text);
+    let home = json!({
+        "apiVersion": "hearth.dev/v1", "kind": "HomeNetwork", "metadata": { "name": "home" },
+        "spec": { "hostNames": ["attic.example.org", "attic.home.arpa"] },
+    });
+    assert_eq!(diary.server.post("/apis/hearth.dev/v1/homenetworks", &home).await.code, StatusCode::CREATED);
+    let anna = diary.session("anna").await;
+    let unrelated = diary.visit("http://diary.lan/", &[("accept", "text/html")]).await;
+    assert_eq!(Url::parse(header(&unrelated, "location")).unwrap().domain(), None, "it goes to the address");
+    for (page, dashboard) in
+        [("http://diary.home.arpa/", "http://attic.home.arpa"), (PAGE, "http://hearth.local")]
+    {
+        let first = diary.visit(page, &[("accept", "text/html")]).await;
+        let open = Url::parse(header(&first, "location")).unwrap();
+        assert_eq!(&open[..Position::BeforePath], dashboard);
+        let link = json!(open.query_pairs().collect::<HashMap<_, _>>()).to_string();
+        let code = anna.send(Method::POST, "/hearth/v1/app-codes", &[("origin", dashboard)], link).await;
+        let mark = [("cookie", header(&first, "set-cookie"))];
+        assert_eq!(header(&diary.visit(code.body["url"].as_str().unwrap(), &mark).await, "location"), page);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn overview_lists_only_apps_that_are_shared() {
     let diary = Diary::start().await;
     let (server, store) = (&diary.server, &diary.server.store);

@@ -211,7 +211,7 @@ async fn code_flow_gives_tokens_that_survive_a_restart() {
     let anna = home.server.store.get(&Key::new("User", "", "anna")).unwrap();
     let person = json!({
         "sub": anna.uid(), "preferred_username": "anna", "name": "anna", "groups": ["members"],
-        "email": "anna@hearth.local", "email_verified": true,
+        "email": "anna@hearth.local", "email_verified": true, "roles": ["user"],
     });
     assert_eq!(ok(home.user_info(text(&tokens, "access_token")).await), person);
     let claims = home.verify(&tokens).await;
@@ -220,7 +220,38 @@ async fn code_flow_gives_tokens_that_survive_a_restart() {
         [text(&discovery, "issuer"), text(&home.diary, "clientId"), anna.uid(), "once"]
     );
     ok(home.server.merge(&format!("{USERS}/anna"), &json!({ "spec": { "role": "Admin" } })).await);
-    assert_eq!(home.verify(&ok(home.refresh(&home.diary, &tokens).await)).await["groups"], json!(["admins"]));
+    let claims = home.verify(&ok(home.refresh(&home.diary, &tokens).await)).await;
+    assert_eq!([&claims["groups"], &claims["roles"]], [&json!(["admins"]), &json!(["admin"])]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn mail_address_is_unique_and_set_only_by_admins() {
+    let home = Home::start().await;
+    add_person(&home.server, "ben").await;
+    let (anna, ben) = (format!("{USERS}/anna"), format!("{USERS}/ben"));
+    let change = |email: &str| json!({ "spec": { "email": email } });
+    assert_eq!(home.anna.merge(&anna, &change("ben@example.org")).await.code, StatusCode::FORBIDDEN);
+    let own = home.anna.merge("/hearth/v1/account", &json!({ "email": "ben@example.org" })).await;
+    assert!(own.code.is_client_error(), "{}", own.text);
+
+    ok(home.server.merge(&anna, &change("Anna@Example.org")).await);
+    let claims = ok(home.user_info(text(&home.sign_in().await, "access_token")).await);
+    assert_eq!(["email", "real_email"].map(|name| text(&claims, name)), ["anna@example.org"; 2]);
+    let taken = home.server.merge(&ben, &change("anna@example.org")).await;
+    assert!(taken.code == 422 && taken.text.contains("is already used"), "{}", taken.text);
+    ok(home.server.merge(&anna, &change("")).await);
+    ok(home.server.merge(&ben, &change("anna@example.org")).await);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn code_goes_to_added_name_at_port_80() {
+    let home = Home::start().await;
+    home.change_diary(json!({ "hostNames": ["diary.home.arpa"] })).await;
+    for (host, code) in [("diary.home.arpa", 200), ("diary.home.arpa:81", 400), ("films.home.arpa", 400)] {
+        let redirect = format!("http://{host}/callback");
+        let answer = request_code(&home.anna, &home.diary, &[("redirect_uri", redirect.as_str())]).await;
+        assert_eq!(answer.code, code, "{host}");
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -17,7 +17,8 @@ const texts = t.access.open;
 async function requestCode(): Promise<OidcCode> {
   const oidc = new URLSearchParams(location.search).get('oidc');
   if (oidc) return requestOidcCode(oidc);
-  return { url: await requestAppUrl(location.search), app: '', needsConfirmation: false };
+  // The server never sees the fragment of the app's page, but browsers keep it through each redirect.
+  return { url: (await requestAppUrl(location.search)) + location.hash, app: '', needsConfirmation: false };
 }
 
 export default function OpenPage() {

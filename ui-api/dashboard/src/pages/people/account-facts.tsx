@@ -8,9 +8,10 @@ import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Fact, Facts } from '../../ui/facts';
-import { Tick } from '../../ui/field';
+import { Field, Tick } from '../../ui/field';
 import { Sheet } from '../../ui/sheet';
 import { Failure } from '../../ui/states';
+import { ChangeButton } from '../account/change-button';
 import { InviteLink } from './invite-link';
 import { RoleChoice } from './role-choice';
 import { nameOf } from './status';
@@ -35,6 +36,7 @@ export function AccountFacts({ user, apps, isRoleFixed }: { user: User; apps: Ap
             {isRoleFixed ? texts.roles[role] : <RoleChoice value={role} onChange={changeRole} />}
           </Fact>
           <Password user={user} />
+          <MailAddress user={user} />
           <Fact label={texts.connections}>
             {WAYS[role].map((way) => (
               <Tick
@@ -59,6 +61,33 @@ export function AccountFacts({ user, apps, isRoleFixed }: { user: User; apps: Ap
         </Facts>
       </fieldset>
     </section>
+  );
+}
+
+function MailAddress({ user }: { user: User }) {
+  const { email } = user.spec;
+  const change = (
+    <ChangeButton title={texts.email} send={(value) => changeUser(user, { email: value('email').trim() })}>
+      {(problem) => (
+        <Field
+          data-autofocus
+          name="email"
+          inputMode="email"
+          autoComplete="off"
+          autoCapitalize="none"
+          spellCheck={false}
+          label={texts.email}
+          hint={texts.emailWarning}
+          defaultValue={email}
+          problem={problem('spec.email')}
+        />
+      )}
+    </ChangeButton>
+  );
+  return (
+    <Fact label={texts.email} note={texts.emailHint} action={change}>
+      <span style={{ overflowWrap: 'anywhere' }}>{email || texts.noEmail}</span>
+    </Fact>
   );
 }
 

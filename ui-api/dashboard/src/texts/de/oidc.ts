@@ -34,7 +34,7 @@ export const oidc: Translation['oidc'] = {
   confirm: {
     title: (app) => `Bei ${app} anmelden?`,
     text: (target) =>
-      `Dein Name und deine Rolle gehen an ${target}. Mach nur weiter, wenn du dich gerade anmelden wolltest.`,
+      `Dein Name, deine E-Mail-Adresse und deine Rolle gehen an ${target}. Mach nur weiter, wenn du dich gerade anmelden wolltest.`,
     continue: (name) => `Weiter als ${name}`,
   },
 };

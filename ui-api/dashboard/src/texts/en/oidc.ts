@@ -31,7 +31,8 @@ export const oidc = {
   replaceSecret: 'Replace the secret',
   confirm: {
     title: (app: string) => `Sign in to ${app}?`,
-    text: (target: string) => `Your name and role go to ${target}. Continue only if you have just asked to sign in.`,
+    text: (target: string) =>
+      `Your name, mail address and role go to ${target}. Continue only if you have just asked to sign in.`,
     continue: (name: string) => `Continue as ${name}`,
   },
 };

@@ -33,7 +33,8 @@ export const oidc: Translation['oidc'] = {
   replaceSecret: 'Reemplazar el secreto',
   confirm: {
     title: (app) => `¿Iniciar sesión en ${app}?`,
-    text: (target) => `Tu nombre y tu rol se envían a ${target}. Continúa solo si acabas de pedir iniciar sesión.`,
+    text: (target) =>
+      `Tu nombre, tu dirección de correo y tu rol se envían a ${target}. Continúa solo si acabas de pedir iniciar sesión.`,
     continue: (name) => `Continuar como ${name}`,
   },
 };

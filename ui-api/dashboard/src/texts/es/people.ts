@@ -36,6 +36,11 @@ export const people: Translation['people'] = {
   noPassword: 'Aún sin elegir',
   passwordHint: 'Si la olvida, envíale un enlace nuevo para que elija otra.',
   newLink: 'Crear un enlace nuevo',
+  email: 'Dirección de correo',
+  noEmail: 'Ninguna',
+  emailHint:
+    'Las apps la reciben cuando esta persona inicia sesión con Hearth. Solo los administradores pueden cambiarla.',
+  emailWarning: 'Algunas apps le dan a esta persona la cuenta que tiene esta dirección, así que escribe solo la suya.',
   ownApps: 'Apps propias',
   noApps: 'Ninguna',
   connections: 'Puede conectarse a',

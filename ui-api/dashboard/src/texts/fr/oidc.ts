@@ -35,7 +35,7 @@ export const oidc: Translation['oidc'] = {
   confirm: {
     title: (app) => `Se connecter à ${app} ?`,
     text: (target) =>
-      `Votre nom et votre rôle sont transmis à ${target}. Ne continuez que si vous venez de demander à vous connecter.`,
+      `Votre nom, votre adresse e-mail et votre rôle sont transmis à ${target}. Ne continuez que si vous venez de demander à vous connecter.`,
     continue: (name) => `Continuer sous le nom ${de(name)}`,
   },
 };

@@ -40,6 +40,12 @@ export const people: Translation['people'] = {
   noPassword: 'Pas encore choisi',
   passwordHint: 'En cas d’oubli, envoyez-lui un nouveau lien pour en choisir un autre.',
   newLink: 'Créer un nouveau lien',
+  email: 'Adresse e-mail',
+  noEmail: 'Aucune',
+  emailHint:
+    'Les applis la reçoivent quand cette personne se connecte avec Hearth. Seuls les admins peuvent la modifier.',
+  emailWarning:
+    'Certaines applis donnent à cette personne le compte qui a cette adresse. Ne saisissez donc que la sienne.',
   ownApps: 'Ses applis',
   noApps: 'Aucune',
   connections: 'Peut se connecter à',

@@ -1,5 +1,6 @@
 //! Answers the proxy's question whether a request may reach an app. Every response but 204 goes to the visitor.
 
+use std::cmp::Reverse;
 use std::sync::Arc;
 
 use axum::extract::{Path, State};
@@ -118,6 +119,21 @@ impl Visit<'_> {
         dashboard_hosts().contains(host) || home.host_names().any(|name| name == host)
     }
 
+    /// The added name of the dashboard that shares the longest domain with `host`, and the first of several. Behind
+    /// another proxy, the machine's address leads to that proxy's own page.
+    fn find_added_name(&self, host: &str) -> Option<String> {
+        let home = hearth_controllers::network::home::load(&self.sessions.store);
+        let shared = |name: &String| {
+            name.rsplit('.').zip(host.rsplit('.')).take_while(|(own, other)| own == other).count()
+        };
+        // A device that resolves the app's name may know nothing of another domain.
+        home.spec
+            .host_names
+            .into_iter()
+            .filter(|name| shared(name) > 0)
+            .min_by_key(|name| Reverse(shared(name)))
+    }
+
     fn begin_sign_in(&self) -> Option<Response> {
         let mut dashboard = self.url.clone();
         match self.url.domain() {
@@ -128,9 +144,10 @@ impl Visit<'_> {
                 dashboard.set_host(Some(&format!("hearth.{}", host.split_once('.')?.1))).ok()?;
             }
             // A device that uses a further host name may not resolve `.local`.
-            Some(_) if has_own_host(self.route, &self.url) => {
-                dashboard.set_ip_host(self.sessions.addresses.preferred()).ok()?
-            }
+            Some(host) if has_own_host(self.route, &self.url) => match self.find_added_name(host) {
+                Some(name) => dashboard.set_host(Some(&name)).ok()?,
+                None => dashboard.set_ip_host(self.sessions.addresses.preferred()).ok()?,
+            },
             // A name that Hearth does not know could lead a code anywhere, so the app is opened by address instead.
             Some(host) if !self.is_dashboard(host) => {
                 let mut by_address = self.url.clone();

@@ -2,32 +2,48 @@
 
 use percent_encoding::percent_decode_str;
 
-/// In lower case.
-const AMBIGUOUS: [&str; 12] = ["..", "//", "\\", ";", "#", "%2e", "%2f", "%5c", "%3b", "%25", "%0", "%u"];
 /// The beginnings of ASCII in more bytes of UTF-8 than it needs, which lenient decoders accept.
 const OVERLONG: [&str; 7] = ["%c0", "%c1%8", "%c1%9", "%e0%8", "%f0%8", "%f8%8", "%fc%8"];
 
 /// Whether the path is a public one or below it. Apps normalize paths in different ways, so a path that any of them could
-/// read as another one is never public.
+/// read as one outside is never public.
 pub(super) fn is_public(public_paths: &[String], uri: &str) -> bool {
     let path = uri.split('?').next().unwrap_or_default();
     let lowercase = path.to_ascii_lowercase();
     let mut rests = public_paths.iter().filter_map(|public| path.strip_prefix(public.trim_end_matches('/')));
     rests.any(|rest| rest.is_empty() || rest.starts_with('/'))
-        && !AMBIGUOUS.iter().chain(&OVERLONG).any(|part| lowercase.contains(part))
-        && !can_decode_to_parent(path)
+        && !path.contains('#')
+        && !OVERLONG.iter().any(|part| lowercase.contains(part))
+        && !can_lead_out(&decode(path))
 }
 
-/// Whether `..` can appear in an app that decodes twice, drops what it cannot read, or normalizes Unicode.
-fn can_decode_to_parent(path: &str) -> bool {
+/// The path in an app that drops what it cannot read, and normalizes Unicode.
+fn decode(path: &str) -> String {
     let bytes = Vec::from_iter(percent_decode_str(path));
-    let valid = bytes.utf8_chunks().flat_map(|chunk| chunk.valid().chars());
-    let text = String::from_iter(valid.filter(|letter| !letter.is_control()));
+    let text = String::from_iter(bytes.utf8_chunks().map(|chunk| chunk.valid()));
     // These are all characters whose compatibility form is one dot or two. Names of files may contain them.
     let text =
         text.replace(['\u{2024}', '\u{fe52}', '\u{ff0e}'], ".").replace(['\u{2025}', '\u{fe30}'], "..");
-    let mut words = text.split(|letter: char| !letter.is_alphanumeric() && letter != '.');
-    text.contains('%') || words.any(|word| word == "..")
+    // Downloaded files often have this in their name.
+    text.replace("%20", " ")
+}
+
+fn can_lead_out(decoded: &str) -> bool {
+    // Apps end a segment at many signs, such as `;` and a space, but at no letter or digit.
+    let mut words = decoded.split(|letter: char| !letter.is_alphanumeric() && letter != '.');
+    words.any(|word| word == "..")
+        // An app that removes `../` from `..././` makes a new one.
+        || decoded.contains("/.../")
+        || decoded.contains("//")
+        || decoded.contains(|letter: char| letter == '\\' || letter.is_control())
+        || decoded.split('%').skip(1).any(can_be_escape)
+}
+
+/// Whether an app that decodes twice could read the text after a `%` as an escape, such as `2e` or `u002e`.
+fn can_be_escape(text: &str) -> bool {
+    // Unicode has other forms of the digits.
+    let digits = text.strip_prefix(['u', 'U']).unwrap_or(text).chars().take(2);
+    digits.filter(|digit| digit.is_ascii_hexdigit() || !digit.is_ascii()).count() == 2
 }
 
 #[cfg(test)]
@@ -44,6 +60,21 @@ mod tests {
                        /share/%252e%252e/a /share/a\b /share/.%09./a /share%2fa /share/%c0%ae%c0%ae/a";
         for uri in tricks.split_whitespace() {
             assert!(!is_public(&public, uri), "{uri}");
+        }
+    }
+
+    #[test]
+    fn ordinary_names_are_public() {
+        let is_open = |name: &str| is_public(&["/api".to_owned()], &format!("/api/{name}"));
+        let names = "wait...txt main...main a..b wait.. ..data Wait%20...%20what 50%25.txt 100%25 50%25discount \
+                     release%2F1 a;b a%3Bb no%231 what%3F a%2520b.pdf a%2Etxt .hidden";
+        for name in names.split_whitespace() {
+            assert!(is_open(name), "{name}");
+        }
+        let tricks = ".. a%2F..%2F..%2Fb %2e. ..%3Bb ..%23 ..%3F ..%20 ..%2520 ..%00b ..%5Cb ..%255Cb ..%252Fb %2Fb \
+                      a//b ..././b %u002e%u002e %25u002e. %25%ff2e. %25%EF%BC%92e. a#b";
+        for name in tricks.split_whitespace() {
+            assert!(!is_open(name), "{name}");
         }
     }
 

@@ -2,6 +2,7 @@
 
 use axum::Json;
 use axum::extract::State;
+use hearth_kinds::user::SUBSTITUTE_MAIL_DOMAIN;
 use serde_json::{Value, json};
 
 use super::Provider;
@@ -10,19 +11,27 @@ use super::grants::Purpose;
 use super::protocol::{OAuthRequest, Refusal};
 use crate::auth::person::{Person, display_name};
 
-/// People have no mail address in Hearth, but many apps create no account without one. No mail reaches this domain.
-const MAIL_DOMAIN: &str = "hearth.local";
-
 pub(super) fn of(person: &Person) -> Value {
-    json!({
+    let real_email = Some(person.settings().email.to_ascii_lowercase()).filter(|email| !email.is_empty());
+    let substitute = format!("{}@{SUBSTITUTE_MAIL_DOMAIN}", person.name());
+    let (group, role) = if person.is_admin() { ("admins", "admin") } else { ("members", "user") };
+    let mut claims = json!({
         // Not the name, which a later person may get.
         "sub": person.uid(),
         "preferred_username": person.name(),
         "name": display_name(person),
-        "email": format!("{}@{MAIL_DOMAIN}", person.name()),
+        "email": real_email.as_ref().unwrap_or(&substitute),
+        // Apps ask this before they match an account by the address. No member can choose theirs, and no two are the same.
         "email_verified": true,
-        "groups": [if person.is_admin() { "admins" } else { "members" }],
-    })
+        "groups": [group],
+        // For apps that accept only these words, such as Audiobookshelf.
+        "roles": [role],
+    });
+    // For apps that would replace a working address with the substitute, such as Nextcloud.
+    if let Some(email) = real_email {
+        claims["real_email"] = email.into();
+    }
+    claims
 }
 
 /// `GET` or `POST /hearth/oidc/userinfo`

@@ -82,11 +82,13 @@ impl Client {
             origins.extend(addresses.map(|address| format!("http://{}", SocketAddr::new(address, port))));
         }
         let url = Url::parse(requested).ok()?;
+        let is_own = origins.contains(&url.origin().ascii_serialization());
+        // Another proxy may have port 80 and pass the app's added names on.
+        origins.extend(self.app.spec.host_names.iter().map(|name| format!("http://{name}")));
         let is_listed = |listed: &String| match listed.starts_with('/') {
             true => origins.iter().any(|origin| requested.strip_prefix(origin) == Some(listed)),
             false => listed == requested || is_same_on_loopback(listed, &url),
         };
-        let is_own = origins.contains(&url.origin().ascii_serialization());
         self.oidc.redirects.iter().any(is_listed).then_some(Redirect { url, is_own })
     }
 }

@@ -29,7 +29,9 @@ pub(crate) async fn describe(
         "revocation_endpoint": format!("{issuer}/revoke"),
         "jwks_uri": format!("{issuer}/keys"),
         "scopes_supported": SCOPES,
-        "claims_supported": ["sub", "preferred_username", "name", "email", "email_verified", "groups", "auth_time"],
+        "claims_supported": [
+            "sub", "preferred_username", "name", "email", "email_verified", "real_email", "groups", "roles", "auth_time",
+        ],
         "response_types_supported": ["code"],
         "response_modes_supported": ["query"],
         "grant_types_supported": ["authorization_code", "refresh_token"],

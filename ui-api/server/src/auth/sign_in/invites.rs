@@ -7,6 +7,7 @@ use axum::extract::{Path, State};
 use axum::http::StatusCode;
 use axum::response::Response;
 use hearth_api::people::{FirstSecondFactor, InviteLink};
+use hearth_backends::accounts::{AccountRef, AccountState};
 use hearth_engine::{Key, WriteError};
 use hearth_kinds::User;
 use hearth_meta::{Time, text};
@@ -15,7 +16,7 @@ use serde::Deserialize;
 
 use super::links::DashboardAddress;
 use super::records::Invite;
-use super::{Form, SignInState, internal, passwords, run_to_end, second_factor, uncached, ways_in};
+use super::{Form, SignInState, internal, passwords, run_to_end, second_factor, setup, uncached, ways_in};
 use crate::auth::person::{self, Person};
 use crate::auth::sessions::timestamp_after;
 use crate::credentials::{generate_token, hash_token};
@@ -38,6 +39,7 @@ pub(crate) async fn create(
             format!("{name} is disabled or being removed, and could not use the link"),
         )
     })?;
+    check_account_name(&state, &person).await?;
     let code = generate_token().map_err(internal)?;
     let expires_at = Time(timestamp_after(state.store.clock(), LIFETIME));
     let link = |dashboard: String| format!("{dashboard}/#invite={}", code.token);
@@ -64,6 +66,17 @@ pub(crate) async fn create(
         )
         .await;
     Ok(uncached(body))
+}
+
+/// The link of a person who cannot get an account would never work. If the accounts cannot be read now, it may work later.
+async fn check_account_name(state: &SignInState, person: &Person) -> Result<(), ApiError> {
+    let has_account = person.status_of::<User>().is_some_and(|status| status.uid.is_some());
+    let Some(accounts) = state.accounts.as_ref().filter(|_| !has_account) else { return Ok(()) };
+    let account = AccountRef { name: person.name().to_owned(), owner: person.uid().to_owned() };
+    match accounts.inspect(&account).await {
+        Ok(AccountState::Foreign) => Err(setup::name_on_machine()),
+        _ => Ok(()),
+    }
 }
 
 #[derive(Deserialize)]

@@ -146,6 +146,13 @@ async fn create_admin(
     passwords::reset(state, visitor, &person, (&admin.password, second_factor)).await
 }
 
+pub(super) fn name_on_machine() -> ApiError {
+    invalid(
+        "metadata.name",
+        text!(AccountNameTaken, "the server has an account of this name already; choose another"),
+    )
+}
+
 /// Creates the User, or continues with an admin of this name who never had a password.
 async fn ensure_user(
     state: &SignInState,
@@ -158,10 +165,7 @@ async fn ensure_user(
     let account =
         account.map_err(|error| unavailable(format!("cannot read the accounts of the machine ({error})")))?;
     if account == AccountState::Foreign {
-        return Err(invalid(
-            "metadata.name",
-            text!(AccountNameTaken, "the server has an account of this name already; choose another"),
-        ));
+        return Err(name_on_machine());
     }
     // After the store was lost, admins get their account and their files back.
     let adopt = account == AccountState::Orphaned;
