@@ -153,16 +153,17 @@ struct Conversion<'a> {
 /// Imports a file. Errors are part of the report.
 #[must_use]
 pub fn import(request: &ImportRequest<'_>) -> ImportResult {
-    run(request, false)
+    run(request, false, None)
 }
 
 /// Like [`import`], but the passwords and examples that the file spells out stay. The data of an app may depend on them.
 #[must_use]
 pub fn import_keeping_literals(request: &ImportRequest<'_>) -> ImportResult {
-    run(request, true)
+    run(request, true, None)
 }
 
-fn run(request: &ImportRequest<'_>, keeps_literals: bool) -> ImportResult {
+/// `main_port` is the port of the pages, if a person has chosen it.
+fn run(request: &ImportRequest<'_>, keeps_literals: bool, main_port: Option<u16>) -> ImportResult {
     let mut report = ImportReport { name: describe::app_name(request, None, None), ..Default::default() };
     let cleaned = match documents::clean(request) {
         Ok(cleaned) => cleaned,
@@ -195,7 +196,12 @@ fn run(request: &ImportRequest<'_>, keeps_literals: bool) -> ImportResult {
         report,
         keeps_literals,
     };
-    let package = read(&mut conversion).map(|mut root| convert(&mut conversion, &mut root));
+    let package = read(&mut conversion).map(|mut root| {
+        if let Some(port) = main_port {
+            main_service::choose_port(&mut conversion, &root, port);
+        }
+        convert(&mut conversion, &mut root)
+    });
     let is_only_listed = !matches!(package, Ok(Some(_))) && !conversion.catalogue.listing.title.is_empty();
     let listing = is_only_listed.then(|| Box::new(describe::package(&conversion, &Map::default(), "")));
     let mut report = conversion.report;

@@ -16,6 +16,7 @@ import { HAS_REAL_MACHINE, WEB_IMAGE } from '../../ui-api/dashboard/e2e/real-mac
 import { run } from '../../ui-api/dashboard/e2e/server';
 import { DISK_UUID, installHearth, setUpBackups } from './backups';
 import type { Box } from './box';
+import { useTerminal } from './commands';
 import { useFiles } from './files';
 import {
   apply,
@@ -69,6 +70,7 @@ test('a home outlives updates, a power cut and its server', { tag: ['@real', '@b
 async function live(home: Home): Promise<string> {
   const { server, laptop } = home;
   await timed('Ben uses Files', () => useFiles(home));
+  await timed('Ben uses a terminal', () => useTerminal(home));
   await test.step('an app is isolated', () => probeFromApp(server));
   await test.step('the server is isolated', () => probeFromServer(server));
   await test.step('runc follows no link in /dev', () => probeRunc(server));

@@ -106,6 +106,7 @@ async function useGitea(home: Home): Promise<void> {
   const repositories = await curl(laptop, '--user', `admin:${password}`, 'http://gitea.local/api/v1/user/repos');
   expect(repositories).toContain(`@${portsHost}:2222/`);
   expect(await server.run('hearth logs app/gitea')).toContain('/api/v1/user/repos');
+  expect(await server.run('head -c 3M /dev/zero | hearth exec gitea -- wc -c')).toBe('3145728');
 
   const before = await session.version();
   await provideImage(machines.attic, 'gitea', 2, 'gitea/gitea:next');

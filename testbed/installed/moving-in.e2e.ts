@@ -96,6 +96,13 @@ test(
         await expect(server.run(MOVE_IN)).rejects.toThrow('approve');
         await server.run('hearth agent approve import/forge --yes');
       });
+      await timed('it stays while a container outside the project calls its database', async () => {
+        await server.run(`docker run --detach --name reader --network forge_default --env DB_HOST=db \\
+          --entrypoint sleep postgres:17 1d`);
+        await expect(server.run(MOVE_IN)).rejects.toThrow(/reader calls forge-db-1.*--accept-loss reader/);
+        expect(await running(server)).toEqual(['compose', 'compose']);
+        await server.run('docker rm --force --volumes reader');
+      });
       await timed('it moves in', async () => {
         const output = await server.run(MOVE_IN);
         expect(output).toMatch(/Copies the volume rows/);

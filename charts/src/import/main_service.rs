@@ -60,6 +60,24 @@ fn only_exposed() -> Text {
     )
 }
 
+/// Makes a port that a person has chosen count like that of a catalogue. The service that has it becomes the main one. If
+/// none has it, it may be a published port of the machine.
+pub(super) fn choose_port(conversion: &mut Conversion<'_>, root: &Node, port: u16) {
+    let Conversion { catalogue, report, .. } = conversion;
+    let named = entries_of(root, "services").find(|(name, _)| catalogue.main_service.as_ref() == Some(name));
+    let usual = named.or_else(|| guess_service(root, &report.name));
+    let services = || usual.into_iter().chain(entries_of(root, "services"));
+    let target = |node: &Node| {
+        port_of(tcp_ports(node).find(|entry| port_of(entry, "published") == Some(port))?, "target")
+    };
+    let listed = services().find(|(_, node)| ports_of(node).contains(&port)).map(|(name, _)| (name, port));
+    let published = services().find_map(|(name, node)| Some((name, target(node)?)));
+    if let Some((name, port)) = listed.or(published).or(usual.map(|(name, _)| (name, port))) {
+        (catalogue.main_service, catalogue.main_port) = (Some(name.clone()), Some(port));
+        (catalogue.published_port, catalogue.has_own_tls, catalogue.has_no_pages) = (None, false, false);
+    }
+}
+
 pub(super) fn detect(conversion: &mut Conversion<'_>, root: &Node) -> MainService {
     let Conversion { catalogue, report, keeps_literals, .. } = conversion;
     let target = |node: &Node| {
@@ -257,6 +275,11 @@ fn describe_access(protection: &Text, node: &Node, has_page: bool) -> Text {
 
 fn is_other_protocol(port: u16) -> bool {
     OTHER_PROTOCOLS.contains(&port) || PROTOCOLS_OF_MAIN.contains(&port)
+}
+
+/// Whether its number allows that the app's address leads to a port.
+pub(super) fn may_have_page(port: u16) -> bool {
+    !is_other_protocol(port) && !is_usual_for_https(port)
 }
 
 fn is_usual_for_https(port: u16) -> bool {

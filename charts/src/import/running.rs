@@ -11,18 +11,22 @@ use std::collections::{BTreeMap, BTreeSet};
 use hearth_meta::{Problem, Text, text};
 use serde_json::{Value, json};
 
+use self::ports::{PortUse, PublishedPort};
 use super::review::neighbours;
 use super::variables::names;
 use super::volumes::{self, DataFolders, HostPath};
-use super::{ImportRequest, ImportResult, ImportedPackage, ReportEntry, import_keeping_literals, values};
+use super::{
+    ImportReport, ImportRequest, ImportResult, ImportedPackage, ReportEntry, images, render, run, values,
+};
 use crate::package::{
-    COMPOSE_FILE, DataClass, DataPath, FolderAccess, Need, PackageSpec, Question, QuestionType,
+    Access, COMPOSE_FILE, DataClass, DataPath, FolderAccess, Need, PackageSpec, Question, QuestionType,
     RequestedFolder,
 };
 use crate::yaml;
 
 pub mod containers;
 pub mod installation;
+pub mod ports;
 #[cfg(test)]
 mod tests;
 
@@ -50,6 +54,9 @@ pub struct Converted {
     pub directories: BTreeMap<String, String>,
     /// The port of the machine at which the original's pages answer all devices.
     pub web_port: Option<u16>,
+    pub published_ports: Vec<PublishedPort>,
+    /// Whether its main service is a database server, which runs for other programs.
+    pub is_database: bool,
     pub notes: Vec<Text>,
     pub warnings: Vec<Text>,
 }
@@ -102,13 +109,6 @@ pub fn mounted_paths(model: &Value) -> Vec<MountedPath> {
     paths
 }
 
-/// The ports of the machine that the model publishes.
-#[must_use]
-pub fn published_ports(model: &Value) -> BTreeSet<u16> {
-    let ports = entries(&model["services"]).flat_map(|(_, service)| items(&service["ports"]));
-    ports.filter_map(|port| text(&port["published"]).parse().ok()).collect()
-}
-
 /// `treatments` has an entry for each of the [`mounted_paths`].
 ///
 /// # Errors
@@ -117,27 +117,9 @@ pub fn convert(
     name: &str,
     model: &Value,
     treatments: &BTreeMap<String, Treatment>,
+    usage: &PortUse,
 ) -> Result<Converted, Vec<Problem>> {
-    let mut bare = model.clone();
-    for (service, fields) in bare["services"].as_object_mut().into_iter().flatten() {
-        let Some(fields) = fields.as_object_mut().filter(|_| service != installation::UMBREL_PROXY) else {
-            continue;
-        };
-        fields.remove("environment");
-        if let Some(mounts) = fields.get_mut("volumes").and_then(Value::as_array_mut) {
-            mounts.retain(|mount| !treatments.contains_key(&unescape(&mount["source"])));
-        }
-    }
-    let files = BTreeMap::from([(COMPOSE_FILE.to_owned(), yaml::to_string(&bare).into_bytes())]);
-    let ImportResult { package, report, .. } = import_keeping_literals(&ImportRequest {
-        file: COMPOSE_FILE,
-        files: &files,
-        name: Some(name),
-        folder: None,
-    });
-    let mut package = package.ok_or_else(|| {
-        Vec::from_iter(report.rejected.iter().map(|it| Problem::new(&it.field, &it.reason)))
-    })?;
+    let (mut package, report) = import_bare(name, model, treatments, usage)?;
     let compose =
         yaml::parse_documents(COMPOSE_FILE, &package.compose)?.pop().map(|it| it.value).unwrap_or_default();
     let mut restorer = Restorer {
@@ -158,6 +140,7 @@ pub fn convert(
     let Restorer { compose, directories, mut warnings, .. } = restorer;
     warnings.extend(find_nested(&directories));
     warnings.extend(find_neighbours(model, &compose));
+    warnings.extend(find_own_addresses(model));
     package.compose = yaml::to_string(&compose);
     if passwords.iter().any(|password| package.compose.contains(password)) {
         warnings.push(text!(
@@ -165,16 +148,70 @@ pub fn convert(
             "A command has a password, which everybody who may read the app's settings can see."
         ));
     }
-    package.file.spec.health_deadline_seconds = Some(HEALTH_DEADLINE_SECONDS);
+    let spec = &mut package.file.spec;
+    spec.health_deadline_seconds = Some(HEALTH_DEADLINE_SECONDS);
     // Its accounts exist already.
-    package.file.spec.first_sign_in = None;
-    let web_port = find_web_port(model, &package.file.spec);
-    Ok(Converted { package, directories, web_port, notes: report.notes(), warnings })
+    spec.first_sign_in = None;
+    let published_ports = ports::list_published(model, spec, usage);
+    let web_port = find_web_port(model, spec);
+    ports::keep_published(spec, &published_ports);
+    warnings.extend(ports::offer_unpublished(model, spec, &published_ports, usage));
+    if usage.main_port.is_some() && !is_page_published(spec, &published_ports) {
+        spec.access = Access::Household;
+    }
+    let image = render::text(text(&model["services"][&spec.main_service]["image"]));
+    let is_database = images::database(&render::map([("image", image)])).is_some();
+    // It is the original that uses such a port. The plan names each one that closes.
+    let mut notes = report.notes();
+    notes.retain(|note| note.find_param("OtherPortRequested", "published").is_none());
+    Ok(Converted { package, directories, web_port, published_ports, is_database, notes, warnings })
+}
+
+/// Imports the model without its variables and mounts.
+fn import_bare(
+    name: &str,
+    model: &Value,
+    treatments: &BTreeMap<String, Treatment>,
+    usage: &PortUse,
+) -> Result<(ImportedPackage, ImportReport), Vec<Problem>> {
+    let mut bare = model.clone();
+    for (service, fields) in bare["services"].as_object_mut().into_iter().flatten() {
+        let Some(fields) = fields.as_object_mut().filter(|_| service != installation::UMBREL_PROXY) else {
+            continue;
+        };
+        fields.remove("environment");
+        if let Some(mounts) = fields.get_mut("volumes").and_then(Value::as_array_mut) {
+            mounts.retain(|mount| !treatments.contains_key(&unescape(&mount["source"])));
+        }
+    }
+    if usage.main_port.is_none() {
+        ports::narrow_exposed(&mut bare, usage);
+    }
+    let files = BTreeMap::from([(COMPOSE_FILE.to_owned(), yaml::to_string(&bare).into_bytes())]);
+    let request = ImportRequest { file: COMPOSE_FILE, files: &files, name: Some(name), folder: None };
+    let ImportResult { package, report, .. } = run(&request, true, usage.main_port);
+    let package = package.ok_or_else(|| {
+        Vec::from_iter(report.rejected.iter().map(|it| Problem::new(&it.field, &it.reason)))
+    })?;
+    if let Some(port) = usage.main_port.filter(|_| package.file.spec.main_port.is_none()) {
+        let message =
+            text!(ChosenPortHasNoPages, "{port} is not a port for web pages; choose another one, or none");
+        return Err(vec![Problem::new("mainPort", message)]);
+    }
+    Ok((package, report))
+}
+
+/// Whether devices reached the port of the pages directly.
+fn is_page_published(spec: &PackageSpec, published: &[PublishedPort]) -> bool {
+    spec.permissions.host_network.is_some()
+        || published
+            .iter()
+            .any(|port| port.is_of_main && !port.is_restricted && Some(port.container_port) == spec.main_port)
 }
 
 fn find_web_port(model: &Value, spec: &PackageSpec) -> Option<u16> {
-    let services =
-        [spec.main_service.as_str(), installation::UMBREL_PROXY].map(|name| &model["services"][name]);
+    let services = [ports::stack_owner(model, &spec.main_service), installation::UMBREL_PROXY]
+        .map(|name| &model["services"][name]);
     let own =
         items(&services[0]["ports"]).filter(|port| port["target"].as_u64() == spec.main_port.map(u64::from));
     let mut ports = own
@@ -222,6 +259,20 @@ fn find_neighbours(model: &Value, compose: &Value) -> Vec<Text> {
         Some(text!(NamesOtherProject, "{name:.100} names {host:.100}. If that is a container of another project, the app no longer reaches it."))
     });
     warnings.take(MAX_NEIGHBOURS).collect()
+}
+
+/// Names the variables with the address at which people opened the original, such as that of the owner's proxy.
+fn find_own_addresses(model: &Value) -> Vec<Text> {
+    let variables = entries(&model["services"]).flat_map(|(_, service)| entries(&service["environment"]));
+    let own = variables.filter(|(name, value)| names::is_public_address(name) && !text(value).is_empty());
+    let describe = |name: &String| {
+        text!(
+            KeepsOwnAddress,
+            "{name:.100} keeps its value. If that address no longer leads to the app, its links and redirects fail until \
+             you change it."
+        )
+    };
+    BTreeSet::from_iter(own.map(|(name, _)| name)).into_iter().take(MAX_NEIGHBOURS).map(describe).collect()
 }
 
 fn find_nested(directories: &BTreeMap<String, String>) -> impl Iterator<Item = Text> {

@@ -109,6 +109,8 @@ pub(super) struct DataFolders {
     for_people: BTreeSet<String>,
     /// The shared folder for each source that a service mounts as its library, such as at `/movies`.
     libraries: BTreeMap<String, &'static str>,
+    /// The shared folder that replaces each source.
+    shared: BTreeMap<String, String>,
 }
 
 impl DataFolders {
@@ -197,6 +199,31 @@ impl DataFolders {
         let is_cut_off = |user: &String| user != service && inner.is_none_or(|inner| !inner.contains(user));
         let mut outer = source.match_indices('/').take(20).map(|(end, _)| &source[..end]);
         outer.find(|outer| self.users.get(*outer).is_some_and(|users| users.iter().any(is_cut_off)))
+    }
+
+    /// The shared folder for a source. If a service mounts two separate ones for the same folder, the second gets a number.
+    pub(super) fn assign_shared(&mut self, source: &str, folder: &str) -> String {
+        if let Some(known) = self.shared.get(source) {
+            return known.clone();
+        }
+        let users = self.users.get(source);
+        let is_beside = |other: &String| {
+            let is_nested = is_under(other, source) || is_under(source, other);
+            !is_nested
+                && self.users.get(other).zip(users).is_some_and(|(others, users)| !others.is_disjoint(users))
+        };
+        let taken = BTreeSet::from_iter(
+            self.shared.iter().filter(|(other, _)| is_beside(other)).map(|(_, name)| name),
+        );
+        // A directory in a Folder is created when an app needs it, but a Folder is not.
+        let stem = if folder.contains('/') { folder.to_owned() } else { format!("{folder}/{folder}") };
+        let (mut name, mut number) = (folder.to_owned(), 1);
+        while taken.contains(&name) {
+            number += 1;
+            name = format!("{stem}-{number}");
+        }
+        self.shared.insert(source.to_owned(), name.clone());
+        name
     }
 
     /// The data folder for a path or the name of a volume.

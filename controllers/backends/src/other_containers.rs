@@ -1,11 +1,16 @@
 //! Containers on the same Docker that are not Hearth's, for moving them in. `source` is that of an Import.
 
+use std::collections::{BTreeMap, BTreeSet};
+
 use hearth_backend_macros::backend;
 use hearth_kinds::import::OriginalContainer;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::BackendError;
+use crate::layer::Observation;
+
+pub mod neighbours;
 
 #[backend(Engine)]
 pub trait OtherContainers: Send + Sync {
@@ -21,6 +26,10 @@ pub trait OtherContainers: Send + Sync {
     #[read(FindOtherUsers, target = source, needs_declaration, remote = FindOtherUsers)]
     async fn find_users(&self, source: &str, path: &str) -> Result<Vec<String>, BackendError>;
 
+    /// Which other containers the source is connected with, and which of its ports answer.
+    #[read(FindOtherConnections, target = source, needs_declaration, remote = FindOtherConnections)]
+    async fn find_connections(&self, source: &str) -> Result<Connections, BackendError>;
+
     /// Turns off their restart policies and stops them, newest first. Returns [`BackendError::Rejected`] for a container
     /// that Docker would then delete.
     #[write(StopOtherContainers, target = source, remote = StopOriginal)]
@@ -29,6 +38,30 @@ pub trait OtherContainers: Send + Sync {
     /// Gives the containers of the source their restart policies back, and starts those that ran.
     #[write(ResumeOtherContainers, target = source, remote = ResumeOriginal)]
     async fn resume(&self, source: &str, before: &[OriginalContainer]) -> Result<(), BackendError>;
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Connections {
+    pub neighbours: Vec<Neighbour>,
+    /// By the name of a container: its exposed and published TCP ports that accept a connection from the machine.
+    pub open_ports: BTreeMap<String, BTreeSet<u16>>,
+}
+
+impl Observation for Connections {}
+
+/// A running container outside the source that shares a network with it. No approval covers it, so nothing of its settings
+/// is reported.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Neighbour {
+    pub name: String,
+    /// The containers of the source that it is connected with.
+    pub connected: Vec<String>,
+    /// Whether its variables, command or links name one of them, or it uses the network stack of one.
+    pub is_caller: bool,
+    /// Whether one of them names it in the same way.
+    pub is_called: bool,
+    /// Whether it has port 80 or 443 of the machine, as a reverse proxy does.
+    pub has_web_port: bool,
 }
 
 /// It holds passwords, so it cannot be printed.

@@ -1,7 +1,7 @@
 //! Contract tests of [`OtherContainers`].
 
 use hearth_backends::OtherContainers;
-use hearth_backends::other_containers::OtherContainer;
+use hearth_backends::other_containers::{Neighbour, OtherContainer};
 use hearth_kinds::import::OriginalContainer;
 
 /// `source` is one running container with the restart policy `always`, which mounts `path`.
@@ -28,4 +28,24 @@ pub async fn stopped_original_resumes_as_it_was(containers: &dyn OtherContainers
         assert_eq!(containers.resume(source, &before).await, Ok(()));
         assert_eq!(states().await, before);
     }
+}
+
+/// Both are single running containers in a network of their own, and a variable of `caller` names `callee`.
+pub async fn caller_is_a_neighbour_while_it_runs(
+    containers: &dyn OtherContainers,
+    caller: &str,
+    callee: &str,
+) {
+    let neighbours = async |name: &str| {
+        containers.find_connections(&format!("container:{name}")).await.expect("they can be read").neighbours
+    };
+    let neighbour = |name: &str, connected: &str| Neighbour {
+        name: name.into(),
+        connected: vec![connected.into()],
+        ..Neighbour::default()
+    };
+    assert_eq!(neighbours(callee).await, [Neighbour { is_caller: true, ..neighbour(caller, callee) }]);
+    assert_eq!(neighbours(caller).await, [Neighbour { is_called: true, ..neighbour(callee, caller) }]);
+    assert_eq!(containers.stop(&format!("container:{caller}")).await, Ok(()));
+    assert_eq!(neighbours(callee).await, Vec::<Neighbour>::new());
 }

@@ -6,7 +6,7 @@
 //!                 +----------+---------+--> Returning -> Returned
 //! ```
 //!
-//! - **Reads** the App with its children, and the Folders of the plan.
+//! - **Reads** the App with its children, the Folders of the plan, and whether the ports of the plan answer.
 //! - **Changes** the power and the restart policy of the original, the App's `state` and `webPort`, and its new data
 //!   directories. It never changes or removes the original's data.
 //! - **Each phase is recorded before its work begins**, and one side is stopped before the other starts. So after a crash
@@ -21,15 +21,17 @@ use hearth_backends::volumes::DataDir;
 use hearth_backends::{BackendError, Backends};
 use hearth_engine::controller::{Desired, Plan, Step, StepContext, StepError, Unavailable, Watch};
 use hearth_engine::{Key, Object, Store, WriteOptions};
-use hearth_kinds::import::{ImportPhase, Original};
+use hearth_kinds::import::{ImportPhase, ImportPlan, ImportPort, Original};
 use hearth_kinds::{App, AppSpec, Backup, Container, Folder, Import, ImportStatus, Move, Power, Restore};
 use hearth_meta::labels::IMPORTED_BY;
-use hearth_meta::{Progress, Reason, Text, Time, Unit, text};
+use hearth_meta::{Progress, Reason, Summary, Text, Time, Unit, text};
 
+use crate::apps::app::storage::summarize_without_move;
 use crate::hold::{Requests, has_changed};
 use crate::operations::driver::{Operation, recorded};
 use crate::support::approval;
 use crate::support::errors::{step_error, unavailable};
+use crate::support::naming::child_name;
 use crate::support::triggers::all_keys;
 
 mod plan;
@@ -52,6 +54,8 @@ pub struct ImportObservation {
     unready_folder: Option<Key>,
     /// Whether any operation asks for the data of that App.
     is_app_busy: bool,
+    /// A port of the plan that does not answer, although the App has started and is ready.
+    silent_port: Option<ImportPort>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -122,6 +126,21 @@ impl ImportOperation {
         }
     }
 
+    async fn find_silent_port(&self, plan: &ImportPlan) -> Result<Option<ImportPort>, BackendError> {
+        for awaited in &plan.ports {
+            let key = Key::of::<Container>(&plan.namespace, child_name(&plan.app, &awaited.service));
+            let id = self.store.get(&key).and_then(|it| it.status_of::<Container>()?.container_id.clone());
+            let Some(id) = id else { return Ok(Some(awaited.clone())) };
+            let Some(container) = self.backends.containers.inspect(&id).await? else {
+                return Ok(Some(awaited.clone()));
+            };
+            if !self.backends.probes.is_listening(&container, awaited.port).await? {
+                return Ok(Some(awaited.clone()));
+            }
+        }
+        Ok(None)
+    }
+
     async fn set_app(
         &self,
         desired: &Desired<Import>,
@@ -175,13 +194,29 @@ impl Operation for ImportOperation {
             child.is::<Container>()
                 && !child.typed().is_ok_and(|container| crate::apps::app::hold::has_stopped(&container))
         });
-        let plan = desired.object.spec.plan.iter();
-        let mut folders =
-            plan.flat_map(|plan| plan.folders.iter().map(|name| Key::of::<Folder>(&plan.namespace, name)));
-        let unready_folder = folders.find(|key| self.store.get(key).is_none_or(|it| !it.is_ready()));
+        let unready_folder = desired.object.spec.plan.as_ref().and_then(|plan| {
+            let mut folders = plan.folders.iter().map(|name| Key::of::<Folder>(&plan.namespace, name));
+            folders.find(|key| self.store.get(key).is_none_or(|it| !it.is_ready()))
+        });
         let is_app_busy = app.as_ref().is_some_and(|app| !Requests::load(&self.store, app.uid()).is_empty());
-        let app = app.map(|app| app.typed()).transpose().map_err(Unavailable)?;
-        Ok(ImportObservation { status, missing_approval, app, is_app_running, unready_folder, is_app_busy })
+        let app = app.map(|app| app.typed::<App>()).transpose().map_err(Unavailable)?;
+        // A probe that fails must not keep the original from returning.
+        let is_checked = status.phase == ImportPhase::Starting
+            && !(desired.deleting || desired.object.spec.undo)
+            && app.as_ref().is_some_and(|app| summarize_without_move(app) == Some(Summary::Ready));
+        let silent_port = match &desired.object.spec.plan {
+            Some(plan) if is_checked => self.find_silent_port(plan).await.map_err(unavailable)?,
+            _ => None,
+        };
+        Ok(ImportObservation {
+            status,
+            missing_approval,
+            app,
+            is_app_running,
+            unready_folder,
+            is_app_busy,
+            silent_port,
+        })
     }
 
     fn is_absent(desired: &Desired<Import>) -> bool {

@@ -56,6 +56,19 @@ pub struct ImportPlan {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 65535))]
     pub web_port: Option<i32>,
+    /// Published ports that answered in the original. The move succeeds only once they answer in the App.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub ports: Vec<ImportPort>,
+}
+
+/// A TCP port of a service.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct ImportPort {
+    /// Name of the service.
+    pub service: String,
+    /// Port in its container.
+    #[schemars(with = "i32", range(min = 1, max = 65535))]
+    pub port: u16,
 }
 
 /// A directory of the original, and the data directory that gets its copy.

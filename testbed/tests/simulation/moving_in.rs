@@ -28,6 +28,11 @@ fn import(copied: &str, undo: bool) -> Value {
 
 /// The original runs, and its App is installed. The Import has neither an approval nor a plan.
 fn prepared(seed: u64) -> Simulation {
+    prepared_with(seed, json!({}))
+}
+
+/// `services` are those of the App besides `web`.
+fn prepared_with(seed: u64, mut services: Value) -> Simulation {
     let mut simulation = Simulation::split(seed);
     let container = json!({
         "Name": "/notes-web-1", "State": { "Running": true }, "Mounts": [{ "Source": DATA }],
@@ -45,9 +50,9 @@ fn prepared(seed: u64) -> Simulation {
     simulation.start();
     simulation.apply(&object("Import", "notes", &json!({ "source": SOURCE })));
     let health = json!({ "test": ["CMD", "check"], "interval": "2s", "retries": 3 });
-    let web =
+    services["web"] =
         json!({ "image": IMAGE, "expose": ["8080"], "volumes": ["./data:/data"], "healthcheck": health });
-    let mut app = with(app("notes", &json!({ "web": web })), &json!({ "state": "Stopped" }));
+    let mut app = with(app("notes", &services), &json!({ "state": "Stopped" }));
     app["metadata"]["annotations"] =
         json!({ IMPORTED_BY: simulation.store().get(&key("Import", "/notes")).unwrap().uid() });
     simulation.apply(&app);
@@ -152,6 +157,23 @@ fn agent_copies_only_what_the_original_mounts() {
     simulation.apply(&import("/home/anna", false));
     let status = expect_phase(&mut simulation, "Returned");
     assert!(status["failure"].as_str().unwrap().contains("does not mount /home/anna"), "{status}");
+}
+
+#[test]
+fn move_succeeds_only_if_the_ports_of_its_plan_answer() {
+    for (seed, is_silent, phase) in [(62, false, "Done"), (63, true, "Returned")] {
+        let mut simulation = prepared_with(seed, json!({ "sync": { "image": "registry.home/sync:1" } }));
+        simulation.approve_grants().unwrap();
+        simulation.wait(QUIET).unwrap();
+        if is_silent {
+            simulation.machine.set_behaviour("registry.home/sync:1", Behaviour::Unresponsive);
+        }
+        let mut request = import(DATA, false);
+        request["spec"]["plan"]["ports"] = json!([{ "service": "sync", "port": 8384 }]);
+        simulation.apply(&request);
+        let status = expect_phase(&mut simulation, phase);
+        assert_eq!(status["failure"].as_str().is_some_and(|it| it.contains("port 8384 of sync")), is_silent);
+    }
 }
 
 #[test]

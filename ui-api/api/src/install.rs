@@ -1,6 +1,6 @@
 //! `POST /hearth/v1/plan` and `POST /hearth/v1/install`: what an installation creates.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use hearth_charts::package::{FirstSignIn, Need, Question};
 use hearth_kinds::App;
@@ -36,6 +36,12 @@ pub struct PlanRequest {
     /// For an Import: whether a directory stays where it is instead of being copied, by its path.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub adopt: BTreeMap<String, bool>,
+    /// For an Import: the port of its pages in a container. The service that has it becomes the main one.
+    #[serde(default, rename = "mainPort", skip_serializing_if = "Option::is_none")]
+    pub main_port: Option<u16>,
+    /// For an Import: the names of the plan's `losses` that a person accepts.
+    #[serde(default, rename = "acceptLoss", skip_serializing_if = "BTreeSet::is_empty")]
+    pub accept_loss: BTreeSet<String>,
     /// Name of the app; by default that of the package, with a number if it is taken.
     pub name: Option<String>,
     pub namespace: Option<String>,
@@ -106,6 +112,9 @@ pub struct InstallPlan {
     /// For an Import: what becomes of the original's directories.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub directories: Vec<MovedDirectory>,
+    /// For an Import: what stops working between the original and other containers. Each is a problem until it is accepted.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub losses: Vec<Loss>,
     /// The machines to choose from, if there is a choice. The plan is for `spec.node` of its app, or else for `main`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub machines: Vec<MachineChoice>,
@@ -151,6 +160,20 @@ pub struct MovedDirectory {
     #[serde(flatten, with = "field::obstacle")]
     #[schemars(!flatten, with = "Option<Text>")]
     pub obstacle: Option<Text>,
+}
+
+/// A connection with another project that ends when an app moves in.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
+pub struct Loss {
+    /// The name of a container, for `acceptLoss`.
+    pub name: String,
+    /// What stops, and how to prevent that.
+    #[serde(flatten, with = "field::sentence")]
+    #[schemars(!flatten, with = "Text")]
+    pub sentence: Text,
+    pub is_accepted: bool,
 }
 
 /// An app that runs without Hearth, in the answer of `GET /hearth/v1/originals`.

@@ -93,15 +93,22 @@ test('an app moves in, and back', async ({ ownHome }) => {
     Config: { Image: 'example/films:1', ExposedPorts: { '80/tcp': {} } },
     HostConfig: { RestartPolicy: { Name: 'always' }, PortBindings: { '80/tcp': [{ HostPort: '8096' }] } },
     Mounts: [{ Type: 'bind', Source: '/opt/films', Destination: '/config', RW: true }],
+    NetworkSettings: { Networks: { shared: {} } },
   };
+  const caller = { ...container, Name: '/requests', Config: { Env: ['FILMS_HOST=films'] }, HostConfig: {}, Mounts: [] };
+  const rest = { image: {}, reference: 'example/films:1', internal_networks: [] };
   const originals = {
-    containers: { 'container:films': [{ container, image: {}, reference: 'example/films:1', internal_networks: [] }] },
+    containers: { 'container:films': [{ container, ...rest }], 'container:requests': [{ container: caller, ...rest }] },
     paths: { '/opt/films': { Directory: { bytes: 5e6, is_partial: false, folder_problem: null } } },
   };
   const { page } = await ownHome({ machine: { originals } });
   await page.goto('/store');
   await page.getByRole('button', { name: 'Move in films' }).click();
   await expect(page.getByRole('dialog')).toContainText(/\/opt\/films5\sMB\. The app gets a copy/);
+  await expect(page.getByRole('dialog')).toContainText('requests calls films');
+  await expect(page.getByLabel('Port of its pages')).toHaveAttribute('placeholder', '80');
+  await page.getByLabel('Move in, although this stops for requests').check();
+  await expect(page.getByRole('button', { name: 'Stop the original and move in' })).toBeEnabled();
   await page.getByRole('button', { name: 'Stop the original and move in' }).click();
   await expect(page.getByText('It has moved in.')).toBeVisible();
   await page.getByRole('button', { name: 'Go back to the original' }).click();

@@ -1,23 +1,28 @@
 //! [`OtherContainers`]: Compose projects and single containers that Hearth did not create.
 
 use std::collections::BTreeSet;
+use std::net::Ipv4Addr;
 use std::path::Path;
 use std::time::Duration;
 
 use async_trait::async_trait;
 use bollard::models::{ContainerSummary, ContainerUpdateBody, RestartPolicy};
 use bollard::query_parameters::ListContainersOptionsBuilder;
-use hearth_backends::other_containers::OtherContainer;
+use futures::future::join_all;
+use hearth_backends::other_containers::{Connections, OtherContainer, neighbours};
 use hearth_backends::{BackendError, OtherContainers};
 use hearth_kinds::import::OriginalContainer;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::Docker;
 use crate::client::WRITE_TIMEOUT;
+use crate::probes::{accepts, is_on_link};
 
 /// A database may need longer than Docker's ten seconds, and its data is copied next.
 const MIN_GRACE_SECONDS: i64 = 60;
 const MAX_GRACE_SECONDS: i64 = 300;
+/// A container may publish a range of thousands, and all are tried at once.
+const MAX_PROBED_PORTS: usize = 100;
 
 fn name_of(container: &ContainerSummary) -> &str {
     // Further names are those of links, such as `/web/db`.
@@ -37,6 +42,20 @@ fn source_of(container: &ContainerSummary) -> Option<String> {
     Some(
         project.map_or_else(|| format!("container:{}", name_of(container)), |name| format!("compose:{name}")),
     )
+}
+
+/// `None` if it does not run, or only in networks that this process is not in.
+fn find_address(container: &Value) -> Option<Ipv4Addr> {
+    neighbours::networks(container).find_map(|(_, endpoint)| {
+        let address: Ipv4Addr = endpoint["IPAddress"].as_str()?.parse().ok()?;
+        let prefix = u32::try_from(endpoint["IPPrefixLen"].as_u64()?).ok()?;
+        is_on_link(address, prefix).then_some(address)
+    })
+}
+
+async fn find_open_ports(address: Ipv4Addr, ports: BTreeSet<u16>) -> BTreeSet<u16> {
+    let probe = |port: u16| async move { accepts(address, port).await.then_some(port) };
+    join_all(ports.into_iter().take(MAX_PROBED_PORTS).map(probe)).await.into_iter().flatten().collect()
 }
 
 impl Docker {
@@ -111,6 +130,29 @@ impl OtherContainers for Docker {
             .filter(uses_it)
             .map(|container| name_of(container).to_owned())
             .collect())
+    }
+
+    async fn find_connections(&self, source: &str) -> Result<Connections, BackendError> {
+        let (mut own, mut others) = (Vec::new(), Vec::new());
+        for listed in self.list_all().await? {
+            let is_running = json!(listed.state) == "running";
+            let list = match source_of(&listed) {
+                Some(its_source) if its_source == source => &mut own,
+                Some(_) if is_running => &mut others,
+                _ => continue,
+            };
+            let found = self.find_container(listed.id.as_deref().unwrap_or_default()).await?;
+            list.extend(found.map(|container| json!(container)));
+        }
+        let mut connections =
+            Connections { neighbours: neighbours::find(&own, &others), ..Connections::default() };
+        for container in &own {
+            if let Some(address) = find_address(neighbours::stack_owner(container, &own)) {
+                let open = find_open_ports(address, neighbours::tcp_ports(container)).await;
+                connections.open_ports.insert(neighbours::name_of(container).to_owned(), open);
+            }
+        }
+        Ok(connections)
     }
 
     async fn stop(&self, source: &str) -> Result<(), BackendError> {

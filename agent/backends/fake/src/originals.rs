@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use async_trait::async_trait;
-use hearth_backends::other_containers::OtherContainer;
+use hearth_backends::other_containers::{Connections, OtherContainer, neighbours};
 use hearth_backends::other_files::{Installation, OtherPath, ResolvedPath};
 use hearth_backends::snapshots::CopyProgress;
 use hearth_backends::volumes::DataDir;
@@ -35,6 +35,25 @@ impl Originals {
         let overlaps = move |own: &str| Path::new(own).starts_with(path) || Path::new(path).starts_with(own);
         let users = all.filter(move |(_, container)| container.mounted_paths().any(overlaps));
         users.map(|(source, container)| (source, container.state())).filter(|(_, state)| state.running)
+    }
+
+    /// A running program listens on every port.
+    fn connections(&self, source: &str) -> Connections {
+        let (mut own, mut others, mut open_ports) = (Vec::new(), Vec::new(), BTreeMap::new());
+        for (its_source, containers) in &self.containers {
+            for found in containers {
+                let state = found.state();
+                if its_source == source {
+                    own.push(found.container.clone());
+                    if state.running {
+                        open_ports.insert(state.name, neighbours::tcp_ports(&found.container));
+                    }
+                } else if state.running {
+                    others.push(found.container.clone());
+                }
+            }
+        }
+        Connections { neighbours: neighbours::find(&own, &others), open_ports }
     }
 }
 
@@ -68,6 +87,10 @@ impl OtherContainers for Machine {
             Ok(state.originals.users(path).filter(|(own, _)| *own != source).map(|(_, it)| it.name).collect())
         })
         .await
+    }
+
+    async fn find_connections(&self, source: &str) -> Result<Connections, BackendError> {
+        self.call(Op::FindOtherConnections, source, |state| Ok(state.originals.connections(source))).await
     }
 
     async fn stop(&self, source: &str) -> Result<(), BackendError> {

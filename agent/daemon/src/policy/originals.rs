@@ -20,9 +20,9 @@ pub(super) async fn check_containers(agent: &Agent, request: &Containers) -> Res
         Containers::FindOtherUsers { source, path } => {
             find_approved(&agent.approvals, source, path).map(drop)
         }
-        Containers::InspectOriginal { source } | Containers::StopOriginal { source } => {
-            agent.approvals.find_readable(source).map(drop)
-        }
+        Containers::InspectOriginal { source }
+        | Containers::FindOtherConnections { source }
+        | Containers::StopOriginal { source } => agent.approvals.find_readable(source).map(drop),
         Containers::ResumeOriginal { source, .. } => check_resume(agent, source).await,
     }
 }

@@ -69,6 +69,15 @@ pub fn model(containers: &[Inspected<'_>]) -> (Value, Vec<Text>) {
                 "The tag of {name} names a newer image by now, so the app keeps exactly the one that it ran."
             ));
         }
+        let state = &inspected.container["State"];
+        if state["Running"] == true && state["Health"]["Status"] == "unhealthy" {
+            warnings.push(text!(
+                OriginalIsUnhealthy,
+                "Docker shows {container} as unhealthy. Hearth waits for the same health check, and goes back to the \
+                 original if it still fails. Correct or remove the check first.",
+                container = container_name(inspected)
+            ));
+        }
         let mut service = service(inspected, is_any_running);
         if let Some(owner) = stack_owner(containers, inspected) {
             service["network_mode"] = format!("service:{}", service_name(owner)).into();
@@ -138,7 +147,7 @@ fn service(inspected: &Inspected<'_>, is_any_running: bool) -> Value {
         "stdin_open": config["OpenStdin"],
         "depends_on": Map::from_iter(label(inspected, "depends_on").split(',').filter_map(dependency)),
         "volumes": mounts(container, label(inspected, "project")),
-        "ports": Vec::from_iter(entries(&host["PortBindings"]).flat_map(ports)),
+        "ports": Vec::from_iter(entries(bindings(container)).flat_map(ports)),
         "expose": Vec::from_iter(entries(&config["ExposedPorts"]).filter_map(|(port, _)| port.strip_suffix("/tcp"))),
     });
     for (from, to) in IMAGE_FIELDS {
@@ -229,6 +238,13 @@ fn mount(mount: &Value, project: &str) -> Option<Value> {
             if is_anonymous { "" } else { name.strip_prefix(&format!("{project}_")).unwrap_or(name) }.into();
     }
     Some(converted)
+}
+
+/// Only a running container shows the ports that Docker has chosen for it.
+fn bindings(container: &Value) -> &Value {
+    let current = &container["NetworkSettings"]["Ports"];
+    let is_bound = entries(current).any(|(_, bindings)| items(bindings).next().is_some());
+    if is_bound { current } else { &container["HostConfig"]["PortBindings"] }
 }
 
 fn ports((port, bindings): (&String, &Value)) -> Vec<Value> {

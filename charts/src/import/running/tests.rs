@@ -5,9 +5,10 @@ use serde_json::{Value, json};
 
 use super::containers::{self, Inspected};
 use super::installation::{self, Installed};
+use super::ports::PortUse;
 use super::{Converted, Treatment, convert, mounted_paths};
 use crate::admit::{self, AdmittedApp, ValuePart};
-use crate::package::{COMPOSE_FILE, DataClass};
+use crate::package::{Access, COMPOSE_FILE, DataClass, Need};
 
 fn container(service: &str, config: Value, host: Value, mounts: Value) -> Value {
     let mut container = json!({
@@ -73,7 +74,7 @@ fn containers_keep_settings_data_and_passwords() {
         _ => Treatment::Copy(DataClass::State),
     };
     let treatments = mounted_paths(&model).iter().map(|it| (it.path.clone(), treatment(it))).collect();
-    let converted = convert("git", &model, &treatments).unwrap();
+    let converted = convert("git", &model, &treatments, &PortUse::default()).unwrap();
 
     assert_eq!(Vec::from_iter(converted.directories.values()), ["data", "rows"]);
     assert_eq!((converted.web_port, &converted.warnings), (Some(3030), &Vec::new()));
@@ -105,7 +106,7 @@ fn container_that_needs_the_machine_is_refused() {
     let root = json!([{ "Type": "bind", "Source": "/", "Destination": "/host", "RW": false }]);
     let model = model_of(&[container("web", config, json!({}), root)]);
     assert!(mounted_paths(&model).is_empty());
-    assert!(convert("monitor", &model, &BTreeMap::new()).is_err());
+    assert!(convert("monitor", &model, &BTreeMap::new(), &PortUse::default()).is_err());
 }
 
 #[test]
@@ -133,7 +134,7 @@ fn app_of_umbrel_gets_derived_passwords_and_moved_paths() {
         ["/mnt/old/umbrel/app-data/notes/data", "/mnt/old/var/lib/docker/volumes/notes_cache/_data"]
     );
     let treatments = paths.into_iter().map(|path| (path, Treatment::Copy(DataClass::State))).collect();
-    let converted = convert("notes", &model, &treatments).unwrap();
+    let converted = convert("notes", &model, &treatments, &PortUse::default()).unwrap();
     let spec = &converted.package.file.spec;
     let passwords = Vec::from_iter(spec.questions.iter().map(|it| it.default.as_str()));
     assert_eq!(passwords, ["derived from app-notes-seed-APP_PASSWORD", "derived from app-notes-seed-db"]);
@@ -147,7 +148,107 @@ fn container_of_another_project_is_named() {
         let settings = json!({ "Image": "example/web:1", "Env": [format!("DATABASE_URL=postgres://a:tulip7@{host}/a")] });
         let containers = [("web", settings), ("db", json!({ "Image": "redis:7" }))];
         let model = model_of(&containers.map(|(name, config)| container(name, config, json!({}), json!([]))));
-        let warnings = Text::join(convert("git", &model, &BTreeMap::new()).unwrap().warnings, "");
+        let warnings =
+            Text::join(convert("git", &model, &BTreeMap::new(), &PortUse::default()).unwrap().warnings, "");
         assert_eq!(warnings.contains(&format!("DATABASE_URL names {host}.")), is_named, "{warnings}");
     }
+}
+
+/// `published` has the port of the machine and that of the container.
+fn with_ports(service: &str, image: &str, exposed: &[u16], published: &[(u16, u16)]) -> Value {
+    let exposed = Value::from_iter(exposed.iter().map(|port| (format!("{port}/tcp"), json!({}))));
+    let binding =
+        |(host, port): &(u16, u16)| (format!("{port}/tcp"), json!([{ "HostPort": host.to_string() }]));
+    let host = json!({ "PortBindings": Value::from_iter(published.iter().map(binding)) });
+    container(service, json!({ "Image": image, "Cmd": ["serve"], "ExposedPorts": exposed }), host, json!([]))
+}
+
+fn converted(containers: &[Value], usage: &PortUse) -> Converted {
+    convert("git", &model_of(containers), &BTreeMap::new(), usage).unwrap()
+}
+
+#[test]
+fn published_port_goes_before_that_of_the_image() {
+    for (published, expected) in [
+        (vec![(8085, 8085)], (Some(8085), Some(8085))),
+        (vec![(6881, 6881)], (Some(8080), None)),
+        (vec![(8443, 8443)], (Some(8080), None)),
+    ] {
+        let found =
+            converted(&[with_ports("web", "loader:1", &[6881, 8080], &published)], &PortUse::default());
+        assert_eq!((found.package.file.spec.main_port, found.web_port), expected, "{published:?}");
+    }
+}
+
+#[test]
+fn page_behind_a_vpn_keeps_the_published_port() {
+    let mut vpn = with_ports("vpn", "tunnel:1", &[8888], &[(8085, 8085)]);
+    vpn["HostConfig"]["CapAdd"] = json!(["NET_ADMIN"]);
+    let mut web = with_ports("web", "loader:1", &[8080], &[]);
+    web["HostConfig"]["NetworkMode"] = json!("container:git-vpn-1");
+    let found = converted(&[vpn, web], &PortUse::default());
+    let spec = &found.package.file.spec;
+    assert_eq!((spec.main_service.as_str(), spec.main_port, found.web_port), ("web", Some(8085), Some(8085)));
+}
+
+#[test]
+fn exposed_port_that_answers_has_the_page() {
+    let usage = PortUse { open: [("git-web-1".into(), [8085].into())].into(), ..PortUse::default() };
+    let found = converted(&[with_ports("web", "loader:1", &[8080, 8085], &[])], &usage);
+    assert_eq!(found.package.file.spec.main_port, Some(8085));
+}
+
+#[test]
+fn chosen_port_decides_the_main_service() {
+    let containers = [
+        with_ports("web", "loader:1", &[], &[(8085, 8085)]),
+        with_ports("sync", "syncer:1", &[], &[(9384, 8384)]),
+        with_ports("feeds", "reader:1", &[8080], &[]),
+    ];
+    let choose = |port| PortUse { main_port: Some(port), ..PortUse::default() };
+    for (port, expected) in [
+        (8384, ("sync", Some(8384), false)),
+        (9384, ("sync", Some(8384), false)),
+        (8080, ("feeds", Some(8080), true)),
+        (7000, ("web", Some(7000), true)),
+    ] {
+        let spec = converted(&containers, &choose(port)).package.file.spec;
+        assert_eq!((spec.main_service.as_str(), spec.main_port, spec.access == Access::Household), expected);
+    }
+    let refused = convert("git", &model_of(&containers), &BTreeMap::new(), &choose(5432));
+    assert!(refused.is_err_and(|problems| problems[0].field == "mainPort"));
+}
+
+#[test]
+fn published_ports_stay_and_hidden_page_is_offered() {
+    let containers = [
+        with_ports("web", "loader:1", &[], &[(8080, 8080)]),
+        with_ports("db", "postgres:17", &[5432], &[(5432, 5432)]),
+        with_ports("feeds", "reader:1", &[8080], &[]),
+    ];
+    let found =
+        converted(&containers, &PortUse { shared: ["git-feeds-1".into()].into(), ..PortUse::default() });
+    let requests = found.package.file.spec.permissions.ports.iter();
+    assert_eq!(
+        Vec::from_iter(requests.map(|it| (it.service.as_deref(), it.host_port, it.need))),
+        [(Some("db"), 5432, Need::Recommended), (Some("feeds"), 8081, Need::Optional)]
+    );
+    assert!(Text::join(found.warnings, " ").contains("Only other containers reach port 8080 of feeds"));
+}
+
+#[test]
+fn failing_check_and_own_address_are_named() {
+    let config = json!({ "Image": "gitea/gitea:1", "Env": ["GITEA__server__ROOT_URL=http://git.home/"] });
+    let mut web = container("web", config, json!({}), json!([]));
+    web["State"]["Health"] = json!({ "Status": "unhealthy" });
+    let inspected = Inspected {
+        container: &web,
+        image: &Value::Null,
+        reference: "gitea/gitea:1",
+        internal_networks: &[],
+    };
+    let (model, mut warnings) = containers::model(&[inspected]);
+    warnings.extend(convert("git", &model, &BTreeMap::new(), &PortUse::default()).unwrap().warnings);
+    let warnings = Text::join(warnings, " ");
+    assert!(warnings.contains("git-web-1 as unhealthy") && warnings.contains("ROOT_URL keeps"), "{warnings}");
 }

@@ -137,6 +137,7 @@ impl ServiceConverter<'_, '_> {
     }
 
     fn request_folder(&mut self, folder: &str, Mount { source, target, read_only }: Mount<'_>) {
+        let folder = &self.conversion.folders.assign_shared(source, folder);
         self.rewrite(format!("`{source}` became the shared folder {folder}"));
         let replacement = text!(
             GetsSharedFolder,

@@ -113,6 +113,17 @@ fn library_stays_data_unless_it_is_only_read() {
 }
 
 #[test]
+fn directories_with_one_last_name_get_two_folders() {
+    for (last, expected) in
+        [("music", ["media/music", "media/music-2"]), ("photos", ["photos", "photos/photos-2"])]
+    {
+        let compose = one_service(&format!("volumes: ['/mnt/a/{last}:/one', '/mnt/b/{last}:/two']"));
+        let spec = app(&compose, &[]).0;
+        assert_eq!(Vec::from_iter(spec.permissions.folders.iter().map(|it| it.folder.as_str())), expected);
+    }
+}
+
+#[test]
 fn sibling_replaces_file_of_the_authors_machine() {
     let compose = one_service("volumes: ['/srv/shop/CaddyFile:/etc/caddy/Caddyfile:ro']");
     assert!(sibling_files("compose.yml", &files(&compose, &[])).contains(&"CaddyFile".to_owned()));

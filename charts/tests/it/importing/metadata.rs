@@ -2,7 +2,7 @@
 
 use hearth_charts::package::QuestionType;
 
-use super::{app, environment, mounted_files};
+use super::{app, environment, imported, mounted_files};
 
 #[test]
 fn imports_casaos_app() {
@@ -93,6 +93,21 @@ fn runtipi_service_list_wins_over_old_compose_file() {
     let (spec, services) = app("services: {web: {image: 'w:1'}}", &siblings);
     assert_eq!((&*spec.version, spec.main_port, &*spec.permissions.ports[0].name), ("2", Some(81), "udp-53"));
     assert_eq!(environment(&services["web"]), ["A=shop.local"]);
+}
+
+#[test]
+fn names_paths_that_umbrel_leaves_open() {
+    let notes = |settings: &str| {
+        let proxy = format!("app_proxy: {{environment: {{APP_HOST: web, APP_PORT: 80, {settings}}}}}");
+        let report = imported(&format!("services: {{{proxy}, web: {{image: w}}}}"), &[]).report;
+        String::from_iter(report.notes().iter().map(ToString::to_string))
+    };
+    let named = notes("PROXY_AUTH_WHITELIST: '/api,/api/* /dl/*', PROXY_AUTH_BLACKLIST: /api/users");
+    assert!(
+        named.contains("reach /api, /dl without") && named.contains("keeps /api/users behind"),
+        "{named}"
+    );
+    assert!(!notes("PROXY_AUTH_ADD: 'false', PROXY_AUTH_WHITELIST: '/api/*'").contains("/api"));
 }
 
 #[test]

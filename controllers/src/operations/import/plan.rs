@@ -1,10 +1,10 @@
 //! The next step of an Import, from its recorded phase.
 
 use hearth_engine::controller::{Desired, Plan, Wait};
-use hearth_kinds::import::{ImportPhase, ImportPlan};
+use hearth_kinds::import::{ImportPhase, ImportPlan, ImportPort};
 use hearth_kinds::{App, Import, Power};
 use hearth_meta::node::MAIN;
-use hearth_meta::{Reason, SignedDuration, Summary, Text, text};
+use hearth_meta::{Reason, SignedDuration, Summary, Text, Timestamp, text};
 
 use super::{ImportObservation, ImportStep};
 use crate::apps::app::storage::summarize_without_move;
@@ -15,6 +15,8 @@ use crate::support::typed::ResourceExt;
 
 /// Beyond the App's own deadline: time to approve its grants, during which neither of the two runs.
 const START_ALLOWANCE: SignedDuration = SignedDuration::from_mins(5);
+/// No event announces that a port has opened.
+const PROBE_INTERVAL: SignedDuration = SignedDuration::from_secs(2);
 
 fn step(step: ImportStep) -> Plan<ImportStep> {
     Plan::steps(vec![step])
@@ -122,7 +124,10 @@ fn start(
     let has_failed = matches!(summary, Some(Summary::Failed | Summary::NeedsYou))
         && reason != Some(Reason::ApprovalRequired);
     if status.is_some() && summarize_without_move(app) == Some(Summary::Ready) {
-        step(ImportStep::Enter { phase: ImportPhase::Done, failure: None })
+        match &observed.silent_port {
+            Some(port) => await_port(port, desired.now, deadline),
+            None => step(ImportStep::Enter { phase: ImportPhase::Done, failure: None }),
+        }
     } else if has_failed || desired.now >= deadline {
         let cause = status
             .and_then(|status| status.message.clone())
@@ -137,6 +142,21 @@ fn start(
                 .until(deadline),
         )
     }
+}
+
+fn await_port(
+    ImportPort { service, port }: &ImportPort,
+    now: Timestamp,
+    deadline: Timestamp,
+) -> Plan<ImportStep> {
+    if now >= deadline {
+        return give_up(Some(text!(
+            ImportedPortSilent,
+            "port {port} of {service} answered in the original, but not in the app"
+        )));
+    }
+    let message = text!(ImportedPortAwaited, "Waiting for port {port} of {service} to answer");
+    Plan::wait(Wait::new(Reason::Starting, message).until(now + PROBE_INTERVAL))
 }
 
 /// `None` once nothing of the App runs.

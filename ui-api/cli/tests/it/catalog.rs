@@ -17,6 +17,7 @@ use serde_json::{Value, json};
 use super::full_server::FullServer;
 use super::test_server::TestServer;
 
+mod moving_in;
 mod other_sources;
 
 /// Runs a command line that must end with `exit`, and returns all it printed.

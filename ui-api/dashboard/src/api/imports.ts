@@ -1,8 +1,9 @@
 /** Apps that run without Hearth, and the Imports that move them in. */
 import type { Responses } from './bodies';
 import { request } from './client';
+import { isStatus } from './errors';
 import { useObjects } from './live';
-import { collectionPath, type Import, objectPath } from './resources';
+import { type App, collectionPath, type Import, objectPath } from './resources';
 
 export type Original = Responses['ListedOriginal'];
 
@@ -21,3 +22,28 @@ export function undoImport({ metadata }: Import): Promise<unknown> {
 }
 
 export const deleteImport = ({ metadata }: Import) => request(objectPath('imports', metadata), { method: 'DELETE' });
+
+const POLL_MILLISECONDS = 500;
+const MAX_POLLS = 240;
+
+function find<T>(path: string): Promise<T | undefined> {
+  return request<T>(path).catch((error) => {
+    if (isStatus(error, 404)) return undefined;
+    throw error;
+  });
+}
+
+/** Only the app that was installed for this Import. */
+export async function findImportedApp({ metadata, spec: { plan } }: Import): Promise<App | undefined> {
+  const app = plan && (await find<App>(objectPath('apps', { namespace: plan.namespace, name: plan.app })));
+  return app && app.metadata.annotations?.['hearth.dev/imported-by'] === metadata.uid ? app : undefined;
+}
+
+/** Whether the object disappears within two minutes. */
+export async function awaitDeletion(plural: string, { metadata }: App | Import): Promise<boolean> {
+  for (let poll = 0; poll < MAX_POLLS; poll++) {
+    if (!(await find(objectPath(plural, metadata)))) return true;
+    await new Promise((resolve) => setTimeout(resolve, POLL_MILLISECONDS));
+  }
+  return false;
+}

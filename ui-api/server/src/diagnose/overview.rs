@@ -126,13 +126,15 @@ fn is_unready(object: &Object) -> bool {
 }
 
 /// Their BackupTarget reports how backups and restore tests have ended. A full Disk is reported with what it affects.
-/// A mistyped file name concerns only who typed it.
+/// A mistyped file name concerns only who typed it. An Import whose plan was only shown does nothing.
 fn is_routine(object: &Object, objects: &Objects) -> bool {
     let labels = object.metadata.labels.as_ref();
     let app = labels.and_then(|labels| objects.by_uid(labels.get(OWNER_UID)?)).unwrap_or(object);
     object.is::<Backup>()
         || object.is::<hearth_kinds::Disk>() && reason_of(object) == Some(Reason::DiskFull)
         || hearth_controllers::operations::backups::personal::is_personal(object)
+        || object.spec_of::<hearth_kinds::Import>().is_some_and(|spec| spec.plan.is_none())
+            && reason_of(object) == Some(Reason::DependencyNotReady)
         || object.spec_of::<Restore>().is_some_and(|spec| spec.test)
         || object.status_of::<Restore>().is_some_and(|status| status.run.not_found)
         || app.metadata.labels.as_ref().is_some_and(|labels| labels.contains_key(RESTORE_TEST))

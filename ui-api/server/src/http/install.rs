@@ -148,6 +148,9 @@ async fn load_source(
     if let Some(import) = &request.import {
         return originals::load(import, request, access).await.map(|(source, moving)| (source, Some(moving)));
     }
+    if request.main_port.is_some() || !request.accept_loss.is_empty() {
+        return Err(ApiError::bad_request("mainPort and acceptLoss: only together with import"));
+    }
     match source::load(request, &access.state().catalog, access.store()).await {
         Ok(source) => Ok((source, None)),
         Err(SourceError::NotInCatalog(message)) => {

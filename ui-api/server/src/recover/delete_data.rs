@@ -33,7 +33,7 @@ pub(crate) async fn delete_data(adoption: Adoption<'_>, uid: &str) -> Result<(),
     })?;
     let (key, mut record) = (app.record.app.key(), app.record.clone());
     if store.get(&key).is_some() {
-        let message = "an app of this name is installed; remove it first";
+        let message = "an app of this name is installed, and this earlier data cannot be deleted beside it";
         return Err(ApiError::new(StatusCode::CONFLICT, "AlreadyExists", message));
     }
     let stopped = record

@@ -67,6 +67,16 @@ fn advises_to_install_samba_only_if_it_is_missing() {
 }
 
 #[test]
+fn import_counts_as_work_only_with_a_plan() {
+    let mut import = object("Import", "proxy", "Waiting", "DependencyNotReady");
+    import["metadata"] = json!({ "name": "proxy", "uid": "proxy" });
+    import["spec"] = json!({ "source": "compose:proxy" });
+    assert!(overview(std::slice::from_ref(&import)).work.is_empty());
+    import["spec"]["plan"] = json!({ "namespace": "household", "app": "proxy" });
+    assert_eq!(overview(&[import]).work.len(), 1);
+}
+
+#[test]
 fn shared_cause_is_one_issue_and_worst_is_first() {
     let folder = object("Folder", "media", "Failed", "FolderMissing");
     let broken = object("App", "notes", "Failed", "InvalidSpec");

@@ -68,6 +68,7 @@ async fn assert_only_resumes(test: &TestAgent) {
     ];
     for request in [
         OtherContainersRequest::InspectOriginal { source: SOURCE.into() },
+        OtherContainersRequest::FindOtherConnections { source: SOURCE.into() },
         OtherContainersRequest::StopOriginal { source: SOURCE.into() },
         OtherContainersRequest::FindOtherUsers { source: SOURCE.into(), path: SETTINGS.into() },
     ] {

@@ -14,12 +14,14 @@ use serde_json::json;
 
 use crate::client::{Client, JSON, parse_answer};
 use crate::commands::approval;
-use crate::commands::install::planned::{reject_problems, send};
+use crate::commands::install::planned::{parse_access, reject_problems, send};
 use crate::commands::install::{GrantFlags, dialog};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, prompt};
 use crate::resource::{Target, find_kind};
 use crate::wait;
+
+mod attempt;
 
 /// A few terabytes from a USB disk.
 const MOVE_TIMEOUT: Duration = Duration::from_hours(72);
@@ -36,6 +38,15 @@ pub(super) struct RunningOptions {
     /// With --running: the disk for the copied data.
     #[arg(long, value_name = "NAME", requires = "running", hide_short_help = true)]
     disk: Option<String>,
+    /// With --running: the port of the app's pages in its container, if the plan has chosen another.
+    #[arg(long, value_name = "PORT", requires = "running")]
+    main_port: Option<u16>,
+    /// With --running: who may open it: everyone, household, or names such as anna,jonas.
+    #[arg(long, value_name = "WHO", requires = "running")]
+    access: Option<String>,
+    /// With --running: move in although the connection with this container ends; can be repeated.
+    #[arg(long, value_name = "CONTAINER", requires = "running")]
+    accept_loss: Vec<String>,
     #[command(flatten)]
     grants: GrantFlags,
     /// With --running: do not ask before the original is stopped.
@@ -76,15 +87,21 @@ pub(super) async fn run(
         client.patch(&target, &json!({ "spec": { "undo": true } })).await?;
         return follow(&target, client, out).await;
     }
-    let stored: Option<Import> =
+    let mut stored: Option<Import> =
         client.find(&target).await?.map(|stored| parse_answer(&stored)).transpose()?;
+    if let Some(failed) = stored.take_if(|it| it.spec.source == original.source && attempt::can_repeat(it)) {
+        Box::pin(attempt::remove(&failed, &target, options, client, out)).await?;
+    }
     match stored {
         Some(stored) if stored.spec.source != original.source || stored.spec.undo => {
             return Err(Failure::new(Exit::Conflict, format!("{target} exists"))
                 .hint(format!("remove it with `hearth delete {target}`")));
         }
         // The command was interrupted, and the server has gone on.
-        Some(stored) if has_app(&stored, client).await? => return follow(&target, client, out).await,
+        Some(stored) if has_app(&stored, client).await? => {
+            out.note(&format!("{target} follows the plan that was confirmed before; --undo goes back"));
+            return follow(&target, client, out).await;
+        }
         Some(_) => {}
         None => {
             let import =
@@ -93,22 +110,27 @@ pub(super) async fn run(
         }
     }
     wait_for_approval(&target, client, out).await?;
+    let request = PlanRequest { import: Some(original.name), name, ..decisions(options, client) };
+    match install(request, options, client, out).await? {
+        true => follow(&target, client, out).await,
+        false => Ok(Exit::Done),
+    }
+}
+
+fn decisions(options: &RunningOptions, client: &Client) -> PlanRequest {
     let choices = [(&options.adopt, true), (&options.copy, false)];
-    let request = PlanRequest {
-        import: Some(original.name),
+    PlanRequest {
         adopt: choices
             .iter()
             .flat_map(|(paths, choice)| paths.iter().map(|path| (path.clone(), *choice)))
             .collect(),
+        main_port: options.main_port,
+        accept_loss: options.accept_loss.iter().cloned().collect(),
+        access: options.access.as_deref().map(parse_access),
         grants: options.grants.decisions(),
         namespace: Some(client.namespace().to_owned()),
         storage: options.disk.clone(),
-        name,
         ..PlanRequest::default()
-    };
-    match install(request, options, client, out).await? {
-        true => follow(&target, client, out).await,
-        false => Ok(Exit::Done),
     }
 }
 
@@ -175,7 +197,7 @@ async fn install(
         return Err(failure.hint(format!("add --name {}", taken.proposed)));
     }
     dialog::print_plan(&plan, &request, out);
-    print_directories(&plan, out);
+    print_move(&plan, out);
     reject_problems(&plan.problems, "nothing was changed")?;
     if options.dry_run {
         return Ok(false);
@@ -192,8 +214,20 @@ async fn install(
     send("install", &request, client).await.map(|_| true)
 }
 
+/// The losses that are not accepted follow as problems.
+fn print_move(plan: &InstallPlan, out: &Output) {
+    out.line("The move:");
+    print_directories(plan, out);
+    if let Some((service, port)) = plan.app.spec.main_service.as_ref().zip(plan.app.spec.main_port) {
+        out.line(&format!("  Its address leads to port {port} of {service}; --main-port chooses another"));
+    }
+    for loss in plan.losses.iter().filter(|loss| loss.is_accepted) {
+        out.line(&format!("  Accepted: {}", loss.sentence));
+    }
+}
+
 fn print_directories(plan: &InstallPlan, out: &Output) {
-    for MovedDirectory { path, volume, bytes, is_partial, folder, .. } in &plan.directories {
+    for MovedDirectory { path, volume, bytes, is_partial, folder, obstacle } in &plan.directories {
         let size = format!("{}{}", if *is_partial { "more than " } else { "" }, rounded_up(*bytes));
         let name = match volume.as_deref() {
             Some("") => "a volume without a name".to_owned(),
@@ -204,7 +238,8 @@ fn print_directories(plan: &InstallPlan, out: &Output) {
             Some(folder) => format!(
                 "  Adopts {name} ({size}) as the folder {folder}, shared with the original; --copy copies it"
             ),
-            None => format!("  Copies {name} ({size})"),
+            None if obstacle.is_some() => format!("  Copies {name} ({size}), and uses only the copy"),
+            None => format!("  Copies {name} ({size}), and uses only the copy; --adopt leaves it in use"),
         });
     }
 }
@@ -238,9 +273,13 @@ async fn follow_to_end(target: &Target, client: &Client, out: &Output) -> Outcom
                 let message = failure
                     .map(|failure| format!("Hearth went back to the original, because {failure}"))
                     .or(common.message.map(String::from));
-                return Err(Failure::new(Exit::Unhealthy, message.unwrap_or_default()).hint(format!(
-                    "see `hearth logs app/{app}`; before another attempt, run `hearth uninstall {app} --data` and `hearth delete {target}`"
-                )));
+                let next = if phase == ImportPhase::Returned {
+                    "then run this command again, if need be with other options such as --main-port"
+                } else {
+                    "to begin again, run this command with --undo, and then without"
+                };
+                return Err(Failure::new(Exit::Unhealthy, message.unwrap_or_default())
+                    .hint(format!("see `hearth logs app/{app}`; {next}")));
             }
             _ => {}
         }

@@ -136,7 +136,7 @@ fn decisions(args: &Install, client: &Client) -> Result<PlanRequest, Failure> {
     })
 }
 
-fn parse_access(text: &str) -> Access {
+pub(crate) fn parse_access(text: &str) -> Access {
     let (who, people) = match text.to_lowercase().as_str() {
         "everyone" => (Audience::Everyone, Vec::new()),
         "household" => (Audience::Household, Vec::new()),
@@ -202,6 +202,7 @@ pub(crate) fn reject_problems(problems: &[Problem], message: &str) -> Result<(),
         match field.split_once('.').unwrap_or((field, "")) {
             ("answers", name) => format!("  --set {name}=...: {message}"),
             ("grants", id) => format!("  --grant or --deny {id}: {message}"),
+            ("acceptLoss", name) => format!("  {message} To move in all the same, add --accept-loss {name}"),
             ("node", _) => format!("  --node: {message}"),
             ("migrate", _) => format!("  {message}; add --migrate to agree"),
             ("keepData", _) => format!("  {message}; add --keep-data to try that"),

@@ -174,6 +174,8 @@ async fn running_container_moves_in_and_back() {
     let plan = run(&server, "import --running my-films --dry-run", Exit::Done).await;
     assert_contains(&plan, &["Copies /opt/films", "Adopts /mnt/disk/movies", "API_TOKEN", "port 8096"]);
     assert!(is_running() && !plan.contains("pa$$"), "{plan}");
+    let plan = run(&server, "import --running my-films --dry-run --copy /mnt/disk/movies", Exit::Done).await;
+    assert_contains(&plan, &["copy of /mnt/disk/movies, and no longer uses that folder"]);
 
     run(&server, "import --running my-films --yes --timeout 40s", Exit::Done).await;
     assert!(!is_running());

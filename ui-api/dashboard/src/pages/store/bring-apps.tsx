@@ -1,12 +1,22 @@
 /** The apps that run on this machine without Hearth, each with the next step of its move. */
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
-import { createImport, deleteImport, loadOriginals, type Original, undoImport, useImports } from '../../api/imports';
+import {
+  awaitDeletion,
+  createImport,
+  deleteImport,
+  findImportedApp,
+  loadOriginals,
+  type Original,
+  undoImport,
+  useImports,
+} from '../../api/imports';
 import { useOverview } from '../../api/overview';
 import type { Import } from '../../api/resources';
 import { FixButton } from '../../components/fix-button';
 import { SheetButton } from '../../components/sheet-button';
 import { useAction } from '../../components/use-action';
+import { removeApp } from '../../kinds/app/actions';
 import { Picture } from '../../kinds/app/picture';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
@@ -47,13 +57,15 @@ export function BringApps() {
 
 function Row({ original, move }: { original: Original; move?: Import }) {
   const [wantsPlan, setWantsPlan] = useState(false);
+  const [isRepeating, setIsRepeating] = useState(false);
   const action = useAction((request: () => Promise<unknown>) => request());
   const approval = useApproval(move);
-  const { phase, reason, progress } = move?.status ?? {};
+  const { phase, reason, progress, failure } = move?.status ?? {};
   const isUnplanned = move?.status && !move.spec.plan;
   const canPlan = isUnplanned && reason === 'DependencyNotReady';
+  const canRepeat = phase === 'Returned' ? Boolean(failure) : phase === 'Preparing' && move?.spec.undo;
   const button = (label: string, onClick: () => void, look?: 'plain') => (
-    <Button look={look} unavailable={action.unavailable} onClick={onClick}>
+    <Button look={look} unavailable={action.unavailable || (isRepeating && texts.repeating)} onClick={onClick}>
       {label}
       <span className="sr"> {original.name}</span>
     </Button>
@@ -62,6 +74,11 @@ function Row({ original, move }: { original: Original; move?: Import }) {
     setWantsPlan(true);
     if (!move) action.run(() => createImport(original));
   };
+  const repeat = (failed: Import) => {
+    setWantsPlan(true);
+    setIsRepeating(true);
+    action.run(() => repeatAttempt(original, failed).finally(() => setIsRepeating(false)));
+  };
   return (
     <li>
       <span className="stone low">
@@ -69,13 +86,15 @@ function Row({ original, move }: { original: Original; move?: Import }) {
       </span>
       <div>
         <h3>{original.name}</h3>
-        <p role="status">{stateOf(original, move)}</p>
+        <p role="status">{isRepeating ? texts.repeating : stateOf(original, move)}</p>
+        {canRepeat && <p className="small soft">{texts.repeatText}</p>}
         {progress?.of ? <ProgressBar done={(progress.done ?? 0) / progress.of} label={texts.copying} /> : null}
         {action.error && <Failure title={texts.failed} error={action.error} />}
       </div>
       <div className="acts">
         {approval && <FixButton fix={approval} title={texts.approve(original.name)} />}
         {(!move || canPlan) && button(texts.moveIn, begin)}
+        {move && canRepeat && button(texts.repeat, () => repeat(move))}
         {move?.spec.plan && !move.spec.undo && phase !== 'Returned' && (
           <SheetButton
             look="plain"
@@ -94,6 +113,19 @@ function Row({ original, move }: { original: Original; move?: Import }) {
       )}
     </li>
   );
+}
+
+/** No data is deleted, because the app may have taken uploads before Hearth went back. */
+async function repeatAttempt(original: Original, failed: Import): Promise<void> {
+  const app = await findImportedApp(failed);
+  if (app) {
+    if (app.spec.state !== 'Stopped') throw new Error(texts.wasStarted(app.metadata.name));
+    await removeApp(app, false);
+    if (!(await awaitDeletion('apps', app))) throw new Error(texts.stillRemoving);
+  }
+  await deleteImport(failed);
+  if (!(await awaitDeletion('imports', failed))) throw new Error(texts.stillRemoving);
+  await createImport(original);
 }
 
 function UndoSheet({ move, name, onClose }: { move: Import; name: string; onClose: () => void }) {

@@ -24,6 +24,7 @@ import { shortageOf } from './plan-capacity';
 import { PlanDirectories } from './plan-directories';
 import { PlanFacts } from './plan-facts';
 import { PlanMachine, plannedMachine } from './plan-machine';
+import { isLoss, PlanLosses, PlanMainPort } from './plan-move';
 import { useCopies } from './use-copies';
 
 const texts = t.add.plan;
@@ -36,7 +37,8 @@ export function PlanSheet({ wanted, onClose }: { wanted: PlanRequest; onClose: (
   const [installed, setInstalled] = useState<InstallPlan>();
   // Not a new plan for every letter of an answer.
   const [answers] = useDebouncedValue(changes.answers, 300);
-  const request = { ...wanted, ...changes, answers };
+  const [mainPort] = useDebouncedValue(changes.mainPort, 600);
+  const request = { ...wanted, ...changes, answers, mainPort };
   const {
     data: plan,
     error,
@@ -61,7 +63,8 @@ export function PlanSheet({ wanted, onClose }: { wanted: PlanRequest; onClose: (
   if (installed) return <FirstSignIn plan={installed} onClose={goHome} />;
   const problems = error instanceof RequestError ? error.causes : plan ? otherProblems(plan) : [];
   const name = plan ? appName(plan.app) : '';
-  const obstacle = isFetching || action.isAsked ? texts.checking : plan?.problems.length !== 0 && texts.cannot;
+  const isChecking = isFetching || action.isAsked || mainPort !== changes.mainPort;
+  const obstacle = isChecking ? texts.checking : plan?.problems.length !== 0 && texts.cannot;
   const copy = plan && !wanted.import && !action.isAsked && copyOf(wanted.package ?? plan.app.metadata.name);
   // The list itself may be scrolled out of sight.
   const granted = plan?.grants.filter(({ isGranted }) => isGranted).length ?? 0;
@@ -103,7 +106,14 @@ export function PlanSheet({ wanted, onClose }: { wanted: PlanRequest; onClose: (
       {error && problems.length === 0 && <Failure title={texts.cannot} error={error} />}
       {action.error && <Failure title={texts.failed} error={action.error} />}
       {!plan && !error && <Loading lines={6} />}
-      <PlanProblems problems={problems.filter((problem) => !plan || !needsAdmin(problem))} />
+      <PlanProblems problems={problems.filter((problem) => !plan || !(needsAdmin(problem) || isLoss(problem)))} />
+      {plan?.losses && (
+        <PlanLosses
+          losses={plan.losses}
+          accepted={changes.acceptLoss ?? []}
+          onChange={(acceptLoss) => setChanges({ ...changes, acceptLoss })}
+        />
+      )}
       {plan && (
         <PlanQuestions
           questions={plan.questions}
@@ -120,6 +130,14 @@ export function PlanSheet({ wanted, onClose }: { wanted: PlanRequest; onClose: (
           directories={plan.directories}
           chosen={changes.adopt ?? {}}
           onChange={(adopt) => setChanges({ ...changes, adopt })}
+        />
+      )}
+      {wanted.import && (plan || changes.mainPort || mainPort) && (
+        <PlanMainPort
+          plan={plan}
+          chosen={changes.mainPort}
+          // With another port, the app requests other ones.
+          onChange={(port) => setChanges({ ...changes, mainPort: port, grants: undefined })}
         />
       )}
       {plan && (
@@ -149,6 +167,7 @@ const needsAdmin = ({ field }: FieldProblem) => isMember() && field?.startsWith(
 function summaryOf(plan: InstallPlan): string {
   const { problems, conflicts, questions } = plan;
   if (problems.some(needsAdmin)) return texts.needsAdmin;
+  if (problems.length > 0 && problems.every(isLoss)) return t.add.bring.cutsOff;
   if (problems.length > 0) return otherProblems(plan).length > 0 ? texts.cannot : texts.needsAnswers;
   const shortage = shortageOf(plan);
   if (shortage) return shortage;

@@ -107,7 +107,19 @@ export const add: Translation['add'] = {
     size: (size, isPartial) => (isPartial ? `Mehr als ${size}.` : `${size}.`),
     copy: 'Kopieren',
     adopt: 'Dort lassen',
-    copied: 'Die App bekommt eine Kopie.',
+    copied: 'Die App bekommt eine Kopie und nutzt das Original nicht mehr.',
+    mainPort: 'Port ihrer Seiten',
+    leadsTo: (port, service) =>
+      `Ihre Adresse führt zu Port ${port} von ${service}. Wenn ihre Seiten an einem anderen Port liegen, gib diesen ein.`,
+    noMainPort: 'Hearth hat keinen Port mit Seiten gefunden. Wenn die App einen hat, gib ihn ein.',
+    cutsOff: 'Der Umzug würde eine Verbindung zu einer anderen App trennen.',
+    acceptLoss: (name) => `Umziehen, obwohl das für ${name} nicht mehr funktioniert`,
+    repeat: 'Erneut versuchen',
+    repeatText:
+      'Ein neuer Versuch entfernt die gestoppte App, behält ihre Daten unter „Entfernte Apps“ und zeigt einen neuen Plan.',
+    repeating: 'Hearth entfernt den vorigen Versuch.',
+    wasStarted: (name) => `${name} wurde inzwischen gestartet. Stoppe die App zuerst.`,
+    stillRemoving: 'Der vorige Versuch ist noch nicht entfernt. Die Startseite zeigt, worauf er wartet.',
     adopted: 'Die Daten bleiben, wo sie sind. Das Original sieht also jede Änderung.',
     undoText: (name) =>
       `Hearth stoppt ${name} und startet das Original mit seinen damaligen Daten. Was seit dem Umzug dazukam, bleibt in der gestoppten App.`,

@@ -81,7 +81,7 @@ export const app: Translation['app'] = {
     title: (name) => `Die Daten von ${name} löschen?`,
     how: 'Dazu gehören die Fotos und Dateien, die sie für dich aufbewahrt hat, aber kein freigegebener Ordner.',
     action: 'Endgültig löschen',
-    hasNamesake: 'Eine App mit diesem Namen ist installiert. Entferne sie zuerst.',
+    hasNamesake: 'Eine App mit diesem Namen ist installiert. So lange bleiben diese früheren Daten, wie sie sind.',
   },
   otherPasswords: {
     title: 'Ihre anderen Passwörter',

@@ -68,7 +68,7 @@ export const app = {
     title: (name: string) => `Delete the data of ${name}?`,
     how: 'That includes the photos and files that it kept for you, but no shared folder.',
     action: 'Delete it for good',
-    hasNamesake: 'An app of this name is installed. Remove it first.',
+    hasNamesake: 'An app of this name is installed. This earlier data stays for as long as that is.',
   },
   otherPasswords: {
     title: 'Its other passwords',

@@ -108,7 +108,19 @@ export const add: Translation['add'] = {
     size: (size, isPartial) => (isPartial ? `Más de ${size}.` : `${size}.`),
     copy: 'Copiar',
     adopt: 'Dejar donde está',
-    copied: 'La app recibe una copia.',
+    copied: 'La app recibe una copia y deja de usar el original.',
+    mainPort: 'Puerto de sus páginas',
+    leadsTo: (port, service) =>
+      `Su dirección lleva al puerto ${port} de ${service}. Si sus páginas están en otro puerto, escríbelo.`,
+    noMainPort: 'Hearth no encontró ningún puerto con páginas. Si la app tiene uno, escríbelo.',
+    cutsOff: 'Traerla cortaría una conexión con otra app.',
+    acceptLoss: (name) => `Traerla, aunque esto deje de funcionar para ${name}`,
+    repeat: 'Volver a intentarlo',
+    repeatText:
+      'Un nuevo intento quita la app detenida, conserva sus datos en «Apps quitadas» y muestra un plan nuevo.',
+    repeating: 'Hearth está quitando el intento anterior.',
+    wasStarted: (name) => `${name} se inició después. Detenla primero.`,
+    stillRemoving: 'El intento anterior aún no se ha quitado. La página de inicio muestra qué espera.',
     adopted: 'Se queda donde está, así que la original ve todos los cambios.',
     undoText: (name) =>
       `Hearth detiene ${name} e inicia el original con los datos que tenía. Lo añadido desde el traslado se queda en la app detenida.`,

@@ -83,7 +83,7 @@ export const app: Translation['app'] = {
     title: (name) => `¿Eliminar los datos de ${name}?`,
     how: 'Incluye las fotos y los archivos que guardaba para ti, pero ninguna carpeta compartida.',
     action: 'Eliminar para siempre',
-    hasNamesake: 'Hay una app instalada con este nombre. Quítala primero.',
+    hasNamesake: 'Hay una app instalada con este nombre. Mientras tanto, estos datos anteriores se quedan como están.',
   },
   otherPasswords: {
     title: 'Sus otras contraseñas',

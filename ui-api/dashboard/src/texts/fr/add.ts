@@ -110,7 +110,19 @@ export const add: Translation['add'] = {
     size: (size, isPartial) => (isPartial ? `Plus de ${size}.` : `${size}.`),
     copy: 'Copier',
     adopt: 'Laisser sur place',
-    copied: 'L’appli reçoit une copie.',
+    copied: 'L’appli reçoit une copie et n’utilise plus l’original.',
+    mainPort: 'Port de ses pages',
+    leadsTo: (port, service) =>
+      `Son adresse mène au port ${port} du service ${service}. Si ses pages sont sur un autre port, saisissez-le.`,
+    noMainPort: 'Hearth n’a trouvé aucun port avec des pages. Si l’appli en a un, saisissez-le.',
+    cutsOff: 'L’importation couperait une connexion avec une autre appli.',
+    acceptLoss: (name) => `Importer, même si cela ne fonctionne plus pour ${name}`,
+    repeat: 'Réessayer',
+    repeatText:
+      'Une nouvelle tentative retire l’appli arrêtée, garde ses données dans « Applis retirées » et montre un nouveau plan.',
+    repeating: 'Hearth retire la tentative précédente.',
+    wasStarted: (name) => `L’appli ${name} a été démarrée depuis. Arrêtez-la d’abord.`,
+    stillRemoving: 'La tentative précédente n’est pas encore retirée. L’accueil indique ce qu’elle attend.',
     adopted: 'Les données restent sur place, l’original voit donc chaque modification.',
     undoText: (name) =>
       `Hearth arrête ${name} et démarre l’original avec les données qu’il avait. Ce qui a été ajouté depuis l’import reste dans l’appli arrêtée.`,

@@ -86,7 +86,7 @@ export const app: Translation['app'] = {
     title: (name) => `Supprimer les données ${de(name)} ?`,
     how: 'Cela comprend les photos et fichiers qu’elle gardait pour vous, mais aucun dossier partagé.',
     action: 'Supprimer définitivement',
-    hasNamesake: 'Une appli de ce nom est installée. Retirez-la d’abord.',
+    hasNamesake: 'Une appli de ce nom est installée. D’ici son retrait, ces anciennes données restent telles quelles.',
   },
   otherPasswords: {
     title: 'Ses autres mots de passe',

@@ -3,15 +3,18 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use hearth_api::install::{InstallPlan, ListedOriginal, MovedDirectory, PlanRequest};
+use hearth_backends::other_containers::Connections;
 use hearth_backends::other_files::OtherPath;
 use hearth_backends::{BackendError, Backends};
 use hearth_charts::import::running::containers::{self, Inspected};
 use hearth_charts::import::running::installation::{self, Installed};
+use hearth_charts::import::running::ports::PortUse;
 use hearth_charts::import::running::{self, MountedPath, Treatment};
 use hearth_charts::package::DataClass;
 use hearth_controllers::support::naming::{child_name, dns_label};
 use hearth_engine::{Key, Object, Query, Store, WriteError, WriteOptions};
 use hearth_kinds::import::{ImportCopy, ImportPlan, Original};
+use hearth_kinds::permissions::Protocol;
 use hearth_kinds::{Folder, FolderSpec, Import, ImportSpec, Power};
 use hearth_meta::labels::IMPORTED_BY;
 use hearth_meta::name::check_slug;
@@ -21,10 +24,13 @@ use hearth_meta::{Problem, Text, text};
 use kube::ResourceExt;
 use serde_json::Value;
 
+use self::reach::Reach;
 use super::Package;
 use super::observe::Observed;
 use super::source::Source;
 use crate::credentials::hex;
+
+mod reach;
 
 /// From this size on, a directory is not worth a copy, whatever it is called.
 const LARGE_BYTES: u64 = 20 << 30;
@@ -111,9 +117,8 @@ pub(crate) struct Move {
     import: Import,
     directories: Vec<MovedDirectory>,
     copies: Vec<ImportCopy>,
-    /// The original holds them until it is stopped.
-    ports: BTreeSet<u16>,
-    web_port: Option<u16>,
+    reach: Reach,
+    accepted_losses: BTreeSet<String>,
 }
 
 /// Reads the original of an Import.
@@ -126,8 +131,50 @@ pub(crate) async fn load(
     let source = &import.spec.source;
     let original = Original::parse(source).ok_or_else(|| invalid("its source is invalid"))?;
     let (name, (model, mut warnings)) = (app_name(original), read_model(source, original, backends).await?);
+    let (treatments, directories) =
+        read_mounts((source.as_str(), name.as_str()), &model, request, store, backends).await?;
+    let Connections { neighbours, open_ports } = match original {
+        Original::Installation(..) => Connections::default(),
+        _ => backends.other_containers.find_connections(source).await?,
+    };
+    let shared = neighbours.iter().flat_map(|neighbour| neighbour.connected.clone()).collect();
+    let usage = PortUse { main_port: request.main_port, open: open_ports, shared };
+    let converted = running::convert(&name, &model, &treatments, &usage).map_err(MoveError::Invalid)?;
+    warnings.extend(converted.warnings);
+    warnings.extend(warn_of_copies(&treatments));
+    // Docker bypasses the firewall, but Hearth's proxy does not.
+    if let Some(port) = converted.web_port
+        && backends.host.is_firewalled(port, Protocol::Tcp).await?
+    {
+        warnings.push(text!(
+            FirewallWillBlockPages,
+            "The firewall will block port {port} of its pages, which Docker has bypassed. Run `ufw allow {port}/tcp`."
+        ));
+    }
+    let copies = converted.directories.into_iter().map(|(from, to)| ImportCopy { from, to }).collect();
+    let package = Package { file: converted.package.file, compose: converted.package.compose };
+    let reach = Reach {
+        neighbours,
+        ports: converted.published_ports,
+        web_port: converted.web_port,
+        is_database: converted.is_database,
+    };
+    Ok((
+        Source { notes: converted.notes, warnings, ..package.into() },
+        Move { import, directories, copies, reach, accepted_losses: request.accept_loss.clone() },
+    ))
+}
+
+/// What becomes of each path that the original mounts, and those of them that are directories.
+async fn read_mounts(
+    (source, app): (&str, &str),
+    model: &Value,
+    request: &PlanRequest,
+    store: &Store,
+    backends: &Backends,
+) -> Result<(BTreeMap<String, Treatment>, Vec<MovedDirectory>), MoveError> {
     let (mut treatments, mut directories, mut problems) = (BTreeMap::new(), Vec::new(), Vec::new());
-    for mounted in running::mounted_paths(&model) {
+    for mounted in running::mounted_paths(model) {
         let path = &mounted.path;
         let treatment = match backends.other_files.inspect(source, path).await? {
             OtherPath::Text { content, owner, mode } => Treatment::Text { content, owner, mode },
@@ -149,7 +196,7 @@ pub(crate) async fn load(
                 if should_adopt(&mounted, &directory, &users, request).map_err(|it| problems.push(it))
                     == Ok(true)
                 {
-                    directory.folder = Some(folder_name(store, request, &name, path));
+                    directory.folder = Some(folder_name(store, request, app, path));
                 }
                 let class = if mounted.is_media { DataClass::Files } else { DataClass::State };
                 directories.push(directory.clone());
@@ -182,18 +229,20 @@ pub(crate) async fn load(
     problems.extend(unknown.map(|path| {
         Problem::new("adopt", text!(OriginalLacksDirectory, "the original mounts no directory {path}"))
     }));
-    if !problems.is_empty() {
-        return Err(MoveError::Invalid(problems));
-    }
-    let converted = running::convert(&name, &model, &treatments).map_err(MoveError::Invalid)?;
-    warnings.extend(converted.warnings);
-    let copies = converted.directories.into_iter().map(|(from, to)| ImportCopy { from, to }).collect();
-    let package = Package { file: converted.package.file, compose: converted.package.compose };
-    let ports = running::published_ports(&model);
-    Ok((
-        Source { notes: converted.notes, warnings, ..package.into() },
-        Move { import, directories, copies, ports, web_port: converted.web_port },
-    ))
+    if problems.is_empty() { Ok((treatments, directories)) } else { Err(MoveError::Invalid(problems)) }
+}
+
+/// People go on working in a folder such as `~/Documents`, and would not notice that the app has left it.
+fn warn_of_copies(treatments: &BTreeMap<String, Treatment>) -> Vec<Text> {
+    let copied = treatments.iter().filter(|(_, it)| matches!(it, Treatment::Copy(DataClass::Files)));
+    let describe = |path: &String| {
+        text!(
+            CopiedFolderIsLeft,
+            "The app gets a copy of {path}, and no longer uses that folder: it does not see what you put there, and \
+             its own changes do not arrive there. To keep both together, leave the folder where it is."
+        )
+    };
+    copied.map(|(path, _)| describe(path)).collect()
 }
 
 async fn read_model(
@@ -280,9 +329,9 @@ fn folder_name(store: &Store, request: &PlanRequest, app: &str, path: &str) -> S
 impl Move {
     /// Corrects what the plan would conclude from the original's own ports, and from an earlier attempt.
     pub(crate) fn adjust(&self, observed: &mut Observed) {
-        observed
-            .taken_ports
-            .retain(|(port, _), taken| !self.ports.contains(port) || taken.holder.starts_with("app/"));
+        // The original holds its ports until it is stopped.
+        let is_own = |port: u16| self.reach.ports.iter().any(|own| own.host_port == port);
+        observed.taken_ports.retain(|(port, _), taken| !is_own(*port) || taken.holder.starts_with("app/"));
         observed.folders.extend(self.directories.iter().filter_map(|directory| directory.folder.clone()));
         observed.kept_secrets.clear();
     }
@@ -300,9 +349,15 @@ impl Move {
                 secrets = secrets.join(", ")
             )
         }));
-        plan.notes.extend(
-            self.web_port.map(|port| text!(PagesKeepPort, "Its pages keep answering at port {port}.")),
-        );
+        self.reach.add_to(plan, &self.accepted_losses);
+        if observed.has_unrelated_data {
+            plan.notes.retain(|note| note.code() != Some("StartsEmpty"));
+            plan.notes.push(text!(
+                EarlierCopyIsKept,
+                "It gets a new copy of the original's data. The data of the removed app {name} is kept, but not used.",
+                name = observed.name
+            ));
+        }
         plan.notes.push(text!(OriginalIsKept, "The original is stopped, and its data is kept. If the app does not work, the original runs again."));
         if observed.removed.is_some() {
             let message = text!(
@@ -333,9 +388,14 @@ impl Move {
             }
             folders.push(name);
         }
-        let web_port = self.web_port.map(i32::from);
-        let confirmed =
-            ImportPlan { namespace, app: plan.app.name_any(), copies: self.copies, folders, web_port };
+        let confirmed = ImportPlan {
+            namespace,
+            app: plan.app.name_any(),
+            copies: self.copies,
+            folders,
+            web_port: self.reach.web_port.map(i32::from),
+            ports: self.reach.awaited_ports(&plan.app.spec),
+        };
         let change = move |spec: &mut ImportSpec| spec.plan = Some(confirmed.clone());
         store
             .update_spec::<Import>(&Key::of::<Import>("", self.import.name_any()), options, change)

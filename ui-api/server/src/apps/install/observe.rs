@@ -13,7 +13,7 @@ use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::core::Secret;
 use hearth_kinds::folder::STANDARD_FOLDERS;
 use hearth_kinds::permissions::{PortGrant, Protocol, port_claim_on};
-use hearth_kinds::{App, AppSpec, Folder, HOUSEHOLD};
+use hearth_kinds::{App, AppSpec, Folder, HOUSEHOLD, Power};
 use hearth_meta::node::{ANY, MAIN};
 use hearth_meta::{Text, labels, text};
 
@@ -39,7 +39,7 @@ pub(crate) struct Observed {
     pub(crate) removed: Option<RemovedApp>,
     /// The app that is upgraded.
     pub(crate) installed: Option<AppSpec>,
-    /// Whether a removed app had the same name, but another package.
+    /// Whether a removed app had the same name, but its data is not used.
     pub(super) has_unrelated_data: bool,
     /// The User who installs the app; `None` for root and for tokens of programs.
     pub(crate) installer: Option<String>,
@@ -136,7 +136,13 @@ impl Observer<'_> {
         if let Some(backends) = backends.as_ref().filter(|_| !request.upgrade) {
             self.observe_kept_data(source, backends, &mut observed).await?;
         }
-        self.observe_secret(source, &mut observed)?;
+        // A failed attempt to move in leaves a stopped app. The next one gets data directories and a Secret of its own.
+        if request.import.is_some()
+            && observed.removed.take_if(|app| app.spec.state == Power::Stopped).is_some()
+        {
+            observed.has_unrelated_data = true;
+        }
+        self.observe_secret(source, request, &mut observed)?;
         if let Some(backends) = backends.as_ref().filter(|_| self.can_grant) {
             self.observe_ports(package, (node, backends), &mut observed)
                 .await
@@ -190,7 +196,12 @@ impl Observer<'_> {
     }
 
     /// A package never gets a Secret that a person or another package has created. Files share one label.
-    fn observe_secret(&self, source: &Source, observed: &mut Observed) -> anyhow::Result<()> {
+    fn observe_secret(
+        &self,
+        source: &Source,
+        request: &PlanRequest,
+        observed: &mut Observed,
+    ) -> anyhow::Result<()> {
         let (usual, digest) = (secret_name(&observed.name), spec_hash(&source.package));
         let values = observed.earlier_spec().into_iter().flat_map(|spec| &spec.values);
         let mut used = values.filter_map(|value| Some(&value.value_from.as_ref()?.secret_key_ref.name));
@@ -201,7 +212,9 @@ impl Observer<'_> {
                 || secret.metadata.annotations.as_ref().and_then(|all| all.get(labels::PACKAGE_DIGEST))
                     == Some(&digest)
         };
-        let can_use = |secret: &Object| is_from(secret, source) && is_own(secret);
+        // The data of an earlier move needs its Secret as it is.
+        let is_taken = request.import.is_some() && observed.has_unrelated_data;
+        let can_use = |secret: &Object| !is_taken && is_from(secret, source) && is_own(secret);
         observed.secret_name = self.usable_name("Secret", of_kept_data.unwrap_or(&usual), can_use);
         let secret = self.store.get(&self.key("Secret", &observed.secret_name));
         observed.has_secret = secret.is_some();

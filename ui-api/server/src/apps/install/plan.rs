@@ -89,6 +89,7 @@ pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) 
         conflicts: name_conflict(source, request, observed).into_iter().chain(grants.conflicts).collect(),
         first_sign_in,
         directories: Vec::new(),
+        losses: Vec::new(),
         machines: Vec::new(),
         problems: [values.problems, grants.problems, kept_data].concat(),
     }

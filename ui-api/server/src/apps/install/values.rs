@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use hearth_charts::package::{PROVIDED_VARIABLES, Question, QuestionType};
 use hearth_kinds::app::{AppValue, ValueSource};
 use hearth_kinds::fields::SecretKeyRef;
+use hearth_meta::oidc::CLIENT_SECRET;
 use hearth_meta::{Problem, Text, text};
 
 use super::MAX_UNKNOWN_NAMES;
@@ -29,7 +30,13 @@ pub(super) fn decide(source: &Source, answers: &BTreeMap<String, String>, observ
     }
     for name in spec.secrets.iter().map(|secret| &secret.name) {
         let known = answers.get(name).filter(|answer| !answer.is_empty()).or(observed.kept_secrets.get(name));
-        if known.is_none() && earlier_value(observed, name).is_some() {
+        let earlier = earlier_value(observed, name).filter(|_| known.is_none());
+        // `hearth oidc enable` has put it into a Secret of its own, where it stays.
+        let source = earlier.and_then(|value| value.value_from.as_ref());
+        if name == CLIENT_SECRET && source.is_some_and(|it| it.secret_key_ref.name != observed.secret_name) {
+            continue;
+        }
+        if earlier.is_some() {
             let message = text!(
                 KeptDataNeedsPassword,
                 "the existing data needs this password, which is no longer in the Secret {secret_name}; \

@@ -1,0 +1,86 @@
+//! Removes an attempt that has failed, so that the next one can have other answers. No data is deleted: the app may have
+//! taken uploads before Hearth went back.
+
+use hearth_kinds::import::ImportPhase;
+use hearth_kinds::{App, Import, Power};
+use hearth_meta::ObjectMeta;
+use hearth_meta::labels::IMPORTED_BY;
+use http::Method;
+use serde_json::json;
+
+use super::RunningOptions;
+use crate::client::{Client, JSON, parse_answer};
+use crate::exit::{Exit, Failure};
+use crate::output::{Output, prompt};
+use crate::resource::{Target, find_kind};
+use crate::wait::{self, Goal};
+
+/// Whether the original runs, and its app has never taken over.
+pub(super) fn can_repeat(import: &Import) -> bool {
+    import.status.as_ref().is_some_and(|status| match status.phase {
+        ImportPhase::Returned => status.failure.is_some(),
+        ImportPhase::Preparing => import.spec.undo,
+        _ => false,
+    })
+}
+
+pub(super) async fn remove(
+    import: &Import,
+    target: &Target,
+    options: &RunningOptions,
+    client: &Client,
+    out: &Output,
+) -> Result<(), Failure> {
+    if options.dry_run {
+        let message = format!("{target} has ended, and a new plan needs a new attempt");
+        return Err(Failure::new(Exit::Unhealthy, message).hint(
+            "leave out --dry-run and --yes; it then shows the plan and asks before it stops the original",
+        ));
+    }
+    if let Some((app_target, app)) = find_app(import, client).await? {
+        if app.spec.state == Power::Running {
+            return Err(Failure::new(
+                Exit::Conflict,
+                format!("{app_target} of the earlier attempt was started"),
+            )
+            .hint(format!("for another attempt, run `hearth stop {}` first", app_target.name)));
+        }
+        let effect = format!("{app_target} of the earlier attempt is removed, and its data is kept");
+        if options.yes {
+            out.note(&effect);
+        } else {
+            prompt::confirm(&effect, "add --yes to confirm", out).await?;
+        }
+        client.patch(&app_target, &json!({ "spec": { "dataPolicy": "Retain" } })).await?;
+        delete(&app_target, &app.metadata, client, out).await?;
+    }
+    delete(target, &import.metadata, client, out).await
+}
+
+/// Only the App that was installed for this Import.
+async fn find_app(import: &Import, client: &Client) -> Result<Option<(Target, App)>, Failure> {
+    let Some(plan) = &import.spec.plan else { return Ok(None) };
+    let target = Target::new(find_kind("app")?, &plan.namespace, &plan.app);
+    let Some(stored) = client.find(&target).await? else { return Ok(None) };
+    let app: App = parse_answer(&stored)?;
+    let importer = app.metadata.annotations.as_ref().and_then(|all| all.get(IMPORTED_BY));
+    let is_its = importer == import.metadata.uid.as_ref();
+    Ok(is_its.then_some((target, app)))
+}
+
+async fn delete(
+    target: &Target,
+    metadata: &ObjectMeta,
+    client: &Client,
+    out: &Output,
+) -> Result<(), Failure> {
+    let body =
+        json!({ "apiVersion": "v1", "kind": "DeleteOptions", "preconditions": { "uid": metadata.uid } });
+    client.send(Method::DELETE, &target.path(), JSON, &body).await?;
+    let timeout = client.wait_timeout(wait::DEFAULT_TIMEOUT);
+    match wait::wait_for_all(client, out, std::slice::from_ref(target), &Goal::Deleted, timeout).await? {
+        Exit::Done => Ok(()),
+        exit => Err(Failure::new(exit, format!("{target} is not deleted yet"))
+            .hint(format!("see `hearth why {target}`, then run this command again"))),
+    }
+}

@@ -1,0 +1,82 @@
+use hearth_backends::other_containers::Neighbour;
+use hearth_charts::import::running::ports::PublishedPort;
+use hearth_kinds::AppSpec;
+use serde_json::json;
+
+use super::Reach;
+
+fn neighbour(name: &str) -> Neighbour {
+    Neighbour { name: name.into(), connected: vec!["own-web-1".into()], ..Neighbour::default() }
+}
+
+fn port(service: &str, host_port: u16, container_port: u16) -> PublishedPort {
+    PublishedPort {
+        service: service.into(),
+        is_of_main: service == "web",
+        container: format!("own-{service}-1"),
+        container_port,
+        host_port,
+        has_answered: true,
+        ..PublishedPort::default()
+    }
+}
+
+#[test]
+fn only_a_connection_that_is_likely_used_is_a_loss() {
+    for (neighbour, is_database, expected) in [
+        (Neighbour { is_caller: true, ..neighbour("other") }, false, Some("other calls own-web-1")),
+        (Neighbour { is_called: true, ..neighbour("other") }, false, Some("The app calls other")),
+        (Neighbour { has_web_port: true, ..neighbour("other") }, false, Some("If it is your proxy")),
+        (neighbour("other"), true, Some("with the database own-web-1")),
+        (neighbour("other"), false, None),
+    ] {
+        let reach = Reach { neighbours: vec![neighbour], is_database, ..Reach::default() };
+        let (losses, warnings) = reach.review_connections();
+        match (expected, &losses[..], &warnings[..]) {
+            (Some(part), [(name, sentence)], []) => {
+                assert!(name == "other" && sentence.contains(part), "{sentence}")
+            }
+            (None, [], [warning]) => assert!(warning.contains("shares with other"), "{warning}"),
+            _ => panic!("{expected:?}: {losses:?} {warnings:?}"),
+        }
+    }
+}
+
+#[test]
+fn proxy_loses_the_sites_of_its_neighbours_at_once() {
+    let mut reach = Reach { ports: vec![port("web", 80, 80), port("web", 443, 443)], ..Reach::default() };
+    let (losses, warnings) = reach.review_connections();
+    assert!(losses.is_empty() && warnings[0].contains("Every site"), "{losses:?} {warnings:?}");
+
+    reach.neighbours = vec![neighbour("forge"), neighbour("reader")];
+    let (losses, warnings) = reach.review_connections();
+    let [(name, sentence)] = &losses[..] else { panic!("{losses:?}") };
+    assert!(
+        name == "own-web-1" && sentence.contains("sites of forge, reader") && warnings.is_empty(),
+        "{sentence}"
+    );
+}
+
+#[test]
+fn each_published_port_is_awaited_or_named() {
+    let ports =
+        [("web", 8085, 80), ("web", 81, 80), ("web", 22, 22), ("db", 5432, 5432), ("sync", 8384, 8384)];
+    let ports = ports.map(|(service, host, container)| port(service, host, container)).into();
+    let reach = Reach { ports, web_port: Some(8085), ..Reach::default() };
+    let grants = json!([
+        { "name": "ssh", "hostPort": 2222, "containerPort": 22 },
+        { "name": "sync", "service": "sync", "hostPort": 8384, "containerPort": 8384 },
+    ]);
+    let spec: AppSpec =
+        serde_json::from_value(json!({ "mainPort": 80, "permissions": { "ports": grants } })).unwrap();
+    assert_eq!(
+        reach.describe_closed_ports(&spec),
+        [
+            "Port 81/tcp of the machine no longer leads to web, so whatever uses it stops working. Use the app's address instead.",
+            "Port 22/tcp of the machine no longer leads to web, so whatever uses it stops working. Use port 2222 instead.",
+            "Port 5432/tcp of the machine no longer leads to db, so whatever uses it stops working.",
+        ]
+    );
+    let awaited = reach.awaited_ports(&spec).into_iter().map(|it| format!("{}:{}", it.service, it.port));
+    assert_eq!(Vec::from_iter(awaited), ["sync:8384", "web:22", "web:80"]);
+}
