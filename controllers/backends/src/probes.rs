@@ -26,6 +26,8 @@ pub enum CheckResult {
     Unknown,
     Passed,
     Failed,
+    /// It has failed because the container lacks the program of the check.
+    ProgramMissing,
 }
 
 impl Observation for CheckResult {}

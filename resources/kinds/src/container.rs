@@ -343,6 +343,22 @@ impl HealthCheck {
     pub fn is_enabled(&self) -> bool {
         self.test.first().is_none_or(|kind| kind != "NONE")
     }
+
+    /// The program without which the check cannot pass, if it is certain and looked up by its name.
+    pub fn program(&self) -> Option<&str> {
+        let program = match self.test.as_slice() {
+            [kind, program, ..] if kind == "CMD" => program,
+            [kind, script] if kind == "CMD-SHELL" => {
+                let script = script.trim().trim_end_matches("exit 1").trim_end().trim_end_matches("||");
+                let has_alternative = script.contains("||") || script.contains([';', '\n']);
+                script.split_whitespace().next().filter(|_| !has_alternative)?
+            }
+            _ => return None,
+        };
+        let is_name = program.starts_with(|first: char| first.is_ascii_alphabetic())
+            && program.chars().all(|letter| letter.is_ascii_alphanumeric() || "._-".contains(letter));
+        is_name.then_some(program)
+    }
 }
 
 fn default_check_seconds() -> i64 {

@@ -9,6 +9,7 @@ use bollard::models::ExecConfig;
 use hearth_backends::containers::ObservedContainer;
 use hearth_backends::probes::CheckResult;
 use hearth_backends::{BackendError, Probes};
+use hearth_kinds::container::HealthCheck;
 use tokio::net::TcpStream;
 use tokio::time::{sleep, timeout};
 
@@ -24,6 +25,8 @@ const OVERDUE_POLL_INTERVAL: Duration = Duration::from_secs(2);
 /// A closed port refuses at once. This is for one whose packets are dropped.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(1);
 const DEFAULT_SHELL: [&str; 2] = ["/bin/sh", "-c"];
+/// An exit code that no usual check has. 127 could also come from a script that lacks another program.
+const PROGRAM_MISSING: i64 = 211;
 
 #[async_trait]
 impl Probes for Docker {
@@ -60,7 +63,7 @@ pub(crate) async fn accepts(address: Ipv4Addr, port: u16) -> bool {
 }
 
 /// Whether this process has an address in the same subnet. Connecting a UDP socket chooses one and sends nothing.
-fn is_on_link(address: Ipv4Addr, prefix: u32) -> bool {
+pub(crate) fn is_on_link(address: Ipv4Addr, prefix: u32) -> bool {
     let own = UdpSocket::bind((Ipv4Addr::UNSPECIFIED, 0)).and_then(|socket| {
         socket.connect((address, 1))?;
         socket.local_addr()
@@ -75,10 +78,14 @@ impl Docker {
         let result = match &exec {
             Ok(exec) => match timeout(limit, self.wait_for_exit(exec, POLL_INTERVAL)).await {
                 Ok(Ok(Some(0))) => Some(CheckResult::Passed),
+                Ok(Ok(Some(PROGRAM_MISSING))) => Some(CheckResult::ProgramMissing),
                 Ok(Err(_)) => None,
                 _ => Some(CheckResult::Failed),
             },
             Err(BackendError::Unavailable(_)) => None,
+            Err(error) if error.message().contains("executable file not found") => {
+                Some(CheckResult::ProgramMissing)
+            }
             Err(_) => Some(CheckResult::Failed),
         };
         self.checks.change(&run, |checks| {
@@ -120,6 +127,14 @@ impl Docker {
 /// The command that Docker runs for a test.
 fn command_for(test: &[String], shell: Vec<String>) -> Option<Vec<String>> {
     let (kind, words) = test.split_first()?;
+    let check = HealthCheck { test: test.into(), ..HealthCheck::disabled() };
+    // The usual `|| exit 1` would hide that the program is missing.
+    if let (Some(program), [script], "CMD-SHELL", []) =
+        (check.program(), words, kind.as_str(), shell.as_slice())
+    {
+        let script = format!("command -v {program} >/dev/null || exit {PROGRAM_MISSING}; {script}");
+        return Some(DEFAULT_SHELL.map(str::to_owned).into_iter().chain([script]).collect());
+    }
     let program = match kind.as_str() {
         "CMD" => Vec::new(),
         "CMD-SHELL" if shell.is_empty() => DEFAULT_SHELL.map(str::to_owned).into(),

@@ -6,7 +6,7 @@ use hearth_engine::clock::MAX_STRETCH;
 use hearth_engine::controller::{Desired, Plan, Wait};
 use hearth_kinds::Container;
 use hearth_kinds::app::default_health_deadline;
-use hearth_kinds::container::ContainerType;
+use hearth_kinds::container::{ContainerType, PortState};
 use hearth_meta::{Reason, SignedDuration, Text, Timestamp, text};
 
 use super::ContainerAction;
@@ -31,6 +31,19 @@ pub(super) fn wait_for_service(
                 Reason::HealthCheckFailing,
                 text!(HealthCheckFailing, "The health check is failing"),
             ));
+        }
+        (Some(_), _) if readiness.missing_program.is_some() => {
+            let program = readiness.missing_program.as_deref().unwrap_or_default();
+            let missing = text!(
+                HealthProgramMissing,
+                "The health check cannot run, because the container has no program {program}; change or remove the \
+                 healthcheck of the service"
+            );
+            // Some images install programs while they start, which they have done when their port is open.
+            if readiness.port.is_some_and(|port| port.state == PortState::Open) {
+                return Plan::wait(Wait::new(Reason::HealthDeadlineExceeded, missing));
+            }
+            (missing.clone(), missing)
         }
         (Some(_), _) => (
             text!(HealthCheckAwaited, "Waiting for the health check to pass"),

@@ -25,6 +25,8 @@ pub(super) struct Readiness {
     pub(super) port: Option<PortStatus>,
     /// Whether no health check of this run has ended yet.
     pub(super) is_unchecked: bool,
+    /// The program of the health check, if the container lacks it.
+    pub(super) missing_program: Option<String>,
     /// Whether Hearth has to probe again, because no event announces the change that it waits for.
     pub(super) needs_probe: bool,
     /// Whether its deadline has passed, but the machine is too busy for that to mean anything.
@@ -93,11 +95,19 @@ impl ContainerController {
         let is_faster =
             probe_interval(desired, container) < SignedDuration::from_secs(check.interval_seconds);
         let is_probed = is_faster && is_meant && !was_healthy;
+        // What the last probe has found holds until the next one.
+        let reported =
+            before.and_then(|it| it.common.message.as_ref()?.find_param("HealthProgramMissing", "program"));
+        let mut missing_program = reported.map(str::to_owned);
         if is_probed && early_check.is_none() && !may_crash_again(desired, container) {
             // If the probe is unavailable, Docker's own check still decides.
             let result =
                 self.backends.probes.run_health_check(container).await.unwrap_or(CheckResult::Unknown);
             is_unchecked &= result == CheckResult::Unknown;
+            if result != CheckResult::Unknown {
+                missing_program =
+                    check.program().filter(|_| result == CheckResult::ProgramMissing).map(str::to_owned);
+            }
             early_check = (result == CheckResult::Passed)
                 .then_some(EarlyCheck { passed_at: Time(desired.now), overrules_failure: is_failing });
         }
@@ -108,6 +118,7 @@ impl ContainerController {
             needs_probe: is_probed && early_check.is_none(),
             early_check,
             is_unchecked,
+            missing_program,
             ..Readiness::default()
         }
     }

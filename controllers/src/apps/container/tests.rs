@@ -382,6 +382,21 @@ fn container_without_its_new_mount_waits_for_volume() {
 }
 
 #[test]
+fn program_of_check_is_named_only_if_it_is_needed() {
+    for (test, expected) in [
+        (["CMD", "curl"], Some("curl")),
+        (["CMD-SHELL", " curl -f localhost | grep ok || exit 1"], Some("curl")),
+        (["CMD-SHELL", "curl localhost || wget localhost"], None),
+        (["CMD-SHELL", "curl localhost; true"], None),
+        (["CMD-SHELL", "A=b curl"], None),
+        (["CMD", "/var/www/html/occ"], None),
+    ] {
+        let check = HealthCheck { test: test.map(String::from).into(), ..HealthCheck::disabled() };
+        assert_eq!(check.program(), expected, "{test:?}");
+    }
+}
+
+#[test]
 fn running_container_ignores_unhealthy_dependency() {
     let mut observed = observed();
     observed.unmet_dependencies = vec![UnmetDependency {

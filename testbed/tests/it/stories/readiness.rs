@@ -58,6 +58,30 @@ fn real_app_opens_once_its_rare_checks_pass() {
 }
 
 #[test]
+fn real_check_without_its_program_fails_at_once() {
+    on_real(async |server| {
+        let image = server.machine.image("web:1").await;
+        let tests = [json!(["CMD", "curl", "-f", "localhost"]), json!("curl -f localhost || exit 1")];
+        for (name, test) in ["exec", "shell"].into_iter().zip(&tests) {
+            let web = json!({ "image": image, "expose": ["8080"], "healthcheck": rare_check(test), "stop_grace_period": "1s" });
+            let mut app = app(name, &json!({ "web": web }));
+            app["spec"]["healthDeadlineSeconds"] = 3600.into();
+            server.apply(&app).await;
+        }
+        for name in ["exec", "shell"] {
+            server.wait_for_summary("App", name, "Failed").await;
+            assert!(
+                server.get("App", name)["status"]["message"].as_str().unwrap().contains("no program curl")
+            );
+        }
+        // As in an image that installs it late.
+        let install = ["sh", "-c", "echo true >/bin/curl; chmod +x /bin/curl"];
+        server.machine.real().unwrap().exec(&server.docker_name("shell-web"), &install).await;
+        server.wait_until_ready("shell").await;
+    });
+}
+
+#[test]
 fn long_real_version_that_never_listens_is_rolled_back() {
     on_real(async |server| {
         let version = async |tag: &str, start_seconds: u32| {
