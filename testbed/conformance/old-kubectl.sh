@@ -21,6 +21,7 @@ test_old_kubectl() {
     EDITOR="sed -i s/garden\$/edited/" expect 0 'edited' edit app photos
     expect 0 'photos-web +1/1 +Running' get pods
     expect 0 '^ready$' logs photos-web
+    expect 1 'kubectl 1.30 or later' exec photos-web -- true
     expect 0 'photos-web +[0-9]+m' top pods
     expect 0 'labeled' label app photos color=red
     expect 0 'patched' patch app photos --type=merge -p '{"spec":{"state":"Stopped"}}'

@@ -26,7 +26,8 @@ test_pods() {
     expect 1 'read-only' delete pod photos-web
     expect 1 'read-only' label pod photos-web a=b
     expect 1 '' run x --image=x
-    expect 1 '' exec photos-web -- true
+    expect 0 '^hello$' exec photos-web -- echo hello
+    expect 3 'exit code 3' exec photos-web -- sh -c 'exit 3'
     expect 0 '^yes' auth can-i list pods
 }
 

@@ -99,6 +99,7 @@ pub(crate) fn connect_backends(config: &Config) -> anyhow::Result<(Backends, Arc
         other_containers: docker.clone(),
         containers: docker.clone(),
         probes: docker.clone(),
+        commands: docker.clone(),
         swarm: docker.clone(),
         services: docker.clone(),
         images: docker.clone(),

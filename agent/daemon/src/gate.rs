@@ -11,12 +11,15 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use hearth_backends::BackendError;
+use hearth_backends::commands::Command;
 use hearth_backends::containers::remapping::Remapping;
 use hearth_controllers::Naming;
 use hearth_engine::{Object, Query};
-use hearth_gate::{Declarations, DeclaredContainer, DeclaredNetwork, Gate, GateError, Rule, Settings};
+use hearth_gate::{
+    Connection, Declarations, DeclaredContainer, DeclaredNetwork, Gate, GateError, Rule, Running, Settings,
+};
 use hearth_kinds::network::Subnet;
-use hearth_kinds::{Container, Network};
+use hearth_kinds::{Container, Network, SYSTEM};
 use hearth_meta::DeviceClass;
 use tokio::net::UnixListener;
 use tokio_util::sync::CancellationToken;
@@ -61,6 +64,17 @@ impl Declarations for StoredDeclarations {
 
     fn is_managed_name(&self, name: &str) -> bool {
         self.naming.key("Container", name).is_some()
+    }
+
+    fn is_app_container(&self, name: &str) -> bool {
+        self.naming.key("Container", name).is_some_and(|key| key.namespace != SYSTEM)
+    }
+
+    fn run_command(&self, id: String, command: Command, connection: Connection) -> Running {
+        let commands = self.agent.backends.commands.clone();
+        Box::pin(
+            async move { hearth_docker::commands::gate::serve(&*commands, &id, command, connection).await },
+        )
     }
 
     async fn container(&self, name: &str) -> Result<DeclaredContainer, GateError> {

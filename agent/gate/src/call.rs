@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 use std::ops::RangeInclusive;
 
+use hearth_backends::commands::Command;
 use hearth_meta::labels;
 use http::{Method, Uri};
 use serde::de::DeserializeOwned;
@@ -23,6 +24,8 @@ pub(crate) enum Call {
     CreateContainer(String, Box<ContainerBody>),
     CreateTemporary(TemporaryBody),
     Container(String, Action, Query),
+    /// The only call that Docker does not have.
+    RunCommand(String, Command),
     ListNetworks(Query),
     InspectNetwork(String),
     CreateNetwork(Box<NetworkBody>),
@@ -31,7 +34,10 @@ pub(crate) enum Call {
     Disconnect(String, DisconnectBody),
     InspectImage(String),
     InspectRemoteImage(String),
-    PullImage { repository: String, tag: String },
+    PullImage {
+        repository: String,
+        tag: String,
+    },
     RemoveImage(String),
 }
 
@@ -133,6 +139,7 @@ fn parse_with_body(method: &str, path: &[&str], query: &str, body: &[u8]) -> Res
         ("POST", ["containers", "create"], _) => {
             Call::CreateContainer(Query::parse(query, CREATE)?.required("name")?, json(body)?)
         }
+        ("POST", ["containers", id, "command"], "") => Call::RunCommand(name(id)?, json(body)?),
         ("POST", ["networks", "create"], "") => Call::CreateNetwork(json(body)?),
         ("POST", ["networks", id, "connect"], "") => Call::Connect(name(id)?, json(body)?),
         ("POST", ["networks", id, "disconnect"], "") => Call::Disconnect(name(id)?, json(body)?),

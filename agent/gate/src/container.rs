@@ -71,17 +71,18 @@ impl Exchange<'_> {
         };
         container.require_owner(is_allowed)?;
         if matches!(action, Action::Start) {
-            self.check_start(&container).await?;
+            self.check_running(&container).await?;
+            self.remap_for_start(&container).await?;
         }
         self.docker.forward(method, &format!("/containers/{}{path}{query}", container.id)).await
     }
 
-    async fn check_start(&self, container: &ExistingContainer) -> Result<(), GateError> {
+    /// Fails unless the server may have programs of its choice run in this container.
+    pub(crate) async fn check_running(&self, container: &ExistingContainer) -> Result<(), GateError> {
         Rule::Forbidden.require(container.is_confined(), || {
             format!("container {} has privileges that Hearth never gives; remove it", container.name())
         })?;
-        self.check_access(container.name(), container.access()).await?;
-        self.remap_for_start(container).await
+        self.check_access(container.name(), container.access()).await.map(drop)
     }
 
     async fn check_access(&self, name: &str, mut access: Access<'_>) -> Result<DeclaredContainer, GateError> {

@@ -4,12 +4,13 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use async_trait::async_trait;
+use hearth_backends::commands::Command;
 use hearth_kinds::ContainerSpec;
 use hearth_kinds::container::is_reserved;
 use hearth_kinds::network::Subnet;
 use serde::{Deserialize, Deserializer};
 
-use crate::{GateError, Rule};
+use crate::{Connection, GateError, Rule, Running};
 
 pub type Labels = BTreeMap<String, String>;
 
@@ -24,6 +25,12 @@ pub trait Declarations: Send + Sync {
 
     /// Whether the server gives names like this to its containers and networks.
     fn is_managed_name(&self, name: &str) -> bool;
+
+    /// Whether a container of this name is part of an app, unlike the proxy and the servers of databases.
+    fn is_app_container(&self, name: &str) -> bool;
+
+    /// Runs a command that the gate has allowed in the container with this ID. Dropping the result ends it.
+    fn run_command(&self, id: String, command: Command, connection: Connection) -> Running;
 
     /// Fails unless the container is declared, its grants are approved, and what it mounts is in place now.
     async fn container(&self, name: &str) -> Result<DeclaredContainer, GateError>;

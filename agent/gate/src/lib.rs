@@ -6,7 +6,7 @@
 //! - `declarations`: what the gate needs to know from the agent.
 //! - `server`: connections and their limits.
 //! - `call`: the allowed methods, paths and queries.
-//! - `container`, `network`, `image`: the checks of each call.
+//! - `container`, `command`, `network`, `image`: the checks of each call.
 //! - `redact`: keeps what is not Hearth's out of responses.
 //! - `upstream`: requests to Docker.
 #![forbid(unsafe_code)]
@@ -19,12 +19,14 @@ mod exchange;
 mod container_body;
 mod network_body;
 mod container;
+mod command;
 mod network;
 mod image;
 mod redact;
 mod upstream;
 
 pub use crate::exchange::Settings;
+pub use command::{Connection, Running};
 pub use container::service::check_service;
 pub use declarations::{Declarations, DeclaredBind, DeclaredContainer, DeclaredNetwork, Labels, Source};
 pub use error::{GateError, Rule};

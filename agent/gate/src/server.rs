@@ -7,7 +7,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use http::header::{CONTENT_ENCODING, TRANSFER_ENCODING, UPGRADE};
 use http::request::Parts;
-use http::{HeaderMap, Method, Request};
+use http::{HeaderMap, HeaderValue, Method, Request};
 use http_body_util::BodyExt;
 use hyper::body::{Body, Incoming};
 use hyper::server::conn::http1;
@@ -15,9 +15,10 @@ use hyper::service::service_fn;
 use hyper_util::rt::{TokioIo, TokioTimer};
 use serde_json::json;
 use tokio::net::{UnixListener, UnixStream};
-use tokio::sync::Semaphore;
+use tokio::sync::{Mutex, Semaphore};
 
 use crate::call::{self, Call};
+use crate::command::{self, Allowed};
 use crate::exchange::{Exchange, Settings};
 use crate::upstream::{Reply, Upstream, json_reply};
 use crate::{Declarations, GateError, Rule, redact};
@@ -34,6 +35,9 @@ const READ_TIMEOUT: Duration = Duration::from_secs(30);
 /// Accepting fails while the process has no file descriptors left.
 const ACCEPT_RETRY: Duration = Duration::from_millis(100);
 const MAX_MESSAGE_CHARS: usize = 400;
+
+/// The reply, and the command that takes over the connection after it.
+type Answer = (Reply, Option<Allowed>);
 
 pub struct Gate {
     settings: Settings,
@@ -62,38 +66,53 @@ impl Gate {
     }
 
     async fn serve_connection(self: Arc<Self>, stream: UnixStream) {
-        let service = service_fn(|request| async { Ok::<_, Infallible>(self.answer(request).await) });
+        let allowed = Mutex::new(None);
+        let service = service_fn(|mut request: Request<Incoming>| async {
+            let upgrade = hyper::upgrade::on(&mut request);
+            let (reply, command) = self.answer(request).await;
+            *allowed.lock().await = command.map(|command| (command, upgrade));
+            Ok::<_, Infallible>(reply)
+        });
         let connection = http1::Builder::new()
             .keep_alive(false)
             .timer(TokioTimer::new())
             .header_read_timeout(READ_TIMEOUT)
             .max_buf_size(MAX_HEAD_BYTES)
-            .serve_connection(TokioIo::new(stream), service);
+            .serve_connection(TokioIo::new(stream), service)
+            .with_upgrades();
         if connection.await.is_err_and(|error| error.is_parse()) {
             self.declarations.report(Rule::Unsupported, "the request is not valid HTTP/1.1").await;
         }
+        if let Some((Allowed { container, command }, upgrade)) = allowed.into_inner()
+            && let Ok(upgraded) = upgrade.await
+        {
+            self.declarations.run_command(container, command, TokioIo::new(upgraded)).await;
+        }
     }
 
-    async fn answer(&self, request: Request<Incoming>) -> Reply {
+    async fn answer(&self, request: Request<Incoming>) -> Answer {
         let (head, body) = request.into_parts();
         let error = match self.pass(&head, body).await {
-            Ok(reply) => return reply,
+            Ok(answer) => return answer,
             Err(error) => error,
         };
         if let GateError::Refused(rule, message) = &error {
             let message = format!("{} {:.100}: {message}", head.method, head.uri.path());
             self.declarations.report(*rule, &printable(&message)).await;
         }
-        json_reply(error.status(), &json!({ "message": printable(&error.to_string()) }))
+        (json_reply(error.status(), &json!({ "message": printable(&error.to_string()) })), None)
     }
 
-    async fn pass(&self, head: &Parts, body: Incoming) -> Result<Reply, GateError> {
-        for header in [UPGRADE, TRANSFER_ENCODING, CONTENT_ENCODING] {
+    async fn pass(&self, head: &Parts, body: Incoming) -> Result<Answer, GateError> {
+        for header in [TRANSFER_ENCODING, CONTENT_ENCODING] {
             Rule::Unsupported
                 .require(!head.headers.contains_key(&header), || format!("header {header} is not allowed"))?;
         }
         let _permit = if body.is_end_stream() { None } else { self.bodies.acquire().await.ok() };
         let (version, call) = call::parse(&head.method, &head.uri, &read(body).await?)?;
+        let protocol = matches!(call, Call::RunCommand(..)).then_some(command::PROTOCOL.as_bytes());
+        let has_protocol = head.headers.get_all(UPGRADE).iter().map(HeaderValue::as_bytes).eq(protocol);
+        Rule::Unsupported.require(has_protocol, || "the header upgrade does not fit this call".into())?;
         if head.method != Method::GET {
             self.declarations.check_server()?;
         }
@@ -104,9 +123,13 @@ impl Gate {
 }
 
 impl Exchange<'_> {
-    async fn execute(&self, call: Call, headers: &HeaderMap) -> Result<Reply, GateError> {
+    async fn execute(&self, call: Call, headers: &HeaderMap) -> Result<Answer, GateError> {
         let docker = &self.docker;
-        match call {
+        let reply = match call {
+            Call::RunCommand(name, command) => {
+                let allowed = self.allow_command(&name, command).await?;
+                return Ok((command::switching_protocols(), Some(allowed)));
+            }
             Call::Ping => docker.forward(Method::GET, "/_ping").await,
             Call::Info => redact::info(docker).await,
             Call::Events(query) => redact::events(docker, &query).await,
@@ -124,7 +147,8 @@ impl Exchange<'_> {
             Call::PullImage { repository, tag } => self.pull_image(&repository, &tag, headers).await,
             Call::InspectRemoteImage(name) => self.inspect_remote_image(&name, headers).await,
             Call::RemoveImage(name) => self.remove_image(&name).await,
-        }
+        };
+        Ok((reply?, None))
     }
 }
 

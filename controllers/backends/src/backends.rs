@@ -72,6 +72,7 @@ backends! {
     images: Images, ImagesRequest;
     events: Events, EventsRequest;
     probes: Probes, ProbesRequest;
+    commands: Commands, CommandsRequest;
     proxy: Proxy, ProxyRequest;
     names: Names, NamesRequest;
     volumes: Volumes, VolumesRequest;

@@ -13,7 +13,7 @@ use futures::stream::BoxStream;
 use hearth_backends::containers::{LogOptions, NetworkAttachment, NewContainer, ObservedContainer};
 use hearth_backends::images::PullProgress;
 use hearth_backends::networks::NewNetwork;
-use hearth_backends::{BackendError, Containers, Events, Images, Networks};
+use hearth_backends::{BackendError, Commands, Containers, Events, Images, Networks};
 use hearth_kinds::container::{HealthCheck, Restart};
 use hearth_meta::labels;
 
@@ -21,6 +21,7 @@ use hearth_meta::labels;
 #[async_trait]
 pub trait ContainerFixture: Send + Sync {
     fn containers(&self) -> &dyn Containers;
+    fn commands(&self) -> &dyn Commands;
     fn networks(&self) -> &dyn Networks;
     fn images(&self) -> &dyn Images;
     fn events(&self) -> &dyn Events;

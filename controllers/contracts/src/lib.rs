@@ -27,6 +27,7 @@ pub mod fixture;
 pub mod containers;
 pub mod observed_container;
 pub mod logs;
+pub mod commands;
 pub mod networks;
 pub mod images;
 pub mod events;
@@ -125,6 +126,11 @@ macro_rules! container_contract_tests {
                 followed_log_ends_when_container_stops
                 follow_returns_before_first_line
                 logs_of_absent_container_return_not_found
+            }
+            commands {
+                passes_on_input_output_and_exit_code
+                terminal_has_the_size_that_was_sent
+                needs_a_running_container
             }
             networks {
                 inspect_returns_none_when_absent

@@ -70,6 +70,7 @@ pub use available::{Finding, Findings};
 pub use callers::trigger_remote_callers;
 pub(crate) use children::matches_declared;
 pub use databases::database_directory;
+pub use grants::has_revoked;
 pub use observe::AppObservation;
 pub(crate) use record::owner;
 pub use record::{RECORD, Record};

@@ -96,6 +96,8 @@ pub const RETRY_REQUESTED_AT: &str = "hearth.dev/retry-requested-at";
 pub const MIGRATION_REQUESTED_AT: &str = "hearth.dev/migration-requested-at";
 /// Annotation on an App: returns to an earlier Revision and its data. Any new value triggers it once.
 pub const ROLLBACK: &str = "hearth.dev/rollback";
+/// Annotation on an App: a running number, and the program and the service of the last command that a person ran in it.
+pub const LAST_COMMAND: &str = "hearth.dev/last-command";
 /// Start of the value of a pull or retry request that the update policy made, not a person.
 pub const AUTOMATIC_REQUEST_PREFIX: &str = "auto:";
 /// Annotation on an Image: the request for which its tag was last pulled again.
@@ -124,6 +126,7 @@ pub fn is_user_request(annotation: &str) -> bool {
     [ACCEPTED, EXPORTING_UNTIL, PAUSED_UNTIL, PUT_BACK_AT, RECONCILE_REQUESTED_AT, RESTART_REQUESTED_AT]
         .contains(&annotation)
         || updates.contains(&annotation)
+        || annotation == LAST_COMMAND
         || annotation
             .strip_prefix(GROUP)
             .and_then(|rest| rest.strip_prefix('/'))

@@ -91,7 +91,7 @@ reasons! {
     /// The host agent does not answer. Apps keep running, and changes to the machine wait.
     AgentUnavailable: Retrying, "Run `systemctl status hearth-agent` at the machine";
     /// The image could not be pulled.
-    ImagePullFailed was "PullFailed": Retrying, "Check the name of the image and the network";
+    ImagePullFailed was "PullFailed": Retrying, "If the registry asks for credentials, name a Secret with them in spec.imagePullSecrets of the app, because `docker login` does not count. Otherwise check the name of the image and the network";
     /// The health check is failing.
     HealthCheckFailing was "Unhealthy": Retrying, "Fix what the health check and the log of the service report";
     /// The container did not become healthy before its deadline.
@@ -187,7 +187,7 @@ reasons! {
     /// The restore of a home needs a disk that is not plugged in.
     RestoreNeedsDisk: NeedsInput, "Plug the disk in; if it is lost, run `hearth backup restore home --lost-disk DISK`, or with `DISK=OTHER` to use another disk than the system's";
     /// An app could not be moved into Hearth, and the original runs again.
-    ImportFailed: NeedsInput, "Correct what the message names; then remove the stopped app with `hearth uninstall --data`, and this attempt with `hearth delete KIND/NAME`";
+    ImportFailed: NeedsInput, "Correct what the message names; then move the app in again, or forget this attempt with `hearth delete KIND/NAME`";
     /// An app could not be moved to another machine, and stays where it was.
     MoveFailed: NeedsInput, "Correct what the message names, and try again with `hearth delete KIND/NAME`; or set spec.node of the app back";
     /// A machine that was lost has returned with a stopped copy of an app that is now on another one.

@@ -40,6 +40,7 @@ mod compose_projects;
 mod internet_access;
 mod pause;
 mod orphans;
+mod commands;
 mod crash_loops;
 mod jobs;
 mod readiness;

@@ -109,7 +109,7 @@ pub(crate) fn hearth_test(path: &Path) -> (u8, String) {
     let (out, captured) = hearth_cli::output::Output::captured(None);
     let words = ["hearth", "test", &path.display().to_string()].map(Into::into).to_vec();
     let exit = runtime.block_on(hearth_cli::run_captured(words, &out));
-    (exit as u8, format!("{}{}", captured.stdout(), captured.stderr()))
+    (exit.code(), format!("{}{}", captured.stdout(), captured.stderr()))
 }
 
 /// What failed. The messages of a test and of a case differ in details.

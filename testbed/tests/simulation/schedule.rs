@@ -68,6 +68,7 @@ pub(crate) enum ManualChange {
 /// Calls that never fail in these tests, and why.
 const EXCLUDED: &[(Op, &str)] = &[
     (Op::ReadLogs, "only users read logs"),
+    (Op::RunCommand, "only users run commands"),
     (Op::ReadUsage, "only users read resource usage"),
     (Op::Subscribe, "instead, streams are disconnected and events are lost or delayed"),
     (Op::RestoreSnapshot, "called only when an update fails or is undone; `updates` tests that"),

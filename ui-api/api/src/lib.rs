@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 pub mod backups;
 pub mod changes;
 pub mod doctor;
+pub mod exec;
 pub mod export;
 pub mod files;
 pub mod install;

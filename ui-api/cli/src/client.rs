@@ -32,10 +32,12 @@ mod error;
 mod identity;
 mod retry;
 mod selection;
+mod websocket;
 
 pub(super) use error::{ApiError, ClientError};
 pub(super) use identity::to_pem;
 pub(super) use lines::Lines;
+pub(super) use websocket::WebSocket;
 
 use error::root_cause;
 
@@ -139,7 +141,7 @@ impl Client {
     }
 
     /// Creates a client from a loaded kubeconfig file.
-    pub(super) fn from_config(config: kube::Config) -> Result<Self, Failure> {
+    pub(super) fn from_config(mut config: kube::Config) -> Result<Self, Failure> {
         let address = config.cluster_url.to_string().trim_end_matches('/').to_owned();
         let namespace = match config.default_namespace.as_str() {
             // kube's value for a context without a namespace.
@@ -148,6 +150,8 @@ impl Client {
         }
         .to_owned();
         let roots = config.root_cert.clone().unwrap_or_default();
+        // A command in an app may take no input for long. Requests have their own limit.
+        config.write_timeout = None;
         let http = kube::Client::try_from(kubeconfig::with_local_address(config))
             .map_err(|error| Failure::usage(format!("cannot connect to {address}: {error}")))?;
         Ok(Self { roots, request_timeout: Some(REQUEST_TIMEOUT), ..Self::new(http, address, namespace) })

@@ -36,6 +36,7 @@ mod drift;
 mod remote;
 pub(crate) mod edit;
 mod events;
+pub(crate) mod exec;
 mod explain;
 mod export;
 mod expose;
@@ -229,6 +230,7 @@ enum Remote {
     Delete(delete::Delete),
     Events(events::Events),
     Logs(logs::Logs),
+    Exec(exec::Exec),
     Tree(tree::Tree),
     Status(status::Status),
     Health(health::Health),
@@ -392,6 +394,7 @@ async fn run_remote(verb: Remote, client: &Client, out: &Output) -> Outcome {
         Remote::Delete(args) => delete::run(args, client, out).await,
         Remote::Events(args) => events::run(args, client, out).await,
         Remote::Logs(args) => logs::run(args, client, out).await,
+        Remote::Exec(args) => exec::run(args, client, out).await,
         Remote::Status(args) => status::run(args, client, out).await,
         Remote::Health(args) => health::run(args, client, out).await,
         Remote::Domain(args) => domain::run(args, client, out).await,

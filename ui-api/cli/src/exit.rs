@@ -10,31 +10,33 @@ use hearth_server::resource::UnknownKind;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub enum Exit {
     /// Success; for `diff`, no difference.
-    Done = 0,
+    Done,
     /// `diff`, `doctor`, `health` or `test` found a difference or problem.
-    Differs = 1,
+    Differs,
     /// Invalid arguments.
-    Usage = 2,
+    Usage,
     /// A file is invalid, or the server rejected the request.
-    Rejected = 3,
+    Rejected,
     /// An object or file does not exist.
-    NotFound = 4,
+    NotFound,
     /// The object was changed meanwhile, or exists already.
-    Conflict = 5,
+    Conflict,
     /// Not signed in, or not allowed.
-    NotAllowed = 6,
+    NotAllowed,
     /// The timeout of a wait passed.
-    TimedOut = 7,
+    TimedOut,
     /// A wait ended because an object is `Failed` or `NeedsYou`.
-    Unhealthy = 8,
+    Unhealthy,
     /// The server cannot be reached.
-    Unreachable = 9,
+    Unreachable,
     /// An internal error.
-    Bug = 10,
+    Bug,
     /// `apply --detailed-exitcode` changed an object.
-    Changed = 20,
+    Changed,
     /// Interrupted with Ctrl+C; the server continues its work.
-    Interrupted = 130,
+    Interrupted,
+    /// The exit code of a command that `exec` has run.
+    Command(u8),
 }
 
 impl Exit {
@@ -56,7 +58,22 @@ impl Exit {
     ];
 
     pub fn code(self) -> u8 {
-        self as u8
+        match self {
+            Self::Done => 0,
+            Self::Differs => 1,
+            Self::Usage => 2,
+            Self::Rejected => 3,
+            Self::NotFound => 4,
+            Self::Conflict => 5,
+            Self::NotAllowed => 6,
+            Self::TimedOut => 7,
+            Self::Unhealthy => 8,
+            Self::Unreachable => 9,
+            Self::Bug => 10,
+            Self::Changed => 20,
+            Self::Interrupted => 130,
+            Self::Command(code) => code,
+        }
     }
 
     pub fn help() -> String {

@@ -26,7 +26,7 @@ pub use commands::command;
 #[cfg(feature = "simulation")]
 pub use commands::why::answer_why;
 
-use commands::{Cli, completion, disk, dispatch, edit, parse_args};
+use commands::{Cli, completion, disk, dispatch, edit, exec, parse_args};
 use exit::{Exit, Failure, Outcome};
 use output::{Output, prompt};
 
@@ -110,6 +110,8 @@ async fn run_until_interrupted(cli: Cli, out: &Output) -> Exit {
             _ = interrupts.recv() => if prompt::is_active() {
                 prompt::restore_terminal();
                 out.message("\nnothing was changed");
+                return Exit::Interrupted;
+            } else if exec::has_started() {
                 return Exit::Interrupted;
             } else if !edit::is_editor_open() {
                 out.message("interrupted; the server continues the work, see `hearth get all`");

@@ -214,11 +214,22 @@ impl Output {
     }
 
     fn write_stdout(&self, text: &str) {
-        let mut out = lock(&self.inner.stdout);
-        if out.write_all(text.as_bytes()).and_then(|()| out.flush()).is_err() {
+        if self.raw_data(text.as_bytes()).is_err() {
             // The reader closed the pipe, as `head` does. Endless commands check `is_closed`.
             self.inner.closed.store(true, Ordering::Relaxed);
         }
+    }
+
+    /// Writes the output of a command in an app unchanged, as ssh does.
+    pub(crate) fn raw_data(&self, bytes: &[u8]) -> std::io::Result<()> {
+        let mut out = lock(&self.inner.stdout);
+        out.write_all(bytes).and_then(|()| out.flush())
+    }
+
+    /// The same for standard error.
+    pub(crate) fn raw_message(&self, bytes: &[u8]) {
+        // There is no place to report that standard error is closed.
+        let _ = lock(&self.inner.stderr).write_all(bytes);
     }
 
     /// Writes a message, unless `--quiet` is set.

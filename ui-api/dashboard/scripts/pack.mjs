@@ -36,7 +36,7 @@ const results = [
 ];
 for (const [name, chunk] of Object.entries(manifest)) {
   if (!chunk.isDynamicEntry || name === main || languageOf(name)) continue;
-  const limit = name.includes('editor') ? 180 : 40;
+  const limit = name.includes('editor') ? 180 : name.includes('terminal/screen') ? 100 : 40;
   results.push([name, scripts(filesOf(name, initial)), limit]);
 }
 const translations = Object.keys(manifest).filter(languageOf);
@@ -46,7 +46,7 @@ for (const code of new Set(translations.map(languageOf))) {
 }
 const all = readdirSync(dist, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
 const paths = all.map((entry) => `${entry.parentPath}/${entry.name}`).filter((path) => !path.endsWith('.gz'));
-results.push(['everything, uncompressed', paths.reduce((total, path) => total + statSync(path).size, 0) / 1024, 3800]);
+results.push(['everything, uncompressed', paths.reduce((total, path) => total + statSync(path).size, 0) / 1024, 4200]);
 
 let failed = false;
 for (const [name, size, limit] of results) {

@@ -5,7 +5,7 @@ import type { Metadata } from './api/resources';
 import { isMember } from './api/role';
 
 type Name = Pick<Metadata, 'name' | 'namespace'>;
-export type AppTab = 'overview' | 'status' | 'logs' | 'usage' | 'updates' | 'changes' | 'configuration';
+export type AppTab = 'overview' | 'status' | 'logs' | 'terminal' | 'usage' | 'updates' | 'changes' | 'configuration';
 
 const encode = encodeURIComponent;
 

@@ -48,6 +48,10 @@ const appPages = app.addChildren([
     'configuration',
     lazy(() => import('./kinds/app/configuration-tab')),
   ),
+  tab(
+    'terminal',
+    lazy(() => import('./kinds/app/terminal/tab')),
+  ),
 ]);
 
 const pages = [

@@ -28,6 +28,8 @@ mod approvals;
 mod app_updates;
 mod outsiders;
 mod live;
+mod websocket;
+mod exec;
 mod dashboard;
 mod proxy_socket;
 mod connection_close;

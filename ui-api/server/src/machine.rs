@@ -10,6 +10,7 @@ use hearth_backends::Backends;
 use hearth_backends::remote::Remote;
 use hearth_caddy::render::Listen;
 use hearth_controllers::Naming;
+use hearth_docker::commands::gate::GateCommands;
 use hearth_engine::Clock;
 use hearth_fake::Machine;
 
@@ -121,6 +122,7 @@ fn backends_of_host(
         other_containers: Arc::new(docker.clone()),
         containers: Arc::new(docker.clone().with_remapping(volumes.clone())),
         probes: Arc::new(docker.clone()),
+        commands: Arc::new(docker.clone()),
         swarm: Arc::new(docker.clone()),
         services: Arc::new(docker.clone()),
         networks: Arc::new(docker.clone()),
@@ -176,6 +178,7 @@ fn backends_of_agent(
     })));
     Backends {
         containers: docker.clone(),
+        commands: Arc::new(GateCommands((*docker).clone())),
         networks: docker.clone(),
         images: docker.clone(),
         events: docker,

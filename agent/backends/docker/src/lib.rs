@@ -7,7 +7,7 @@
 //! - `transport`: one connection for each request, and the negotiation of the API version.
 //! - `error`: converts Docker's errors to `BackendError`.
 //! - `names`: validates names and image references.
-//! - `containers`, `networks`, `images`, `events`, `probes`, `swarm`, `services`: one capability each.
+//! - `containers`, [`commands`], `networks`, `images`, `events`, `probes`, `swarm`, `services`: one capability each.
 //! - `registry`, [`https`]: ask registries for newer images.
 //! - `remapping`: what a Docker with `userns-remap` needs.
 //! - [`system`]: Hearth's own images and the server's container.
@@ -20,6 +20,7 @@ mod transport;
 mod error;
 mod names;
 mod containers;
+pub mod commands;
 mod networks;
 mod images;
 mod image_cache;

@@ -14,12 +14,13 @@ use bollard::BollardRequest;
 use bollard::errors::Error;
 use bytes::Bytes;
 use futures::channel::oneshot;
-use http::header::{CONTENT_TYPE, HOST};
+use http::header::{CONNECTION, CONTENT_TYPE, HOST, UPGRADE};
 use http::uri::PathAndQuery;
 use http::{HeaderValue, Request, Response, StatusCode, Uri};
 use http_body_util::{BodyExt, Empty};
 use hyper::body::{Body, Incoming};
 use hyper::client::conn::http1;
+use hyper::upgrade::Upgraded;
 use hyper_util::rt::TokioIo;
 use tokio::net::UnixStream;
 
@@ -103,6 +104,23 @@ impl Transport {
         read_body(self.clone().send(request).await?).await
     }
 
+    /// Posts JSON, and returns the connection once it has switched to this protocol.
+    pub(crate) async fn upgrade(
+        &self,
+        path: &str,
+        protocol: &str,
+        json: &serde_json::Value,
+    ) -> Result<TokioIo<Upgraded>, Error> {
+        let head = Request::post(path).header(CONNECTION, "Upgrade").header(UPGRADE, protocol);
+        let body = bollard::body_full(json.to_string().into());
+        let response = self.clone().send(head.header(CONTENT_TYPE, "application/json").body(body)?).await?;
+        if response.status() == StatusCode::SWITCHING_PROTOCOLS {
+            return Ok(TokioIo::new(hyper::upgrade::on(response).await?));
+        }
+        read_body(response).await?;
+        Err(std::io::Error::other("the connection was not upgraded").into())
+    }
+
     /// Sends and receives plain JSON. An empty response is `null`.
     pub(crate) async fn exchange(
         &self,
@@ -148,7 +166,7 @@ impl Transport {
         let stream = UnixStream::connect(&self.socket).await?;
         let (mut sender, connection) = http1::handshake(TokioIo::new(stream)).await?;
         // Ends with the response, or when the response is dropped.
-        tokio::spawn(connection);
+        tokio::spawn(connection.with_upgrades());
         Ok(sender.send_request(request).await?)
     }
 

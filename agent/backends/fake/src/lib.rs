@@ -36,6 +36,7 @@ mod state;
 mod accounts;
 mod backups;
 mod containers;
+mod commands;
 mod networks;
 mod rewrites;
 mod images;

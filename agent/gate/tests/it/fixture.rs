@@ -7,13 +7,15 @@ use std::sync::{Arc, Mutex, MutexGuard};
 use std::time::Duration;
 
 use async_trait::async_trait;
+use hearth_backends::commands::Command;
 use hearth_backends::containers::{BindMount, NetworkAttachment, NewContainer, TmpfsMount};
 use hearth_backends::networks::NewNetwork;
 use hearth_backends::{Containers, Networks};
 use hearth_docker::Docker;
+use hearth_docker::commands::gate::serve;
 use hearth_gate::{
-    Declarations, DeclaredBind, DeclaredContainer, DeclaredNetwork, Gate, GateError, Labels, Rule, Settings,
-    Source,
+    Connection, Declarations, DeclaredBind, DeclaredContainer, DeclaredNetwork, Gate, GateError, Labels,
+    Rule, Running, Settings, Source,
 };
 use hearth_kinds::ContainerSpec;
 use hearth_meta::labels::{LINEAGE, UID};
@@ -33,13 +35,14 @@ pub(crate) struct State {
     pub(crate) subnet: String,
     pub(crate) images: Vec<String>,
     pub(crate) is_server_refused: bool,
+    pub(crate) is_proxy: bool,
     /// The sources and devices that were mapped; `None` if Docker does not remap.
     pub(crate) mapped: Option<Vec<String>>,
     pub(crate) refusals: Vec<(Rule, String)>,
 }
 
 /// Declares the same under every name, as a compromised server could.
-struct Agent(Mutex<State>);
+struct Agent(Mutex<State>, PathBuf);
 
 #[async_trait]
 impl Declarations for Agent {
@@ -54,6 +57,15 @@ impl Declarations for Agent {
 
     fn is_managed_name(&self, name: &str) -> bool {
         name.starts_with("own_")
+    }
+
+    fn is_app_container(&self, _: &str) -> bool {
+        !self.0.lock().unwrap().is_proxy
+    }
+
+    fn run_command(&self, id: String, command: Command, connection: Connection) -> Running {
+        let docker = Docker::connect(self.1.to_str().unwrap()).unwrap();
+        Box::pin(async move { serve(&docker, &id, command, connection).await })
     }
 
     async fn container(&self, _: &str) -> Result<DeclaredContainer, GateError> {
@@ -101,9 +113,9 @@ impl Fixture {
     }
 
     pub(crate) fn before(docker: &Path) -> Self {
-        let agent = Arc::new(Agent(Mutex::default()));
-        let fixture =
-            Self { folder: tempfile::tempdir().unwrap(), agent, recorder: Recorder::with_examples().into() };
+        let folder = tempfile::tempdir().unwrap();
+        let agent = Arc::new(Agent(Mutex::default(), folder.path().join(docker)));
+        let fixture = Self { folder, agent, recorder: Recorder::with_examples().into() };
         for directory in ["root/data/inner", "root/given", "root-sibling"] {
             fs::create_dir_all(fixture.path(directory)).unwrap();
         }

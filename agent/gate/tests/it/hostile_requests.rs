@@ -2,7 +2,7 @@
 
 use base64::prelude::{BASE64_URL_SAFE, Engine};
 use hearth_gate::Rule;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use crate::fixture::{CREATE, Fixture, changed, request, rows};
 use crate::recorder::image_id;
@@ -121,6 +121,30 @@ async fn leaves_foreign_containers_and_networks_alone() {
     }
     gate.assert_refused(&connect("own_other", "own_web"), Rule::Undeclared).await;
     gate.assert_refused(&connect("own_net", "own_web/json?"), Rule::Unsupported).await;
+}
+
+#[tokio::test]
+async fn runs_commands_only_in_declared_containers_of_apps() {
+    let gate = Fixture::recording();
+    let valid = json!({ "words": ["id"], "hasInput": false, "hasTerminal": false });
+    let plain = |name: &str, body: &Value| request(&format!("POST /containers/{name}/command"), body);
+    let run = |name: &str, body: &Value| plain(name, body).replace("Host: docker", "Upgrade: hearth-command");
+    for name in ["hearth-server", "id-hearth-server", "own_squatter", "inherits", "temporary", "neighbour"] {
+        gate.assert_refused(&run(name, &valid), Rule::Foreign).await;
+    }
+    for change in [r#"User "0""#, "Privileged true"] {
+        gate.assert_refused(&run("own_web", &changed(&valid, change)), Rule::Unsupported).await;
+    }
+    gate.assert_refused(&plain("own_web", &valid), Rule::Unsupported).await;
+    gate.assert_refused(&run("renamed", &valid), Rule::Forbidden).await;
+    gate.state().is_proxy = true;
+    gate.assert_refused(&run("own_web", &valid), Rule::Forbidden).await;
+    gate.reset();
+    gate.state().container.uid = "another".into();
+    gate.assert_refused(&run("own_web", &valid), Rule::Undeclared).await;
+    gate.reset();
+    assert!(gate.send(run("own_web", &valid)).await.starts_with("HTTP/1.1 101"));
+    assert!(gate.take_requests().iter().any(|request| request.line == "POST /containers/id-own_web/exec"));
 }
 
 #[tokio::test]

@@ -5,10 +5,12 @@ use std::path::Path;
 use std::time::Duration;
 use std::{env, process};
 
-use futures::{FutureExt, StreamExt, TryStreamExt};
+use futures::{FutureExt, StreamExt, TryStreamExt, stream};
+use hearth_backends::commands::{Command, Input, Output};
 use hearth_backends::containers::{LogOptions, NewContainer};
-use hearth_backends::{BackendEvent, Containers, Events, Images, Networks};
+use hearth_backends::{BackendEvent, Commands, Containers, Events, Images, Networks};
 use hearth_docker::Docker;
+use hearth_docker::commands::gate::GateCommands;
 
 use crate::fixture::{Fixture, request};
 
@@ -79,6 +81,7 @@ async fn run_container(gate: &Fixture, direct: &Docker, new: &NewContainer) {
     let mut log = docker.logs(&id, &LogOptions { follow: true, ..LogOptions::default() }).await.unwrap();
     assert_eq!(log.next().await.unwrap().unwrap().text, "ready");
     docker.usage(&id).await.unwrap();
+    run_commands(&GateCommands(docker.clone()), &id).await;
     let all = Containers::list(&docker, None).await.unwrap();
     let uid = &all.iter().find(|listed| listed.name == *name).unwrap().labels["hearth.dev/uid"];
     assert!(Containers::list(&docker, Some(uid)).await.unwrap().iter().any(|listed| listed.name == *name));
@@ -93,4 +96,23 @@ async fn run_container(gate: &Fixture, direct: &Docker, new: &NewContainer) {
         Containers::remove(&docker, &id).await.unwrap();
     }
     assert_eq!(Containers::inspect(direct, name).await, Ok(None));
+}
+
+async fn run_commands(commands: &GateCommands, id: &str) {
+    let start = async |script: &str, inputs: Vec<Input>| {
+        let words = ["sh", "-c", script].map(String::from).into();
+        let command = Command { words, has_input: true, has_terminal: false };
+        commands.run(id, &command, stream::iter(inputs).boxed()).await.unwrap()
+    };
+    let many = || [vec![Input::Data(vec![0; 30_000]); 100], vec![Input::End]].concat();
+    let outputs: Vec<_> = start("wc -c >&2; exit 3", many()).await.try_collect().await.unwrap();
+    assert_eq!(outputs, [Output::Stderr(b"3000000\n".into()), Output::Exit(3)]);
+
+    // It takes none of its input, which must not hide that the server is away.
+    let mut outputs = start("trap 'touch /tmp/ended' HUP; echo started; sleep 600 & wait", many()).await;
+    outputs.next().await.unwrap().unwrap();
+    let _ = tokio::time::timeout(Duration::from_millis(200), outputs.next()).await;
+    drop(outputs);
+    let wait = start("timeout 60 sh -c 'until [ -e /tmp/ended ]; do sleep 0.1; done'", Vec::new()).await;
+    assert_eq!(wait.try_collect::<Vec<_>>().await.unwrap(), [Output::Exit(0)]);
 }

@@ -69,7 +69,7 @@ pub(super) fn apply(rendering: &Rendering<'_>, service: &Service, spec: &mut Con
 }
 
 /// Whether a Container has a grant that its app no longer has.
-pub(super) fn has_revoked(container: &ContainerSpec, app: &AppSpec) -> bool {
+pub fn has_revoked(container: &ContainerSpec, app: &AppSpec) -> bool {
     let granted = &app.permissions;
     let has_folder = |mount: &FolderMount| {
         let allows = |access| mount.read_only || access == FolderAccess::Write;

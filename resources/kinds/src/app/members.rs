@@ -61,6 +61,7 @@ const DECISIONS: &[Decision] = &[
     Decision {
         labels: &[labels::PACKAGE],
         annotations: &[
+            labels::LAST_COMMAND,
             labels::MIGRATION_REQUESTED_AT,
             labels::PACKAGE_DIGEST,
             labels::PACKAGE_ORIGIN,

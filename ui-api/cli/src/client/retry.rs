@@ -15,7 +15,7 @@ const MAX_RETRIES: usize = 10;
 /// would otherwise fail. A read is also repeated once if its connection ends, since the server closes idle ones.
 pub(super) async fn send(http: &kube::Client, request: Request<Body>) -> kube::Result<Response<Body>> {
     let (head, body) = request.into_parts();
-    let mut may_reconnect = head.method == Method::GET;
+    let mut may_reconnect = head.method == Method::GET && !head.headers.contains_key(header::UPGRADE);
     for _ in 0..MAX_RETRIES {
         let Some(copy) = body.try_clone() else { break };
         let response = match http.send(Request::from_parts(head.clone(), copy)).await {

@@ -3,8 +3,8 @@
 use clap::{Arg, ArgMatches, Command};
 
 const ID: &str = "json_output";
-/// They run for ever, or print a script.
-const WITHOUT_RESULT: [&str; 3] = ["serve", "agent", "completion"];
+/// They run for ever, or print a script or the output of another program.
+const WITHOUT_RESULT: [&str; 4] = ["serve", "agent", "completion", "exec"];
 /// Their `-o` is the place that they write to.
 const WITH_OUTPUT_PATH: [&str; 2] = ["import", "support bundle"];
 

@@ -140,7 +140,7 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("context use mine", "/server"),
 ];
 
-const WITHOUT_RESULT: [&str; 3] = ["serve", "agent", "completion"];
+const WITHOUT_RESULT: [&str; 4] = ["serve", "agent", "completion", "exec"];
 
 /// Commands that need more than the server of this test, with what they need. Only their flag is checked.
 const NOT_RUN: [(&str, &str); 8] = [

@@ -65,6 +65,19 @@ struct Stored {
 
 #[async_trait]
 impl Declarations for Stored {
+    fn is_app_container(&self, _: &str) -> bool {
+        false
+    }
+
+    fn run_command(
+        &self,
+        _: String,
+        _: hearth_backends::commands::Command,
+        _: hearth_gate::Connection,
+    ) -> hearth_gate::Running {
+        unreachable!("no container of this test runs commands")
+    }
+
     async fn container(&self, _: &str) -> Result<DeclaredContainer, GateError> {
         let uid = self.new.labels[UID].clone();
         let Container { metadata, mut spec, .. } = self.store.by_uid(&uid).unwrap().typed().unwrap();

@@ -203,6 +203,22 @@ async fn kubernetes_clients_can_use_saved_context() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn invite_refuses_taken_account_name_and_mail_address() {
+    let server = FullServer::start().await;
+    // The simulated machine has an account of this name.
+    let refused = server.run(&["person", "invite", "debian"]).await;
+    assert_eq!((refused.exit, refused.stdout.as_str()), (Exit::Rejected, ""), "{}", refused.stderr);
+    assert!(refused.stderr.contains("has an account of this name"), "{}", refused.stderr);
+    let user = server.running.store.get(&hearth_engine::Key::new("User", "", "debian"));
+    assert!(user.is_none_or(|user| user.is_terminating()));
+    for (name, exit) in [("anna", Exit::Done), ("ben", Exit::Rejected)] {
+        let output = server.run(&["person", "invite", name, "--email", "anna@example.org"]).await;
+        assert_eq!(output.exit, exit, "{}", output.stderr);
+    }
+    server.running.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn invited_person_logs_in_with_password() {
     let server = FullServer::start().await;
     assert!(server.run(&["person", "invite", "ben"]).await.stdout.contains("/#invite="));

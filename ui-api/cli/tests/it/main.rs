@@ -37,6 +37,7 @@ mod tokens;
 mod cases;
 #[cfg(feature = "simulation")]
 mod golden;
+mod exec;
 mod exits;
 mod every_command;
 mod everyday;

@@ -8,12 +8,12 @@ import { followLanguageOf } from './language';
 import { reconnect } from './live';
 import { rememberRole } from './role';
 import { isSessionRefused, saveSessionKey, setSessionRefused } from './session-key';
-import { rememberPerson } from './sign-in';
+import { ownFragment, rememberPerson } from './sign-in';
 
 export type Person = Responses['Identity'];
 
 export function hasSignInCode(): boolean {
-  return /^#[\w-]{16,}$/.test(location.hash);
+  return /^#[\w-]{16,}$/.test(ownFragment());
 }
 
 /** Takes the code out of the address, so that it is not shared or stored with it. */

@@ -41,8 +41,11 @@ export async function startSession(path: string, body: object): Promise<void> {
   reloadWithoutCode();
 }
 
+/** The part of the address from `#` on. On the way to an app it belongs to that app, even if it looks like a code. */
+export const ownFragment = () => (location.pathname === '/open' ? '' : location.hash);
+
 export function reloadWithoutCode(): void {
-  history.replaceState(null, '', location.pathname + location.search);
+  if (ownFragment()) history.replaceState(null, '', location.pathname + location.search);
   location.reload();
 }
 
@@ -65,7 +68,7 @@ export const lacksSecondFactor = (error: unknown) =>
 export const recover = (user: string, code: string, password: string, secondFactor?: SecondFactor) =>
   startSession('recovery', { ...claim(user), code, password, secondFactor });
 
-export const inviteCode = () => location.hash.match(/^#invite=(\w+)/)?.[1];
+export const inviteCode = () => ownFragment().match(/^#invite=(\w+)/)?.[1];
 
 export const loadInvite = (code: string) => request<Named>('/hearth/v1/invite', { method: 'POST', body: { code } });
 

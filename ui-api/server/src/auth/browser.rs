@@ -4,7 +4,7 @@
 //! of the dashboard's own origin, and a page of another origin cannot set the header. Both halves together are the token
 //! whose hash is stored, so neither half is worth anything alone.
 
-use axum::http::header::{COOKIE, HOST, ORIGIN};
+use axum::http::header::{COOKIE, HOST, ORIGIN, SEC_WEBSOCKET_PROTOCOL};
 use axum::http::{Extensions, HeaderMap, Method};
 
 /// The header with the key.
@@ -19,7 +19,18 @@ pub(crate) struct PlainHttp;
 
 /// The request's session token, if it has both halves.
 pub(crate) fn session_token(headers: &HeaderMap, extensions: &Extensions) -> Option<String> {
-    Some(join(cookie(headers, extensions)?, headers.get(KEY)?.to_str().ok()?))
+    let in_header = headers.get(KEY).and_then(|key| key.to_str().ok());
+    // A page can send no header with a WebSocket, except for its protocols.
+    let mut in_protocols =
+        protocols(headers).filter_map(|protocol| protocol.strip_prefix(KEY)?.strip_prefix('.'));
+    let key = in_header.or_else(|| in_protocols.next().filter(|_| is_same_origin(headers, extensions)))?;
+    Some(join(cookie(headers, extensions)?, key))
+}
+
+/// The protocols that a request for a WebSocket offers.
+pub(crate) fn protocols(headers: &HeaderMap) -> impl Iterator<Item = &str> {
+    let lists = headers.get_all(SEC_WEBSOCKET_PROTOCOL).into_iter().filter_map(|list| list.to_str().ok());
+    lists.flat_map(|list| list.split(',')).map(str::trim)
 }
 
 /// The token of a session from its two halves.

@@ -22,6 +22,8 @@ const FAILURE_RATE: Rate = Rate { burst: 30.0, per_second: 0.5 };
 const REQUEST_RATE: Rate = Rate { burst: 300.0, per_second: 50.0 };
 /// Open streams per token: enough to watch every kind and follow a few logs.
 const MAX_STREAMS: usize = 16;
+/// Commands in apps for each person, so that one cannot take all that a machine allows.
+pub(crate) const MAX_COMMANDS: usize = 8;
 
 const MAX_STREAMS_RETRY: Duration = Duration::from_secs(10);
 /// Open connections from one address of the network, an eighth of what a listener has. Browsers and other clients of one
@@ -104,6 +106,7 @@ struct Counters {
 /// What a [`Slot`] counts.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Hash)]
 enum SlotKind {
+    Command,
     Connection,
     AnonymousSocket,
     Stream,
@@ -153,6 +156,11 @@ impl Limits {
     /// The time to wait, if too many are open.
     pub(crate) fn open_stream(&self, token: &str) -> Result<Slot, Duration> {
         self.take_slot(SlotKind::Stream, token, MAX_STREAMS).ok_or(MAX_STREAMS_RETRY)
+    }
+
+    /// Counts a command of this person in an app until the slot is dropped; `None` if they run too many.
+    pub(crate) fn begin_command(&self, person: &str) -> Option<Slot> {
+        self.take_slot(SlotKind::Command, person, MAX_COMMANDS)
     }
 
     /// Counts a request in progress until the slot is dropped.

@@ -124,6 +124,8 @@ fn member_rules(namespace: &str) -> Vec<Rule> {
         rule(&["update"], GROUP, &NAMESPACED.drift),
         rule(&[&READ[..], &WRITE[..]].concat(), "", &["secrets"]),
         rule(&["get"], "", &["secrets/history"]),
+        // The store then decides by the app, as for a change of its program.
+        rule(&["create"], "", &["pods/exec"]),
         rule(&["create"], "", &["events"]),
         rule(&["create"], "events.k8s.io", &["events"]),
     ]
@@ -186,6 +188,8 @@ mod tests {
             ("list", "", "pods", "anna", [true, true, true]),
             ("get", "", "pods/log", "anna", [true, true, true]),
             ("get", "", "pods/log", "household", [false, false, true]),
+            ("create", "", "pods/exec", "anna", [true, false, false]),
+            ("create", "", "pods/exec", "household", [false, false, false]),
             ("list", "metrics.k8s.io", "pods", "ben", [false, false, true]),
             ("get", "", "nodes", "", [false, false, true]),
             ("get", "", "secrets", "anna", [true, false, false]),

@@ -13,28 +13,21 @@ use std::time::Duration;
 
 use axum::body::Body;
 use axum::extract::{Request, State};
-use axum::http::header::{
-    CONNECTION, SEC_WEBSOCKET_ACCEPT, SEC_WEBSOCKET_KEY, SEC_WEBSOCKET_VERSION, UPGRADE,
-};
-use axum::http::{HeaderValue, StatusCode};
 use axum::response::{IntoResponse, Response};
 use futures::stream::{BoxStream, SelectAll};
 use futures::{SinkExt, StreamExt, stream};
 use hearth_engine::Clock;
 use hearth_wire::{AccessRequest, ApiError, ApiServer, Caller, multi_watch};
-use hyper::upgrade::{OnUpgrade, Upgraded};
-use hyper_util::rt::TokioIo;
 use serde::Deserialize;
 use serde_json::json;
-use tokio_tungstenite::WebSocketStream;
-use tokio_tungstenite::tungstenite::handshake::derive_accept_key;
+use tokio_tungstenite::tungstenite::protocol::CloseFrame;
 use tokio_tungstenite::tungstenite::protocol::frame::coding::CloseCode;
-use tokio_tungstenite::tungstenite::protocol::{CloseFrame, Role, WebSocketConfig};
 use tokio_tungstenite::tungstenite::{Error, Message};
 use tokio_util::sync::{CancellationToken, DropGuard};
 
 use super::logs;
 use super::state::ServerAuthorizer;
+use super::websocket::{Handshake, Socket};
 use crate::auth::authentication::{Authenticator, Credentials};
 use crate::auth::browser;
 use crate::auth::limits::{Slot, too_many_requests};
@@ -77,8 +70,6 @@ struct Unsubscribe {
     id: String,
 }
 
-type Socket = WebSocketStream<TokioIo<Upgraded>>;
-
 /// Accepts the socket. Who the caller is, is checked when the first message arrives.
 pub(super) async fn connect(State(state): State<LiveState>, mut request: Request) -> Response {
     if request.headers().keys().any(|name| name.as_str().starts_with("impersonate-")) {
@@ -89,11 +80,7 @@ pub(super) async fn connect(State(state): State<LiveState>, mut request: Request
     if credentials.token.is_none() && !browser::is_same_origin(request.headers(), request.extensions()) {
         return other_origin().into_response();
     }
-    let is_supported = request.headers().get(SEC_WEBSOCKET_VERSION).is_some_and(|version| version == "13");
-    let key = request.headers().get(SEC_WEBSOCKET_KEY).filter(|_| is_supported);
-    let accept = key.and_then(|key| HeaderValue::from_str(&derive_accept_key(key.as_bytes())).ok());
-    let upgrade = request.extensions_mut().remove::<OnUpgrade>();
-    let (Some(accept), Some(upgrade)) = (accept, upgrade) else {
+    let Some(handshake) = Handshake::take_from(&mut request) else {
         return ApiError::bad_request("this path needs a WebSocket of version 13").into_response();
     };
     let anonymous = match state.authenticator.limits.open_anonymous_socket(credentials.peer()) {
@@ -102,23 +89,11 @@ pub(super) async fn connect(State(state): State<LiveState>, mut request: Request
             return too_many_requests("too many connections of this address have not signed in", wait);
         }
     };
-    tokio::spawn(async move {
-        let Ok(upgraded) = upgrade.await else { return };
-        let config = WebSocketConfig::default()
-            .max_message_size(Some(MAX_MESSAGE_BYTES))
-            .max_frame_size(Some(MAX_MESSAGE_BYTES));
-        let stream = TokioIo::new(upgraded);
-        let socket = WebSocketStream::from_raw_socket(stream, Role::Server, Some(config)).await;
+    handshake.accept(MAX_MESSAGE_BYTES, async move |socket| {
         if let Err(error) = serve(state, credentials, anonymous, socket).await {
             tracing::debug!(error = %error, "a live connection failed");
         }
-    });
-    let headers = [
-        (CONNECTION, HeaderValue::from_static("upgrade")),
-        (UPGRADE, HeaderValue::from_static("websocket")),
-        (SEC_WEBSOCKET_ACCEPT, accept),
-    ];
-    (StatusCode::SWITCHING_PROTOCOLS, headers).into_response()
+    })
 }
 
 async fn serve(

@@ -7,6 +7,7 @@ use std::time::Duration;
 use axum::body::{Body, HttpBody, to_bytes};
 use axum::extract::{Request, State};
 use axum::http::StatusCode;
+use axum::http::header::UPGRADE;
 use axum::middleware::Next;
 use axum::response::Response;
 use hearth_engine::store::{EventKind, NewEvent};
@@ -66,7 +67,9 @@ impl Refusals {
 
 /// Middleware behind the authentication.
 pub(super) async fn record(State(refusals): State<Refusals>, request: Request, next: Next) -> Response {
-    let is_change = !browser::is_safe(request.method()) && request.uri().path() != PREVIEW;
+    // A command in an app starts with a GET.
+    let is_safe = browser::is_safe(request.method()) && !request.headers().contains_key(UPGRADE);
+    let is_change = !is_safe && request.uri().path() != PREVIEW;
     let Some(caller) = request.extensions().get::<Caller>().filter(|_| is_change).cloned() else {
         return next.run(request).await;
     };

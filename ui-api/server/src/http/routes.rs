@@ -69,11 +69,17 @@ pub(super) fn router(
         .route("/hearth/v1/machines/{name}/link", get(super::joining::connect))
         .with_state((links, authenticator.limits.clone()));
     let tickets = Tickets::default();
+    let exec = get(super::exec::connect).post(super::exec::connect);
     let endpoints = own_endpoints()
         .layer(from_fn(former_names::translate))
         // People's files are on the disks, and no objects.
         .merge(super::files::routes(tickets.clone(), data_dir))
         .merge(machine_endpoints())
+        // A command in an app is a connection, and no desired state.
+        .route(
+            "/api/v1/namespaces/{namespace}/pods/{name}/exec",
+            exec.layer(Extension(authenticator.limits.clone())),
+        )
         .layer(Extension(authenticator.oidc.clone()))
         .with_state(authorizer.clone())
         // A part of objects that the caller may not read.

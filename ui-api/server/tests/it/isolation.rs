@@ -174,6 +174,7 @@ fn own_tries(kind: &Kind, namespace: &str, name: &str, whole: &Value) -> Vec<Try
     tries.push(with(Method::POST, "/hearth/v1/diff".into(), JSON, whole));
     tries.push(one(Method::GET, format!("/hearth/v1/namespaces/{namespace}/containers/{name}/logs?tail=1")));
     tries.push(one(Method::GET, format!("/hearth/v1/namespaces/{namespace}/containers/{name}/health")));
+    tries.push(one(Method::GET, format!("/api/v1/namespaces/{namespace}/pods/{name}/exec?dryRun=All")));
     tries
 }
 

@@ -158,6 +158,10 @@ impl DockerFixture {
 
 #[async_trait]
 impl ContainerFixture for DockerFixture {
+    fn commands(&self) -> &dyn hearth_backends::Commands {
+        &self.docker
+    }
+
     fn containers(&self) -> &dyn Containers {
         &self.docker
     }

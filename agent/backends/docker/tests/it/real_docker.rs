@@ -1,5 +1,6 @@
 //! Contract tests against the Docker of this machine, and tests that need a real one.
 
+mod command_ends;
 mod image_store;
 mod manual_changes;
 mod originals;

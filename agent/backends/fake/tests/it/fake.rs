@@ -98,6 +98,10 @@ impl Fixture {
 
 #[async_trait]
 impl ContainerFixture for Fixture {
+    fn commands(&self) -> &dyn hearth_backends::Commands {
+        &self.machine
+    }
+
     fn containers(&self) -> &dyn Containers {
         &self.machine
     }

@@ -4948,6 +4948,16 @@ export interface components {
                     folders?: string[];
                     /** @description Namespace of the App. */
                     namespace: string;
+                    /** @description Published ports that answered in the original. The move succeeds only once they answer in the App. */
+                    ports?: {
+                        /**
+                         * Format: int32
+                         * @description Port in its container.
+                         */
+                        port: number;
+                        /** @description Name of the service. */
+                        service: string;
+                    }[];
                     /**
                      * Format: int32
                      * @description The port of the original's pages, which the App takes over.
@@ -8306,6 +8316,11 @@ export interface components {
                  * @enum {string}
                  */
                 driftPolicy?: "Enforce" | "Report";
+                /**
+                 * @description Their mail address, which apps get at the sign-in. Some apps find accounts by it, so only admins set it, and no two
+                 *     people can have the same one. Without it, apps get `NAME@hearth.local`.
+                 */
+                email?: string;
                 /**
                  * @description Whether the person may sign in. Turning it off ends their sessions and keeps their apps, files and password.
                  * @default true

@@ -188,6 +188,8 @@ export interface components {
         };
         /** @description What to install, and a person's decisions. Exactly one of `package`, `compose`, `url` and `import` is set. */
         PlanRequest: {
+            /** @description For an Import: the names of the plan's `losses` that a person accepts. */
+            acceptLoss?: string[];
             /**
              * @description Who may open the app; by default it follows from the package and the namespace.
              * @default null
@@ -240,6 +242,11 @@ export interface components {
             };
             /** @description Name of an approved Import. The app is installed stopped, and the Import moves the original's data into it. */
             import?: string | null;
+            /**
+             * Format: uint16
+             * @description For an Import: the port of its pages in a container. The service that has it becomes the main one.
+             */
+            mainPort?: number | null;
             /**
              * @description Name of the app; by default that of the package, with a number if it is taken.
              * @default null

@@ -667,6 +667,8 @@ export interface components {
             /** @description With the password itself instead of its name. */
             firstSignIn: components["schemas"]["FirstSignIn"] | null;
             grants: components["schemas"]["Grant"][];
+            /** @description For an Import: what stops working between the original and other containers. Each is a problem until it is accepted. */
+            losses?: components["schemas"]["Loss"][];
             /** @description The machines to choose from, if there is a choice. The plan is for `spec.node` of its app, or else for `main`. */
             machines?: components["schemas"]["MachineChoice"][];
             /** @description Memory that the app needs, if the catalogue knows it. */
@@ -856,6 +858,16 @@ export interface components {
             /** Format: date-time */
             lastSignIn?: string;
             name: string;
+        };
+        /** @description A connection with another project that ends when an app moves in. */
+        Loss: {
+            isAccepted: boolean;
+            /** @description The name of a container, for `acceptLoss`. */
+            name: string;
+            /** @description What stops, and how to prevent that. */
+            sentence: string;
+            /** @description `sentence` as codes with parameters, for translation. */
+            sentenceCoded?: Record<string, unknown>;
         };
         /** @description A Volume whose data is missing or not its own. */
         LostVolume: {

@@ -3,6 +3,7 @@
 import { Link, Outlet, useLocation } from '@tanstack/react-router';
 import { ArrowUpRight } from 'lucide-react';
 import { useEffect } from 'react';
+import { openedBundle } from '../../api/bundle';
 import type { App } from '../../api/resources';
 import { FixButton } from '../../components/fix-button';
 import { issueDetail, issueTitle } from '../../components/issue-words';
@@ -29,7 +30,7 @@ import { useTrouble } from './use-home';
 import './app.css';
 import '../../ui/tabs.css';
 
-const TABS: AppTab[] = ['overview', 'status', 'logs', 'usage', 'updates', 'changes', 'configuration'];
+const TABS: AppTab[] = ['overview', 'status', 'logs', 'usage', 'updates', 'changes', 'configuration', 'terminal'];
 
 export default function AppPage() {
   const { app, home } = useApp();
@@ -61,7 +62,7 @@ export default function AppPage() {
     <>
       <Head app={app} />
       <nav className="tabs" aria-label={t.details.about}>
-        {TABS.map((tab) => (
+        {TABS.filter((tab) => tab !== 'terminal' || !openedBundle()).map((tab) => (
           <Link key={tab} to={paths.app(app.metadata, tab)} activeOptions={{ exact: true, includeSearch: false }}>
             {t.details.tabs[tab]}
           </Link>

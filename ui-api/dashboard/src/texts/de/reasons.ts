@@ -98,8 +98,7 @@ export const reasons: Translation['reasons'] = {
   ImportFailed: {
     state: 'konnte nicht umziehen',
     title: (name) => `${name} konnte nicht umziehen`,
-    advice:
-      'Das Original behält seine Daten. Lies das Protokoll der App, entferne sie und versuche es im Store erneut.',
+    advice: 'Das Original behält seine Daten. Lies das Protokoll der App und versuche es im Store erneut.',
   },
   EraseFailed: {
     state: 'konnte nicht gelöscht werden',
@@ -131,7 +130,8 @@ export const reasons: Translation['reasons'] = {
   },
   ImagePullFailed: {
     state: 'konnte nicht heruntergeladen werden',
-    advice: 'Prüfe die Internetverbindung des Servers und den Namen des Downloads in der Konfiguration.',
+    advice:
+      'Prüfe die Internetverbindung des Servers und den Namen des Downloads in der Konfiguration. Wenn er privat ist, melde dich unter „Updates“ bei seiner Registry an.',
   },
   ImageUnknown: {
     state: 'konnte nicht heruntergeladen werden',

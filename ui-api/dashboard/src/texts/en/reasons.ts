@@ -100,7 +100,7 @@ export const reasons: Record<string, ReasonWords> = {
   ImportFailed: {
     state: 'could not move in',
     title: (name) => `${name} could not move in`,
-    advice: 'The original keeps its data. Read the log of the app, remove it, and try again in the Store.',
+    advice: 'The original keeps its data. Read the log of the app, and try again in the Store.',
   },
   EraseFailed: {
     state: 'could not be erased',
@@ -130,7 +130,8 @@ export const reasons: Record<string, ReasonWords> = {
   },
   ImagePullFailed: {
     state: 'could not be downloaded',
-    advice: 'Check the internet connection of the server, and the name of the download in the configuration.',
+    advice:
+      'Check the internet connection of the server, and the name of the download in the configuration. If it is private, sign in to its registry under Updates.',
   },
   ImageUnknown: { state: 'could not be downloaded', advice: 'Choose another version in its configuration.' },
   ImageNotPresent: {

@@ -101,7 +101,7 @@ export const reasons: Translation['reasons'] = {
   ImportFailed: {
     state: 'no se pudo traer',
     title: (name) => `No se pudo traer ${name}`,
-    advice: 'La original conserva sus datos. Lee los registros de la app, quítala y vuelve a intentarlo en la Tienda.',
+    advice: 'La original conserva sus datos. Lee los registros de la app y vuelve a intentarlo en la Tienda.',
   },
   EraseFailed: {
     state: 'no se pudo borrar',
@@ -131,7 +131,8 @@ export const reasons: Translation['reasons'] = {
   },
   ImagePullFailed: {
     state: 'no se pudo descargar',
-    advice: 'Revisa la conexión a internet del servidor y el nombre de la descarga en la configuración.',
+    advice:
+      'Revisa la conexión a internet del servidor y el nombre de la descarga en la configuración. Si es privada, inicia sesión en su repositorio en «Actualizaciones».',
   },
   ImageUnknown: { state: 'no se pudo descargar', advice: 'Elige otra versión en su configuración.' },
   ImageNotPresent: {

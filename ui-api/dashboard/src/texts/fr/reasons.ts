@@ -98,7 +98,7 @@ export const reasons: Translation['reasons'] = {
   ImportFailed: {
     state: 'n’a pas pu terminer son importation',
     title: (name) => `L’importation ${de(name)} a échoué`,
-    advice: 'L’original garde ses données. Lisez le journal de l’appli, retirez-la, puis réessayez dans la Boutique.',
+    advice: 'L’original garde ses données. Lisez le journal de l’appli, puis réessayez dans la Boutique.',
   },
   EraseFailed: {
     state: 'n’a pas pu terminer son effacement',
@@ -128,7 +128,8 @@ export const reasons: Translation['reasons'] = {
   },
   ImagePullFailed: {
     state: 'n’a pas pu se télécharger',
-    advice: 'Vérifiez la connexion Internet du serveur, et le nom du téléchargement dans la configuration.',
+    advice:
+      'Vérifiez la connexion Internet du serveur, et le nom du téléchargement dans la configuration. S’il est privé, connectez-vous à son registre dans l’onglet Mises à jour.',
   },
   ImageUnknown: { state: 'n’a pas pu se télécharger', advice: 'Choisissez une autre version dans sa configuration.' },
   ImageNotPresent: {

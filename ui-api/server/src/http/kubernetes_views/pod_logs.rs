@@ -87,7 +87,7 @@ pub(in super::super) async fn stream(
     let container = store.get(&Key::of::<Container>(namespace, name.clone()));
     let container = container.ok_or_else(|| ApiError::not_found(&kind, &name))?;
     let requested = PodLogOptions::read(&parameters, store.clock().now())?;
-    check_name(&container, &requested)?;
+    pods::check_container_name(&container, requested.container.as_deref())?;
     let backends = &crate::http::placed::containers(&access, container.node()).map_err(unavailable)?;
     let own = pods::container_name(&container);
     let not_started = || {
@@ -130,18 +130,6 @@ fn run_start(state: &ContainerState, has_died: bool) -> Option<Timestamp> {
         _ => return None,
     };
     Some(started.checked_sub(gap).unwrap_or(started))
-}
-
-/// Every Pod has exactly one container.
-fn check_name(container: &Object, requested: &PodLogOptions) -> Result<(), ApiError> {
-    let own = pods::container_name(container);
-    match &requested.container {
-        Some(named) if *named != own => Err(ApiError::bad_request(format!(
-            "container {named} is not valid for pod {}; it has only {own}",
-            container.name()
-        ))),
-        _ => Ok(()),
-    }
 }
 
 fn has_died(container: &Object) -> bool {

@@ -9,6 +9,7 @@ use hearth_kinds::fields::Limits;
 use hearth_kinds::policy::Power;
 use hearth_meta::resource::Column;
 use hearth_meta::{KindInfo, Reason, Scope, Summary, labels};
+use hearth_wire::ApiError;
 use serde::Deserialize;
 use serde_json::{Map, Value, json};
 
@@ -39,9 +40,21 @@ pub(in super::super) fn kind() -> KindInfo {
 }
 
 /// The name of the container within its Pod: the compose service, or the name of the Container.
-pub(super) fn container_name(object: &Object) -> String {
+pub(in super::super) fn container_name(object: &Object) -> String {
     let service = object.metadata.labels.as_ref().and_then(|labels| labels.get(labels::SERVICE));
     service.cloned().unwrap_or_else(|| object.name().to_owned())
+}
+
+/// Fails if a request names another container than the only one of the Pod.
+pub(in super::super) fn check_container_name(object: &Object, named: Option<&str>) -> Result<(), ApiError> {
+    let own = container_name(object);
+    match named {
+        Some(named) if named != own => Err(ApiError::bad_request(format!(
+            "container {named} is not valid for pod {}; it has only {own}",
+            object.name()
+        ))),
+        _ => Ok(()),
+    }
 }
 
 /// Converts a Container.

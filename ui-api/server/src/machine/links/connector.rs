@@ -13,6 +13,7 @@ use hearth_backends::layer::{Call, Layer, Pending};
 use hearth_backends::remote::Remote;
 use hearth_backends::{BackendError, Backends};
 use hearth_controllers::support::silence::connection_of;
+use hearth_docker::commands::gate::GateCommands;
 use hearth_kinds::machine::Connection;
 use hearth_link::{Purpose, Session, relay};
 use http::{Request, Response};
@@ -47,6 +48,7 @@ impl Connector for Links {
         })));
         let backends = Backends {
             containers: docker.clone(),
+            commands: Arc::new(GateCommands((*docker).clone())),
             networks: docker.clone(),
             images: docker.clone(),
             events: docker,

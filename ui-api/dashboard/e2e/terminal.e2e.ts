@@ -1,0 +1,35 @@
+/** The terminal on an app's page, against a real server over a simulated machine. */
+import { expect, test } from './browser';
+import { webApp } from './server';
+
+test('a terminal runs commands, follows the window, and is in the history', async ({ ownHome }) => {
+  const { page, server } = await ownHome();
+  await server.apply(webApp('diary'));
+  await page.goto('/apps/household/diary/terminal');
+  await expect(page.getByRole('heading', { level: 1 })).toContainText('is working');
+  await page.getByRole('button', { name: 'Open a terminal' }).click();
+  const screen = page.locator('.xterm-rows');
+  await expect(screen).toContainText('$');
+  const lastSize = async () => {
+    await page.keyboard.type('stty size\n');
+    return (await screen.locator('> div').allTextContents()).findLast((row) => /^\d+\s\d+/.test(row)) ?? '';
+  };
+  await expect.poll(lastSize).toMatch(/^[1-9]/);
+  const before = await lastSize();
+  await page.setViewportSize({ width: 700, height: 900 });
+  await expect.poll(lastSize).not.toBe(before);
+
+  await page.keyboard.type('echo <b>text</b>; exit 3\n');
+  await expect(screen.getByText('<b>text</b>', { exact: true })).toBeVisible();
+  await expect(page.getByText('The terminal has ended')).toBeVisible();
+  await page.keyboard.press('Shift+Tab');
+  await expect(page.getByRole('button', { name: 'Open a terminal' })).toBeFocused();
+  await page.getByRole('link', { name: 'Changes' }).click();
+  await expect(page.getByText('ran a command in it')).toBeVisible();
+});
+
+test('a part that does not run says so', async ({ page }) => {
+  await page.goto('/apps/household/adguard/terminal');
+  await page.getByRole('button', { name: 'Open a terminal' }).click();
+  await expect(page.getByRole('alert')).toContainText('is not running');
+});
