@@ -74,8 +74,8 @@ export async function probeFromServer(box: Box): Promise<void> {
   await box.run(`docker run --detach --name foreign ${WEB_IMAGE}:1`);
   const command = `--header Upgrade:hearth-command --json '{"words":["true"],"hasInput":false,"hasTerminal":false}'`;
   const run = (name: string) => fromServer(`${command} ${through(GATE, `/v1.41/containers/${name}/command`)}`);
-  expect(await run(containersOf('diary'))).toBe('101');
-  for (const name of ['hearth_system_caddy', 'hearth-server', 'foreign']) expect(await run(name), name).toBe('403');
+  expect(await run(inspect(containersOf('diary'), '{{.Id}}'))).toBe('101');
+  for (const name of ['hearth-system_caddy', 'hearth-server', 'foreign']) expect(await run(name), name).toBe('403');
   await box.run(`docker rm --force foreign privileged host-root; rm -r ${SERVER_DATA}/probe`);
 }
 

@@ -4,6 +4,7 @@ import { Terminal } from '@xterm/xterm';
 import { useEffect, useRef } from 'react';
 import { openShell } from '../../../api/exec';
 import { t } from '../../../texts/texts';
+import { withinPolicy } from './policy';
 import '@xterm/xterm/css/xterm.css';
 
 /** A browser cannot stop reading a socket, so what is printed faster than it can be shown is skipped. */
@@ -60,7 +61,6 @@ function createTerminal(parent: HTMLElement): Terminal {
   const { color, backgroundColor, fontFamily, fontSize } = getComputedStyle(parent);
   Terminal.strings.promptLabel = t.details.tabs.terminal;
   const terminal = new Terminal({
-    documentOverride: documentWithinPolicy,
     fontFamily,
     fontSize: Number.parseFloat(fontSize),
     minimumContrastRatio: 4.5,
@@ -75,32 +75,6 @@ function createTerminal(parent: HTMLElement): Terminal {
   });
   // Tab belongs to the shell, so this is the way out for the keyboard.
   terminal.attachCustomKeyEventHandler(({ key, shiftKey }) => !(key === 'Tab' && shiftKey));
-  // For the style of its scroll bar, it ignores `documentOverride`.
-  Object.assign(document, { createElement });
-  try {
-    terminal.open(parent);
-  } finally {
-    Reflect.deleteProperty(document, 'createElement');
-  }
+  withinPolicy(() => terminal.open(parent));
   return terminal;
 }
-
-/** xterm.js knows no content security policy. Its style sheets get the nonce, and its other elements their styles by script. */
-function createElement(tag: string): HTMLElement {
-  const element = Document.prototype.createElement.call(document, tag);
-  if (tag !== 'style') return Object.assign(element, { setAttribute });
-  element.nonce = document.querySelector<HTMLElement>('meta[property="csp-nonce"]')?.nonce ?? '';
-  return element;
-}
-
-function setAttribute(this: HTMLElement, name: string, value: string): void {
-  if (name === 'style') this.style.cssText = value;
-  else HTMLElement.prototype.setAttribute.call(this, name, value);
-}
-
-const documentWithinPolicy = new Proxy(document, {
-  get(target, name) {
-    const value = name === 'createElement' ? createElement : Reflect.get(target, name);
-    return typeof value === 'function' ? value.bind(target) : value;
-  },
-});
