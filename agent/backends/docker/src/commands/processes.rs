@@ -131,7 +131,7 @@ mod tests {
     }
 
     #[test]
-    fn process_outside_container_is_left_alone() {
+    fn ignores_process_outside_container() {
         let own = i32::try_from(std::process::id()).unwrap();
         let tree = |container: &str| Tree { first: own, sessions: [own].into(), container: container.into() };
         assert!(tree(":").read(own).is_some());
