@@ -150,6 +150,7 @@ async function purgeAndInstall(home: Home): Promise<void> {
   expect(files).toMatch(/folders.*letter.*instances.*go/s);
   expect(await server.run('apt-get purge --yes hearth')).toContain("Kept people's files");
   expect(await server.run(`test ! -e ${SERVER_DATA}; docker ps --all --quiet`)).toBe('');
+  await server.run('grep ^household/notes /var/lib/hearth/apps-purged-*.txt; ! grep hearth-folders /proc/mounts');
   const output = await server.install(home.deb);
   await eventually(() => home.laptop.run(`curl --fail --max-time 5 ${DASHBOARD}/healthz`));
   await setUp(home, DASHBOARD, output.match(/(?<=setup code )\S+/)?.[0] ?? '');

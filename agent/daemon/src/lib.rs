@@ -13,6 +13,7 @@ pub mod gate;
 pub mod joined;
 pub mod membership;
 pub mod peer;
+pub mod ports;
 pub mod reply;
 mod throttle;
 mod policy;

@@ -77,6 +77,9 @@ pub struct Listeners {
     pub route_hosts: Vec<String>,
     /// `None` if everybody is answered.
     pub home_only: Option<HomeOnly>,
+    /// The networks of proxies that report the address and the scheme of their visitors. Refusals then go by that
+    /// address, but exemptions from the sign-in never do. Sorted.
+    pub trusted_proxies: Vec<String>,
     /// The request headers with `_` in their name that reach apps.
     pub underscore_headers: Vec<String>,
     /// The folder, in the proxy's own file system, with the sockets for calls of apps on joined machines. Each connection
@@ -112,6 +115,17 @@ pub struct HomeOnly {
     /// requests over HTTP are then sent to HTTPS.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_hosted: bool,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub issuer: Option<IssuerCallers>,
+}
+
+/// Who may call the endpoints of OpenID Connect without being at home. Apps that call a trusted proxy on this machine
+/// arrive there from its own network.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct IssuerCallers {
+    pub networks: Vec<String>,
+    /// The name of the dashboard at that proxy.
+    pub host: String,
 }
 
 /// A port of the machine with one answer for all host names except those of other routes.

@@ -16,8 +16,10 @@ use crate::Settings;
 use crate::kind::{Kind, Placement, Rights};
 
 mod joined;
+mod own_proxy;
 
 pub use joined::{PROXY_LOCATION, ProxyLocation};
+pub use own_proxy::ProxyUrl;
 
 /// The name of the only HomeNetwork.
 pub const NAME: &str = "home";
@@ -79,6 +81,14 @@ pub struct HomeNetworkSpec {
     /// Addresses or networks of tunnels and proxies that pass on visitors from the internet. They never count as home.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub proxies: Vec<String>,
+    /// Addresses or networks of your own reverse proxies. Hearth believes what they report in `X-Forwarded-For` and
+    /// `X-Forwarded-Proto`, and treats each visitor by that address. They themselves never count as home.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub trusted_proxies: Vec<String>,
+    /// The address of the dashboard at such a proxy, such as `https://hearth.example.org`. Invitations use it. Without a
+    /// Domain, so does OpenID Connect, and the first added name of an app becomes its main address, with this scheme and port.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub proxy_url: Option<String>,
     /// The IPv4 address to which the names on the internet lead. By default Hearth finds out that of the home, or with
     /// `proxies` writes no such records.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -102,6 +112,8 @@ impl Default for HomeNetworkSpec {
             reach: Reach::Home,
             networks: Vec::new(),
             proxies: Vec::new(),
+            trusted_proxies: Vec::new(),
+            proxy_url: None,
             public_address: None,
             host_names: Vec::new(),
             underscore_headers: default_underscore_headers(),
@@ -184,14 +196,28 @@ impl HomeNetworkSpec {
         parse_network(network).is_some_and(|network| overlaps(network, &self.proxy_networks()))
     }
 
-    /// A tunnel on this machine that connects to `localhost` may come from either loopback address.
-    fn proxy_networks(&self) -> Vec<IpNet> {
-        let mut networks = Vec::from_iter(self.proxies.iter().filter_map(|text| parse_network(text)));
-        if networks.iter().any(|network| network.addr().is_loopback()) {
-            networks.extend(LOOPBACK.into_iter().filter_map(parse_network));
-        }
-        networks
+    /// Whether a tunnel or proxy is named, trusted or not.
+    pub fn has_proxies(&self) -> bool {
+        !self.proxies.is_empty() || !self.trusted_proxies.is_empty()
     }
+
+    /// The networks whose headers are believed; sorted, and without overlaps.
+    pub fn trusted_networks(&self) -> Vec<IpNet> {
+        IpNet::aggregate(&parse_proxies(&self.trusted_proxies))
+    }
+
+    fn proxy_networks(&self) -> Vec<IpNet> {
+        [parse_proxies(&self.proxies), parse_proxies(&self.trusted_proxies)].concat()
+    }
+}
+
+/// A proxy on this machine that connects to `localhost` may come from either loopback address.
+fn parse_proxies(entries: &[String]) -> Vec<IpNet> {
+    let mut networks = Vec::from_iter(entries.iter().filter_map(|text| parse_network(text)));
+    if networks.iter().any(|network| network.addr().is_loopback()) {
+        networks.extend(LOOPBACK.into_iter().filter_map(parse_network));
+    }
+    networks
 }
 
 fn overlaps(network: IpNet, others: &[IpNet]) -> bool {
@@ -275,11 +301,16 @@ fn set_profile(home: &mut Value, profile: Profile) -> Vec<Problem> {
 pub(crate) fn validate(new: &HomeNetwork, _old: Option<&HomeNetwork>) -> Vec<Problem> {
     let mut problems = check_list("networks", &new.spec.networks, check_network);
     problems.extend(check_list("proxies", &new.spec.proxies, check_proxy));
+    problems.extend(check_list("trustedProxies", &new.spec.trusted_proxies, check_proxy));
     if new.spec.proxies.len() > MAX_PROXIES {
         let message =
             format!("may have at most {MAX_PROXIES} entries; proxies with a public address need none");
         problems.push(Problem::new("spec.proxies", message));
+    } else if new.spec.proxies.len() + new.spec.trusted_proxies.len() > MAX_PROXIES {
+        let message = format!("may have at most {MAX_PROXIES} entries together with spec.proxies");
+        problems.push(Problem::new("spec.trustedProxies", message));
     }
+    problems.extend(own_proxy::validate(&new.spec));
     let is_public = |it: Ipv4Addr| !(is_private(it.into()) || it.is_unspecified() || it.is_multicast());
     if !new.spec.public_address.iter().all(|text| text.parse().is_ok_and(is_public)) {
         problems
@@ -388,11 +419,22 @@ mod tests {
     }
 
     #[test]
+    fn trusted_proxy_is_not_at_home_itself() {
+        let home = home(&json!({ "proxies": ["192.168.1.20"], "trustedProxies": ["172.18.0.0/16", "::1"] }));
+        for (address, expected) in [("172.18.0.1", false), ("127.0.0.1", false), ("172.19.0.1", true)] {
+            assert_eq!(home.is_at_home(address.parse().unwrap()), expected, "{address}");
+        }
+        let trusted = Vec::from_iter(home.spec.trusted_networks().iter().map(ToString::to_string));
+        assert_eq!(trusted, ["127.0.0.0/8", "172.18.0.0/16", "::1/128"]);
+    }
+
+    #[test]
     fn rejects_entries_that_open_or_break_too_much() {
         assert_eq!(validate(&home(&json!({ "hostNames": ["attic.example.org"] })), None), []);
         for (field, entries) in [
             ("networks", "0.0.0.0/0 ::/0 10.0.0.0/33 office {env.HOME}"),
             ("proxies", "0.0.0.0/0 tunnel.example.org 10.0.0.1:443"),
+            ("trustedProxies", "0.0.0.0/0 ::/0 proxy"),
             ("hostNames", "*.example.org attic.local a:80"),
             ("underscoreHeaders", "Remote_User x_forwarded-for X_Real_IP content_type api_* api-key"),
         ] {

@@ -18,6 +18,9 @@ pub struct MachineSettings {
     pub time_zones: Vec<String>,
     /// The one that leads to the router comes first.
     pub interfaces: Vec<MachineInterface>,
+    /// The port at which the dashboard and the apps answer over HTTP.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub http_port: Option<u16>,
 }
 
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]

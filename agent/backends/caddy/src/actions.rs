@@ -8,6 +8,7 @@ use hearth_backends::proxy::RouteAction;
 use serde_json::{Value, json};
 
 use crate::json::text;
+use crate::trusted::{SCHEME, VISITOR};
 
 /// Apps run on the same machine, so connecting takes milliseconds.
 const DIAL_TIMEOUT: &str = "5s";
@@ -62,10 +63,10 @@ pub(crate) fn reverse_proxy(address: &str, deleted_headers: &[&str]) -> Value {
     json!({
         "handler": "reverse_proxy",
         "upstreams": [{ "dial": address }],
-        // Caddy replaces X-Forwarded-For, -Host and -Proto. Apps that trust the proxy believe these headers too, so
-        // visitors must not choose them.
+        // Caddy replaces X-Forwarded-Host. Apps that trust the proxy believe these headers too, so visitors must not
+        // choose them.
         "headers": { "request": {
-            "set": { "X-Real-Ip": ["{http.request.remote.host}"] },
+            "set": { "X-Forwarded-For": [VISITOR], "X-Forwarded-Proto": [SCHEME], "X-Real-Ip": [VISITOR] },
             "delete": deleted,
         } },
         // Forward data immediately, as live updates and progress bars need.

@@ -1,16 +1,17 @@
 //! The first route of every server, which refuses visitors who are not at home, unless they ask for a public name.
 //!
-//! It matches the address of the connection, never a header. The visitor always gets the same page; Hearth's server is
-//! only notified, so that it can record an event.
+//! It matches the address of the connection, or the one that a trusted proxy has reported. The visitor always gets the
+//! same page; Hearth's server is only notified, so that it can record an event.
 
 use hearth_backends::notice::Notice;
-use hearth_backends::proxy::{HomeOnly, REFUSED_PATH};
+use hearth_backends::proxy::{HomeOnly, IssuerCallers, REFUSED_PATH};
 use hearth_kinds::exposure::DASHBOARD_HOST;
 use serde_json::{Value, json};
 
 use crate::actions::{SOCKET_PREFIX, page};
-use crate::json::texts;
+use crate::json::{text, texts};
 use crate::render::{self, Listen};
+use crate::trusted::VISITOR;
 
 const TLS_POLICY: &str = "/tls_connection_policies/0";
 
@@ -59,14 +60,17 @@ fn refusal(home: &HomeOnly, listen: &Listen) -> Value {
             "handler": "reverse_proxy",
             "upstreams": [{ "dial": format!("{SOCKET_PREFIX}{socket}") }],
             "rewrite": { "method": "GET", "uri": format!("{REFUSED_PATH}?") },
-            "headers": { "request": { "delete": ["Authorization", "Connection", "Cookie", "Upgrade"] } },
+            "headers": { "request": {
+                "set": { "X-Forwarded-For": [VISITOR] },
+                "delete": ["Authorization", "Connection", "Cookie", "Upgrade"],
+            } },
             // Strangers must not use up the server's connections.
             "transport": { "protocol": "http", "response_header_timeout": "2s", "max_conns_per_host": 2 },
             "handle_response": [{ "routes": page }],
         }] }])
     };
     let routes = home.socket.as_ref().map_or_else(|| page.clone(), notify);
-    let mut admitted = vec![json!({ "remote_ip": { "ranges": home.networks } })];
+    let mut admitted = vec![json!({ "client_ip": { "ranges": home.networks } })];
     if !home.public_hosts.is_empty() {
         // The ports of routes have no HTTPS, so they stay closed.
         admitted.push(json!({ "protocol": "https", "host": home.public_hosts }));
@@ -76,6 +80,10 @@ fn refusal(home: &HomeOnly, listen: &Listen) -> Value {
         addresses["protocol"] = "https".into();
         admitted.push(addresses);
     }
+    admitted.extend(home.issuer.iter().map(|IssuerCallers { networks, host }| {
+        let path = json!({ "{http.request.orig_uri}": { "pattern": render::ISSUER_PATTERN } });
+        json!({ "client_ip": { "ranges": networks }, "host": [host], "vars_regexp": path })
+    }));
     json!({
         "match": [{ "not": admitted }],
         "handle": [{ "handler": "subroute", "routes": routes, "errors": { "routes": page } }],
@@ -84,11 +92,19 @@ fn refusal(home: &HomeOnly, listen: &Listen) -> Value {
 }
 
 fn parse(route: &Value, listen: &Listen) -> Option<HomeOnly> {
-    let networks = texts(route.pointer("/match/0/not/0/remote_ip/ranges")?)?;
+    let networks = texts(route.pointer("/match/0/not/0/client_ip/ranges")?)?;
     let socket = route.pointer("/handle/0/routes/0/handle/0/upstreams/0/dial").and_then(Value::as_str);
     let socket = socket.and_then(|socket| socket.strip_prefix(SOCKET_PREFIX)).map(str::to_owned);
-    let public_hosts = route.pointer("/match/0/not/1/host").and_then(texts).unwrap_or_default();
+    let admitted = route.pointer("/match/0/not")?.as_array()?;
+    let with = |field: &str| admitted.iter().find(|matcher| matcher.get(field).is_some());
+    let public_hosts = with("protocol").and_then(|matcher| texts(&matcher["host"])).unwrap_or_default();
+    let issuer = with("vars_regexp").and_then(|matcher| {
+        Some(IssuerCallers {
+            networks: texts(&matcher["client_ip"]["ranges"])?,
+            host: text(&matcher["host"][0])?,
+        })
+    });
     let is_hosted = route.pointer("/handle/0/routes/0/match").is_some();
-    Some(HomeOnly { networks, public_hosts, socket, is_hosted })
+    Some(HomeOnly { networks, public_hosts, socket, is_hosted, issuer })
         .filter(|home| refusal(home, listen) == *route)
 }

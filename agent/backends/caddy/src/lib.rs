@@ -5,6 +5,7 @@
 //! - `listeners`: both conversions for HTTPS and the ports of routes. Pure.
 //! - `access`: both conversions for routes behind the sign-in, and what no app may receive. Pure.
 //! - `home`: both conversions for the refusal of visitors who are not at home. Pure.
+//! - `trusted`: both conversions for the headers of a trusted proxy. Pure.
 //! - `balanced`, `relayed`: both conversions for requests to apps on joined machines, and from them. Pure.
 //! - `options`: time limits, and headers with `_`. Pure.
 //! - [`proxy`]: the API calls.
@@ -21,6 +22,7 @@
 //! - With `enforce_origin`, requests without a known `Origin` are rejected, even on a UNIX socket. Without a
 //!   configuration, requests with an `Origin` are rejected.
 //! - Request headers with `_` are dropped unless they are listed, and listing one drops the same name with `-`.
+//! - The matcher `client_ip` reads the variable of that name, which a route can replace.
 //! - Within one handler, headers are deleted after they are set.
 //! - Placeholders such as `{env.HOME}` are replaced, even in response bodies. `\{` is a literal brace.
 #![forbid(unsafe_code)]
@@ -33,6 +35,7 @@ pub mod parse;
 mod listeners;
 mod relayed;
 mod home;
+mod trusted;
 mod options;
 pub mod proxy;
 

@@ -41,9 +41,9 @@ fn port_server(listen: &Listen, Listeners { ports, route_hosts, .. }: &Listeners
         .map(|route| json!({ "match": [{ "vars": at(route), "host": route.hosts }], "handle": [mark] }));
     let other_hosts = refuse(json!({ "host": route_hosts, "not": [{ "vars": { IS_OWN_HOST: ["yes"] } }] }));
     let answers = ports.iter().flat_map(|route| {
-        let allowed = json!([{ "remote_ip": is_from(&route.allowed) }]);
+        let allowed = json!([{ "client_ip": is_from(&route.allowed) }]);
         [
-            refuse(json!({ "vars": at(route), "remote_ip": is_from(&route.refused), "not": allowed })),
+            refuse(json!({ "vars": at(route), "client_ip": is_from(&route.refused), "not": allowed })),
             json!({ "match": [{ "vars": at(route) }], "handle": [action(&route.action)], "terminal": true }),
         ]
     });
@@ -80,8 +80,8 @@ pub(crate) fn port_routes(config: &Value) -> Option<(Vec<PortRoute>, Vec<String>
         Some(PortRoute {
             port: own["vars"][LOCAL_PORT][0].as_str()?.parse().ok()?,
             action: parse_action(answer.get(1)?.pointer("/handle/0")?)?,
-            refused: texts(refusal.pointer("/remote_ip/ranges")?)?,
-            allowed: texts(refusal.pointer("/not/0/remote_ip/ranges")?)?,
+            refused: texts(refusal.pointer("/client_ip/ranges")?)?,
+            allowed: texts(refusal.pointer("/not/0/client_ip/ranges")?)?,
             hosts: texts(&own["host"])?,
         })
     };

@@ -8,12 +8,13 @@ use serde_json::Value;
 use crate::actions::parse_action;
 use crate::json::{list, text, texts};
 use crate::render::{self, Listen, SERVER};
-use crate::{home, listeners, options, relayed, wildcard};
+use crate::{home, listeners, options, relayed, trusted, wildcard};
 
 /// Converts the configuration, except for its certificates. `etag` is the version that was read.
 pub fn observed_from(config: &Value, listen: &Listen, etag: String) -> ObservedProxy {
     let mut rest = config.clone();
     let relay_folder = relayed::take(&mut rest);
+    let trusted_proxies = trusted::take(&mut rest);
     let (home_only, underscore_headers) = (home::take(&mut rest, listen), options::take(&mut rest));
     let wildcard = wildcard::take(&mut rest, listen);
     let (ports, route_hosts) = listeners::port_routes(&rest).unwrap_or_default();
@@ -23,6 +24,7 @@ pub fn observed_from(config: &Value, listen: &Listen, etag: String) -> ObservedP
         ports,
         route_hosts,
         home_only,
+        trusted_proxies,
         underscore_headers,
         relay_folder,
     };
@@ -61,9 +63,9 @@ pub fn route_from(value: &Value) -> ObservedRoute {
 }
 
 fn parse_route(value: &Value) -> Option<ProxyRoute> {
-    if let Some(ranges) = value.pointer("/match/0/remote_ip/ranges") {
+    if let Some(ranges) = value.pointer("/match/0/client_ip/ranges") {
         let allowed = |matcher: &Value| {
-            let subnet = text(matcher.pointer("/remote_ip/ranges/0")?)?;
+            let subnet = text(matcher.pointer("/client_ip/ranges/0")?)?;
             Some(AllowedHosts { subnet, hosts: texts(&matcher["host"])? })
         };
         let allowed = value.pointer("/match/0/not")?.as_array()?.iter().map(allowed);

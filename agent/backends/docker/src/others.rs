@@ -1,6 +1,6 @@
 //! [`OtherContainers`]: Compose projects and single containers that Hearth did not create.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::Ipv4Addr;
 use std::path::Path;
 use std::time::Duration;
@@ -59,6 +59,21 @@ async fn find_open_ports(address: Ipv4Addr, ports: BTreeSet<u16>) -> BTreeSet<u1
 }
 
 impl Docker {
+    /// The TCP ports of the machine that containers publish, each with the name of its container.
+    ///
+    /// # Errors
+    /// If Docker does not answer.
+    pub async fn list_published_ports(&self) -> Result<BTreeMap<u16, String>, BackendError> {
+        let mut published = BTreeMap::new();
+        for container in self.list_all().await? {
+            let ports = json!(container.ports);
+            let ports = ports.as_array().into_iter().flatten().filter(|port| port["Type"] == "tcp");
+            let numbers = ports.filter_map(|port| u16::try_from(port["PublicPort"].as_u64()?).ok());
+            published.extend(numbers.map(|number| (number, name_of(&container).to_owned())));
+        }
+        Ok(published)
+    }
+
     /// Oldest first.
     async fn list_all(&self) -> Result<Vec<ContainerSummary>, BackendError> {
         let options = ListContainersOptionsBuilder::default().all(true).build();

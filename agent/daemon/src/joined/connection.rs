@@ -26,8 +26,8 @@ pub(super) async fn connect(agent: &Arc<Agent>, before: Membership) -> Result<Co
     let (address, io, welcome) = match dial(config, &membership, &membership.addresses, None).await {
         Ok(answer) => answer,
         Err(error) => {
-            let announced = find_announced(&membership).await;
-            dial(config, &membership, announced.as_slice(), None).await.map_err(|_| error)?
+            let others = other_addresses(&membership.addresses, find_announced(&membership).await);
+            dial(config, &membership, &others, None).await.map_err(|_| error)?
         }
     };
     // A server that was restored from the home's backup has the key and a new store. The machine does not return to
@@ -79,6 +79,17 @@ pub(super) async fn dial(
     Err(anyhow!(failure.context("no address of the server is known")?))
 }
 
+/// Where to look for a server that does not answer. One that was installed beside another proxy may have taken port 80.
+fn other_addresses(known: &[SocketAddr], announced: Option<SocketAddr>) -> Vec<SocketAddr> {
+    let mut others = Vec::from_iter(announced);
+    for address in known.iter().chain(&announced).map(|address| SocketAddr::new(address.ip(), 80)) {
+        if !known.contains(&address) && !others.contains(&address) {
+            others.push(address);
+        }
+    }
+    others
+}
+
 /// A new address of a server at home.
 async fn find_announced(membership: &Membership) -> Option<SocketAddr> {
     let port = membership.addresses.first().filter(|_| membership.tunnel.is_none())?.port();
@@ -95,4 +106,16 @@ pub(super) async fn set_tunnel(config: &Config, tunnel: Option<TunnelAccess>) ->
         None => client::remove(&prefix),
     };
     spawn_blocking(change).await?.context("setting up the tunnel to the home")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{SocketAddr, other_addresses};
+
+    #[test]
+    fn server_on_another_port_is_also_sought_at_port_80() {
+        let at = |host: u8, port: u16| SocketAddr::from(([192, 168, 1, host], port));
+        assert_eq!(other_addresses(&[at(5, 8480)], Some(at(6, 8480))), [at(6, 8480), at(5, 80), at(6, 80)]);
+        assert_eq!(other_addresses(&[at(5, 80)], Some(at(6, 80))), [at(6, 80)]);
+    }
 }

@@ -7,7 +7,7 @@
 
 use std::collections::BTreeSet;
 
-use hearth_backends::proxy::{HomeOnly, Listeners, ObservedProxy, PortRoute, RouteAction};
+use hearth_backends::proxy::{HomeOnly, IssuerCallers, Listeners, ObservedProxy, PortRoute, RouteAction};
 use hearth_engine::controller::{Comparison, Desired, Unavailable};
 use hearth_kinds::exposure::DASHBOARD_HOST;
 use hearth_kinds::home_network::{IpNet, parse_network};
@@ -76,6 +76,7 @@ pub(super) fn plan(desired: &[Desired<Route>], observed: &RouteObservation) -> L
         ports,
         route_hosts,
         home_only: home_only(desired, observed),
+        trusted_proxies: trusted_proxies(observed),
         underscore_headers: observed.home.spec.underscore_headers.clone(),
         relay_folder: observed.relay_folder.clone(),
     }
@@ -101,7 +102,20 @@ fn home_only(desired: &[Desired<Route>], observed: &RouteObservation) -> Option<
         RouteAction::Dashboard { socket } => Some(socket.clone()),
         _ => None,
     });
-    Some(HomeOnly { networks, public_hosts, socket, is_hosted: false })
+    Some(HomeOnly { networks, public_hosts, socket, is_hosted: false, issuer: issuer_callers(observed) })
+}
+
+fn trusted_proxies(observed: &RouteObservation) -> Vec<String> {
+    observed.home.spec.trusted_networks().iter().map(ToString::to_string).collect()
+}
+
+/// `None` unless the issuer answers at the household's own proxy.
+fn issuer_callers(observed: &RouteObservation) -> Option<IssuerCallers> {
+    let host = observed.home.spec.own_proxy()?.host;
+    let mut routes = observed.system_routes.iter();
+    let is_served =
+        routes.any(|route| matches!(route.action, RouteAction::Issuer { .. }) && route.hosts.contains(&host));
+    is_served.then(|| IssuerCallers { networks: trusted_proxies(observed), host })
 }
 
 /// Every name in the Domain answers. Apps still need HTTP and `.local` names for the calls that they were granted.
@@ -124,6 +138,7 @@ fn hosted(
         public_hosts: hosts.difference(outdated).cloned().collect(),
         socket: None,
         is_hosted: true,
+        issuer: None,
     }
 }
 

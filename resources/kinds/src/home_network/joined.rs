@@ -57,7 +57,7 @@ impl HomeNetworkSpec {
             // The reach concerns the proxy, the API and shares, which that machine does not have.
             reach: Reach::Everybody,
             networks: self.networks,
-            proxies: self.proxies,
+            proxies: [self.proxies, self.trusted_proxies].concat(),
             ..Self::default()
         }
     }

@@ -17,6 +17,7 @@ use crate::output::Output;
 mod approve;
 mod joining;
 mod mirror;
+mod ports;
 mod upgrade;
 
 /// Run the root service that keeps the machine and launches the server.
@@ -70,6 +71,7 @@ pub(crate) enum AgentCommand {
     },
     /// Show or retry a change of Hearth's version.
     Upgrade(upgrade::Upgrade),
+    Ports(ports::Ports),
     Approve(approve::Approve),
     Approver(approve::Approver),
     Join(joining::Join),
@@ -140,6 +142,7 @@ pub(crate) async fn run(args: Agent, out: &Output) -> Outcome {
         Some(AgentCommand::Status) => mirror::status(&args.client()?, out).await,
         Some(AgentCommand::Join(command)) => joining::join(command, &args.client()?, out).await,
         Some(AgentCommand::Leave(command)) => joining::leave(command, &args.client()?, out).await,
+        Some(AgentCommand::Ports(command)) => ports::run(&args, command, out).await,
         Some(AgentCommand::Adopt) => mirror::adopt(&args.client()?, out).await,
         Some(AgentCommand::Approve(command)) => approve::approve(command, &args.client()?, out).await,
         Some(AgentCommand::Approver(command)) => {

@@ -196,9 +196,11 @@ async fn list_changes(client: &Client) -> Result<Vec<(Target, Option<NetworkChan
 }
 
 async fn try_address(args: Address, client: &Client, out: &Output) -> Result<(), Failure> {
-    let mut interfaces = load(client).await?.interfaces.into_iter();
-    let interface =
-        interfaces.find(|it| it.can_change && args.interface.as_ref().is_none_or(|name| *name == it.name));
+    let MachineSettings { interfaces, http_port, .. } = load(client).await?;
+    let port = http_port.filter(|port| *port != 80).map(|port| format!(":{port}")).unwrap_or_default();
+    let interface = interfaces
+        .into_iter()
+        .find(|it| it.can_change && args.interface.as_ref().is_none_or(|name| *name == it.name));
     let interface = interface.ok_or_else(|| {
         Failure::new(
             Exit::Rejected,
@@ -234,7 +236,7 @@ async fn try_address(args: Address, client: &Client, out: &Output) -> Result<(),
         )
         .await?;
     out.record(&target, "requested");
-    out.line(&format!("Once it has begun, keep the address within 5 minutes at http://{host}/settings, or with `hearth machine confirm`"));
+    out.line(&format!("Once it has begun, keep the address within 5 minutes at http://{host}{port}/settings, or with `hearth machine confirm`"));
     follow(&target, client, out).await
 }
 

@@ -146,7 +146,7 @@ const WITHOUT_RESULT: [&str; 4] = ["serve", "agent", "completion", "exec"];
 const NOT_RUN: [(&str, &str); 8] = [
     ("an app with replicas", "scale"),
     ("the agent", "agent status,agent adopt,agent prune,agent approve,agent approver,agent join,agent leave"),
-    ("an installed package", "agent upgrade status,agent upgrade retry"),
+    ("an installed package", "agent upgrade status,agent upgrade retry,agent ports"),
     ("Docker", "package pin,package save,configuration rebuild"),
     ("another server", "catalog add,notify add,notify test,machine recover,domain,domain set"),
     ("a person's input", "person second-factor"),

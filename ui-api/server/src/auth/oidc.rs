@@ -78,10 +78,11 @@ impl Provider {
         Self { store: store.clone(), tokens: tokens.clone(), settings, addresses, credentials }
     }
 
-    /// The addresses of the issuer and of apps, with the current Domain.
+    /// The addresses of the issuer and of apps, with the current Domain and proxy.
     pub(crate) fn settings(&self) -> AppSettings {
         AppSettings {
             domain: hearth_controllers::network::served_domain::find_served(&self.store),
+            own_proxy: hearth_controllers::network::home::load(&self.store).spec.own_proxy(),
             ..self.settings.clone()
         }
     }

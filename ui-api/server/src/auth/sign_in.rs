@@ -24,7 +24,7 @@ use hearth_backends::{Accounts, Backends, Repositories};
 use hearth_engine::store::{EventKind, NewEvent};
 use hearth_engine::{Object, Store, WriteError};
 use hearth_meta::text::ErrorText;
-use hearth_meta::{Problem, Text};
+use hearth_meta::{Problem, Text, text};
 use hearth_wire::ApiError;
 use links::{DashboardAddress, SignInLinks};
 use serde::de::DeserializeOwned;
@@ -144,7 +144,18 @@ impl Visitor {
 
     /// A page of another origin must not sign this browser in.
     fn check_origin(&self) -> Result<(), ApiError> {
-        if browser::is_same_origin(&self.headers, &self.extensions) { Ok(()) } else { Err(other_origin()) }
+        if browser::is_same_origin(&self.headers, &self.extensions) {
+            return Ok(());
+        }
+        // The page is this server's own if the request had HTTPS until it reached another proxy.
+        let has_lost_tls = browser::is_same_origin(&self.headers, &Extensions::new());
+        let (Peer::Network(address), true) = (self.peer(), has_lost_tls) else { return Err(other_origin()) };
+        let message = text!(
+            ProxyNotTrusted,
+            "this page has HTTPS, but the request came from {address} without it. If that is your own proxy, an admin \
+             adds it to spec.trustedProxies of homenetwork/home, and lets it send X-Forwarded-Proto"
+        );
+        Err(ApiError::new(StatusCode::FORBIDDEN, "Forbidden", message))
     }
 }
 

@@ -11,6 +11,7 @@ mod disks;
 mod updates;
 mod vitals;
 mod firewall;
+mod ports;
 mod certificates;
 mod clock;
 mod store;

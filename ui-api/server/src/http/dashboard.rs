@@ -38,6 +38,10 @@ To get the dashboard, install Hearth's package, or run this in a clone of its re
   npm --prefix ui-api/dashboard run build
   cargo install --locked --force --path ui-api";
 
+/// An extension of requests through the proxy: its HTTP port, for the addresses that the page shows.
+#[derive(Clone, Copy)]
+pub(super) struct HttpPort(pub(super) u16);
+
 /// Returns how to get the dashboard, if this executable lacks it.
 pub(crate) fn missing_dashboard() -> Option<&'static str> {
     ASSETS.is_empty().then_some(BUILD_ADVICE)
@@ -96,7 +100,9 @@ fn page(extensions: &Extensions) -> Response {
         (_, Some(_)) => "<html data-hosted",
         _ => "<html",
     };
-    let html = html.replacen("<html", tag, 1);
+    let port = extensions.get::<HttpPort>().filter(|port| port.0 != 80);
+    let port = port.map(|HttpPort(port)| format!(" data-http-port=\"{port}\"")).unwrap_or_default();
+    let html = html.replacen("<html", &format!("{tag}{port}"), 1);
     (headers, html.replace(NONCE, &nonce)).into_response()
 }
 

@@ -220,8 +220,12 @@ const PROXY_PEER: Peer = Peer::Network(IpAddr::V4(Ipv4Addr::LOCALHOST));
 fn proxied_peer(request: &mut Request<Incoming>) -> Peer {
     let header = |name: &str| request.headers().get(name)?.to_str().ok();
     let is_plain = header("x-forwarded-proto") != Some("https");
-    let visitor =
-        header("x-forwarded-for").and_then(|addresses| addresses.rsplit(',').next()?.trim().parse().ok());
+    // A trusted proxy may have reported something that is no address, and that visitor is not at home.
+    let parse = |addresses: &str| {
+        let last = addresses.rsplit(',').next().unwrap_or_default();
+        last.trim().parse().unwrap_or(IpAddr::V4(Ipv4Addr::UNSPECIFIED))
+    };
+    let visitor = header("x-forwarded-for").map(parse);
     if is_plain {
         request.extensions_mut().insert(PlainHttp);
     }

@@ -36,6 +36,7 @@ pub(super) async fn show(Authorized(access): Authorized) -> Result<Json<MachineS
         time_zone: settings.time_zone,
         time_zones,
         interfaces,
+        http_port: access.state().machine.as_ref().map(|machine| machine.http_port),
     }))
 }
 

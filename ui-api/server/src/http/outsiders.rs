@@ -14,8 +14,9 @@ use hearth_controllers::network::home::{is_hosted, key, load};
 use hearth_controllers::network::public_names::{PublicNames, Served};
 use hearth_engine::Store;
 use hearth_engine::store::{EventKind, NewEvent};
-use hearth_kinds::HomeNetwork;
 use hearth_kinds::home_network::{Reach, VISITOR_REFUSED, is_private};
+use hearth_kinds::{HomeNetwork, HomeNetworkSpec};
+use hearth_meta::oidc::ISSUER_PATH;
 use hearth_meta::text;
 use hearth_wire::ApiError;
 
@@ -26,6 +27,9 @@ use crate::auth::limits::{FromInternet, Hosted, Peer};
 
 /// Scanners try every public address all day, and must not fill the events or keep the disk awake.
 const EVENT_INTERVAL: Duration = Duration::from_secs(10 * 60);
+
+/// The endpoints of OpenID Connect that apps call themselves.
+const FOR_APPS: [&str; 5] = ["/.well-known/openid-configuration", "/keys", "/token", "/userinfo", "/revoke"];
 
 /// Clones share the time of the last event.
 #[derive(Clone)]
@@ -47,7 +51,7 @@ impl Outsiders {
         let has_proxies = || {
             self.store
                 .get(&key())
-                .is_some_and(|it| it.spec_of::<HomeNetwork>().is_none_or(|spec| !spec.proxies.is_empty()))
+                .is_some_and(|it| it.spec_of::<HomeNetwork>().is_none_or(HomeNetworkSpec::has_proxies))
         };
         let is_at_home = is_local || is_private(address) && !has_proxies();
         (!is_at_home && !load(&self.store).is_at_home(address)).then_some(address)
@@ -94,6 +98,13 @@ fn find_served(public: &PublicNames, request: &Request) -> Option<Served> {
     (is_included && request.extensions().get::<PlainHttp>().is_none()).then_some(served)
 }
 
+/// An app that calls the issuer at a trusted proxy on this machine arrives there from the proxy's own network.
+fn is_call_of_issuer(home: &HomeNetworkSpec, visitor: IpAddr, request: &Request) -> bool {
+    request.uri().path().strip_prefix(ISSUER_PATH).is_some_and(|endpoint| FOR_APPS.contains(&endpoint))
+        && home.proxy_url.is_some()
+        && home.trusted_networks().iter().any(|network| network.contains(&visitor))
+}
+
 /// Comes before all paths, also the one at which the proxy reports a refusal.
 pub(super) async fn refuse(State(outsiders): State<Outsiders>, mut request: Request, next: Next) -> Response {
     // The proxy of a rented server lets everybody reach the dashboard, and nobody is at home.
@@ -103,16 +114,16 @@ pub(super) async fn refuse(State(outsiders): State<Outsiders>, mut request: Requ
         return next.run(request).await;
     }
     let Some(visitor) = outsiders.find_outsider(&request) else { return next.run(request).await };
-    let (reach, public) = (load(&outsiders.store).spec.reach, PublicNames::load(&outsiders.store));
+    let (home, public) = (load(&outsiders.store).spec, PublicNames::load(&outsiders.store));
     let is_proxied = request.extensions().get::<Proxied>().is_some();
-    if reach == Reach::Undecided || is_proxied && public.router_address == Some(visitor) {
+    if home.reach == Reach::Undecided || is_proxied && public.router_address == Some(visitor) {
         return next.run(request).await;
     }
     let served = find_served(&public, &request).filter(|_| is_proxied);
     if served == Some(Served::SignInPages) {
         request.extensions_mut().insert(SignInOnly);
     }
-    if served.is_some() || reach == Reach::Everybody {
+    if served.is_some() || home.reach == Reach::Everybody || is_call_of_issuer(&home, visitor, &request) {
         request.extensions_mut().insert(FromInternet);
         return next.run(request).await;
     }

@@ -6,9 +6,11 @@ use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 use std::time::Duration;
 
+use axum::Extension;
 use tokio_util::sync::CancellationToken;
 
 use super::ProxyAccess;
+use super::dashboard::HttpPort;
 use super::listen::{self, ConnectionSettings, Listener};
 
 /// How often the folder is checked. The Volume controller creates it, and a person may replace it.
@@ -16,7 +18,8 @@ const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Serves the socket whenever its folder exists, until `closing` is cancelled.
 pub(super) async fn serve(proxy: ProxyAccess, settings: ConnectionSettings, closing: CancellationToken) {
-    let path = proxy.socket;
+    let router = settings.router.layer(Extension(HttpPort(proxy.port)));
+    let (path, settings) = (proxy.socket, ConnectionSettings { router, ..settings });
     let mut is_reported = false;
     while !closing.is_cancelled() {
         let has_folder = path.parent().is_some_and(Path::is_dir);

@@ -218,6 +218,35 @@ async fn added_name_of_app_signs_in_at_added_name_of_dashboard() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn sign_in_behind_own_proxy_keeps_https_and_outer_names() {
+    const OUTER: &str = "https://diary.example.net/days";
+    let diary = Diary::start().await;
+    let hosts = json!({ "spec": { "hosts": ["diary.local", "diary.example.net"] } });
+    let changed = diary.server.merge("/apis/hearth.dev/v1/namespaces/household/routes/diary", &hosts).await;
+    assert_eq!(changed.code, StatusCode::OK, "{}", changed.text);
+    let dashboard = "https://hearth.example.org";
+    let home = json!({
+        "apiVersion": "hearth.dev/v1", "kind": "HomeNetwork", "metadata": { "name": "home" },
+        "spec": {
+            "hostNames": ["attic.example.net", "hearth.example.org"],
+            "trustedProxies": ["172.18.0.0/16"], "proxyUrl": dashboard,
+        },
+    });
+    assert_eq!(diary.server.post("/apis/hearth.dev/v1/homenetworks", &home).await.code, StatusCode::CREATED);
+    let first = diary.visit(OUTER, &[("accept", "text/html")]).await;
+    let open = Url::parse(header(&first, "location")).unwrap();
+    assert_eq!(&open[..Position::BeforePath], dashboard);
+    let link = json!(open.query_pairs().collect::<HashMap<_, _>>()).to_string();
+    let anna = diary.session("anna").await;
+    let code = anna.send(Method::POST, "/hearth/v1/app-codes", &[("origin", dashboard)], link).await;
+    let mark = [("cookie", header(&first, "set-cookie"))];
+    let back = diary.visit(code.body["url"].as_str().unwrap(), &mark).await;
+    assert_eq!(header(&back, "location"), OUTER);
+    assert!(header(&back, "set-cookie").starts_with("__Host-"));
+    assert_eq!(diary.status(OUTER, header(&back, "set-cookie")).await, 204);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn overview_lists_only_apps_that_are_shared() {
     let diary = Diary::start().await;
     let (server, store) = (&diary.server, &diary.server.store);

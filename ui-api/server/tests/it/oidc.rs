@@ -255,6 +255,26 @@ async fn code_goes_to_added_name_at_port_80() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn own_proxy_has_the_issuer_and_the_added_names() {
+    let home = Home::start().await;
+    home.change_diary(json!({ "hostNames": ["diary.example.org"] })).await;
+    let redirect = [("redirect_uri", "https://diary.example.org/callback")];
+    assert_eq!(request_code(&home.anna, &home.diary, &redirect).await.code, 400);
+    let spec = json!({
+        "hostNames": ["hearth.example.org"], "trustedProxies": ["172.18.0.0/16"],
+        "proxyUrl": "https://hearth.example.org",
+    });
+    let network = json!({
+        "apiVersion": "hearth.dev/v1", "kind": "HomeNetwork", "metadata": { "name": "home" }, "spec": spec,
+    });
+    ok(home.server.post("/apis/hearth.dev/v1/homenetworks", &network).await);
+    assert_eq!(ok(request_code(&home.anna, &home.diary, &redirect).await)["needsConfirmation"], false);
+    let client = ok(home.server.get("/hearth/v1/namespaces/household/apps/diary/oidc").await);
+    assert_eq!(client["issuer"], "https://hearth.example.org/hearth/oidc");
+    assert_eq!(client["redirectUrls"][0], redirect[0].1);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn codes_go_only_to_listed_redirects() {
     let home = Home::start().await;
     for (redirect, needs_confirmation) in

@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 
 use super::{SOCKET_PREFIX, balanced, page, parse_action, reverse_proxy};
 use crate::json::texts;
+use crate::trusted::{SCHEME, VISITOR};
 
 /// Headers from which apps take the signed-in person, or another path than the one that was checked. Many frameworks read
 /// `_` and `.` in a name as `-`.
@@ -52,7 +53,7 @@ fn app_proxy(address: &str, deleted: &[&str]) -> Value {
     // Apache tell calendar apps where Nextcloud's calendars are.
     handler["headers"]["response"] = json!({ "replace": { "Location": [{
         "search": "http://{http.request.hostport}/",
-        "replace": "{http.request.scheme}://{http.request.hostport}/",
+        "replace": format!("{SCHEME}://{{http.request.hostport}}/"),
     }] } });
     handler
 }
@@ -71,6 +72,7 @@ pub(crate) fn protected(check: &AccessCheck, action: &RouteAction) -> Value {
         "handler": "subroute",
         "routes": [
             { "handle": [{ "handler": "headers", "request": { "delete": TRUSTED_HEADERS } }] },
+            // By the connection, so that no header ever replaces the sign-in.
             { "match": [{ "not": [{ "remote_ip": { "ranges": check.exempt } }] }], "handle": [ask_server(check)] },
             { "handle": [{ "handler": "vars", "access": "allowed" }, answer] },
         ],
@@ -95,7 +97,11 @@ fn ask_server(check: &AccessCheck) -> Value {
         "upstreams": [{ "dial": format!("{SOCKET_PREFIX}{}", check.socket) }],
         // With GET, the body is kept for the app.
         "rewrite": { "method": "GET", "uri": format!("{CHECK_PATH}{}", check.route_uid) },
-        "headers": { "request": { "set": { CHECKED_URI: ["{http.request.orig_uri}"] } } },
+        "headers": { "request": { "set": {
+            CHECKED_URI: ["{http.request.orig_uri}"],
+            "X-Forwarded-For": [VISITOR],
+            "X-Forwarded-Proto": [SCHEME],
+        } } },
         "transport": { "protocol": "http", "response_header_timeout": CHECK_TIMEOUT },
         "handle_response": [{ "match": { "status_code": [204] }, "routes": IDENTITY_HEADERS.map(copy) }],
     })

@@ -11,6 +11,7 @@ test.each([
   ['192.168.1.5', { secureContext: true }, {}, 'name'],
   ['hearth.local', {}, { domainUrl: 'https://a.example.org' }, 'name'],
   ['hearth.example.org', {}, { domainUrl: 'https://a.example.org' }, 'https://a.example.org'],
+  ['attic.example.org', {}, { domainUrl: 'https://a.example.org' }, 'https://a.example.org'],
   ['hearth.local', { secureContext: true }, { domainUrl: 'https://a.example.org' }, 'https://a.example.org'],
 ])('from %s, an app with %o and %o opens at %s', (host, spec, status, expected) => {
   expect(openUrl({ spec, status: { url: 'name', port: 19001, ...status } } as App, host)).toBe(expected);

@@ -7,7 +7,8 @@ interface Addresses {
   status?: { url?: string | null; domainUrl?: string | null; port?: number | null; nameUnpublished?: boolean };
 }
 
-const isInSameDomain = (url: string, host: string) => new URL(url).hostname.replace(/^[^.]+/, 'hearth') === host;
+const domainOf = (host: string) => host.replace(/^[^.]+/, '');
+const isInSameDomain = (url: string, host: string) => domainOf(new URL(url).hostname) === domainOf(host);
 
 /**
  * The address for a browser that has reached the dashboard at `host`. One that did not use a `.local` name may be unable

@@ -1,6 +1,6 @@
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
-import { useMachineAddress } from '../../api/addresses';
+import { httpPortSuffix, useMachineAddress } from '../../api/addresses';
 import { type Change, loadHistory } from '../../api/history';
 import { useHomeNetwork } from '../../api/home-network';
 import { catalogName } from '../../api/packages';
@@ -90,7 +90,7 @@ function AppFacts({ app }: { app: App }) {
         >
           <b>{status.url}</b>
           {spec.hostNames?.map((name) => (
-            <div key={name}>{name}</div>
+            <div key={name}>{addedAddress(name, status.domainUrl)}</div>
           ))}
         </Fact>
       )}
@@ -137,6 +137,11 @@ function AppFacts({ app }: { app: App }) {
       ))}
     </Facts>
   );
+}
+
+/** At the owner's proxy, an added name has that proxy's scheme and port. */
+function addedAddress(name: string, domainUrl?: string | null): string {
+  return domainUrl && new URL(domainUrl).hostname === name ? domainUrl : name + httpPortSuffix();
 }
 
 /** Only the author of a compose file can act on a note about one of its lines. */

@@ -1,4 +1,4 @@
-import { useMachineAddress } from '../../api/addresses';
+import { httpPortSuffix, useMachineAddress } from '../../api/addresses';
 import { openedBundle } from '../../api/bundle';
 import { useObjects } from '../../api/live';
 import type { App, MdnsName, Route, Share } from '../../api/resources';
@@ -102,12 +102,14 @@ function appOf({ metadata }: Route, apps: App[]): App | undefined {
   );
 }
 
-/** Only the first name of an app and that in the domain can be secure. The others share the port of its plain address. */
+/** Only the first name of an app, and that in the domain or at the owner's proxy, can be secure. The others share one port. */
 function urlOf(host: string, { status }: Route, app?: App): string {
   if (host === status?.domainHost) return app?.status?.domainUrl ?? `https://${host}`;
+  const domainUrl = app?.status?.domainUrl;
+  if (domainUrl && new URL(domainUrl).hostname === host) return domainUrl;
   const own = new URL(app?.status?.url ?? `http://${host}`);
   if (own.hostname === host) return own.origin;
-  return own.protocol === 'http:' && own.port ? `http://${host}:${own.port}` : `http://${host}`;
+  return own.protocol === 'http:' && own.port ? `http://${host}:${own.port}` : `http://${host}${httpPortSuffix()}`;
 }
 
 /** The addresses in a support bundle belong to another home. */

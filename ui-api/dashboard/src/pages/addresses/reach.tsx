@@ -10,14 +10,15 @@ import { Field, Select } from '../../ui/field';
 import { Failure } from '../../ui/states';
 
 const texts = t.reach;
-const LISTS = ['networks', 'proxies', 'hostNames', 'underscoreHeaders'] as const;
+const LISTS = ['networks', 'proxies', 'trustedProxies', 'hostNames', 'underscoreHeaders'] as const;
 type Spec = HomeNetwork['spec'];
 /** Only what the person has touched, so that saving keeps another admin's change of the rest. */
-type Edits = Pick<Spec, 'reach'> & Partial<Record<(typeof LISTS)[number], string>>;
+type Edits = Pick<Spec, 'reach'> & Partial<Record<(typeof LISTS)[number] | 'proxyUrl', string>>;
 
-function specOf({ reach, ...lists }: Edits): Spec {
+function specOf({ reach, proxyUrl, ...lists }: Edits): Spec {
   const entries = Object.entries(lists).map(([name, text]) => [name, text.split(/[\s,]+/).filter(Boolean)]);
-  return { reach, ...Object.fromEntries(entries) };
+  const url = proxyUrl === undefined ? [] : [['proxyUrl', proxyUrl.trim() || null]];
+  return { reach, ...Object.fromEntries([...entries, ...url]) };
 }
 
 /** The form is far down its page. It waits for a frame, because the router first scrolls to the top. */
@@ -72,6 +73,15 @@ export function Reach() {
           onChange={({ target }) => edit({ [name]: target.value })}
         />
       ))}
+      <Field
+        label={texts.proxyUrl.label}
+        hint={texts.proxyUrl.hint}
+        problem={causes.find(({ field }) => field === 'spec.proxyUrl')?.message}
+        value={edits.proxyUrl ?? home.spec.proxyUrl ?? ''}
+        autoCapitalize="none"
+        spellCheck={false}
+        onChange={({ target }) => edit({ proxyUrl: target.value })}
+      />
       {save.error && causes.length === 0 && <Failure title={texts.failed} error={save.error} />}
       <div className="acts">
         <Button type="submit" unavailable={save.unavailable}>

@@ -1,4 +1,5 @@
 /** The sign-in to Tailscale or Headscale, for admins. */
+import { httpPortSuffix } from '../../api/addresses';
 import { changeRemoteAccess } from '../../api/remote';
 import type { RemoteAccess } from '../../api/resources';
 import { SheetButton } from '../../components/sheet-button';
@@ -26,7 +27,7 @@ export function TailscaleSection({ access }: { access?: RemoteAccess }) {
       )}
       {name && (
         <p className="soft">
-          {texts.at(name)} {day && texts.expires(day)}
+          {texts.at(name + httpPortSuffix())} {day && texts.expires(day)}
         </p>
       )}
       {advice?.map((line) => (

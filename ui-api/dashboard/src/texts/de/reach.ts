@@ -13,6 +13,14 @@ export const reach: Translation['reach'] = {
     label: 'Tunnel und Proxys',
     hint: 'Die Adressen, von denen sie Besucher weiterreichen. Diese gelten dann nicht als zu Hause. Trage dieses Gerät nicht ein.',
   },
+  trustedProxies: {
+    label: 'Dein eigener Reverse Proxy',
+    hint: 'Die Adressen, von denen er sich verbindet. Hearth glaubt, was er über seine Besucher meldet, und weist ab, wer nicht zu Hause ist.',
+  },
+  proxyUrl: {
+    label: 'Adresse des Dashboards an deinem Proxy',
+    hint: 'Zum Beispiel https://hearth.example.org. Einladungen und die Anmeldung in Apps verwenden sie, und Apps starten eventuell neu.',
+  },
   hostNames: {
     label: 'Weitere Namen des Dashboards',
     hint: 'Namen, die dein Router oder DNS zu diesem Server leitet. Einladungen verwenden den ersten.',

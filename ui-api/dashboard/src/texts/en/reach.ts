@@ -11,6 +11,14 @@ export const reach = {
     label: 'Tunnels and proxies',
     hint: 'The addresses from which they pass on visitors, who then do not count as being at home. Do not name this device.',
   },
+  trustedProxies: {
+    label: 'Your own reverse proxy',
+    hint: 'The addresses from which it connects. Hearth believes what it reports about its visitors, and refuses those who are not at home.',
+  },
+  proxyUrl: {
+    label: 'Address of the dashboard at your proxy',
+    hint: 'For example https://hearth.example.org. Invitations and the sign-in of apps use it, and apps may restart.',
+  },
   hostNames: {
     label: 'More names of the dashboard',
     hint: 'Names that your router or DNS leads to this server. Invitations use the first.',

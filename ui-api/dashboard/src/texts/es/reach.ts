@@ -13,6 +13,14 @@ export const reach: Translation['reach'] = {
     label: 'Túneles y proxies',
     hint: 'Las direcciones desde las que reenvían a los visitantes, que entonces no cuentan como de casa. No pongas este dispositivo.',
   },
+  trustedProxies: {
+    label: 'Tu propio proxy inverso',
+    hint: 'Las direcciones desde las que se conecta. Hearth cree lo que indica sobre sus visitantes y rechaza a quienes no están en casa.',
+  },
+  proxyUrl: {
+    label: 'Dirección del panel en tu proxy',
+    hint: 'Por ejemplo, https://hearth.example.org. La usan las invitaciones y el inicio de sesión de las apps, y estas pueden reiniciarse.',
+  },
   hostNames: {
     label: 'Más nombres del panel',
     hint: 'Nombres que tu router o tu DNS dirige a este servidor. Las invitaciones usan el primero.',

@@ -17,6 +17,14 @@ export const reach: Translation['reach'] = {
     label: 'Tunnels et proxys',
     hint: 'Les adresses depuis lesquelles ils relaient des visiteurs, qui ne sont alors pas considérés comme à la maison. N’indiquez pas cet appareil.',
   },
+  trustedProxies: {
+    label: 'Votre propre proxy inverse',
+    hint: 'Les adresses depuis lesquelles il se connecte. Hearth croit ce qu’il indique sur ses visiteurs et refuse ceux qui ne sont pas à la maison.',
+  },
+  proxyUrl: {
+    label: 'Adresse du tableau de bord sur votre proxy',
+    hint: 'Par exemple https://hearth.example.org. Les invitations et la connexion aux applis l’utilisent, et celles-ci peuvent redémarrer.',
+  },
   hostNames: {
     label: 'Autres noms du tableau de bord',
     hint: 'Les noms que votre routeur ou votre DNS dirige vers ce serveur. Les invitations utilisent le premier.',

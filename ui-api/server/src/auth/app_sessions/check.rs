@@ -119,10 +119,15 @@ impl Visit<'_> {
         dashboard_hosts().contains(host) || home.host_names().any(|name| name == host)
     }
 
-    /// The added name of the dashboard that shares the longest domain with `host`, and the first of several. Behind
-    /// another proxy, the machine's address leads to that proxy's own page.
+    /// The name of the dashboard at the household's own proxy, if the visitor has its scheme and port. Otherwise the added
+    /// name that shares the longest domain with `host`, and the first of several. Behind another proxy, the machine's
+    /// address leads to that proxy's own page.
     fn find_added_name(&self, host: &str) -> Option<String> {
         let home = hearth_controllers::network::home::load(&self.sessions.store);
+        let entrance = (self.url.scheme(), self.url.port());
+        if let Some(proxy) = home.spec.own_proxy().filter(|proxy| (proxy.scheme, proxy.port) == entrance) {
+            return Some(proxy.host);
+        }
         let shared = |name: &String| {
             name.rsplit('.').zip(host.rsplit('.')).take_while(|(own, other)| own == other).count()
         };

@@ -73,8 +73,8 @@ impl DashboardAddress {
         }
     }
 
-    /// A URL that outlasts a change of the machine's address: with the first name that an admin has added, or else with
-    /// `hearth.local` while that is published. On a rented server it has the name in the Domain.
+    /// A URL that outlasts a change of the machine's address: at the household's own proxy, with the first name that an
+    /// admin has added, or else with `hearth.local` while that is published. On a rented server it has the name in the Domain.
     pub(crate) fn url_by_name(&self, store: &Store) -> Option<String> {
         let port = match self {
             Self::Proxy(_, port) => port,
@@ -84,11 +84,15 @@ impl DashboardAddress {
             }
             Self::Api(_) => return None,
         };
+        let home = load(store).spec;
+        if let Some(proxy) = home.own_proxy() {
+            return Some(proxy.origin());
+        }
         let local = store.find::<MdnsName>(SYSTEM, "hearth");
         let local = local
             .filter(|name| name.status.as_ref().is_some_and(|status| !status.addresses.is_empty()))
             .map(|_| "hearth.local".to_owned());
-        let name = load(store).spec.host_names.into_iter().next().or(local)?;
+        let name = home.host_names.into_iter().next().or(local)?;
         Some(if *port == 80 { format!("http://{name}") } else { format!("http://{name}:{port}") })
     }
 }

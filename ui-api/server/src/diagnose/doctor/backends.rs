@@ -85,27 +85,29 @@ pub(super) async fn check_docker(
     }
 }
 
-pub(super) async fn check_proxy(proxy: &dyn Proxy, clock: &dyn Clock) -> Check {
+/// Also returns the proxy's configuration.
+pub(super) async fn check_proxy(proxy: &dyn Proxy, clock: &dyn Clock) -> (Check, Option<ObservedProxy>) {
     let started_at = clock.elapsed();
     let answer = with_timeout(proxy.read()).await;
     let duration = clock.elapsed().saturating_sub(started_at);
     match answer {
-        Err(error) => Check::failure(
-            "proxy",
-            text!(CaddySilent, "Caddy does not answer: {error}", error = Text::detail(error)),
-            proxy_advice(),
-        ),
-        Ok(observed) => check_proxy_config(&observed, duration),
+        Err(error) => {
+            let message = text!(CaddySilent, "Caddy does not answer: {error}", error = Text::detail(error));
+            (Check::failure("proxy", message, proxy_advice()), None)
+        }
+        Ok(observed) => (check_proxy_config(&observed, duration), Some(observed)),
     }
 }
 
+/// Whether the proxy listens on its HTTP port.
+pub(super) fn is_listening(observed: &ObservedProxy) -> bool {
+    observed.base_problem.as_ref().is_none_or(|it| !observed.routes.is_empty() && !it.contains(".listen "))
+}
+
 fn check_proxy_config(observed: &ObservedProxy, duration: Duration) -> Check {
-    if observed.base_problem.as_ref().is_some_and(|it| observed.routes.is_empty() || it.contains(".listen "))
-    {
-        let next = text!(
-            SeeRoutes,
-            "if that lasts, `hearth get routes -A` says why, such as another program on its port"
-        );
+    if !is_listening(observed) {
+        let next =
+            text!(SeeRoutes, "if that lasts, look for another program on its port with `sudo ss -ltnp`");
         return Check::failure(
             "proxy",
             text!(CaddyNotListening, "Caddy runs, but does not answer at its HTTP port"),

@@ -17,35 +17,35 @@ use crate::resource;
 pub(super) const MAX_NAMED: usize = 5;
 const RECENT_CRASH: SignedDuration = SignedDuration::from_mins(10);
 
-/// Checks that the proxy is ready, and names the port of the apps.
-pub(super) fn check_app_port(store: &Store, addresses: &[IpAddr], port: u16) -> Check {
+/// Only reports a proxy whose container is not ready.
+pub(super) fn check_proxy_container(store: &Store) -> Option<Check> {
     let advice = text!(SeeWhyProxy, "see why with `hearth why container/caddy -n system`");
     let Some(caddy) = store.get(&Key::of::<Container>(SYSTEM, "caddy")) else {
         let next = text!(
             SeeProxyImage,
             "see the proxy's image with `hearth get images`, and `hearth events -n system`"
         );
-        return Check::failure(
+        return Some(Check::failure(
             "edge",
             text!(ProxyNotCreated, "the proxy has not been created yet, since its image is missing"),
             next,
-        );
+        ));
     };
     let (summary, message) = (
         caddy.common().summary.map_or("", Summary::as_str),
         caddy.common().message.clone().unwrap_or_default(),
     );
-    if !caddy.is_ready() {
-        return Check::failure(
+    (!caddy.is_ready()).then(|| {
+        Check::failure(
             "edge",
             text!(AppsUnreachable, "apps are unreachable, since the proxy is {summary}: {message}"),
             advice,
-        );
-    }
-    check_address(addresses, port)
+        )
+    })
 }
 
-fn check_address(addresses: &[IpAddr], port: u16) -> Check {
+/// For a proxy that listens on this port.
+pub(super) fn check_address(addresses: &[IpAddr], port: u16) -> Check {
     match addresses.first() {
         Some(address) => {
             Check::ok("edge", text!(AppsReachable, "apps are reachable on port {port} of {address}"))

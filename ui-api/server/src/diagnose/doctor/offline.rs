@@ -63,7 +63,7 @@ async fn check_backends(config: &Config, clock: &Arc<dyn Clock>) -> Vec<Check> {
     let mut checks = vec![docker];
     // With an agent, the server's account reaches the proxy only from inside its container.
     if config.agent.is_none() {
-        checks.push(backends::check_proxy(&*backends.proxy, &**clock).await);
+        checks.push(backends::check_proxy(&*backends.proxy, &**clock).await.0);
     }
     checks.extend(disk_space::check_docker_disk(observed, &*backends.file_systems).await);
     checks.extend(disk_space::check_data_disks(&backends, &config.data_dir).await);

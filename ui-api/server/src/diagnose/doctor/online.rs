@@ -34,17 +34,17 @@ pub async fn check_server(parts: &ServerParts<'_>) -> Vec<Check> {
     // Without the agent, the checks of the machine and of the controllers would only repeat its failure.
     let is_connected = checks.iter().all(|check| check.status != CheckStatus::Failure);
     let machine = parts.machine.filter(|_| is_connected);
-    if let Some(MachineAccess { backends, http_port, addresses, .. }) = machine {
+    if let Some(machine @ MachineAccess { backends, .. }) = machine {
         let (docker, proxy, names) = tokio::join!(
             backends::check_docker(&*backends.containers, clock),
             backends::check_proxy(&*backends.proxy, clock),
             backends::check_names(&*backends.names)
         );
-        let (docker, observed) = docker;
+        let ((docker, observed), (proxy, configuration)) = (docker, proxy);
         checks.push(docker);
         checks.push(proxy);
         checks.extend((!hearth_controllers::network::home::is_hosted(store)).then_some(names));
-        checks.push(objects::check_app_port(store, &addresses.list(), *http_port));
+        checks.extend(super::ports::check_ports(store, machine, configuration.as_ref()).await);
         checks.extend(disk_space::check_docker_disk(observed, &*backends.file_systems).await);
     }
     if let Some(machine) = machine {

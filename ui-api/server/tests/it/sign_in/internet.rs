@@ -91,6 +91,32 @@ async fn password_from_outside_needs_a_code_and_reveals_nothing() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn trusted_proxy_itself_reaches_only_the_issuer() {
+    const OUTER: &str = "https://hearth.example.org";
+    const GATEWAY: &str = "172.18.0.1";
+    let home = Household::start().await;
+    let server = behind_proxy(&home).await;
+    let headers = [("host", "hearth.example.org"), ("origin", OUTER), ("x-forwarded-for", GATEWAY)];
+    let body = json!({ "user": "ana", "password": PASSWORD });
+    let unnamed = send(&server, ("POST", "/hearth/v1/session"), &headers, body).await;
+    assert!(unnamed.text.contains(GATEWAY) && unnamed.text.contains("trustedProxies"), "{}", unnamed.text);
+
+    let spec = json!({ "hostNames": ["hearth.example.org"], "trustedProxies": ["172.18.0.0/16"], "proxyUrl": OUTER });
+    ok(home.root.merge(HOME, &json!({ "spec": spec })).await);
+    // The issuer answers 404, since no app uses it.
+    for (visitor, path, expected) in [
+        ("192.168.1.9", "/", 200),
+        (GATEWAY, "/", 403),
+        ("1.2.3", "/", 403),
+        (GATEWAY, "/hearth/oidc/keys", 404),
+        (GATEWAY, "/hearth/oidc/authorize", 403),
+        (STRANGER, "/hearth/oidc/keys", 403),
+    ] {
+        assert_eq!(status(&server, visitor, OUTER, path).await, expected, "{visitor} at {path}");
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn stranger_gets_sign_in_pages_until_dashboard_is_exposed() {
     let home = Household::start().await;
     let (server, store) = (behind_proxy(&home).await, &home.running.store);

@@ -13,6 +13,7 @@ use hearth_backends::proxy::{
 use super::{Fixture, fixture, free_port};
 
 mod machines;
+mod trusted;
 
 /// Serves an app as `a.local` and at a new port, which it returns.
 async fn serve_app(fixture: &Fixture) -> u16 {
@@ -364,6 +365,7 @@ async fn stranger_is_refused_at_every_port_with_and_without_server() {
     let (socket, observed) = (fixture.directory.path().join("api.sock"), fixture.proxy.read().await.unwrap());
     let home = HomeOnly {
         is_hosted: false,
+        issuer: None,
         networks: vec!["192.168.0.0/16".into()],
         public_hosts: vec!["b.local".into()],
         socket: Some(socket.display().to_string()),
@@ -404,6 +406,7 @@ async fn public_host_answers_strangers_only_over_https() {
         public_hosts: route.hosts.clone(),
         socket: None,
         is_hosted: false,
+        issuer: None,
     };
     let neighbour = ProxyRoute { id: "b".into(), hosts: vec!["b.local".into()], ..route.clone() };
     let listeners = Listeners { home_only: Some(home), ..observed.listeners };
