@@ -5,7 +5,7 @@ use std::time::Duration;
 use clap::Args;
 use hearth_backends::snapshots::rounded_up;
 use hearth_kinds::r#move::MovePhase;
-use hearth_kinds::{App, Move};
+use hearth_kinds::{App, AppSpec, Move};
 use hearth_meta::node::node_of_value;
 use hearth_meta::{Reason, Text};
 use http::Method;
@@ -108,6 +108,11 @@ async fn move_app(args: &MoveApp, app: &Target, client: &Client, out: &Output) -
             .await?;
         out.record(app, "changed");
     }
+    if let Some(ports) = name_ports(&spec).filter(|_| node != machine) {
+        out.note(&format!(
+            "{ports} will answer at the address of {machine} instead of that of {node}; `hearth machine list` shows both"
+        ));
+    }
     if args.dry_run {
         out.note("the request is valid; nothing was changed (dry run)");
         return Ok(Exit::Done);
@@ -122,6 +127,13 @@ async fn move_app(args: &MoveApp, app: &Target, client: &Client, out: &Output) -
         return Ok(Exit::Done);
     }
     follow(app, machine, client, out).await
+}
+
+/// The ports of an app that do not pass the proxy, and therefore move with it.
+fn name_ports(spec: &AppSpec) -> Option<String> {
+    let ports = spec.permissions.ports.iter().map(|it| format!("port {}/{}", it.host_port, it.protocol));
+    let others = spec.permissions.host_network.then(|| "the ports that the app opens itself".to_owned());
+    Some(Vec::from_iter(ports.chain(others)).join(", ")).filter(|ports| !ports.is_empty())
 }
 
 async fn follow(app: &Target, machine: &str, client: &Client, out: &Output) -> Outcome {
@@ -140,7 +152,7 @@ async fn follow(app: &Target, machine: &str, client: &Client, out: &Output) -> O
             _ if spec.node.as_deref().unwrap_or(node) != machine => {
                 return Err(Failure::new(Exit::Unhealthy, "the move was cancelled"));
             }
-            (Some((_, record)), _) => Some(describe(record)?),
+            (Some((_, record)), _) => Some(describe(record, machine)?),
             (None, Some(failure)) if node != machine => {
                 let failure = Failure::new(Exit::Unhealthy, format!("{app} stays on {node}. {failure}"));
                 return Err(failure.hint(format!(
@@ -189,11 +201,15 @@ fn is_releasing(record: &Move) -> bool {
     record.phase() == MovePhase::Releasing && matches!(reason, Some(Reason::Starting | Reason::Applying))
 }
 
-/// Fails if a person has to act.
-fn describe(record: &Move) -> Result<String, Failure> {
+/// Fails if a person has to act before the app can go to `machine`.
+fn describe(record: &Move, machine: &str) -> Result<String, Failure> {
     let common = record.status.clone().unwrap_or_default().common;
     let message = common.message.as_ref().map_or_else(|| "Checking the machine".into(), as_progress);
     if matches!(common.reason, Some(Reason::ApprovalRequired | Reason::ImagePullFailed)) {
+        // A move that was just cancelled still has its former status.
+        if record.spec.to != machine {
+            return Ok("Giving up the move".into());
+        }
         return Err(Failure::new(Exit::Unhealthy, message)
             .hint("the app keeps running, and the move then continues by itself"));
     }
@@ -237,4 +253,32 @@ async fn discard_copy(args: &MoveApp, app: &Target, client: &Client, out: &Outpu
     out.record(&target, result);
     out.line(&format!("{result} the old copy of {app} on {machine}"));
     Ok(Exit::Done)
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::{Move, describe, name_ports};
+
+    #[test]
+    fn cancelled_move_does_not_report_what_it_waited_for() {
+        let record: Move = serde_json::from_value(json!({
+            "apiVersion": "hearth.dev/v1", "kind": "Move", "metadata": { "name": "forge" },
+            "spec": { "app": "forge", "instance": "1", "from": "main", "to": "attic" },
+            "status": { "reason": "ImagePullFailed", "message": "no such image" },
+        }))
+        .unwrap();
+        assert_eq!(describe(&record, "main").ok().as_deref(), Some("Giving up the move"));
+        assert_eq!(describe(&record, "attic").err().unwrap().message, "no such image");
+    }
+
+    #[test]
+    fn names_the_ports_that_change_their_address() {
+        let ssh = json!({ "ports": [{ "name": "ssh", "containerPort": 22, "hostPort": 2222 }] });
+        for (permissions, expected) in [(ssh, Some("port 2222/tcp")), (json!({}), None)] {
+            let spec = serde_json::from_value(json!({ "permissions": permissions })).unwrap();
+            assert_eq!(name_ports(&spec).as_deref(), expected);
+        }
+    }
 }
