@@ -31,7 +31,10 @@ use hearth_meta::text;
 use crate::admit::{self, Value as AdmitValue};
 use crate::errors::ValidationErrors;
 use crate::node::{Map, Node};
-use crate::package::{COMPOSE_FILE, PACKAGE_FILE, PROVIDED_VARIABLES, PackageFile, RequestedPermissions};
+use crate::package::{
+    COMPOSE_FILE, MAIL_PREFIX, PACKAGE_FILE, PROVIDED_VARIABLES, PackageFile, RequestedMail,
+    RequestedPermissions,
+};
 
 mod report;
 mod siblings;
@@ -255,6 +258,9 @@ fn convert(conversion: &mut Conversion<'_>, root: &mut Node) -> Option<ImportedP
     let compose = render::compose(&services, &sections);
     let mut file = describe::package(conversion, &services, &compose);
     file.spec.requires_https = conversion.main.needs_https;
+    file.spec.permissions.mail = compose
+        .contains(&format!("${{{MAIL_PREFIX}"))
+        .then(|| RequestedMail { reason: "The compose file uses Hearth's mail server".to_owned() });
     let package = ImportedPackage { file, compose };
     review::report_encrypted(conversion, &package);
     verify_admission(&package, &mut conversion.report);

@@ -30,7 +30,8 @@ mod tests;
 pub use embedded::{EmbeddedPackage, embedded_packages};
 pub use permissions::{
     FolderAccess, GRANTABLE_CAPABILITIES, Need, PortProtocol, RequestedApp, RequestedCapability,
-    RequestedDevice, RequestedFolder, RequestedHostNetwork, RequestedPermissions, RequestedPort,
+    RequestedDevice, RequestedFolder, RequestedHostNetwork, RequestedMail, RequestedPermissions,
+    RequestedPort,
 };
 pub use spec::{
     Access, Category, Choice, DataClass, DataPath, FirstSignIn, GeneratedSecret, Links, PackageHook,
@@ -44,7 +45,7 @@ pub const PACKAGE_FILE: &str = "package.yaml";
 pub const COMPOSE_FILE: &str = "compose.yaml";
 
 /// Variables that Hearth sets for every app. A `compose.yaml` has defaults for them, so that it runs without Hearth.
-pub const PROVIDED_VARIABLES: [(&str, &str); 9] = [
+pub const PROVIDED_VARIABLES: [(&str, &str); 15] = [
     ("TZ", "the time zone of the machine"),
     ("HEARTH_APP_URL", "the app's URL without a slash at the end, such as http://photos.local"),
     ("HEARTH_APP_HOST", "the app's host name, such as photos.local"),
@@ -54,7 +55,18 @@ pub const PROVIDED_VARIABLES: [(&str, &str); 9] = [
     ("HEARTH_PROXY_NETWORK", "the subnet from which the reverse proxy connects, such as 10.89.0.0/16"),
     ("HEARTH_OIDC_ISSUER", "the issuer of the sign-in with OpenID Connect; empty while that is off"),
     ("HEARTH_OIDC_CLIENT_ID", "the app's client ID at that issuer; empty while the sign-in is off"),
+    ("HEARTH_MAIL_HOST", "the home's mail server; like the next five, empty unless the app gets that"),
+    ("HEARTH_MAIL_PORT", "the port of the mail server"),
+    ("HEARTH_MAIL_SECURITY", "how the connection to it is encrypted: starttls, tls or none"),
+    ("HEARTH_MAIL_USER", "the account at the mail server; empty if that needs none"),
+    (MAIL_PASSWORD, "the password of that account, which is a secret"),
+    ("HEARTH_MAIL_FROM", "the address of the sender, such as home@example.org"),
 ];
+
+/// How the variables of the permission `mail` begin.
+pub const MAIL_PREFIX: &str = "HEARTH_MAIL_";
+/// The only one of [`PROVIDED_VARIABLES`] that is secret.
+pub const MAIL_PASSWORD: &str = "HEARTH_MAIL_PASSWORD";
 
 /// The content of `package.yaml`.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]

@@ -8,6 +8,7 @@ pub mod image;
 pub mod volume;
 pub mod snapshot;
 pub mod network;
+pub mod mail_server;
 pub mod app;
 pub mod container;
 pub mod shared_databases;

@@ -13,6 +13,12 @@ services:
       OIDC_CLIENT_ID: ${HEARTH_OIDC_CLIENT_ID:-}
       OIDC_CLIENT_SECRET: ${HEARTH_OIDC_CLIENT_SECRET:-}
       GITEA__oauth2_client__ENABLE_AUTO_REGISTRATION: ${HEARTH_OIDC_ISSUER:+true}
+      HEARTH_MAIL_HOST: ${HEARTH_MAIL_HOST:-}
+      HEARTH_MAIL_PORT: ${HEARTH_MAIL_PORT:-}
+      HEARTH_MAIL_SECURITY: ${HEARTH_MAIL_SECURITY:-}
+      HEARTH_MAIL_USER: ${HEARTH_MAIL_USER:-}
+      HEARTH_MAIL_PASSWORD: ${HEARTH_MAIL_PASSWORD:-}
+      HEARTH_MAIL_FROM: ${HEARTH_MAIL_FROM:-}
       GITEA__database__DB_TYPE: sqlite3
       GITEA__security__INSTALL_LOCK: "true"
       GITEA__security__SECRET_KEY: ${SECRET_KEY:?set a long random text}
@@ -40,7 +46,8 @@ services:
 configs:
   # The image writes the settings and then runs this script. It creates the administrator before the pages answer, and
   # only if there is no account at all. Gitea keeps the sign-in with Hearth in its database, and saves it only while the
-  # issuer answers, which may be later after a boot.
+  # issuer answers, which may be later after a boot. The mail server goes into a temporary copy of the settings, so that
+  # its password is in no backup, and the owner's own mail settings apply again without it.
   first-start:
     content: |
       set -e
@@ -69,4 +76,17 @@ configs:
       if ! use_hearth; then
         until sleep 10 && use_hearth; do :; done &
       fi
-      exec gitea -c "$$GITEA_APP_INI" web
+      settings=$$GITEA_APP_INI
+      if [ -n "$$HEARTH_MAIL_HOST" ]; then
+        case $$HEARTH_MAIL_SECURITY in tls) protocol=smtps ;; none) protocol=smtp ;; *) protocol=smtp+starttls ;; esac
+        settings=$${GITEA_TEMP:-/tmp}/with-mail.ini
+        {
+          cat "$$GITEA_APP_INI"
+          printf '\n[mailer]\n'
+          # Between three quotes, every character stands for itself.
+          printf '%s = """%s"""\n' ENABLED true PROTOCOL "$$protocol" SMTP_ADDR "$$HEARTH_MAIL_HOST" \
+            SMTP_PORT "$$HEARTH_MAIL_PORT" USER "$$HEARTH_MAIL_USER" PASSWD "$$HEARTH_MAIL_PASSWORD" FROM "$$HEARTH_MAIL_FROM"
+        } > "$$settings"
+      fi
+      unset HEARTH_MAIL_PASSWORD
+      exec gitea -c "$$settings" web

@@ -2,12 +2,12 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: gitea }
 spec:
-  version: 1.27.2-4
+  version: 1.27.2-5
   follow: "*.*.*-rootless"
   releaseNotes: >-
     People can sign in with their Hearth account, once you turn that on at the app's page. Visitors cannot register,
     unless you allow it. Existing accounts and their passwords stay as they are. On a joined machine, Gitea shows that
-    machine's address for SSH.
+    machine's address for SSH. Gitea can send mail through your mail server, once you allow that in its configuration.
   title: Gitea
   summary: Your own place for code and its history
   description: |
@@ -28,6 +28,7 @@ spec:
   permissions:
     ports:
       - { name: ssh, containerPort: 2222, protocol: TCP, hostPort: 2222, need: Recommended, reason: Git can use SSH keys instead of passwords }
+    mail: { reason: Sends links to reset a password }
   questions:
     - name: DISABLE_REGISTRATION
       title: Only the administrator creates accounts

@@ -3,6 +3,7 @@ services:
     image: ghcr.io/n8n-io/n8n:2.36.5
     restart: unless-stopped
     user: "1000:1000"
+    entrypoint: ["tini", "--", "/bin/sh", "/with-mail.sh"]
     environment:
       TZ: ${TZ:-Etc/UTC}
       GENERIC_TIMEZONE: ${TZ:-Etc/UTC}
@@ -12,6 +13,15 @@ services:
       N8N_PROXY_HOPS: "1"
       # Otherwise nobody can sign in over http.
       N8N_SECURE_COOKIE: "false"
+      HEARTH_MAIL_HOST: ${HEARTH_MAIL_HOST:-}
+      HEARTH_MAIL_PORT: ${HEARTH_MAIL_PORT:-}
+      HEARTH_MAIL_SECURITY: ${HEARTH_MAIL_SECURITY:-}
+      HEARTH_MAIL_USER: ${HEARTH_MAIL_USER:-}
+      HEARTH_MAIL_PASSWORD: ${HEARTH_MAIL_PASSWORD:-}
+      HEARTH_MAIL_FROM: ${HEARTH_MAIL_FROM:-}
+    configs:
+      - source: with-mail
+        target: /with-mail.sh
     ports:
       - "5678:5678"
     volumes:
@@ -23,3 +33,16 @@ services:
       timeout: 10s
       retries: 5
       start_period: 2m
+
+configs:
+  # n8n removes spaces and one pair of quotes around a value, so a password that has them gets another pair.
+  with-mail:
+    content: |
+      if [ -n "$$HEARTH_MAIL_HOST" ]; then
+        export N8N_EMAIL_MODE=smtp N8N_SMTP_HOST="$$HEARTH_MAIL_HOST" N8N_SMTP_PORT="$$HEARTH_MAIL_PORT" \
+          N8N_SMTP_USER="$$HEARTH_MAIL_USER" N8N_SMTP_PASS="$$HEARTH_MAIL_PASSWORD" N8N_SMTP_SENDER="$$HEARTH_MAIL_FROM" \
+          N8N_SMTP_SSL=false N8N_SMTP_STARTTLS=false
+        case $$HEARTH_MAIL_SECURITY in tls) N8N_SMTP_SSL=true ;; starttls) N8N_SMTP_STARTTLS=true ;; esac
+        case $$N8N_SMTP_PASS in \"* | \'* | ' '* | *' ') N8N_SMTP_PASS=\"$$N8N_SMTP_PASS\" ;; esac
+      fi
+      exec /docker-entrypoint.sh

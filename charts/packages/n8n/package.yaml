@@ -3,9 +3,10 @@ kind: Package
 metadata: { name: n8n }
 spec:
   # No tags are followed, because previews have tags of the same form as releases.
-  version: 2.36.5-2
+  version: 2.36.5-3
   releaseNotes: >-
     An update counts as working only after n8n has converted its database.
+    n8n can send mail through your mail server, once you allow that in its configuration.
   title: n8n
   summary: Lets your apps do routine work for you
   description: |
@@ -24,6 +25,7 @@ spec:
   permissions:
     apps:
       - { name: "*", need: Optional, reason: Workflows call this app }
+    mail: { reason: "Sends invitations, and links to reset a password" }
   firstSignIn:
     visitorBecomesAdmin: true
     note: Create the owner's account.

@@ -2,6 +2,8 @@ services:
   nextcloud:
     image: nextcloud:34.0.3
     restart: unless-stopped
+    entrypoint: ["/bin/sh", "/with-mail.sh"]
+    command: ["/entrypoint.sh", "apache2-foreground"]
     depends_on:
       database: { condition: service_healthy }
       valkey: { condition: service_healthy }
@@ -26,7 +28,15 @@ services:
       OIDC_ISSUER: ${HEARTH_OIDC_ISSUER:-}
       OIDC_CLIENT_ID: ${HEARTH_OIDC_CLIENT_ID:-}
       OIDC_CLIENT_SECRET: ${HEARTH_OIDC_CLIENT_SECRET:-}
+      HEARTH_MAIL_HOST: ${HEARTH_MAIL_HOST:-}
+      HEARTH_MAIL_PORT: ${HEARTH_MAIL_PORT:-}
+      HEARTH_MAIL_SECURITY: ${HEARTH_MAIL_SECURITY:-}
+      HEARTH_MAIL_USER: ${HEARTH_MAIL_USER:-}
+      HEARTH_MAIL_PASSWORD: ${HEARTH_MAIL_PASSWORD:-}
+      HEARTH_MAIL_FROM: ${HEARTH_MAIL_FROM:-}
     configs:
+      - source: with-mail
+        target: /with-mail.sh
       - source: trusted-names
         target: /docker-entrypoint-hooks.d/before-starting/trusted-names.sh
         # The image skips a script that is not executable.
@@ -56,12 +66,22 @@ services:
   jobs:
     image: nextcloud:34.0.3
     restart: unless-stopped
-    entrypoint: ["/cron.sh"]
+    entrypoint: ["/bin/sh", "/with-mail.sh"]
+    command: ["/cron.sh"]
     depends_on:
       nextcloud: { condition: service_healthy }
     environment:
       TZ: ${TZ:-Etc/UTC}
       REDIS_HOST: valkey
+      HEARTH_MAIL_HOST: ${HEARTH_MAIL_HOST:-}
+      HEARTH_MAIL_PORT: ${HEARTH_MAIL_PORT:-}
+      HEARTH_MAIL_SECURITY: ${HEARTH_MAIL_SECURITY:-}
+      HEARTH_MAIL_USER: ${HEARTH_MAIL_USER:-}
+      HEARTH_MAIL_PASSWORD: ${HEARTH_MAIL_PASSWORD:-}
+      HEARTH_MAIL_FROM: ${HEARTH_MAIL_FROM:-}
+    configs:
+      - source: with-mail
+        target: /with-mail.sh
     volumes:
       - ./html:/var/www/html
       - ./files:/var/www/html/data
@@ -156,3 +176,16 @@ configs:
         until save_provider; do sleep 600; done &
       fi
       exit 0
+
+  # Variables that begin with NC_ take precedence over config.php, and Nextcloud does not save them there. It would save
+  # the image's own variables for mail, with the password. It uses STARTTLS whenever the server offers that.
+  with-mail:
+    content: |
+      if [ -n "$$HEARTH_MAIL_HOST" ]; then
+        case $$HEARTH_MAIL_SECURITY in tls) secure=ssl ;; *) secure= ;; esac
+        export NC_mail_smtpmode=smtp NC_mail_smtphost="$$HEARTH_MAIL_HOST" NC_mail_smtpport="$$HEARTH_MAIL_PORT" \
+          NC_mail_smtpsecure="$$secure" NC_mail_smtpauth="$${HEARTH_MAIL_USER:+1}" NC_mail_smtpname="$$HEARTH_MAIL_USER" \
+          NC_mail_smtppassword="$$HEARTH_MAIL_PASSWORD" \
+          NC_mail_from_address="$${HEARTH_MAIL_FROM%@*}" NC_mail_domain="$${HEARTH_MAIL_FROM#*@}"
+      fi
+      exec "$$@"

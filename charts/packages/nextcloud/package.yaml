@@ -2,12 +2,13 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: nextcloud }
 spec:
-  version: 34.0.3-4
+  version: 34.0.3-5
   follow: "*.*.*"
   upgradeFrom: "33"
   releaseNotes: >-
     People can sign in with their Hearth account, once you turn that on at the app's page. They get the Nextcloud account
     of the same name. While the sign-in is on, Nextcloud may call addresses in your home, unless its settings forbid that.
+    Nextcloud can send mail through your mail server, once you allow that in its configuration.
   title: Nextcloud
   summary: Files, calendars and contacts for the whole family
   description: |
@@ -33,6 +34,8 @@ spec:
   migrationDeadlineSeconds: 7200
   oidc:
     redirects: [/apps/user_oidc/code, /index.php/apps/user_oidc/code]
+  permissions:
+    mail: { reason: "Sends invitations, notices of shared files, and links to reset a password" }
   secrets:
     - { name: ADMIN_PASSWORD, bytes: 9 }
     - { name: DB_PASSWORD }

@@ -15,6 +15,12 @@ services:
       NTFY_CACHE_FILE: /var/lib/ntfy/messages.db
       NTFY_ATTACHMENT_CACHE_DIR: /var/cache/ntfy
       NTFY_UPSTREAM_BASE_URL: ${IPHONE_RELAY:-}
+      HEARTH_MAIL_HOST: ${HEARTH_MAIL_HOST:-}
+      HEARTH_MAIL_PORT: ${HEARTH_MAIL_PORT:-}
+      HEARTH_MAIL_SECURITY: ${HEARTH_MAIL_SECURITY:-}
+      HEARTH_MAIL_USER: ${HEARTH_MAIL_USER:-}
+      HEARTH_MAIL_PASSWORD: ${HEARTH_MAIL_PASSWORD:-}
+      HEARTH_MAIL_FROM: ${HEARTH_MAIL_FROM:-}
     configs:
       - source: first-start
         target: /first-start.sh
@@ -41,4 +47,11 @@ configs:
         NTFY_PASSWORD=$$FIRST_PASSWORD ntfy user add --role=admin admin
       fi
       unset FIRST_PASSWORD
+      if [ "$$HEARTH_MAIL_SECURITY" = tls ]; then
+        echo "ntfy sends no mail, because it does not support TLS from the first byte; enter the mail server with STARTTLS" >&2
+      elif [ -n "$$HEARTH_MAIL_HOST" ]; then
+        case $$HEARTH_MAIL_HOST in *:*) host=[$$HEARTH_MAIL_HOST] ;; *) host=$$HEARTH_MAIL_HOST ;; esac
+        export NTFY_SMTP_SENDER_ADDR="$$host:$$HEARTH_MAIL_PORT" NTFY_SMTP_SENDER_FROM="$$HEARTH_MAIL_FROM" \
+          NTFY_SMTP_SENDER_USER="$$HEARTH_MAIL_USER" NTFY_SMTP_SENDER_PASS="$$HEARTH_MAIL_PASSWORD"
+      fi
       exec ntfy serve

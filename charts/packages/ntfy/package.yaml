@@ -2,8 +2,9 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: ntfy }
 spec:
-  version: 2.27.0
+  version: 2.27.0-2
   follow: "v*.*.*"
+  releaseNotes: ntfy can send mail through your mail server, once you allow that in its configuration.
   title: ntfy
   summary: Notifications from your home on your phone
   description: |
@@ -20,6 +21,8 @@ spec:
   mainService: ntfy
   mainPort: 80
   memory: 128Mi
+  permissions:
+    mail: { reason: All who may send to a topic can also have the message mailed to any address }
   questions:
     - name: VISITOR_ACCESS
       title: What visitors may do without an account

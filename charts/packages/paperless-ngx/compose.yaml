@@ -2,6 +2,7 @@ services:
   paperless:
     image: ghcr.io/paperless-ngx/paperless-ngx:3.0.5
     restart: unless-stopped
+    entrypoint: ["/bin/sh", "/with-mail.sh"]
     depends_on:
       valkey: { condition: service_healthy }
     environment:
@@ -29,6 +30,15 @@ services:
       PAPERLESS_ACCOUNT_DEFAULT_HTTP_PROTOCOL: http
       # New accounts have no permissions. They join this group if it exists.
       PAPERLESS_SOCIAL_ACCOUNT_DEFAULT_GROUPS: ${HEARTH_OIDC_ISSUER:+Hearth}
+      HEARTH_MAIL_HOST: ${HEARTH_MAIL_HOST:-}
+      HEARTH_MAIL_PORT: ${HEARTH_MAIL_PORT:-}
+      HEARTH_MAIL_SECURITY: ${HEARTH_MAIL_SECURITY:-}
+      HEARTH_MAIL_USER: ${HEARTH_MAIL_USER:-}
+      HEARTH_MAIL_PASSWORD: ${HEARTH_MAIL_PASSWORD:-}
+      HEARTH_MAIL_FROM: ${HEARTH_MAIL_FROM:-}
+    configs:
+      - source: with-mail
+        target: /with-mail.sh
     ports:
       - "8000:8000"
     volumes:
@@ -54,3 +64,18 @@ services:
       interval: 10s
       timeout: 5s
       retries: 5
+
+configs:
+  # Paperless takes an empty host for a mail server, and does not start with an empty port. Its TLS means STARTTLS.
+  with-mail:
+    content: |
+      if [ -n "$$HEARTH_MAIL_HOST" ]; then
+        export PAPERLESS_EMAIL_HOST="$$HEARTH_MAIL_HOST" PAPERLESS_EMAIL_PORT="$$HEARTH_MAIL_PORT" \
+          PAPERLESS_EMAIL_HOST_USER="$$HEARTH_MAIL_USER" PAPERLESS_EMAIL_HOST_PASSWORD="$$HEARTH_MAIL_PASSWORD" \
+          PAPERLESS_EMAIL_FROM="$$HEARTH_MAIL_FROM"
+        case $$HEARTH_MAIL_SECURITY in
+          tls) export PAPERLESS_EMAIL_USE_SSL=true ;;
+          starttls) export PAPERLESS_EMAIL_USE_TLS=true ;;
+        esac
+      fi
+      exec /init

@@ -2,12 +2,13 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: paperless-ngx }
 spec:
-  version: 3.0.5-3
+  version: 3.0.5-4
   follow: "*.*.*"
   upgradeFrom: "2.20.15"
   releaseNotes: >-
     People can sign in with their Hearth account, once you turn that on at the app's page. Those who have an account in
     Paperless connect it under My Profile first. Existing accounts and their passwords stay as they are.
+    Paperless can send mail through your mail server, once you allow that in its configuration.
   title: Paperless-ngx
   summary: Letters and receipts, scanned and found in seconds
   description: |
@@ -36,6 +37,7 @@ spec:
         access: Write
         need: Recommended
         reason: Takes what a scanner saves out of this folder and files it
+    mail: { reason: "Sends documents, and links to reset a password" }
   questions:
     - name: OCR_LANGUAGE
       title: Language of most papers

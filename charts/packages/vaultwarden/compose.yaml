@@ -9,6 +9,15 @@ services:
       # The limit for wrong passwords applies to each device, not to all of them together.
       IP_HEADER: X-Forwarded-For
       IP_HEADER_TRUSTED_PROXIES: ${HEARTH_PROXY_NETWORK:-172.16.0.0/12}
+      HEARTH_MAIL_HOST: ${HEARTH_MAIL_HOST:-}
+      HEARTH_MAIL_PORT: ${HEARTH_MAIL_PORT:-}
+      HEARTH_MAIL_SECURITY: ${HEARTH_MAIL_SECURITY:-}
+      HEARTH_MAIL_USER: ${HEARTH_MAIL_USER:-}
+      HEARTH_MAIL_PASSWORD: ${HEARTH_MAIL_PASSWORD:-}
+      HEARTH_MAIL_FROM: ${HEARTH_MAIL_FROM:-}
+    configs:
+      - source: with-mail
+        target: /etc/vaultwarden.d/with-mail.sh
     ports:
       - "8080:80"
     volumes:
@@ -19,3 +28,13 @@ services:
       timeout: 10s
       retries: 5
       start_period: 1m
+
+configs:
+  # The start script of the image includes this one. Vaultwarden does not start with only a part of the settings for mail.
+  with-mail:
+    content: |
+      if [ -n "$$HEARTH_MAIL_HOST" ]; then
+        case $$HEARTH_MAIL_SECURITY in tls) SMTP_SECURITY=force_tls ;; none) SMTP_SECURITY=off ;; *) SMTP_SECURITY=starttls ;; esac
+        export SMTP_SECURITY SMTP_HOST="$$HEARTH_MAIL_HOST" SMTP_PORT="$$HEARTH_MAIL_PORT" SMTP_FROM="$$HEARTH_MAIL_FROM"
+        [ -z "$$HEARTH_MAIL_USER" ] || export SMTP_USERNAME="$$HEARTH_MAIL_USER" SMTP_PASSWORD="$$HEARTH_MAIL_PASSWORD"
+      fi

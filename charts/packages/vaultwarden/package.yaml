@@ -2,8 +2,9 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: vaultwarden }
 spec:
-  version: 1.37.2
+  version: 1.37.2-2
   follow: "*.*.*"
+  releaseNotes: Vaultwarden can send mail through your mail server, once you allow that in its configuration.
   title: Vaultwarden
   summary: One safe place for all passwords of the family
   description: |
@@ -28,6 +29,8 @@ spec:
   mainPort: 80
   requiresHttps: true
   memory: 256Mi
+  permissions:
+    mail: { reason: "Sends invitations, and tells people when a new device signs in" }
   questions:
     - name: SIGNUPS_ALLOWED
       title: New people may create an account

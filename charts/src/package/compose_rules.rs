@@ -5,7 +5,9 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use hearth_meta::Problem;
 
-use super::{COMPOSE_FILE, PROVIDED_VARIABLES, PackageReview, PortProtocol, images};
+use super::{
+    COMPOSE_FILE, MAIL_PASSWORD, MAIL_PREFIX, PROVIDED_VARIABLES, PackageReview, PortProtocol, images,
+};
 use crate::admit::{self, AdmittedApp, Value};
 use crate::compose::{self, ConfigRequest, template};
 
@@ -18,6 +20,7 @@ pub(super) fn check(review: &mut PackageReview<'_>, files: &BTreeMap<String, Vec
     values.extend(
         PROVIDED_VARIABLES.map(|(name, _)| (name.to_owned(), Value::Plain(example(name).to_owned()))),
     );
+    values.insert(MAIL_PASSWORD.to_owned(), Value::Secret);
     let of_databases = spec.databases.iter().flat_map(|database| database.variables(""));
     values.extend(of_databases.map(|(name, value)| (name, Value::Plain(value))));
     let compose_file = files.iter().filter(|(name, _)| *name != super::PACKAGE_FILE);
@@ -65,6 +68,10 @@ fn example(variable: &str) -> &'static str {
         "HEARTH_APP_HOST" | "HEARTH_APP_HOST_NAMES" | "HEARTH_PORTS_HOST" => "app.local",
         "HEARTH_OIDC_ISSUER" => "http://hearth.local/hearth/oidc",
         "HEARTH_OIDC_CLIENT_ID" => "00000000-0000-4000-8000-000000000000",
+        "HEARTH_MAIL_HOST" => "smtp.example.org",
+        "HEARTH_MAIL_PORT" => "587",
+        "HEARTH_MAIL_SECURITY" => "starttls",
+        "HEARTH_MAIL_USER" | "HEARTH_MAIL_FROM" => "home@example.org",
         _ => "10.89.0.0/16",
     }
 }
@@ -88,6 +95,12 @@ fn check_variables(review: &mut PackageReview<'_>, compose: &str) {
     for (field, name) in &declared {
         review.reject_if(!used.contains(*name), field, format!("{COMPOSE_FILE} does not use {name}"));
     }
+    let uses_mail = used.iter().any(|name| name.starts_with(MAIL_PREFIX));
+    review.reject_if(
+        uses_mail != spec.permissions.mail.is_some(),
+        "spec.permissions.mail",
+        format!("must be set if and only if {COMPOSE_FILE} uses variables that begin with {MAIL_PREFIX}"),
+    );
     let provided: Vec<&str> = PROVIDED_VARIABLES.iter().map(|(name, _)| *name).collect();
     let of_databases = spec.databases.iter().flat_map(|database| database.variables(""));
     for name in &used - &of_databases.map(|(name, _)| name).collect() {

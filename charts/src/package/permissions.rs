@@ -30,6 +30,9 @@ pub struct RequestedPermissions {
     /// Apps that it calls at `http://NAME.local`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub apps: Vec<RequestedApp>,
+    /// The home's mail server, in the variables that begin with `HEARTH_MAIL_`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub mail: Option<RequestedMail>,
     /// Whether it may reach the internet.
     #[serde(default = "default_internet")]
     pub internet: bool,
@@ -48,6 +51,7 @@ impl Default for RequestedPermissions {
             capabilities: Vec::new(),
             host_network: None,
             apps: Vec::new(),
+            mail: None,
             internet: true,
         }
     }
@@ -153,5 +157,11 @@ pub struct RequestedApp {
     pub name: String,
     #[serde(default)]
     pub need: Need,
+    pub reason: String,
+}
+
+/// It is always optional, because the app learns a password. The app must also start without it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct RequestedMail {
     pub reason: String,
 }

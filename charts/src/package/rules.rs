@@ -184,5 +184,6 @@ fn reasons(review: &PackageReview<'_>) -> Vec<(String, String)> {
     let host_network = requested.host_network.iter();
     entries
         .chain(host_network.map(|host| ("spec.permissions.hostNetwork".to_owned(), host.reason.clone())))
+        .chain(requested.mail.iter().map(|mail| ("spec.permissions.mail".to_owned(), mail.reason.clone())))
         .collect()
 }

@@ -14,8 +14,11 @@ use hearth_charts::package::{COMPOSE_FILE, PackageFile, embedded_packages};
 use serde_json::Value;
 use tempfile::TempDir;
 
+mod mail;
+
 /// The paths that the commands use, which are moved below the temporary folder.
-const PATHS: [&str; 10] = [
+const PATHS: [&str; 11] = [
+    "/docker-entrypoint.sh",
     "/config/",
     "/artwork/",
     "/cache/",

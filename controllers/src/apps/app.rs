@@ -3,7 +3,7 @@
 //! - **Reads** the compose file or package, the app's files in its instance folder, and its child objects.
 //! - **Owns** the app's Images, Network, Volumes, Databases, Containers, Route, MdnsName, Exposure, Revisions and Snapshots, and the
 //!   files in the instance folder. It never calls Docker; the controllers of the children do.
-//! - **Triggered by** changes of the App, its children and its Disk, and by a backup or a restore that needs it stopped (`hold`).
+//! - **Triggered by** changes of the App, its children, its Disk and the MailServer, and by a backup or a restore that needs it stopped (`hold`).
 //! - **Updates** in a transaction that puts back the old version and its data if the new one fails (`update`). It
 //!   deletes data only if the App itself is deleted with `dataPolicy: Delete`.
 //! - **On an invalid compose file** the status shows `InvalidSpec` with every problem, and the app keeps
@@ -38,6 +38,7 @@ mod exposure;
 mod available;
 mod callers;
 mod local_name;
+mod mail;
 mod settings;
 mod children;
 pub(crate) mod data_folders;
@@ -157,6 +158,7 @@ impl Controller for AppController {
             related: related
                 .chain([granted, silent, moves, imports, disks, domain, restarted])
                 .chain(holds)
+                .chain(mail::watches())
                 .collect(),
         }
     }

@@ -17,7 +17,10 @@ use crate::members::{COMMON, PAUSE_AND_OWNERS};
 
 mod destination;
 
-pub use destination::{Destination, Heartbeat, Mail, MailSecurity, Transport, WebAddress};
+pub(crate) use destination::check_mail_host;
+pub use destination::{
+    Destination, Heartbeat, Mail, MailSecurity, Transport, WebAddress, check_mail_address,
+};
 
 pub const MAX_PER_NAMESPACE: usize = 10;
 

@@ -40,6 +40,10 @@ pub struct Permissions {
     /// Apps that the app may call at their URLs, by name, in its own namespace or in `household`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub apps: Vec<String>,
+    /// Whether the app gets the settings and the password of the MailServer, in the variables `HEARTH_MAIL_HOST`, `_PORT`,
+    /// `_SECURITY`, `_USER`, `_PASSWORD` and `_FROM`. They are empty without a MailServer, and without the internet.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub mail: bool,
 }
 
 fn default_internet() -> bool {
@@ -56,6 +60,7 @@ impl Default for Permissions {
             capabilities: Vec::new(),
             host_network: false,
             apps: Vec::new(),
+            mail: false,
         }
     }
 }

@@ -43,6 +43,7 @@ mod expose;
 mod files;
 mod get;
 mod machine;
+mod mail;
 mod move_app;
 mod health;
 mod help;
@@ -235,6 +236,7 @@ enum Remote {
     Status(status::Status),
     Health(health::Health),
     Notify(notify::Notify),
+    Mail(mail::MailArgs),
     Domain(domain::DomainArgs),
     #[command(name = "remote")]
     Access(remote::RemoteArgs),
@@ -401,6 +403,7 @@ async fn run_remote(verb: Remote, client: &Client, out: &Output) -> Outcome {
         Remote::Access(args) => remote::run(args, client, out).await,
         Remote::Expose(args) => expose::run(args, client, out).await,
         Remote::Notify(args) => notify::run(args, client, out).await,
+        Remote::Mail(args) => mail::run(args, client, out).await,
         Remote::Top(args) => top::run(args, client, out).await,
         Remote::Disk(args) => disk::run(args, client, out).await,
         Remote::Tree(args) => tree::run(args, client, out).await,

@@ -20,6 +20,7 @@ pub fn load(config: &Config) -> AppSettings {
         is_hosted: config.profile.is_hosted(),
         domain: None,
         machine_address: None,
+        mail: None,
     }
 }
 

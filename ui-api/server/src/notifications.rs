@@ -9,8 +9,9 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use hearth_controllers::apps::mail_server;
 use hearth_engine::{Key, Object, Query, Store};
-use hearth_kinds::{HOUSEHOLD, NotificationChannel, NotificationChannelStatus, User};
+use hearth_kinds::{HOUSEHOLD, MailServerSpec, NotificationChannel, NotificationChannelStatus, SYSTEM, User};
 use hearth_meta::labels::RECONCILE_REQUESTED_AT;
 use hearth_meta::{CommonStatus, Reason, Summary, Text, Time};
 use k8s_openapi::jiff::tz::TimeZone;
@@ -98,14 +99,8 @@ impl Notifier {
 
     /// Sends a message as every other is sent, but also in quiet hours.
     pub(crate) async fn test(&self, channel: &NotificationChannel) -> TestOutcome {
-        let (namespace, elapsed) = (channel.namespace().unwrap_or_default(), self.store.clock().elapsed());
-        {
-            let tested_at = &mut self.lock().tested_at;
-            tested_at.retain(|_, at| elapsed < *at + TEST_INTERVAL);
-            if tested_at.contains_key(&namespace) {
-                return TestOutcome::TooSoon;
-            }
-            tested_at.insert(namespace, elapsed);
+        if !self.begin_test(channel.namespace().unwrap_or_default()) {
+            return TestOutcome::TooSoon;
         }
         if let Err(failure) = self.send(channel, &Message::test(self.store.clock().now())).await {
             return TestOutcome::Failed(failure);
@@ -114,6 +109,29 @@ impl Notifier {
             (progress.failure, progress.failures, progress.wait) = (None, 0, None);
         }
         TestOutcome::Delivered
+    }
+
+    /// Sends a mail with the settings that apps get.
+    pub(crate) async fn test_mail_server(&self, server: &MailServerSpec, recipient: &str) -> TestOutcome {
+        let password = match mail_server::read_password(&self.store, server) {
+            Ok(password) => password,
+            Err(problem) => return TestOutcome::Failed(problem.to_string()),
+        };
+        if !self.begin_test(SYSTEM.to_owned()) {
+            return TestOutcome::TooSoon;
+        }
+        let (message, link) = (Message::mail_server_test(self.store.clock().now()), self.link_to("settings"));
+        let sent = deliver::deliver_mail((server, password), recipient, &message, &link).await;
+        sent.map_or_else(TestOutcome::Failed, |()| TestOutcome::Delivered)
+    }
+
+    /// `false` if the last test in this namespace was too recent.
+    fn begin_test(&self, namespace: String) -> bool {
+        let (elapsed, mut state) = (self.store.clock().elapsed(), self.lock());
+        state.tested_at.retain(|_, at| elapsed < *at + TEST_INTERVAL);
+        let is_allowed = !state.tested_at.contains_key(&namespace);
+        state.tested_at.entry(namespace).or_insert(elapsed);
+        is_allowed
     }
 
     async fn serve(&self, object: &Object) {
@@ -178,12 +196,14 @@ impl Notifier {
             Some(Audience::Admin) => (Reach::Anywhere, "health"),
             _ => (Reach::Internet { own: self.machine.addresses.list() }, ""),
         };
+        let (secret, link) = (self.find_secret(channel), self.link_to(page));
+        deliver::deliver(channel, secret.as_deref(), &reach, message, &link).await
+    }
+
+    fn link_to(&self, page: &str) -> String {
         let MachineAccess { addresses, http_port, https_port, .. } = &self.machine;
         let dashboard = DashboardAddress::of_proxy(&self.store, addresses.clone(), *http_port, *https_port);
-        let link =
-            format!("{}/{page}", dashboard.url_by_name(&self.store).unwrap_or_else(|| dashboard.url()));
-        let secret = self.find_secret(channel);
-        deliver::deliver(channel, secret.as_deref(), &reach, message, &link).await
+        format!("{}/{page}", dashboard.url_by_name(&self.store).unwrap_or_else(|| dashboard.url()))
     }
 
     /// `None` while the person is disabled.

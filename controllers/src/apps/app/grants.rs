@@ -84,6 +84,7 @@ pub fn has_revoked(container: &ContainerSpec, app: &AppSpec) -> bool {
             || granted.capabilities.iter().any(|it| it.name == *name)
     };
     let is_granted = (granted.host_network || !container.host_network)
+        && (granted.mail || !container.has_mail_password())
         && container.folders.iter().all(has_folder)
         && container.ports.iter().all(has_port)
         && container.capabilities.iter().all(has_capability)

@@ -77,6 +77,8 @@ impl Record {
         let in_app = values.filter_map(|value| Some(value.value_from?.secret_key_ref));
         let mut secrets: Vec<_> =
             in_containers.chain(in_app.map(|secret| (secret.name, secret.key))).collect();
+        // It belongs to the home, and not to the app.
+        secrets.retain(|(name, _)| name != hearth_kinds::mail_server::REFERENCE);
         secrets.sort();
         secrets.dedup();
         secrets

@@ -10,11 +10,13 @@ use hearth_charts::admit::{
     EnvVar as ServiceVariable, FileContent, Health, RestartPolicy, Service, ServiceCondition, ServiceFile,
     ValuePart,
 };
+use hearth_charts::package::MAIL_PASSWORD;
 use hearth_kinds::container::{
     AppFile, ContainerType, Dependency, DependencyCondition, EnvPart, EnvSource, EnvVar, ExtraHost,
     FolderMount, HealthCheck, ImagePin, Mount, MountedFile, Restart, RuntimeOptions, Stop, Tmpfs, Ulimit,
 };
 use hearth_kinds::fields::{Label, Limits, SecretKeyRef};
+use hearth_kinds::mail_server::password_reference;
 use hearth_kinds::{App, Container, ContainerSpec};
 use hearth_meta::{Text, text};
 
@@ -151,6 +153,7 @@ pub(super) fn secret(app: &App, name: &str) -> SecretKeyRef {
     let source = value.and_then(|value| value.value_from.as_ref());
     source
         .map(|source| source.secret_key_ref.clone())
+        .or_else(|| (name == MAIL_PASSWORD).then(password_reference))
         .expect("admission marks a value as secret only if it refers to a Secret")
 }
 

@@ -2,9 +2,10 @@
 
 use std::sync::Arc;
 
+use hearth_charts::package::MAIL_PASSWORD;
 use hearth_engine::Store;
 use hearth_kinds::network::Pool;
-use hearth_kinds::{App, Machine};
+use hearth_kinds::{App, Machine, MailServerSpec};
 use hearth_meta::node::node_of;
 use hearth_meta::oidc::ISSUER_PATH;
 
@@ -32,6 +33,8 @@ pub struct AppSettings {
     pub domain: Option<ServedDomain>,
     /// The address of the app's machine, if that is a joined one. Also read for each reconcile.
     pub machine_address: Option<String>,
+    /// The mail server, if the app gets it. That follows the App's current spec, also while an earlier version runs.
+    pub mail: Option<MailServerSpec>,
 }
 
 impl Default for AppSettings {
@@ -47,6 +50,7 @@ impl Default for AppSettings {
             is_hosted: false,
             domain: None,
             machine_address: None,
+            mail: None,
         }
     }
 }
@@ -56,7 +60,14 @@ impl AppSettings {
     pub(super) fn for_app(&self, store: &Store, app: &App) -> Self {
         let machine = store.find::<Machine>("", node_of(&app.metadata));
         let machine_address = machine.and_then(|it| it.status.as_ref()?.address.clone());
-        Self { domain: crate::network::served_domain::find_served(store), machine_address, ..self.clone() }
+        let domain = crate::network::served_domain::find_served(store);
+        Self { domain, machine_address, mail: super::mail::find_granted(store, app), ..self.clone() }
+    }
+
+    /// The variables of Hearth whose values are secret.
+    pub(super) fn secret_variables(&self) -> impl Iterator<Item = String> + use<> {
+        let has_password = self.mail.as_ref().is_some_and(|server| server.credentials.is_some());
+        has_password.then(|| MAIL_PASSWORD.to_owned()).into_iter()
     }
 
     /// The address of an app, once its slug is chosen.
@@ -150,7 +161,8 @@ impl AppSettings {
             ("HEARTH_OIDC_CLIENT_ID", Some(client_id)),
         ];
         let of_databases = app.spec.databases.iter().flat_map(|database| database.variables(app.uid()));
-        variables.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?))).chain(of_databases)
+        let defined = variables.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?)));
+        defined.chain(of_databases).chain(super::mail::variables(self.mail.as_ref()))
     }
 }
 

@@ -170,7 +170,7 @@ impl ContainerController {
         &self,
         desired: &Desired<Container>,
     ) -> Result<BTreeMap<String, String>, StepError> {
-        let resolve = |variable| match resolve_env(&self.store, desired.namespace(), variable) {
+        let resolve = |variable| match resolve_env(&self.store, desired, variable) {
             Ok((value, _)) => Ok((variable.name.clone(), value)),
             Err(message) => Err(StepError::new(Reason::SecretNotFound, message)),
         };

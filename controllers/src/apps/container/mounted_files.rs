@@ -11,7 +11,7 @@ use hearth_kinds::container::{AppFile, MountedFile as DeclaredFile};
 use hearth_meta::{Reason, Text, text};
 
 use super::ContainerController;
-use super::observe::secret_value;
+use super::observe::resolve_secret;
 use crate::support::errors::unavailable;
 
 /// Observed state of the mounted files.
@@ -103,7 +103,7 @@ impl ContainerController {
         for part in &file.parts {
             match &part.secret_key_ref {
                 Some(secret) => {
-                    let value = secret_value(&self.store, desired.namespace(), secret);
+                    let value = resolve_secret(&self.store, desired, secret);
                     text.push_str(&value.map_err(|message| (Reason::SecretNotFound, message))?);
                 }
                 None => text.push_str(part.text.as_deref().unwrap_or_default()),

@@ -12,6 +12,7 @@ use hearth_engine::{Key, Store};
 use hearth_kinds::baseline::Baseline;
 use hearth_kinds::container::{ContainerType, DependencyCondition, EnvVar, LastExit, LastRun};
 use hearth_kinds::fields::SecretKeyRef;
+use hearth_kinds::mail_server::password_reference;
 use hearth_kinds::{Container, Network, Volume};
 use hearth_meta::{ObjectRef, Resource, Summary, Text, labels, text};
 
@@ -26,6 +27,7 @@ use super::stack::StackOwner;
 use super::user::UserProblem;
 use crate::apps::app::Journal;
 use crate::apps::completed_jobs::{self, CompletedJob};
+use crate::apps::mail_server;
 use crate::apps::volume::data_dir;
 use crate::support::errors::unavailable;
 use crate::support::naming::{Ownership, ownership};
@@ -208,7 +210,7 @@ impl ContainerController {
     }
 
     fn desired_env(&self, desired: &Desired<Container>, env: &EnvVar) -> Result<EnvValue, Text> {
-        match resolve_env(&self.store, desired.namespace(), env)? {
+        match resolve_env(&self.store, desired, env)? {
             (value, false) => Ok(EnvValue::Plain(value)),
             (value, true) => Ok(EnvValue::Secret(self.store.keyed_hash(value.as_bytes()))),
         }
@@ -336,19 +338,44 @@ pub(super) fn find_object<K: Resource>(
 ///
 /// # Errors
 /// Which secret is missing.
-pub(super) fn resolve_env(store: &Store, namespace: &str, env: &EnvVar) -> Result<(String, bool), Text> {
+pub(super) fn resolve_env(
+    store: &Store,
+    desired: &Desired<Container>,
+    env: &EnvVar,
+) -> Result<(String, bool), Text> {
     let Some(source) = &env.value_from else { return Ok((env.value.clone().unwrap_or_default(), false)) };
     if let Some(secret) = &source.secret_key_ref {
-        return Ok((secret_value(store, namespace, secret)?, true));
+        return Ok((resolve_secret(store, desired, secret)?, true));
     }
     let mut value = String::new();
     for part in &source.parts {
         match &part.secret_key_ref {
-            Some(secret) => value.push_str(&secret_value(store, namespace, secret)?),
+            Some(secret) => value.push_str(&resolve_secret(store, desired, secret)?),
             None => value.push_str(part.text.as_deref().unwrap_or_default()),
         }
     }
     Ok((value, true))
+}
+
+/// The permission is checked here, because a member or a joined machine could write a reference to the mail password.
+///
+/// # Errors
+/// Why the container does not get the value.
+pub(super) fn resolve_secret(
+    store: &Store,
+    desired: &Desired<Container>,
+    secret: &SecretKeyRef,
+) -> Result<String, Text> {
+    if *secret != password_reference() {
+        return secret_value(store, desired.namespace(), secret);
+    }
+    let app = store.by_uid(desired.owner_uid()).filter(|app| mail_server::is_granted(app));
+    app.and_then(|_| mail_server::find_password(store)).ok_or_else(|| {
+        text!(
+            MailPasswordWithheld,
+            "The app has no permission to send mail, or the mail server has no password"
+        )
+    })
 }
 
 pub(crate) fn secret_value(store: &Store, namespace: &str, secret: &SecretKeyRef) -> Result<String, Text> {

@@ -6,7 +6,9 @@ use hearth_engine::controller::{Watch, Watches};
 use hearth_engine::{Key, Object, Store};
 use hearth_kinds::core::Secret;
 use hearth_kinds::paths::split_reference;
-use hearth_kinds::{Container, ContainerSpec, Folder, Image, Network, SYSTEM, Volume};
+use hearth_kinds::{Container, ContainerSpec, Folder, Image, MailServer, Network, SYSTEM, Volume};
+
+use crate::apps::mail_server::{has_new_spec, is_its_secret};
 
 pub(super) fn watches() -> Watches {
     let related = vec![
@@ -18,8 +20,15 @@ pub(super) fn watches() -> Watches {
             })
         }),
         Watch::of::<Secret>(|secret, store| {
-            containers_where(store, namespace(secret), |spec| uses_secret(spec, secret.name()))
+            let mut keys =
+                containers_where(store, namespace(secret), |spec| uses_secret(spec, secret.name()));
+            if is_its_secret(secret, store) {
+                keys.extend(containers_where(store, None, ContainerSpec::has_mail_password));
+            }
+            keys
         }),
+        Watch::of::<MailServer>(|_, store| containers_where(store, None, ContainerSpec::has_mail_password))
+            .if_changed(has_new_spec),
         Watch::of::<Volume>(|volume, store| {
             containers_where(store, namespace(volume), |spec| {
                 spec.mounts.iter().any(|mount| mount.volume == volume.name())

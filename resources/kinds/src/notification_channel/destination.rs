@@ -114,29 +114,39 @@ impl Destination {
     }
 }
 
+impl MailSecurity {
+    pub(crate) fn port_or_default(self, port: Option<i32>) -> u16 {
+        port.and_then(|port| port.try_into().ok()).unwrap_or(match self {
+            Self::StartTls => 587,
+            Self::Tls => 465,
+            Self::None => 25,
+        })
+    }
+}
+
 impl Mail {
     pub fn port(&self) -> u16 {
-        self.port.and_then(|port| port.try_into().ok()).unwrap_or(match self.security {
-            MailSecurity::StartTls => 587,
-            MailSecurity::Tls => 465,
-            MailSecurity::None => 25,
-        })
+        self.security.port_or_default(self.port)
     }
 
     fn check(&self) -> Result<(), Problem> {
-        if self.host.parse::<IpAddr>().is_err() && check_host_name(&self.host.to_lowercase()).is_err() {
-            return Err(Problem::new(
-                "spec.mail.host",
-                "must be a name such as smtp.example.org, without a port",
-            ));
-        }
+        check_mail_host("spec.mail.host", &self.host)?;
         check_mail_address("spec.mail.from", &self.from)?;
         let mut recipients = self.to.iter().enumerate();
         recipients.try_for_each(|(index, to)| check_mail_address(&format!("spec.mail.to[{index}]"), to))
     }
 }
 
-fn check_mail_address(field: &str, address: &str) -> Result<(), Problem> {
+pub(crate) fn check_mail_host(field: &str, host: &str) -> Result<(), Problem> {
+    if host.parse::<IpAddr>().is_err() && check_host_name(&host.to_lowercase()).is_err() {
+        return Err(Problem::new(field, "must be a name such as smtp.example.org, without a port"));
+    }
+    Ok(())
+}
+
+/// # Errors
+/// Unless it is one plain address.
+pub fn check_mail_address(field: &str, address: &str) -> Result<(), Problem> {
     let is_part = |part: &str| {
         let is_plain = |letter: char| letter.is_alphanumeric() || "!#$%&'*+-/=?^_`{|}~".contains(letter);
         part.split('.').all(|word| !word.is_empty() && word.chars().all(is_plain))

@@ -20,6 +20,12 @@ impl Permissions {
         sentences.extend(self.devices.iter().map(DeviceGrant::sentence));
         sentences.extend(self.capabilities.iter().map(CapabilityGrant::sentence));
         sentences.extend(self.apps.iter().map(|app| text!(CanCallApp, "It can call the app {app}.")));
+        sentences.extend(self.mail.then(|| {
+            text!(
+                CanSendMail,
+                "It can send mail through the mail server of this home, and learns its password."
+            )
+        }));
         sentences
             .extend((!self.internet).then(|| text!(CannotReachInternet, "It cannot reach the internet.")));
         sentences

@@ -114,6 +114,7 @@ fn long_fake_every_request_of_the_catalogue_works() {
             let package = PackageFile::parse(embedded.package).unwrap().spec;
             let mut requests = json!(package.permissions);
             requests["hostNetwork"] = json!(package.permissions.host_network.is_some());
+            requests["mail"] = json!(package.permissions.mail.is_some());
             requests["apps"] = package.permissions.apps.iter().map(|app| app.name.clone()).collect();
             let permissions: Permissions =
                 serde_json::from_str(&requests.to_string().replace('*', "stick")).unwrap();

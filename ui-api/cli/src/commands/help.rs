@@ -15,7 +15,7 @@ const GROUPS: [(&str, &str); 9] = [
         "status install logs restart stop start upgrade why backup uninstall get dashboard",
     ),
     ("Change apps", "rollback set scale move confirm-setup oidc catalog import export"),
-    ("People and files", "person files share disk notify"),
+    ("People and files", "person files share disk notify mail"),
     ("Reach it from outside", "domain remote expose"),
     ("Find a problem", "health doctor describe events history top tree support"),
     ("Repair", "exec configuration drift pause resume reconcile"),

@@ -92,7 +92,7 @@ struct Add {
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
-enum Security {
+pub(super) enum Security {
     Starttls,
     Tls,
     None,
@@ -109,6 +109,18 @@ enum Level {
 fn parse_hours(text: &str) -> Result<QuietHours, String> {
     let (start, end) = text.split_once('-').ok_or("write it like 22:00-07:00")?;
     Ok(QuietHours { start: start.trim().into(), end: end.trim().into() })
+}
+
+/// Splits `HOST[:PORT]`. Unless the encryption is chosen, it follows from the port.
+pub(super) fn parse_server(server: &str, chosen: Option<Security>) -> (String, Option<i32>, MailSecurity) {
+    let with_port = server.rsplit_once(':').and_then(|(host, port)| Some((host, Some(port.parse().ok()?))));
+    let (host, port) = with_port.unwrap_or((server, None));
+    let security = match (chosen, port) {
+        (Some(Security::Tls), _) | (None, Some(465)) => MailSecurity::Tls,
+        (Some(Security::None), _) => MailSecurity::None,
+        _ => MailSecurity::StartTls,
+    };
+    (host.trim_matches(['[', ']']).into(), port, security)
 }
 
 impl Add {
@@ -140,17 +152,10 @@ impl Add {
     }
 
     fn mail_through(&self, server: &str) -> Mail {
-        let with_port =
-            server.rsplit_once(':').and_then(|(host, port)| Some((host, Some(port.parse().ok()?))));
-        let (host, port) = with_port.unwrap_or((server, None));
-        let security = match (self.security, port) {
-            (Some(Security::Tls), _) | (None, Some(465)) => MailSecurity::Tls,
-            (Some(Security::None), _) => MailSecurity::None,
-            _ => MailSecurity::StartTls,
-        };
+        let (host, port, security) = parse_server(server, self.security);
         let account = self.username.as_ref().filter(|name| name.contains('@'));
         let from = self.sender.as_ref().or(account).or(self.mail.first()).cloned().unwrap_or_default();
-        Mail { host: host.trim_matches(['[', ']']).into(), port, security, from, to: self.mail.clone() }
+        Mail { host, port, security, from, to: self.mail.clone() }
     }
 }
 

@@ -32,7 +32,7 @@ export interface Package {
     /** `password` is the name of a value of the app. */
     firstSignIn?: FirstSignIn;
     /** Its requests, by kind. */
-    permissions?: RequestLists & { hostNetwork?: PermissionRequest; internet?: boolean };
+    permissions?: RequestLists & { hostNetwork?: PermissionRequest; mail?: PermissionRequest; internet?: boolean };
   };
 }
 

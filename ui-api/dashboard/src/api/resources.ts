@@ -40,6 +40,7 @@ export type HomeNetwork = Resource<Spec<'Homenetwork'>, Status<'Homenetwork'>>;
 export type Image = Resource<Spec<'Image'>, Status<'Image'>>;
 export type Import = Resource<Spec<'Import'>, Status<'Import'>>;
 export type Machine = Resource<Spec<'Machine'>, Status<'Machine'>>;
+export type MailServer = Resource<Spec<'Mailserver'>, Status<'Mailserver'>>;
 export type MediaServer = Resource<Spec<'Mediaserver'>, Status<'Mediaserver'>>;
 export type Move = Resource<Spec<'Move'>, Status<'Move'>>;
 export type NetworkChange = Resource<Spec<'Networkchange'>, Status<'Networkchange'>>;

@@ -138,6 +138,9 @@ impl ReadableContainer {
         {
             redactor.add_secret_object(&secret.body);
         }
+        if let Some(password) = hearth_controllers::apps::mail_server::find_password(&self.store) {
+            redactor.add_secret(&password);
+        }
         redactor
     }
 

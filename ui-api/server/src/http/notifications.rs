@@ -1,14 +1,18 @@
-//! Sends a test message through a NotificationChannel.
+//! Sends a test message through a NotificationChannel or the MailServer.
 
+use axum::body::Bytes;
 use axum::extract::{Path, State};
 use axum::http::StatusCode;
 use axum::{Extension, Json};
-use hearth_api::notifications::TestResult;
+use hearth_api::notifications::{MailTestRequest, TestResult};
+use hearth_controllers::apps::mail_server;
 use hearth_engine::Key;
 use hearth_kinds::NotificationChannel;
+use hearth_kinds::notification_channel::check_mail_address;
 use hearth_wire::{AccessRequest, ApiError, Caller};
 
-use super::state::ServerAuthorizer;
+use super::install::rejection;
+use super::state::{Authorized, ServerAuthorizer};
 use crate::notifications::{TEST_INTERVAL, TestOutcome};
 use crate::resource::kind_by_name;
 
@@ -24,7 +28,27 @@ pub(super) async fn test(
     let notifier = access.state().notifier.as_ref().ok_or_else(ApiError::path_not_found)?;
     let stored = access.store().get(&Key::of::<NotificationChannel>(&namespace, &name));
     let channel = stored.and_then(|it| it.typed().ok()).ok_or_else(|| ApiError::not_found(&kind, &name))?;
-    match notifier.test(&channel).await {
+    answer(notifier.test(&channel).await)
+}
+
+/// `POST /hearth/v1/mail/test`
+pub(super) async fn test_mail_server(
+    Authorized(access): Authorized,
+    body: Bytes,
+) -> Result<Json<TestResult>, ApiError> {
+    let Json(MailTestRequest { to }) =
+        Json::from_bytes(&body).map_err(|error| ApiError::bad_request(error.body_text()))?;
+    check_mail_address("to", &to).map_err(|problem| rejection(&[problem]))?;
+    let server = mail_server::find(access.store()).ok_or_else(|| {
+        let message = "this home has no mail server; enter one with `hearth mail set`";
+        ApiError::new(StatusCode::NOT_FOUND, "NotFound", message)
+    })?;
+    let notifier = access.state().notifier.as_ref().ok_or_else(ApiError::path_not_found)?;
+    answer(notifier.test_mail_server(&server.spec, &to).await)
+}
+
+fn answer(outcome: TestOutcome) -> Result<Json<TestResult>, ApiError> {
+    match outcome {
         TestOutcome::Delivered => Ok(Json(TestResult { failure: None })),
         TestOutcome::Failed(failure) => Ok(Json(TestResult { failure: Some(failure) })),
         TestOutcome::TooSoon => {

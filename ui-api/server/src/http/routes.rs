@@ -171,6 +171,7 @@ fn own_endpoints() -> Router<ServerAuthorizer> {
         .route(crate::usage::APPS_PATH, get(usage_history::list_apps))
         // The answer of the channel's server is wanted at once, and changes nothing.
         .route("/hearth/v1/notifications/{namespace}/{name}/test", post(notifications::test))
+        .route("/hearth/v1/mail/test", post(notifications::test_mail_server))
         // What takes up the disk is measured on request.
         .route(crate::diagnose::disk_usage::PATH, get(super::disk_usage::show))
         // Who is connected changes too often for a status.

@@ -4,9 +4,9 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use hearth_engine::Object;
-use hearth_kinds::NotificationChannel;
 use hearth_kinds::health_issue::Severity;
 use hearth_kinds::notification_channel::Transport;
+use hearth_kinds::{MailServerSpec, NotificationChannel};
 use k8s_openapi::ByteString;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -40,7 +40,7 @@ pub(super) async fn deliver(
     let credentials =
         channel.spec.credentials.as_ref().map(|name| read_credentials(name, secret)).transpose()?;
     let (transport, credentials) = (channel.spec.destination.transport(), credentials.as_ref());
-    let sent = async {
+    let sent = Box::pin(async {
         match transport.map_err(|problem| problem.to_string())? {
             Transport::Mail(settings) => mail::send(settings, credentials, reach, (message, link)).await,
             Transport::Heartbeat(heartbeat) => web::request(&heartbeat.url, None, credentials, reach).await,
@@ -54,9 +54,28 @@ pub(super) async fn deliver(
                     .await
             }
         }
-    };
+    });
+    within_limits(sent).await
+}
+
+/// Sends one mail through the MailServer, whose password is given if it has one.
+pub(super) async fn deliver_mail(
+    (server, password): (&MailServerSpec, Option<String>),
+    recipient: &str,
+    message: &Message,
+    link: &str,
+) -> Result<(), String> {
+    let account = server.username.clone().zip(password);
+    let credentials = account.map(|(username, password)| Credentials::Password { username, password });
+    let settings = server.mail_to(recipient);
+    let reach = Reach::Anywhere;
+    within_limits(Box::pin(mail::send(&settings, credentials.as_ref(), &reach, (message, link)))).await
+}
+
+/// Limits the time of a delivery, and the text of its failure.
+async fn within_limits(sent: impl Future<Output = Result<(), String>>) -> Result<(), String> {
     let silent = |_| Err(format!("Its server did not answer within {} seconds", TIMEOUT.as_secs()));
-    let result = tokio::time::timeout(TIMEOUT, Box::pin(sent)).await.unwrap_or_else(silent);
+    let result = tokio::time::timeout(TIMEOUT, sent).await.unwrap_or_else(silent);
     // The text may quote a foreign server.
     result.map_err(|text| {
         text.chars().map(|it| if it.is_control() { ' ' } else { it }).take(MAX_FAILURE_CHARS).collect()

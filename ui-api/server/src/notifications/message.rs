@@ -51,6 +51,10 @@ impl Message {
         )
     }
 
+    pub(super) fn mail_server_test(now: Timestamp) -> Self {
+        Self::without_issues("This is a test", "The mail server for your apps accepts mail from Hearth.", now)
+    }
+
     /// Only a message shows whether a channel works again.
     pub(super) fn recovery(now: Timestamp) -> Self {
         let text =

@@ -88,6 +88,24 @@ async fn forbidden_response_names_missing_permission() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn member_gets_nothing_from_a_granted_mail_server() {
+    let (server, anna) = start_with_users().await;
+    let one = format!("{}/anna-photos", apps_of("anna"));
+    let grant = |mail: bool| json!({ "spec": { "permissions": { "mail": mail } } });
+    let replaced = json!({ "spec": { "compose": "services: { web: { image: 'other:1' } }" } });
+    assert_eq!(server.merge(&one, &grant(true)).await.code, StatusCode::OK);
+    for refused in [
+        anna.merge(&one, &replaced).await,
+        anna.get("/apis/hearth.dev/v1/mailservers/home").await,
+        anna.post("/hearth/v1/mail/test", &json!({ "to": "anna@example.org" })).await,
+    ] {
+        assert_eq!(refused.code, StatusCode::FORBIDDEN, "{}", refused.body);
+    }
+    assert_eq!(anna.merge(&one, &grant(false)).await.code, StatusCode::OK);
+    assert_eq!(anna.merge(&one, &replaced).await.code, StatusCode::OK);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn only_admin_grants_app_permissions() {
     let (server, anna) = start_with_users().await;
     let one = format!("{}/anna-photos", apps_of("anna"));
@@ -99,6 +117,7 @@ async fn only_admin_grants_app_permissions() {
         json!({ "capabilities": [{ "name": "NET_RAW" }] }),
         json!({ "hostNetwork": true }),
         json!({ "apps": ["notes"] }),
+        json!({ "mail": true }),
     ] {
         let desired = json!({ "spec": { "permissions": permissions } });
         let mut new = app_of("anna", "new");

@@ -215,6 +215,7 @@ pub(in crate::apps::app) fn still_granted(mut kept: Permissions, now: &Permissio
         capabilities: kept.capabilities,
         host_network: kept.host_network && now.host_network,
         apps: now.apps.clone(),
+        mail: now.mail,
     }
 }
 

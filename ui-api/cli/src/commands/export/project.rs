@@ -6,15 +6,18 @@ use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _, PermissionsExt 
 use std::path::{Component, Path};
 use std::time::Duration;
 
+use base64::prelude::{BASE64_STANDARD, Engine};
 use hearth_api::export::ExportEvent;
 use hearth_backends::containers::remapping::{MAPPED_DIR, MOUNTS_DIR};
 use hearth_charts::yaml;
-use hearth_kinds::App;
+use hearth_kinds::core::Secret;
+use hearth_kinds::mail_server::{PASSWORD_KEY, REFERENCE};
+use hearth_kinds::{App, Container, MailServer, SYSTEM};
 use hearth_meta::labels::OWNER_UID;
 use hearth_server::apps::update_plan;
 use http::Method;
 use serde::de::DeserializeOwned;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::services::{Parts, Project};
 use crate::client::{Client, Lines, parse_answer};
@@ -169,8 +172,13 @@ async fn load_parts(target: &Target, client: &Client) -> Result<Parts, Failure> 
     let (namespace, uid) =
         (target.namespace.as_deref().unwrap_or_default(), app.metadata.uid.as_deref().unwrap_or_default());
     let own = format!("?labelSelector={OWNER_UID}%3D{uid}");
+    let containers: Vec<Container> = list(("container", namespace, &own), client).await?;
+    let mut secrets: Vec<Secret> = list(("secret", namespace, ""), client).await?;
+    if containers.iter().any(|container| container.spec.has_mail_password()) {
+        secrets.extend(load_mail_password(client).await?);
+    }
     Ok(Parts {
-        containers: list(("container", namespace, &own), client).await?,
+        containers,
         volumes: list(("volume", namespace, &own), client).await?,
         networks: list(("network", namespace, &own), client).await?,
         databases: list(("database", namespace, &own), client).await?,
@@ -180,9 +188,24 @@ async fn load_parts(target: &Target, client: &Client) -> Result<Parts, Failure> 
             list(("folder", hearth_kinds::HOUSEHOLD, ""), client).await?,
         ]
         .concat(),
-        secrets: list(("secret", namespace, ""), client).await?,
+        secrets,
         app,
     })
+}
+
+/// The password of the MailServer, under the name by which Containers refer to it. Only admins may read it.
+async fn load_mail_password(client: &Client) -> Result<Option<Secret>, Failure> {
+    let Some(server) = list::<MailServer>(("mailserver", "", ""), client).await?.pop() else {
+        return Ok(None);
+    };
+    let secrets: Vec<Secret> = list(("secret", SYSTEM, ""), client).await?;
+    let secret = secrets.iter().find(|secret| secret.metadata.name == server.spec.credentials);
+    let password = server.spec.read_password(secret).map_err(|why| Failure::usage(why.to_string()))?;
+    let manifest = |password: String| {
+        let data = json!({ PASSWORD_KEY: BASE64_STANDARD.encode(password) });
+        json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": REFERENCE }, "data": data })
+    };
+    password.map(manifest).map(parse_object).transpose()
 }
 
 async fn list<K: DeserializeOwned>(

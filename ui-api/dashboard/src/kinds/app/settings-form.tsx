@@ -26,7 +26,7 @@ const UpdateSettings = lazy(() => import('./updates/settings'));
 const texts = t.configuration.form;
 const NAME = ['metadata', 'annotations', DISPLAY_NAME];
 const ACCESS = ['spec', 'access'];
-const GRANTS = ['ports', 'devices', 'apps', 'capabilities', 'hostNetwork'];
+const GRANTS = ['ports', 'devices', 'apps', 'capabilities', 'hostNetwork', 'mail'];
 const LIMITS = [
   {
     name: 'memoryLimit',

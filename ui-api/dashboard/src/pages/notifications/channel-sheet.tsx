@@ -15,6 +15,7 @@ import { Field, Select, Tick } from '../../ui/field';
 import { Sheet } from '../../ui/sheet';
 import { freeName } from '../backups/location';
 import { CredentialForm, VERBATIM } from '../sign-in/credential-form';
+import { readServer, serverFields } from './mail-fields';
 import './notifications.css';
 
 const texts = t.notifications.form;
@@ -172,25 +173,19 @@ function options(labels: Record<string, string>) {
 
 /** No component, because the form counts the problems that are shown while it renders its fields. */
 function mailFields(mail: Mail | undefined, problem: Problems) {
-  const about = (field: keyof Mail) => ({ name: field, label: texts[field], problem: problem(`spec.mail.${field}`) });
   return (
     <>
       <Field
-        {...about('to')}
+        name="to"
         {...VERBATIM}
         type="email"
         multiple
+        label={texts.to}
         hint={texts.toHint}
+        problem={problem('spec.mail.to')}
         defaultValue={mail?.to.join(',')}
       />
-      <Field {...about('host')} {...VERBATIM} defaultValue={mail?.host} />
-      <div className="field-pair">
-        <Select {...about('security')} defaultValue={mail?.security}>
-          {options(texts.securities)}
-        </Select>
-        <Field {...about('port')} type="number" min={1} max={65_535} defaultValue={mail?.port ?? undefined} />
-      </div>
-      <Field {...about('from')} {...VERBATIM} type="email" hint={texts.fromHint} defaultValue={mail?.from} />
+      {serverFields(mail, (field) => problem(`spec.mail.${field}`))}
     </>
   );
 }
@@ -200,10 +195,7 @@ function readSpec(transport: Transport, value: (name: string) => string, stored?
     to: value('to')
       .split(',')
       .map((address) => address.trim()),
-    host: value('host').trim(),
-    port: Number(value('port')) || undefined,
-    security: value('security'),
-    from: value('from').trim(),
+    ...readServer(value),
   };
   return {
     [transport]: transport === 'mail' ? mail : { ...stored?.[transport], url: value('url').trim() },

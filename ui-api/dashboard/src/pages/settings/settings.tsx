@@ -10,6 +10,7 @@ import { t } from '../../texts/texts';
 import { Failure, Forbidden, Loading } from '../../ui/states';
 import { Strangers } from '../addresses/strangers';
 import { Machines } from './machines';
+import { Mail } from './mail';
 import { NameAndZone } from './name-and-zone';
 import { Network } from './network';
 import { Power } from './power';
@@ -46,6 +47,7 @@ export default function SettingsPage() {
         <LanguagePicker hasAccount={hasAccount} hasAutomatic />
       </section>
       {!isHosted() && !openedBundle() && <Televisions />}
+      {!openedBundle() && <Mail />}
       <Machines />
       <Power />
       <section className="settings-section">

@@ -9,7 +9,7 @@ import { Fact, Facts } from '../../ui/facts';
 const { about: texts, plan } = t.add;
 
 export function PackagePermissions({ item }: { item: Package }) {
-  const { folders, devices, ports, capabilities, apps, hostNetwork, internet } = item.spec.permissions ?? {};
+  const { folders, devices, ports, capabilities, apps, hostNetwork, mail, internet } = item.spec.permissions ?? {};
   const kinds = Object.entries({
     folder: folders,
     device: devices,
@@ -17,6 +17,7 @@ export function PackagePermissions({ item }: { item: Package }) {
     capability: capabilities,
     'host-network': hostNetwork && [hostNetwork],
     app: apps,
+    mail: mail && [{ ...mail, need: 'Optional' as const }],
   }).filter(([, requests]) => requests?.length);
   return (
     <section>

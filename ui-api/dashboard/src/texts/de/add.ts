@@ -217,6 +217,7 @@ export const add: Translation['add'] = {
       device: 'Geräte',
       port: 'Ports',
       capability: 'Sonderrechte',
+      mail: 'E-Mail',
       'host-network': 'Dein Netzwerk',
       app: 'Andere Apps',
     },

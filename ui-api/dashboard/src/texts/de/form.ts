@@ -65,6 +65,10 @@ export const form: Translation['form'] = {
       },
     },
     'spec.permissions.capabilities.service': part,
+    'spec.permissions.mail': {
+      label: 'Die App darf E-Mails über deinen E-Mail-Server senden',
+      hint: 'Sie erfährt dann das Passwort dieses E-Mail-Kontos. Den Server trägst du in den Einstellungen ein.',
+    },
     'spec.permissions.hostNetwork': {
       label: 'Die App nutzt das Netzwerk dieses Servers mit',
       hint: 'Sie findet dann Geräte zu Hause von selbst, erreicht aber auch jede andere App und deren Datenbank.',

@@ -86,6 +86,7 @@ export const pages: Translation['pages'] = {
       NetworkChange: 'Adressänderung',
       Move: 'Umzug',
       SwarmMember: 'Instanzen auf',
+      MailServer: 'E-Mail-Server',
       MediaServer: 'Fernseher',
       Share: 'Freigegebener Ordner',
       CatalogSource: 'Katalog',

@@ -9,6 +9,7 @@ export const settings: Translation['settings'] = {
   notSaved: 'Die Änderung wurde nicht übernommen',
   stuck: 'Das funktioniert noch nicht',
   subjects: {
+    MailServer: 'Der E-Mail-Server',
     Machine: 'Der Rechner',
     NetworkChange: 'Die neue Adresse',
     MediaServer: 'Die Wiedergabe auf Fernsehern',
@@ -99,6 +100,23 @@ export const settings: Translation['settings'] = {
     kept: 'Die neue Adresse bleibt, auch nach einem Neustart.',
     reverted: 'Der Rechner hat wieder seine alte Adresse.',
     dismiss: 'Ausblenden',
+  },
+  mail: {
+    title: 'E-Mail für Apps',
+    lead: 'Apps senden Einladungen und Links zum Zurücksetzen eines Passworts über ein gemeinsames E-Mail-Konto. Jede App, der du das erlaubst, erfährt das Passwort dieses Kontos.',
+    enter: 'E-Mail-Server eintragen',
+    change: 'E-Mail-Server ändern',
+    remove: 'E-Mail-Server entfernen',
+    advice:
+      'Nimm dafür ein eigenes Konto, denn sein Passwort öffnet oft auch das Postfach. Server und Port findest du in der Hilfe deines Anbieters unter „SMTP“.',
+    needsPassword: 'Gib das Passwort dieses Kontos ein.',
+    restarts: 'Apps, die den E-Mail-Server nutzen, starten neu.',
+    sends: (from, host) => `E-Mails werden von ${from} über ${host} gesendet.`,
+    apps: 'Diese Apps dürfen ihn nutzen:',
+    noApps: 'Noch darf keine App ihn nutzen. Erlaube es in der Konfiguration einer App.',
+    send: 'Senden',
+    removal:
+      'Hearth vergisst den Server und sein Passwort. Apps, die ihn nutzen, starten neu und senden darüber keine E-Mails mehr.',
   },
   televisions: {
     title: 'Fernseher',

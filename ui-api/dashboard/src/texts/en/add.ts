@@ -216,6 +216,7 @@ export const add = {
       device: 'Devices',
       port: 'Ports',
       capability: 'Special rights',
+      mail: 'Mail',
       'host-network': 'Your network',
       app: 'Other apps',
     } as Record<string, string>,

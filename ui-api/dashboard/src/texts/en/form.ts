@@ -53,6 +53,10 @@ const app: Record<string, FieldWords> = {
     },
   },
   'spec.permissions.capabilities.service': part,
+  'spec.permissions.mail': {
+    label: 'It may send mail through your mail server',
+    hint: 'It then learns the password of that mail account. You enter the server in the settings.',
+  },
   'spec.permissions.hostNetwork': {
     label: 'It shares the network of this server',
     hint: 'It then finds devices at home by itself, but also reaches every other app and its database.',

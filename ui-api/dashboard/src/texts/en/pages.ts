@@ -88,6 +88,7 @@ export const pages = {
       NetworkChange: 'Change of address',
       Move: 'Move',
       SwarmMember: 'Replicas on',
+      MailServer: 'Mail server',
       MediaServer: 'Televisions',
     } as Record<string, string>,
     passwordsOf: (app: string) => `Passwords of ${app}`,

@@ -67,7 +67,7 @@ export const search = {
     '/updates': 'upgrade version',
     '/names': 'domain certificate https ip',
     '/settings':
-      'updates version restart reboot switch off shut down name time zone language network fixed ip dhcp television tv dlna make it safe safety secure security strangers internet firewall hackers',
+      'updates version restart reboot switch off shut down name time zone language network fixed ip dhcp television tv dlna mail smtp make it safe safety secure security strangers internet firewall hackers',
     '/advanced': 'machine',
   } as Record<string, string>,
   /** What is done on the page of an installed app. */

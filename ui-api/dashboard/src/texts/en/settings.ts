@@ -7,6 +7,7 @@ export const settings = {
   notSaved: 'The change was not made',
   stuck: 'This does not work yet',
   subjects: {
+    MailServer: 'The mail server',
     Machine: 'The machine',
     NetworkChange: 'The new address',
     MediaServer: 'Playing on televisions',
@@ -93,6 +94,23 @@ export const settings = {
     kept: 'The new address is kept, also after a restart.',
     reverted: 'The machine has its old address again.',
     dismiss: 'Dismiss',
+  },
+  mail: {
+    title: 'Mail for apps',
+    lead: 'Apps send invitations and links to reset a password through one mail account. Each app that you allow this learns the password of that account.',
+    enter: 'Enter a mail server',
+    change: 'Change the mail server',
+    remove: 'Remove the mail server',
+    advice:
+      'Use an account only for this, because its password often opens the mailbox too. Search your provider’s help for “SMTP” to find the server and the port.',
+    needsPassword: 'Enter the password of this account.',
+    restarts: 'Apps that use the mail server restart.',
+    sends: (from: string, host: string) => `Mail is sent from ${from} through ${host}.`,
+    apps: 'These apps may use it:',
+    noApps: 'No app may use it yet. Allow it in the configuration of an app.',
+    send: 'Send',
+    removal:
+      'Hearth forgets the server and its password. Apps that use it restart, and send no mail through it any more.',
   },
   televisions: {
     title: 'Televisions',

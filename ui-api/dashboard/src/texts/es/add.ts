@@ -218,6 +218,7 @@ export const add: Translation['add'] = {
       device: 'Dispositivos',
       port: 'Puertos',
       capability: 'Permisos especiales',
+      mail: 'Correo',
       'host-network': 'Tu red',
       app: 'Otras apps',
     },

@@ -61,6 +61,10 @@ export const form: Translation['form'] = {
       },
     },
     'spec.permissions.capabilities.service': part,
+    'spec.permissions.mail': {
+      label: 'Puede enviar correo a través de tu servidor de correo',
+      hint: 'Entonces conoce la contraseña de esa cuenta de correo. El servidor se indica en los ajustes.',
+    },
     'spec.permissions.hostNetwork': {
       label: 'Comparte la red de este servidor',
       hint: 'Así encuentra por sí sola los dispositivos de casa, pero también llega a todas las demás apps y a sus bases de datos.',

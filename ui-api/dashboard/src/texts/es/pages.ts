@@ -85,6 +85,7 @@ export const pages: Translation['pages'] = {
       NetworkChange: 'Cambio de dirección',
       Move: 'Traslado',
       SwarmMember: 'Réplicas en',
+      MailServer: 'Servidor de correo',
       MediaServer: 'Televisores',
       Share: 'Carpeta compartida',
       CatalogSource: 'Catálogo',

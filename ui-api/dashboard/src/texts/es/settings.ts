@@ -9,6 +9,7 @@ export const settings: Translation['settings'] = {
   notSaved: 'No se hizo el cambio',
   stuck: 'Esto aún no funciona',
   subjects: {
+    MailServer: 'El servidor de correo',
     Machine: 'La máquina',
     NetworkChange: 'La nueva dirección',
     MediaServer: 'La reproducción en televisores',
@@ -95,6 +96,23 @@ export const settings: Translation['settings'] = {
     kept: 'La nueva dirección se mantiene, también después de reiniciar.',
     reverted: 'La máquina vuelve a tener su dirección anterior.',
     dismiss: 'Descartar',
+  },
+  mail: {
+    title: 'Correo para las apps',
+    lead: 'Las apps envían invitaciones y enlaces para restablecer contraseñas a través de una sola cuenta de correo. Cada app a la que se lo permitas conoce la contraseña de esa cuenta.',
+    enter: 'Indicar un servidor de correo',
+    change: 'Cambiar el servidor de correo',
+    remove: 'Quitar el servidor de correo',
+    advice:
+      'Usa una cuenta solo para esto, porque su contraseña suele abrir también el buzón. Busca «SMTP» en la ayuda de tu proveedor para encontrar el servidor y el puerto.',
+    needsPassword: 'Escribe la contraseña de esta cuenta.',
+    restarts: 'Las apps que usan el servidor de correo se reinician.',
+    sends: (from, host) => `El correo se envía desde ${from} a través de ${host}.`,
+    apps: 'Estas apps pueden usarlo:',
+    noApps: 'Aún no puede usarlo ninguna app. Permítelo en la configuración de una app.',
+    send: 'Enviar',
+    removal:
+      'Hearth olvida el servidor y su contraseña. Las apps que lo usan se reinician y dejan de enviar correo a través de él.',
   },
   televisions: {
     title: 'Televisores',

@@ -220,6 +220,7 @@ export const add: Translation['add'] = {
       device: 'Appareils',
       port: 'Ports',
       capability: 'Droits spéciaux',
+      mail: 'E-mail',
       'host-network': 'Votre réseau',
       app: 'Autres applis',
     },

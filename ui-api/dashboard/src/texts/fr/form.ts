@@ -65,6 +65,10 @@ export const form: Translation['form'] = {
       },
     },
     'spec.permissions.capabilities.service': part,
+    'spec.permissions.mail': {
+      label: 'Elle peut envoyer des e-mails par votre serveur d’e-mail',
+      hint: 'Elle connaît alors le mot de passe de ce compte. Le serveur s’indique dans les réglages.',
+    },
     'spec.permissions.hostNetwork': {
       label: 'Elle partage le réseau de ce serveur',
       hint: 'Elle trouve alors toute seule les appareils de la maison, mais accède aussi à toutes les autres applis et à leurs bases de données.',

@@ -87,6 +87,7 @@ export const pages: Translation['pages'] = {
       NetworkChange: 'Changement d’adresse',
       Move: 'Déplacement',
       SwarmMember: 'Instances sur',
+      MailServer: 'Serveur d’e-mail',
       MediaServer: 'Téléviseurs',
       Share: 'Dossier partagé',
       CatalogSource: 'Catalogue',

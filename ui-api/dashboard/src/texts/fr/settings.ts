@@ -9,6 +9,7 @@ export const settings: Translation['settings'] = {
   notSaved: 'La modification n’a pas été faite',
   stuck: 'Cela ne fonctionne pas encore',
   subjects: {
+    MailServer: 'Le serveur d’e-mail',
     Machine: 'La machine',
     NetworkChange: 'La nouvelle adresse',
     MediaServer: 'La lecture sur les téléviseurs',
@@ -97,6 +98,23 @@ export const settings: Translation['settings'] = {
     kept: 'La nouvelle adresse est conservée, même après un redémarrage.',
     reverted: 'La machine a retrouvé son ancienne adresse.',
     dismiss: 'Masquer',
+  },
+  mail: {
+    title: 'E-mail pour les applis',
+    lead: 'Les applis envoient des invitations et des liens de réinitialisation de mot de passe par un seul compte d’e-mail. Chaque appli que vous y autorisez connaît le mot de passe de ce compte.',
+    enter: 'Indiquer un serveur d’e-mail',
+    change: 'Modifier le serveur d’e-mail',
+    remove: 'Retirer le serveur d’e-mail',
+    advice:
+      'Utilisez un compte réservé à cet usage, car son mot de passe ouvre souvent aussi la boîte de réception. Cherchez « SMTP » dans l’aide de votre fournisseur pour trouver le serveur et le port.',
+    needsPassword: 'Saisissez le mot de passe de ce compte.',
+    restarts: 'Les applis qui utilisent le serveur d’e-mail redémarrent.',
+    sends: (from, host) => `Les e-mails partent de ${from} par ${host}.`,
+    apps: 'Ces applis peuvent l’utiliser :',
+    noApps: 'Aucune appli ne peut encore l’utiliser. Autorisez-le dans la configuration d’une appli.',
+    send: 'Envoyer',
+    removal:
+      'Hearth oublie le serveur et son mot de passe. Les applis qui l’utilisent redémarrent et n’envoient plus d’e-mails par ce serveur.',
   },
   televisions: {
     title: 'Téléviseurs',

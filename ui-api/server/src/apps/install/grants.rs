@@ -2,7 +2,7 @@
 //!
 //! A person's decision counts first. Otherwise a required request is granted, a recommended one if nothing is in its way,
 //! and an optional one is not. Nothing is granted that the package does not request, and nothing by a member.
-//! A request that would give control of the machine is optional, whatever the package says.
+//! A request that would give control of the machine, or the password of the mail server, is optional, whatever the package says.
 
 use std::collections::BTreeMap;
 
@@ -24,6 +24,8 @@ use super::observe::{Observed, TakenPort};
 const EVERYBODY: &str = ":everybody";
 /// In the place of an app's name, it offers each installed one. None is granted by default.
 const ANY_APP: &str = "*";
+/// The id of the request for the home's mail server.
+pub(super) const MAIL: &str = "mail";
 
 pub(super) struct Grants<'a> {
     decisions: &'a BTreeMap<String, bool>,
@@ -72,6 +74,12 @@ pub(super) fn decide<'a>(
             let alone = Permissions { apps: vec![name.clone()], ..Permissions::default() };
             grants.add(format!("app:{name}"), alone, (need, &request.reason), None);
         }
+    }
+    if let Some(request) = &requested.mail {
+        let obstacle = (!observed.has_mail_server)
+            .then(|| text!(NoMailServerYet, "No mail server is entered in the settings yet"));
+        let alone = Permissions { mail: true, ..Permissions::default() };
+        grants.add(MAIL.to_owned(), alone, (Need::Optional, &request.reason), obstacle);
     }
     grants.reject_unknown_decisions();
     grants
@@ -274,13 +282,14 @@ pub(super) fn keep_reach(grant: &mut Grant, granted: &Permissions, decisions: &B
 }
 
 pub(super) fn extend(permissions: &mut Permissions, granted: &Permissions) {
-    let Permissions { ports, folders, devices, capabilities, apps, host_network, .. } = granted.clone();
+    let Permissions { ports, folders, devices, capabilities, apps, host_network, mail, .. } = granted.clone();
     permissions.ports.extend(ports);
     permissions.folders.extend(folders);
     permissions.devices.extend(devices);
     permissions.capabilities.extend(capabilities);
     permissions.apps.extend(apps);
     permissions.host_network |= host_network;
+    permissions.mail |= mail;
 }
 
 pub(super) fn port_grant(request: &RequestedPort) -> PortGrant {

@@ -54,6 +54,7 @@ pub(crate) struct Observed {
     pub(super) distant_folders: BTreeMap<String, String>,
     /// The other apps with pages that the app could be granted to call.
     pub(super) apps: BTreeSet<String>,
+    pub(super) has_mail_server: bool,
     pub(super) memory: Option<Capacity>,
     pub(super) disk: Option<Capacity>,
 }
@@ -120,6 +121,7 @@ impl Observer<'_> {
             can_grant: self.can_grant,
             folders: self.folders(),
             distant_folders: self.distant_folders(node),
+            has_mail_server: hearth_controllers::apps::mail_server::find_complete(self.store).is_some(),
             memory,
             disk,
             ..Observed::default()

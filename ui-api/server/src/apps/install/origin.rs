@@ -58,7 +58,8 @@ pub(super) fn annotations(
 
 /// Identifies each grant. A port stays the same one at another number of the machine.
 pub(super) fn permission_keys(permissions: &Permissions) -> BTreeSet<String> {
-    let Permissions { ports, folders, devices, capabilities, apps, host_network, internet: _ } = permissions;
+    let Permissions { ports, folders, devices, capabilities, apps, host_network, mail, internet: _ } =
+        permissions;
     let ports = ports.iter().map(|port| spec_hash(&(&port.service, port.container_port, port.protocol)));
     ports
         .chain(folders.iter().map(spec_hash))
@@ -66,5 +67,6 @@ pub(super) fn permission_keys(permissions: &Permissions) -> BTreeSet<String> {
         .chain(capabilities.iter().map(spec_hash))
         .chain(apps.iter().map(spec_hash))
         .chain(host_network.then(|| "host-network".to_owned()))
+        .chain(mail.then(|| "mail".to_owned()))
         .collect()
 }

@@ -87,6 +87,23 @@ fn grants_nothing_unrequested_and_nothing_to_members() {
 }
 
 #[test]
+fn mail_is_granted_only_by_decision_of_an_admin() {
+    for (grants, can_grant, expected) in [
+        (json!({}), true, false),
+        (json!({ "mail": true }), true, true),
+        (json!({ "mail": true }), false, false),
+    ] {
+        let plan = plan("vaultwarden", json!({ "grants": grants }), |observed| {
+            (observed.has_mail_server, observed.can_grant) = (true, can_grant);
+        });
+        assert_eq!((plan.app.spec.permissions.mail, plan.problems.is_empty()), (expected, can_grant));
+        assert!(plan.grants[0].sentence.contains("learns its password"));
+    }
+    let entered = plan("vaultwarden", json!({ "answers": { "HEARTH_MAIL_PASSWORD": "sesame" } }), |_| {});
+    assert_eq!(rejected_fields(&entered), ["answers.HEARTH_MAIL_PASSWORD"]);
+}
+
+#[test]
 fn reports_all_wrong_answers() {
     let answers =
         json!({ "EULA": "ja", "DIFFICULTY": "cruel", "MODE": "x", "GAME_MEMORY": "4G", "TZ": "UTC" });

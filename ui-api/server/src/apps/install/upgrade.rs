@@ -102,6 +102,8 @@ fn keep_settings(plan: &mut InstallPlan, installed: &App, request: &PlanRequest)
     let origin = Origin::of(installed);
     let new = std::mem::replace(&mut plan.app.spec, installed.spec.clone());
     keep_new_grants(plan, origin.as_ref(), new.permissions.internet);
+    // The new version works as before without mail, so that request must not hold up an update.
+    plan.grants.retain(|grant| grant.id != grants::MAIL || request.grants.contains_key(grants::MAIL));
     for grant in &mut plan.grants {
         grants::keep_reach(grant, &installed.spec.permissions, &request.grants);
         grant.is_granted &= request.grants.get(&grant.id) == Some(&true);

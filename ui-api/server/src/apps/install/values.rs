@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use hearth_charts::package::{PROVIDED_VARIABLES, Question, QuestionType};
+use hearth_charts::package::{MAIL_PASSWORD, PROVIDED_VARIABLES, Question, QuestionType};
 use hearth_kinds::app::{AppValue, ValueSource};
 use hearth_kinds::fields::SecretKeyRef;
 use hearth_meta::oidc::CLIENT_SECRET;
@@ -50,7 +50,8 @@ pub(super) fn decide(source: &Source, answers: &BTreeMap<String, String>, observ
     }
     let max_problems = values.problems.len() + MAX_UNKNOWN_NAMES;
     for (name, answer) in answers {
-        if PROVIDED_VARIABLES.iter().any(|(provided, _)| provided == name) {
+        // As a plain value, a password would be in the spec.
+        if name != MAIL_PASSWORD && PROVIDED_VARIABLES.iter().any(|(provided, _)| provided == name) {
             values.plain.insert(name.clone(), answer.clone());
         } else if values.problems.len() < max_problems
             && !values.plain.contains_key(name)

@@ -63,6 +63,17 @@ fn guessed_capability_needs_no_decision() {
 }
 
 #[test]
+fn request_for_mail_does_not_hold_up_an_update() {
+    let app = plan(&source(json!({})), None, &json!({})).app;
+    let with_mail = source(json!({"mail": {"reason": ""}}));
+    let undecided = plan(&with_mail, Some(&app), &json!({}));
+    assert!(undecided.grants.is_empty() && !undecided.app.spec.permissions.mail);
+    let granted = plan(&with_mail, Some(&app), &json!({"mail": true})).app;
+    assert!(granted.spec.permissions.mail);
+    assert!(plan(&with_mail, Some(&granted), &json!({})).app.spec.permissions.mail);
+}
+
+#[test]
 fn corrected_port_stays_until_the_package_changes_it() {
     let mut source = source(json!({}));
     source.package.file.spec.main_port = Some(9000);

@@ -1,0 +1,65 @@
+//! Gives the MailServer to an app with `permissions.mail`.
+
+use hearth_charts::package::{MAIL_PASSWORD, MAIL_PREFIX};
+use hearth_engine::Store;
+use hearth_engine::controller::Watch;
+use hearth_kinds::core::Secret;
+use hearth_kinds::notification_channel::MailSecurity;
+use hearth_kinds::{App, MailServer, MailServerSpec};
+use hearth_meta::{Text, text};
+
+use super::render::Rendering;
+use crate::apps::mail_server::{find_complete, has_new_spec, is_its_secret, list_granted_apps};
+
+/// The settings that an app gets now. Without the internet it reaches no server, and so need not learn the password.
+pub(super) fn find_granted(store: &Store, app: &App) -> Option<MailServerSpec> {
+    let permissions = &app.spec.permissions;
+    (permissions.mail && permissions.internet).then(|| find_complete(store))?
+}
+
+/// All are empty without a server. Admission replaces the password by a reference if there is one.
+pub(super) fn variables(server: Option<&MailServerSpec>) -> impl Iterator<Item = (String, String)> + use<> {
+    let values = server.map(|server| {
+        let security = match server.security {
+            MailSecurity::StartTls => "starttls",
+            MailSecurity::Tls => "tls",
+            MailSecurity::None => "none",
+        };
+        let (port, user) = (server.port().to_string(), server.username.clone().unwrap_or_default());
+        [server.host.clone(), port, security.to_owned(), user, server.from.clone()]
+    });
+    let names = ["HOST", "PORT", "SECURITY", "USER", "FROM"].map(|name| format!("{MAIL_PREFIX}{name}"));
+    names.into_iter().zip(values.unwrap_or_default()).chain([(MAIL_PASSWORD.to_owned(), String::new())])
+}
+
+/// Why the permission has no effect.
+pub(super) fn warning(rendering: &Rendering<'_>) -> Option<Text> {
+    let spec = &rendering.app().spec;
+    if !spec.permissions.mail {
+        None
+    } else if spec.compose.as_ref().is_some_and(|compose| !compose.contains(MAIL_PREFIX)) {
+        Some(text!(
+            MailVariablesUnused,
+            "The permission to send mail has no effect, because this version of the app does not use Hearth's mail server"
+        ))
+    } else if !spec.permissions.internet {
+        Some(text!(MailNeedsInternet, "It cannot send mail while it may not use the internet"))
+    } else {
+        rendering.settings.mail.is_none().then(|| {
+            text!(
+                MailServerAwaited,
+                "It cannot send mail until an admin enters a mail server in the settings"
+            )
+        })
+    }
+}
+
+pub(super) fn watches() -> [Watch; 2] {
+    let secret =
+        Watch::of::<Secret>(
+            |secret, store| {
+                if is_its_secret(secret, store) { list_granted_apps(store) } else { Vec::new() }
+            },
+        );
+    [secret, Watch::of::<MailServer>(|_, store| list_granted_apps(store)).if_changed(has_new_spec)]
+}

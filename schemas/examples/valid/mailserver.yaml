@@ -1,0 +1,8 @@
+apiVersion: hearth.dev/v1
+kind: MailServer
+metadata: { name: home }
+spec:
+  host: smtp.example.org
+  from: home@example.org
+  username: home@example.org
+  credentials: mail-password

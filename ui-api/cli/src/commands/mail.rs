@@ -1,0 +1,130 @@
+//! `hearth mail`: shows, sets and tests the MailServer.
+
+use clap::{Args, Subcommand};
+use hearth_api::notifications::{MailTestRequest, TestResult};
+use hearth_kinds::mail_server::{NAME, PASSWORD_KEY, USUAL_SECRET};
+use hearth_kinds::notification_channel::MailSecurity;
+use hearth_kinds::{MailServer, MailServerSpec, SYSTEM};
+use hearth_meta::Summary;
+use http::Method;
+use serde_json::json;
+
+use super::notify::{Security, parse_server, save};
+use crate::client::{Client, JSON, parse_answer};
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::{Output, prompt};
+use crate::resource::{Target, find_kind};
+
+/// Show the mail server through which apps send mail, or enter one.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth mail\n  hearth mail set smtp.example.org --username home@example.org\n  hearth set gitea permissions.mail=true\n  hearth delete mailserver/home"
+)]
+pub(super) struct MailArgs {
+    #[command(subcommand)]
+    command: Option<MailCommand>,
+}
+
+#[derive(Debug, Subcommand)]
+enum MailCommand {
+    Set(Box<Set>),
+    /// Send a test mail through the mail server.
+    #[command(after_help = "Examples:\n  hearth mail test anna@example.org")]
+    Test {
+        /// Address of the recipient.
+        #[arg(value_name = "ADDRESS")]
+        to: String,
+    },
+}
+
+/// Enter the mail server, or replace its settings.
+///
+/// Apps with the permission `mail` restart with the new settings, and learn the password.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth mail set smtp.example.org --username home@example.org\n  hearth mail set 192.168.1.4:25 --security none --sender home@example.org"
+)]
+struct Set {
+    /// The mail server.
+    #[arg(value_name = "HOST[:PORT]")]
+    server: String,
+    /// Encryption of the connection [default: tls on port 465, else starttls].
+    #[arg(long, value_enum, value_name = "starttls|tls|none", hide_possible_values = true)]
+    security: Option<Security>,
+    /// Address of the sender [default: the username if it is an address].
+    #[arg(long, value_name = "ADDRESS")]
+    sender: Option<String>,
+    /// The account at the server. Its password is asked for, or read from a pipe.
+    #[arg(long, value_name = "NAME")]
+    username: Option<String>,
+}
+
+pub(super) async fn run(args: MailArgs, client: &Client, out: &Output) -> Outcome {
+    let target = Target::new(find_kind("mailserver")?, "", NAME);
+    match args.command {
+        Some(MailCommand::Set(args)) => set(&args, &target, client, out).await,
+        Some(MailCommand::Test { to }) => test(to, client, out).await,
+        None => show(&target, client, out).await,
+    }
+}
+
+async fn set(args: &Set, target: &Target, client: &Client, out: &Output) -> Outcome {
+    let account = args.username.as_ref().filter(|name| name.contains('@'));
+    let from = args.sender.as_ref().or(account).cloned().ok_or_else(|| {
+        Failure::usage("the address of the sender is missing").hint("add --sender home@example.org")
+    })?;
+    let (host, port, security) = parse_server(&args.server, args.security);
+    let credentials = args.username.as_ref().map(|_| USUAL_SECRET.to_owned());
+    let spec = MailServerSpec { host, port, security, from, username: args.username.clone(), credentials };
+    // Before the password is asked for. A refused server must not replace the password of the one that works.
+    if let Some(problem) = spec.problems().first() {
+        return Err(Failure::usage(problem.to_string()));
+    }
+    if spec.credentials.is_some() {
+        let data = json!({ PASSWORD_KEY: prompt::read_hidden("Password", out).await? });
+        let secret = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": USUAL_SECRET }, "stringData": data });
+        save(&Target::new(find_kind("secret")?, SYSTEM, USUAL_SECRET), secret, client).await?;
+    }
+    out.answer(save(target, json!(MailServer::new(NAME, spec)), client).await?);
+    out.line("saved the mail server; try it with `hearth mail test ADDRESS`");
+    Ok(Exit::Done)
+}
+
+async fn test(to: String, client: &Client, out: &Output) -> Outcome {
+    let request = MailTestRequest { to };
+    let answer = client.send(Method::POST, "/hearth/v1/mail/test", JSON, &json!(request)).await?;
+    let TestResult { failure } = parse_answer(&answer)?;
+    out.add_fields(json!({ "to": request.to, "isDelivered": failure.is_none(), "failure": failure }));
+    if let Some(failure) = failure {
+        let failure = Failure::new(Exit::Unhealthy, format!("the test was not delivered: {failure}"));
+        return Err(failure.hint("correct it with `hearth mail set`"));
+    }
+    out.line(&format!("sent a test to {}; check that it has arrived", request.to));
+    Ok(Exit::Done)
+}
+
+async fn show(target: &Target, client: &Client, out: &Output) -> Outcome {
+    let stored = client.find(target).await?.ok_or_else(|| {
+        Failure::new(Exit::NotFound, "this home has no mail server").hint("see `hearth mail set --help`")
+    })?;
+    let MailServer { spec, status, .. } = parse_answer(&stored)?;
+    let status = status.unwrap_or_default();
+    out.answer(stored);
+    let security = match spec.security {
+        MailSecurity::StartTls => "STARTTLS",
+        MailSecurity::Tls => "TLS",
+        MailSecurity::None => "not encrypted",
+    };
+    let apps = match status.apps.as_slice() {
+        [] => "none; allow one with `hearth set APP permissions.mail=true`".to_owned(),
+        apps => apps.join(", "),
+    };
+    out.line(&format!("Server:   {}, port {}, {security}", spec.host, spec.port()));
+    out.line(&format!("Sender:   {}", spec.from));
+    out.line(&format!("Account:  {}", spec.username.as_deref().unwrap_or("none")));
+    out.line(&format!("Apps:     {apps}"));
+    if let Some(message) = &status.common.message {
+        out.line(&format!("Problem:  {message}"));
+    }
+    Ok(if status.common.summary == Some(Summary::NeedsYou) { Exit::Unhealthy } else { Exit::Done })
+}

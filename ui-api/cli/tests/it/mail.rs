@@ -1,0 +1,62 @@
+//! `hearth mail`.
+
+use std::io::{BufRead, BufReader, Write};
+use std::net::TcpListener;
+
+use hearth_cli::exit::Exit;
+
+use super::full_server::FullServer;
+
+/// Accepts one mail, and returns all that the client has sent.
+fn receive(listener: &TcpListener) -> String {
+    let (mut stream, _) = listener.accept().unwrap();
+    let lines = BufReader::new(stream.try_clone().unwrap()).lines().map_while(Result::ok);
+    let (mut received, mut is_data) = (String::new(), false);
+    stream.write_all(b"220 ready\r\n").unwrap();
+    for line in lines.take_while(|line| line != "QUIT") {
+        is_data = (is_data || line == "DATA") && line != ".";
+        if line == "DATA" {
+            stream.write_all(b"354 go on\r\n").unwrap();
+        } else if !is_data {
+            stream.write_all(b"250 ok\r\n").unwrap();
+        }
+        received.extend([line.as_str(), "\n"]);
+    }
+    received
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn mail_server_is_entered_tested_and_granted() {
+    let server = FullServer::start().await;
+    let run = async |line: &str| server.run(&line.split(' ').collect::<Vec<_>>()).await;
+    for (line, advice) in [
+        ("mail", "hearth mail set"),
+        ("mail test anna@example.org", "hearth mail set"),
+        ("mail test anna", "must be one address"),
+        ("mail set smtp.example.org", "--sender"),
+        ("mail set smtp.example.org --security none --username home@example.org", "in the clear"),
+    ] {
+        let output = run(line).await;
+        assert!(output.exit != Exit::Done && output.stderr.contains(advice), "{line}: {output:?}");
+    }
+
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let address = listener.local_addr().unwrap();
+    let received = std::thread::spawn(move || receive(&listener));
+    let file = server.folder.path().join("compose.yaml");
+    let web = "image: 'web:1', expose: [80], environment: { SENDER: '${HEARTH_MAIL_FROM}' }";
+    std::fs::write(&file, format!("services: {{ web: {{ {web} }} }}")).unwrap();
+    for line in [
+        format!("mail set {address} --security none --sender home@example.org"),
+        "mail test anna@example.org".to_owned(),
+        format!("install {} --name notes --grant mail --yes", file.display()),
+    ] {
+        let output = run(&line).await;
+        assert_eq!(output.exit, Exit::Done, "{line}: {output:?}");
+    }
+    let received = received.join().unwrap();
+    assert!(received.contains("MAIL FROM:<home@example.org>\nRCPT TO:<anna@example.org>\n"), "{received}");
+    server.until(&["get", "container/notes-web", "-o", "yaml"], "home@example.org").await;
+    let shown = server.until(&["mail"], "household/notes").await.stdout;
+    assert!(shown.contains("Apps do not reach a mail server under the name 127.0.0.1"), "{shown}");
+}

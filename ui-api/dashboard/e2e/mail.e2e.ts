@@ -1,0 +1,49 @@
+/** The mail server for apps: its settings, and the permission in the plan and in an app's configuration. */
+import { expectAccessible } from './accessibility';
+import { expect, test } from './browser';
+
+test('an admin enters the mail server, allows it to an app, and removes it', async ({ ownHome }) => {
+  const { page, server } = await ownHome();
+  const sheet = page.getByRole('dialog');
+  const press = (name: string) => page.getByRole('button', { name, exact: true }).click();
+  const confirm = (name: string) => sheet.getByRole('button', { name, exact: true }).click();
+  const container = () => server.cli('get', 'container/vaultwarden-vaultwarden', '-o', 'json');
+
+  await page.goto('/settings');
+  await press('Enter a mail server');
+  await sheet.getByLabel('Mail server (SMTP)').fill('smtp.example.org');
+  await sheet.getByLabel('Sender').fill('home@example.org');
+  await sheet.getByLabel('User name').fill('home');
+  await confirm('Save');
+  await expect(sheet.getByLabel('Password')).toHaveAccessibleDescription('Enter the password of this account.');
+  await expectAccessible(page);
+  await sheet.getByLabel('Password').fill('sesame');
+  await confirm('Save');
+  await expect(page.getByText('No app may use it yet.')).toBeVisible();
+
+  await page.goto('/');
+  await page.getByRole('button', { name: /Vaultwarden/ }).click();
+  const grant = sheet.getByRole('checkbox', { name: /learns its password/ });
+  await expect(grant).not.toBeChecked();
+  await page.keyboard.press('Escape');
+  await server.cli('install', 'vaultwarden', '--yes');
+  await page.goto('/apps/household/vaultwarden/configuration');
+  await page.getByRole('button', { name: /^Allow.*learns its password/ }).click();
+  const save = page.getByRole('button', { name: 'Save changes' });
+  await expect(save).not.toHaveAttribute('aria-disabled');
+  await save.click();
+  await expect.poll(container).toContain('smtp.example.org');
+  expect(await container()).not.toContain('sesame');
+
+  await page.goto('/settings');
+  await expect(page.getByRole('link', { name: 'Vaultwarden', exact: true })).toBeVisible();
+  await press('Change the mail server');
+  await sheet.getByLabel('Mail server (SMTP)').fill('other.example.org');
+  await confirm('Save');
+  await expect.poll(container).toContain('other.example.org');
+  await press('Remove the mail server');
+  await confirm('Remove');
+  await expect(page.getByRole('button', { name: 'Enter a mail server' })).toBeVisible();
+  await expect.poll(container).not.toContain('example.org');
+  await expect.poll(() => server.cli('get', 'secrets', '-n', 'system', '-o', 'name')).not.toContain('mail-password');
+});
