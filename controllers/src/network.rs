@@ -1,8 +1,10 @@
 //! How apps and the dashboard are reached, at home and from outside.
 //!
-//! `home`, `tunnel`, `served_domain` and `public_names` read what several controllers decide by. The others are controllers.
+//! `home`, `own_addresses`, `tunnel`, `served_domain` and `public_names` read what several controllers decide by. The others
+//! are controllers.
 
 pub mod home;
+mod own_addresses;
 pub(crate) mod tunnel;
 pub mod served_domain;
 pub mod public_names;
@@ -14,3 +16,4 @@ pub mod remote_device;
 pub mod exposure;
 pub mod domain;
 pub mod route;
+pub mod shortcut;

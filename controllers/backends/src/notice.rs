@@ -47,6 +47,8 @@ pub enum Notice {
     DashboardAway,
     /// The app is on a joined machine, and does not answer.
     MachineAway,
+    /// The device of a Shortcut does not answer, or its address is refused.
+    DeviceAway,
     /// The visitor is not signed in.
     SignIn,
 }
@@ -82,7 +84,7 @@ impl Notice {
     fn refresh_seconds(self) -> Option<u32> {
         match self {
             Self::Starting | Self::Updating | Self::Stopped | Self::Failed | Self::DashboardAway => Some(2),
-            Self::ServerAway | Self::MachineAway => Some(5),
+            Self::ServerAway | Self::MachineAway | Self::DeviceAway => Some(5),
             Self::NoApp | Self::HomeOnly | Self::SignIn => None,
         }
     }
@@ -121,6 +123,11 @@ impl Notice {
                 "{app} cannot be reached",
                 "It runs on another machine, which may be switched off or cut off from the network. \
                  This page opens the app as soon as it is back.",
+                "",
+            ),
+            Self::DeviceAway => (
+                "The device cannot be reached",
+                "It may be switched off, or have another address now. This page opens it as soon as it is back.",
                 "",
             ),
             Self::SignIn => (

@@ -86,6 +86,7 @@ macro_rules! proxy_contract_tests {
             reverse_proxy_route_reaches_upstream
             unreachable_upstream_returns_bad_gateway
             reads_back_balanced_routes
+            reads_back_routes_to_devices
             refuses_requests_of_apps_unless_allowed
             dashboard_route_matches_names_and_every_address
             port_answers_visitors_and_allowed_apps
@@ -303,6 +304,16 @@ async fn unreachable_upstream_returns_bad_gateway(fixture: &dyn ProxyFixture) {
     let address = fixture.unreachable_address().await;
     reset(fixture, &[forward("a", &address)]).await;
     assert_eq!(fixture.http_get("a.local").await.0, 502);
+}
+
+async fn reads_back_routes_to_devices(fixture: &dyn ProxyFixture) {
+    for (address, is_https) in [("127.0.0.2:80", false), ("127.0.0.2:5001", true)] {
+        let action = RouteAction::Device { address: address.parse().expect("it is an address"), is_https };
+        let route = ProxyRoute { action, ..forward("a", "") };
+        reset(fixture, std::slice::from_ref(&route)).await;
+        let observed = fixture.proxy().read().await.expect("the proxy answers");
+        assert_eq!(observed.routes, [ObservedRoute::Managed(route), ObservedRoute::CatchAll]);
+    }
 }
 
 async fn reads_back_balanced_routes(fixture: &dyn ProxyFixture) {

@@ -3,7 +3,8 @@
 //! - **Reads** both, once a minute and when the Machine changes.
 //! - **Owns** nothing: deleting the Machine leaves them as they are.
 //! - **Reports** a manual change and waits for a decision.
-//! - **On a joined machine** it also reports a packet filter that fails, since the HomeNetwork has the first one's status.
+//! - **On a joined machine** it also reports its addresses and a packet filter that fails, since the HomeNetwork has the
+//!   first one's status.
 
 use std::sync::Arc;
 
@@ -16,7 +17,7 @@ use hearth_engine::controller::{
     StepError, Unavailable, Watch, Watches,
 };
 use hearth_engine::{Key, Object, Query, Store};
-use hearth_kinds::{HomeNetwork, Machine, MachineSpec, MachineStatus};
+use hearth_kinds::{HomeNetwork, HomeNetworkStatus, Machine, MachineSpec, MachineStatus};
 use hearth_meta::node::MAIN;
 use hearth_meta::{FieldDiff, Reason, Summary, Text, text};
 use serde_json::Value;
@@ -42,9 +43,14 @@ fn steps(spec: &MachineSpec, observed: &SystemSettings) -> Vec<MachineStep> {
     name.map(MachineStep::SetName).into_iter().chain(zone.map(MachineStep::SetTimeZone)).collect()
 }
 
-fn find_filter_problem(store: &Store) -> Option<Text> {
+/// What a joined machine has observed for its own copy of the HomeNetwork.
+fn find_home_status(store: &Store) -> Option<HomeNetworkStatus> {
     let home = store.get(&crate::network::home::key()).filter(|home| home.node() != MAIN)?;
-    let status = home.typed::<HomeNetwork>().ok()?.status?.common;
+    home.typed::<HomeNetwork>().ok()?.status
+}
+
+fn find_filter_problem(store: &Store) -> Option<Text> {
+    let status = find_home_status(store)?.common;
     status.message.filter(|_| matches!(status.summary, Some(Summary::Degraded | Summary::Failed)))
 }
 
@@ -121,6 +127,9 @@ impl Controller for MachineController {
         let mut status = MachineStatus { common, ..desired.object.status.clone().unwrap_or_default() };
         if let Ok(SystemSettings { host_name, time_zone }) = observed.cloned() {
             (status.host_name, status.time_zone) = (Some(host_name), Some(time_zone));
+        }
+        if let Some(home) = find_home_status(&self.store).filter(|it| !it.machine_addresses.is_empty()) {
+            status.addresses = home.machine_addresses;
         }
         StatusReport { status, conditions }
     }

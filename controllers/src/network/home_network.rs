@@ -24,7 +24,9 @@ use hearth_engine::store::EventKind;
 use hearth_engine::{Object, Query, Store};
 use hearth_kinds::home_network::{NAME, Reach, VISITOR_REFUSED};
 use hearth_kinds::permissions::{HostPort, Protocol};
-use hearth_kinds::{Container, HomeNetwork, HomeNetworkStatus, MediaServer, Power, RemoteAccess, Share};
+use hearth_kinds::{
+    Container, HomeNetwork, HomeNetworkStatus, MediaServer, Network, Power, RemoteAccess, Share,
+};
 use hearth_meta::node::{MAIN, node_of};
 use hearth_meta::{Reason, Summary, Text, text};
 
@@ -50,6 +52,7 @@ pub struct HomeNetworkController {
 pub struct HomeObservation {
     networks: Vec<String>,
     names: Vec<String>,
+    addresses: Vec<String>,
     filter: PortFilter,
     /// The proxy needs the networks even if the filter cannot be read.
     state: Result<FilterState, String>,
@@ -97,7 +100,11 @@ impl HomeNetworkController {
         let mut names = machine::names(&surroundings);
         let in_tailnet = crate::network::tunnel::find(&self.store).and_then(|it| it.status?.tailscale?.name);
         names.extend(in_tailnet.filter(|name| !names.contains(name)));
-        Ok(HomeObservation { networks, names, filter, state })
+        // The Networks of apps are known anyway, and each would cause a write of the status.
+        let of_apps = self.store.all_of::<Network>();
+        let mut addresses = machine::addresses(&surroundings.addresses);
+        addresses.retain(|own| of_apps.iter().all(|network| network.spec.subnet.as_ref() != Some(own)));
+        Ok(HomeObservation { networks, names, addresses, filter, state })
     }
 
     async fn granted_ports(&self) -> Result<BTreeSet<HostPort>, Unavailable> {
@@ -221,6 +228,7 @@ impl Controller for HomeNetworkController {
         if let Ok(observed) = observed {
             status.machine_networks.clone_from(&observed.networks);
             status.machine_names.clone_from(&observed.names);
+            status.machine_addresses.clone_from(&observed.addresses);
             let refused = observed.state.iter().flat_map(|state| &state.refused_at);
             status.refused_at = refused.map(ToString::to_string).collect();
         }

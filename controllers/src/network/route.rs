@@ -8,16 +8,17 @@
 //! - **Triggered by** changes of Routes, Exposures and the Domain, of the addresses and permissions of apps, and of the proxy's own
 //!   Container, which starts without routes.
 //! - **Never** writes a configuration that is already in place, because reloading may close connections, or
-//!   changes a route that is paused.
+//!   changes a route that is paused, unless that leads to a device at one of Hearth's own addresses.
 //! - **When another program has a port**, only that port is left out, and the status says so.
 //! - **When the proxy does not answer** the status shows `BackendUnavailable`. The proxy keeps serving its
 //!   last routes.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::net::Ipv4Addr;
+use std::net::{Ipv4Addr, SocketAddrV4};
 use std::sync::Arc;
 
 use async_trait::async_trait;
+use hearth_backends::notice::Notice;
 use hearth_backends::proxy::{Listeners, ObservedProxy, ObservedRoute, ProxyRoute, RouteAction};
 use hearth_backends::{Host, Proxy};
 use hearth_engine::controller::{
@@ -26,12 +27,13 @@ use hearth_engine::controller::{
 };
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::network::{Pool, Subnet};
-use hearth_kinds::route::{RouteMode, Upstream};
+use hearth_kinds::route::{Device, OwnAddresses, RouteMode, Upstream};
 use hearth_kinds::{App, Container, Domain, Exposure, HomeNetwork, Network, Route, RouteStatus, SYSTEM};
 use hearth_meta::node::MAIN;
 use hearth_meta::{FieldDiff, ObjectRef, Reason, Text, Time, text};
 
 use crate::network::home::load;
+use crate::network::own_addresses;
 use crate::network::public_names::{PublicNames, uses_issuer};
 use crate::support::errors::{step_error, unavailable};
 use crate::support::ready::ready_condition;
@@ -70,6 +72,8 @@ pub struct RouteObservation {
     /// The answer of each Route that leads to a joined machine or to replicas, by its uid.
     remote: BTreeMap<String, RouteAction>,
     relay_folder: Option<String>,
+    /// No Route leads to a device at one of these.
+    own: OwnAddresses,
     /// The first routes: the issuer if an app uses it, one that keeps apps from calling each other and the dashboard, and
     /// the dashboard.
     system_routes: Vec<ProxyRoute>,
@@ -141,12 +145,32 @@ impl RouteController {
     }
 }
 
+impl RouteObservation {
+    /// Whether an action leads to a device that is, or may be, one of Hearth's machines or containers.
+    fn is_refused(&self, action: &RouteAction) -> bool {
+        let RouteAction::Device { address, .. } = action.unprotected() else { return false };
+        !self.own.is_complete || self.own.find_refusal(*address.ip()).is_some()
+    }
+}
+
+fn device_action(device: Device, observed: &RouteObservation) -> RouteAction {
+    let address = SocketAddrV4::new(device.address, device.port);
+    let action = RouteAction::Device { address, is_https: device.https };
+    match observed.is_refused(&action) {
+        true => RouteAction::StaticPage { status: 503, html: Notice::DeviceAway.page("", None) },
+        false => action,
+    }
+}
+
 fn proxy_route(desired: &Desired<Route>, observed: &RouteObservation) -> ProxyRoute {
     let spec = &desired.object.spec;
     let hosts = observed.aliases.extend(&spec.hosts);
     let upstream = spec.upstream.as_ref().filter(|_| spec.mode == RouteMode::Upstream);
-    let action = match (observed.remote.get(desired.uid()), upstream, observed.upstreams.get(desired.uid())) {
-        (Some(action), ..) => action.clone(),
+    let device =
+        spec.device.filter(|_| spec.mode == RouteMode::Upstream).map(|it| device_action(it, observed));
+    let elsewhere = device.or_else(|| observed.remote.get(desired.uid()).cloned());
+    let action = match (elsewhere, upstream, observed.upstreams.get(desired.uid())) {
+        (Some(action), ..) => action,
         (None, Some(upstream), Some(address)) => {
             RouteAction::ReverseProxy { address: format!("{address}:{}", upstream.port) }
         }
@@ -199,7 +223,11 @@ impl Controller for RouteController {
         // A port that becomes free and a certificate that becomes due are changes too.
         let blocked = self.find_blocked_ports(ports, &observed).await?;
         let https = (&observed.https_problem, observed.listeners.https_hosts.len());
-        let fingerprint = format!("{} {:?} {blocked:?} {https:?}", observed.etag, observed.base_problem);
+        let own = own_addresses::load(&self.store, self.pool);
+        let refused =
+            Vec::from_iter(routes.iter().filter_map(|it| own.find_refusal(it.spec.device?.address)));
+        let fingerprint =
+            format!("{} {:?} {blocked:?} {https:?} {refused:?}", observed.etag, observed.base_problem);
         let uids = observed.routes.iter().filter_map(|route| match route {
             ObservedRoute::Managed(route) => route.id.strip_prefix("route-").map(str::to_owned),
             ObservedRoute::CatchAll | ObservedRoute::Other { .. } => None,
@@ -249,6 +277,7 @@ impl Controller for RouteController {
             upstreams,
             remote,
             relay_folder: remote::find_relay_folder(&self.store),
+            own: own_addresses::load(&self.store, self.pool),
             system_routes,
             blocked_ports,
             home,
@@ -335,6 +364,7 @@ fn planned_route(desired: &Desired<Route>, observed: &RouteObservation) -> Optio
         return declared();
     }
     match find_route(&observed.proxy, &route_id(desired)) {
+        Some(ObservedRoute::Managed(route)) if observed.is_refused(&route.action) => declared(),
         Some(ObservedRoute::Managed(route)) => Some(route.clone()),
         Some(ObservedRoute::Other { config, .. }) => Some(ProxyRoute {
             id: route_id(desired),

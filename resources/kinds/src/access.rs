@@ -78,7 +78,8 @@ impl AppSpec {
     fn publishes_pages(&self) -> bool {
         let leads_to_pages = |port: &PortGrant| {
             port.protocol == Protocol::Tcp
-                && self.main_port.is_none_or(|main| main == i32::from(port.container_port))
+                && (self.main_port.is_none_or(|main| main == i32::from(port.container_port))
+                    || self.pages.iter().any(|page| page.port == port.container_port))
         };
         self.permissions.host_network || self.permissions.ports.iter().any(leads_to_pages)
     }
@@ -103,6 +104,12 @@ pub(crate) fn keep_access(new: &mut Value, old: Option<&Value>) {
 impl Access {
     pub fn needs_sign_in(&self) -> bool {
         self.who != Audience::Everyone || self.pending_setup().is_some()
+    }
+
+    /// Who may open a further page of the app. Public paths were chosen for the program of the main page.
+    #[must_use]
+    pub fn for_further_page(self) -> Self {
+        Self { public_paths: Vec::new(), ..self }
     }
 
     pub fn pending_setup(&self) -> Option<&Setup> {

@@ -27,14 +27,17 @@ mod data;
 mod hooks;
 mod members;
 mod oidc;
+mod pages;
 mod replicas;
 mod slug;
 mod status;
 mod updates;
 
+pub(crate) use address::check_further_host;
 pub use data::{AppData, DataClass};
 pub use hooks::{Hook, HookEvent, HookResult};
 pub use oidc::Oidc;
+pub use pages::{AppPage, MAX_PAGES, PageStatus};
 pub use replicas::{ReplicaCounts, refuse_for_replicas};
 pub(crate) use slug::slug_claim;
 use slug::{allocate, claims};
@@ -99,6 +102,11 @@ pub struct AppSpec {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 65535))]
     pub web_port: Option<i32>,
+    /// Up to 16 further web pages beside the main one, each at `<slug>-<name>.local`. `access` holds for them too, except
+    /// for its public paths. `exposure` does not.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(extend("x-kubernetes-list-type" = "map", "x-kubernetes-list-map-keys" = ["name"]))]
+    pub pages: Vec<AppPage>,
     /// Whether the app needs features that browsers offer only over HTTPS. Its URL then starts with `https`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub secure_context: bool,
@@ -317,6 +325,7 @@ pub fn validate(new: &App, old: Option<&App>) -> Vec<Problem> {
             .extend(check_slug(slug).err().map(|m| Problem::new(format!("spec.preferredSlugs[{index}]"), m)));
     }
     problems.extend(address::validate(spec));
+    problems.extend(pages::validate(spec));
     problems.extend(spec.access.iter().flat_map(Access::check));
     if !spec.exposure.is_home() && spec.access.as_ref().is_some_and(|access| access.pending_setup().is_some())
     {

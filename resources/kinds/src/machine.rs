@@ -81,6 +81,9 @@ pub struct MachineStatus {
     /// The IP address from which it last connected.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub address: Option<String>,
+    /// All IPv4 addresses of a joined machine, and the networks of its containers and VPNs. No Shortcut leads there.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub addresses: Vec<String>,
 }
 
 /// Whether the server reaches a machine.

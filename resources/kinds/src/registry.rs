@@ -81,6 +81,7 @@ pub static KINDS: &[Entry] = &[
     Entry::of::<crate::media_server::MediaServer>(),
     Entry::of::<crate::swarm_member::SwarmMember>(),
     Entry::of::<crate::r#move::Move>(),
+    Entry::of::<crate::shortcut::Shortcut>(),
 ];
 
 /// What a kind declares about itself.

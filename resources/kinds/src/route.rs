@@ -1,4 +1,4 @@
-//! `Route`: host names and the container or page that answers them.
+//! `Route`: host names and the container, device or page that answers them.
 
 use std::ops::RangeInclusive;
 use std::sync::Arc;
@@ -15,6 +15,10 @@ use crate::Settings;
 use crate::access::Access;
 use crate::kind::{AppPart, Kind, Placement, Rights};
 use crate::permissions::{self, Protocol};
+
+mod device;
+
+pub use device::{Device, OwnAddresses};
 
 /// The ports that Routes get by default. Popular apps use none of them.
 pub const DEFAULT_PORTS: RangeInclusive<u16> = 19_000..=19_899;
@@ -63,9 +67,12 @@ pub struct RouteSpec {
     /// Status page to show. Required in mode `Splash`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub splash: Option<Splash>,
-    /// Container to forward requests to. Required in mode `Upstream`.
+    /// Container to forward requests to. Mode `Upstream` requires either this or `device`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub upstream: Option<Upstream>,
+    /// Another device in the home to forward requests to, as for a Shortcut.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub device: Option<Device>,
 }
 
 /// Whether the app or a status page answers.
@@ -172,6 +179,16 @@ impl Kind for Route {
                 .extend(check_host_name(host).err().map(|m| Problem::new(format!("spec.hosts[{index}]"), m)));
         }
         problems.extend(spec.access.iter().flat_map(Access::check));
+        if spec.device.is_some() && spec.upstream.is_some() {
+            problems.push(Problem::new(
+                "spec.device",
+                "cannot be combined with spec.upstream; remove one of them",
+            ));
+        }
+        if spec.device.is_some_and(|device| !device.address.is_private()) {
+            problems
+                .push(Problem::new("spec.device.address", "must be a private address, such as 192.168.1.30"));
+        }
         match spec.mode {
             RouteMode::Splash if spec.splash.is_none() => {
                 problems.push(Problem::new(
@@ -179,7 +196,7 @@ impl Kind for Route {
                     "is required in mode Splash: Starting, Stopped or Failed",
                 ));
             }
-            RouteMode::Upstream if spec.upstream.is_none() => {
+            RouteMode::Upstream if spec.upstream.is_none() && spec.device.is_none() => {
                 problems.push(Problem::new("spec.upstream", "is required in mode Upstream"));
             }
             _ => {}

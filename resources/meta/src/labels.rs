@@ -34,6 +34,8 @@ pub const RESTORE_TEST: &str = "hearth.dev/restore-test";
 pub const NODE: &str = "hearth.dev/node";
 /// Label: name of the service in the App.
 pub const SERVICE: &str = "hearth.dev/service";
+/// Label on a Route and an MdnsName: name of the further page of their App. Those of the main page have none.
+pub const PAGE: &str = "hearth.dev/page";
 /// Label on containers, networks and other backend resources: UID of their object.
 pub const UID: &str = "hearth.dev/uid";
 /// Label on backend resources: UID of the owner of their object.

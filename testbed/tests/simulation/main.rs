@@ -3,6 +3,7 @@
 //!
 //! - `settling`, `crash`, `faults`: objects become ready and stay so, whatever crashes and fails.
 //! - `app_changes`, `edits`: every field of an app is changed, also to invalid values, in any order.
+//! - `addresses`: further pages follow their app, and a Shortcut leads only to another device.
 //! - `updates`: updates and rollbacks lose no data, whatever interrupts them.
 //! - `backups`: backups and restores lose no data, whatever interrupts them.
 //! - `moving_in`: of an original and its App, exactly one runs in the end. `shared_databases`: servers follow their users.
@@ -27,6 +28,7 @@
     reason = "all of this is tests; clippy sees only the functions marked as such"
 )]
 
+mod addresses;
 mod app_changes;
 mod backups;
 mod budgets;

@@ -31,7 +31,10 @@ pub struct Overview {
     /// The apps of others that the caller may open.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub shared_apps: Vec<SharedApp>,
-    /// The order in which the caller wants their apps on Home, each as `namespace/name`.
+    /// The Shortcuts on the caller's Home.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub shortcuts: Vec<ShortcutTile>,
+    /// The order in which the caller wants their tiles on Home, each as `namespace/name` or `namespace/name.shortcut`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub tile_order: Vec<String>,
     /// For an admin those of all members, and for a member their own. The oldest is first.
@@ -179,4 +182,18 @@ pub struct SharedApp {
     pub name_unpublished: bool,
     /// Whether the app answers at its address, and not a status page.
     pub is_serving: bool,
+}
+
+/// Enough to show a Shortcut and to open it. The fields are those of the Shortcut and of its status.
+#[derive(Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct ShortcutTile {
+    pub namespace: String,
+    pub name: String,
+    pub display_name: String,
+    pub url: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub domain_url: Option<String>,
+    pub port: Option<u64>,
+    pub name_unpublished: bool,
 }

@@ -20,7 +20,8 @@ const COMPOSE_VALIDATION: SlowValidation =
     SlowValidation { input: compose_input, validate: validate_compose };
 
 /// The fields of the spec that decide whether its compose file may run.
-const COMPOSE_FIELDS: [&str; 6] = ["compose", "mainPort", "mainService", "oidc", "permissions", "values"];
+const COMPOSE_FIELDS: [&str; 7] =
+    ["compose", "mainPort", "mainService", "oidc", "pages", "permissions", "values"];
 /// Further ones with `node: Any`. A database replaces the service of its name, which may have a data directory.
 const REPLICA_FIELDS: [&str; 3] = ["databases", "node", "replicas"];
 

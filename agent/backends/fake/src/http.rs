@@ -99,6 +99,10 @@ fn response_of(state: &State, route: Option<ObservedRoute>, client: Ipv4Addr) ->
         Some(ObservedRoute::Managed(route)) => match route.action {
             RouteAction::StaticPage { status, html } => page(status, &html),
             RouteAction::ReverseProxy { address } => forward(state, &address),
+            RouteAction::Device { address, .. } => match forward(state, &address.to_string()) {
+                HttpResponse { status: 502, .. } => page(503, ""),
+                response => response,
+            },
             // A fake machine knows no other, so that always answers.
             RouteAction::Balanced { .. } => page(200, ""),
             RouteAction::Protected { check, action }
@@ -128,6 +132,7 @@ fn find_route(state: &State, host: &str, client: Ipv4Addr) -> Option<ObservedRou
     let answers = |route: &&StoredRoute| match route {
         StoredRoute::Page(_, hosts, ..)
         | StoredRoute::Forward(_, hosts, _)
+        | StoredRoute::Device(_, hosts, ..)
         | StoredRoute::Balanced(_, hosts, ..) => is_for(hosts),
         StoredRoute::RefuseApps(_, ranges, allowed) => {
             ranges.iter().any(is_from)

@@ -1,6 +1,7 @@
 //! [`Proxy`] of the fake machine.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::net::SocketAddrV4;
 
 use async_trait::async_trait;
 use hearth_backends::proxy::{
@@ -86,6 +87,8 @@ pub(crate) enum StoredRoute {
     Page(String, Vec<String>, u16, String),
     /// Id, hosts, address.
     Forward(String, Vec<String>, String),
+    /// Id, hosts, address, and whether the device speaks HTTPS.
+    Device(String, Vec<String>, SocketAddrV4, bool),
     /// Id, hosts, sockets, HTML.
     Balanced(String, Vec<String>, Vec<String>, String),
     /// Id, address ranges, and each subnet with its allowed hosts.
@@ -112,6 +115,9 @@ impl StoredRoute {
             }
             Self::Forward(id, hosts, address) => {
                 managed(id, hosts, RouteAction::ReverseProxy { address: address.clone() })
+            }
+            Self::Device(id, hosts, address, is_https) => {
+                managed(id, hosts, RouteAction::Device { address: *address, is_https: *is_https })
             }
             Self::Balanced(id, hosts, sockets, html) => {
                 managed(id, hosts, RouteAction::Balanced { sockets: sockets.clone(), html: html.clone() })
@@ -159,6 +165,11 @@ impl From<ObservedRoute> for StoredRoute {
                 hosts,
                 action: RouteAction::ReverseProxy { address },
             }) => Self::Forward(id, hosts, address),
+            ObservedRoute::Managed(ProxyRoute {
+                id,
+                hosts,
+                action: RouteAction::Device { address, is_https },
+            }) => Self::Device(id, hosts, address, is_https),
             ObservedRoute::Managed(ProxyRoute {
                 id,
                 hosts,
@@ -347,7 +358,9 @@ fn check(routes: &[ProxyRoute]) -> Result<(), BackendError> {
             RouteAction::ReverseProxy { address } => is_address(address),
             RouteAction::Balanced { sockets, .. } => sockets.iter().all(|path| path.starts_with('/')),
             RouteAction::Dashboard { socket } | RouteAction::Issuer { socket } => socket.starts_with('/'),
-            RouteAction::RefuseApps { .. } | RouteAction::Unchanged { .. } => true,
+            RouteAction::Device { .. } | RouteAction::RefuseApps { .. } | RouteAction::Unchanged { .. } => {
+                true
+            }
         };
         let needs_no_host =
             matches!(route.action, RouteAction::RefuseApps { .. } | RouteAction::Unchanged { .. });

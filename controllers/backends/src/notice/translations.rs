@@ -25,6 +25,12 @@ fn german(notice: Notice) -> Words {
              Wenn du zu Hause bist, kann ein Admin dein Netzwerk in Hearth unter Adressen hinzufügen.",
             "",
         ),
+        Notice::DeviceAway => (
+            "Das Gerät ist nicht erreichbar",
+            "Vielleicht ist es ausgeschaltet oder hat jetzt eine andere Adresse. \
+             Diese Seite öffnet es, sobald es wieder da ist.",
+            "",
+        ),
         Notice::MachineAway => (
             "{app} ist nicht erreichbar",
             "Die App läuft auf einem anderen Rechner, der vielleicht ausgeschaltet oder vom Netzwerk getrennt ist. \
@@ -69,6 +75,11 @@ fn french(notice: Notice) -> Words {
              Si vous êtes à la maison, un admin peut ajouter votre réseau dans Hearth, à la page Adresses.",
             "",
         ),
+        Notice::DeviceAway => (
+            "L’appareil est injoignable",
+            "Il est peut-être éteint, ou son adresse a changé. Cette page l’ouvrira dès son retour.",
+            "",
+        ),
         Notice::MachineAway => (
             "{app} est injoignable",
             "L’appli tourne sur une autre machine, peut-être éteinte ou coupée du réseau. \
@@ -111,6 +122,11 @@ fn spanish(notice: Notice) -> Words {
             "Solo en casa",
             "Esta dirección solo responde a los dispositivos de casa. Conéctate a la red de casa o a su VPN. \
              Si estás en casa, un administrador puede añadir tu red en Hearth, en Direcciones.",
+            "",
+        ),
+        Notice::DeviceAway => (
+            "No se puede conectar con el dispositivo",
+            "Quizá esté apagado o tenga ahora otra dirección. Esta página lo abrirá en cuanto vuelva.",
             "",
         ),
         Notice::MachineAway => (

@@ -8,7 +8,9 @@ use hearth_kinds::{App, Container, Image, Power, Route};
 use hearth_meta::{Reason, Summary};
 
 use super::children::Children;
+use super::pages::{self, Page, page_of};
 use super::render::Rendering;
+use super::step::{AppStep, delete};
 use crate::support::typed::ResourceExt;
 
 /// Ports that images expose and no browser understands: SSH, mail, DNS, MQTT and databases.
@@ -40,13 +42,13 @@ impl MainPort {
     }
 }
 
-/// The app answers at its address once it is ready; until then Hearth serves a page that shows its state.
-/// `None` if the app has no web page.
-pub(super) fn declared_route(rendering: &Rendering<'_>, children: &Children) -> Option<Object> {
-    let container = children.container(&rendering.container_name(&rendering.main()?.name));
+/// A page answers at its address once its service is ready; until then Hearth serves a page that shows the app's state.
+pub(super) fn declared_route(rendering: &Rendering<'_>, children: &Children, page: &Page<'_>) -> Object {
+    let container = children.container(&page.container);
     let status = container.and_then(|container| container.status.as_ref());
     let is_running = status.is_some_and(|status| status.state.as_deref() == Some("running"));
-    let is_served = children.routes.iter().any(|route| route.spec.mode == RouteMode::Upstream);
+    let is_served =
+        children.route(&page.object_name).is_some_and(|route| route.spec.mode == RouteMode::Upstream);
     // A page that is requested now might arrive when the new container already answers, and close it again.
     let is_being_replaced = status.is_some_and(|status| {
         (status.common.summary, status.common.reason) == (Some(Summary::Progressing), Some(Reason::Applying))
@@ -72,19 +74,28 @@ pub(super) fn declared_route(rendering: &Rendering<'_>, children: &Children) -> 
         }
     };
     let mode = if is_reachable { RouteMode::Upstream } else { RouteMode::Splash };
-    rendering.route(mode, waiting_page(rendering, children))
+    page.route(rendering, mode, waiting_page(rendering, children))
 }
 
 /// The existing Routes whose access differs from that of the app, corrected.
 pub(super) fn routes_with_new_access(app: &App, children: &Children) -> Vec<Object> {
-    let routes =
-        children.routes.iter().filter(|it| !it.is_terminating() && it.spec.access != app.spec.access);
     let corrected = |route: &Route| {
-        let mut route = route.clone();
-        route.spec.access.clone_from(&app.spec.access);
-        Object::from_typed(&route)
+        let access = pages::access(app, page_of(&route.metadata).is_some());
+        (!route.is_terminating() && route.spec.access != access).then(|| {
+            let mut route = route.clone();
+            route.spec.access = access;
+            Object::from_typed(&route)
+        })
     };
-    routes.map(|route| corrected(route)).collect()
+    children.routes.iter().filter_map(|route| corrected(route)).collect()
+}
+
+/// Deletes the Routes of the pages that the app no longer has.
+pub(super) fn close_removed_pages(app: &App, children: &Children) -> Vec<AppStep> {
+    let is_removed = |name: &String| app.spec.pages.iter().all(|page| page.name != *name);
+    let routes = children.routes.iter();
+    let removed = routes.filter(|it| !it.is_terminating() && page_of(&it.metadata).is_some_and(is_removed));
+    removed.map(|route| delete("Route", &route.metadata)).collect()
 }
 
 /// The page that Hearth serves while the app is not reachable.
@@ -106,16 +117,18 @@ fn waiting_page(rendering: &Rendering<'_>, children: &Children) -> Splash {
     }
 }
 
-/// The Route of an app whose images are not present. Its page says when a pull has failed, and keeps saying so
+/// The Routes of an app whose images are not present. Their page says when a pull has failed, and keeps saying so
 /// during the next attempts.
-pub(super) fn route_without_images(rendering: &Rendering<'_>, children: &Children) -> Option<Object> {
-    let shown = children.routes.first().filter(|route| route.spec.mode == RouteMode::Splash);
-    match (children.routes.is_empty(), shown.and_then(|route| route.spec.splash)) {
-        (true, _) | (false, Some(Splash::Starting | Splash::Stopped)) => {
-            rendering.route(RouteMode::Splash, waiting_page(rendering, children))
-        }
-        (false, _) => None,
-    }
+pub(super) fn routes_without_images(rendering: &Rendering<'_>, children: &Children) -> Vec<Object> {
+    let is_waiting = |page: &Page<'_>| {
+        children.route(&page.object_name).is_none_or(|route| {
+            route.spec.mode == RouteMode::Splash
+                && matches!(route.spec.splash, Some(Splash::Starting | Splash::Stopped))
+        })
+    };
+    let splash = waiting_page(rendering, children);
+    let waiting = pages::list(rendering).into_iter().filter(is_waiting);
+    waiting.map(|page| page.route(rendering, RouteMode::Splash, splash)).collect()
 }
 
 fn is_crashing(container: &Container) -> bool {

@@ -106,8 +106,9 @@ pub(super) fn admit_app(
         return Err(vec![Problem::new("spec.mainService", message)]);
     }
     databases::add_services(app, &mut admitted)?;
-    let problems =
+    let mut problems =
         [grants::check(&app.spec, &admitted), super::replicas::check(&app.spec, &admitted)].concat();
+    problems.extend(super::pages::check(&app.spec, &admitted));
     grants::remove_port_warnings(&app.spec, &mut admitted);
     if problems.is_empty() { Ok(admitted) } else { Err(problems) }
 }

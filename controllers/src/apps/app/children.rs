@@ -93,6 +93,14 @@ impl Children {
         named(&self.containers, name)
     }
 
+    pub(super) fn route(&self, name: &str) -> Option<&Route> {
+        named(&self.routes, name)
+    }
+
+    pub(super) fn mdns_name(&self, name: &str) -> Option<&MdnsName> {
+        named(&self.mdns_names, name)
+    }
+
     pub(super) fn snapshot(&self, name: &str) -> Option<&Snapshot> {
         named(&self.snapshots, name)
     }

@@ -16,8 +16,10 @@ pub(super) fn plan(desired: &Desired<App>, children: &Children) -> Vec<AppStep> 
         let stored = children.of_kind("Exposure").filter(|child| !child.object.is_terminating());
         return stored.map(|child| delete("Exposure", &child.object.metadata)).collect();
     }
-    // One that exists outlasts its Route, and so keeps its approval.
-    let Some(host) = spec.host().filter(|_| !children.routes.is_empty()) else { return Vec::new() };
+    // Only the main page is exposed. An Exposure that exists outlasts its Route, and so keeps its approval.
+    let Some(host) = spec.host().filter(|_| children.route(desired.name()).is_some()) else {
+        return Vec::new();
+    };
     let spec = ExposureSpec::of(host, &spec.access.clone().unwrap_or_default());
     let exposure = Exposure { metadata: child_metadata(desired, desired.name()), spec, status: None };
     apply_changed(&[Object::from_typed(&exposure)], children)
@@ -25,7 +27,7 @@ pub(super) fn plan(desired: &Desired<App>, children: &Children) -> Vec<AppStep> 
 
 /// What the Exposure cannot report, because the agent knows neither Routes nor the Domain.
 pub(super) fn warning(app: &App, children: &Children) -> Option<Text> {
-    let status = children.routes.first().map(|route| route.status.as_ref());
+    let status = children.route(app.metadata.name.as_deref()?).map(|route| route.status.as_ref());
     let cause = match status {
         _ if app.spec.exposure.is_home() => return None,
         None => text!(NoWebPage, "it has no web page"),

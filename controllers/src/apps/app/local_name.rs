@@ -5,7 +5,7 @@
 
 use hearth_engine::Object;
 use hearth_kinds::AppStatus;
-use hearth_meta::{Reason, SignedDuration, Summary, text};
+use hearth_meta::{Reason, SignedDuration, Summary, Text, text};
 
 use super::children::Children;
 use super::render::Rendering;
@@ -20,7 +20,7 @@ const MAX_LENGTH: usize = 63;
 /// `<slug>-<machine>`, if the app is being installed and another device has its first name.
 pub(super) fn fallback(rendering: &Rendering<'_>, children: &Children, machine_name: &str) -> Option<String> {
     let app = rendering.app();
-    let name = children.mdns_names.first()?.current_status()?;
+    let name = children.mdns_name(rendering.desired.name())?.current_status()?;
     let is_taken = name.common.reason == Some(Reason::NameConflict) && name.published.is_none();
     let age = app
         .metadata
@@ -34,7 +34,9 @@ pub(super) fn fallback(rendering: &Rendering<'_>, children: &Children, machine_n
     let words =
         machine_name.split(|letter: char| !letter.is_ascii_alphanumeric()).filter(|word| !word.is_empty());
     let name = words.fold(app.spec.slug.clone()?, |name, word| format!("{name}-{word}"));
-    Some(dns_label(&name, MAX_LENGTH))
+    // The names of its pages begin with it.
+    let longest_page = app.spec.pages.iter().map(|page| page.name.len() + 1).max().unwrap_or_default();
+    Some(dns_label(&name, MAX_LENGTH - longest_page.min(MAX_LENGTH / 2)))
 }
 
 /// Whether the first containers would get a name that may still change.
@@ -42,22 +44,27 @@ pub(super) fn is_awaited(rendering: &Rendering<'_>, children: &Children, contain
     let is_used =
         |host: String| containers.iter().any(|container| container.spec().to_string().contains(&host));
     children.containers.is_empty()
-        && children.of_kind("MdnsName").any(|name| !children.is_name_settled(name))
+        && children
+            .find("MdnsName", rendering.desired.name())
+            .is_some_and(|name| !children.is_name_settled(name))
         && rendering.app().spec.host().is_some_and(is_used)
 }
 
-/// Adds the port to the status, and a warning for each address that does not work.
+/// A warning if the MdnsName of this name does not lead other devices to `url`.
+pub(super) fn find_unpublished(children: &Children, name: &str, url: &str) -> Option<Text> {
+    let status = children.find("MdnsName", name)?.status.as_ref()?;
+    let problem = status.message.clone().unwrap_or_default();
+    matches!(status.summary, Some(Summary::Degraded | Summary::NeedsYou | Summary::Failed))
+        .then(|| text!(NameUnpublished, "Other devices cannot open {url}: {problem}"))
+}
+
+/// Adds the port of the main page to the status, and a warning for each address that does not work.
 pub(super) fn report(status: &mut AppStatus, rendering: &Rendering<'_>, children: &Children) {
     let url = status.url.clone().unwrap_or_default();
-    let names = children.of_kind("MdnsName").filter_map(|name| name.status.as_ref());
-    let mut unpublished = names
-        .filter(|name| matches!(name.summary, Some(Summary::Degraded | Summary::NeedsYou | Summary::Failed)));
-    let problem = unpublished.next().map(|name| name.message.clone().unwrap_or_default());
-    status.name_unpublished = problem.is_some();
-    status
-        .warnings
-        .extend(problem.map(|problem| text!(NameUnpublished, "Other devices cannot open {url}: {problem}")));
-    let route = children.routes.first().and_then(|route| route.status.as_ref());
+    let unpublished = find_unpublished(children, rendering.desired.name(), &url);
+    status.name_unpublished = unpublished.is_some();
+    status.warnings.extend(unpublished);
+    let route = children.route(rendering.desired.name()).and_then(|route| route.status.as_ref());
     status.port = route.and_then(|route| route.port);
     let Some(route) = route else { return };
     if rendering.settings.is_hosted && route.domain_host.is_none() {

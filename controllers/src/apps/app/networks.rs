@@ -4,10 +4,11 @@
 //! others also join a second one that leads out. A service that uses the network stack of another has no link at all: its
 //! names, its address and its ports are those of the owner.
 
+use std::net::Ipv4Addr;
+
 use hearth_charts::admit::{AdmittedApp, Service};
 use hearth_engine::Object;
 use hearth_kinds::container::NetworkLink;
-use hearth_kinds::network::Subnet;
 use hearth_kinds::{AppSpec, Network, NetworkSpec};
 use hearth_meta::{Text, text};
 
@@ -67,7 +68,20 @@ pub(super) fn declared(rendering: &Rendering<'_>) -> Vec<Object> {
     [network(rendering.desired.name(), is_internal)].into_iter().chain(uplink).collect()
 }
 
-/// The proxy calls the main service at an address that no other container can get.
+/// The proxy calls the service of each page at an address that no other container can get.
+fn fixed_address(rendering: &Rendering<'_>, service: &Service) -> Option<Ipv4Addr> {
+    let (subnet, admitted) = (rendering.subnet.filter(|_| !rendering.has_replicas())?, rendering.admitted);
+    if is_for_stack(admitted, &None, service) {
+        return Some(subnet.main_service());
+    }
+    let pages = super::pages::list_possible(rendering);
+    let has_page =
+        stack_users(admitted, service).any(|user| pages.iter().any(|page| page.service == user.name));
+    // By its place among all services, so that adding or removing a page changes no other container.
+    let index = rendering.services().iter().position(|other| other.name == service.name)?;
+    subnet.other_service(index).filter(|_| has_page)
+}
+
 pub(super) fn links(rendering: &Rendering<'_>, service: &Service) -> Vec<NetworkLink> {
     if service.network_of.is_some() {
         return Vec::new();
@@ -77,8 +91,7 @@ pub(super) fn links(rendering: &Rendering<'_>, service: &Service) -> Vec<Network
         aliases
             .extend([&user.name].into_iter().chain(&user.aliases).filter(|it| **it != service.name).cloned());
     }
-    let is_main = is_for_stack(rendering.admitted, &None, service);
-    let address = rendering.subnet.filter(|_| is_main && !rendering.has_replicas()).map(Subnet::main_service);
+    let address = fixed_address(rendering, service);
     let uplink = uplink_name(rendering).filter(|_| !is_offline(rendering, service));
     let uplink = uplink.map(|name| NetworkLink { name, aliases: Vec::new(), address: None });
     [NetworkLink { name: rendering.desired.name().to_owned(), aliases, address }]

@@ -11,10 +11,11 @@ use hearth_kinds::route::{RouteMode, Splash};
 use hearth_kinds::{App, Container, DataPolicy, Image, Power};
 use hearth_meta::{FieldDiff, Reason, Text, text};
 
-use super::address::{declared_route, route_without_images, routes_with_new_access};
+use super::address::{close_removed_pages, declared_route, routes_with_new_access, routes_without_images};
 use super::children::{Children, matches_declared};
 use super::image_pins::{ImagePins, image_pins, known_image_pins};
 use super::observe::AppObservation;
+use super::pages::{self, Page};
 use super::record::RECORD;
 use super::renamed_folders::abandoned_data;
 use super::render::{Rendering, versioned_spec};
@@ -133,10 +134,11 @@ fn plan_app(desired: &Desired<App>, observed: &AppObservation) -> Plan<AppStep> 
         // An app must not stay open while it waits for an image or a decision.
         return Plan::steps(vec![AppStep::Apply(routes)]);
     }
-    let exposure = super::exposure::plan(desired, &observed.children);
-    if !exposure.is_empty() {
-        // For the same reason it must not stay on the internet.
-        return Plan::steps(exposure);
+    let mut closings = close_removed_pages(&desired.object, &observed.children);
+    closings.extend(super::exposure::plan(desired, &observed.children));
+    if !closings.is_empty() {
+        // For the same reason it must neither keep a removed page nor stay on the internet.
+        return Plan::steps(closings);
     }
     if let Some(plan) = storage::plan_urgent(desired, observed).or_else(|| hold::plan(desired, observed)) {
         return plan;
@@ -189,7 +191,7 @@ fn plan_children(rendering: &Rendering<'_>, observed: &AppObservation) -> Plan<A
         Ok(pins) => pins,
         // The old containers keep running until every new image is present.
         Err(missing) => {
-            let page = apply_changed(route_without_images(rendering, children).as_slice(), children);
+            let page = apply_changed(&routes_without_images(rendering, children), children);
             let wait = Wait::new(Reason::Pulling, text!(PullingImages, "Pulling images")).on(missing);
             return if page.is_empty() { Plan::wait(wait) } else { Plan::steps(page) };
         }
@@ -309,9 +311,10 @@ fn prepare(rendering: &Rendering<'_>, observed: &AppObservation) -> Vec<AppStep>
     steps.extend(apply_changed(&super::networks::declared(rendering), children));
     steps.extend(super::networks::delete_unused(rendering, children));
     // Early, because it takes a second to find out whether another device has the name.
-    steps.extend(apply_changed(rendering.mdns_name().as_slice(), children));
+    let names = Vec::from_iter(pages::list(rendering).iter().filter_map(|page| page.mdns_name(rendering)));
+    steps.extend(apply_changed(&names, children));
     if children.routes.is_empty() {
-        steps.extend(apply_changed(route_without_images(rendering, children).as_slice(), children));
+        steps.extend(apply_changed(&routes_without_images(rendering, children), children));
     }
     steps.extend(apply_changed(&images, children));
     steps
@@ -372,15 +375,18 @@ fn update_revisions(
 
 fn update_route(rendering: &Rendering<'_>, observed: &AppObservation) -> Vec<AppStep> {
     let children = &observed.children;
-    let declared =
-        if observed.updates.journal.keeps_app_closed() && rendering.app().spec.state == Power::Running {
-            rendering.route(RouteMode::Splash, Splash::Updating)
-        } else if observed.moving.is_on_trial() && rendering.app().spec.state == Power::Running {
-            rendering.route(RouteMode::Splash, Splash::Starting)
+    let is_running = rendering.app().spec.state == Power::Running;
+    let route = |page: &Page<'_>| {
+        if observed.updates.journal.keeps_app_closed() && is_running {
+            page.route(rendering, RouteMode::Splash, Splash::Updating)
+        } else if observed.moving.is_on_trial() && is_running {
+            page.route(rendering, RouteMode::Splash, Splash::Starting)
         } else {
-            declared_route(rendering, children)
-        };
-    let is_declared = |name: &str| declared.as_ref().is_some_and(|route| route.name() == name);
+            declared_route(rendering, children, page)
+        }
+    };
+    let declared = Vec::from_iter(pages::list(rendering).iter().map(route));
+    let is_declared = |name: &str| declared.iter().any(|route| route.name() == name);
     let routes = children.routes.iter();
     let removed = routes.filter(|stored| !stored.is_terminating() && !is_declared(stored.name()));
     let mut steps: Vec<AppStep> = removed.map(|stored| delete("Route", &stored.metadata)).collect();
@@ -388,6 +394,6 @@ fn update_route(rendering: &Rendering<'_>, observed: &AppObservation) -> Vec<App
     let is_published = |name: &str| is_declared(name) && !rendering.settings.is_hosted;
     let unused = names.filter(|stored| !stored.is_terminating() && !is_published(stored.name()));
     steps.extend(unused.map(|stored| delete("MdnsName", &stored.metadata)));
-    steps.extend(apply_changed(declared.as_slice(), children));
+    steps.extend(apply_changed(&declared, children));
     steps
 }

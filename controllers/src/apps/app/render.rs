@@ -7,11 +7,7 @@ use hearth_engine::Object;
 use hearth_engine::controller::{Desired, spec_hash};
 use hearth_kinds::network::Subnet;
 use hearth_kinds::revision::{RevisionChild, RevisionImage};
-use hearth_kinds::route::{ANY_PORT, RouteMode, Splash, Upstream};
-use hearth_kinds::{
-    App, DataPolicy, Image, ImageSpec, MdnsName, MdnsNameSpec, Revision, RevisionSpec, Route, RouteSpec,
-    Volume, VolumeSpec,
-};
+use hearth_kinds::{App, DataPolicy, Image, ImageSpec, Revision, RevisionSpec, Volume, VolumeSpec};
 use hearth_meta::{ObjectMeta, labels};
 use kube::Resource;
 
@@ -19,6 +15,7 @@ use super::address::MainPort;
 use super::grants::is_other_protocol;
 use super::image_pins::{ImagePins, has_moving_tag};
 use super::image_volumes::ImageMounts;
+use super::pages;
 use super::record::owner;
 use super::settings::AppSettings;
 use super::update::version::Version;
@@ -95,15 +92,18 @@ impl<'a> Rendering<'a> {
                 self.desired.name() == name || super::networks::uplink_name(self).as_deref() == Some(name)
             }
             "MdnsName" if self.settings.is_hosted => false,
-            "Route" | "MdnsName" => self.has_route() && self.desired.name() == name,
+            "Route" | "MdnsName" => pages::list(self).iter().any(|page| page.object_name == name),
             _ => false,
         }
     }
 
+    /// Whether its main page has a Route.
     pub(super) fn has_route(&self) -> bool {
-        let is_test =
-            self.app().metadata.labels.as_ref().is_some_and(|all| all.contains_key(labels::RESTORE_TEST));
-        self.has_web_page() && !is_test
+        self.has_web_page() && !self.is_restore_test()
+    }
+
+    pub(super) fn is_restore_test(&self) -> bool {
+        self.app().metadata.labels.as_ref().is_some_and(|all| all.contains_key(labels::RESTORE_TEST))
     }
 
     pub(super) fn has_replicas(&self) -> bool {
@@ -174,36 +174,12 @@ impl<'a> Rendering<'a> {
     pub(super) fn containers(&self, pins: &ImagePins) -> Vec<Object> {
         let container = |service: &Service| {
             let pin = pins.get(&service.name).cloned().unwrap_or_default();
-            self.child(super::service::container(self, service, pin), Some(&service.name))
+            let mut container = super::service::container(self, service, pin);
+            let port = &mut container.spec.readiness_port;
+            *port = port.or_else(|| pages::readiness_port(self, service));
+            self.child(container, Some(&service.name))
         };
         self.services().iter().map(container).collect()
-    }
-
-    /// `None` if the app has no web page.
-    pub(super) fn route(&self, mode: RouteMode, splash: Splash) -> Option<Object> {
-        let host = self.app().spec.host().filter(|_| self.has_route())?;
-        let container = self.container_name(&self.main()?.name);
-        let (mode, upstream) = match (mode, self.main_port()) {
-            (RouteMode::Upstream, MainPort::Known(port)) => (mode, Some(Upstream { container, port })),
-            _ => (RouteMode::Splash, None),
-        };
-        let spec = RouteSpec {
-            hosts: [host].into_iter().chain(self.app().spec.host_names.clone()).collect(),
-            port: Some(self.app().spec.web_port.unwrap_or(ANY_PORT)),
-            title: Some(self.desired.name().to_owned()),
-            mode,
-            splash: (mode == RouteMode::Splash).then_some(splash),
-            upstream,
-            access: self.app().spec.access.clone(),
-        };
-        Some(self.child(Route::new(self.desired.name(), spec), None))
-    }
-
-    /// The name under which other devices find the app's address; `None` if it has no web page.
-    pub(super) fn mdns_name(&self) -> Option<Object> {
-        let host = self.app().spec.host().filter(|_| self.has_route() && self.main().is_some())?;
-        let name = MdnsName::new(self.desired.name(), MdnsNameSpec { host });
-        (!self.settings.is_hosted).then(|| self.child(name, None))
     }
 
     /// The Revision of the rendered containers. Its name contains their hash.

@@ -1,7 +1,7 @@
 //! Limits a spec that was read back from an app's instance folder.
 
 use hearth_kinds::app::AppValue;
-use hearth_kinds::{App, AppSpec};
+use hearth_kinds::{App, AppPage, AppSpec};
 use hearth_meta::node::{ANY, MAIN, node_of};
 
 /// Whether a joined machine may have had the files. They move with the app, which then names the first machine.
@@ -9,11 +9,16 @@ pub(super) fn may_be_forged(app: &App) -> bool {
     node_of(&app.metadata) != MAIN || app.spec.node.as_deref().is_some_and(|node| node != ANY)
 }
 
-/// An earlier spec never moves the app. A joined machine could have written it, and so must not gain another Secret,
-/// address or app by it.
+/// An earlier spec never moves the app, and opens no page that was removed. Of a page, only its service and port belong to a
+/// version. A joined machine could have written the spec, and so must not gain another Secret, address or app by it.
 pub(super) fn confine(saved: &mut AppSpec, app: &App) {
     let current = &app.spec;
     saved.node.clone_from(&current.node);
+    let as_it_was = |page: &AppPage| {
+        let earlier = saved.pages.iter().find(|earlier| earlier.name == page.name)?;
+        Some(AppPage { service: earlier.service.clone(), port: earlier.port, ..page.clone() })
+    };
+    saved.pages = current.pages.iter().filter_map(as_it_was).collect();
     if !may_be_forged(app) {
         return;
     }
@@ -31,6 +36,17 @@ mod tests {
     use serde_json::json;
 
     use super::{App, AppSpec, confine};
+
+    #[test]
+    fn earlier_version_keeps_only_service_and_port_of_a_page() {
+        let spec = |pages| serde_json::from_value::<AppSpec>(json!({ "pages": pages })).unwrap();
+        let page =
+            |name, port, host| json!({ "name": name, "service": "web", "port": port, "hostNames": [host] });
+        let app = App::new("notes", spec(json!([page("sync", 81, "new.lan"), page("added", 82, "a.lan")])));
+        let mut saved = spec(json!([page("removed", 83, "b.lan"), page("sync", 80, "old.lan")]));
+        confine(&mut saved, &app);
+        assert_eq!(saved, spec(json!([page("sync", 80, "new.lan")])));
+    }
 
     #[test]
     fn joined_machine_gains_no_secret_by_a_saved_spec() {

@@ -63,6 +63,7 @@ pub(super) fn report(
         status.replicas = super::replicas::report(&rendering, children);
         status.warnings = warnings(&rendering, children);
         local_name::report(&mut status, &rendering, children);
+        super::pages::report(&mut status, &rendering, children);
         if let Ok(pins) = image_pins(&rendering, children) {
             let containers = rendering.containers(&pins);
             let version = (&pins, containers.as_slice());

@@ -19,6 +19,7 @@ mod changes;
 mod grants;
 mod image_volumes;
 mod mdns_name;
+mod pages;
 mod record;
 mod revisions;
 

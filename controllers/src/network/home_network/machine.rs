@@ -35,6 +35,17 @@ pub(super) fn networks(addresses: &[InterfaceAddress], profile: Profile) -> Vec<
     networks.iter().map(ToString::to_string).collect()
 }
 
+/// The machine's IPv4 addresses, and the whole networks of its containers and VPNs. Sorted.
+pub(super) fn addresses(addresses: &[InterfaceAddress]) -> Vec<String> {
+    let network = |own: &InterfaceAddress| {
+        let length = if own.is_virtual { own.prefix_length } else { 32 };
+        Some(IpNet::new(own.address, length).ok()?.trunc())
+    };
+    let networks: BTreeSet<IpNet> =
+        addresses.iter().filter(|own| own.address.is_ipv4()).filter_map(network).collect();
+    networks.iter().map(ToString::to_string).collect()
+}
+
 fn is_link_local(address: IpAddr) -> bool {
     match address {
         IpAddr::V4(address) => address.is_link_local(),
@@ -72,6 +83,18 @@ mod tests {
             let address = InterfaceAddress { address: address.parse().unwrap(), prefix_length, is_virtual };
             assert_eq!(super::networks(&[address], Profile::Appliance).concat(), expected);
         }
+    }
+
+    #[test]
+    fn own_addresses_include_containers_but_no_neighbours() {
+        let addresses = [("192.168.1.5", 24, false), ("172.17.0.1", 16, true), ("fd00::5", 64, false)].map(
+            |(address, prefix_length, is_virtual)| InterfaceAddress {
+                address: address.parse().unwrap(),
+                prefix_length,
+                is_virtual,
+            },
+        );
+        assert_eq!(super::addresses(&addresses), ["172.17.0.0/16", "192.168.1.5/32"]);
     }
 
     #[test]

@@ -9,6 +9,9 @@ pub(super) fn describe(action: &RouteAction) -> String {
     match action {
         RouteAction::StaticPage { status, .. } => format!("page with status {status}"),
         RouteAction::ReverseProxy { address } => format!("reverse proxy to {address}"),
+        RouteAction::Device { address, is_https } => {
+            format!("reverse proxy to the device {}://{address}", if *is_https { "https" } else { "http" })
+        }
         RouteAction::Balanced { sockets, .. } => format!("reverse proxy to {}", sockets.join(", ")),
         RouteAction::Protected { check, action } => {
             format!("{} behind the sign-in (exempt: [{}])", describe(action), check.exempt.join(", "))

@@ -8,7 +8,7 @@ use hearth_backends::proxy::{
     AllowedHosts, Listeners, ObservedProxy, ObservedRoute, ProxyRoute, RouteAction,
 };
 use hearth_engine::controller::{Desired, Outcome, StepError, Unavailable};
-use hearth_kinds::route::{RouteMode, Splash, Upstream};
+use hearth_kinds::route::{Device, OwnAddresses, RouteMode, Splash, Upstream};
 use hearth_kinds::{Route, RouteSpec};
 use hearth_meta::condition::ConditionStatus;
 use hearth_meta::{Reason, Summary, Text, Timestamp};
@@ -31,6 +31,7 @@ fn observe(routes: Vec<ObservedRoute>) -> RouteObservation {
         upstreams: BTreeMap::new(),
         remote: BTreeMap::new(),
         relay_folder: None,
+        own: OwnAddresses::new(None, [], []),
         home: hearth_kinds::HomeNetwork::new("home", hearth_kinds::HomeNetworkSpec::default()),
         aliases: Default::default(),
         public: Default::default(),
@@ -164,4 +165,29 @@ fn only_granted_apps_skip_the_sign_in() {
         RouteAction::RefuseApps { ranges: Vec::new(), allowed: allowed.into() };
     let action = proxy_route(&desired(RouteSpec { access, ..RouteSpec::default() }), &observed).action;
     assert!(matches!(action, RouteAction::Protected { check, .. } if check.exempt == ["10.89.1.0/24"]));
+}
+
+#[test]
+fn route_leads_to_a_device_only_if_that_is_another_one() {
+    let device = Device { address: [192, 168, 1, 30].into(), port: 443, https: true };
+    let route =
+        desired(RouteSpec { mode: RouteMode::Upstream, device: Some(device), ..RouteSpec::default() });
+    let with_addresses = |addresses: &[&str], routes: Vec<ObservedRoute>| {
+        let mut observed = observe(routes);
+        let status = observed.home.status.get_or_insert_default();
+        status.machine_addresses = addresses.iter().map(ToString::to_string).collect();
+        observed.own = OwnAddresses::new(Some(&observed.home), [], []);
+        observed
+    };
+    let served = proxy_route(&route, &with_addresses(&["192.168.1.5/32"], Vec::new()));
+    let address = "192.168.1.30:443".parse().unwrap();
+    assert_eq!(served.action, RouteAction::Device { address, is_https: true });
+    // The addresses of the machine are unknown, or the device's is one of them.
+    for addresses in [&[][..], &["192.168.1.30/32"]] {
+        let observed = with_addresses(addresses, vec![ObservedRoute::Managed(served.clone())]);
+        for is_held in [false, true] {
+            let planned = super::planned_route(&Desired { is_held, ..route.clone() }, &observed).unwrap();
+            assert!(matches!(planned.action, RouteAction::StaticPage { status: 503, .. }), "{addresses:?}");
+        }
+    }
 }

@@ -47,10 +47,11 @@ pub(super) fn validate(spec: &AppSpec) -> Vec<Problem> {
     problems
 }
 
-fn check_further_host(host: &str) -> Result<(), String> {
+/// Checks a name that a person has added to the `.local` one.
+pub(crate) fn check_further_host(host: &str) -> Result<(), String> {
     if host.rsplit('.').next() == Some("local") {
         return Err(format!(
-            "{host:?} ends in .local, and an app has only one such name; set spec.localName to change it"
+            "{host:?} ends in .local, and each page has only one such name; for an app, set spec.localName to change it"
         ));
     }
     if host.parse::<std::net::IpAddr>().is_ok() {

@@ -99,6 +99,11 @@ const DECISIONS: &[Decision] = &[
             ],
         )
     },
+    // A page opens a port of its program to visitors. On the network of the machine, that may be any program.
+    Decision::of(
+        [Change, Remove, Remove],
+        &["spec.pages[].name", "spec.pages[].port", "spec.pages[].service"],
+    ),
     // A pause, also that of an owner, would keep an admin from taking a grant away.
     Decision {
         annotations: &[labels::PAUSED_UNTIL],
@@ -113,6 +118,8 @@ const DECISIONS: &[Decision] = &[
             "spec.data[].folder",
             "spec.exposure",
             "spec.hostNames",
+            "spec.pages[].hostNames",
+            "spec.pages[].webPort",
             "spec.permissions.apps",
             "spec.permissions.capabilities",
             "spec.permissions.devices",

@@ -3,6 +3,7 @@
 use hearth_meta::{Claim, ClaimHolder, Problem};
 use serde_json::Value;
 
+use super::pages;
 use crate::permissions::rules as grants;
 
 pub(crate) fn slug_claim(slug: &str) -> Claim {
@@ -10,17 +11,19 @@ pub(crate) fn slug_claim(slug: &str) -> Claim {
 }
 
 pub(crate) fn claims(app: &Value) -> Vec<Claim> {
-    app["spec"]["slug"]
-        .as_str()
-        .map(slug_claim)
+    let slug = app["spec"]["slug"].as_str();
+    slug.map(slug_claim)
         .into_iter()
         .chain(super::address::local_name_claim(app))
+        .chain(slug.into_iter().flat_map(|slug| pages::claims(app, slug)))
         .chain(grants::claims(app))
         .collect()
 }
 
 /// Highest number appended to a slug before the App is rejected.
 const MAX_SUFFIX: u32 = 99;
+/// Of one label of a host name.
+const MAX_LABEL_LENGTH: usize = 63;
 
 /// Stores the first free slug: the preferred ones in order, then `<slug>--<owner>` for a personal app, or
 /// `<slug>-2`, `-3` ... in the shared namespace.
@@ -39,8 +42,8 @@ pub(crate) fn allocate(
             return vec![Problem::new(claim.field, message)];
         }
     }
-    if app["spec"]["slug"].is_string() {
-        return Vec::new();
+    if let Some(slug) = app["spec"]["slug"].as_str() {
+        return check_page_names(app, slug);
     }
     let preferred: Vec<String> = app["spec"]["preferredSlugs"]
         .as_array()
@@ -55,17 +58,23 @@ pub(crate) fn allocate(
         Some(base) => format!("{base}-{n}"),
         None => format!("{first}-{n}"),
     });
+    // The names of its pages follow from the slug, unless it has a local name.
+    let has_free_pages = |slug: &str| {
+        let is_free = |claim: &Claim| !is_host_name(&claim.name) && !holder(claim).is_other();
+        app["spec"]["localName"].is_string() || pages::claims(app, slug).iter().all(is_free)
+    };
     let free = preferred
         .iter()
         .cloned()
         .chain(personal.clone())
         .chain(numbered)
         .filter(|slug| !slug.starts_with("xn--"))
-        .find(|slug| !is_host_name(slug) && !holder(&slug_claim(slug)).is_other());
+        .find(|slug| !is_host_name(slug) && !holder(&slug_claim(slug)).is_other() && has_free_pages(slug));
     match free {
         Some(slug) => {
+            let problems = check_page_names(app, &slug);
             app["spec"]["slug"] = slug.into();
-            Vec::new()
+            problems
         }
         None => vec![Problem::new(
             "spec.preferredSlugs",
@@ -74,12 +83,36 @@ pub(crate) fn allocate(
     }
 }
 
+/// The name of a page is short, but may not fit into a host name together with the slug.
+fn check_page_names(app: &Value, slug: &str) -> Vec<Problem> {
+    let too_long = |claim: Claim| {
+        let message = format!("{:?} is too long for a host name; shorten the page's name", claim.name);
+        (claim.name.len() > MAX_LABEL_LENGTH).then(|| Problem::new(claim.field, message))
+    };
+    pages::claims(app, slug).into_iter().filter_map(too_long).collect()
+}
+
 #[cfg(test)]
 mod tests {
-    use hearth_meta::ClaimHolder;
+    use hearth_meta::{Claim, ClaimHolder};
     use serde_json::json;
 
-    use super::allocate;
+    use super::{allocate, claims};
+
+    #[test]
+    fn slug_is_chosen_so_that_names_of_pages_are_free() {
+        let spec = json!({"preferredSlugs": ["media"], "pages": [{"name": "sync"}]});
+        let mut app = json!({"metadata": {}, "spec": spec});
+        let holder = |claim: &Claim| match claim.name == "media-sync" {
+            true => ClaimHolder::Other { namespace: "household".into() },
+            false => ClaimHolder::Nobody,
+        };
+        assert_eq!(allocate(&mut app, None, &holder), []);
+        let names = Vec::from_iter(claims(&app).into_iter().map(|claim| claim.name));
+        assert_eq!(names, ["media-2", "media-2-sync"]);
+        app["spec"]["slug"] = "a".repeat(60).into();
+        assert_eq!(allocate(&mut app, None, &holder).len(), 1);
+    }
 
     #[test]
     fn no_new_app_gets_name_of_machine() {

@@ -7,7 +7,7 @@ use hearth_meta::{CommonStatus, HasCommonStatus, Summary, Text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{AppData, AvailableUpdate, HookResult, UpdateCheck, UpdateStatus};
+use super::{AppData, AvailableUpdate, HookResult, PageStatus, UpdateCheck, UpdateStatus};
 
 /// Observed state of an App.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -29,6 +29,10 @@ pub struct AppStatus {
     /// Whether the name in the URL does not lead to this machine, so that only the port works.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub name_unpublished: bool,
+    /// The addresses of its further pages.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(extend("x-kubernetes-list-type" = "map", "x-kubernetes-list-map-keys" = ["name"]))]
+    pub pages: Vec<PageStatus>,
     /// Name of the Revision that was applied last.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub revision: Option<String>,

@@ -82,6 +82,15 @@ fn rights_to_an_app_depend_on_its_situation() {
         (spec(json!({ "permissions": { "internet": false } })), [true; 3]),
         (spec(json!({ "access": { "who": "Household" } })), [true, true, false]),
         (spec(json!({ "hooks": [hook] })), [true, false, false]),
+        (spec(json!({ "pages": [{ "name": "a", "service": "web", "port": 81 }] })), [true, false, false]),
+        (
+            spec(json!({ "pages": [{ "name": "a", "service": "web", "port": 81, "webPort": 81 }] })),
+            [false; 3],
+        ),
+        (
+            spec(json!({ "pages": [{ "name": "a", "service": "web", "port": 81, "hostNames": ["a.lan"] }] })),
+            [false; 3],
+        ),
         (
             spec(json!({ "databases": [{ "name": "db", "engine": "Valkey", "version": 8 }] })),
             [true, false, false],
@@ -112,6 +121,12 @@ fn removing_a_value_needs_its_own_right() {
     for (name, stored, patch, expected) in [
         ("App", json!({ "storage": "tank" }), json!({ "storage": null }), vec!["spec.storage"]),
         ("App", json!({ "webPort": 8096 }), json!({ "webPort": null }), vec![]),
+        (
+            "App",
+            json!({ "exposure": "Internet", "pages": [{ "name": "a", "service": "web", "port": 81 }] }),
+            json!({ "pages": null }),
+            vec![],
+        ),
         ("App", data_in("photos", "./a"), json!({ "data": [], "compose": "other" }), vec![]),
         ("App", closed, json!({ "permissions": { "internet": null } }), vec!["spec.permissions.internet"]),
         (

@@ -32,6 +32,7 @@ import { search } from './de/search';
 import { settings } from './de/settings';
 import { shares } from './de/shares';
 import { shell } from './de/shell';
+import { appPages, shortcuts } from './de/shortcuts';
 import { account, signIn } from './de/sign-in';
 import { storage } from './de/storage';
 import { update } from './de/update';
@@ -64,6 +65,7 @@ export const de: Translation = {
   add,
   advanced,
   app,
+  appPages,
   backups,
   configuration,
   details,
@@ -92,6 +94,7 @@ export const de: Translation = {
   machineUpdates,
   shares,
   shell,
+  shortcuts,
   signIn,
   account,
   storage,

@@ -32,6 +32,7 @@ import { search } from './en/search';
 import { settings } from './en/settings';
 import { shares } from './en/shares';
 import { shell } from './en/shell';
+import { appPages, shortcuts } from './en/shortcuts';
 import { account, signIn } from './en/sign-in';
 import { storage } from './en/storage';
 import { update } from './en/update';
@@ -47,6 +48,7 @@ export const en = {
   add,
   advanced,
   app,
+  appPages,
   backups,
   configuration,
   details,
@@ -75,6 +77,7 @@ export const en = {
   machineUpdates,
   shares,
   shell,
+  shortcuts,
   signIn,
   account,
   storage,

@@ -32,6 +32,7 @@ import { search } from './es/search';
 import { settings } from './es/settings';
 import { shares } from './es/shares';
 import { shell } from './es/shell';
+import { appPages, shortcuts } from './es/shortcuts';
 import { account, signIn } from './es/sign-in';
 import { storage } from './es/storage';
 import { update } from './es/update';
@@ -64,6 +65,7 @@ export const es: Translation = {
   add,
   advanced,
   app,
+  appPages,
   backups,
   configuration,
   details,
@@ -92,6 +94,7 @@ export const es: Translation = {
   machineUpdates,
   shares,
   shell,
+  shortcuts,
   signIn,
   account,
   storage,

@@ -32,6 +32,7 @@ import { search } from './fr/search';
 import { settings } from './fr/settings';
 import { shares } from './fr/shares';
 import { shell } from './fr/shell';
+import { appPages, shortcuts } from './fr/shortcuts';
 import { account, signIn } from './fr/sign-in';
 import { storage } from './fr/storage';
 import { update } from './fr/update';
@@ -64,6 +65,7 @@ export const fr: Translation = {
   add,
   advanced,
   app,
+  appPages,
   backups,
   configuration,
   details,
@@ -92,6 +94,7 @@ export const fr: Translation = {
   machineUpdates,
   shares,
   shell,
+  shortcuts,
   signIn,
   account,
   storage,

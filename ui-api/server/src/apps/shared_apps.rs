@@ -2,19 +2,20 @@
 //!
 //! An App, its Containers and its events may contain passwords, so members get only a [`SharedApp`] of them.
 
-use hearth_api::overview::SharedApp;
+use hearth_api::overview::{SharedApp, ShortcutTile};
 use hearth_controllers::support::silence::Silence;
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::access::{Access, Audience};
 use hearth_kinds::route::RouteMode;
-use hearth_kinds::{App, HOUSEHOLD, Route, User};
+use hearth_kinds::{App, HOUSEHOLD, Route, Shortcut, User};
 use hearth_meta::labels;
 use hearth_wire::{AccessRequest, Caller};
 
-/// The setting of an App or a Route; `None` if it is unreadable.
+/// The setting of an App, a Shortcut or a Route; `None` if it is unreadable.
 pub(crate) fn access_of(object: &Object) -> Option<Access> {
     let of_app = object.spec_of::<App>().map(|spec| &spec.access);
-    Some(of_app.or_else(|| Some(&object.spec_of::<Route>()?.access))?.clone().unwrap_or_default())
+    let of_owner = of_app.or_else(|| Some(&object.spec_of::<Shortcut>()?.access));
+    Some(of_owner.or_else(|| Some(&object.spec_of::<Route>()?.access))?.clone().unwrap_or_default())
 }
 
 /// The name of an App's package. One from a manifest is taken to be the package of its own name.
@@ -56,10 +57,14 @@ fn can_sign_in(store: &Store, name: &str) -> bool {
     user.is_some_and(|user| !user.is_terminating() && user.spec_of::<User>().is_some_and(|spec| spec.enabled))
 }
 
+fn is_member(caller: &Caller) -> bool {
+    let mut namespaces = caller.grants.iter().filter_map(|grant| grant.namespace.as_deref());
+    namespaces.any(|namespace| has_right(caller, "update", namespace))
+}
+
 /// Empty for viewers, whose tokens are limited to their namespaces.
 pub(crate) fn list(store: &Store, caller: &Caller) -> Vec<SharedApp> {
-    let mut namespaces = caller.grants.iter().filter_map(|grant| grant.namespace.as_deref());
-    if !namespaces.any(|namespace| has_right(caller, "update", namespace)) {
+    if !is_member(caller) {
         return Vec::new();
     }
     store.list(&Query::of::<App>()).items.iter().filter_map(|app| shared_app(store, caller, app)).collect()
@@ -87,4 +92,29 @@ fn shared_app(store: &Store, caller: &Caller, app: &Object) -> Option<SharedApp>
         is_serving: route.is_some_and(|route| route.spec.mode == RouteMode::Upstream)
             && Silence::find(store, app.node()).is_none(),
     })
+}
+
+/// The Shortcuts on the caller's Home: those that they would see if each were an app. Only admins read the objects.
+pub(crate) fn list_shortcuts(store: &Store, caller: &Caller) -> Vec<ShortcutTile> {
+    let tile = |shortcut: &Object| {
+        let (key, status) = (shortcut.key(), shortcut.status_of::<Shortcut>()?);
+        let is_visible = is_member(caller) || has_right(caller, "update", &key.namespace);
+        if !is_visible || shortcut.is_terminating() || !can_enter(store, caller, shortcut) {
+            return None;
+        }
+        Some(ShortcutTile {
+            display_name: shortcut
+                .spec_of::<Shortcut>()?
+                .display_name
+                .clone()
+                .unwrap_or_else(|| key.name.clone()),
+            namespace: key.namespace,
+            name: key.name,
+            url: status.url.clone()?,
+            domain_url: status.domain_url.clone(),
+            port: status.port.and_then(|port| port.try_into().ok()),
+            name_unpublished: status.name_unpublished,
+        })
+    };
+    store.list(&Query::of::<Shortcut>()).items.iter().filter_map(|shortcut| tile(shortcut)).collect()
 }

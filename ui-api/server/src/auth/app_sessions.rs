@@ -16,7 +16,8 @@ use std::sync::Arc;
 use hearth_controllers::network::public_names::PublicNames;
 use hearth_engine::{Object, Store};
 use hearth_kinds::access::Access;
-use hearth_kinds::{Route, Token};
+use hearth_kinds::{App, Route, Shortcut, Token};
+use hearth_meta::labels;
 use hearth_wire::Caller;
 use hmac::{Hmac, KeyInit, Mac};
 use sha2::Sha256;
@@ -66,11 +67,15 @@ impl AppSessions {
         }))
     }
 
-    /// A Route and who may open it. The setting of its App counts before the controller has copied it.
+    /// A Route and who may open it. The setting of its App or Shortcut counts before the controller has copied it.
     fn find_route(&self, uid: &str) -> Option<(Arc<Object>, Access)> {
         let route = self.store.by_uid(uid).filter(|object| object.is::<Route>())?;
-        let app = route.owners().filter_map(|uid| self.store.by_uid(uid)).find(|owner| owner.kind == "App");
-        let access = crate::apps::shared_apps::access_of(app.as_ref().unwrap_or(&route))?;
+        let has_access = |owner: &Arc<Object>| owner.is::<App>() || owner.is::<Shortcut>();
+        let owner = route.owners().filter_map(|uid| self.store.by_uid(uid)).find(has_access);
+        let access = crate::apps::shared_apps::access_of(owner.as_ref().unwrap_or(&route))?;
+        let is_further_page =
+            route.metadata.labels.as_ref().is_some_and(|all| all.contains_key(labels::PAGE));
+        let access = if is_further_page { access.for_further_page() } else { access };
         let is_hosted = hearth_controllers::network::home::is_hosted(&self.store);
         let access = if is_hosted { PublicNames::load(&self.store).restrict(uid, access) } else { access };
         Some((route, access))

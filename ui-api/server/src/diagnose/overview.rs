@@ -111,6 +111,7 @@ pub fn summarize(objects: &Objects, server: &ServerConditions, caller: &Caller) 
         issues,
         work,
         shared_apps: Vec::new(),
+        shortcuts: Vec::new(),
         tile_order: Vec::new(),
         app_requests: Vec::new(),
     }

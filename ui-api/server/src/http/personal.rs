@@ -39,6 +39,7 @@ pub(super) async fn order_tiles(
     }
     let is_app = |entry: &String| {
         entry.split_once('/').is_some_and(|(namespace, name)| {
+            let name = name.strip_suffix(".shortcut").unwrap_or(name);
             check_dns_label(namespace).is_ok() && check_dns_label(name).is_ok()
         })
     };

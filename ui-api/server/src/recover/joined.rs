@@ -41,6 +41,7 @@ pub(super) fn confine(
     spec.node = Some(node.to_owned());
     let recorded = spec.clone();
     (spec.exposure, spec.host_names, spec.permissions.apps) = Default::default();
+    spec.pages.iter_mut().for_each(|page| page.host_names.clear());
     let left_out =
         (spec != recorded).then(|| format!("{key}: set its exposure, hostNames and permissions.apps again"));
     let mut record = record.clone();

@@ -11,6 +11,7 @@ use hearth_controllers::apps::app::{Findings, INSTALL_SLOTS};
 use hearth_controllers::apps::catalog_source::{CatalogCopies, CatalogSourceController};
 use hearth_controllers::apps::container::WithReplicas;
 use hearth_controllers::network::domain::DomainController;
+use hearth_controllers::network::shortcut::ShortcutController;
 use hearth_controllers::operations::driver::Driver;
 use hearth_controllers::operations::import::ImportOperation;
 use hearth_controllers::operations::move_machine::MoveOperation;
@@ -189,6 +190,8 @@ fn build_engine(
         true => routes,
         false => routes.with_dashboard(dashboard_hosts(), API_SOCKET_IN_CONTAINER),
     });
+    let (http_port, https_port) = (config.edge_http_port, config.edge_https_port);
+    engine.add(ShortcutController { store: store.clone(), pool, http_port, https_port });
     hearth_controllers::apps::shared_databases::add_database_controller(&mut engine, store);
     engine.add(Driver::new(
         store.clone(),

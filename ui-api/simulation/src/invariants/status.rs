@@ -178,6 +178,9 @@ fn is_route_served(observation: &Observation<'_>, object: &Object, route: &Route
                 observation.store.get(&Key::of::<Container>(namespace(object), &upstream.container));
             container.is_none_or(|it| it.node() != MAIN || it.spec()["replicas"].is_number())
         }
+        (RouteAction::Device { address, is_https }, None, RouteMode::Upstream) => spec
+            .device
+            .is_some_and(|it| (it.address, it.port, it.https) == (*address.ip(), address.port(), *is_https)),
         // The container has no address yet.
         (RouteAction::StaticPage { .. }, Some(upstream), RouteMode::Upstream) => {
             declared_address(&upstream.container).is_none()

@@ -73,6 +73,9 @@ pub(super) fn make(
     // Replicas cannot be cut off from the internet, so a copy runs as single containers.
     app.spec.node.take_if(|node| node == hearth_meta::node::ANY);
     app.spec.replicas = None;
+    for page in &mut app.spec.pages {
+        (page.host_names, page.web_port) = (Vec::new(), None);
+    }
     app.spec.data.iter_mut().for_each(|data| data.folder = None);
     app.metadata.annotations.iter_mut().for_each(|all| all.retain(|name, _| name == PACKAGE_VERSION));
     app.metadata.labels =

@@ -50,6 +50,18 @@ pub(super) struct Project {
     pub(super) notes: Vec<String>,
 }
 
+/// The port of each page of a service, with the port of the machine at which it answers.
+fn list_pages(app: &App, service: &str, container: &Container) -> Vec<(i32, Option<i32>)> {
+    let status = app.status.as_ref();
+    let is_main = app.spec.main_service.as_ref().is_none_or(|main| main == service);
+    let main = container.spec.readiness_port.filter(|_| is_main);
+    let further = app.spec.pages.iter().filter(|page| page.service == service).map(|page| {
+        let served = status.and_then(|status| status.pages.iter().find(|served| served.name == page.name));
+        (i32::from(page.port), served.and_then(|served| served.port))
+    });
+    main.map(|own| (own, status.and_then(|status| status.port))).into_iter().chain(further).collect()
+}
+
 impl Project {
     /// # Errors
     /// What the app lacks.
@@ -183,11 +195,11 @@ impl Project {
                 "Hearth kept ports of {name} to the home; Docker opens them to all who reach this machine"
             ));
         }
-        let public = app.status.as_ref().and_then(|status| status.port);
-        if let Some(own) = spec.readiness_port.filter(|_| public.is_none()) {
-            self.notes.push(format!("no port leads to its pages; publish port {own} of {name} yourself"));
-        }
-        if let Some((own, public)) = spec.readiness_port.zip(public) {
+        for (own, public) in list_pages(app, name, container) {
+            let Some(public) = public else {
+                self.notes.push(format!("no port leads to its pages; publish port {own} of {name} yourself"));
+                continue;
+            };
             let is_open = !app.spec.access.as_ref().is_some_and(Access::needs_sign_in);
             ports.push(format!("{}{public}:{own}", if is_open { "" } else { "127.0.0.1:" }));
             self.notes.push(match is_open {

@@ -11,8 +11,14 @@ import './access.css';
 
 const texts = t.access;
 
-const ownersOf = ({ metadata: { namespace = HOUSEHOLD } }: App) => (namespace === HOUSEHOLD ? [] : [namespace]);
-export const hasOwnPorts = ({ spec: { permissions } }: App) =>
+/** An app or a shortcut. */
+interface Subject {
+  metadata: App['metadata'];
+  spec: Partial<Pick<App['spec'], 'permissions'>>;
+}
+
+const ownersOf = ({ metadata: { namespace = HOUSEHOLD } }: Subject) => (namespace === HOUSEHOLD ? [] : [namespace]);
+export const hasOwnPorts = ({ spec: { permissions } }: Subject) =>
   permissions?.hostNetwork || Boolean(permissions?.ports?.length);
 
 export function AccessFact({ app, action }: { app: App; action: ReactNode }) {
@@ -32,7 +38,7 @@ function Names({ people }: { people: string[] }) {
 }
 
 interface AccessFieldsProps {
-  app: App;
+  app: Subject;
   value?: Access | null;
   problem?: string;
   onChange: (access: Access) => void;
@@ -67,7 +73,7 @@ export function AccessFields({ app, value, problem, onChange }: AccessFieldsProp
   );
 }
 
-function People({ app, chosen, onChange }: { app: App; chosen: string[]; onChange: (people: string[]) => void }) {
+function People({ app, chosen, onChange }: { app: Subject; chosen: string[]; onChange: (people: string[]) => void }) {
   const names = usePeopleNames();
   return [...new Set([...ownersOf(app), ...names.keys(), ...chosen.map(String)])].map((name) =>
     name === app.metadata.namespace ? (

@@ -12,7 +12,7 @@ const texts = t.exposure;
 
 export function ExposureFact({ app }: { app: App }) {
   const [exposure] = useParts<Exposure>(app, 'exposures').items;
-  const [route] = useParts<Route>(app, 'routes').items;
+  const route = useParts<Route>(app, 'routes').items.find(({ metadata }) => metadata.name === app.metadata.name);
   const change = (exposure: App['spec']['exposure']) => () => patchApp(app, { spec: { exposure } });
   if (app.spec.exposure === 'Internet') {
     return (

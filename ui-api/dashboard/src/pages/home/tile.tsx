@@ -1,12 +1,14 @@
-import { Plus } from 'lucide-react';
+import { ExternalLink, Plus } from 'lucide-react';
 import { memo } from 'react';
 import type { SharedApp } from '../../api/overview';
 import { catalogName, usePackages, usePreloadedPackages } from '../../api/packages';
 import { usePeopleNames } from '../../api/people';
 import { type App, HOUSEHOLD } from '../../api/resources';
 import { isMember } from '../../api/role';
+import type { ShortcutTile } from '../../api/shortcuts';
 import { openUrl } from '../../kinds/app/address';
 import { AppMenu } from '../../kinds/app/menu';
+import { shortcutUrl } from '../../kinds/app/page-addresses';
 import { AppPicture, Picture } from '../../kinds/app/picture';
 import { appName, appPurpose, appState, namedPurpose, sharedAppName } from '../../kinds/app/status';
 import { UpdateButton } from '../../kinds/app/updates/buttons';
@@ -90,6 +92,21 @@ export function SharedTile({ app }: { app: SharedApp }) {
         <Mark name={app.isServing ? 'ready' : 'stopped'}>
           {app.isServing ? t.app.marks.ready : t.access.notServing}
         </Mark>
+      </a>
+    </li>
+  );
+}
+
+export const ShortcutPicture = () => <ExternalLink className="i pic" aria-hidden="true" />;
+
+/** It has no state, because Hearth does not know whether the device is switched on. */
+export function LinkTile({ shortcut }: { shortcut: ShortcutTile }) {
+  return (
+    <li className="tile">
+      <a href={shortcutUrl(shortcut)} target="_blank" rel="noreferrer">
+        <ShortcutPicture />
+        <strong title={shortcut.displayName}>{shortcut.displayName}</strong>
+        <span className="purpose">{t.shortcuts.one}</span>
       </a>
     </li>
   );

@@ -14,7 +14,7 @@ import { Button } from '../../ui/button';
 import { Arrange, type Movable } from './arrange';
 import { sortByOrder } from './order';
 import { SuggestedTiles } from './suggestions';
-import { AddTile, AppTile, SharedTile } from './tile';
+import { AddTile, AppTile, LinkTile, SharedTile, ShortcutPicture } from './tile';
 
 interface WallProps {
   apps: App[];
@@ -23,8 +23,9 @@ interface WallProps {
   onInstall: (name: string) => void;
 }
 
-/** The tiles of all apps in the order of this person, or suggestions if there are none. */
-export function Wall({ apps, overview: { sharedApps = [], tileOrder = [] }, now, onInstall }: WallProps) {
+/** The tiles of all apps and shortcuts in the order of this person, and suggestions if there are no apps. */
+export function Wall({ apps, overview, now, onInstall }: WallProps) {
+  const { sharedApps = [], shortcuts = [], tileOrder = [] } = overview;
   const { hasAccount } = usePerson();
   // Root's link belongs to no person, so its order stays in the browser.
   const [browserOrder, setBrowserOrder] = useLocalStorage<string[]>({
@@ -47,6 +48,11 @@ export function Wall({ apps, overview: { sharedApps = [], tileOrder = [] }, now,
       picture: <Picture name={app.package ?? app.name} />,
       tile: <SharedTile key={app.url} app={app} />,
     })),
+    ...shortcuts.map((shortcut) => {
+      const id = `${shortcut.namespace}/${shortcut.name}.shortcut`;
+      const tile = <LinkTile key={id} shortcut={shortcut} />;
+      return { id, name: shortcut.displayName, picture: <ShortcutPicture />, tile };
+    }),
   ];
   const tiles = sortByOrder(all, hasAccount ? tileOrder : browserOrder);
   const save = async (order: string[]) => (hasAccount ? saveTileOrder(order) : setBrowserOrder(order));
@@ -64,7 +70,7 @@ export function Wall({ apps, overview: { sharedApps = [], tileOrder = [] }, now,
       </h2>
       <ul className="wall">
         {tiles.map(({ tile }) => tile)}
-        {isLive && tiles.length === 0 && <SuggestedTiles onInstall={onInstall} />}
+        {isLive && apps.length + sharedApps.length === 0 && <SuggestedTiles onInstall={onInstall} />}
         {isLive && <AddTile />}
       </ul>
       {isLive && tiles.length > 1 && (

@@ -8,6 +8,7 @@ import { ArrowRight, ExternalLink, Search } from 'lucide-react';
 import { useState } from 'react';
 import type { App } from '../../api/resources';
 import { openUrl } from '../../kinds/app/address';
+import { shortcutUrl } from '../../kinds/app/page-addresses';
 import { AppPicture } from '../../kinds/app/picture';
 import { appName, appPurpose, canOpen, sharedAppName } from '../../kinds/app/status';
 import { keywordsOf } from '../../lib/search';
@@ -48,7 +49,14 @@ export default function Palette({ apps }: { apps: App[] }) {
     };
     return [details, open];
   };
-  const shared = (useOverview()?.sharedApps ?? []).map((app) => ({
+  const overview = useOverview();
+  const shortcuts = (overview?.shortcuts ?? []).map((shortcut) => ({
+    id: `${shortcut.namespace}/${shortcut.name}.shortcut`,
+    label: t.app.openNamed(shortcut.displayName),
+    leftSection: <ExternalLink className="i" />,
+    onClick: () => void window.open(shortcutUrl(shortcut), '_blank', 'noreferrer'),
+  }));
+  const shared = (overview?.sharedApps ?? []).map((app) => ({
     id: app.url,
     label: t.app.openNamed(sharedAppName(app)),
     keywords: keywordsOf(app.name),
@@ -75,7 +83,7 @@ export default function Palette({ apps }: { apps: App[] }) {
   const spotlight = (
     <Spotlight
       store={store}
-      actions={opened ? [...apps.flatMap(ofApp), ...shared, ...places, ...tasks, ...further] : []}
+      actions={opened ? [...apps.flatMap(ofApp), ...shared, ...shortcuts, ...places, ...tasks, ...further] : []}
       filter={filterActions}
       attributes={{ content: { 'aria-label': t.shell.search } }}
       shortcut={null}

@@ -160,7 +160,7 @@ mod tests {
     /// The kinds that `sources` reads. A Share admits a person only through their account, which is listed.
     const LISTED: &str = "RemoteDevice Share Token User";
     /// These ask for a session, or admit everybody alike.
-    const WITHOUT_CREDENTIAL: &str = "App Exposure HomeNetwork MediaServer RemoteAccess Route";
+    const WITHOUT_CREDENTIAL: &str = "App Exposure HomeNetwork MediaServer RemoteAccess Route Shortcut";
     /// These admit a machine, a friend or an app, and no person.
     const OF_NO_PERSON: &str = "BackupSpace Database DatabaseServer Machine SwarmMember";
     const WITHOUT_ACCESS: &str = "Backup BackupTarget CatalogSource Container Disk Domain Erasure Folder HealthIssue \

@@ -53,6 +53,7 @@ pub(crate) fn read(
     };
     let objects = store.all().into_iter().filter(|object| can_read(&object.key())).collect();
     Overview {
+        shortcuts: shared_apps::list_shortcuts(store, caller),
         tile_order: personal::tile_order(store, caller),
         app_requests: personal::list_requests(store, caller),
         ..summarize(&objects, &server, caller).with_shared_apps(shared_apps::list(store, caller))

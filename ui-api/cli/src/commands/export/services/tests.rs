@@ -38,6 +38,16 @@ fn pages_are_no_more_open_than_in_hearth() {
 }
 
 #[test]
+fn further_page_keeps_its_port_and_stays_closed() {
+    let pages = json!([{ "name": "sync", "service": "web", "port": 8384 }]);
+    let mut parts = parts(json!({ "access": { "who": "Household" }, "pages": pages }), json!({}));
+    let status = json!({ "port": 19000, "pages": [{ "name": "sync", "url": "", "port": 19001 }] });
+    parts.app.status = serde_json::from_value(status).unwrap();
+    let ports = Project::of(&parts).unwrap().compose["services"]["web"]["ports"].take();
+    assert_eq!(ports, json!(["127.0.0.1:19000:80", "127.0.0.1:19001:8384"]));
+}
+
+#[test]
 fn pages_without_a_port_are_named() {
     let mut parts = parts(json!({}), json!({}));
     parts.app.status = None;
