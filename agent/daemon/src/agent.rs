@@ -81,9 +81,10 @@ pub(crate) fn connect_backends(config: &Config) -> anyhow::Result<(Backends, Arc
     ));
     let disks =
         Arc::new(hearth_linux::LinuxDisks::new(config.agent_dir().join("disks"), config.data_dir.clone()));
-    let files = Arc::new(hearth_linux::LinuxFiles::new(folders.clone()));
+    let files = Arc::new(hearth_linux::LinuxFiles::new(folders.clone()).with_data_of(&volumes));
     let backends = Backends {
         files: files.clone(),
+        text_files: files.clone(),
         file_changes: files,
         system: Arc::new(hearth_linux::LinuxSystem),
         releases: Arc::new(upgrade::connect_releases(config)),

@@ -84,6 +84,7 @@ backends! {
     folders: Folders, FoldersRequest;
     files: Files, FilesRequest;
     file_changes: FileChanges, FileChangesRequest;
+    text_files: TextFiles, TextFilesRequest;
     system: System, SystemRequest;
     releases: Releases, ReleasesRequest;
     interfaces: Interfaces, InterfacesRequest;

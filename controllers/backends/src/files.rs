@@ -1,6 +1,6 @@
-//! People's files in a shared directory. The caller decides who may read and change them.
+//! The files in a shared directory, or in the data directory of an app. The caller decides who may read and change them.
 //!
-//! Files are reached through the mount for shares, which exists only while the Folder is approved and its disk is
+//! Shared files are reached through the mount for shares, which exists only while the Folder is approved and its disk is
 //! present. No link is followed. Links and special files are neither listed nor copied.
 
 use hearth_backend_macros::backend;
@@ -10,6 +10,7 @@ use crate::BackendError;
 use crate::file_systems::Space;
 use crate::folders::FolderRef;
 use crate::layer::Observation;
+use crate::volumes::DataDir;
 
 mod listing;
 mod path;
@@ -47,20 +48,54 @@ pub trait Files: Send + Sync {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FileRef {
-    pub folder: FolderRef,
-    /// The shared directory in the folder, or empty for all of it.
-    pub subfolder: String,
+    #[serde(flatten)]
+    pub top: FileTop,
     pub path: FilePath,
 }
 
+/// The directory from which a path leads, and which it cannot leave.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(untagged)]
+pub enum FileTop {
+    Shared {
+        folder: FolderRef,
+        /// The shared directory in the folder, or empty for all of it.
+        subfolder: String,
+    },
+    /// Only [`TextFiles`](crate::TextFiles) changes what is in it.
+    App {
+        data_dir: DataDir,
+        /// The UID of its Volume.
+        marker: String,
+    },
+}
+
 impl FileRef {
-    /// Another path in the same shared directory.
+    /// Another path from the same top.
     pub fn at(&self, path: FilePath) -> Self {
-        Self { folder: self.folder.clone(), subfolder: self.subfolder.clone(), path }
+        Self { top: self.top.clone(), path }
     }
 
-    pub fn mount_name(&self) -> String {
-        self.folder.mount_name(&self.subfolder)
+    /// The folder, and the shared directory in it.
+    ///
+    /// # Errors
+    /// For a file of an app.
+    pub fn shared(&self) -> Result<(&FolderRef, &str), BackendError> {
+        match &self.top {
+            FileTop::Shared { folder, subfolder } => Ok((folder, subfolder)),
+            FileTop::App { .. } => Err(BackendError::Rejected("this works only in a shared folder".into())),
+        }
+    }
+
+    /// The data directory, and its marker.
+    ///
+    /// # Errors
+    /// For a shared file.
+    pub fn of_app(&self) -> Result<(&DataDir, &str), BackendError> {
+        match &self.top {
+            FileTop::App { data_dir, marker } => Ok((data_dir, marker)),
+            FileTop::Shared { .. } => Err(BackendError::Rejected("this works only in an app's data".into())),
+        }
     }
 }
 
@@ -104,6 +139,10 @@ pub fn matcher(text: &str) -> impl Fn(&str) -> bool + use<> {
 
 pub fn not_available() -> BackendError {
     BackendError::Unavailable("the folder is not available at present; Health shows why".into())
+}
+
+pub fn data_not_available() -> BackendError {
+    BackendError::Unavailable("the app's data is missing, or not available at present".into())
 }
 
 pub fn not_found(path: &FilePath) -> BackendError {

@@ -44,6 +44,7 @@ pub mod relay;
 pub mod releases;
 pub mod folders;
 pub mod shared_files;
+pub mod app_files;
 pub mod shares;
 pub mod host;
 pub mod sensors;

@@ -1,6 +1,6 @@
 //! Contract tests of people's files.
 
-use hearth_backends::files::{Block, FilePath, FileRef, Order, Page};
+use hearth_backends::files::{Block, FilePath, FileRef, FileTop, Order, Page};
 use hearth_backends::folders::FolderRef;
 use hearth_backends::{BackendError, FileChanges, Files, Folders};
 
@@ -8,8 +8,7 @@ use hearth_backends::{BackendError, FileChanges, Files, Folders};
 pub fn at(path: &str) -> FileRef {
     let folder = FolderRef { namespace: "household".into(), name: "media".into(), path: None };
     FileRef {
-        folder,
-        subfolder: "movies".into(),
+        top: FileTop::Shared { folder, subfolder: "movies".into() },
         path: FilePath::default().join(path).expect("the path is valid"),
     }
 }
@@ -28,10 +27,11 @@ async fn names(files: &impl Files, path: &str, order: Order) -> Vec<String> {
 /// Leaves `media/movies` mounted.
 pub async fn run_tests(folders: &dyn Folders, files: &(impl Files + FileChanges)) {
     let top = at("");
-    assert_eq!(folders.create(&top.folder, &["movies".into()]).await, Ok(()));
+    let (folder, _) = top.shared().expect("it is shared");
+    assert_eq!(folders.create(folder, &["movies".into()]).await, Ok(()));
     assert!(matches!(files.list(&top, Page::default()).await, Err(BackendError::Unavailable(_))));
     assert!(matches!(files.shared_space(&top).await, Err(BackendError::Unavailable(_))));
-    assert_eq!(folders.mount(&top.folder, "movies").await, Ok(()));
+    assert_eq!(folders.mount(folder, "movies").await, Ok(()));
     let space = files.shared_space(&top).await.expect("it is readable");
     assert!((1..=space.total_bytes).contains(&space.free_bytes), "{space:?}");
     upload_continues_and_appears_whole(files).await;

@@ -1,12 +1,13 @@
 //! Reads from the stored objects what each operation needs of an app.
 
 use hearth_engine::{Key, Object, Query, Store};
+use hearth_kinds::app::UpdatePhase;
 use hearth_kinds::backup::{Item, ItemPhase, Run};
 use hearth_kinds::import::ImportPhase;
 use hearth_kinds::r#move::MovePhase;
 use hearth_kinds::{App, Backup, Import, Move, Restore};
 use hearth_meta::labels::{EXPORTING_UNTIL, IMPORTED_BY};
-use hearth_meta::{Resource, Timestamp};
+use hearth_meta::{Resource, Text, Timestamp};
 
 use super::{Holder, Need, Request};
 use crate::support::moves::{is_under_way, list_moves};
@@ -62,6 +63,17 @@ impl Requests {
     pub(crate) fn is_empty(&self) -> bool {
         self.0.is_empty()
     }
+}
+
+/// The operation that would lose a person's change of the app's files, or copy a part of it.
+pub fn find_data_owner(store: &Store, app: &Object) -> Option<Text> {
+    let update = app.status_of::<App>().and_then(|status| status.update.as_ref());
+    let is_updating = update.is_some_and(|it| !it.phase.is_finished() && it.phase != UpdatePhase::Pulling);
+    let mut requests =
+        Requests::load(store, app.uid()).with(Holder::Update, is_updating.then_some(Need::Control));
+    // A backup can upload for hours, during which the app itself writes too.
+    requests.0.retain(|it| !matches!(it, Request { holder: Holder::Backup(_), need: Need::Share }));
+    requests.first(None).map(|request| request.holder.name())
 }
 
 impl Holder {

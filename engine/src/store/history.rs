@@ -3,7 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use hearth_meta::difference::SECRET;
-use hearth_meta::labels::is_user_request;
+use hearth_meta::labels::{LAST_COMMAND, LAST_EDIT, is_user_request};
 use hearth_meta::{FieldDiff, Timestamp};
 use serde_json::Value;
 use sqlx::Row;
@@ -28,7 +28,8 @@ pub struct HistoryRow {
     /// See [`super::WriteOptions::source`].
     pub source: String,
     pub differences: Vec<FieldDiff>,
-    /// The whole spec after the write; null for kinds that hold secrets.
+    /// The whole spec after the write; null for kinds that hold secrets. For a command or an edit inside an app it is not
+    /// stored, and the history of one object has that of the entry before.
     pub spec: Value,
 }
 
@@ -151,9 +152,27 @@ pub(super) fn command_differences(old: &Object, new: &Object) -> Vec<FieldDiff> 
     changed
         .map(|name| {
             let (desired, observed) = (new.get(name).cloned(), old.get(name).cloned());
-            FieldDiff::new(format!("metadata.annotations[{name}]"), desired, observed)
+            FieldDiff::new(annotation_field(name), desired, observed)
         })
         .collect()
+}
+
+fn annotation_field(name: &str) -> String {
+    format!("metadata.annotations[{name}]")
+}
+
+/// Whether an entry only records a command or an edit inside an app. There can be many, so they do not repeat the spec.
+pub(super) fn is_use_of_app(differences: &[FieldDiff]) -> bool {
+    matches!(differences, [only] if [LAST_COMMAND, LAST_EDIT].map(annotation_field).contains(&only.field))
+}
+
+/// Gives those entries of one object, oldest first, the spec that was not stored with them.
+pub(super) fn fill_in_specs(rows: &mut [HistoryRow]) {
+    for index in 1..rows.len() {
+        if rows[index].spec.is_null() && is_use_of_app(&rows[index].differences) {
+            rows[index].spec = rows[index - 1].spec.clone();
+        }
+    }
 }
 
 /// kubectl's copy of the whole manifest, which would only repeat the other differences.

@@ -9,7 +9,7 @@ use tokio::sync::Mutex;
 
 use super::error::WriteError;
 use super::events::{EventQuery, EventRecord};
-use super::history::{FormerObject, HistoryEntry, HistoryQuery, HistoryRow};
+use super::history::{FormerObject, HistoryEntry, HistoryQuery, HistoryRow, fill_in_specs};
 use crate::object::Key;
 
 pub(super) struct Reader {
@@ -109,6 +109,8 @@ impl Reader {
             .bind(&key.name)
             .fetch_all(connection)
             .await?;
-        Ok(rows.iter().map(|row| HistoryRow::read_of(key, row)).collect::<Result<_, _>>()?)
+        let mut rows = rows.iter().map(|row| HistoryRow::read_of(key, row)).collect::<Result<Vec<_>, _>>()?;
+        fill_in_specs(&mut rows);
+        Ok(rows)
     }
 }

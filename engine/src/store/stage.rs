@@ -336,6 +336,7 @@ impl<'a> Stage<'a> {
         if options.is_user_request() {
             differences.extend(old.map(|old| history::metadata_differences(old, new)).unwrap_or_default());
         }
+        let has_spec = !secret && !history::is_use_of_app(&differences);
         NewHistoryRow {
             resource_version,
             at: self.now,
@@ -346,7 +347,7 @@ impl<'a> Stage<'a> {
             actor: options.actor.clone(),
             source: options.source.clone(),
             differences,
-            spec: if secret { Value::Null } else { new.spec().clone() },
+            spec: if has_spec { new.spec().clone() } else { Value::Null },
         }
     }
 

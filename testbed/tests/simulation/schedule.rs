@@ -105,6 +105,7 @@ const UNUSED_BACKENDS: &[&str] = &[
     "Shares",
     "System",
     "Tailnet",
+    "TextFiles",
     "Transfers",
     "Tunnel",
     "Uplink",

@@ -1,6 +1,7 @@
-//! The files in Shares, under `/hearth/v1/files`.
+//! The files in Shares and in apps, under `/hearth/v1/files`.
 //!
 //! A path leads from the top of a Share, with `/` between the names and none at its ends. It is empty for the top.
+//! The data of an app is read like a Share with the name of [`app_share`], whose top has its data directories.
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -8,6 +9,18 @@ use serde::{Deserialize, Serialize};
 use crate::shares::ShareRight;
 
 pub const PATH: &str = "/hearth/v1/files";
+
+const APP_PREFIX: &str = "app:";
+
+/// The name that stands for an app in place of a Share's. No Share has a colon in its name.
+pub fn app_share(namespace: &str, name: &str) -> String {
+    format!("{APP_PREFIX}{namespace}:{name}")
+}
+
+/// The namespace and the name in an [`app_share`].
+pub fn parse_app_share(share: &str) -> Option<(&str, &str)> {
+    share.strip_prefix(APP_PREFIX)?.split_once(':')
+}
 
 /// `GET /hearth/v1/files`
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
@@ -147,4 +160,47 @@ pub struct FileChange {
     pub path: Option<String>,
     /// The number of links and special files that were not copied.
     pub skipped: u64,
+}
+
+/// `GET /hearth/v1/files/app:NAMESPACE:NAME/mounts`: where the services of an app find its files.
+#[derive(Debug, Default, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct AppMounts {
+    /// The source of each is a path from the top.
+    pub directories: Vec<AppMount>,
+    /// Single files that are kept in a Secret. The source of each is the name of the App's value.
+    pub files: Vec<AppMount>,
+    /// The source of each is a Folder or a directory in one, whose files open through its Share.
+    pub folders: Vec<AppMount>,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct AppMount {
+    pub service: String,
+    /// The absolute path in its container.
+    pub target: String,
+    pub source: String,
+}
+
+/// The answer of `GET` and `PUT /hearth/v1/files/app:NAMESPACE:NAME/text`.
+#[derive(Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct FileText {
+    /// Its lines end in `\n`, whatever the file has, and it has no byte order mark.
+    pub text: String,
+    /// It changes with the content.
+    pub version: String,
+    /// The text before the last save.
+    pub former: Option<String>,
+}
+
+/// The body of `PUT /hearth/v1/files/app:NAMESPACE:NAME/text`.
+#[derive(Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct FileTextChange {
+    /// It is saved with the line ends and the encoding of the file.
+    pub text: String,
+    /// The version that was edited.
+    pub version: String,
 }

@@ -29,6 +29,7 @@ pub fn schemas() -> Value {
     requests.subschema_for::<crate::machine_recovery::MachineRecoveryRequest>();
     requests.subschema_for::<files::FileDeletion>();
     requests.subschema_for::<files::FileRequest>();
+    requests.subschema_for::<files::FileTextChange>();
     requests.subschema_for::<files::FileTransfer>();
     requests.subschema_for::<crate::versions::VersionRequest>();
     requests.subschema_for::<crate::joining::JoinTokenRequest>();
@@ -53,9 +54,11 @@ pub fn schemas() -> Value {
     responses.subschema_for::<changes::HistoryPage>();
     responses.subschema_for::<changes::Preview>();
     responses.subschema_for::<doctor::Report>();
+    responses.subschema_for::<files::AppMounts>();
     responses.subschema_for::<files::FileChange>();
     responses.subschema_for::<files::FilePage>();
     responses.subschema_for::<files::FileShares>();
+    responses.subschema_for::<files::FileText>();
     responses.subschema_for::<files::FileUpload>();
     responses.subschema_for::<files::FoundFiles>();
     responses.subschema_for::<crate::versions::EarlierFolder>();

@@ -32,6 +32,7 @@ const PAGES = {
   '/apps/household/jellyfin': /is working/,
   '/apps/household/paperless/status': /keeps stopping/,
   '/apps/household/paperless/logs': /keeps stopping/,
+  '/apps/household/paperless/files': /keeps stopping/,
   '/apps/household/paperless/terminal': /keeps stopping/,
   '/apps/household/jellyfin/usage': /is working/,
   '/apps/household/jellyfin/updates': /is working/,

@@ -1,13 +1,28 @@
 /** The only place where addresses of pages are written. */
 
-import type { FilePlace } from './api/files';
+import type { FilePlace, TextPlace } from './api/files';
 import type { Metadata } from './api/resources';
 import { isMember } from './api/role';
 
 type Name = Pick<Metadata, 'name' | 'namespace'>;
-export type AppTab = 'overview' | 'status' | 'logs' | 'terminal' | 'usage' | 'updates' | 'changes' | 'configuration';
+export type AppTab =
+  | 'overview'
+  | 'status'
+  | 'logs'
+  | 'terminal'
+  | 'files'
+  | 'usage'
+  | 'updates'
+  | 'changes'
+  | 'configuration';
 
 const encode = encodeURIComponent;
+
+/** The share `app:NAMESPACE:NAME` opens on the page of its app. */
+function topOf(share: string): string {
+  const [, namespace, name] = share.split(':');
+  return namespace && name ? `/apps/${encode(namespace)}/${encode(name)}/files` : `/files/${encode(share)}`;
+}
 
 export const paths = {
   home: '/',
@@ -45,7 +60,10 @@ export const paths = {
   share: ({ namespace = 'household', name }: Name) => `/shares/${encode(namespace)}/${encode(name)}`,
   /** A folder in Files. The slash keeps the router from reading a name such as `1.50` as a number. */
   folder: ({ share, path, trash }: FilePlace) =>
-    `/files/${encode(share)}${path || trash ? `?path=${encode(`/${path}`)}` : ''}${trash ? '&trash=true' : ''}`,
+    `${topOf(share)}${path || trash ? `?path=${encode(`/${path}`)}` : ''}${trash ? '&trash=true' : ''}`,
+  /** The editor for a text file of an app. */
+  text: ({ share, path, value }: TextPlace) =>
+    `${topOf(share)}?${value ? `value=${encode(value)}` : `edit=${encode(`/${path}`)}`}`,
   /** Usage or Disks, for one of several machines. */
   ofMachine: (page: string, machine?: string) => (machine ? `${page}?machine=${encode(machine)}` : page),
   /** Continues the set-up of a target. */

@@ -49,6 +49,10 @@ const appPages = app.addChildren([
     lazy(() => import('./kinds/app/configuration-tab')),
   ),
   tab(
+    'files',
+    lazy(() => import('./pages/files/app-files')),
+  ),
+  tab(
     'terminal',
     lazy(() => import('./kinds/app/terminal/tab')),
   ),

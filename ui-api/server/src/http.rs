@@ -3,6 +3,7 @@
 //! - `routes`: every path on one screen. `state`: the state of the handlers, which they get only after authorization.
 //! - `listen`: accepts connections. `outsiders`: refuses visitors who are not at home.
 //! - `live`: watches of the dashboard. `dashboard`: its files.
+//! - `inside_app`: who may run commands in an app and edit its files.
 //! - `kubernetes_views`: Pods, a Node and metrics, for programs made for Kubernetes.
 //! - Every other module holds the handlers of the endpoints it is named after.
 
@@ -29,6 +30,7 @@ mod app_updates;
 mod outsiders;
 mod live;
 mod websocket;
+mod inside_app;
 mod exec;
 mod dashboard;
 mod proxy_socket;

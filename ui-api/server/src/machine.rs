@@ -102,9 +102,10 @@ fn backends_of_host(
     ));
     let disks =
         Arc::new(hearth_linux::LinuxDisks::new(config.data_dir.join("disks"), config.data_dir.clone()));
-    let files = Arc::new(hearth_linux::LinuxFiles::new(folders.clone()));
+    let files = Arc::new(hearth_linux::LinuxFiles::new(folders.clone()).with_data_of(&volumes));
     Ok(Backends {
         files: files.clone(),
+        text_files: files.clone(),
         file_changes: files,
         system: Arc::new(hearth_linux::LinuxSystem),
         releases: Arc::new(hearth_linux::LinuxReleases::new(

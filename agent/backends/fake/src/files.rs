@@ -1,4 +1,5 @@
-//! [`Files`] and [`FileChanges`] of the fake machine. They use the same files as its folders and backups.
+//! [`Files`], [`FileChanges`] and [`TextFiles`] of the fake machine. They use the same files as its folders, volumes and
+//! backups.
 //!
 //! Those keep texts. Other content is kept as a text with one character for each byte.
 
@@ -7,15 +8,19 @@ use std::collections::BTreeMap;
 use async_trait::async_trait;
 use hearth_backends::file_systems::Space;
 use hearth_backends::files::{
-    BLOCK_BYTES, Block, FileInfo, FilePath, FileRef, Listing, MAX_FOUND, Page, SearchResult,
-    changed_meanwhile, check_upload, matcher, name_taken, not_available, not_found,
+    BLOCK_BYTES, Block, DISK_FULL, FileInfo, FilePath, FileRef, FileTop, Listing, MAX_FOUND, Page,
+    SearchResult, changed_meanwhile, check_upload, data_not_available, matcher, name_taken, not_available,
+    not_found,
 };
-use hearth_backends::{Backend, BackendError, FileChanges, Files};
+use hearth_backends::text_files::{Content, TextReplacement, TextVersions, check_size};
+use hearth_backends::volumes::DataDirState;
+use hearth_backends::{Backend, BackendError, FileChanges, Files, Op, TextFiles};
 
 use crate::file_systems::DISK_BYTES;
 use crate::folders::SharedFolders;
 use crate::machine::Machine;
 use crate::state::fingerprint;
+use crate::volumes::{Disk, Node, check_data_dir, host_path};
 
 /// Begins content that is not UTF-8.
 const BINARY: char = '\u{f8ff}';
@@ -39,8 +44,9 @@ fn rest<'a>(path: &'a str, top: &str) -> Option<&'a str> {
 
 impl SharedFolders {
     fn locate(&self, at: &FileRef) -> Result<String, BackendError> {
-        let top = self.path_of(&at.folder, &at.subfolder);
-        let is_mounted = self.mounts.contains_key(&at.mount_name()) && self.is_reachable(&top);
+        let (folder, subfolder) = at.shared()?;
+        let top = self.path_of(folder, subfolder);
+        let is_mounted = self.mounts.contains_key(&folder.mount_name(subfolder)) && self.is_reachable(&top);
         let path = || [top.as_str()].into_iter().chain(at.path.names()).collect::<Vec<_>>().join("/");
         is_mounted.then(path).ok_or_else(not_available)
     }
@@ -118,6 +124,55 @@ impl SharedFolders {
     }
 }
 
+impl Disk {
+    /// The files of the data directory, by their paths in it.
+    fn data_files(&self, at: &FileRef) -> Result<&BTreeMap<String, String>, BackendError> {
+        let (data_dir, marker) = at.of_app()?;
+        check_data_dir(data_dir)?;
+        match (self.state(data_dir), self.find(data_dir)) {
+            (DataDirState::Present(found), Some(Node::Directory { files, .. }))
+                if found.marker.as_deref() == Some(marker) =>
+            {
+                Ok(files)
+            }
+            _ => Err(data_not_available()),
+        }
+    }
+
+    fn text_versions(&self, at: &FileRef) -> Result<TextVersions, BackendError> {
+        let current = decode(self.data_files(at)?.get(at.path.as_str()).ok_or_else(|| not_found(&at.path))?);
+        check_size(&at.path, current.len() as u64)?;
+        let (data_dir, _) = at.of_app()?;
+        let path = format!("{}/{}", data_dir.path, at.path.as_str());
+        let former = self.instances.get(&data_dir.instance).and_then(|it| it.former_texts.get(&path));
+        Ok(TextVersions { current: Content(current), former: former.map(|text| Content(decode(text))) })
+    }
+
+    fn replace_content(&mut self, change: &TextReplacement) -> Result<(), BackendError> {
+        let TextReplacement { file: at, old, new } = change;
+        check_size(&at.path, new.0.len() as u64)?;
+        let ((data_dir, _), current) = (at.of_app()?, self.text_versions(at)?.current);
+        if self.instances.get(&data_dir.instance).is_some_and(|it| it.placement.closed_for.is_some()) {
+            return Err(BackendError::Unavailable("the app's data is being moved".into()));
+        }
+        if current == *new {
+            return Ok(());
+        }
+        if current != *old {
+            return Err(changed_meanwhile(&at.path));
+        }
+        if self.full.contains(&host_path(data_dir)) {
+            return Err(BackendError::Failed(DISK_FULL.into()));
+        }
+        if let Some(Node::Directory { files, .. }) = self.find_mut(data_dir) {
+            files.insert(at.path.as_str().to_owned(), encode(new.0.clone()));
+        }
+        let former_texts = &mut self.instances.entry(data_dir.instance.clone()).or_default().former_texts;
+        former_texts.insert(format!("{}/{}", data_dir.path, at.path.as_str()), encode(current.0));
+        Ok(())
+    }
+}
+
 impl Machine {
     fn read_files<T>(
         &self,
@@ -125,7 +180,17 @@ impl Machine {
         read: impl FnOnce(&SharedFolders, &str) -> Result<T, BackendError>,
     ) -> Result<T, BackendError> {
         self.check_reachable(Backend::Disk)?;
-        self.read_state(|state| read(&state.disk.shared, &state.disk.shared.locate(at)?))
+        self.read_state(|state| {
+            if matches!(at.top, FileTop::Shared { .. }) {
+                return read(&state.disk.shared, &state.disk.shared.locate(at)?);
+            }
+            // A data directory is read like a folder with the empty path.
+            let mut view = SharedFolders::default();
+            view.directories.insert(String::new());
+            let files = state.disk.data_files(at)?;
+            view.files.extend(files.iter().map(|(path, text)| (format!("/{path}"), text.clone())));
+            read(&view, &Vec::from_iter([""].into_iter().chain(at.path.names())).join("/"))
+        })
     }
 
     fn change_files<T>(
@@ -237,5 +302,17 @@ impl FileChanges for Machine {
                 folders.directories.iter().chain(folders.files.keys()).filter(|it| rest(it, &top).is_some());
             if inside.eq([&top]) && folders.directories.contains(&top) { folders.delete(at) } else { Ok(()) }
         })
+    }
+}
+
+#[async_trait]
+impl TextFiles for Machine {
+    async fn load_text(&self, at: &FileRef) -> Result<TextVersions, BackendError> {
+        self.call(Op::LoadTextFile, at.path.as_str(), |state| state.disk.text_versions(at)).await
+    }
+
+    async fn replace_text(&self, change: &TextReplacement) -> Result<(), BackendError> {
+        let path = change.file.path.as_str();
+        self.call(Op::ReplaceTextFile, path, |state| state.disk.replace_content(change)).await
     }
 }

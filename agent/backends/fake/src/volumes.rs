@@ -56,6 +56,9 @@ pub(crate) struct Instance {
     mounted_files: mounted_files::Files,
     /// The entries of `data/` by path, without parent directories.
     data: BTreeMap<String, Node>,
+    /// What edited files held before, by their paths under `data/`.
+    #[serde(default)]
+    pub(crate) former_texts: BTreeMap<String, String>,
     /// Its paths are the same on every disk.
     #[serde(default)]
     pub(crate) placement: Placement,
@@ -279,6 +282,7 @@ impl Disk {
         if let Some(instance) = self.instances.get_mut(name) {
             instance.files = None;
             instance.mounted_files.clear();
+            instance.former_texts.clear();
             if instance.is_empty() {
                 self.instances.edit_all().remove(name);
             }

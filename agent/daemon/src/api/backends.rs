@@ -69,7 +69,10 @@ async fn execute_by_hand(agent: &Agent, request: AgentRequest) -> Result<Vec<u8>
         },
         AgentRequest::HealthCheck { id } => encode(&probes::run_health_check(agent, &id).await?),
         AgentRequest::IsListening { id, port } => encode(&probes::is_listening(agent, &id, port).await?),
-        AgentRequest::ReadBlock(block) => agent.backends.files.read(&block).await,
+        AgentRequest::ReadBlock(block) => {
+            requests::check_file(&block.file)?;
+            agent.backends.files.read(&block).await
+        }
         AgentRequest::PullBytes { id } => agent.backends.relay.pull_bytes(&id).await?.encode(),
         AgentRequest::Addresses => encode(&hearth_avahi::reachable_addresses().map_err(|error| {
             BackendError::Unavailable(format!("cannot read the network addresses: {error}"))

@@ -3,10 +3,12 @@
 use hearth_agent_client::approvals::Privilege;
 use hearth_backends::disk_keys::DiskKeysRequest;
 use hearth_backends::file_systems::FileSystemsRequest;
+use hearth_backends::files::{FileRef, FilesRequest};
 use hearth_backends::host::HostRequest;
 use hearth_backends::instance_files::InstanceFilesRequest;
 use hearth_backends::moves::{MoveWork, Moved, MovesRequest};
 use hearth_backends::snapshots::{NewSnapshot, SnapshotId, SnapshotsRequest};
+use hearth_backends::text_files::{TextFilesRequest, TextReplacement};
 use hearth_backends::{BackendError, Request};
 
 use super::{backups, originals, paths};
@@ -28,6 +30,16 @@ pub(crate) async fn check(agent: &Agent, request: &Request) -> Result<(), Backen
         ) if instance == proxy::INSTANCE => {
             Err(BackendError::Rejected("the proxy's directories have no snapshots".into()))
         }
+        Request::Files(
+            FilesRequest::ListSharedFiles { at, .. }
+            | FilesRequest::SearchSharedFiles { at, .. }
+            | FilesRequest::InspectSharedFile(at)
+            | FilesRequest::SharedSpace(at),
+        )
+        | Request::TextFiles(
+            TextFilesRequest::LoadTextFile(at)
+            | TextFilesRequest::ReplaceTextFile(TextReplacement { file: at, .. }),
+        ) => check_file(at),
         Request::OtherContainers(request) => originals::check_containers(agent, request).await,
         Request::Relay(request) => super::relay::check(agent, request).await,
         Request::Repositories(request) => backups::check_repositories(agent, request).await,
@@ -54,6 +66,14 @@ pub(crate) async fn check(agent: &Agent, request: &Request) -> Result<(), Backen
         }
         _ => Ok(()),
     }
+}
+
+/// The proxy is no app. Its files belong to root, and the server must not get its own text into one of them.
+pub(crate) fn check_file(at: &FileRef) -> Result<(), BackendError> {
+    if at.of_app().is_ok_and(|(data_dir, _)| data_dir.instance == proxy::INSTANCE) {
+        return Err(BackendError::Rejected("the proxy's files are not opened".into()));
+    }
+    Ok(())
 }
 
 /// The agent's own controller moves folders. Only approved Disks are mounted, so any of them may get an app's data.

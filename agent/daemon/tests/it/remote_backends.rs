@@ -16,6 +16,7 @@ use hearth_agent_client::mirror::messages::{ADOPT, PRUNE, PRUNE_PREVIEW};
 use hearth_agent_client::{CHANGE_PATH, Client, MAX_BODY_BYTES, READ_PATH};
 use hearth_backends::archive::{Archive, empty_directory};
 use hearth_backends::containers::{ImageDefaults, NewContainer, ObservedContainer};
+use hearth_backends::files::Page;
 use hearth_backends::host::Listener;
 use hearth_backends::probes::CheckResult;
 use hearth_backends::remote::{AgentRequest, NewDataDir, Remote};
@@ -23,6 +24,7 @@ use hearth_backends::volumes::{DataDir, DataDirState};
 use hearth_backends::{
     BackendError, Backends, Containers, FileSystems, Host, Images, InstanceFiles, Probes, Volumes,
 };
+use hearth_contracts::app_files;
 use hearth_contracts::host::HostFixture;
 use hearth_controllers::Naming;
 use hearth_engine::SystemClock;
@@ -155,6 +157,51 @@ async fn refuses_forged_calls_about_files_and_the_machine() {
     }
     assert_eq!(machine.write_count(), writes);
     assert_eq!(client.post::<_, ()>(CHANGE_PATH, &call("RemoveSharedFile", "new")).await, Ok(()));
+}
+
+#[tokio::test]
+async fn opens_only_the_files_in_data_directories_of_apps() {
+    let folder = TempDir::new().unwrap();
+    let Served { client, remote, machine } = serve(folder.path(), None).await;
+    let write = |path: &str, text: &str| machine.write_data(&app_files::data_dir(), path, text);
+    app_files::run_tests(&remote, &remote, write).await;
+    let proxy = DataDir { instance: "caddy".into(), ..app_files::data_dir() };
+    Volumes::create(&machine, &proxy, app_files::MARKER, None, None, None).await.unwrap();
+    // The answer to `ReadBlock` is the content itself, and this one is also JSON.
+    write("app.ini", "true");
+    machine.write_data(&proxy, "app.ini", "true");
+
+    let own = app_files::at("app.ini");
+    let version = hearth_backends::Files::inspect(&remote, &own).await.unwrap().unwrap().version;
+    let calls = |at: &serde_json::Value| {
+        [
+            json!({ "ListSharedFiles": { "at": at, "page": Page::default() } }),
+            json!({ "SearchSharedFiles": { "at": at, "text": "app" } }),
+            json!({ "InspectSharedFile": at }),
+            json!({ "SharedSpace": at }),
+            json!({ "ReadBlock": { "file": at, "version": version, "offset": 0, "bytes": 9 } }),
+            json!({ "LoadTextFile": at }),
+            json!({ "ReplaceTextFile": { "file": at, "old": "dHJ1ZQ==", "new": "" } }),
+        ]
+    };
+    for (field, value) in [
+        ("/data_dir/instance", "caddy"),
+        ("/data_dir/instance", ".."),
+        ("/data_dir/path", "../files"),
+        ("/path", "../config/app.ini"),
+        ("/path", "/etc/shadow"),
+        ("/marker", OTHER_MARKER),
+    ] {
+        let mut at = json!(own);
+        *at.pointer_mut(field).unwrap() = value.into();
+        for forged in calls(&at) {
+            assert!(client.post::<_, serde_json::Value>(CHANGE_PATH, &forged).await.is_err(), "{forged}");
+        }
+    }
+    assert_eq!(machine.read_data(&proxy)["app.ini"], "true");
+    for call in calls(&json!(own)) {
+        assert!(client.post::<_, serde_json::Value>(CHANGE_PATH, &call).await.is_ok(), "{call}");
+    }
 }
 
 #[tokio::test]

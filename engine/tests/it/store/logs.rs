@@ -40,6 +40,21 @@ async fn audit_log_records_user_writes_with_differences() {
 }
 
 #[tokio::test]
+async fn commands_and_edits_do_not_store_the_spec_again() {
+    let test = TestStore::new().await;
+    test.lamp("a", json!({"color": "red"})).await;
+    for name in [hearth_meta::labels::LAST_COMMAND, hearth_meta::labels::LAST_EDIT] {
+        test.patch(key("Lamp", "a"), json!({"metadata": {"annotations": {name: "1: a"}}})).await.unwrap();
+    }
+    let mut connection = sql(&test).await;
+    let query = "SELECT spec FROM history WHERE kind = 'Lamp' AND verb = 'update'";
+    let stored: Vec<String> = sqlx::query_scalar(query).fetch_all(&mut connection).await.unwrap();
+    assert_eq!(stored, ["null", "null"]);
+    let rows = test.store.history(&key("Lamp", "a")).await.unwrap();
+    assert_eq!(Vec::from_iter(rows.iter().map(|row| row.spec["color"].as_str())), [Some("red"); 3]);
+}
+
+#[tokio::test]
 async fn shortens_long_value_in_difference_only() {
     let test = TestStore::new().await;
     let long = "é".repeat(5000);

@@ -26,6 +26,7 @@ mod editor;
 use buffer::Buffer;
 pub(super) use buffer::editable_fields;
 pub(crate) use editor::is_open as is_editor_open;
+pub(super) use editor::open as open_editor;
 
 /// Retries of a write while others change the status or other fields.
 const MAX_ATTEMPTS: usize = 10;

@@ -1,4 +1,4 @@
-//! `hearth files`: the files in the folders that are shared with the caller.
+//! `hearth files`: the files in the folders that are shared with the caller, and those of apps.
 
 use std::fs::File;
 use std::os::unix::fs::{FileExt as _, MetadataExt as _};
@@ -16,6 +16,8 @@ use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
 use crate::resource::encode;
 
+mod app;
+mod text;
 mod versions;
 
 /// Small enough to arrive within the server's minute at 1.2 Mbit/s.
@@ -25,22 +27,22 @@ const LARGEST_PIECE: u64 = 64 << 20;
 /// Copying a large folder, or flushing a large upload, takes as long as the disk needs.
 const CHANGE_TIMEOUT: Duration = Duration::from_hours(24);
 
-/// List, upload, download and move the files in shared folders.
+/// Work with the files in shared folders and in apps.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Examples:\n  hearth files\n  hearth files list photos/2025\n  hearth files upload beach.jpg photos/2025\n  hearth files download photos/2025 2025.zip"
+    after_help = "Examples:\n  hearth files\n  hearth files list photos/2025\n  hearth files upload beach.jpg photos/2025\n  hearth files download photos/2025 2025.zip\n  hearth files list gitea:\n  hearth files edit gitea:/etc/gitea/app.ini"
 )]
 pub(super) struct Files {
     #[command(subcommand)]
     command: Option<FilesCommand>,
 }
 
-/// Each path begins with the name of a share.
+/// Each path begins with the name of a share, or with that of an app and a colon.
 #[derive(Debug, Subcommand)]
 enum FilesCommand {
     /// List a folder, or search below it.
     List {
-        /// A share and a path in it, such as photos/2025.
+        /// A share and a path in it, such as photos/2025; or APP:PATH, such as gitea:config.
         path: String,
         /// Words of the name.
         #[arg(long, value_name = "TEXT")]
@@ -58,7 +60,7 @@ enum FilesCommand {
     },
     /// Download a file, or a folder as a zip file.
     Download {
-        /// A share and a path in it.
+        /// A share and a path in it, or APP:PATH.
         path: String,
         /// The new file on this computer.
         file: PathBuf,
@@ -84,6 +86,8 @@ enum FilesCommand {
         path: String,
     },
     Versions(versions::Versions),
+    Read(text::Read),
+    Edit(text::Edit),
 }
 
 #[derive(Debug, Args)]
@@ -111,10 +115,14 @@ pub(super) async fn run(args: Files, client: &Client, out: &Output) -> Outcome {
     match args.command {
         None => list_shares(client, out).await?,
         Some(FilesCommand::List { path, search, trash }) => {
-            print(list(&path, search, trash, client, out).await?, out)
+            let entries = list(&app::as_shared(&path, client).await?, search, trash, client, out).await?;
+            app::list_mounts(&path, client, out).await?;
+            print(entries, out);
         }
         Some(FilesCommand::Upload { file, folder }) => upload(&file, &folder, client, out).await?,
-        Some(FilesCommand::Download { path, file }) => download(&path, &file, client, out).await?,
+        Some(FilesCommand::Download { path, file }) => {
+            download(&app::as_shared(&path, client).await?, &file, client, out).await?;
+        }
         Some(FilesCommand::Move(it)) => change("move", &it.path, transfer(&it), client, out).await?,
         Some(FilesCommand::Copy(it)) => change("copy", &it.path, transfer(&it), client, out).await?,
         Some(FilesCommand::Delete { path, dry_run: true, .. }) => {
@@ -126,6 +134,8 @@ pub(super) async fn run(args: Files, client: &Client, out: &Output) -> Outcome {
         }
         Some(FilesCommand::Restore { path }) => change("restore", &path, json!({}), client, out).await?,
         Some(FilesCommand::Versions(args)) => versions::run(args, client, out).await?,
+        Some(FilesCommand::Read(args)) => text::read(args, client, out).await?,
+        Some(FilesCommand::Edit(args)) => return text::edit(args, client, out).await,
     }
     Ok(Exit::Done)
 }

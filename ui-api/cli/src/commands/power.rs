@@ -49,6 +49,12 @@ pub(super) struct Restart {
     wait: bool,
 }
 
+impl Restart {
+    pub(super) fn of(app: &str) -> Self {
+        Self { object: vec![app.to_owned()], show: false, wait: false }
+    }
+}
+
 fn parse_target(words: &[String], client: &Client) -> Result<Target, Failure> {
     let target = match words {
         [name] if !name.contains('/') => parse_app(name, client)?,

@@ -11,6 +11,7 @@ mod backup_choice;
 mod backup_status;
 mod full_server;
 mod files;
+mod app_files;
 mod doctor;
 mod support;
 mod rollback;

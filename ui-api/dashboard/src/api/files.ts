@@ -1,4 +1,4 @@
-/** The files in Shares. A path leads from the top of a Share, and is empty for the top itself. */
+/** The files in Shares and in apps. A path leads from the top of a Share, and is empty for the top itself. */
 import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import type { Requests, Responses } from './bodies';
 import { openedBundle } from './bundle';
@@ -8,6 +8,7 @@ import { isStatus } from './errors';
 export type FileShare = Responses['FileShare'];
 export type FileEntry = Responses['FileEntry'];
 export type FileChange = Responses['FileChange'];
+export type FileText = Responses['FileText'];
 export type IfExists = 'Refuse' | 'KeepBoth' | 'Replace';
 
 /** A file or folder in a Share, or in its trash. */
@@ -15,6 +16,13 @@ export interface FilePlace {
   share: string;
   path: string;
   trash?: boolean;
+}
+
+/** A text file of an app: one at a path in its data, or the value that it mounts as a file. */
+export interface TextPlace {
+  share: string;
+  path?: string;
+  value?: string;
 }
 
 export interface Sorting {
@@ -113,3 +121,20 @@ export const transferFile = (share: string, verb: 'move' | 'copy', body: Request
   change(share, verb, body);
 export const deleteFile = ({ share, path, trash = false }: FilePlace, permanently: boolean) =>
   change(share, 'delete', { path, trash, permanently });
+
+/** The name under which the data of an app is read like a Share. */
+export const appShare = ({ namespace, name }: { namespace?: string; name: string }) => `app:${namespace}:${name}`;
+
+/** `version` changes when the app gets other parts. */
+export const useAppMounts = (share: string, version: unknown) =>
+  useQuery({
+    ...patient,
+    queryKey: ['app-mounts', share, version],
+    queryFn: () => request<Responses['AppMounts']>(fileUrl(share, 'mounts')),
+    placeholderData: (previous) => previous,
+  });
+
+const textUrl = ({ share, path, value }: TextPlace) => fileUrl(share, 'text', { path, value });
+export const loadText = (place: TextPlace) => request<FileText>(textUrl(place));
+export const saveText = (place: TextPlace, body: Requests['FileTextChange']) =>
+  request<FileText>(textUrl(place), { method: 'PUT', body });

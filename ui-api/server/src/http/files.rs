@@ -1,4 +1,5 @@
-//! The files in Shares, for the dashboard and the command line. [`share`] decides who may read and change them.
+//! The files in Shares and in apps, for the dashboard and the command line. [`share`] and [`app`] decide who may read and
+//! change them.
 
 use std::path::Path;
 
@@ -9,7 +10,7 @@ use axum::routing::{get, post};
 use axum::{Extension, Json, Router};
 use hearth_api::files::{FilePage, FileShares, FoundFiles, PATH};
 use hearth_backends::BackendError;
-use hearth_backends::files::{DISK_FULL, FilePath, Order, Page, not_found};
+use hearth_backends::files::{DISK_FULL, FilePath, Listing, MAX_FOUND, Order, Page, not_found};
 use hearth_wire::{ApiError, Caller};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
@@ -17,6 +18,7 @@ use serde::de::DeserializeOwned;
 use super::state::ServerAuthorizer;
 use crate::auth::tickets::Tickets;
 
+mod app;
 mod archive;
 mod changes;
 mod content;
@@ -24,11 +26,12 @@ mod formats;
 mod place;
 mod progress;
 mod share;
+mod text;
 mod thumbnails;
 mod upload;
 mod versions;
 
-use share::OpenShare;
+use share::Readable;
 
 const DEFAULT_PAGE: usize = 100;
 const MAX_SEARCH_BYTES: usize = 255;
@@ -46,6 +49,8 @@ pub(super) fn routes(tickets: Tickets, data_dir: &Path) -> Router<ServerAuthoriz
         .route("/copy", post(changes::copy))
         .route("/delete", post(changes::delete))
         .route("/restore", post(changes::restore))
+        .route("/mounts", get(app::list_mounts))
+        .route("/text", get(text::show).put(text::save))
         .merge(versions::routes());
     Router::new()
         .route(PATH, get(list_shares).layer(Extension(tickets)))
@@ -101,26 +106,44 @@ struct ListQuery {
     text: String,
 }
 
-async fn list(share: OpenShare, Params(query): Params<ListQuery>) -> Result<Json<FilePage>, ApiError> {
-    let (at, shown) = (share.locate(&query.path, query.trash)?, share::parse(&query.path)?);
-    let limit = query.limit.unwrap_or(DEFAULT_PAGE);
+async fn list(
+    Readable(share): Readable,
+    Params(query): Params<ListQuery>,
+) -> Result<Json<FilePage>, ApiError> {
+    let (shown, limit) = (share::parse(&query.path)?, query.limit.unwrap_or(DEFAULT_PAGE));
     let page = Page { offset: query.offset, limit, order: query.order, is_descending: query.descending };
-    let listing = match share.backends.files.list(&at, page).await.map_err(refusal)? {
-        None if at.path == FilePath::trash() => Default::default(),
-        listing => listing.ok_or_else(|| refusal(not_found(&at.path)))?,
+    let listing = if let Some(tops) = share.find_tops_below(&shown) {
+        let entries = app::list_above_data(&shown, &tops);
+        Listing { total: entries.len(), entries: page.select(entries), skipped: 0 }
+    } else {
+        let at = share.locate(&query.path, query.trash)?;
+        match share.backends.files.list(&at, page).await.map_err(refusal)? {
+            None if at.path == FilePath::trash() => Listing::default(),
+            listing => listing.ok_or_else(|| refusal(not_found(&at.path)))?,
+        }
     };
     let items = listing.entries.into_iter().map(|file| formats::describe(&shown, file)).collect();
     Ok(Json(FilePage { items, total: listing.total, skipped: listing.skipped }))
 }
 
-async fn search(share: OpenShare, Params(query): Params<ListQuery>) -> Result<Json<FoundFiles>, ApiError> {
+async fn search(
+    Readable(share): Readable,
+    Params(query): Params<ListQuery>,
+) -> Result<Json<FoundFiles>, ApiError> {
     if query.text.trim().is_empty() || query.text.len() > MAX_SEARCH_BYTES {
         return Err(ApiError::bad_request(format!(
             "enter a part of a name, of at most {MAX_SEARCH_BYTES} bytes"
         )));
     }
-    let (at, shown) = (share.locate(&query.path, query.trash)?, share::parse(&query.path)?);
-    let found = share.backends.files.search(&at, &query.text).await.map_err(refusal)?;
-    let items = found.files.into_iter().map(|file| formats::describe(&shown, file)).collect();
-    Ok(Json(FoundFiles { items, is_complete: !found.is_cut_short }))
+    let (start, mut all) = (share::parse(&query.path)?, FoundFiles { items: Vec::new(), is_complete: true });
+    for shown in share.find_tops_below(&start).unwrap_or_else(|| vec![start]) {
+        if all.items.len() >= MAX_FOUND {
+            return Ok(Json(FoundFiles { is_complete: false, ..all }));
+        }
+        let at = share.locate(shown.as_str(), query.trash)?;
+        let found = share.backends.files.search(&at, &query.text).await.map_err(refusal)?;
+        all.items.extend(found.files.into_iter().map(|file| formats::describe(&shown, file)));
+        all.is_complete &= !found.is_cut_short;
+    }
+    Ok(Json(all))
 }

@@ -162,6 +162,14 @@ fn own_tries(kind: &Kind, namespace: &str, name: &str, whole: &Value) -> Vec<Try
         tries.push(with(Method::POST, path, JSON, &json!({})));
     }
     tries.push(one(Method::GET, format!("/hearth/v1/namespaces/{namespace}/apps/{name}/oidc")));
+    for route in ["entries", "search?text=a", "content?path=data/a", "archive", "mounts", "text?value=A"] {
+        let path = format!("/hearth/v1/files/app:{namespace}:{name}/{route}");
+        tries.extend((kind.kind == "App").then(|| one(Method::GET, path)));
+    }
+    if kind.kind == "App" {
+        let path = format!("/hearth/v1/files/app:{namespace}:{name}/text?path=data/a");
+        tries.push(with(Method::PUT, path, JSON, &json!({ "text": "a", "version": "a" })));
+    }
     if kind.kind == "Share" {
         for route in ["versions?path=a", "versions/entries?version=a", "versions/restore?id=a"] {
             tries.push(one(Method::GET, format!("/hearth/v1/files/{name}/{route}")));

@@ -64,4 +64,7 @@ async fn folders_and_host_keep_their_contracts() {
 async fn files_keep_their_contract() {
     let machine = Machine::new(Arc::new(ManualClock::new(Timestamp::UNIX_EPOCH)));
     hearth_contracts::shared_files::run_tests(&machine, &machine).await;
+    let data_dir = hearth_contracts::app_files::data_dir();
+    let write = |path: &str, text: &str| machine.write_data(&data_dir, path, text);
+    hearth_contracts::app_files::run_tests(&machine, &machine, write).await;
 }

@@ -1,4 +1,4 @@
-//! [`Files`] and [`FileChanges`] on this machine.
+//! [`Files`], [`FileChanges`] and [`TextFiles`] on this machine.
 //!
 //! This runs as root in directories that people and apps change meanwhile. So each name is opened from the open directory
 //! above it, no link is followed, and no mount is entered.
@@ -7,15 +7,18 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use hearth_backends::file_systems::Space;
-use hearth_backends::files::{Block, FileInfo, FilePath, FileRef, Listing, Page, SearchResult};
-use hearth_backends::{BackendError, FileChanges, Files};
+use hearth_backends::files::{Block, FileInfo, FilePath, FileRef, FileTop, Listing, Page, SearchResult};
+use hearth_backends::text_files::{TextReplacement, TextVersions};
+use hearth_backends::{BackendError, FileChanges, Files, TextFiles};
 use tokio::sync::Semaphore;
 
 use crate::base::blocking::run_blocking;
 use crate::storage::folders::LinuxFolders;
+use crate::storage::volumes::{Disk, LinuxVolumes};
 
 mod change;
 mod copy;
+mod edit;
 mod read;
 mod top;
 
@@ -28,17 +31,54 @@ const MAX_SLOW_CALLS: usize = 2;
 
 pub struct LinuxFiles {
     folders: LinuxFolders,
+    /// It has the data directories of apps.
+    disk: Option<Arc<Disk>>,
     calls: Arc<Semaphore>,
     /// For those that walk through a tree.
     slow_calls: Arc<Semaphore>,
     searches: Arc<Semaphore>,
+    /// An edit can wait long for the lock of the data directories.
+    edits: Arc<Semaphore>,
 }
 
 impl LinuxFiles {
     pub fn new(folders: LinuxFolders) -> Self {
-        let [calls, slow_calls, searches] =
-            [MAX_CALLS, MAX_SLOW_CALLS, 1].map(|count| Arc::new(Semaphore::new(count)));
-        Self { folders, calls, slow_calls, searches }
+        let [calls, slow_calls, searches, edits] =
+            [MAX_CALLS, MAX_SLOW_CALLS, 1, 1].map(|count| Arc::new(Semaphore::new(count)));
+        Self { folders, disk: None, calls, slow_calls, searches, edits }
+    }
+
+    /// Lets it open the data directories of these volumes.
+    pub fn with_data_of(self, volumes: &LinuxVolumes) -> Self {
+        Self { disk: Some(volumes.disk.clone()), ..self }
+    }
+
+    async fn run_on_disk<T: Send + 'static>(
+        &self,
+        slots: &Arc<Semaphore>,
+        work: impl FnOnce(&Disk) -> Result<T, BackendError> + Send + 'static,
+    ) -> Result<T, BackendError> {
+        let unable = || BackendError::Rejected("this process opens no data directories".into());
+        let (disk, slot) = (self.disk.clone().ok_or_else(unable)?, slots.clone().acquire_owned().await);
+        run_blocking(move || {
+            let _slot = slot;
+            work(&disk)
+        })
+        .await
+    }
+
+    /// Like [`LinuxFiles::run`], also in a data directory.
+    async fn run_read<T: Send + 'static>(
+        &self,
+        slots: &Arc<Semaphore>,
+        at: &FileRef,
+        work: impl FnOnce(&Top, &FilePath) -> Result<T, BackendError> + Send + 'static,
+    ) -> Result<T, BackendError> {
+        if matches!(at.top, FileTop::Shared { .. }) {
+            return self.run(slots, at, work).await;
+        }
+        let at = at.clone();
+        self.run_on_disk(slots, move |disk| work(&Top::open_data(disk, &at)?, &at.path)).await
     }
 
     async fn run<T: Send + 'static>(
@@ -59,25 +99,25 @@ impl LinuxFiles {
 #[async_trait]
 impl Files for LinuxFiles {
     async fn list(&self, at: &FileRef, page: Page) -> Result<Option<Listing>, BackendError> {
-        self.run(&self.calls, at, move |top, path| read::list(top, path, page)).await
+        self.run_read(&self.calls, at, move |top, path| read::list(top, path, page)).await
     }
 
     async fn search(&self, at: &FileRef, text: &str) -> Result<SearchResult, BackendError> {
         let text = text.to_owned();
-        self.run(&self.searches, at, move |top, path| read::search(top, path, &text)).await
+        self.run_read(&self.searches, at, move |top, path| read::search(top, path, &text)).await
     }
 
     async fn inspect(&self, at: &FileRef) -> Result<Option<FileInfo>, BackendError> {
-        self.run(&self.calls, at, read::inspect).await
+        self.run_read(&self.calls, at, read::inspect).await
     }
 
     async fn read(&self, block: &Block) -> Result<Vec<u8>, BackendError> {
         let owned = block.clone();
-        self.run(&self.calls, &block.file, move |top, _| read::read(top, &owned)).await
+        self.run_read(&self.calls, &block.file, move |top, _| read::read(top, &owned)).await
     }
 
     async fn shared_space(&self, at: &FileRef) -> Result<Space, BackendError> {
-        self.run(&self.calls, at, |top, _| top.space()).await
+        self.run_read(&self.calls, at, |top, _| top.space()).await
     }
 }
 
@@ -119,5 +159,18 @@ impl FileChanges for LinuxFiles {
 
     async fn remove_if_empty(&self, at: &FileRef) -> Result<(), BackendError> {
         self.run(&self.calls, at, change::remove_if_empty).await
+    }
+}
+
+#[async_trait]
+impl TextFiles for LinuxFiles {
+    async fn load_text(&self, at: &FileRef) -> Result<TextVersions, BackendError> {
+        let at = at.clone();
+        self.run_on_disk(&self.calls, move |disk| edit::load(disk, &at)).await
+    }
+
+    async fn replace_text(&self, change: &TextReplacement) -> Result<(), BackendError> {
+        let change = change.clone();
+        self.run_on_disk(&self.edits, move |disk| edit::replace(disk, &change)).await
     }
 }

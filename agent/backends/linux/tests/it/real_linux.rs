@@ -1,5 +1,6 @@
 //! Contract tests in a temporary directory, and tests that need a real disk.
 
+mod app_files;
 mod crash;
 mod fixture;
 mod hostile_caller;

@@ -15,7 +15,7 @@ pub(crate) fn is_open() -> bool {
 }
 
 /// Opens a file and waits until the editor exits.
-pub(super) async fn open(command: Option<String>, file: PathBuf) -> Result<(), Failure> {
+pub(crate) async fn open(command: Option<String>, file: PathBuf) -> Result<(), Failure> {
     // On a blocking thread, so that signals are still handled.
     IS_OPEN.store(true, Ordering::SeqCst);
     let result = tokio::task::spawn_blocking(move || run(command, &file)).await;

@@ -5,11 +5,11 @@ import { Sheet } from '../../ui/sheet';
 
 const always = () => true;
 
-/** While it is on the page, leaving the page asks first. */
-export function UnsavedGuard() {
+/** While it is on the page, leaving the page asks first. Its own words say that the draft is kept. */
+export function UnsavedGuard({ words }: { words?: { text: string; leave: string } }) {
   const { status, proceed, reset } = useBlocker({ shouldBlockFn: always, withResolver: true });
   if (status !== 'blocked') return null;
-  const texts = t.configuration.unsaved;
+  const texts = { ...t.configuration.unsaved, ...words };
   return (
     <Sheet isOpen onClose={reset} title={texts.title} subtitle={texts.text}>
       <div className="acts">

@@ -30,7 +30,9 @@ import { useTrouble } from './use-home';
 import './app.css';
 import '../../ui/tabs.css';
 
-const TABS: AppTab[] = ['overview', 'status', 'logs', 'usage', 'updates', 'changes', 'configuration', 'terminal'];
+/** A support bundle has nothing from inside an app. */
+const INSIDE: AppTab[] = ['files', 'terminal'];
+const TABS: AppTab[] = ['overview', 'status', 'logs', 'usage', 'updates', 'changes', 'configuration', ...INSIDE];
 
 export default function AppPage() {
   const { app, home } = useApp();
@@ -62,7 +64,7 @@ export default function AppPage() {
     <>
       <Head app={app} />
       <nav className="tabs" aria-label={t.details.about}>
-        {TABS.filter((tab) => tab !== 'terminal' || !openedBundle()).map((tab) => (
+        {TABS.filter((tab) => !INSIDE.includes(tab) || !openedBundle()).map((tab) => (
           <Link key={tab} to={paths.app(app.metadata, tab)} activeOptions={{ exact: true, includeSearch: false }}>
             {t.details.tabs[tab]}
           </Link>

@@ -2,7 +2,7 @@
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { usePackageOf } from '../../api/packages';
-import { type App, HOUSEHOLD } from '../../api/resources';
+import { type App, type Container, HOUSEHOLD } from '../../api/resources';
 import { loadSecretValue, saveSecret, secretOf } from '../../api/secrets';
 import { useAction } from '../../components/use-action';
 import { t } from '../../texts/texts';
@@ -12,7 +12,9 @@ import { Fact, Facts } from '../../ui/facts';
 import { Field } from '../../ui/field';
 import { Sheet } from '../../ui/sheet';
 import { Failure, Loading } from '../../ui/states';
+import { isSettingsFile } from './mounted-values';
 import { appName } from './status';
+import { useParts } from './use-app';
 
 const texts = t.add.signIn;
 
@@ -22,9 +24,19 @@ function useFirstSignIn(app: App) {
   return !first?.password || app.spec.values?.some(({ name }) => name === first.password) ? first : undefined;
 }
 
+/** Its secret values, without the files that are edited as text. */
+function usePasswords(app: App) {
+  const first = useFirstSignIn(app);
+  const containers = useParts<Container>(app, 'containers').items.map(({ spec }) => spec);
+  return (app.spec.values ?? []).filter(
+    ({ name, valueFrom }) =>
+      valueFrom && (name === first?.password || !isSettingsFile(valueFrom.secretKeyRef, containers)),
+  );
+}
+
 export function SignInFact({ app }: { app: App }) {
   const first = useFirstSignIn(app);
-  const hasPasswords = app.spec.values?.some(({ valueFrom }) => valueFrom);
+  const hasPasswords = usePasswords(app).length > 0;
   if (!first && !hasPasswords) return null;
   return (
     <Fact label={first ? texts.first : texts.passwords}>
@@ -39,7 +51,8 @@ export function PasswordsButton({ app }: { app: App }) {
   const [isOpen, setOpen] = useState(false);
   const first = useFirstSignIn(app);
   const namespace = app.metadata.namespace ?? HOUSEHOLD;
-  const all = app.spec.values?.filter(({ valueFrom }) => valueFrom) ?? [];
+  const all = usePasswords(app);
+  if (all.length === 0) return null;
   // Beside the password for signing in, that of a database would look like another one to change.
   const others = first?.password ? all.filter(({ name }) => name !== first.password) : [];
   const rows = (values: typeof all) =>

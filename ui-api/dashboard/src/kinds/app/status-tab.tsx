@@ -1,4 +1,5 @@
 import { useQuery } from '@tanstack/react-query';
+import { openedBundle } from '../../api/bundle';
 import { loadHistory } from '../../api/history';
 import { useLastLines } from '../../api/logs';
 import { usePeopleNames } from '../../api/people';
@@ -48,6 +49,11 @@ export default function StatusTab() {
               {issues.map((issue) => (
                 <FixList key={issue.id} issue={issue} />
               ))}
+              {hasLogs && !openedBundle() && (
+                <p>
+                  <a href={paths.app(app.metadata, 'files')}>{texts.correctFile}</a>
+                </p>
+              )}
             </section>
           )}
           {lastLines.length > 0 && (

@@ -1,15 +1,16 @@
 /** One folder of a Share, or of its trash. The address says which. */
 import { useLocation, useParams } from '@tanstack/react-router';
-import { type FilePlace, nameOf } from '../../api/files';
+import { nameOf } from '../../api/files';
 import { isMember } from '../../api/role';
 import { useTitle } from '../../components/use-title';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Empty, Loading } from '../../ui/states';
 import { BackupsLink } from './backups-link';
+import { Breadcrumbs } from './breadcrumbs';
 import { Contents } from './contents';
 import { FileFailure } from './problems';
-import { type OpenFolder, useFolders } from './use-folders';
+import { useFolders } from './use-folders';
 import { VersionsButton } from './versions-sheet';
 // Loaded with this page, so that an upload can start while the server is away.
 import './upload-panel';
@@ -50,29 +51,5 @@ export default function BrowsePage() {
       </header>
       <Contents key={paths.folder(place)} folder={folder} place={place} title={title} />
     </div>
-  );
-}
-
-function Breadcrumbs({ folder, place }: { folder: OpenFolder; place: FilePlace }) {
-  const names = place.path.split('/').filter(Boolean);
-  const steps = [
-    { title: texts.title, href: paths.files },
-    { title: folder.title, href: paths.folder({ share: place.share, path: '' }) },
-    ...(place.trash ? [{ title: texts.trash, href: paths.folder({ ...place, path: '' }) }] : []),
-    ...names.map((title, index) => ({
-      title,
-      href: paths.folder({ ...place, path: names.slice(0, index + 1).join('/') }),
-    })),
-  ];
-  return (
-    <nav aria-label={texts.breadcrumbs}>
-      <ol className="file-crumbs small">
-        {steps.slice(0, -1).map(({ title, href }) => (
-          <li key={href}>
-            <a href={href}>{title}</a>
-          </li>
-        ))}
-      </ol>
-    </nav>
   );
 }

@@ -51,7 +51,7 @@ export function Contents({ folder, place, title }: { folder: OpenFolder; place: 
   const shared = { folder, place, tasks };
   return (
     <>
-      <FolderButtons {...shared} title={title} isEmpty={total === 0} />
+      {!folder.isOfApp && <FolderButtons {...shared} title={title} isEmpty={total === 0} />}
       <div className="files-tools">
         {!place.trash && (
           <input

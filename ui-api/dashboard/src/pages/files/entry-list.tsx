@@ -74,7 +74,8 @@ export function EntryList({ folder, place, entries, view, selection, select, pre
                   <a href={paths.folder({ ...place, path: parentOf(path) })}>{parentOf(path)}</a>
                 )}
                 {!isFolder && <span>{bytes(entry.bytes)}</span>}
-                <Time at={new Date(entry.modified * 1000)} />
+                {/* What leads to the data directories of an app has neither a version nor a time. */}
+                {entry.version && <Time at={new Date(entry.modified * 1000)} />}
               </p>
             </li>
           );

@@ -11,6 +11,8 @@ import { setRight } from '../../api/shares';
 import { isHosted } from '../../api/sign-in';
 import { useAction } from '../../components/use-action';
 import { useTitle } from '../../components/use-title';
+import { appName } from '../../kinds/app/status';
+import { useHome } from '../../kinds/app/use-home';
 import { folderDescription } from '../../lib/folder-description';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
@@ -75,7 +77,29 @@ function Folders() {
           )}
         </section>
       )}
+      <Apps />
     </div>
+  );
+}
+
+/** Few people look for these, so the list is closed at first. */
+function Apps() {
+  const { apps } = useHome();
+  if (apps.length === 0) return null;
+  return (
+    <details>
+      <summary>{texts.ofApp.all}</summary>
+      <ul className="file-folders">
+        {apps.map((app) => (
+          <li key={app.metadata.uid}>
+            <Folder className="i pic" aria-hidden="true" />
+            <div>
+              <a href={paths.app(app.metadata, 'files')}>{appName(app)}</a>
+            </div>
+          </li>
+        ))}
+      </ul>
+    </details>
   );
 }
 

@@ -21,6 +21,8 @@ export function downloadUrl(folder: OpenFolder, place: FilePlace, entries: FileE
   if (entries.length === 1 && !first.isFolder) return contentUrl(folder, place, first.path, true);
   if (place.trash) return undefined;
   if (entries.length === 1) return archiveUrl(folder, first.path);
+  // What leads to the data directories of an app is in none of them.
+  if (!first.version) return undefined;
   const parent = parentOf(first.path);
   if (entries.length > MAX_ARCHIVE_NAMES || entries.some(({ path }) => parentOf(path) !== parent)) return undefined;
   const url = archiveUrl(

@@ -5,6 +5,7 @@ import { useState } from 'react';
 import { type FileEntry, type FilePlace, loadTextStart, nameOf, TEXT_PREVIEW_BYTES } from '../../api/files';
 import { decodeText } from '../../lib/decode-text';
 import { bytes, fullDate } from '../../lib/format';
+import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Sheet } from '../../ui/sheet';
@@ -38,6 +39,8 @@ export function Preview({ folder, place, entries, path, onShow, loadMore }: Prev
   });
   if (!entry) return null;
   const url = contentUrl(folder, place, path);
+  // Many settings files have no ending, so the server decides what is text.
+  const canEdit = folder.isOfApp && (entry.preview ?? 'Text') === 'Text';
   const foot = (
     <>
       <div className="acts">
@@ -48,9 +51,20 @@ export function Preview({ folder, place, entries, path, onShow, loadMore }: Prev
           {texts.next}
         </Button>
       </div>
-      <a className="btn main" href={contentUrl(folder, place, path, true)} download={nameOf(path)}>
-        {texts.download}
-      </a>
+      <div className="acts">
+        <a
+          className={canEdit ? 'btn' : 'btn main'}
+          href={contentUrl(folder, place, path, true)}
+          download={nameOf(path)}
+        >
+          {texts.download}
+        </a>
+        {canEdit && (
+          <a className="btn main" href={paths.text({ share: place.share, path })}>
+            {texts.editor.edit}
+          </a>
+        )}
+      </div>
     </>
   );
   const subtitle = `${bytes(entry.bytes)} · ${fullDate(new Date(entry.modified * 1000), false)}`;

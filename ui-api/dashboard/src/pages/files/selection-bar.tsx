@@ -56,21 +56,20 @@ export function SelectionBar({ folder, place, tasks, entries, total, selected, s
               {asking('erase', texts.erase)}
             </>
           )}
-          {paths.length > 0 && !place.trash && (
+          {paths.length > 0 && !place.trash && url && (
+            <a
+              className="btn"
+              href={url}
+              download={paths.length === 1 ? nameOf(paths.join()) + (selected[0]?.isFolder ? '.zip' : '') : 'files.zip'}
+            >
+              {texts.download}
+            </a>
+          )}
+          {paths.length > 0 && !place.trash && !url && (
+            <Button unavailable={texts.tooManyToDownload}>{texts.download}</Button>
+          )}
+          {paths.length > 0 && !place.trash && !folder.isOfApp && (
             <>
-              {url ? (
-                <a
-                  className="btn"
-                  href={url}
-                  download={
-                    paths.length === 1 ? nameOf(paths.join()) + (selected[0]?.isFolder ? '.zip' : '') : 'files.zip'
-                  }
-                >
-                  {texts.download}
-                </a>
-              ) : (
-                <Button unavailable={texts.tooManyToDownload}>{texts.download}</Button>
-              )}
               {paths.length === 1 && asking('rename', texts.rename)}
               {asking('move', texts.move)}
               {asking('copy', texts.copy, tasks.unavailable)}

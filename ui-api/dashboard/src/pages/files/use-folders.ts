@@ -10,6 +10,8 @@ export interface OpenFolder extends FileShare {
   title: string;
   /** Lets pictures, players and links load its files. */
   ticket?: string | null;
+  /** The files of an app are only read, or edited as text. */
+  isOfApp?: boolean;
 }
 
 /** The folders that the signed-in person may open, with the titles that they have everywhere else. */

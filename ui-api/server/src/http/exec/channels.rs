@@ -66,7 +66,7 @@ impl Session {
             Ok(outputs) => outputs,
             Err(error) => return Ok(failure(&error)),
         };
-        let clock = target.access.store().clock();
+        let clock = target.inside.access.store().clock();
         let mut heartbeat = clock.sleep(HEARTBEAT_INTERVAL);
         loop {
             let next = tokio::select! { biased;

@@ -17,7 +17,7 @@ use zip::write::SimpleFileOptions;
 use zip::{CompressionMethod, DateTime, ZipWriter};
 
 use super::content::{self, FileQuery};
-use super::share::{OpenShare, parse};
+use super::share::{OpenShare, Readable, parse};
 use super::{Params, refusal};
 
 const MAX_NAMES: usize = 200;
@@ -59,7 +59,7 @@ pub(super) async fn list_all(share: &OpenShare, at: &FileRef) -> Result<Vec<File
 
 /// `GET /hearth/v1/files/SHARE/archive`. All entries are listed first, so that a refusal is a proper answer.
 pub(super) async fn download(
-    share: OpenShare,
+    Readable(share): Readable,
     Params(query): Params<FileQuery>,
     RawQuery(raw): RawQuery,
 ) -> Result<Response, ApiError> {

@@ -129,7 +129,8 @@ pub(super) async fn move_file(
 
 /// The path from the top of the Folder. Two Shares may show the same file.
 fn path_in_folder(at: &FileRef) -> Result<FilePath, ApiError> {
-    FilePath::default().join(&at.subfolder).and_then(|top| top.join(at.path.as_str())).map_err(refusal)
+    let (_, subfolder) = at.shared().map_err(refusal)?;
+    FilePath::default().join(subfolder).and_then(|top| top.join(at.path.as_str())).map_err(refusal)
 }
 
 async fn transfer(
@@ -144,7 +145,8 @@ async fn transfer(
     let (from, to) = (share.locate(&request.path, false)?, target.locate(&request.to, false)?);
     check_named(&from.path).and(check_new(&to.path))?;
     let (source, changes) = (share.get(&from).await?, &share.backends.file_changes);
-    match path_in_folder(&to)?.below(&path_in_folder(&from)?).filter(|_| from.folder == to.folder) {
+    let is_one_folder = share.folder.uid() == target.folder.uid();
+    match path_in_folder(&to)?.below(&path_in_folder(&from)?).filter(|_| is_one_folder) {
         Some("") if moves => return changed(to.path.as_str(), 0),
         Some("") if request.if_exists == IfExists::Replace => return Err(refusal(name_taken(&source.name))),
         Some("") | None => {}
@@ -152,9 +154,8 @@ async fn transfer(
     }
     let existing = target.find(&to).await?;
     // On a disk that ignores case, another spelling finds the file itself.
-    let is_itself =
-        existing.as_ref().is_some_and(|it| it.version == source.version && from.folder == to.folder)
-            && from.path.as_str().to_lowercase() == to.path.as_str().to_lowercase();
+    let is_itself = existing.as_ref().is_some_and(|it| it.version == source.version && is_one_folder)
+        && from.path.as_str().to_lowercase() == to.path.as_str().to_lowercase();
     let if_exists = if is_itself && request.if_exists == IfExists::Replace {
         IfExists::Refuse
     } else {

@@ -17,7 +17,7 @@ use hearth_backends::files::{BLOCK_BYTES, Block, FileInfo, FileRef};
 use hearth_wire::ApiError;
 use serde::Deserialize;
 
-use super::share::OpenShare;
+use super::share::{OpenShare, Readable};
 use super::{Params, formats, refusal};
 
 #[derive(Default, Deserialize)]
@@ -78,7 +78,7 @@ pub(super) fn body(stream: impl Stream<Item = Result<Vec<u8>, ApiError>> + Send 
 
 /// `GET /hearth/v1/files/SHARE/content`
 pub(super) async fn download(
-    share: OpenShare,
+    Readable(share): Readable,
     Params(query): Params<FileQuery>,
     request: HeaderMap,
 ) -> Result<Response, ApiError> {

@@ -8,10 +8,10 @@ use std::sync::Arc;
 use axum::extract::{FromRequestParts, Path};
 use axum::http::StatusCode;
 use axum::http::request::Parts;
-use hearth_api::files::FileShare;
+use hearth_api::files::{FileShare, parse_app_share};
 use hearth_api::shares::ShareRight;
 use hearth_backends::Backends;
-use hearth_backends::files::{FileInfo, FilePath, FileRef, not_available, not_found};
+use hearth_backends::files::{FileInfo, FilePath, FileRef, FileTop, not_available, not_found};
 use hearth_backends::folders::FolderRef;
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::paths::split_reference;
@@ -21,9 +21,11 @@ use hearth_meta::labels;
 use hearth_meta::node::MAIN;
 use hearth_wire::{AccessRequest, ApiError, Caller};
 
-use super::refusal;
+use super::{app, refusal};
 use crate::auth::person::{Person, display_name, uid_of_caller};
 use crate::auth::tokens;
+use crate::http::inside_app::InsideApp;
+use crate::http::placed;
 use crate::http::state::{ServerAccess, ServerAuthorizer};
 
 /// Every role may list packages. The rights to files are checked for each Share.
@@ -91,9 +93,13 @@ pub(super) fn parse(path: &str) -> Result<FilePath, ApiError> {
 /// A Share that the caller may at least read. As an extractor, it is the one in the request's path.
 pub(super) struct OpenShare {
     access: ServerAccess,
+    /// The Share, or the App whose data is opened like one.
     object: Arc<Object>,
+    /// The Folder or the App that has the files.
     pub(super) folder: Arc<Object>,
-    top: FileRef,
+    /// Each with the path at which it is shown. A Share has one, at the top, and an app has its data directories.
+    tops: Vec<(FilePath, FileTop)>,
+    app: Option<InsideApp>,
     pub(super) backends: Backends,
     pub(super) has_trash: bool,
 }
@@ -102,14 +108,34 @@ impl FromRequestParts<ServerAuthorizer> for OpenShare {
     type Rejection = ApiError;
 
     async fn from_request_parts(parts: &mut Parts, authorizer: &ServerAuthorizer) -> Result<Self, ApiError> {
-        let Path(name) = Path::<String>::from_request_parts(parts, &()).await.map_err(|_| no_share())?;
-        let caller = parts.extensions.get::<Caller>();
-        Self::open(
-            authorizer,
-            caller.ok_or_else(|| ApiError::unauthorized("the request has no caller"))?,
-            &name,
-        )
+        let (caller, name) = read_request(parts).await?;
+        if parse_app_share(&name).is_some() {
+            return Err(ApiError::bad_request("the files of an app can only be read, or edited as text"));
+        }
+        Self::open(authorizer, &caller, &name)
     }
+}
+
+/// The extractor of the requests that only read, which also open the data of an app.
+pub(super) struct Readable(pub(super) OpenShare);
+
+impl FromRequestParts<ServerAuthorizer> for Readable {
+    type Rejection = ApiError;
+
+    async fn from_request_parts(parts: &mut Parts, authorizer: &ServerAuthorizer) -> Result<Self, ApiError> {
+        let (caller, name) = read_request(parts).await?;
+        match parse_app_share(&name) {
+            Some(_) => OpenShare::of_app(app::open(authorizer, &caller, &name).await?).map(Self),
+            None => OpenShare::open(authorizer, &caller, &name).map(Self),
+        }
+    }
+}
+
+/// The caller, and the name of the share in the path.
+pub(super) async fn read_request(parts: &mut Parts) -> Result<(Caller, String), ApiError> {
+    let Path(name) = Path::<String>::from_request_parts(parts, &()).await.map_err(|_| no_share())?;
+    let caller = parts.extensions.get::<Caller>().cloned();
+    Ok((caller.ok_or_else(|| ApiError::unauthorized("the request has no caller"))?, name))
 }
 
 fn no_share() -> ApiError {
@@ -128,13 +154,27 @@ impl OpenShare {
         let (folder, machine) = folder.zip(machine).ok_or_else(|| refusal(not_available()))?;
         let (key, path) =
             (folder.key(), folder.read::<Folder>().map_err(ApiError::internal)?.spec.path.clone());
-        let top = FileRef {
+        let top = FileTop::Shared {
             folder: FolderRef { namespace: key.namespace, name: key.name, path },
             subfolder: split_reference(&share.spec.folder).1.to_owned(),
-            path: FilePath::default(),
         };
         let (backends, has_trash) = (machine.backends.clone(), share.spec.has_recycle_bin());
-        Ok(Self { access, object, folder, top, backends, has_trash })
+        let tops = vec![(FilePath::default(), top)];
+        Ok(Self { access, object, folder, tops, app: None, backends, has_trash })
+    }
+
+    pub(super) fn of_app(inside: InsideApp) -> Result<Self, ApiError> {
+        let volumes = app::list_volumes(&inside);
+        let node = volumes.first().map_or(MAIN, |volume| volume.node());
+        Ok(Self {
+            access: inside.access.clone(),
+            object: inside.app.clone(),
+            folder: inside.app.clone(),
+            tops: volumes.iter().filter_map(|volume| app::top_of(volume)).collect(),
+            backends: placed::backends(&inside.access, node)?,
+            app: Some(inside),
+            has_trash: false,
+        })
     }
 
     pub(super) fn name(&self) -> &str {
@@ -161,6 +201,12 @@ impl OpenShare {
     /// Read again for each block, so that taking a right away also ends a transfer.
     fn right(&self) -> Result<ShareRight, ApiError> {
         let current = self.access.store().by_uid(self.object.uid());
+        if let Some(inside) = &self.app {
+            // Any change of the spec may be a grant.
+            let is_same = |it: &Arc<Object>| it.metadata.generation == self.object.metadata.generation;
+            let current = current.filter(|it| inside.is_admin() || is_same(it));
+            return current.map(|_| ShareRight::Read).ok_or_else(no_share);
+        }
         let current = current.filter(|it| !it.spec_differs::<Share, _>(&self.object, |spec| &spec.folder));
         current.and_then(|it| find_right(&self.access, &it)).ok_or_else(no_share)
     }
@@ -180,11 +226,18 @@ impl OpenShare {
 
     pub(super) fn locate(&self, path: &str, is_in_trash: bool) -> Result<FileRef, ApiError> {
         let path = parse(path)?;
-        Ok(self.top.at(if is_in_trash {
-            FilePath::trash().join(path.as_str()).map_err(refusal)?
-        } else {
-            path
-        }))
+        let found = self.tops.iter().find_map(|(shown, top)| Some((top.clone(), path.below(shown)?)));
+        let (top, rest) = found.ok_or_else(|| app::not_in_data(&path))?;
+        let start = if is_in_trash { FilePath::trash() } else { FilePath::default() };
+        Ok(FileRef { top, path: start.join(rest).map_err(refusal)? })
+    }
+
+    /// The data directories below a path that is above them. Such a path has no files of its own.
+    pub(super) fn find_tops_below(&self, path: &FilePath) -> Option<Vec<FilePath>> {
+        let all = self.tops.iter().map(|(shown, _)| shown);
+        let below = Vec::from_iter(all.filter(|it| *it != path && it.below(path).is_some()).cloned());
+        let is_top_of_app = self.app.is_some() && path.as_str().is_empty();
+        (is_top_of_app || !below.is_empty()).then_some(below)
     }
 
     pub(super) async fn find(&self, at: &FileRef) -> Result<Option<FileInfo>, ApiError> {

@@ -19,7 +19,7 @@ use sha2::{Digest, Sha256};
 use tokio::sync::Semaphore;
 
 use super::content::{self, FileQuery};
-use super::share::OpenShare;
+use super::share::Readable;
 use super::{Params, formats};
 
 const PIXELS: u32 = 320;
@@ -48,7 +48,7 @@ fn unreadable(why: impl std::fmt::Display) -> ApiError {
 
 /// `GET /hearth/v1/files/SHARE/thumbnail`
 pub(super) async fn show(
-    share: OpenShare,
+    Readable(share): Readable,
     Extension(thumbnails): Extension<Thumbnails>,
     Params(query): Params<FileQuery>,
 ) -> Result<Response, ApiError> {

@@ -10,9 +10,9 @@ use hearth_backends::files::{
     BLOCK_BYTES, Block, FileInfo, FilePath, Listing, MAX_FOUND, Order, Page, SearchResult, changed_meanwhile,
     matcher,
 };
-use rustix::fs::{Dir, FileType, OFlags, Stat};
+use rustix::fs::{Dir, FileType, Stat};
 
-use super::top::{FileResultExt as _, Top, open_file, stat_entry};
+use super::top::{FileResultExt as _, Top, open_for_reading, stat_entry};
 
 /// All names of a directory are in memory while they are sorted.
 const MAX_ENTRIES: usize = 250_000;
@@ -104,7 +104,7 @@ pub(super) fn inspect(top: &Top, path: &FilePath) -> Result<Option<FileInfo>, Ba
 
 pub(super) fn read(top: &Top, block: &Block) -> Result<Vec<u8>, BackendError> {
     let (path, name) = (&block.file.path, block.file.path.name());
-    let (file, stat) = open_file(top.open_parent(path)?, name, OFlags::RDONLY).about(name)?;
+    let (file, stat) = open_for_reading(top.open_parent(path)?, name).about(name)?;
     if version(&stat) != block.version {
         return Err(changed_meanwhile(path));
     }

@@ -1,7 +1,7 @@
-//! [`Top`]: the open top of a shared directory, from which every path is followed.
+//! [`Top`]: the open top of a shared directory or a data directory, from which every path is followed.
 
 use std::fs::File;
-use std::os::fd::{AsFd, OwnedFd};
+use std::os::fd::{AsFd, AsRawFd as _, OwnedFd};
 
 use hearth_backends::BackendError;
 use hearth_backends::file_systems::Space;
@@ -15,6 +15,7 @@ use rustix::io::Errno;
 use crate::base::transient::host_path;
 use crate::storage::file_systems::space_of;
 use crate::storage::folders::LinuxFolders;
+use crate::storage::volumes::Disk;
 
 pub(super) struct Top {
     directory: Directory,
@@ -23,14 +24,17 @@ pub(super) struct Top {
 }
 
 impl Top {
+    /// Refuses a data directory, in which uploads and a recycle bin do not belong.
     pub(super) fn open(folders: &LinuxFolders, at: &FileRef) -> Result<Self, BackendError> {
-        crate::storage::folders::check_names(&at.folder)?;
-        if at.subfolder.contains('/') {
+        let (folder, subfolder) = at.shared()?;
+        crate::storage::folders::check_names(folder)?;
+        if subfolder.contains('/') {
             return Err(BackendError::Rejected("a subfolder is one name".into()));
         }
-        let lock = at.folder.path.is_none().then(|| folders.open_for_backup(&at.folder)).transpose();
+        let lock = folder.path.is_none().then(|| folders.open_for_backup(folder)).transpose();
         let lock = lock.map_err(|_| not_available())?;
-        let path = host_path(&folders.mounts.path(&format!("{SHARE_MOUNT_PREFIX}{}", at.mount_name())));
+        let mount_name = format!("{SHARE_MOUNT_PREFIX}{}", folder.mount_name(subfolder));
+        let path = host_path(&folders.mounts.path(&mount_name));
         let directory = Directory::open_root(&path).map_err(|_| not_available())?;
         // A mount point on which nothing is mounted is an empty directory of the tmpfs above.
         let above = path.parent().and_then(|above| rustix::fs::stat(above).ok()).ok_or_else(not_available)?;
@@ -38,6 +42,11 @@ impl Top {
             true => Err(not_available()),
             false => Ok(Self { directory, _lock: lock }),
         }
+    }
+
+    pub(super) fn open_data(disk: &Disk, at: &FileRef) -> Result<Self, BackendError> {
+        let (data_dir, marker) = at.of_app()?;
+        Ok(Self { directory: disk.open_with_marker(data_dir, marker)?, _lock: None })
     }
 
     pub(super) fn space(&self) -> Result<Space, BackendError> {
@@ -81,6 +90,20 @@ pub(super) fn open_file(
     let stat = rustix::fs::fstat(&file)?;
     let is_regular = FileType::from_raw_mode(stat.st_mode) == FileType::RegularFile;
     if is_regular { Ok((file.into(), stat)) } else { Err(Errno::NOENT) }
+}
+
+/// Like [`open_file`], also where devices work. Merely opening one can have an effect, so the type is read first.
+pub(super) fn open_for_reading(parent: impl AsFd, name: &str) -> Result<(File, Stat), Errno> {
+    let flags = OFlags::PATH | OFlags::NOFOLLOW | OFlags::CLOEXEC;
+    let entry = rustix::fs::openat2(parent, name, flags, Mode::empty(), live::STAY_INSIDE)?;
+    let stat = rustix::fs::fstat(&entry)?;
+    if FileType::from_raw_mode(stat.st_mode) != FileType::RegularFile {
+        return Err(Errno::NOENT);
+    }
+    // An app's lease on the file would make the call wait.
+    let flags = OFlags::RDONLY | OFlags::NONBLOCK | OFlags::CLOEXEC;
+    let file = rustix::fs::open(format!("/proc/self/fd/{}", entry.as_raw_fd()), flags, Mode::empty())?;
+    Ok((file.into(), stat))
 }
 
 /// Members read these errors, so they name no path of the machine.

@@ -73,6 +73,7 @@ impl Disk {
         deletion::mark_deleted(&directory, FILES_DIR)?;
         deletion::mark_deleted(&directory, MOUNTED_FILES_DIR)?;
         deletion::mark_deleted(&directory, super::snapshots::COPY_DIR)?;
+        deletion::mark_deleted(&directory, super::edits::EDITS_DIR)?;
         deletion::purge_deleted(&directory)?;
         self.leave_disk(instance)?;
         // This fails while `data` contains anything, and so keeps the data.

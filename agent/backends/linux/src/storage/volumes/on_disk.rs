@@ -18,8 +18,14 @@ use crate::base::mounts::PROTECTED;
 use crate::storage::place::{Movable, SNAPSHOTS_DIR};
 
 /// What is beside the data directories of an instance, and is created again in a new place.
-pub(crate) const LEFT_BEHIND: [&str; 5] =
-    [COPY_DIR, DOWNLOAD_DIR, RECEIVED_DIR, super::fill::STAGING_DIR, super::arrivals::ARRIVALS_DIR];
+pub(crate) const LEFT_BEHIND: [&str; 6] = [
+    COPY_DIR,
+    DOWNLOAD_DIR,
+    RECEIVED_DIR,
+    super::fill::STAGING_DIR,
+    super::arrivals::ARRIVALS_DIR,
+    super::edits::EDITS_DIR,
+];
 
 /// The directory that has a subdirectory with the data of an instance.
 pub(super) enum DataRoot {

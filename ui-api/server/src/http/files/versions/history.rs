@@ -41,7 +41,8 @@ fn hide(error: &BackendError) -> ApiError {
 
 /// The path from the top of the Folder.
 pub(super) fn path_in_folder(at: &FileRef) -> String {
-    Vec::from_iter([&*at.subfolder, at.path.as_str()].into_iter().filter(|it| !it.is_empty())).join("/")
+    let subfolder = at.shared().map_or("", |(_, subfolder)| subfolder);
+    Vec::from_iter([subfolder, at.path.as_str()].into_iter().filter(|it| !it.is_empty())).join("/")
 }
 
 /// Like the present files, without links and recycle bins.

@@ -1,0 +1,117 @@
+//! The files of an app on a real disk, with what a hostile app can put among them.
+
+use std::fs::{self, Permissions};
+use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, chown, symlink};
+use std::path::PathBuf;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use hearth_backends::files::{Block, Page};
+use hearth_backends::{BackendError, Files, InstanceFiles, TextFiles, Volumes};
+use hearth_contracts::app_files::{self, MARKER, at, data_dir, replacement};
+use hearth_contracts::volumes::VolumeFixture as _;
+use hearth_linux::{LinuxFiles, LinuxFolders};
+use rustix::fs::{CWD, FileType, Mode, RenameFlags, makedev, mknodat, renameat_with};
+
+use super::fixture::{Fixture, fixture};
+
+/// With the path of the data directory, in which `app.ini` has the text `third`.
+async fn edited() -> Option<(Fixture, LinuxFiles, PathBuf)> {
+    let fixture = fixture()?;
+    let (root, data) = (fixture.directory.path().to_owned(), fixture.path(&data_dir()));
+    let files = LinuxFiles::new(LinuxFolders::new(root.clone(), root.join("mounts")));
+    let files = files.with_data_of(&fixture.volumes);
+    let write = |path: &str, text: &str| fs::write(data.join(path), text).unwrap();
+    app_files::run_tests(&fixture.volumes, &files, write).await;
+    Some((fixture, files, data))
+}
+
+#[tokio::test]
+async fn edit_keeps_owner_and_mode_but_no_setuid_bit() {
+    let Some((fixture, files, data)) = edited().await else { return };
+    let file = data.join("app.ini");
+    if fixture.can_change_owner() {
+        chown(&file, Some(1234), Some(5678)).unwrap();
+    }
+    fs::set_permissions(&file, Permissions::from_mode(0o6750)).unwrap();
+    let before = fs::metadata(&file).unwrap();
+    assert_eq!(files.replace_text(&replacement(at("app.ini"), b"third", b"new")).await, Ok(()));
+    let after = fs::metadata(&file).unwrap();
+    assert_eq!((after.uid(), after.gid(), after.mode() & 0o7777), (before.uid(), before.gid(), 0o750));
+    assert_eq!(fs::read_dir(&data).unwrap().count(), 2, "nothing is added to the app's data");
+}
+
+#[tokio::test]
+async fn former_versions_are_removed_with_their_app() {
+    let Some((fixture, ..)) = edited().await else { return };
+    fixture.volumes.remove(&data_dir(), MARKER).await.unwrap();
+    fixture.volumes.remove_files(&data_dir().instance).await.unwrap();
+    assert_eq!(fixture.volumes.list_instances().await, Ok(Vec::new()));
+}
+
+#[tokio::test]
+async fn huge_file_is_refused_before_it_is_read() {
+    let Some((_fixture, files, data)) = edited().await else { return };
+    // It takes no room on the disk, and no memory could hold it.
+    fs::File::create(data.join("huge.log")).unwrap().set_len(1 << 40).unwrap();
+    for result in [
+        files.load_text(&at("huge.log")).await.map(drop),
+        files.replace_text(&replacement(at("huge.log"), b"", b"new")).await,
+    ] {
+        assert!(matches!(result, Err(BackendError::Rejected(_))), "{result:?}");
+    }
+}
+
+#[tokio::test]
+async fn links_pipes_and_devices_of_an_app_lead_nowhere() {
+    let Some((fixture, files, data)) = edited().await else { return };
+    let precious = fixture.outside().join("precious");
+    symlink(fixture.outside(), data.join("directory")).unwrap();
+    symlink(&precious, data.join("link")).unwrap();
+    mknodat(CWD, data.join("pipe"), FileType::Fifo, Mode::RWXU, 0).unwrap();
+    // Like /dev/zero. Only root can create it.
+    let _ = mknodat(CWD, data.join("device"), FileType::CharacterDevice, Mode::RWXU, makedev(1, 5));
+    assert_eq!(files.list(&at("directory"), Page::default()).await, Ok(None));
+    for path in ["directory/precious", "link", "pipe", "device"] {
+        let block = Block { file: at(path), version: String::new(), offset: 0, bytes: 9 };
+        for result in [
+            files.read(&block).await.map(drop),
+            files.load_text(&at(path)).await.map(drop),
+            files.replace_text(&replacement(at(path), b"precious", b"new")).await,
+        ] {
+            assert!(matches!(result, Err(BackendError::NotFound(_))), "{path}: {result:?}");
+        }
+    }
+    fs::hard_link(&precious, data.join("second-name")).unwrap();
+    let linked = files.replace_text(&replacement(at("second-name"), b"precious", b"new")).await;
+    assert!(matches!(linked, Err(BackendError::Rejected(_))), "{linked:?}");
+
+    fixture.replace_with_link(&data_dir()).await;
+    assert!(matches!(files.load_text(&at("precious")).await, Err(BackendError::Unavailable(_))));
+    assert_eq!(fs::read_to_string(precious).unwrap(), "precious");
+}
+
+#[tokio::test]
+async fn link_swapped_in_during_an_edit_is_not_followed() {
+    static IS_DONE: AtomicBool = AtomicBool::new(false);
+    let Some((fixture, files, data)) = edited().await else { return };
+    let (own, link, inner) = (data.join("own"), data.join("link"), data.join("own/precious"));
+    fs::create_dir(&own).unwrap();
+    fs::write(inner, "harmless").unwrap();
+    symlink(fixture.outside(), &link).unwrap();
+    let app = std::thread::spawn(move || {
+        while !IS_DONE.load(Ordering::Relaxed) {
+            renameat_with(CWD, &own, CWD, &link, RenameFlags::EXCHANGE).unwrap();
+        }
+    });
+    let mut has_escaped = false;
+    for _ in 0..200 {
+        let loaded = files.load_text(&at("own/precious")).await;
+        has_escaped |= loaded.is_ok_and(|it| it.current.0 != b"harmless");
+        has_escaped |=
+            files.replace_text(&replacement(at("own/precious"), b"precious", b"new")).await.is_ok();
+    }
+    IS_DONE.store(true, Ordering::Relaxed);
+    app.join().unwrap();
+    assert!(!has_escaped);
+    assert_eq!(fs::read_to_string(fixture.outside().join("precious")).unwrap(), "precious");
+}

@@ -1,0 +1,82 @@
+//! Contract tests of the files in a data directory.
+
+use hearth_backends::files::{Block, FilePath, FileRef, FileTop, Page};
+use hearth_backends::text_files::{Content, MAX_TEXT_BYTES, TextReplacement, TextVersions};
+use hearth_backends::volumes::DataDir;
+use hearth_backends::{BackendError, FileChanges, Files, TextFiles, Volumes};
+
+pub const MARKER: &str = "0b6f1c52-7d1e-4c0a-8f55-3a9e2d4b6c70";
+
+pub fn data_dir() -> DataDir {
+    DataDir { instance: "forge".into(), path: "config".into() }
+}
+
+/// A path in [`data_dir`].
+pub fn at(path: &str) -> FileRef {
+    FileRef {
+        top: FileTop::App { data_dir: data_dir(), marker: MARKER.into() },
+        path: FilePath::default().join(path).expect("the path is valid"),
+    }
+}
+
+pub fn replacement(file: FileRef, old: &[u8], new: &[u8]) -> TextReplacement {
+    TextReplacement { file, old: Content(old.to_vec()), new: Content(new.to_vec()) }
+}
+
+/// `write` puts a text at a path in [`data_dir`], as the app would. Leaves `app.ini` with the text `third`.
+pub async fn run_tests(
+    volumes: &dyn Volumes,
+    files: &(impl Files + FileChanges + TextFiles),
+    write: impl Fn(&str, &str),
+) {
+    assert!(matches!(files.list(&at(""), Page::default()).await, Err(BackendError::Unavailable(_))));
+    assert_eq!(volumes.create(&data_dir(), MARKER, None, None, None).await, Ok(()));
+    write("app.ini", "first");
+    write("large.log", &"x".repeat(MAX_TEXT_BYTES + 1));
+    edit_keeps_former_version(files).await;
+    refuses_all_else(files).await;
+
+    let listing = files.list(&at(""), Page { limit: 10, ..Page::default() }).await;
+    let entries = listing.expect("it is readable").expect("it exists").entries;
+    assert_eq!(Vec::from_iter(entries.iter().map(|it| it.name.as_str())), ["app.ini", "large.log"]);
+    let block = Block { file: at("app.ini"), version: entries[0].version.clone(), offset: 0, bytes: 9 };
+    assert_eq!(files.read(&block).await, Ok(b"third".to_vec()));
+    assert_eq!(files.search(&at(""), "APP").await.expect("it is readable").files, entries[..1]);
+}
+
+async fn edit_keeps_former_version(files: &impl TextFiles) {
+    let versions = |current: &[u8], former: Option<&[u8]>| -> Result<TextVersions, BackendError> {
+        let former = former.map(|it| Content(it.to_vec()));
+        Ok(TextVersions { current: Content(current.to_vec()), former })
+    };
+    let (first, second, third) = (&b"first"[..], &b"sec\xf6nd\r\n"[..], &b"third"[..]);
+    assert_eq!(files.load_text(&at("app.ini")).await, versions(first, None));
+    for _ in 0..2 {
+        assert_eq!(files.replace_text(&replacement(at("app.ini"), first, second)).await, Ok(()));
+    }
+    let outdated = files.replace_text(&replacement(at("app.ini"), first, third)).await;
+    assert!(matches!(outdated, Err(BackendError::Conflict(_))), "{outdated:?}");
+    assert_eq!(files.load_text(&at("app.ini")).await, versions(second, Some(first)));
+    assert_eq!(files.replace_text(&replacement(at("app.ini"), second, third)).await, Ok(()));
+    assert_eq!(files.load_text(&at("app.ini")).await, versions(third, Some(second)));
+}
+
+async fn refuses_all_else(files: &(impl FileChanges + TextFiles)) {
+    let too_large = vec![b'x'; MAX_TEXT_BYTES + 1];
+    for result in [
+        files.load_text(&at("large.log")).await.map(drop),
+        files.replace_text(&replacement(at("app.ini"), b"third", &too_large)).await,
+        files.load_text(&crate::shared_files::at("app.ini")).await.map(drop),
+        files.create_directory(&at("new")).await,
+        files.rename(&at("app.ini"), &at("other.ini").path).await,
+        files.copy(&at("app.ini"), &at("other.ini")).await.map(drop),
+        files.remove(&at("app.ini")).await,
+    ] {
+        assert!(matches!(result, Err(BackendError::Rejected(_))), "{result:?}");
+    }
+    let absent = files.replace_text(&replacement(at("new.ini"), b"", b"new")).await;
+    assert!(matches!(absent, Err(BackendError::NotFound(_))), "{absent:?}");
+    let top = FileTop::App { data_dir: data_dir(), marker: "other".into() };
+    let foreign = files.replace_text(&replacement(FileRef { top, ..at("app.ini") }, b"third", b"new")).await;
+    assert!(matches!(foreign, Err(BackendError::Unavailable(_))), "{foreign:?}");
+}

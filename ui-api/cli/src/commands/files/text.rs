@@ -1,0 +1,158 @@
+//! `hearth files read` and `hearth files edit`: the text files of an app.
+
+use std::fs::DirBuilder;
+use std::os::unix::fs::DirBuilderExt as _;
+use std::path::Path;
+
+use clap::Args;
+use hearth_api::files::{FileText, FileTextChange};
+use http::Method;
+use serde_json::json;
+
+use super::app::{AppPath, Found, in_folder};
+use super::local_failure;
+use crate::client::{Client, JSON, parse_answer};
+use crate::commands::edit::open_editor;
+use crate::commands::power::{self, Restart};
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::{Output, prompt};
+use crate::resource::encode;
+
+/// Print a text file of an app.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth files read gitea:/etc/gitea/app.ini\n  hearth files read gitea:config/app.ini --former"
+)]
+pub(super) struct Read {
+    /// An app, and a path in its data or an absolute one in its container.
+    #[arg(value_name = "APP:PATH")]
+    path: String,
+    /// Print the text from before the last edit.
+    #[arg(long)]
+    former: bool,
+}
+
+/// Edit a text file of an app, also while the app does not run.
+///
+/// The file keeps its owner, mode, encoding and line ends. Nothing is saved if it has changed meanwhile.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth files edit gitea:/etc/gitea/app.ini\n  hearth files edit gitea:config/app.ini --editor 'sed -i s/Info/Debug/' --restart\n  hearth files edit gitea:config/app.ini --undo"
+)]
+pub(super) struct Edit {
+    /// An app, and a path in its data or an absolute one in its container.
+    #[arg(value_name = "APP:PATH")]
+    path: String,
+    /// Editor [default: $VISUAL, else $EDITOR, else vi].
+    #[arg(long, value_name = "COMMAND")]
+    editor: Option<String>,
+    /// Put back the text from before the last edit, without an editor.
+    #[arg(long, conflicts_with = "editor")]
+    undo: bool,
+    /// Restart the app after a change, without asking.
+    #[arg(long)]
+    restart: bool,
+}
+
+struct OpenText<'a> {
+    path: AppPath<'a>,
+    url: String,
+    /// Its service is replaced when it changes, and so needs no restart.
+    is_mounted: bool,
+    content: FileText,
+}
+
+impl<'a> OpenText<'a> {
+    async fn load(text: &'a str, client: &Client) -> Result<Self, Failure> {
+        let path = AppPath::parse(text).ok_or_else(|| {
+            Failure::usage(format!("{text} names no app"))
+                .hint("write APP:PATH, such as gitea:config/app.ini")
+        })?;
+        let (query, is_mounted) = match path.find(client).await? {
+            Found::Data(rest) => (format!("text?path={}", encode(&rest)), false),
+            Found::Value(name) => (format!("text?value={}", encode(&name)), true),
+            Found::Folder(folder) => return Err(in_folder(text, &folder)),
+        };
+        let url = path.url(&query, client);
+        let content = parse_answer(&client.get(&url).await?)?;
+        Ok(Self { path, url, is_mounted, content })
+    }
+
+    fn former(&self) -> Result<String, Failure> {
+        let absent = || Failure::new(Exit::NotFound, format!("{} has no former version", self.path.path));
+        self.content.former.clone().ok_or_else(absent)
+    }
+
+    /// Returns whether the file has changed.
+    async fn save(&self, text: String, client: &Client) -> Result<bool, Failure> {
+        if text == self.content.text {
+            return Ok(false);
+        }
+        let change = json!(FileTextChange { text, version: self.content.version.clone() });
+        let saved: FileText = parse_answer(&client.send(Method::PUT, &self.url, JSON, &change).await?)?;
+        Ok(saved.version != self.content.version)
+    }
+
+    /// The copy is in a private directory, which also takes what the editor puts beside it. It stays after a refusal.
+    async fn edit(&self, editor: Option<String>, client: &Client, out: &Output) -> Result<bool, Failure> {
+        let name = format!("hearth-edit-{}-{}", std::process::id(), client.now().as_nanosecond());
+        let directory = std::env::temp_dir().join(name);
+        let copy = directory.join(Path::new(self.path.path).file_name().unwrap_or("text".as_ref()));
+        let failed = |error: std::io::Error| local_failure(&copy, &error);
+        DirBuilder::new().mode(0o700).create(&directory).map_err(failed)?;
+        std::fs::write(&copy, &self.content.text).map_err(failed)?;
+        let result = async {
+            open_editor(editor, copy.clone()).await?;
+            self.save(std::fs::read_to_string(&copy).map_err(failed)?, client).await
+        };
+        let result = result.await;
+        if result.is_err() && std::fs::read(&copy).is_ok_and(|it| it != self.content.text.as_bytes()) {
+            out.message(&format!("your text is saved in {}", copy.display()));
+        } else {
+            // Only its owner could read what is left.
+            let _ = std::fs::remove_dir_all(&directory);
+        }
+        result
+    }
+}
+
+pub(super) async fn read(args: Read, client: &Client, out: &Output) -> Result<(), Failure> {
+    let file = OpenText::load(&args.path, client).await?;
+    let text = if args.former { file.former()? } else { file.content.text.clone() };
+    if out.is_json() {
+        out.answer(json!(file.content));
+    } else {
+        out.data(&text);
+    }
+    Ok(())
+}
+
+pub(super) async fn edit(args: Edit, client: &Client, out: &Output) -> Outcome {
+    let Edit { path, editor, undo, restart } = args;
+    let file = OpenText::load(&path, client).await?;
+    let is_changed =
+        if undo { file.save(file.former()?, client).await? } else { file.edit(editor, client, out).await? };
+    out.add_fields(json!({ "result": if is_changed { "changed" } else { "unchanged" } }));
+    if !is_changed {
+        out.note(&format!("{path}: nothing was changed"));
+        return Ok(Exit::Done);
+    }
+    out.line(&format!("{path} is saved; --undo puts the former text back"));
+    let app = file.path.app;
+    if file.is_mounted {
+        out.note(&format!("{app} takes the new file by itself"));
+    } else if restart || wants_restart(app, out).await? {
+        return power::restart(Restart::of(app), client, out).await;
+    } else {
+        out.note(&format!("most apps read their settings when they start: hearth restart {app}"));
+    }
+    Ok(Exit::Done)
+}
+
+async fn wants_restart(app: &str, out: &Output) -> Result<bool, Failure> {
+    if !prompt::is_interactive(out) {
+        return Ok(false);
+    }
+    out.message(&format!("Restart {app} now, so that it reads the file? Type yes to do that:"));
+    Ok(prompt::read_line().await?.trim() == "yes")
+}

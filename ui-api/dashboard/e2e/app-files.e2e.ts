@@ -1,0 +1,78 @@
+/** The files on an app's page, against a real server over a simulated machine. */
+import { expectAccessible } from './accessibility';
+import { expect, heading, test } from './browser';
+import { press } from './household';
+import { webApp } from './server';
+
+const SETTINGS = 'listen 80\nroot /srv\n';
+
+function withMountedFile(name: string): string {
+  const web = { image: `example/${name}:1`, expose: ['80'], configs: [{ source: 'site', target: '/etc/site.conf' }] };
+  // biome-ignore lint/suspicious/noTemplateCurlyInString: it is a variable of Compose
+  const compose = JSON.stringify({ services: { web }, configs: { site: { content: '${FILE_SITE}' } } });
+  const metadata = { name, namespace: 'household' };
+  const values = [{ name: 'FILE_SITE', valueFrom: { secretKeyRef: { name, key: 'FILE_SITE' } } }];
+  return [
+    { apiVersion: 'v1', kind: 'Secret', metadata, stringData: { FILE_SITE: SETTINGS } },
+    { apiVersion: 'hearth.dev/v1', kind: 'App', metadata, spec: { compose, values } },
+  ]
+    .map((object) => `---\n${JSON.stringify(object)}\n`)
+    .join('');
+}
+
+test('a text file is edited, is not overwritten unseen, and gets its former version back', async ({ ownHome }) => {
+  // The app adds a line to this file at each start.
+  const machine = { start_writes: [['example/diary:1', 'conf/app.ini', 'level = info\r\n']] };
+  const { page, server } = await ownHome({ machine, manifests: webApp('diary'), ready: ['diary'] });
+  await page.goto('/apps/household/diary/files');
+  await expect(page.getByText('The app finds “data” at /data.')).toBeVisible();
+  for (const name of ['data', 'conf']) await page.getByRole('link', { name, exact: true }).click();
+  await press(page, 'app.ini');
+  await page.getByRole('link', { name: 'Edit', exact: true }).click();
+  const editor = page.getByRole('textbox', { name: 'app.ini' });
+  await expect(editor).toHaveValue('level = info\n');
+  await expectAccessible(page);
+
+  await editor.fill('level = debug\n');
+  await page.getByRole('link', { name: 'Logs', exact: true }).click();
+  await press(page, 'Keep editing');
+  await press(page, 'Save');
+  await press(page, 'Restart Diary');
+  const both = 'level = debug\nlevel = info\n';
+  await expect.poll(() => server.cli('files', 'read', 'diary:/data/conf/app.ini')).toContain(both.trim());
+
+  await editor.fill('level = warn\n');
+  await press(page, 'Save');
+  await expect(page.getByRole('alert')).toContainText('has changed since you opened it');
+  await expect(editor).toHaveValue('level = warn\n');
+  await press(page, 'Drop my text, and open it again');
+  await expect(editor).toHaveValue(both);
+
+  await press(page, 'Load the former version');
+  await expect(editor).toHaveValue('level = info\n');
+  await press(page, 'Save');
+  await expect(page.getByText('Saved.')).toBeVisible();
+  await page.getByRole('link', { name: 'Changes', exact: true }).click();
+  await expect(page.getByText('edited one of its files')).toHaveCount(2);
+});
+
+test('a mounted file is edited as text, and is no password', async ({ ownHome }) => {
+  const { page, server } = await ownHome({ manifests: withMountedFile('site'), ready: ['site'] });
+  await page.goto('/apps/household/site');
+  await expect(heading(page)).toContainText('is working');
+  await expect(page.getByText('Passwords', { exact: true })).toHaveCount(0);
+  await page.getByRole('navigation', { name: 'About this app' }).getByRole('link', { name: 'Files' }).click();
+  await page.getByRole('link', { name: '/etc/site.conf' }).click();
+  const editor = page.getByRole('textbox', { name: '/etc/site.conf' });
+  await expect(editor).toHaveValue(SETTINGS);
+  await editor.fill('listen 80\nroot /www\n');
+  await press(page, 'Save');
+  await expect(page.getByText('The app restarts with it.')).toBeVisible();
+  expect(await server.cli('files', 'read', 'site:/etc/site.conf')).toContain('listen 80\nroot /www');
+});
+
+test('the explanation of a broken app leads to its files', async ({ page }) => {
+  await page.goto('/apps/household/paperless/status');
+  await page.getByRole('link', { name: 'Correct a setting in one of its files' }).click();
+  await expect(page.getByText('Open a text file to edit it')).toBeVisible();
+});
