@@ -6,7 +6,7 @@ import { Program } from '../../ui-api/dashboard/e2e/host';
 import { startBrowser } from '../../ui-api/dashboard/e2e/household';
 import type { Browser, LaunchOptions } from '../../ui-api/dashboard/e2e/playwright';
 import type { Box } from './box';
-import { apply, type Boxes } from './home';
+import { addNameServer, apply, type Boxes } from './home';
 
 const SERVERS = join(import.meta.dirname, '../machine/domain-servers');
 
@@ -45,7 +45,7 @@ export async function withDomainServers(
   };
   try {
     const token = await servers.waitFor(/\S{43}=/);
-    for (const box of [server, laptop]) await box.run(`echo nameserver ${address} >/etc/resolv.conf`);
+    for (const box of [server, laptop]) await addNameServer(box, address);
     await laptop.copy(join(directory, 'root.crt'), '/root/root.crt');
     await use({ address, token, declare, browse });
   } finally {

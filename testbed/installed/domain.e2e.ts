@@ -3,7 +3,7 @@ import { expect, test } from '../../ui-api/dashboard/e2e/browser';
 import { DASHBOARD, eventually, signIn } from '../../ui-api/dashboard/e2e/household';
 import { HAS_REAL_MACHINE } from '../../ui-api/dashboard/e2e/real-machine';
 import { DOMAIN, withDomainServers } from './domain-servers';
-import { applyApp, expectStatus, expectWorking, installHome, timed, withBoxes } from './home';
+import { addNameServer, applyApp, expectStatus, expectWorking, installHome, timed, withBoxes } from './home';
 
 /** Short, so that the test sees a renewal. */
 const VALID_SECONDS = 60;
@@ -48,7 +48,7 @@ test('apps answer at a domain with a trusted certificate', { tag: ['@real', '@bo
 
       await timed('the domain works after a reboot, and ends with its removal', async () => {
         await server.reboot();
-        await server.run(`echo nameserver ${address} >/etc/resolv.conf`);
+        await addNameServer(server, address);
         await eventually(() => laptop.run(get));
         await server.run('hearth delete domain/home --yes');
         await eventually(() => laptop.run(`! ${get}`));

@@ -170,6 +170,10 @@ export function expectStatus(server: Box, object: string, status: string): Promi
   return eventually(async () => expect(await server.run(read)).toMatch(new RegExp(`^${status}`)));
 }
 
+/** Puts a name server before the one that a box has. Replacing that would restart the server and its apps a minute later. */
+export const addNameServer = (box: Box, address: string) =>
+  box.run(`printf 'nameserver %s\\n' ${address} 127.0.0.1 >/etc/resolv.conf`);
+
 /** For shell scripts: the IDs of the running containers of an app. */
 export const containersOf = (app: string) => `$(docker ps --quiet --filter name=${app})`;
 

@@ -8,7 +8,7 @@ import { expect, heading, test } from '../../ui-api/dashboard/e2e/browser';
 import { DASHBOARD, invite, setUp, signIn } from '../../ui-api/dashboard/e2e/household';
 import type { Browser, Page } from '../../ui-api/dashboard/e2e/playwright';
 import { DOMAIN, withDomainServers } from './domain-servers';
-import { type Boxes, SERVER_DATA, timed, withBoxes } from './home';
+import { addNameServer, type Boxes, SERVER_DATA, timed, withBoxes } from './home';
 import { curl, eventually, quote } from './real-apps/home';
 import { install } from './real-apps/story';
 
@@ -112,7 +112,7 @@ test('Gitea and Miniflux sign in only who may open them', { tag: ['@real', '@box
 
       await timed('both work after a reboot', async () => {
         await server.reboot();
-        await server.run(`echo nameserver ${servers.address} >/etc/resolv.conf`);
+        await addNameServer(server, servers.address);
         await eventually(() => enterMiniflux(browser));
         await eventually(async () => expect(await enterGitea(browser, 'Ben')).toEqual(account));
       });

@@ -16,7 +16,7 @@ import { docker, HAS_REAL_MACHINE } from '../../ui-api/dashboard/e2e/real-machin
 import { run } from '../../ui-api/dashboard/e2e/server';
 import { Box } from './box';
 import { DOMAIN, withDomainServers } from './domain-servers';
-import { apply, applyApp, expectStatus, type Home, installHome, timed, withBoxes } from './home';
+import { addNameServer, apply, applyApp, expectStatus, type Home, installHome, timed, withBoxes } from './home';
 
 const MACHINE = join(import.meta.dirname, '../machine');
 const DAY_SECONDS = 86_400;
@@ -41,7 +41,8 @@ async function startRouter({ laptop, directory }: Home, phone: Box, programs: Pr
 
 async function useRouter(server: Box, router: string): Promise<void> {
   await run('sh', ['-c', `${server.visit} sysctl net.ipv6.conf.all.disable_ipv6=0 net.ipv6.conf.eth0.disable_ipv6=0`]);
-  await server.run(`echo nameserver ${router} >/etc/resolv.conf; ip route replace default via ${router}
+  await addNameServer(server, router);
+  await server.run(`ip route replace default via ${router}
     ip address add ${HOME_IPV6}/64 dev eth0 nodad; ip route add ::/0 via 2001:db8:1::1`);
 }
 

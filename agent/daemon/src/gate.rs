@@ -7,6 +7,7 @@ pub(crate) mod services;
 #[cfg(test)]
 mod tests;
 
+use std::net::Ipv4Addr;
 use std::sync::Arc;
 
 use async_trait::async_trait;
@@ -21,6 +22,7 @@ use hearth_gate::{
 use hearth_kinds::network::Subnet;
 use hearth_kinds::{Container, Network, SYSTEM};
 use hearth_meta::DeviceClass;
+use hearth_meta::labels::OWNER_UID;
 use tokio::net::UnixListener;
 use tokio_util::sync::CancellationToken;
 
@@ -93,7 +95,8 @@ impl Declarations for StoredDeclarations {
         }
         spec.network_of =
             spec.network_of.map(|name| self.naming.backend_name(&object.key().namespace, &name));
-        Ok(DeclaredContainer { uid: object.uid().to_owned(), spec, binds, device_groups })
+        let gateways = self.list_gateways(&object);
+        Ok(DeclaredContainer { uid: object.uid().to_owned(), spec, binds, device_groups, gateways })
     }
 
     async fn ensure_mapped(
@@ -167,6 +170,16 @@ impl StoredDeclarations {
             .filter(|key| self.naming.backend_name(&key.namespace, &key.name) == name);
         let object = key.and_then(|key| self.agent.store.get(&key));
         object.ok_or_else(|| Rule::Undeclared.refuse(format!("no {kind} declares {name}")))
+    }
+
+    /// Those of all Networks with the same owner, since a container on the host's network is connected to none.
+    fn list_gateways(&self, container: &Object) -> Vec<Ipv4Addr> {
+        let labels = container.metadata.labels.as_ref();
+        let Some(owner) = labels.and_then(|labels| labels.get(OWNER_UID)) else { return Vec::new() };
+        let networks =
+            self.agent.store.list(&Query::of::<Network>().with_label(OWNER_UID, owner.as_str())).items;
+        let subnets = networks.iter().filter_map(|it| it.spec_of::<Network>()?.subnet.as_ref()?.parse().ok());
+        subnets.map(Subnet::gateway).collect()
     }
 
     /// The backend finds only character devices, wherever a link leads.

@@ -1,8 +1,8 @@
 //! Runs the server as a container, made from the agent's own executable.
 //!
 //! Docker restarts a server that crashes. The agent acts when the container is missing, could not be started, or was made
-//! from another executable or other settings. A container that a person has stopped stays stopped until Docker
-//! restarts.
+//! from another executable or other settings, and when the machine has new name servers. A container that a person has
+//! stopped stays stopped until Docker restarts.
 
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
@@ -22,10 +22,12 @@ pub(crate) mod container;
 pub(crate) mod directories;
 mod images;
 mod kubeconfig;
+mod name_servers;
 #[cfg(test)]
 mod tests;
 
 use images::ImageIds;
+pub(crate) use name_servers::ServerResolver;
 
 /// How often an absent Docker or a starting server is asked again.
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
@@ -53,11 +55,11 @@ impl Launcher {
     }
 
     /// Keeps the server's container until the future is dropped.
-    pub(crate) async fn run(&self, config: &Config) {
+    pub(crate) async fn run(&self, config: &Config, mut resolver: ServerResolver<'_>) {
         directories::forbid_start(config);
         let mut reported = String::new();
         loop {
-            let Err(error) = self.watch(config, &mut reported).await;
+            let Err(error) = self.watch(config, &mut resolver, &mut reported).await;
             let message = format!("{error:#}");
             if message != reported {
                 tracing::warn!(error = message, "cannot launch the server; retrying");
@@ -75,6 +77,7 @@ impl Launcher {
     async fn watch(
         &self,
         config: &Config,
+        resolver: &mut ServerResolver<'_>,
         reported: &mut String,
     ) -> anyhow::Result<std::convert::Infallible> {
         let (docker, server) = (Docker::connect(&config.docker)?, container::name(config));
@@ -85,13 +88,18 @@ impl Launcher {
             if let Ok(event) = tokio::time::timeout(interval, events.next()).await {
                 event.ok_or_else(|| BackendError::Unavailable("Docker has stopped".into()))??;
             }
-            interval = self.reconcile(&docker, config).await?;
+            interval = self.reconcile(&docker, config, resolver).await?;
             reported.clear();
         }
     }
 
     /// Returns the time until the next reconcile.
-    async fn reconcile(&self, docker: &Docker, config: &Config) -> anyhow::Result<Duration> {
+    async fn reconcile(
+        &self,
+        docker: &Docker,
+        config: &Config,
+        resolver: &mut ServerResolver<'_>,
+    ) -> anyhow::Result<Duration> {
         directories::ensure(config).context("preparing the server's directories")?;
         crate::disk::make_room_for_proxy(config);
         let ids = images::ensure(docker, config, self.images()).await?;
@@ -105,6 +113,7 @@ impl Launcher {
         if ensure_server(docker, config, &container::desired(config, &ids)).await? != ServerState::Running {
             return Ok(RESYNC_INTERVAL);
         }
+        resolver.follow(docker, &container::name(config)).await?;
         if !is_server_ready(config).await {
             return Ok(POLL_INTERVAL);
         }

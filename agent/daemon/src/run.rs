@@ -10,6 +10,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::agent::connect_backends;
 use crate::disk::DataDisks;
+use crate::launch::ServerResolver;
 use crate::peer::Peer;
 use crate::systemd::Notifier;
 use crate::{Agent, Config, api, disk, gate, socket, upgrade};
@@ -71,7 +72,8 @@ async fn serve(config: Config) -> anyhow::Result<()> {
     if config.launches_server {
         let (agent, stop) = (agent.clone(), stop.clone());
         tasks.spawn(async move {
-            stop.run_until_cancelled(Box::pin(agent.launcher.run(&agent.config))).await;
+            let resolver = ServerResolver::new(&*agent.backends.interfaces, &agent.store);
+            stop.run_until_cancelled(Box::pin(agent.launcher.run(&agent.config, resolver))).await;
         });
     }
     if agent.link.is_joined() {

@@ -1,6 +1,7 @@
 //! What the server declared, in the terms of this machine.
 
 use std::collections::BTreeMap;
+use std::net::Ipv4Addr;
 use std::path::Path;
 
 use async_trait::async_trait;
@@ -62,6 +63,8 @@ pub struct DeclaredContainer {
     pub binds: Vec<DeclaredBind>,
     /// The groups that own its devices.
     pub device_groups: Vec<u32>,
+    /// The gateways of its app's networks, to which the server leads the names of the app.
+    pub gateways: Vec<Ipv4Addr>,
 }
 
 #[derive(Clone, Debug)]

@@ -1,4 +1,4 @@
-//! The IPv4 addresses of the machine's own network interfaces, and trials of other ones.
+//! The IPv4 addresses of the machine's own network interfaces, trials of other ones, and its name servers.
 //!
 //! A trial changes nothing that outlasts a restart, and the machine ends it by itself, also while Hearth is not running.
 
@@ -10,11 +10,19 @@ use serde::{Deserialize, Serialize};
 use crate::BackendError;
 use crate::layer::Observation;
 
+mod resolver;
+
+pub use resolver::{RESTART_INTERVAL, Resolver, SETTLE_TIME};
+
 #[backend(Disk)]
 pub trait Interfaces: Send + Sync {
     /// The one with the default route comes first. Those of Docker and of tunnels are left out.
     #[read(ListInterfaces, remote = Interfaces)]
     async fn list(&self) -> Result<Vec<Interface>, BackendError>;
+
+    /// The name servers that Docker gives to a container that starts now.
+    #[read(ReadResolver, remote = ContainerResolver)]
+    async fn resolver(&self) -> Result<Resolver, BackendError>;
 
     #[read(InspectTrial)]
     async fn inspect_trial(&self, uid: &str) -> Result<Trial, BackendError>;

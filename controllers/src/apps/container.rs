@@ -7,6 +7,7 @@
 //! - **Triggered by** changes of the Container and of the objects it refers to, and by Docker events.
 //! - **Restarts** a container whose data directory was replaced, once a person says that the copy is complete,
 //!   and one whose network stack has ended with its owner. It runs an interrupted job again.
+//! - **Adds** the names of its app to the hosts file of a new container, and reports one with former name servers.
 //! - **Stops** a container while one of its folders or devices is missing.
 //! - **Accepts** what Docker makes of a request, unless the sandbox is weaker than declared.
 //! - **Never** restarts a container that Docker itself restarts, starts one whose data is missing, runs a
@@ -41,6 +42,8 @@ mod mounted_files;
 mod mounts;
 mod grants;
 mod stack;
+mod own_hosts;
+mod name_servers;
 mod user;
 mod limits;
 mod crashes;
@@ -68,11 +71,13 @@ pub struct ContainerController {
     naming: Naming,
     host: OnceLock<HostInfo>,
     known_images: known_images::KnownImages,
+    resolver: name_servers::KnownResolver,
 }
 
 impl ContainerController {
     pub fn new(store: Store, backends: Backends, naming: Naming) -> Self {
-        Self { store, backends, naming, host: OnceLock::new(), known_images: Default::default() }
+        let (known_images, resolver) = Default::default();
+        Self { store, backends, naming, host: OnceLock::new(), known_images, resolver }
     }
 
     fn backend_name(&self, desired: &Desired<Container>) -> String {
@@ -115,12 +120,14 @@ impl Controller for ContainerController {
 
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
         let containers = self.backends.containers.list(None).await.map_err(unavailable)?;
+        // New name servers cause no event.
+        let resolver = self.read_resolver().await;
         let resources = containers.into_iter().map(|container| ExternalResource {
             uid: container.labels.get(labels::UID).cloned().unwrap_or_default(),
             lineage: container.labels.get(labels::LINEAGE).cloned().unwrap_or_default(),
             store_version: store_version(&container.labels),
             name: container.name,
-            fingerprint: format!("{} {}", container.id, container.state),
+            fingerprint: format!("{} {} {resolver:?}", container.id, container.state),
             keep_until: None,
         });
         let mut resources: Vec<ExternalResource> = resources.collect();

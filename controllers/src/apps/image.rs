@@ -9,6 +9,7 @@
 //!   A pull without progress is cancelled and retried; a pull whose Image object is deleted is cancelled.
 
 use std::collections::BTreeMap;
+use std::path::{Component, Path};
 use std::sync::Arc;
 
 use async_trait::async_trait;
@@ -45,6 +46,17 @@ mod observe;
 mod pin;
 mod refresh;
 mod retention;
+
+/// What is below these must not outlive a container.
+const TRANSIENT: [&str; 7] = ["/tmp", "/var/tmp", "/run", "/var/run", "/proc", "/sys", "/dev"];
+
+/// Whether a `VOLUME` of an image holds data that has to be kept.
+pub(crate) fn is_data_path(path: &Path) -> bool {
+    path.is_absolute()
+        && path.parent().is_some()
+        && path.components().all(|part| part != Component::ParentDir)
+        && !TRANSIENT.iter().any(|transient| path.starts_with(transient))
+}
 
 pub struct ImageController {
     store: Store,

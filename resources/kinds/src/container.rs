@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 mod mounted_file;
+mod name_servers;
 mod readiness;
 mod replicas;
 mod rules;
@@ -17,6 +18,7 @@ mod runtime_options;
 mod status;
 
 pub use mounted_file::{AppFile, MountedFile};
+pub use name_servers::NameServers;
 pub use readiness::{EarlyCheck, PortState, PortStatus};
 pub use replicas::{MAX_REPLICAS, Replica};
 pub use rules::is_reserved;

@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, HashMap};
 use std::net::SocketAddr;
 use std::path::PathBuf;
+use std::time::Duration;
 
 use bollard::models::ContainerStateStatusEnum as Status;
 use bollard::query_parameters::ListImagesOptionsBuilder;
@@ -129,6 +130,12 @@ impl Docker {
         self.write(WRITE_TIMEOUT, self.transport.post(&path, container.body().to_string().into()))
             .await
             .map(drop)
+    }
+
+    /// One request, because a container that the agent had only stopped would count as stopped by a person.
+    pub async fn restart_server(&self, name: &str, grace: Duration) -> Result<(), BackendError> {
+        let path = format!("/containers/{}/restart?t={}", check_name(name)?, grace.as_secs());
+        self.write(WRITE_TIMEOUT, self.transport.post(&path, bytes::Bytes::new())).await.map(drop)
     }
 
     /// `None` if the image is absent.

@@ -1,12 +1,13 @@
 //! [`System`], [`Interfaces`] and [`Dlna`] of the fake machine. It has one interface, whose address the router assigns.
 
 use std::collections::BTreeMap;
+use std::net::Ipv4Addr;
 
 use async_trait::async_trait;
 use hearth_backends::dlna::DlnaState;
-use hearth_backends::interfaces::{Interface, NOT_CONFIRMED, Trial, not_on_trial, other_trial};
+use hearth_backends::interfaces::{Interface, NOT_CONFIRMED, Resolver, Trial, not_on_trial, other_trial};
 use hearth_backends::system::SystemSettings;
-use hearth_backends::{BackendError, Dlna, Interfaces, Op, System};
+use hearth_backends::{Backend, BackendError, Dlna, Interfaces, Op, System};
 use hearth_kinds::machine::check_name;
 use hearth_kinds::network_change::FixedAddress;
 use hearth_kinds::{MediaServerSpec, NetworkChangeSpec};
@@ -17,6 +18,7 @@ use crate::machine::Machine;
 use crate::state::State;
 
 const INTERFACE: &str = "eth0";
+const ROUTER: Ipv4Addr = Ipv4Addr::new(192, 168, 1, 1);
 const TIME_ZONES: [&str; 7] = [
     "America/New_York",
     "Asia/Tokyo",
@@ -34,11 +36,38 @@ pub(crate) struct Computer {
     time_zone: Option<String>,
     fixed: Option<FixedAddress>,
     trials: BTreeMap<String, (Trial, Option<FixedAddress>)>,
+    /// With the time of their change; `None` while it is the router.
+    name_servers: Option<(Vec<Ipv4Addr>, Timestamp)>,
+    has_docker_name_servers: bool,
     has_minidlna: bool,
     media: Option<MediaServerSpec>,
 }
 
+impl Machine {
+    /// Replaces the name servers of the machine, as a new router or a VPN client does.
+    pub fn set_name_servers(&self, servers: &[Ipv4Addr]) {
+        self.update(|state| {
+            if state.resolver().name_servers != servers {
+                state.computer.name_servers = Some((servers.to_vec(), state.now.wall.0));
+            }
+        });
+    }
+
+    /// Sets `dns` in Docker's `daemon.json`.
+    pub fn give_docker_name_servers(&self) {
+        self.update(|state| state.computer.has_docker_name_servers = true);
+    }
+}
+
 impl State {
+    fn resolver(&self) -> Resolver {
+        let resolver = match self.computer.name_servers.clone() {
+            Some((servers, changed_at)) => Resolver::new(servers, changed_at, self.now.wall.0),
+            None => Resolver::new(vec![ROUTER], Timestamp::UNIX_EPOCH, Timestamp::MAX),
+        };
+        Resolver { is_overridden: self.computer.has_docker_name_servers, ..resolver }
+    }
+
     fn trial(&self, uid: &str) -> Trial {
         match self.computer.trials.get(uid).map_or(&Trial::NotBegun, |(trial, _)| trial) {
             Trial::Running { ends_at } if *ends_at <= self.now.wall.0 => {
@@ -128,6 +157,12 @@ impl Interfaces for Machine {
             Ok(vec![Interface { name, address, gateway, name_servers, is_fixed, can_change: true }])
         })
         .await
+    }
+
+    /// Controllers only compare the answer, so it comes without delay.
+    async fn resolver(&self) -> Result<Resolver, BackendError> {
+        self.check_reachable(Backend::Disk)?;
+        Ok(self.read_state(State::resolver))
     }
 
     async fn inspect_trial(&self, uid: &str) -> Result<Trial, BackendError> {

@@ -83,6 +83,26 @@ async fn expects_mounted_files_where_they_are_written() {
 }
 
 #[tokio::test]
+async fn gateways_are_those_of_the_same_app() {
+    let (gate, _folder) = start().await;
+    let image = json!({ "ref": "web", "digest": "sha256:a" });
+    for (kind, name, owner, spec) in [
+        ("Network", "notes", "notes", json!({ "subnet": "10.89.4.0/24" })),
+        ("Network", "photos", "photos", json!({ "subnet": "10.89.5.0/24" })),
+        ("Container", "web", "notes", json!({ "image": image })),
+    ] {
+        let (uid, labels) = (format!("uid-{name}"), json!({ (super::OWNER_UID): owner }));
+        let metadata =
+            json!({ "namespace": "household", "name": name, "uid": uid, "generation": 1, "labels": labels });
+        let object =
+            json!({ "apiVersion": "hearth.dev/v1", "kind": kind, "metadata": metadata, "spec": spec });
+        save(&gate, object).await;
+    }
+    let gateways = gate.container("hearth_household_web").await.unwrap().gateways;
+    assert_eq!(gateways, [std::net::Ipv4Addr::new(10, 89, 4, 1)]);
+}
+
+#[tokio::test]
 async fn grants_count_only_once_approved() {
     let (gate, _folder) = start().await;
     for spec in [json!({ "hostNetwork": true }), json!({ "capabilities": ["NET_ADMIN"] })] {

@@ -71,6 +71,7 @@ impl Survey {
         let mut survey = Self::default();
         survey.read_containers(store, backends).await?;
         survey.read_data(backends).await?;
+        survey.add("resolver", backends.interfaces.resolver().await.ok());
         for listed in backends.networks.list().await? {
             let mut network = backends.networks.inspect(&listed.name).await?;
             network.iter_mut().for_each(|network| network.attached.sort());

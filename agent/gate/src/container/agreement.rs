@@ -3,6 +3,7 @@
 
 use hearth_kinds::ContainerSpec;
 use hearth_kinds::container::{self as kinds, HealthCheck, PublishedPort, Restart, is_reserved};
+use hearth_meta::name::check_host_name;
 use hearth_meta::quantity::{parse_bytes, parse_millicpus};
 use hearth_meta::{canonical_capability, labels};
 
@@ -92,8 +93,6 @@ fn check_host_config(name: &str, host: &HostConfig, declared: &DeclaredContainer
         options.groups.contains(group) || group.parse().is_ok_and(|gid| declared.device_groups.contains(&gid))
     };
     let ulimits = host.ulimits.iter().map(|limit| (&limit.name, limit.soft, limit.hard));
-    let hosts: Vec<_> =
-        options.extra_hosts.iter().map(|host| format!("{}:{}", host.name, host.address)).collect();
     let memory = spec.resources.memory_limit.as_deref().and_then(|limit| parse_bytes(limit).ok());
     let cpu = spec.resources.cpu_limit.as_deref().and_then(|limit| parse_millicpus(limit).ok());
     let matches = [
@@ -111,10 +110,22 @@ fn check_host_config(name: &str, host: &HostConfig, declared: &DeclaredContainer
         ),
         ("HostConfig.ShmSize", host.shm_size == options.shm_size.unwrap_or(DEFAULT_SHM_BYTES)),
         ("HostConfig.Ulimits", ulimits.eq(options.ulimits.iter().map(|own| (&own.name, own.soft, own.hard)))),
-        ("HostConfig.ExtraHosts", host.extra_hosts == hosts),
+        ("HostConfig.ExtraHosts", has_hosts(&host.extra_hosts, declared)),
         ("HostConfig.GroupAdd", host.group_add.iter().all(has_group)),
     ];
     require_declared(name, &matches)
+}
+
+/// After the declared entries, any name may lead to the proxy at a gateway of the app. The proxy decides what it may call.
+fn has_hosts(entries: &[String], declared: &DeclaredContainer) -> bool {
+    let hosts = declared.spec.runtime_options.extra_hosts.iter();
+    let hosts = Vec::from_iter(hosts.map(|host| format!("{}:{}", host.name, host.address)));
+    let leads_to_proxy = |entry: &String| {
+        entry.split_once(':').is_some_and(|(name, address)| {
+            check_host_name(name).is_ok() && declared.gateways.iter().any(|own| own.to_string() == address)
+        })
+    };
+    entries.strip_prefix(hosts.as_slice()).is_some_and(|added| added.iter().all(leads_to_proxy))
 }
 
 fn is_same_bind(bind: &Bind, declared: &DeclaredBind) -> bool {

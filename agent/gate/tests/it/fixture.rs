@@ -18,6 +18,7 @@ use hearth_gate::{
     Rule, Running, Settings, Source,
 };
 use hearth_kinds::ContainerSpec;
+use hearth_kinds::container::ExtraHost;
 use hearth_meta::labels::{LINEAGE, UID};
 use serde_json::{Value, json};
 use tempfile::TempDir;
@@ -144,7 +145,8 @@ impl Fixture {
                 read_only: true,
             },
         ];
-        let container = DeclaredContainer { uid: "uid".into(), spec: spec(), binds, device_groups: vec![44] };
+        let (device_groups, gateways) = (vec![44], vec![[10, 89, 4, 1].into()]);
+        let container = DeclaredContainer { uid: "uid".into(), spec: spec(), binds, device_groups, gateways };
         let images = vec!["docker.io/library/web:1".into()];
         *self.state() = State { container, subnet: "10.89.4.0/24".into(), images, ..State::default() };
     }
@@ -229,6 +231,8 @@ impl Fixture {
             read_only,
         };
         spec.runtime_options.groups.push("44".into());
+        let own_host = ExtraHost { name: "web.local".into(), address: "10.89.4.1".into() };
+        spec.runtime_options.extra_hosts.push(own_host);
         NewContainer {
             name: name.into(),
             image_id: spec.image.digest,

@@ -64,6 +64,8 @@ pub(crate) const UNDECLARED: &str = r#"
     HostConfig.Mounts.0.Target "/bin" | HostConfig.Mounts.1.ReadOnly false | HostConfig.Mounts.2.TmpfsOptions null
     HostConfig.PortBindings.80/tcp.0.HostPort "22" | HostConfig.PortBindings.80/tcp.0.HostIp null
     HostConfig.PortBindings.80/tcp [] | ExposedPorts.22/tcp {} | HostConfig.GroupAdd ["6"] | HostConfig.ExtraHosts []
+    HostConfig.ExtraHosts.1 "web.local:10.89.5.1" | HostConfig.ExtraHosts.1 "a\n10.89.5.1 b:10.89.4.1"
+    HostConfig.ExtraHosts ["web.local:10.89.4.1"] | HostConfig.ExtraHosts ["nas:10.89.4.1","nas:host-gateway"]
     HostConfig.RestartPolicy.Name "always" | HostConfig.ReadonlyRootfs false | HostConfig.Init false
     HostConfig.Memory 0 | HostConfig.NanoCpus 0 | HostConfig.PidsLimit -1 | HostConfig.ShmSize 1
     HostConfig.Ulimits.0.Hard -1 | Cmd ["x"] | Entrypoint null | User "0" | WorkingDir "/" | Hostname "x"

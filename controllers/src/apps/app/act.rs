@@ -8,7 +8,7 @@ use hearth_engine::controller::{Desired, StepContext, StepError};
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, Object, WriteError, WriteOptions};
 use hearth_kinds::{App, AppSpec};
-use hearth_meta::labels::OWNER_UID;
+use hearth_meta::labels::{AUTOMATIC_REQUEST_PREFIX, OWNER_UID, RESTART_REQUESTED_AT};
 use hearth_meta::{Reason, Text, text};
 
 use super::observe::list_children;
@@ -41,6 +41,7 @@ impl AppController {
             AppStep::CheckSpace { paths } => self.check_space(paths, desired).await,
             AppStep::RecordDeletion => self.record_deletion(desired).await,
             AppStep::Rename { local_name } => self.rename(desired, local_name.clone()).await,
+            AppStep::RequestRestart { .. } => self.request_restart(desired).await,
             AppStep::RemoveFiles => self.remove_files(desired).await,
             AppStep::Apply(children) => {
                 // All are tried, even if one is rejected; the first error is reported.
@@ -121,6 +122,27 @@ impl AppController {
         let rename = move |spec: &mut AppSpec| _ = spec.local_name.get_or_insert_with(|| local_name.clone());
         let written = self.store.update_spec::<App>(&key, &WriteOptions::controller("app"), rename).await;
         written.map(drop).map_err(write_failed)
+    }
+
+    /// Keeps a request that a person has made meanwhile, which does the same.
+    async fn request_restart(&self, desired: &Desired<App>) -> Result<(), StepError> {
+        let annotations = desired.object.metadata.annotations.as_ref();
+        let answered = annotations.and_then(|all| all.get(RESTART_REQUESTED_AT)).cloned();
+        let request = format!("{AUTOMATIC_REQUEST_PREFIX}{:.0}", desired.now);
+        let change = move |stored: &Object| {
+            let mut new = stored.clone();
+            if stored.annotation(RESTART_REQUESTED_AT) == answered.as_deref() {
+                let annotations = new.metadata.annotations.get_or_insert_default();
+                annotations.insert(RESTART_REQUESTED_AT.into(), request.clone());
+            }
+            Ok(new)
+        };
+        let key = Key::of::<App>(desired.namespace(), desired.name());
+        self.store
+            .update(&key, &WriteOptions::controller("app"), change)
+            .await
+            .map(drop)
+            .map_err(write_failed)
     }
 
     async fn delete(&self, key: Key, uid: &str) -> Result<(), StepError> {

@@ -4,7 +4,7 @@
 //! another mount, so only a mount at the very path counts.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::path::{Component, Path, PathBuf};
+use std::path::{Path, PathBuf};
 
 use hearth_charts::admit::{DataMount, Service};
 use hearth_kinds::ImageStatus;
@@ -14,10 +14,9 @@ use super::children::Children;
 use super::grants::is_for;
 use super::image_pins::known_image_pins;
 use super::render::Rendering;
+use crate::apps::image::is_data_path;
 use crate::support::naming::dns_label;
 
-/// What is below these must not outlive a container.
-const TRANSIENT: [&str; 7] = ["/tmp", "/var/tmp", "/run", "/var/run", "/proc", "/sys", "/dev"];
 const MAX_LABEL_LENGTH: usize = 63;
 /// For one service. Other apps wait while directories are created; further paths only get a warning.
 const MAX_DIRECTORIES: usize = 20;
@@ -89,14 +88,8 @@ fn declared_paths(rendering: &Rendering<'_>, children: &Children, service: &Serv
         return pinned.volumes.iter().cloned().collect();
     }
     let declared = status.into_iter().flat_map(|status| &status.volumes);
-    let is_data = |path: &PathBuf| {
-        path.is_absolute()
-            && path.parent().is_some()
-            && path.components().all(|part| part != Component::ParentDir)
-            && !TRANSIENT.iter().any(|transient| path.starts_with(transient))
-    };
     let paths = declared.map(|path| Path::new(path).components().collect::<PathBuf>());
-    paths.filter(is_data).map(|path| path.display().to_string()).collect()
+    paths.filter(|path| is_data_path(path)).map(|path| path.display().to_string()).collect()
 }
 
 fn is_mounted(rendering: &Rendering<'_>, service: &Service, path: &str) -> bool {

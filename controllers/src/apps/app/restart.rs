@@ -18,6 +18,10 @@ use super::{hold, hooks};
 use crate::hold::Holder;
 use crate::support::typed::ResourceExt;
 
+mod name_servers;
+
+pub(super) use name_servers::follow_name_servers;
+
 /// The request that has no answer yet.
 pub(super) fn pending(app: &App) -> Option<&String> {
     let answered = app.status.as_ref().and_then(|status| status.restarted_for.as_ref());

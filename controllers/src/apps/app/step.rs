@@ -23,6 +23,8 @@ pub enum AppStep {
     RecordDeletion,
     /// Writes `spec.localName`, because another device has the first name of the app.
     Rename { local_name: String },
+    /// Writes a request for a restart, because the machine has these new name servers.
+    RequestRestart { name_servers: String },
     /// Saves the journal with the next stage of an update.
     Decide(Box<Journal>),
     /// Saves the journal with the result of a hook.
@@ -60,6 +62,9 @@ impl Step for AppStep {
             Self::RecordDeletion => text!(RecordAppDeletion, "Record the deletion of the app"),
             Self::Rename { local_name } => {
                 text!(RenameApp, "Change the address to {local_name}.local")
+            }
+            Self::RequestRestart { .. } => {
+                text!(RestartForNameServers, "Restart it with the machine's new name servers")
             }
             Self::Decide(journal) => activity(journal)
                 .map_or(text!(EndUpdate, "End the update"), |it| text!(BeginActivity, "Begin {it}")),
@@ -105,6 +110,13 @@ impl Step for AppStep {
                 text!(
                     AppRenamed,
                     "Changed the address to {local_name}.local, because another device has the first name"
+                ),
+            ),
+            Self::RequestRestart { name_servers } => (
+                "NameServersChanged",
+                text!(
+                    RestartedForNameServers,
+                    "Began a restart, because the machine has new name servers ({name_servers})"
                 ),
             ),
             Self::Decide(journal) => (

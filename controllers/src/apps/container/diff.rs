@@ -17,6 +17,7 @@ use super::grants::ResolvedGrants;
 use super::limits::compare_limits;
 use super::mounts::{compare_mounts, replaced_mounts};
 use super::observe::{ContainerObservation, EnvValue};
+use super::own_hosts::declared_options;
 use super::runs::{RunResult, may_complete, run_result};
 use super::stack;
 use super::user::UserProblem;
@@ -315,7 +316,7 @@ fn compare_restrictions(
         differences,
         "spec.runtimeOptions",
         &normalized(grants.with_groups(&spec.runtime_options)),
-        &normalized(container.runtime_options.clone()),
+        &normalized(declared_options(container)),
     );
     FieldDiff::compare_json(differences, "spec.devices", &sorted(&spec.devices), &sorted(&container.devices));
     FieldDiff::compare(differences, "spec.hostNetwork", &spec.host_network, &container.host_network);

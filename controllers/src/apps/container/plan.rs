@@ -206,6 +206,9 @@ fn plan_running(
         "exited" if run_result(desired, observed, container) == Some(RunResult::Completed) => Plan::nothing(),
         // Docker failed to remove it and cannot start it any more.
         "dead" => wait_for_requirements(desired, observed).unwrap_or_else(|| stop_and_remove(container)),
+        _ if observed.needs_new_hosts => {
+            wait_for_requirements(desired, observed).unwrap_or_else(|| stop_and_remove(container))
+        }
         _ => wait_for_requirements(desired, observed)
             .unwrap_or_else(|| Plan::steps(vec![ContainerAction::Start(container.id.clone())])),
     }

@@ -9,7 +9,7 @@ use hearth_meta::{CommonStatus, Condition, ConditionStatus, Reason, Summary, Tex
 use super::ContainerStep;
 use super::observe::ContainerObservation;
 use super::runs::{RunResult, may_complete, run_result};
-use super::{deviations, diff, last_exit, limits};
+use super::{deviations, diff, last_exit, limits, name_servers};
 use crate::apps::database::find_database;
 use crate::support::naming::Ownership;
 
@@ -99,12 +99,14 @@ fn observed_status(
         restarts: Some(state.restarts),
         started_at: state.started_at.map(Time),
         addresses: desired.object.spec.networks.iter().filter_map(address).collect(),
+        name_servers: observed.name_servers.clone(),
         limits: limits::observed_limits(container),
         warnings: limits::warnings(&desired.object.spec, &observed.host, container)
             .into_iter()
             .chain(missing_secret(observed))
             .chain(deviations::warnings(desired, observed))
             .chain(observed.readiness.warning(desired))
+            .chain(name_servers::warning(desired, observed.name_servers.as_ref()))
             .collect(),
         ..ContainerStatus::default()
     }

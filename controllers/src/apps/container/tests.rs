@@ -108,6 +108,8 @@ pub(super) fn observed() -> ContainerObservation {
     ContainerObservation {
         grants: Default::default(),
         stack_owner: None,
+        needs_new_hosts: false,
+        name_servers: None,
         container: Some(container),
         ownership: Ownership::Current,
         baseline: None,

@@ -5,7 +5,7 @@ use hearth_meta::{CommonStatus, HasCommonStatus, Text, Time};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{EarlyCheck, PortStatus};
+use super::{EarlyCheck, NameServers, PortStatus};
 use crate::baseline::Baseline;
 use crate::fields::Limits;
 use crate::image::ImageDatabase;
@@ -85,6 +85,9 @@ pub struct ContainerStatus {
     /// IP addresses of the container.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub addresses: Vec<Address>,
+    /// Name servers of a service that has a way out of its network.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub name_servers: Option<NameServers>,
     /// Limits that are in effect, including defaults.
     #[serde(default, skip_serializing_if = "Limits::is_empty")]
     pub limits: Limits,

@@ -12,8 +12,9 @@ use hearth_engine::Store;
 use hearth_gate::{
     Declarations, DeclaredBind, DeclaredContainer, DeclaredNetwork, Gate, GateError, Rule, Settings, Source,
 };
-use hearth_kinds::Container;
-use hearth_meta::labels::UID;
+use hearth_kinds::network::Subnet;
+use hearth_kinds::{Container, Network};
+use hearth_meta::labels::{OWNER_UID, UID};
 use serde_json::json;
 use tokio::net::UnixListener;
 use tokio::sync::mpsc::UnboundedReceiver;
@@ -95,7 +96,11 @@ impl Declarations for Stored {
             target: target.clone(),
             read_only,
         });
-        Ok(DeclaredContainer { uid, binds: binds.collect(), spec, device_groups: Vec::new() })
+        let children = self.store.dependents(&self.new.labels[OWNER_UID]);
+        let networks = children.iter().filter_map(|child| child.spec_of::<Network>());
+        let subnets = networks.filter_map(|network| network.subnet.as_ref()?.parse().ok());
+        let gateways = subnets.map(Subnet::gateway).collect();
+        Ok(DeclaredContainer { uid, binds: binds.collect(), spec, device_groups: Vec::new(), gateways })
     }
 
     async fn ensure_mapped(&self, _: &[String], _: &[String]) -> Result<Option<Vec<String>>, GateError> {

@@ -25,3 +25,5 @@ mod shares;
 mod backups;
 #[cfg(test)]
 mod relay;
+#[cfg(test)]
+mod resolver;

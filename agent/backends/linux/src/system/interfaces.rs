@@ -5,11 +5,12 @@
 
 use std::net::UdpSocket;
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
 use hearth_backends::host_config::ObservedUnit;
-use hearth_backends::interfaces::{Interface, NOT_CONFIRMED, Trial, not_on_trial, other_trial};
+use hearth_backends::interfaces::{Interface, NOT_CONFIRMED, Resolver, Trial, not_on_trial, other_trial};
 use hearth_backends::{BackendError, Interfaces};
 use hearth_kinds::NetworkChangeSpec;
 use hearth_meta::Timestamp;
@@ -22,6 +23,9 @@ use crate::system::host_config::units;
 
 pub(crate) mod addresses;
 mod managers;
+mod resolver;
+
+use resolver::ResolverFiles;
 
 const SCRIPT: &str = include_str!("interfaces/trial.sh");
 /// A restart empties it, as it ends the trial.
@@ -38,6 +42,7 @@ const STOP_INTERVAL: Duration = Duration::from_millis(200);
 pub struct LinuxInterfaces {
     /// It has one file for each trial, named by its UID.
     results: PathBuf,
+    resolver: Arc<ResolverFiles>,
 }
 
 fn unit(uid: &str) -> String {
@@ -76,7 +81,7 @@ fn is_taken(address: &str, interface: &str) -> bool {
 
 impl LinuxInterfaces {
     pub fn new(results: PathBuf) -> Self {
-        Self { results }
+        Self { results, resolver: Arc::new(ResolverFiles::new("/etc".into())) }
     }
 
     async fn run<T: Send + 'static>(
@@ -157,6 +162,11 @@ impl Interfaces for LinuxInterfaces {
         let with_manager =
             |it: Interface| Ok(Interface { can_change: managers::find(&it.name)?.is_some(), ..it });
         run_blocking(move || addresses::list()?.into_iter().map(with_manager).collect()).await
+    }
+
+    async fn resolver(&self) -> Result<Resolver, BackendError> {
+        let files = self.resolver.clone();
+        run_blocking(move || files.read(Timestamp::now())).await
     }
 
     async fn inspect_trial(&self, uid: &str) -> Result<Trial, BackendError> {

@@ -1,0 +1,86 @@
+//! Requests a restart of an app that still asks former name servers of its machine.
+//!
+//! It is the same request as a person's, so it has the same rank among the operations, keeps the order of the services, and
+//! waits during a pause.
+
+use hearth_backends::interfaces::RESTART_INTERVAL;
+use hearth_engine::controller::{Desired, Plan, Wait};
+use hearth_kinds::container::ContainerType;
+use hearth_kinds::{App, Container};
+use hearth_meta::labels::{AUTOMATIC_REQUEST_PREFIX, RESTART_REQUESTED_AT};
+use hearth_meta::{Reason, Text, Timestamp, text};
+
+use crate::apps::app::hold;
+use crate::apps::app::image_pins::image_pins;
+use crate::apps::app::observe::AppObservation;
+use crate::apps::app::step::AppStep;
+use crate::hold::Need;
+use crate::support::typed::ResourceExt;
+
+/// Replaces a plan that has no step, if the app needs the restart and would start again after it.
+pub(in crate::apps::app) fn follow_name_servers(
+    desired: &Desired<App>,
+    observed: &AppObservation,
+    plan: Plan<AppStep>,
+) -> Plan<AppStep> {
+    let containers = &observed.children.containers;
+    let replacements = |it: &Container| it.current_status()?.name_servers.as_ref()?.list_replacements();
+    let Some(servers) = containers.iter().find_map(|it| replacements(it)) else { return plan };
+    let has_work = !plan.steps.is_empty() || plan.holds_slot || plan.blocked.is_some();
+    let is_held = hold::first_request(desired, observed).is_some_and(|first| first.need != Need::Share);
+    if has_work || is_held || !is_applied(observed) || !containers.iter().all(|it| can_restart(it)) {
+        // The status already shows what the app is busy with, or what is wrong with it.
+        return plan;
+    }
+    if let Some(warning) = containers.iter().find_map(|it| find_missing_secret(it)) {
+        return Plan::wait(Wait::new(Reason::SecretNotFound, warning));
+    }
+    match next_restart(desired) {
+        None => Plan::steps(vec![AppStep::RequestRestart { name_servers: servers }]),
+        Some(until) => {
+            let message = text!(
+                NameServersChangedAgain,
+                "The machine's name servers have changed again; it restarts at {until}, and may find no names until then"
+            );
+            Plan::wait(Wait::new(Reason::Applying, message).until(until))
+        }
+    }
+}
+
+/// Otherwise the stopped containers would wait for an image, or for whatever else their successors lack.
+fn is_applied(observed: &AppObservation) -> bool {
+    let children = &observed.children;
+    observed.rendering().is_some_and(|rendering| {
+        image_pins(&rendering, children).is_ok_and(|pins| children.are_applied(&rendering.containers(&pins)))
+    })
+}
+
+/// A service may be unhealthy because it finds no names. But a restart must not run a job again, undo a manual change that
+/// waits for a decision, or stop a container that cannot start.
+fn can_restart(container: &Container) -> bool {
+    match container.current_status().and_then(|status| status.common.reason) {
+        Some(Reason::InSync | Reason::Completed) => true,
+        Some(
+            Reason::HealthCheckFailing
+            | Reason::HealthDeadlineExceeded
+            | Reason::Restarting
+            | Reason::CrashLoopBackOff,
+        ) => container.spec.r#type == ContainerType::Service,
+        Some(Reason::DependencyNotReady) => !hold::is_running(container),
+        _ => false,
+    }
+}
+
+/// A container keeps running without its Secret, but does not start without it.
+fn find_missing_secret(container: &Container) -> Option<Text> {
+    let warnings = &container.status.as_ref()?.warnings;
+    warnings.iter().find(|warning| warning.code() == Some("PreviousSecretInUse")).cloned()
+}
+
+/// `None` if the app may restart now.
+fn next_restart(desired: &Desired<App>) -> Option<Timestamp> {
+    let request = desired.object.metadata.annotations.as_ref()?.get(RESTART_REQUESTED_AT)?;
+    let last: Timestamp = request.strip_prefix(AUTOMATIC_REQUEST_PREFIX)?.parse().ok()?;
+    let next = last.saturating_add(RESTART_INTERVAL).ok()?;
+    (last..next).contains(&desired.now).then_some(next)
+}

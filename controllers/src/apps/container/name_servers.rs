@@ -1,0 +1,100 @@
+//! Finds out whether a running service still has the name servers of its machine. Its App restarts it if not.
+//!
+//! Left out are jobs, services without a way out, and Hearth's own containers: the proxy and the servers of databases look
+//! up no names. A container in the network stack of another has the name servers of that one.
+
+use std::net::Ipv4Addr;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+
+use hearth_backends::containers::ObservedContainer;
+use hearth_backends::interfaces::Resolver;
+use hearth_engine::controller::Desired;
+use hearth_kinds::container::{ContainerType, NameServers, NetworkLink};
+use hearth_kinds::{Container, Network, Power, SYSTEM};
+use hearth_meta::{Text, Timestamp, text};
+
+use super::ContainerController;
+
+const DNS_PORT: i32 = 53;
+
+/// The last reading of the machine, so that checking a container needs no request for it. Each listing renews it.
+#[derive(Default)]
+pub(super) struct KnownResolver(Mutex<Option<Resolver>>);
+
+impl KnownResolver {
+    fn lock(&self) -> MutexGuard<'_, Option<Resolver>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl ContainerController {
+    /// A failure keeps the last reading and holds nothing up. The agent of an earlier release lacks the call.
+    pub(super) async fn read_resolver(&self) -> Option<Resolver> {
+        let reading = self.backends.interfaces.resolver().await;
+        let mut known = self.resolver.lock();
+        if let Ok(resolver) = reading {
+            *known = Some(resolver);
+        }
+        known.clone()
+    }
+
+    /// A container that Hearth stops loses its record, so one restart always ends a difference.
+    pub(super) async fn observe_name_servers(
+        &self,
+        desired: &Desired<Container>,
+        container: Option<&ObservedContainer>,
+    ) -> Option<NameServers> {
+        let container = container.filter(|_| self.needs_name_servers(desired))?;
+        let status = desired.object.status.as_ref();
+        let known = status.and_then(|status| status.name_servers.as_ref());
+        let Some(started_at) = container.state.started_at.filter(|_| container.state.status == "running")
+        else {
+            return known.map(|known| NameServers { replaced_by: Vec::new(), ..known.clone() });
+        };
+        // Statuses contain whole seconds.
+        let known_start = status.and_then(|status| status.started_at.as_ref()).map(|at| at.0);
+        let is_same_run = known_start.map(Timestamp::as_second) == Some(started_at.as_second());
+        let last_reading = self.resolver.lock().clone().filter(|_| is_same_run);
+        let resolver = if last_reading.is_some() { last_reading } else { self.read_resolver().await };
+        let Some(resolver) = resolver else { return known.cloned() };
+        let mut servers = resolver.of_container(known, started_at)?;
+        if self.may_ask_itself(desired, &servers.replaced_by).await {
+            servers.replaced_by.clear();
+        }
+        Some(servers)
+    }
+
+    fn needs_name_servers(&self, desired: &Desired<Container>) -> bool {
+        let (spec, namespace) = (&desired.object.spec, desired.namespace());
+        let leads_out = |link: &NetworkLink| {
+            self.store.find::<Network>(namespace, &link.name).is_some_and(|network| !network.spec.internal)
+        };
+        namespace != SYSTEM
+            && spec.r#type == ContainerType::Service
+            && spec.power == Power::Running
+            && (spec.host_network || spec.networks.iter().any(leads_out))
+    }
+
+    /// Whether the app is a name server, such as Pi-hole, and one of these addresses may lead to it. After a restart it
+    /// could pass questions on to itself, and the whole home would find no names.
+    async fn may_ask_itself(&self, desired: &Desired<Container>, servers: &[Ipv4Addr]) -> bool {
+        let is_name_server = || {
+            let children = self.store.dependents(desired.owner_uid());
+            let specs = children.iter().filter_map(|child| child.spec_of::<Container>());
+            specs.flat_map(|spec| &spec.ports).any(|port| port.host_port == DNS_PORT)
+        };
+        if servers.is_empty() || !is_name_server() {
+            return false;
+        }
+        let Ok(own) = self.backends.host.lan_addresses().await else { return true };
+        servers.iter().any(|server| server.is_loopback() || own.contains(server))
+    }
+}
+
+pub(super) fn warning(desired: &Desired<Container>, servers: Option<&NameServers>) -> Option<Text> {
+    let (name, servers) = (desired.name(), servers?.list_replacements()?);
+    Some(text!(
+        NameServersOutdated,
+        "The machine has new name servers ({servers}); {name} may find no names until it is restarted"
+    ))
+}

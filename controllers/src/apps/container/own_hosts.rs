@@ -1,0 +1,131 @@
+//! Leads the names of an app to the proxy in its own containers, so that it can call its own address.
+//!
+//! The entries of `/etc/hosts` are made when a container is created, and a label lists them. They are in no spec and never
+//! differ from one, so neither a new name nor an upgrade of Hearth replaces a container that runs. A person's restart does.
+
+use std::collections::BTreeSet;
+use std::net::Ipv4Addr;
+use std::path::Path;
+
+use hearth_backends::BackendError;
+use hearth_backends::containers::{NewContainer, ObservedContainer};
+use hearth_engine::controller::{Desired, StepError};
+use hearth_engine::{Object, Store};
+use hearth_kinds::container::{ExtraHost, RuntimeOptions};
+use hearth_kinds::network::Subnet;
+use hearth_kinds::{App, AppSpec, Container, Network, Power};
+use hearth_meta::Timestamp;
+use hearth_meta::labels::RESTART_REQUESTED_AT;
+use hearth_meta::name::check_host_name;
+
+use super::ContainerController;
+use crate::apps::image::is_data_path;
+use crate::network::served_domain::find_served;
+use crate::support::errors::step_error;
+
+/// Label on a container: the names that Hearth has added to its hosts file, separated by spaces.
+const LABEL: &str = "hearth.dev/own-hosts";
+/// The field that the gate of an earlier release names when it refuses these entries.
+const REFUSED_FIELD: &str = "HostConfig.ExtraHosts";
+
+impl ContainerController {
+    /// Creates the container and returns its ID. A joined machine with an earlier release gets it without the names.
+    pub(super) async fn create_with_own_hosts(
+        &self,
+        desired: &Desired<Container>,
+        plain: &NewContainer,
+    ) -> Result<String, StepError> {
+        let (containers, hosts) = (&self.backends.containers, list_hosts(&self.store, desired));
+        if !hosts.is_empty() {
+            let mut new = plain.clone();
+            let names = Vec::from_iter(hosts.iter().map(|host| host.name.as_str())).join(" ");
+            new.labels.insert(LABEL.to_owned(), names);
+            new.runtime_options.extra_hosts.extend(hosts);
+            match containers.create(&new).await {
+                Err(BackendError::Rejected(message)) if message.contains(REFUSED_FIELD) => {}
+                created => return created.map_err(step_error),
+            }
+        }
+        containers.create(plain).await.map_err(step_error)
+    }
+}
+
+/// Whether a stopped container is created again instead of started, so that it gets the present names.
+pub(super) fn needs_new_hosts(
+    store: &Store,
+    desired: &Desired<Container>,
+    container: &ObservedContainer,
+) -> bool {
+    if container.state.running || desired.object.spec.power != Power::Running || has_anonymous_data(container)
+    {
+        return false;
+    }
+    let (declared, present) = (list_hosts(store, desired), split_hosts(container).0);
+    // The former subnet of the app belongs to somebody else.
+    let has_moved =
+        declared.first().zip(present.first()).is_some_and(|(new, old)| new.address != old.address);
+    // Hearth's own requests have a prefix, and so are no times.
+    let app = store.by_uid(desired.owner_uid());
+    let requested_at = app.and_then(|app| app.annotation(RESTART_REQUESTED_AT)?.parse::<Timestamp>().ok());
+    has_moved || (requested_at > container.state.started_at && declared != present)
+}
+
+/// The runtime options of a container in the terms of its spec.
+pub(super) fn declared_options(container: &ObservedContainer) -> RuntimeOptions {
+    RuntimeOptions { extra_hosts: split_hosts(container).1, ..container.runtime_options.clone() }
+}
+
+/// The entries that Hearth has added, and the others.
+fn split_hosts(container: &ObservedContainer) -> (Vec<ExtraHost>, Vec<ExtraHost>) {
+    let names = container.labels.get(LABEL).map_or("", String::as_str);
+    let hosts = container.runtime_options.extra_hosts.iter().cloned();
+    hosts.partition(|host| names.split(' ').any(|name| name == host.name))
+}
+
+/// A container from an early release may keep data in a volume that would be deleted with it.
+fn has_anonymous_data(container: &ObservedContainer) -> bool {
+    let binds = container.mounts.iter().map(|mount| Path::new(&mount.path));
+    let mounted = Vec::from_iter(binds.chain(container.tmpfs.iter().map(|tmpfs| Path::new(&tmpfs.path))));
+    container.image.volumes.iter().map(Path::new).any(|path| is_data_path(path) && !mounted.contains(&path))
+}
+
+/// The entries that a new container gets, sorted.
+fn list_hosts(store: &Store, desired: &Desired<Container>) -> Vec<ExtraHost> {
+    let Some(app) = store.by_uid(desired.owner_uid()) else { return Vec::new() };
+    let Some((spec, gateway)) = app.spec_of::<App>().zip(find_gateway(store, &app, desired)) else {
+        return Vec::new();
+    };
+    let declared = list_names(spec);
+    let domain = find_served(store);
+    let aliases = declared.iter().filter_map(|name| domain.as_ref()?.alias(name, &declared));
+    let mut names = BTreeSet::from_iter(declared.iter().cloned().chain(aliases));
+    let taken = list_taken_names(store, desired);
+    names.retain(|name| check_host_name(name).is_ok() && !taken.contains(name));
+    names.into_iter().map(|name| ExtraHost { name, address: gateway.to_string() }).collect()
+}
+
+/// Where the container reaches the proxy as a part of its app. From there, the host's network has an address of the app too.
+/// The gateway of an overlay is no address of the machine.
+fn find_gateway(store: &Store, app: &Object, desired: &Desired<Container>) -> Option<Ipv4Addr> {
+    let spec = &desired.object.spec;
+    let is_connected = spec.host_network || spec.networks.iter().any(|link| link.name == app.name());
+    let network = store.find::<Network>(desired.namespace(), app.name());
+    let network = network.filter(|network| is_connected && !network.spec.overlay)?;
+    network.spec.subnet.as_ref()?.parse().ok().map(Subnet::gateway)
+}
+
+fn list_names(app: &AppSpec) -> Vec<String> {
+    let pages =
+        app.pages.iter().flat_map(|page| app.page_host(page).into_iter().chain(page.host_names.clone()));
+    app.host().into_iter().chain(app.host_names.clone()).chain(pages).collect()
+}
+
+/// The names that mean something else in this container: those of the app's services, and its own `extra_hosts`.
+fn list_taken_names(store: &Store, desired: &Desired<Container>) -> BTreeSet<String> {
+    let children = store.dependents(desired.owner_uid());
+    let specs = children.iter().filter_map(|child| child.spec_of::<Container>());
+    let of_services =
+        specs.flat_map(|spec| spec.networks.iter().flat_map(|link| &link.aliases).chain(&spec.hostname));
+    let declared = desired.object.spec.runtime_options.extra_hosts.iter().map(|host| &host.name);
+    of_services.chain(declared).map(|name| name.to_ascii_lowercase()).collect()
+}

@@ -1,0 +1,26 @@
+//! The name servers of a running container.
+
+use std::net::Ipv4Addr;
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// The name servers of a container. Docker keeps those that the machine had at its start.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct NameServers {
+    /// Those that the container asks, in their order.
+    #[serde(default)]
+    pub in_use: Vec<Ipv4Addr>,
+    /// Those of the machine, if the container needs a restart to get them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub replaced_by: Vec<Ipv4Addr>,
+}
+
+impl NameServers {
+    /// The addresses in `replaced_by`, for a sentence; `None` if the container needs no restart.
+    pub fn list_replacements(&self) -> Option<String> {
+        let addresses = Vec::from_iter(self.replaced_by.iter().map(Ipv4Addr::to_string));
+        (!addresses.is_empty()).then(|| addresses.join(", "))
+    }
+}
