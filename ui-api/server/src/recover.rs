@@ -5,7 +5,7 @@
 //! - `restore`: puts an app and its dependents from a record into a store, with their old uids.
 //! - `rebuild`: replaces a lost store, while no server runs.
 //! - `adopt`: lets a running server take over what another store created.
-//! - `delete_data`: deletes the data of a removed app, by adopting it for a moment.
+//! - `delete_data`: deletes the data of a removed app.
 //!
 //! Otherwise, recovery changes nothing on the machine, except the marker of a data directory that a person names.
 

@@ -1,17 +1,22 @@
 //! Deletes the data that a removed app has left.
 //!
-//! Only an App deletes data, so the app is restored, stopped, and then deleted. If the server dies in between, the app is
-//! listed as stopped and has all its data.
+//! The app is restored, stopped, and then deleted, so that its controller deletes all that it had. If the server dies in
+//! between, the app is listed as stopped and has all its data.
+//!
+//! While another app has its name, it cannot be restored. Its directories are then removed directly and its record last, so
+//! that an interrupted deletion can be repeated.
 
 use std::time::Duration;
 
 use axum::http::StatusCode;
+use hearth_backends::volumes::{DataDir, DataDirState};
+use hearth_controllers::apps::app::Record;
 use hearth_engine::store::{Deletion, Preconditions};
-use hearth_kinds::{App, Container, DataPolicy, Power};
+use hearth_kinds::{App, Container, DataPolicy, Database, Power, Volume};
 use hearth_wire::ApiError;
 
 use super::adopt::{AdoptableApp, Adoption, adoptable_apps};
-use super::inventory::read_inventory;
+use super::inventory::{Inventory, read_inventory};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(100);
 const MAX_POLLS: usize = 300;
@@ -33,8 +38,7 @@ pub(crate) async fn delete_data(adoption: Adoption<'_>, uid: &str) -> Result<(),
     })?;
     let (key, mut record) = (app.record.app.key(), app.record.clone());
     if store.get(&key).is_some() {
-        let message = "an app of this name is installed, and this earlier data cannot be deleted beside it";
-        return Err(ApiError::new(StatusCode::CONFLICT, "AlreadyExists", message));
+        return delete_beside_namesake(&adoption, &record, &inventory).await;
     }
     let stopped = record
         .app
@@ -52,4 +56,42 @@ pub(crate) async fn delete_data(adoption: Adoption<'_>, uid: &str) -> Result<(),
         store.clock().sleep(POLL_INTERVAL).await;
     }
     Err(unavailable("the app is installed again, stopped and with its data; remove it with its data"))
+}
+
+async fn delete_beside_namesake(
+    Adoption { store, backends, .. }: &Adoption<'_>,
+    record: &Record,
+    inventory: &Inventory,
+) -> Result<(), ApiError> {
+    let uid = record.app.uid();
+    let instance = inventory.instances.iter().find(|instance| instance.name == uid);
+    let data_dirs = instance.map_or(&[][..], |instance| instance.data_dirs.as_slice());
+    // Only the controller of a Database deletes an account with its rows.
+    if record.children.iter().any(|child| child.is::<Database>()) {
+        let message =
+            "an app of this name is installed, and the earlier database cannot be deleted beside it";
+        return Err(ApiError::new(StatusCode::CONFLICT, "AlreadyExists", message));
+    }
+    if let Some(owner) = data_dirs.iter().find_map(|listed| store.by_uid(&listed.marker)) {
+        let message = format!("{} uses this data; delete that first", owner.key());
+        return Err(ApiError::new(StatusCode::CONFLICT, "Conflict", message));
+    }
+    if let Some(reason) = store.observe_only() {
+        return Err(unavailable(format!("nothing is deleted while the server only observes: {reason}")));
+    }
+    // The directories on a missing disk are not listed, and would stay without their record.
+    let volumes = record.children.iter().filter_map(|child| child.spec_of::<Volume>());
+    for path in Vec::from_iter(volumes.map(|volume| volume.path.clone())) {
+        let state = backends.volumes.inspect(&DataDir { instance: uid.to_owned(), path }).await;
+        if let DataDirState::DiskMissing(disk) = state.map_err(unavailable)? {
+            return Err(unavailable(format!("its data is on the disk {disk}; connect that, and try again")));
+        }
+    }
+    for listed in data_dirs {
+        backends.volumes.remove(&listed.data_dir, &listed.marker).await.map_err(unavailable)?;
+        if store.is_uid_reserved(&listed.marker) {
+            store.release_uid(&listed.marker).await.map_err(unavailable)?;
+        }
+    }
+    backends.instance_files.remove_files(uid).await.map_err(unavailable)
 }
