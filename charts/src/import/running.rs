@@ -1,23 +1,28 @@
 //! Converts an app that has run before, so that it continues on its data with the same settings.
 //!
 //! Its model is a compose file as `docker compose config` prints it, in which every mount is a path of this machine.
-//! [`containers`] makes one from what Docker reports, and [`installation`] from the files of another platform.
+//! [`containers`] makes one from what Docker reports, [`together`] from several projects, and [`installation`] from the
+//! files of another platform.
 //!
 //! The importer decides about ports, permissions and all that Hearth cannot run. It guesses about variables and mounts,
-//! which are known here, so those are taken out before it runs and put back afterwards.
+//! which are known here, so those are taken out before it runs and put back afterwards. [`pages`] adds further
+//! addresses, from what [`proxied`] and [`proxy_files`] find out about the owner's proxy.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use hearth_meta::{Problem, Text, text};
 use serde_json::{Value, json};
 
+use self::pages::{Addresses, Page, Survey};
 use self::ports::{PortUse, PublishedPort};
+use self::proxied::ProxiedPort;
 use super::review::neighbours;
 use super::variables::names;
 use super::volumes::{self, DataFolders, HostPath};
 use super::{
     ImportReport, ImportRequest, ImportResult, ImportedPackage, ReportEntry, images, render, run, values,
 };
+use crate::node::Node;
 use crate::package::{
     Access, COMPOSE_FILE, DataClass, DataPath, FolderAccess, Need, PackageSpec, Question, QuestionType,
     RequestedFolder,
@@ -25,8 +30,12 @@ use crate::package::{
 use crate::yaml;
 
 pub mod containers;
+pub mod together;
 pub mod installation;
 pub mod ports;
+pub mod proxy_files;
+pub mod proxied;
+pub mod pages;
 #[cfg(test)]
 mod tests;
 
@@ -57,6 +66,9 @@ pub struct Converted {
     pub published_ports: Vec<PublishedPort>,
     /// Whether its main service is a database server, which runs for other programs.
     pub is_database: bool,
+    /// The containers of all its database servers.
+    pub databases: Vec<String>,
+    pub addresses: Addresses,
     pub notes: Vec<Text>,
     pub warnings: Vec<Text>,
 }
@@ -89,6 +101,11 @@ fn unescape(value: &Value) -> String {
     text(value).replace("$$", "$")
 }
 
+/// As much of a service as [`images`] needs.
+fn image_of(service: &Value) -> Node {
+    render::map([("image", render::text(text(&service["image"])))])
+}
+
 /// The paths with data or settings. Devices, sockets and other parts of the machine are left to the importer.
 #[must_use]
 pub fn mounted_paths(model: &Value) -> Vec<MountedPath> {
@@ -119,16 +136,83 @@ pub fn convert(
     treatments: &BTreeMap<String, Treatment>,
     usage: &PortUse,
 ) -> Result<Converted, Vec<Problem>> {
-    let (mut package, report) = import_bare(name, model, treatments, usage)?;
+    let proxied = proxied::find(model, &usage.proxies);
+    let (mut package, mut report) = import_bare(name, model, treatments, usage, &proxied)?;
     let compose =
         yaml::parse_documents(COMPOSE_FILE, &package.compose)?.pop().map(|it| it.value).unwrap_or_default();
+    let published_ports = ports::list_published(model, &package.file.spec, usage);
+    let (spec, published) = (&package.file.spec, published_ports.as_slice());
+    let survey = Survey { app: name, model, compose: &compose, spec, usage, proxied: &proxied, published };
+    let (addresses, lost_names) = survey.plan();
+    let closed_page = survey.find_closed_page(&addresses.pages);
+    remove_advice_for_pages(&mut report, &addresses.pages);
+    let (directories, restored) = restore(&mut package, compose, model, treatments);
+    let mut warnings = Vec::from_iter(report.warnings.iter().map(ReportEntry::to_text));
+    warnings.extend(restored.into_iter().chain(lost_names));
+    let spec = &mut package.file.spec;
+    spec.health_deadline_seconds = Some(HEALTH_DEADLINE_SECONDS);
+    // Its accounts exist already.
+    spec.first_sign_in = None;
+    let web_port = find_web_port(model, spec);
+    ports::keep_published(spec, &published_ports);
+    warnings.extend(ports::offer_unpublished(model, spec, &published_ports, &addresses.pages, usage));
+    if usage.main_port.is_some() && !is_page_published(spec, &published_ports) {
+        spec.access = Access::Household;
+    }
+    if let Some(service) = closed_page.filter(|_| spec.access != Access::Household) {
+        spec.access = Access::Household;
+        warnings.push(text!(
+            PagesProtectedByDefault,
+            "Hearth's sign-in protects all its pages by default, because {service} was not open to all devices, or your \
+             proxy may have asked for a password there. Apps on phones and televisions cannot pass that sign-in."
+        ));
+    }
+    let is_server = |service: &Value| images::database(&image_of(service)).is_some();
+    let is_database = is_server(&model["services"][&spec.main_service]);
+    let servers = entries(&model["services"]).filter(|(_, service)| is_server(service));
+    let databases = servers.map(|(_, service)| text(&service["container_name"]).to_owned()).collect();
+    // It is the original that uses such a port. The plan names each one that closes.
+    let mut notes = report.notes();
+    notes.retain(|note| note.find_param("OtherPortRequested", "published").is_none());
+    Ok(Converted {
+        package,
+        directories,
+        web_port,
+        published_ports,
+        is_database,
+        databases,
+        addresses,
+        notes,
+        warnings,
+    })
+}
+
+/// The importer knows of one address only, and advises to grant the ports of other pages.
+fn remove_advice_for_pages(report: &mut ImportReport, pages: &[Page]) {
+    let is_about = |entry: &ReportEntry, page: &Page| {
+        let port = entry.reason.find_param("PortPageUnreachable", "port");
+        entry.field == format!("services.{}.labels", page.service)
+            && (port == Some(page.port.to_string().as_str())
+                || entry.reason.code() == Some("ServicePageUnreachable"))
+    };
+    report.warnings.retain(|entry| !pages.iter().any(|page| is_about(entry, page)));
+    report.notable.retain(|entry| pages.is_empty() || entry.reason.code() != Some("MainServiceGuessed"));
+}
+
+/// Puts variables and mounts into the package. Returns the data directory of each path that is copied, and the warnings.
+fn restore(
+    package: &mut ImportedPackage,
+    compose: Value,
+    model: &Value,
+    treatments: &BTreeMap<String, Treatment>,
+) -> (BTreeMap<String, String>, Vec<Text>) {
     let mut restorer = Restorer {
         compose,
         spec: &mut package.file.spec,
         secrets: BTreeMap::new(),
         folders: DataFolders::default(),
         directories: BTreeMap::new(),
-        warnings: report.warnings.iter().map(ReportEntry::to_text).collect(),
+        warnings: Vec::new(),
     };
     let passwords = find_passwords(model);
     for (service, fields) in entries(&model["services"]) {
@@ -148,23 +232,7 @@ pub fn convert(
             "A command has a password, which everybody who may read the app's settings can see."
         ));
     }
-    let spec = &mut package.file.spec;
-    spec.health_deadline_seconds = Some(HEALTH_DEADLINE_SECONDS);
-    // Its accounts exist already.
-    spec.first_sign_in = None;
-    let published_ports = ports::list_published(model, spec, usage);
-    let web_port = find_web_port(model, spec);
-    ports::keep_published(spec, &published_ports);
-    warnings.extend(ports::offer_unpublished(model, spec, &published_ports, usage));
-    if usage.main_port.is_some() && !is_page_published(spec, &published_ports) {
-        spec.access = Access::Household;
-    }
-    let image = render::text(text(&model["services"][&spec.main_service]["image"]));
-    let is_database = images::database(&render::map([("image", image)])).is_some();
-    // It is the original that uses such a port. The plan names each one that closes.
-    let mut notes = report.notes();
-    notes.retain(|note| note.find_param("OtherPortRequested", "published").is_none());
-    Ok(Converted { package, directories, web_port, published_ports, is_database, notes, warnings })
+    (directories, warnings)
 }
 
 /// Imports the model without its variables and mounts.
@@ -173,6 +241,7 @@ fn import_bare(
     model: &Value,
     treatments: &BTreeMap<String, Treatment>,
     usage: &PortUse,
+    proxied: &[ProxiedPort],
 ) -> Result<(ImportedPackage, ImportReport), Vec<Problem>> {
     let mut bare = model.clone();
     for (service, fields) in bare["services"].as_object_mut().into_iter().flatten() {
@@ -184,8 +253,9 @@ fn import_bare(
             mounts.retain(|mount| !treatments.contains_key(&unescape(&mount["source"])));
         }
     }
+    ports::expose_proxied(&mut bare, proxied);
     if usage.main_port.is_none() {
-        ports::narrow_exposed(&mut bare, usage);
+        ports::narrow_exposed(&mut bare, usage, proxied);
     }
     let files = BTreeMap::from([(COMPOSE_FILE.to_owned(), yaml::to_string(&bare).into_bytes())]);
     let request = ImportRequest { file: COMPOSE_FILE, files: &files, name: Some(name), folder: None };
@@ -336,10 +406,10 @@ impl Restorer<'_> {
                 let volume = mount["x-volume"]
                     .as_str()
                     .map(|name| if name.is_empty() { anonymous() } else { name.to_owned() });
-                let directory = self
-                    .directories
-                    .entry(path.clone())
-                    .or_insert_with(|| self.folders.assign(volume.as_ref().unwrap_or(&path)));
+                // The directory is named after the volume, but volumes of two projects may have the same name.
+                let named = volume.map_or_else(|| path.clone(), |volume| format!("{path}/{volume}"));
+                let directory =
+                    self.directories.entry(path.clone()).or_insert_with(|| self.folders.assign(&named));
                 let source = format!("./{directory}");
                 if self.spec.data.iter().all(|data| data.path != source) {
                     self.spec.data.push(DataPath { path: source.clone(), class: *class });

@@ -1,4 +1,5 @@
-//! Containers on the same Docker that are not Hearth's, for moving them in. `source` is that of an Import.
+//! Containers on the same Docker that are not Hearth's, for moving them in. `source` is that of an Import, and
+//! may have several parts.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -54,6 +55,9 @@ impl Observation for Connections {}
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Neighbour {
     pub name: String,
+    /// Its project, or itself, as [`OtherContainers::list`] names it. Empty if an earlier agent has answered.
+    #[serde(default)]
+    pub source: String,
     /// The containers of the source that it is connected with.
     pub connected: Vec<String>,
     /// Whether its variables, command or links name one of them, or it uses the network stack of one.

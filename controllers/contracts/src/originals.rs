@@ -41,11 +41,28 @@ pub async fn caller_is_a_neighbour_while_it_runs(
     };
     let neighbour = |name: &str, connected: &str| Neighbour {
         name: name.into(),
+        source: format!("container:{name}"),
         connected: vec![connected.into()],
         ..Neighbour::default()
     };
     assert_eq!(neighbours(callee).await, [Neighbour { is_caller: true, ..neighbour(caller, callee) }]);
     assert_eq!(neighbours(caller).await, [Neighbour { is_called: true, ..neighbour(callee, caller) }]);
+    group_stops_and_resumes_as_one(containers, &format!("container:{caller}+container:{callee}")).await;
     assert_eq!(containers.stop(&format!("container:{caller}")).await, Ok(()));
     assert_eq!(neighbours(callee).await, Vec::<Neighbour>::new());
+}
+
+/// The source has two running containers, which are connected only with each other.
+async fn group_stops_and_resumes_as_one(containers: &dyn OtherContainers, source: &str) {
+    let states = async || -> Vec<OriginalContainer> {
+        containers.inspect(source).await.expect("it can be read").iter().map(OtherContainer::state).collect()
+    };
+    let count_running = |states: &[OriginalContainer]| states.iter().filter(|state| state.running).count();
+    let before = states().await;
+    assert_eq!(count_running(&before), 2);
+    assert_eq!(containers.find_connections(source).await.map(|found| found.neighbours), Ok(Vec::new()));
+    assert_eq!(containers.stop(source).await, Ok(()));
+    assert_eq!(count_running(&states().await), 0);
+    assert_eq!(containers.resume(source, &before).await, Ok(()));
+    assert_eq!(states().await, before);
 }

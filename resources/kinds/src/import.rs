@@ -28,7 +28,7 @@ use crate::kind::{Kind, Placement, Rights};
 )]
 pub struct ImportSpec {
     /// The original: `compose:PROJECT`, `container:NAME`, or `casaos:`, `runtipi:` or `umbrel:` with the folder of an
-    /// installed app. `hearth import --running` lists them.
+    /// installed app. `hearth import --running` lists them. Projects and containers that become one app are joined by `+`.
     pub source: String,
     /// What a person has confirmed. Without it, the original is only read.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -152,6 +152,8 @@ pub enum Original<'a> {
     Container(&'a str),
     /// With the folder of the app.
     Installation(Platform, &'a str),
+    /// Several projects and containers that become one app, with the whole source.
+    Group(&'a str),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -182,6 +184,13 @@ impl<'a> Original<'a> {
     pub fn parse(source: &'a str) -> Option<Self> {
         let (kind, rest) =
             source.split_once(':').filter(|_| source.len() <= 1000 && !source.contains(char::is_control))?;
+        if matches!(kind, "compose" | "container") && rest.contains(JOINER) {
+            let is_valid = |(index, part): (usize, &'a str)| {
+                matches!(Self::parse(part), Some(Self::Project(_) | Self::Container(_)))
+                    && source.split(JOINER).take(index).all(|earlier| earlier != part)
+            };
+            return source.split(JOINER).enumerate().all(is_valid).then_some(Self::Group(source));
+        }
         let is_name =
             !rest.is_empty() && rest.chars().all(|c| c.is_ascii_alphanumeric() || "_.-".contains(c));
         match kind {
@@ -194,9 +203,13 @@ impl<'a> Original<'a> {
         }
     }
 
+    /// A group has the name of its first part.
     pub fn name(self) -> &'a str {
-        let (Self::Project(name) | Self::Container(name) | Self::Installation(_, name)) = self;
-        name.rsplit('/').next().unwrap_or_default()
+        match self {
+            Self::Project(name) | Self::Container(name) => name,
+            Self::Installation(_, folder) => folder.rsplit('/').next().unwrap_or_default(),
+            Self::Group(source) => source.split([':', JOINER]).nth(1).unwrap_or_default(),
+        }
     }
 
     /// Such as `the Compose project photos`.
@@ -207,8 +220,43 @@ impl<'a> Original<'a> {
             Self::Installation(platform, folder) => {
                 text!(AppOfPlatform, "the app of {platform} in {folder}", platform = platform.title())
             }
+            Self::Group(source) => {
+                let both = |first: Text, second: Text| text!(OriginalsTogether, "{first} and {second}");
+                let described = source.split(JOINER).filter_map(Self::parse).map(Self::describe);
+                described.reduce(both).unwrap_or_default()
+            }
         }
     }
+}
+
+/// No name of a project or a container contains it.
+const JOINER: char = '+';
+
+/// The sources that a group consists of. Any other source is its only part.
+pub fn parts(source: &str) -> Vec<&str> {
+    match Original::parse(source) {
+        Some(Original::Group(_)) => source.split(JOINER).collect(),
+        _ => vec![source],
+    }
+}
+
+/// Whether two sources have a part in common.
+pub fn overlaps(source: &str, other: &str) -> bool {
+    let others = parts(other);
+    parts(source).iter().any(|part| others.contains(part))
+}
+
+/// The source that has the parts of all these, each once. `None` if they cannot move in together.
+pub fn join<'a>(sources: impl IntoIterator<Item = &'a str>) -> Option<String> {
+    let mut all = Vec::new();
+    for part in sources.into_iter().flat_map(parts) {
+        if !all.contains(&part) {
+            all.push(part);
+        }
+    }
+    let source = all.join(&JOINER.to_string());
+    let is_valid = Original::parse(&source).is_some() && parts(&source) == all;
+    is_valid.then_some(source)
 }
 
 /// What the approver of an Import agrees to.
@@ -256,5 +304,34 @@ impl Kind for Import {
         ];
         let broken = rules.into_iter().filter(|(is_broken, ..)| *is_broken);
         broken.map(|(_, field, message)| Problem::new(field, message)).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Original, join, parts, sentence};
+
+    #[test]
+    fn only_projects_and_containers_form_a_group() {
+        for (sources, expected) in [
+            (vec!["compose:forge", "container:db"], Some("compose:forge+container:db")),
+            (vec!["compose:forge+container:db", "container:db"], Some("compose:forge+container:db")),
+            (vec!["umbrel:/mnt/a+b"], Some("umbrel:/mnt/a+b")),
+            (vec!["umbrel:/mnt/notes", "compose:forge"], None),
+            (vec!["compose:forge", "umbrel:/mnt/notes"], None),
+            (vec!["compose:forge", ""], None),
+        ] {
+            assert_eq!(join(sources.iter().copied()).as_deref(), expected, "{sources:?}");
+        }
+        for invalid in ["compose:a+", "compose:a+b", "compose:a+compose:a"] {
+            assert_eq!((Original::parse(invalid), parts(invalid)), (None, vec![invalid]));
+        }
+    }
+
+    #[test]
+    fn approver_reads_every_part_of_a_group() {
+        let source = "compose:forge+container:db";
+        assert_eq!(Original::parse(source).map(Original::name), Some("forge"));
+        assert!(sentence(source).contains("the Compose project forge and the container db"));
     }
 }

@@ -2,6 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use hearth_charts::import::running::pages::{HostNameRequest, PageRequest};
 use hearth_charts::package::{FirstSignIn, Need, Question};
 use hearth_kinds::App;
 use hearth_kinds::access::Access;
@@ -42,6 +43,15 @@ pub struct PlanRequest {
     /// For an Import: the names of the plan's `losses` that a person accepts.
     #[serde(default, rename = "acceptLoss", skip_serializing_if = "BTreeSet::is_empty")]
     pub accept_loss: BTreeSet<String>,
+    /// For an Import: further pages, beside those that the plan proposes.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub pages: Vec<PageRequest>,
+    /// For an Import: host names, beside those that Hearth has learned from the owner's proxy.
+    #[serde(default, rename = "hostNames", skip_serializing_if = "Vec::is_empty")]
+    pub host_names: Vec<HostNameRequest>,
+    /// For an Import: the names of proposed pages and host names that the app does not get.
+    #[serde(default, rename = "leaveOut", skip_serializing_if = "BTreeSet::is_empty")]
+    pub leave_out: BTreeSet<String>,
     /// Name of the app; by default that of the package, with a number if it is taken.
     pub name: Option<String>,
     pub namespace: Option<String>,
@@ -174,6 +184,9 @@ pub struct Loss {
     #[schemars(!flatten, with = "Text")]
     pub sentence: Text,
     pub is_accepted: bool,
+    /// The source of an Import that keeps the connection, because all that is connected moves in as one app.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub joint_source: Option<String>,
 }
 
 /// An app that runs without Hearth, in the answer of `GET /hearth/v1/originals`.

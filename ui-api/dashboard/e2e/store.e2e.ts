@@ -117,3 +117,40 @@ test('an app moves in, and back', async ({ ownHome }) => {
   await page.getByRole('button', { name: 'Forget this attempt' }).click();
   await expect(page.getByText('This is the container films.')).toBeVisible();
 });
+
+test('two projects move in as one app, with a page and a host name', async ({ ownHome }) => {
+  const original = (name: string, port: string, Env: string[]) => {
+    const container = {
+      Id: '0123456789ab',
+      Name: `/${name}`,
+      State: { Running: true },
+      Config: { Image: `example/${name}:1`, Env },
+      HostConfig: { RestartPolicy: { Name: 'always' }, PortBindings: { '80/tcp': [{ HostPort: port }] } },
+      NetworkSettings: { Networks: { shared: {} } },
+    };
+    return [{ container, image: {}, reference: `example/${name}:1`, internal_networks: [] }];
+  };
+  const containers = {
+    'container:films': original('films', '8096', ['VIRTUAL_HOST=films.home.arpa']),
+    'container:requests': original('requests', '5055', ['FILMS_HOST=films']),
+  };
+  const { page } = await ownHome({ machine: { originals: { containers } } });
+  await page.goto('/store');
+  await page.getByRole('button', { name: 'Move in films' }).click();
+  await page.getByRole('button', { name: 'Move them in together' }).click();
+  const plan = page.getByRole('dialog');
+  await expect(plan.getByLabel('An address for the page requests')).toBeChecked();
+  await expect(plan).toContainText('In your proxy, pass films.home.arpa to port');
+  await plan.getByLabel('Keep the name films.home.arpa').uncheck();
+  await expect(plan).toContainText('The name films.home.arpa does not move in.');
+
+  await plan.getByText('Add a page or a host name').click();
+  await plan.getByLabel('Host name', { exact: true }).fill('ask.home.arpa');
+  await plan.getByLabel('Its page', { exact: true }).selectOption('requests');
+  await plan.getByRole('button', { name: 'Add the name' }).click();
+  await expect(plan).toContainText('ask.home.arpa It leads to the page requests.');
+  await expect(plan.getByRole('button', { name: 'Stop the original and move in' })).toBeEnabled();
+  await plan.getByRole('button', { name: 'Stop the original and move in' }).click();
+  await expect(page.getByText('It has moved in.')).toBeVisible();
+  await expect(page.getByText('It moves together with films, as one app.')).toBeVisible();
+});

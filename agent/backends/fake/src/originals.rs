@@ -9,7 +9,7 @@ use hearth_backends::other_files::{Installation, OtherPath, ResolvedPath};
 use hearth_backends::snapshots::CopyProgress;
 use hearth_backends::volumes::DataDir;
 use hearth_backends::{BackendError, Op, OtherContainers, OtherFiles};
-use hearth_kinds::import::OriginalContainer;
+use hearth_kinds::import::{OriginalContainer, overlaps};
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
@@ -32,9 +32,13 @@ pub struct Originals {
 impl Originals {
     fn users(&self, path: &str) -> impl Iterator<Item = (&String, OriginalContainer)> {
         let all = self.containers.iter().flat_map(|(source, all)| all.iter().map(move |it| (source, it)));
-        let overlaps = move |own: &str| Path::new(own).starts_with(path) || Path::new(path).starts_with(own);
-        let users = all.filter(move |(_, container)| container.mounted_paths().any(overlaps));
+        let is_nested = move |own: &str| Path::new(own).starts_with(path) || Path::new(path).starts_with(own);
+        let users = all.filter(move |(_, container)| container.mounted_paths().any(is_nested));
         users.map(|(source, container)| (source, container.state())).filter(|(_, state)| state.running)
+    }
+
+    fn containers_mut(&mut self, source: &str) -> impl Iterator<Item = &mut OtherContainer> {
+        self.containers.iter_mut().filter(move |(own, _)| overlaps(source, own)).flat_map(|(_, all)| all)
     }
 
     /// A running program listens on every port.
@@ -43,7 +47,7 @@ impl Originals {
         for (its_source, containers) in &self.containers {
             for found in containers {
                 let state = found.state();
-                if its_source == source {
+                if overlaps(source, its_source) {
                     own.push(found.container.clone());
                     if state.running {
                         open_ports.insert(state.name, neighbours::tcp_ports(&found.container));
@@ -78,13 +82,17 @@ impl OtherContainers for Machine {
     }
 
     async fn inspect(&self, source: &str) -> Result<Vec<OtherContainer>, BackendError> {
-        let find = |originals: &Originals| originals.containers.get(source).cloned().unwrap_or_default();
+        let find = |originals: &Originals| -> Vec<OtherContainer> {
+            let own = originals.containers.iter().filter(|(own, _)| overlaps(source, own));
+            own.flat_map(|(_, all)| all.clone()).collect()
+        };
         self.call(Op::InspectOtherContainers, source, |state| Ok(find(&state.originals))).await
     }
 
     async fn find_users(&self, source: &str, path: &str) -> Result<Vec<String>, BackendError> {
         self.call(Op::FindOtherUsers, source, |state| {
-            Ok(state.originals.users(path).filter(|(own, _)| *own != source).map(|(_, it)| it.name).collect())
+            let others = state.originals.users(path).filter(|(own, _)| !overlaps(source, own));
+            Ok(others.map(|(_, it)| it.name).collect())
         })
         .await
     }
@@ -95,13 +103,7 @@ impl OtherContainers for Machine {
 
     async fn stop(&self, source: &str) -> Result<(), BackendError> {
         self.call(Op::StopOtherContainers, source, |state| {
-            state
-                .originals
-                .containers
-                .get_mut(source)
-                .into_iter()
-                .flatten()
-                .for_each(|it| set_state(it, "no", false));
+            state.originals.containers_mut(source).for_each(|it| set_state(it, "no", false));
             Ok(())
         })
         .await
@@ -109,7 +111,7 @@ impl OtherContainers for Machine {
 
     async fn resume(&self, source: &str, before: &[OriginalContainer]) -> Result<(), BackendError> {
         self.call(Op::ResumeOtherContainers, source, |state| {
-            for container in state.originals.containers.get_mut(source).into_iter().flatten() {
+            for container in state.originals.containers_mut(source) {
                 if let Some(before) = before.iter().find(|before| before.name == container.state().name) {
                     set_state(container, &before.restart, before.running);
                 }

@@ -9,6 +9,7 @@ use super::{entries, items, text};
 use crate::compose::escaped;
 
 /// One container.
+#[derive(Clone, Copy)]
 pub struct Inspected<'a> {
     /// As `docker container inspect` prints it.
     pub container: &'a Value,
@@ -48,7 +49,7 @@ const IMAGE_FIELDS: [(&str, &str); 5] = [
 ];
 const DEFAULT_SHM_BYTES: i64 = 64 << 20;
 
-/// The model, and what it leaves out.
+/// The model of one project, and what it leaves out.
 #[must_use]
 pub fn model(containers: &[Inspected<'_>]) -> (Value, Vec<Text>) {
     let (mut services, mut networks, mut warnings) = (Map::new(), Map::new(), Vec::new());
@@ -106,6 +107,14 @@ fn label<'a>(inspected: &Inspected<'a>, name: &str) -> &'a str {
     text(&inspected.container["Config"]["Labels"][format!("com.docker.compose.{name}")])
 }
 
+/// `compose:PROJECT`, or `container:NAME` if it belongs to none.
+pub(super) fn project_of(inspected: &Inspected<'_>) -> String {
+    match (label(inspected, "project"), label(inspected, "oneoff")) {
+        ("", _) | (_, "") => format!("container:{}", container_name(inspected)),
+        (project, _) => format!("compose:{project}"),
+    }
+}
+
 fn service_name<'a>(inspected: &Inspected<'a>) -> &'a str {
     let name = Some(label(inspected, "service"));
     name.filter(|it| !it.is_empty() && !label(inspected, "oneoff").is_empty())
@@ -118,7 +127,7 @@ fn stack_owner<'a, 'b>(all: &'b [Inspected<'a>], inspected: &Inspected<'_>) -> O
     all.iter().find(|other| text(&other.container["Id"]) == owner || container_name(other) == owner)
 }
 
-fn container_name<'a>(inspected: &Inspected<'a>) -> &'a str {
+pub(super) fn container_name<'a>(inspected: &Inspected<'a>) -> &'a str {
     text(&inspected.container["Name"]).trim_start_matches('/')
 }
 

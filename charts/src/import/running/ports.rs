@@ -1,7 +1,7 @@
 //! The ports of an app that has run: which of them has its pages, and which stay open.
 //!
 //! A container exposes all that its image does, also where a setting has moved the page. So a published port goes first,
-//! unless another project may call an exposed one that answers.
+//! unless another project may call an exposed one that answers. A port to which a proxy is known to lead counts as published.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -9,6 +9,8 @@ use hearth_meta::Text;
 use serde_json::Value;
 
 use super::installation::UMBREL_PROXY;
+use super::pages::{Choices, Page};
+use super::proxied::{ProxiedPort, Proxy};
 use super::{entries, items, text};
 use crate::import::main_service::{may_have_page, most_likely_port};
 use crate::package::{Need, PackageSpec, PortProtocol, RequestedPort};
@@ -22,6 +24,10 @@ pub struct PortUse {
     pub open: BTreeMap<String, BTreeSet<u16>>,
     /// The containers that other projects can call.
     pub shared: BTreeSet<String>,
+    pub proxies: Vec<Proxy>,
+    /// The host names that Hearth answers already.
+    pub taken_names: BTreeSet<String>,
+    pub choices: Choices,
 }
 
 /// A port of the machine that leads to the original.
@@ -45,6 +51,8 @@ struct Pages {
     exposed: Vec<u16>,
     /// Empty if none answers, or that is unknown.
     open: Vec<u16>,
+    /// Whether it is known which of them answer.
+    is_probed: bool,
     is_shared: bool,
 }
 
@@ -59,6 +67,7 @@ impl Pages {
             published: published.filter(|port| may_have_page(*port)).collect(),
             exposed: exposed.filter(|port| may_have_page(*port)).collect(),
             open: open.filter(|port| may_have_page(*port)).collect(),
+            is_probed: containers.iter().any(|name| usage.open.contains_key(*name)),
             is_shared: containers.iter().any(|name| usage.shared.contains(*name)),
         }
     }
@@ -90,20 +99,67 @@ fn is_of_main(model: &Value, service: &str, spec: &PackageSpec) -> bool {
     [spec.main_service.as_str(), stack_owner(model, &spec.main_service), UMBREL_PROXY].contains(&service)
 }
 
+/// The ports of a service that may have pages, and to which a proxy leads.
+fn proxied_pages(proxied: &[ProxiedPort], service: &str) -> BTreeSet<u16> {
+    proxied.iter().filter(|it| it.service == service && may_have_page(it.port)).map(|it| it.port).collect()
+}
+
+/// A proxy may lead to a port that the image does not expose.
+pub(super) fn expose_proxied(model: &mut Value, proxied: &[ProxiedPort]) {
+    for (service, fields) in model["services"].as_object_mut().into_iter().flatten() {
+        let mut missing = proxied_pages(proxied, service);
+        missing.retain(|port| items(&fields["expose"]).all(|known| text(known) != port.to_string()));
+        if !missing.is_empty() {
+            let added = missing.into_iter().map(|port| Value::from(port.to_string()));
+            fields["expose"] = items(&fields["expose"]).cloned().chain(added).collect();
+        }
+    }
+}
+
 /// Removes the exposed ports that must not become the port of the pages.
-pub(super) fn narrow_exposed(model: &mut Value, usage: &PortUse) {
+pub(super) fn narrow_exposed(model: &mut Value, usage: &PortUse, proxied: &[ProxiedPort]) {
     let services = Vec::from_iter(entries(&model["services"]).map(|(name, _)| name.clone()));
     for service in services {
-        let pages = Pages::new(model, &service, usage);
+        let (pages, proxied) = (Pages::new(model, &service, usage), proxied_pages(proxied, &service));
+        let is_candidate = |port: u16| {
+            if proxied.is_empty() {
+                pages.is_candidate(port)
+            } else {
+                proxied.contains(&port) || pages.published.contains(&port)
+            }
+        };
         if let Some(exposed) = model["services"][&service].get_mut("expose").and_then(Value::as_array_mut) {
             exposed.retain(|port| {
-                text(port)
-                    .parse::<u16>()
-                    .ok()
-                    .is_none_or(|port| !may_have_page(port) || pages.is_candidate(port))
+                text(port).parse::<u16>().ok().is_none_or(|port| !may_have_page(port) || is_candidate(port))
             });
         }
     }
+}
+
+pub(super) fn has_answered(model: &Value, service: &str, port: u16, usage: &PortUse) -> bool {
+    let containers =
+        [service, stack_owner(model, service)].map(|name| &model["services"][name]["container_name"]);
+    containers.iter().filter_map(|name| usage.open.get(text(name))).any(|open| open.contains(&port))
+}
+
+/// Whether the port was tried, and did not answer.
+pub(super) fn is_silent(model: &Value, service: &str, port: u16, usage: &PortUse) -> bool {
+    let pages = Pages::new(model, service, usage);
+    pages.is_probed && pages.exposed.contains(&port) && !pages.open.contains(&port)
+}
+
+/// The port at which people have likely opened a service: a published one, or else one that another project can call.
+pub(super) fn guess_page(model: &Value, service: &str, usage: &PortUse) -> Option<u16> {
+    // The ports that a VPN publishes are those of the services in its network stack.
+    let is_user = |other: &String| other != service && stack_owner(model, other) == service;
+    if entries(&model["services"]).any(|(other, _)| is_user(other)) {
+        return None;
+    }
+    let Pages { mut published, mut exposed, open, is_probed, is_shared } = Pages::new(model, service, usage);
+    exposed.retain(|port| !is_probed || open.contains(port));
+    published.retain(|port| !is_probed || open.contains(port));
+    published.retain(|port| stack_owner(model, service) == service || exposed.contains(port));
+    most_likely_port(&published).or_else(|| most_likely_port(&exposed).filter(|_| is_shared))
 }
 
 pub(super) fn list_published(model: &Value, spec: &PackageSpec, usage: &PortUse) -> Vec<PublishedPort> {
@@ -145,22 +201,26 @@ pub(super) fn keep_published(spec: &mut PackageSpec, published: &[PublishedPort]
     }
 }
 
-/// Offers a port for each page that only other containers reach, and returns a warning for each. The owner's proxy may
-/// have asked for a password there, so none is granted by default.
+/// Offers a port for each page that only other containers reach and that gets no address, and returns a warning for each.
+/// The owner's proxy may have asked for a password there, so none is granted by default.
 pub(super) fn offer_unpublished(
     model: &Value,
     spec: &mut PackageSpec,
     published: &[PublishedPort],
+    further: &[Page],
     usage: &PortUse,
 ) -> Vec<Text> {
     let mut warnings = Vec::new();
     for (service, _) in entries(&model["services"]) {
         let pages = Pages::new(model, service, usage);
         let main_port = spec.main_port.filter(|_| is_of_main(model, service, spec));
-        let has_page = main_port.is_some() || pages.has_published();
+        let own =
+            further.iter().filter(|page| stack_owner(model, &page.service) == stack_owner(model, service));
+        let served = Vec::from_iter(own.map(|page| page.port).chain(main_port));
+        let has_page = !served.is_empty() || pages.has_published();
         let is_hidden = |port: &u16| {
             let is_likely = pages.open.contains(port) || pages.open.is_empty() && !has_page;
-            pages.is_shared && is_likely && !pages.published.contains(port) && Some(*port) != main_port
+            pages.is_shared && is_likely && !pages.published.contains(port) && !served.contains(port)
         };
         let hidden = Vec::from_iter(pages.exposed.iter().copied().filter(is_hidden));
         let Some(port) = most_likely_port(&hidden) else { continue };

@@ -5,6 +5,7 @@ use serde_json::{Value, json};
 
 use super::containers::{self, Inspected};
 use super::installation::{self, Installed};
+use super::pages::Choices;
 use super::ports::PortUse;
 use super::{Converted, Treatment, convert, mounted_paths};
 use crate::admit::{self, AdmittedApp, ValuePart};
@@ -34,7 +35,7 @@ fn model_of(containers: &[Value]) -> Value {
     containers::model(&Vec::from_iter(containers.iter().map(inspect))).0
 }
 
-fn admitted(Converted { package, .. }: &Converted) -> AdmittedApp {
+pub(super) fn admitted(Converted { package, .. }: &Converted) -> AdmittedApp {
     let values =
         package.file.spec.questions.iter().map(|it| (it.name.clone(), admit::Value::Secret)).collect();
     let files = [(COMPOSE_FILE.to_owned(), package.compose.clone().into_bytes())].into();
@@ -155,7 +156,7 @@ fn container_of_another_project_is_named() {
 }
 
 /// `published` has the port of the machine and that of the container.
-fn with_ports(service: &str, image: &str, exposed: &[u16], published: &[(u16, u16)]) -> Value {
+pub(super) fn with_ports(service: &str, image: &str, exposed: &[u16], published: &[(u16, u16)]) -> Value {
     let exposed = Value::from_iter(exposed.iter().map(|port| (format!("{port}/tcp"), json!({}))));
     let binding =
         |(host, port): &(u16, u16)| (format!("{port}/tcp"), json!([{ "HostPort": host.to_string() }]));
@@ -163,7 +164,7 @@ fn with_ports(service: &str, image: &str, exposed: &[u16], published: &[(u16, u1
     container(service, json!({ "Image": image, "Cmd": ["serve"], "ExposedPorts": exposed }), host, json!([]))
 }
 
-fn converted(containers: &[Value], usage: &PortUse) -> Converted {
+pub(super) fn converted(containers: &[Value], usage: &PortUse) -> Converted {
     convert("git", &model_of(containers), &BTreeMap::new(), usage).unwrap()
 }
 
@@ -220,14 +221,15 @@ fn chosen_port_decides_the_main_service() {
 }
 
 #[test]
-fn published_ports_stay_and_hidden_page_is_offered() {
+fn published_ports_stay_and_page_left_out_is_offered() {
     let containers = [
         with_ports("web", "loader:1", &[], &[(8080, 8080)]),
         with_ports("db", "postgres:17", &[5432], &[(5432, 5432)]),
         with_ports("feeds", "reader:1", &[8080], &[]),
     ];
-    let found =
-        converted(&containers, &PortUse { shared: ["git-feeds-1".into()].into(), ..PortUse::default() });
+    let choices = Choices { left_out: ["feeds".into()].into(), ..Choices::default() };
+    let usage = PortUse { shared: ["git-feeds-1".into()].into(), choices, ..PortUse::default() };
+    let found = converted(&containers, &usage);
     let requests = found.package.file.spec.permissions.ports.iter();
     assert_eq!(
         Vec::from_iter(requests.map(|it| (it.service.as_deref(), it.host_port, it.need))),

@@ -21,6 +21,7 @@ pub fn find(own: &[Value], others: &[Value]) -> Vec<Neighbour> {
     for other in others {
         let mut neighbour = Neighbour {
             name: name_of(other).to_owned(),
+            source: source_of(other),
             has_web_port: has_web_port(other),
             ..Neighbour::default()
         };
@@ -45,6 +46,15 @@ pub fn find(own: &[Value], others: &[Value]) -> Vec<Neighbour> {
 
 pub fn name_of(container: &Value) -> &str {
     text(&container["Name"]).trim_start_matches('/')
+}
+
+/// An image that Compose has built has the label of its project too, but not `oneoff`.
+fn source_of(container: &Value) -> String {
+    let labels = &container["Config"]["Labels"];
+    match labels["com.docker.compose.project"].as_str() {
+        Some(project) if labels["com.docker.compose.oneoff"].is_string() => format!("compose:{project}"),
+        _ => format!("container:{}", name_of(container)),
+    }
 }
 
 /// The container whose network stack this one uses, which usually is itself.

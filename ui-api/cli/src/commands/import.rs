@@ -22,14 +22,18 @@ mod running;
 /// was changed, removed or rejected. `hearth install FILE` does the same without writing the package.
 ///
 /// With --running, Hearth takes over a Compose project, a container, or an app of CasaOS, Runtipi or umbrelOS, with its data.
+/// Several projects and containers that call each other become one app if they are named together.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Examples:\n  hearth import docker-compose.yml -o photos/ --name photos\n  hearth install ./photos\n  hearth import --running\n  hearth import --running photos --dry-run"
+    after_help = "Examples:\n  hearth import docker-compose.yml -o photos/ --name photos\n  hearth install ./photos\n  hearth import --running\n  hearth import --running photos --dry-run\n  hearth import --running forge postgres --host-name git.home.arpa"
 )]
 pub(super) struct Import {
     /// Compose file to convert, or its folder; with --running, the app to move in.
     #[arg(required_unless_present = "running")]
     file: Option<PathBuf>,
+    /// With --running: further projects or containers that become part of the same app.
+    #[arg(value_name = "OTHERS", requires = "running")]
+    others: Vec<String>,
     /// New or empty folder for the package [default: the name of the app].
     #[arg(short, long, value_name = "DIR")]
     output: Option<PathBuf>,
@@ -44,8 +48,9 @@ pub(super) struct Import {
 }
 
 pub(super) async fn move_in(args: Import, client: &crate::client::Client, out: &Output) -> Outcome {
-    let word = args.file.as_ref().map(|word| word.to_string_lossy());
-    running::run(word.as_deref(), args.name, &args.options, client, out).await
+    let first = args.file.map(|word| word.to_string_lossy().into_owned());
+    let words = Vec::from_iter(first.into_iter().chain(args.others));
+    running::run(&words, args.name, &args.options, client, out).await
 }
 
 /// `exit` is for files that cannot be opened. Text that is too large or invalid is rejected.

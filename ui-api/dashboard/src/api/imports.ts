@@ -16,6 +16,17 @@ export function createImport({ name, source }: Original): Promise<unknown> {
   return request(collectionPath('imports'), { method: 'POST', body });
 }
 
+/** The sources of the projects and containers that move in as one app, the first of which names it. */
+export const partsOf = ({ spec: { source } }: Import) =>
+  /^(compose|container):/.test(source) ? source.split('+') : [source];
+
+/** Of several Imports with the same original, one that is carried out goes first, and then one of a group. */
+export function findImport({ source }: Original, imports: Import[]): Import | undefined {
+  const own = imports.filter((it) => partsOf(it).includes(source));
+  const active = own.find(({ spec, status }) => spec.plan && status?.phase !== 'Returned');
+  return active ?? own.find((it) => partsOf(it).length > 1) ?? own[0];
+}
+
 export function undoImport({ metadata }: Import): Promise<unknown> {
   const contentType = 'application/merge-patch+json';
   return request(objectPath('imports', metadata), { method: 'PATCH', contentType, body: { spec: { undo: true } } });

@@ -148,8 +148,11 @@ async fn load_source(
     if let Some(import) = &request.import {
         return originals::load(import, request, access).await.map(|(source, moving)| (source, Some(moving)));
     }
-    if request.main_port.is_some() || !request.accept_loss.is_empty() {
-        return Err(ApiError::bad_request("mainPort and acceptLoss: only together with import"));
+    let lengths =
+        [request.accept_loss.len(), request.pages.len(), request.host_names.len(), request.leave_out.len()];
+    if request.main_port.is_some() || lengths != [0; 4] {
+        let message = "mainPort, acceptLoss, pages, hostNames and leaveOut: only together with import";
+        return Err(ApiError::bad_request(message));
     }
     match source::load(request, &access.state().catalog, access.store()).await {
         Ok(source) => Ok((source, None)),

@@ -4,7 +4,7 @@ use axum::Json;
 use axum::http::StatusCode;
 use hearth_api::List;
 use hearth_api::install::{ListedOriginal, PlanRequest};
-use hearth_backends::{BackendError, Backends};
+use hearth_backends::BackendError;
 use hearth_engine::Key;
 use hearth_kinds::Import;
 use hearth_kinds::import::ImportPhase;
@@ -15,10 +15,11 @@ use super::install::rejection;
 use super::state::{Authorized, ServerAccess};
 use crate::apps::install::moving_in::{self, Move, MoveError};
 use crate::apps::install::source::Source;
+use crate::machine::MachineAccess;
 
 /// `GET /hearth/v1/originals`: only their names.
 pub(super) async fn list(Authorized(access): Authorized) -> Result<Json<List<ListedOriginal>>, ApiError> {
-    Ok(Json(moving_in::list(backends(&access)?).await.map_err(of_backend)?.into_iter().collect()))
+    Ok(Json(moving_in::list(&machine(&access)?.backends).await.map_err(of_backend)?.into_iter().collect()))
 }
 
 /// Reads the original of the Import that a request names.
@@ -43,15 +44,15 @@ pub(super) async fn load(
         let message = format!("import/{name} has been carried out; delete it to try again");
         return Err(ApiError::new(StatusCode::CONFLICT, "Conflict", message));
     }
-    moving_in::load(import, request, access.store(), backends(access)?).await.map_err(|error| match error {
+    let loading = Box::pin(moving_in::load(import, request, access.store(), machine(access)?));
+    loading.await.map_err(|error| match error {
         MoveError::Backend(error) => of_backend(error),
         MoveError::Invalid(problems) => rejection(&problems),
     })
 }
 
-fn backends(access: &ServerAccess) -> Result<&Backends, ApiError> {
-    let backends = access.state().machine.as_ref().map(|machine| &machine.backends);
-    backends.ok_or_else(|| ApiError::bad_request("this server has no machine"))
+fn machine(access: &ServerAccess) -> Result<&MachineAccess, ApiError> {
+    access.state().machine.as_ref().ok_or_else(|| ApiError::bad_request("this server has no machine"))
 }
 
 fn of_backend(error: BackendError) -> ApiError {

@@ -92,6 +92,22 @@ async fn import_opens_paths_as_they_were_approved() {
 }
 
 #[tokio::test]
+async fn approved_project_opens_no_group_that_contains_it() {
+    let test = start().await;
+    test.approve().await;
+    let source = format!("{SOURCE}+compose:vault");
+    let mut errors = vec![test.agent.backends.other_files.inspect(&source, SETTINGS).await.err()];
+    for request in [
+        OtherContainersRequest::InspectOriginal { source: source.clone() },
+        OtherContainersRequest::StopOriginal { source: source.clone() },
+        OtherContainersRequest::ResumeOriginal { source: source.clone(), before: Vec::new() },
+    ] {
+        errors.push(requests::check(&test.agent, &request.into()).await.err());
+    }
+    assert!(errors.iter().all(|it| matches!(it, Some(BackendError::ApprovalRequired(_)))), "{errors:?}");
+}
+
+#[tokio::test]
 async fn link_in_a_former_folder_is_not_read_or_mounted() {
     let test = start().await;
     link(&test, MOVIES, "/srv/private");

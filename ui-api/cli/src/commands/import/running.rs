@@ -6,8 +6,9 @@ use clap::Args;
 use hearth_api::List;
 use hearth_api::install::{ConflictKind, InstallPlan, ListedOriginal, MovedDirectory, PlanRequest};
 use hearth_backends::snapshots::rounded_up;
-use hearth_kinds::import::ImportPhase;
-use hearth_kinds::{Import, ImportSpec, ImportStatus};
+use hearth_charts::import::running::pages::{HostNameRequest, PageRequest};
+use hearth_kinds::import::{ImportPhase, join, overlaps};
+use hearth_kinds::{AppSpec, Import, ImportSpec, ImportStatus};
 use hearth_meta::Reason;
 use http::Method;
 use serde_json::json;
@@ -41,6 +42,15 @@ pub(super) struct RunningOptions {
     /// With --running: the port of the app's pages in its container, if the plan has chosen another.
     #[arg(long, value_name = "PORT", requires = "running")]
     main_port: Option<u16>,
+    /// With --running: give a further page the address APP-NAME.local, such as sync=syncthing:8384; can be repeated.
+    #[arg(long, value_name = "NAME=SERVICE:PORT", requires = "running", value_parser = parse_page)]
+    page: Vec<PageRequest>,
+    /// With --running: answer this host name with the main page, or with a further one; can be repeated.
+    #[arg(long, value_name = "HOST[=PAGE]", requires = "running", value_parser = parse_host_name)]
+    host_name: Vec<HostNameRequest>,
+    /// With --running: a page or host name of the plan that the app does not get; can be repeated.
+    #[arg(long, value_name = "NAME", requires = "running")]
+    leave_out: Vec<String>,
     /// With --running: who may open it: everyone, household, or names such as anna,jonas.
     #[arg(long, value_name = "WHO", requires = "running")]
     access: Option<String>,
@@ -60,16 +70,34 @@ pub(super) struct RunningOptions {
     undo: bool,
 }
 
+fn parse_page(text: &str) -> Result<PageRequest, String> {
+    let parse = || {
+        let (name, rest) = text.split_once('=')?;
+        let (service, port) = rest.rsplit_once(':')?;
+        let port = port.parse::<u16>().ok().filter(|port| *port > 0)?;
+        Some(PageRequest { name: name.to_owned(), service: service.to_owned(), port })
+    };
+    parse().ok_or_else(|| "write NAME=SERVICE:PORT, such as sync=syncthing:8384".to_owned())
+}
+
+fn parse_host_name(text: &str) -> Result<HostNameRequest, String> {
+    let (name, page) = text.split_once('=').map_or((text, None), |(name, page)| (name, Some(page)));
+    if name.is_empty() || page == Some("") {
+        return Err("write HOST or HOST=PAGE, such as sync.home.arpa=sync".to_owned());
+    }
+    Ok(HostNameRequest { name: name.to_owned(), page: page.map(str::to_owned) })
+}
+
 /// Without a word, it lists what can be moved in.
 pub(super) async fn run(
-    word: Option<&str>,
+    words: &[String],
     name: Option<String>,
     options: &RunningOptions,
     client: &Client,
     out: &Output,
 ) -> Outcome {
     let List::<ListedOriginal> { items } = parse_answer(&client.get("/hearth/v1/originals").await?)?;
-    let Some(word) = word else {
+    let [first, others @ ..] = words else {
         out.answer(json!({ "items": items }));
         items
             .iter()
@@ -81,20 +109,21 @@ pub(super) async fn run(
         });
         return Ok(Exit::Done);
     };
-    let original = find(word, items)?;
-    let target = Target::new(find_kind("import")?, "", &original.name);
+    let original = find_all(first, others, &items)?;
     if options.undo {
+        let target = Target::new(find_kind("import")?, "", &find_move(&original, client).await?);
         client.patch(&target, &json!({ "spec": { "undo": true } })).await?;
         return follow(&target, client, out).await;
     }
+    let target = Target::new(find_kind("import")?, "", &original.name);
     let mut stored: Option<Import> =
         client.find(&target).await?.map(|stored| parse_answer(&stored)).transpose()?;
-    if let Some(failed) = stored.take_if(|it| it.spec.source == original.source && attempt::can_repeat(it)) {
+    if let Some(failed) = stored.take_if(|it| attempt::is_replaced_by(it, &original.source)) {
         Box::pin(attempt::remove(&failed, &target, options, client, out)).await?;
     }
     match stored {
         Some(stored) if stored.spec.source != original.source || stored.spec.undo => {
-            return Err(Failure::new(Exit::Conflict, format!("{target} exists"))
+            return Err(Failure::new(Exit::Conflict, format!("{target} exists, for {}", stored.spec.source))
                 .hint(format!("remove it with `hearth delete {target}`")));
         }
         // The command was interrupted, and the server has gone on.
@@ -125,6 +154,9 @@ fn decisions(options: &RunningOptions, client: &Client) -> PlanRequest {
             .flat_map(|(paths, choice)| paths.iter().map(|path| (path.clone(), *choice)))
             .collect(),
         main_port: options.main_port,
+        pages: options.page.clone(),
+        host_names: options.host_name.clone(),
+        leave_out: options.leave_out.iter().cloned().collect(),
         accept_loss: options.accept_loss.iter().cloned().collect(),
         access: options.access.as_deref().map(parse_access),
         grants: options.grants.decisions(),
@@ -132,6 +164,32 @@ fn decisions(options: &RunningOptions, client: &Client) -> PlanRequest {
         storage: options.disk.clone(),
         ..PlanRequest::default()
     }
+}
+
+/// Several become one, with the name of the first.
+fn find_all(first: &str, others: &[String], listed: &[ListedOriginal]) -> Result<ListedOriginal, Failure> {
+    let first = find(first, listed.to_vec())?;
+    let mut sources = vec![first.source.clone()];
+    for word in others {
+        sources.push(find(word, listed.to_vec())?.source);
+    }
+    let source = join(sources.iter().map(String::as_str)).ok_or_else(|| {
+        Failure::usage("these cannot move in together; name only Compose projects and containers, or fewer")
+    })?;
+    Ok(ListedOriginal { source, ..first })
+}
+
+/// The name of the Import that moves the original in, which may have that of another part of its group.
+async fn find_move(original: &ListedOriginal, client: &Client) -> Result<String, Failure> {
+    let path = Target::new(find_kind("import")?, "", &original.name).list_path();
+    let List::<Import> { items } = parse_answer(&client.get(&path).await?)?;
+    let is_active = |import: &Import| {
+        import.spec.plan.is_some()
+            && !attempt::has_ended(import)
+            && overlaps(&import.spec.source, &original.source)
+    };
+    let active = items.into_iter().find(is_active).and_then(|import| import.metadata.name);
+    Ok(active.unwrap_or_else(|| original.name.clone()))
 }
 
 fn find(word: &str, mut originals: Vec<ListedOriginal>) -> Result<ListedOriginal, Failure> {
@@ -218,12 +276,31 @@ async fn install(
 fn print_move(plan: &InstallPlan, out: &Output) {
     out.line("The move:");
     print_directories(plan, out);
-    if let Some((service, port)) = plan.app.spec.main_service.as_ref().zip(plan.app.spec.main_port) {
-        out.line(&format!("  Its address leads to port {port} of {service}; --main-port chooses another"));
-    }
+    print_addresses(&plan.app.spec, out);
     for loss in plan.losses.iter().filter(|loss| loss.is_accepted) {
         out.line(&format!("  Accepted: {}", loss.sentence));
     }
+}
+
+fn print_addresses(spec: &AppSpec, out: &Output) {
+    let print_names = |names: &[String]| {
+        for name in names {
+            out.line(&format!("    Also at {name}; --leave-out {name} drops that"));
+        }
+    };
+    if let Some((service, port)) = spec.main_service.as_ref().zip(spec.main_port) {
+        out.line(&format!("  Its address leads to port {port} of {service}; --main-port chooses another"));
+    }
+    print_names(&spec.host_names);
+    for page in &spec.pages {
+        let (name, port, service) = (&page.name, page.port, &page.service);
+        let host = spec.page_host(page).map(|host| format!(" at {host}")).unwrap_or_default();
+        out.line(&format!(
+            "  The page {name}{host} leads to port {port} of {service}; --leave-out {name} drops it"
+        ));
+        print_names(&page.host_names);
+    }
+    out.line("  --page and --host-name add further addresses");
 }
 
 fn print_directories(plan: &InstallPlan, out: &Output) {
@@ -267,6 +344,7 @@ async fn follow_to_end(target: &Target, client: &Client, out: &Output) -> Outcom
             }
             ImportPhase::Returned | ImportPhase::Preparing if spec.undo => {
                 out.line("The app is stopped; what ran of the original was started again");
+                out.note("if your proxy passes its names to Hearth by now, lead them to the original again");
                 return Ok(Exit::Done);
             }
             _ if phase == ImportPhase::Returned || common.reason == Some(Reason::ImportFailed) => {

@@ -5,9 +5,11 @@ import {
   awaitDeletion,
   createImport,
   deleteImport,
+  findImport,
   findImportedApp,
   loadOriginals,
   type Original,
+  partsOf,
   undoImport,
   useImports,
 } from '../../api/imports';
@@ -42,16 +44,32 @@ export function BringApps() {
       {error && <Failure title={texts.unknown} error={error} onRetry={() => void refetch()} />}
       {data && data.length > 0 && (
         <ul className="shelf moves">
-          {data.map((original) => (
-            <Row
-              key={original.source}
-              original={original}
-              move={imports.find(({ spec }) => spec.source === original.source)}
-            />
-          ))}
+          {data.map((original) => {
+            const move = findImport(original, imports);
+            return move && partsOf(move)[0] !== original.source ? (
+              <PartRow key={original.source} original={original} group={move.metadata.name} />
+            ) : (
+              <Row key={original.source} original={original} move={move} />
+            );
+          })}
         </ul>
       )}
     </section>
+  );
+}
+
+/** The row of its group has the steps. */
+function PartRow({ original, group }: { original: Original; group: string }) {
+  return (
+    <li>
+      <span className="stone low">
+        <Picture name={original.name} />
+      </span>
+      <div>
+        <h3>{original.name}</h3>
+        <p>{texts.partOf(group)}</p>
+      </div>
+    </li>
   );
 }
 
@@ -74,10 +92,10 @@ function Row({ original, move }: { original: Original; move?: Import }) {
     setWantsPlan(true);
     if (!move) action.run(() => createImport(original));
   };
-  const repeat = (failed: Import) => {
+  const repeat = (failed: Import, source = failed.spec.source) => {
     setWantsPlan(true);
     setIsRepeating(true);
-    action.run(() => repeatAttempt(original, failed).finally(() => setIsRepeating(false)));
+    action.run(() => repeatAttempt({ ...original, source }, failed).finally(() => setIsRepeating(false)));
   };
   return (
     <li>
@@ -108,8 +126,13 @@ function Row({ original, move }: { original: Original; move?: Import }) {
           (isUnplanned || phase === 'Returned' || (move.spec.undo && phase === 'Preparing')) &&
           button(texts.forget, () => action.run(() => deleteImport(move)), 'plain')}
       </div>
-      {wantsPlan && canPlan && (
-        <PlanSheet wanted={{ import: move.metadata.name }} onClose={() => setWantsPlan(false)} />
+      {wantsPlan && canPlan && !isRepeating && (
+        <PlanSheet
+          key={move.metadata.uid}
+          wanted={{ import: move.metadata.name }}
+          onTogether={(source) => repeat(move, source)}
+          onClose={() => setWantsPlan(false)}
+        />
       )}
     </li>
   );

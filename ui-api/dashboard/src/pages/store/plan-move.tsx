@@ -2,6 +2,7 @@
 import type { FieldProblem } from '../../api/errors';
 import type { InstallPlan } from '../../api/plan';
 import { t } from '../../texts/texts';
+import { Button } from '../../ui/button';
 import { Field, Tick } from '../../ui/field';
 
 const texts = t.add.bring;
@@ -14,18 +15,30 @@ interface PlanLossesProps {
   losses: NonNullable<InstallPlan['losses']>;
   accepted: string[];
   onChange: (accepted: string[]) => void;
+  /** Begins again with this source, which has the other projects too. */
+  onTogether?: (source: string) => void;
 }
 
-export function PlanLosses({ losses, accepted, onChange }: PlanLossesProps) {
-  return losses.map(({ name, sentence }) => (
-    <Tick
-      key={name}
-      label={texts.acceptLoss(name)}
-      hint={sentence}
-      checked={accepted.includes(name)}
-      onChange={(isOn) => onChange(isOn ? [...accepted, name] : accepted.filter((other) => other !== name))}
-    />
-  ));
+export function PlanLosses({ losses, accepted, onChange, onTogether }: PlanLossesProps) {
+  const joint = losses.find(({ jointSource }) => jointSource)?.jointSource;
+  return (
+    <>
+      {losses.map(({ name, sentence }) => (
+        <Tick
+          key={name}
+          label={texts.acceptLoss(name)}
+          hint={sentence}
+          checked={accepted.includes(name)}
+          onChange={(isOn) => onChange(isOn ? [...accepted, name] : accepted.filter((other) => other !== name))}
+        />
+      ))}
+      {joint && onTogether && (
+        <p>
+          <Button onClick={() => onTogether(joint)}>{texts.together}</Button>
+        </p>
+      )}
+    </>
+  );
 }
 
 interface PlanMainPortProps {

@@ -20,6 +20,7 @@ import { Button } from '../../ui/button';
 import { Sheet } from '../../ui/sheet';
 import { Failure, Loading } from '../../ui/states';
 import { FirstSignIn } from './first-sign-in';
+import { PlanAddresses } from './plan-addresses';
 import { shortageOf } from './plan-capacity';
 import { PlanDirectories } from './plan-directories';
 import { PlanFacts } from './plan-facts';
@@ -29,7 +30,14 @@ import { useCopies } from './use-copies';
 
 const texts = t.add.plan;
 
-export function PlanSheet({ wanted, onClose }: { wanted: PlanRequest; onClose: () => void }) {
+interface PlanSheetProps {
+  wanted: PlanRequest;
+  /** For an app that moves in, see `PlanLosses`. */
+  onTogether?: (source: string) => void;
+  onClose: () => void;
+}
+
+export function PlanSheet({ wanted, onTogether, onClose }: PlanSheetProps) {
   const [changes, setChanges] = useState<PlanRequest>({});
   const navigate = useNavigate();
   const copyOf = useCopies();
@@ -112,6 +120,7 @@ export function PlanSheet({ wanted, onClose }: { wanted: PlanRequest; onClose: (
           losses={plan.losses}
           accepted={changes.acceptLoss ?? []}
           onChange={(acceptLoss) => setChanges({ ...changes, acceptLoss })}
+          onTogether={onTogether}
         />
       )}
       {plan && (
@@ -136,9 +145,12 @@ export function PlanSheet({ wanted, onClose }: { wanted: PlanRequest; onClose: (
         <PlanMainPort
           plan={plan}
           chosen={changes.mainPort}
-          // With another port, the app requests other ones.
-          onChange={(port) => setChanges({ ...changes, mainPort: port, grants: undefined })}
+          // With another port, the app requests other ones, and has other further pages.
+          onChange={(port) => setChanges({ ...changes, mainPort: port, grants: undefined, leaveOut: undefined })}
         />
+      )}
+      {wanted.import && plan && (
+        <PlanAddresses plan={plan} chosen={changes} onChange={(choices) => setChanges({ ...changes, ...choices })} />
       )}
       {plan && (
         <PlanFacts

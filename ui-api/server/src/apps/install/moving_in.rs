@@ -3,19 +3,21 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use hearth_api::install::{InstallPlan, ListedOriginal, MovedDirectory, PlanRequest};
-use hearth_backends::other_containers::Connections;
+use hearth_backends::other_containers::{Connections, Neighbour};
 use hearth_backends::other_files::OtherPath;
 use hearth_backends::{BackendError, Backends};
-use hearth_charts::import::running::containers::{self, Inspected};
+use hearth_charts::import::running::containers::Inspected;
 use hearth_charts::import::running::installation::{self, Installed};
+use hearth_charts::import::running::pages::{Addresses, Choices, Page};
 use hearth_charts::import::running::ports::PortUse;
-use hearth_charts::import::running::{self, MountedPath, Treatment};
+use hearth_charts::import::running::proxied::own_sites;
+use hearth_charts::import::running::{self, MountedPath, Treatment, together};
 use hearth_charts::package::DataClass;
 use hearth_controllers::support::naming::{child_name, dns_label};
 use hearth_engine::{Key, Object, Query, Store, WriteError, WriteOptions};
-use hearth_kinds::import::{ImportCopy, ImportPlan, Original};
+use hearth_kinds::import::{ImportCopy, ImportPhase, ImportPlan, Original, overlaps, parts};
 use hearth_kinds::permissions::Protocol;
-use hearth_kinds::{Folder, FolderSpec, Import, ImportSpec, Power};
+use hearth_kinds::{AppPage, Folder, FolderSpec, Import, ImportSpec, Power};
 use hearth_meta::labels::IMPORTED_BY;
 use hearth_meta::name::check_slug;
 use hearth_meta::node::MAIN;
@@ -29,7 +31,9 @@ use super::Package;
 use super::observe::Observed;
 use super::source::Source;
 use crate::credentials::hex;
+use crate::machine::MachineAccess;
 
+mod host_names;
 mod reach;
 
 /// From this size on, a directory is not worth a copy, whatever it is called.
@@ -118,6 +122,7 @@ pub(crate) struct Move {
     directories: Vec<MovedDirectory>,
     copies: Vec<ImportCopy>,
     reach: Reach,
+    addresses: Addresses,
     accepted_losses: BTreeSet<String>,
 }
 
@@ -126,20 +131,17 @@ pub(crate) async fn load(
     import: Import,
     request: &PlanRequest,
     store: &Store,
-    backends: &Backends,
+    machine: &MachineAccess,
 ) -> Result<(Source, Move), MoveError> {
-    let source = &import.spec.source;
+    let (source, backends) = (&import.spec.source, &machine.backends);
     let original = Original::parse(source).ok_or_else(|| invalid("its source is invalid"))?;
+    check_moves_once(&import, store)?;
     let (name, (model, mut warnings)) = (app_name(original), read_model(source, original, backends).await?);
     let (treatments, directories) =
         read_mounts((source.as_str(), name.as_str()), &model, request, store, backends).await?;
-    let Connections { neighbours, open_ports } = match original {
-        Original::Installation(..) => Connections::default(),
-        _ => backends.other_containers.find_connections(source).await?,
-    };
-    let shared = neighbours.iter().flat_map(|neighbour| neighbour.connected.clone()).collect();
-    let usage = PortUse { main_port: request.main_port, open: open_ports, shared };
+    let (usage, neighbours) = read_usage(source, request, store, backends).await?;
     let converted = running::convert(&name, &model, &treatments, &usage).map_err(MoveError::Invalid)?;
+    let mut notes = converted.notes;
     warnings.extend(converted.warnings);
     warnings.extend(warn_of_copies(&treatments));
     // Docker bypasses the firewall, but Hearth's proxy does not.
@@ -154,15 +156,78 @@ pub(crate) async fn load(
     let copies = converted.directories.into_iter().map(|(from, to)| ImportCopy { from, to }).collect();
     let package = Package { file: converted.package.file, compose: converted.package.compose };
     let reach = Reach {
+        source: source.clone(),
         neighbours,
         ports: converted.published_ports,
         web_port: converted.web_port,
         is_database: converted.is_database,
+        databases: if matches!(original, Original::Group(_)) { converted.databases } else { Vec::new() },
+        read_proxies: usage.proxies.into_iter().map(|proxy| proxy.container).collect(),
+        http_port: machine.http_port,
     };
+    if reach.find_proxy_container().is_some() {
+        let (note, warning) = host_names::describe_sites(&own_sites(&model, &treatments), &usage.taken_names);
+        notes.extend(note);
+        warnings.extend(warning);
+    }
+    let (addresses, accepted_losses) = (converted.addresses, request.accept_loss.clone());
     Ok((
-        Source { notes: converted.notes, warnings, ..package.into() },
-        Move { import, directories, copies, reach, accepted_losses: request.accept_loss.clone() },
+        Source { notes, warnings, ..package.into() },
+        Move { import, directories, copies, reach, addresses, accepted_losses },
     ))
+}
+
+/// A second move would copy data that is out of date, and going back would start the original beside the first app.
+fn check_moves_once(import: &Import, store: &Store) -> Result<(), MoveError> {
+    let has_taken_over = |other: &Import| match other.status.as_ref().map(|it| it.phase).unwrap_or_default() {
+        ImportPhase::Preparing => other.spec.plan.is_some() && !other.spec.undo,
+        phase => phase != ImportPhase::Returned,
+    };
+    let is_rival = |other: &Import| {
+        other.uid() != import.uid()
+            && overlaps(&other.spec.source, &import.spec.source)
+            && has_taken_over(other)
+    };
+    let others = store.list(&Query::of::<Import>()).items;
+    let Some(other) = others.iter().filter_map(|it| it.typed::<Import>().ok()).find(is_rival) else {
+        return Ok(());
+    };
+    Err(invalid(text!(
+        OriginalMovesAlready,
+        "import/{name} moves in some of the same containers, or has done so; go back there first",
+        name = other.name_any()
+    )))
+}
+
+/// Who reaches the ports of the original, and what a person has decided about them.
+async fn read_usage(
+    source: &str,
+    request: &PlanRequest,
+    store: &Store,
+    backends: &Backends,
+) -> Result<(PortUse, Vec<Neighbour>), BackendError> {
+    let (Connections { neighbours, open_ports }, proxies) = match Original::parse(source) {
+        Some(Original::Installation(..)) => (Connections::default(), Vec::new()),
+        _ => {
+            let connections = backends.other_containers.find_connections(source).await?;
+            let proxies = host_names::read_proxies(source, &connections.neighbours, store, backends).await?;
+            (connections, proxies)
+        }
+    };
+    let choices = Choices {
+        pages: request.pages.clone(),
+        host_names: request.host_names.clone(),
+        left_out: request.leave_out.clone(),
+    };
+    let usage = PortUse {
+        main_port: request.main_port,
+        open: open_ports,
+        shared: neighbours.iter().flat_map(|neighbour| neighbour.connected.clone()).collect(),
+        proxies,
+        taken_names: host_names::list_taken(store),
+        choices,
+    };
+    Ok((usage, neighbours))
 }
 
 /// What becomes of each path that the original mounts, and those of them that are directories.
@@ -265,8 +330,11 @@ async fn read_model(
             .map_err(MoveError::Invalid);
     }
     let found = backends.other_containers.inspect(source).await?;
-    if found.is_empty() {
-        return Err(invalid(format!("Docker has no containers of {}; start it once", original.describe())));
+    let listed = backends.other_containers.list().await?;
+    let absent = parts(source).into_iter().find(|part| listed.iter().all(|it| it != part));
+    if found.is_empty() || absent.is_some() {
+        let absent = absent.and_then(Original::parse).unwrap_or(original);
+        return Err(invalid(format!("Docker has no containers of {}; start it once", absent.describe())));
     }
     if let Some(temporary) = found.iter().find(|it| it.container["HostConfig"]["AutoRemove"] == true) {
         return Err(invalid(format!(
@@ -280,7 +348,7 @@ async fn read_model(
         reference: &it.reference,
         internal_networks: &it.internal_networks,
     });
-    Ok(containers::model(&Vec::from_iter(inspected)))
+    together::model(&Vec::from_iter(inspected)).map_err(MoveError::Invalid)
 }
 
 /// `users` are other containers that write to it.
@@ -326,6 +394,11 @@ fn folder_name(store: &Store, request: &PlanRequest, app: &str, path: &str) -> S
     })
 }
 
+/// A port that the original has published for the page stays a grant, so the page needs no port of its choice.
+fn app_page(Page { name, service, port, host_names, .. }: Page) -> AppPage {
+    AppPage { name, service, port, host_names, ..AppPage::default() }
+}
+
 impl Move {
     /// Corrects what the plan would conclude from the original's own ports, and from an earlier attempt.
     pub(crate) fn adjust(&self, observed: &mut Observed) {
@@ -340,6 +413,9 @@ impl Move {
         plan.app.spec.state = Power::Stopped;
         plan.app.annotations_mut().insert(IMPORTED_BY.to_owned(), self.import.uid().unwrap_or_default());
         plan.directories.clone_from(&self.directories);
+        plan.app.spec.host_names.clone_from(&self.addresses.host_names);
+        plan.app.spec.pages = self.addresses.pages.iter().cloned().map(app_page).collect();
+        plan.problems.extend(self.addresses.problems.iter().cloned());
         // They are the original's, and nobody has to choose them.
         let secrets = Vec::from_iter(plan.questions.drain(..).map(|question| question.name));
         plan.notes.extend((!secrets.is_empty()).then(|| {
@@ -394,7 +470,7 @@ impl Move {
             copies: self.copies,
             folders,
             web_port: self.reach.web_port.map(i32::from),
-            ports: self.reach.awaited_ports(&plan.app.spec),
+            ports: self.reach.awaited_ports(&plan.app.spec, &self.addresses.pages),
         };
         let change = move |spec: &mut ImportSpec| spec.plan = Some(confirmed.clone());
         store

@@ -1,7 +1,7 @@
-//! Removes an attempt that has failed, so that the next one can have other answers. No data is deleted: the app may have
+//! Removes an attempt that has failed or was never confirmed, so that the next one can have other answers. No data is deleted: the app may have
 //! taken uploads before Hearth went back.
 
-use hearth_kinds::import::ImportPhase;
+use hearth_kinds::import::{ImportPhase, overlaps};
 use hearth_kinds::{App, Import, Power};
 use hearth_meta::ObjectMeta;
 use hearth_meta::labels::IMPORTED_BY;
@@ -15,8 +15,19 @@ use crate::output::{Output, prompt};
 use crate::resource::{Target, find_kind};
 use crate::wait::{self, Goal};
 
+/// Whether an Import of this source takes its place. That may have other parts, if a plan has asked for them.
+pub(super) fn is_replaced_by(import: &Import, source: &str) -> bool {
+    let has_other_parts = import.spec.plan.is_none() && import.spec.source != source;
+    overlaps(&import.spec.source, source) && (has_other_parts || can_repeat(import))
+}
+
+/// Whether Hearth has gone back to the original, or will never leave it.
+pub(super) fn has_ended(import: &Import) -> bool {
+    can_repeat(import) || import.status.as_ref().is_some_and(|status| status.phase == ImportPhase::Returned)
+}
+
 /// Whether the original runs, and its app has never taken over.
-pub(super) fn can_repeat(import: &Import) -> bool {
+fn can_repeat(import: &Import) -> bool {
     import.status.as_ref().is_some_and(|status| match status.phase {
         ImportPhase::Returned => status.failure.is_some(),
         ImportPhase::Preparing => import.spec.undo,
@@ -31,7 +42,7 @@ pub(super) async fn remove(
     client: &Client,
     out: &Output,
 ) -> Result<(), Failure> {
-    if options.dry_run {
+    if options.dry_run && import.spec.plan.is_some() {
         let message = format!("{target} has ended, and a new plan needs a new attempt");
         return Err(Failure::new(Exit::Unhealthy, message).hint(
             "leave out --dry-run and --yes; it then shows the plan and asks before it stops the original",

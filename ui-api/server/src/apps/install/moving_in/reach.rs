@@ -1,18 +1,21 @@
 //! Who reaches the original and whom it reaches, and what is left of that after the move.
 //!
-//! An app has a network of its own, so every connection with another project ends. One that is known or likely to be in use
-//! is a loss, which a person has to accept. The others, and each published port that closes, are warnings.
+//! An app has a network of its own, so every connection with a project that stays outside ends. One that is known or likely to
+//! be in use is a loss, which a person has to accept. The others, and each published port that closes, are warnings.
 
 use std::collections::BTreeSet;
 
 use hearth_api::install::{InstallPlan, Loss};
 use hearth_backends::other_containers::Neighbour;
+use hearth_charts::import::running::pages::Page;
 use hearth_charts::import::running::ports::PublishedPort;
 use hearth_charts::package::PortProtocol;
 use hearth_kinds::AppSpec;
-use hearth_kinds::import::ImportPort;
+use hearth_kinds::import::{ImportPort, Original, join, parts};
 use hearth_kinds::permissions::{HostPort, PortGrant, Protocol};
 use hearth_meta::{Problem, Text, text};
+
+use super::{app_name, host_names};
 
 #[cfg(test)]
 mod tests;
@@ -22,30 +25,38 @@ const MAX_PORT_WARNINGS: usize = 20;
 
 #[derive(Default)]
 pub(super) struct Reach {
+    pub(super) source: String,
     pub(super) neighbours: Vec<Neighbour>,
     pub(super) ports: Vec<PublishedPort>,
     /// The port of the machine at which its pages keep answering.
     pub(super) web_port: Option<u16>,
     pub(super) is_database: bool,
+    /// In a group: the containers of its databases, which may each have served other projects.
+    pub(super) databases: Vec<String>,
+    /// The containers whose sites Hearth has read.
+    pub(super) read_proxies: Vec<String>,
+    /// The port of Hearth's own proxy.
+    pub(super) http_port: u16,
 }
 
 impl Reach {
     pub(super) fn add_to(&self, plan: &mut InstallPlan, accepted: &BTreeSet<String>) {
         let (losses, mut warnings) = self.review_connections();
-        for (name, sentence) in losses {
-            let is_accepted = accepted.contains(&name);
+        for loss in losses {
+            let is_accepted = accepted.contains(&loss.name);
             if !is_accepted {
-                plan.problems.push(Problem::new(format!("acceptLoss.{name}"), &sentence));
+                plan.problems.push(Problem::new(format!("acceptLoss.{}", loss.name), &loss.sentence));
             }
-            plan.losses.push(Loss { name, sentence, is_accepted });
+            plan.losses.push(Loss { is_accepted, ..loss });
         }
+        warnings.extend(host_names::describe_changes(&plan.app.spec, self.http_port));
         warnings.extend(self.describe_closed_ports(&plan.app.spec));
         plan.notes.extend(warnings.iter().cloned());
         plan.warnings.extend(warnings);
         plan.notes.extend(
             self.web_port.map(|port| text!(PagesKeepPort, "Its pages keep answering at port {port}.")),
         );
-        if plan.app.spec.main_port.is_some() {
+        if plan.app.spec.main_port.is_some() || !plan.app.spec.pages.is_empty() {
             plan.notes.push(text!(
                 MayRefuseNewAddress,
                 "It is also opened at new names and ports. An app that checks those answers there with an error such as \
@@ -55,92 +66,119 @@ impl Reach {
     }
 
     /// The ports that answered in the original, and that the app keeps.
-    pub(super) fn awaited_ports(&self, spec: &AppSpec) -> Vec<ImportPort> {
+    pub(super) fn awaited_ports(&self, spec: &AppSpec, pages: &[Page]) -> Vec<ImportPort> {
         let is_kept = |port: &&PublishedPort| is_page(port, spec) || find_grant(port, spec).is_some();
         let kept = self.ports.iter().filter(|port| port.has_answered).filter(is_kept);
-        let kept = BTreeSet::from_iter(kept.map(|port| (port.service.clone(), port.container_port)));
+        let mut kept = BTreeSet::from_iter(kept.map(|port| (port.service.clone(), port.container_port)));
+        kept.extend(
+            pages.iter().filter(|page| page.has_answered).map(|page| (page.service.clone(), page.port)),
+        );
         kept.into_iter().map(|(service, port)| ImportPort { service, port }).collect()
     }
 
-    /// The losses with their names, and the warnings.
-    fn review_connections(&self) -> (Vec<(String, Text)>, Vec<Text>) {
-        let (mut losses, mut warnings, mut named) = (Vec::new(), Vec::new(), Vec::<&str>::new());
-        if let Some((container, sentence)) = self.describe_sites() {
-            let behind =
+    /// The losses, none of which is accepted yet, and the warnings.
+    fn review_connections(&self) -> (Vec<Loss>, Vec<Text>) {
+        let loss = |name: &str, sentence: Text, joint_source: Option<String>| Loss {
+            name: name.to_owned(),
+            sentence,
+            is_accepted: false,
+            joint_source,
+        };
+        let (mut losses, mut behind, mut others) = (Vec::new(), Vec::new(), Vec::new());
+        if let Some(container) = self.find_proxy_container() {
+            let connected =
                 self.neighbours.iter().filter(|it| it.connected.iter().any(|name| name == container));
-            let behind = Vec::from_iter(behind.map(|neighbour| neighbour.name.as_str()));
-            if behind.is_empty() {
-                warnings.push(sentence);
-            } else {
-                let sites = text!(
-                    SitesBehindProxyStop,
-                    "If {container} is your proxy, that includes the sites of {others}, which it no longer reaches. \
-                     Move those in first, so that each has an address of its own.",
-                    others = behind.join(", ")
-                );
-                losses.push((container.to_owned(), sentence.followed_by(" ", sites)));
-                named = behind;
-            }
+            behind.extend(connected.map(|neighbour| neighbour.name.as_str()));
+            losses.push(loss(container, describe_lost_sites(container, &behind), None));
         }
-        let mut others = Vec::new();
+        let joint_source = self.find_joint_source();
         for neighbour in &self.neighbours {
-            match self.describe_loss(neighbour) {
-                Some(sentence) => losses.push((neighbour.name.clone(), sentence)),
-                None if named.contains(&neighbour.name.as_str()) => {}
-                None => others.push(neighbour.name.as_str()),
+            let name = neighbour.name.as_str();
+            match self.describe_effect(neighbour) {
+                Some(effect) if self.is_proxy(neighbour) => {
+                    losses.push(loss(name, effect.followed_by(" ", self.advise_proxy(neighbour)), None));
+                }
+                Some(effect) => {
+                    let advice = advise_connection(joint_source.as_deref());
+                    losses.push(loss(name, effect.followed_by(" ", advice), joint_source.clone()));
+                }
+                None if behind.contains(&name) => {}
+                None => others.push(name),
             }
         }
-        if !others.is_empty() {
-            warnings.push(text!(
+        let warning = (!others.is_empty()).then(|| {
+            text!(
                 LeavesSharedNetwork,
                 "The app leaves the networks that it shares with {others}, so they can no longer call each other. No \
                  variable shows that they do, but Hearth does not read their files.",
                 others = others.join(", ")
-            ));
-        }
-        (losses, warnings)
+            )
+        });
+        (losses, Vec::from_iter(warning))
     }
 
-    /// The container that has port 80 or 443 of the machine, and what ends with that.
-    fn describe_sites(&self) -> Option<(&str, Text)> {
+    /// The container of the original that has port 80 or 443 of the machine.
+    pub(super) fn find_proxy_container(&self) -> Option<&str> {
         let is_for_sites =
             |port: &&PublishedPort| matches!(port.host_port, 80 | 443) && port.protocol == PortProtocol::Tcp;
-        let container = self.ports.iter().find(is_for_sites)?.container.as_str();
-        let sentence = text!(
-            SitesStop,
-            "The app does not get the ports 80 and 443 of the machine. Every site that the original serves there stops \
-             answering at its present address, and Hearth takes over neither host names nor certificates."
-        );
-        Some((container, sentence))
+        self.ports.iter().find(is_for_sites).map(|port| port.container.as_str())
+    }
+
+    fn is_beside_database(&self, neighbour: &Neighbour) -> bool {
+        self.is_database || neighbour.connected.iter().any(|name| self.databases.contains(name))
+    }
+
+    /// An app may have port 80 too, but a proxy uses no database and is not called.
+    fn is_proxy(&self, neighbour: &Neighbour) -> bool {
+        let only_databases = neighbour.connected.iter().all(|name| self.databases.contains(name));
+        neighbour.has_web_port && !neighbour.is_called && !self.is_database && !only_databases
+    }
+
+    /// The original together with every neighbour that it would lose, except for proxies.
+    fn find_joint_source(&self) -> Option<String> {
+        let lost =
+            self.neighbours.iter().filter(|it| self.describe_effect(it).is_some() && !self.is_proxy(it));
+        join([self.source.as_str()].into_iter().chain(lost.map(|neighbour| neighbour.source.as_str())))
     }
 
     /// `None` if nothing shows that the connection is in use.
-    fn describe_loss(&self, neighbour: &Neighbour) -> Option<Text> {
+    fn describe_effect(&self, neighbour: &Neighbour) -> Option<Text> {
         let (other, own) = (neighbour.name.as_str(), neighbour.connected.join(", "));
-        let effect = if neighbour.is_caller {
+        Some(if neighbour.is_caller {
             text!(CallerIsCutOff, "{other} calls {own}, and no longer reaches it after the move.")
         } else if neighbour.is_called {
             text!(CalleeIsCutOff, "The app calls {other}, and no longer reaches it after the move.")
-        } else if neighbour.has_web_port {
+        } else if self.is_proxy(neighbour) {
             text!(
                 ProxyIsCutOff,
                 "{other} has port 80 or 443, and shares a network with {own}. If it is your proxy, the sites that it \
                  passes on there stop."
             )
-        } else if self.is_database {
+        } else if self.is_beside_database(neighbour) {
             text!(
                 DatabaseUserIsCutOff,
                 "{other} shares a network with the database {own}. If it keeps its data there, it stops working."
             )
         } else {
             return None;
-        };
+        })
+    }
+
+    fn advise_proxy(&self, proxy: &Neighbour) -> Text {
         let advice = text!(
-            KeepConnection,
-            "To keep the connection, publish the port that is called, let the caller use this machine's address, and \
-             take the original off the shared network. Or put both into one Compose project, and move that in."
+            ProxyMustPassOn,
+            "The host names that the app gets answer again once the proxy passes them to port {port} of this machine.",
+            port = self.http_port
         );
-        Some(effect.followed_by(" ", advice))
+        let unread = Original::parse(&proxy.source).filter(|_| !self.read_proxies.contains(&proxy.name));
+        let Some(unread) = unread else { return advice };
+        let reading = text!(
+            ProxyIsUnread,
+            "Hearth has not read the files of that proxy, so add each name that the plan lacks. It reads a mounted \
+             Caddyfile or file of nginx once you have looked at the plan of the proxy: `hearth import --running {name} --dry-run`.",
+            name = app_name(unread)
+        );
+        advice.followed_by(" ", reading)
     }
 
     fn describe_closed_ports(&self, spec: &AppSpec) -> Vec<Text> {
@@ -152,10 +190,17 @@ impl Reach {
             {
                 continue;
             }
-            let replacement = match grant {
-                Some(grant) => text!(UseOtherPort, "Use port {port} instead.", port = grant.host_port),
-                None if has_page => text!(UseAppAddress, "Use the app's address instead."),
-                None => Text::default(),
+            let further = spec.pages.iter().find(|page| {
+                published.protocol == PortProtocol::Tcp
+                    && (&page.service, page.port) == (&published.service, published.container_port)
+            });
+            let replacement = match (grant, further) {
+                (Some(grant), _) => text!(UseOtherPort, "Use port {port} instead.", port = grant.host_port),
+                _ if has_page => text!(UseAppAddress, "Use the app's address instead."),
+                (_, Some(page)) => {
+                    text!(UsePageAddress, "Use the address of the page {name} instead.", name = page.name)
+                }
+                (None, None) => Text::default(),
             };
             let closed = text!(
                 PublishedPortCloses,
@@ -172,6 +217,45 @@ impl Reach {
         }
         warnings
     }
+}
+
+/// `behind` are the neighbours of the container that has port 80 or 443.
+fn describe_lost_sites(container: &str, behind: &[&str]) -> Text {
+    let all = text!(
+        SitesStop,
+        "The app does not get the ports 80 and 443 of the machine. Every site that the original serves there stops \
+         answering at its present address, and Hearth takes over neither host names nor certificates."
+    );
+    let of_neighbours = (!behind.is_empty()).then(|| {
+        text!(
+            SitesBehindProxyStop,
+            "If {container} is your proxy, that includes the sites of {others}, which it no longer reaches. \
+             Move those in first, so that each has an address of its own.",
+            others = behind.join(", ")
+        )
+    });
+    let advice = text!(
+        ProxyIsNoApp,
+        "A proxy does not work as an app: leave it where it is until Hearth answers its sites, and then remove it."
+    );
+    Text::join([all, of_neighbours.unwrap_or_default(), advice], " ")
+}
+
+fn advise_connection(joint_source: Option<&str>) -> Text {
+    let together = joint_source.map(|source| {
+        let names = Vec::from_iter(parts(source).into_iter().filter_map(Original::parse).map(app_name));
+        text!(
+            MoveInTogether,
+            "Move them in together, as one app: `hearth import --running {names}`.",
+            names = names.join(" ")
+        )
+    });
+    let apart = text!(
+        KeepConnection,
+        "To keep the connection between separate apps, publish the port that is called, let the caller use this \
+         machine's address, and take the original off the shared network."
+    );
+    together.unwrap_or_default().followed_by(" ", apart)
 }
 
 fn protocol_of(port: &PublishedPort) -> Protocol {

@@ -1,4 +1,6 @@
+use hearth_api::install::Loss;
 use hearth_backends::other_containers::Neighbour;
+use hearth_charts::import::running::pages::Page;
 use hearth_charts::import::running::ports::PublishedPort;
 use hearth_kinds::AppSpec;
 use serde_json::json;
@@ -6,7 +8,8 @@ use serde_json::json;
 use super::Reach;
 
 fn neighbour(name: &str) -> Neighbour {
-    Neighbour { name: name.into(), connected: vec!["own-web-1".into()], ..Neighbour::default() }
+    let source = format!("container:{name}");
+    Neighbour { name: name.into(), source, connected: vec!["own-web-1".into()], ..Neighbour::default() }
 }
 
 fn port(service: &str, host_port: u16, container_port: u16) -> PublishedPort {
@@ -33,7 +36,7 @@ fn only_a_connection_that_is_likely_used_is_a_loss() {
         let reach = Reach { neighbours: vec![neighbour], is_database, ..Reach::default() };
         let (losses, warnings) = reach.review_connections();
         match (expected, &losses[..], &warnings[..]) {
-            (Some(part), [(name, sentence)], []) => {
+            (Some(part), [Loss { name, sentence, .. }], []) => {
                 assert!(name == "other" && sentence.contains(part), "{sentence}")
             }
             (None, [], [warning]) => assert!(warning.contains("shares with other"), "{warning}"),
@@ -43,18 +46,38 @@ fn only_a_connection_that_is_likely_used_is_a_loss() {
 }
 
 #[test]
-fn proxy_loses_the_sites_of_its_neighbours_at_once() {
-    let mut reach = Reach { ports: vec![port("web", 80, 80), port("web", 443, 443)], ..Reach::default() };
-    let (losses, warnings) = reach.review_connections();
-    assert!(losses.is_empty() && warnings[0].contains("Every site"), "{losses:?} {warnings:?}");
+fn lost_neighbours_can_move_along_but_no_proxy() {
+    let neighbours = vec![
+        Neighbour { is_called: true, ..neighbour("rows") },
+        Neighbour { is_caller: true, has_web_port: true, ..neighbour("proxy") },
+        Neighbour { is_caller: true, ..neighbour("reader") },
+        neighbour("notes"),
+    ];
+    let mut reach = Reach { source: "compose:own".into(), neighbours, http_port: 8480, ..Reach::default() };
+    let (losses, _) = reach.review_connections();
+    let joint = Some("compose:own+container:rows+container:reader");
+    assert_eq!(Vec::from_iter(losses.iter().map(|loss| loss.joint_source.as_deref())), [joint, None, joint]);
+    assert!(losses[0].sentence.contains("`hearth import --running own rows reader`"), "{losses:?}");
+    for part in ["to port 8480", "--running proxy --dry-run"] {
+        assert!(losses[1].sentence.contains(part), "{losses:?}");
+    }
 
-    reach.neighbours = vec![neighbour("forge"), neighbour("reader")];
-    let (losses, warnings) = reach.review_connections();
-    let [(name, sentence)] = &losses[..] else { panic!("{losses:?}") };
-    assert!(
-        name == "own-web-1" && sentence.contains("sites of forge, reader") && warnings.is_empty(),
-        "{sentence}"
-    );
+    reach.read_proxies = vec!["proxy".into()];
+    assert!(!reach.review_connections().0[1].sentence.contains("--dry-run"));
+}
+
+#[test]
+fn proxy_moves_in_only_as_an_accepted_loss() {
+    let mut reach = Reach { ports: vec![port("web", 80, 80), port("web", 443, 443)], ..Reach::default() };
+    for (neighbours, part) in [
+        (vec![], "A proxy does not work as an app"),
+        (vec![neighbour("forge"), neighbour("reader")], "sites of forge, reader"),
+    ] {
+        reach.neighbours = neighbours;
+        let (losses, warnings) = reach.review_connections();
+        let [Loss { name, sentence, .. }] = &losses[..] else { panic!("{losses:?}") };
+        assert!(name == "own-web-1" && sentence.contains(part) && warnings.is_empty(), "{sentence}");
+    }
 }
 
 #[test]
@@ -77,6 +100,9 @@ fn each_published_port_is_awaited_or_named() {
             "Port 5432/tcp of the machine no longer leads to db, so whatever uses it stops working.",
         ]
     );
-    let awaited = reach.awaited_ports(&spec).into_iter().map(|it| format!("{}:{}", it.service, it.port));
-    assert_eq!(Vec::from_iter(awaited), ["sync:8384", "web:22", "web:80"]);
+    let feeds = Page { service: "feeds".into(), port: 8080, has_answered: true, ..Page::default() };
+    let pages = [Page { port: 9090, has_answered: false, ..feeds.clone() }, feeds];
+    let awaited =
+        reach.awaited_ports(&spec, &pages).into_iter().map(|it| format!("{}:{}", it.service, it.port));
+    assert_eq!(Vec::from_iter(awaited), ["feeds:8080", "sync:8384", "web:22", "web:80"]);
 }
