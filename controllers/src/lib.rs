@@ -30,6 +30,7 @@ pub use apps::image::ImageController;
 pub use apps::network::NetworkController;
 pub use apps::snapshot::SnapshotController;
 pub use apps::volume::VolumeController;
+pub use hold::find_data_owner;
 pub use network::home_network::HomeNetworkController;
 pub use network::mdns_name::MdnsNameController;
 pub use network::route::RouteController;

@@ -9,6 +9,7 @@ import { DASHBOARD, setUp, signIn } from '../../ui-api/dashboard/e2e/household';
 import { WEB_IMAGE } from '../../ui-api/dashboard/e2e/real-machine';
 import type { Box } from './box';
 import { apply, applyApp, containersOf, expectStatus, SERVER_DATA, timed } from './home';
+import { addAndRemovePage, callOwnAddress, editFile, startWiki } from './joined-app';
 import { addressOf, cutOff, type Machines, reconnect, withMachines } from './machines';
 import { openGitea } from './real-apps/gitea';
 import { curl, eventually, provideImage, quote } from './real-apps/home';
@@ -144,6 +145,10 @@ test('apps on a joined machine answer as usual', { tag: ['@real', '@box', '@long
     await timed('an upload and a WebSocket pass', () => sendStreams(home));
     await timed('an app calls only what it was granted', () => callOtherApps(home));
     await timed('a granted port answers only at home', () => usePort(home));
+    await timed('an app with two services starts', () => startWiki(home));
+    await timed('a file of it is edited and put back', () => editFile(home));
+    await timed('a further page answers until it is removed', () => addAndRemovePage(home));
+    await timed('it calls its own address without the sign-in', () => callOwnAddress(home));
     await timed('Gitea is used, updated and entered with the sign-in', () => useGitea(home));
     await timed('the machine is cut off, rebooted and returned', () => loseMachine(home));
     await timed('the rules for calls still hold', () => callOtherApps(home));

@@ -137,7 +137,9 @@ function step(evening: Evening, name: string, silent: string[], act: () => Promi
     await eventually(async () => {
       const failures = await findFailures(evening);
       const seen = [...failures].map(([host, answer]) => `${host}: ${answer}`).join('\n');
-      expect([...failures.keys()].sort(), `what does not answer:\n${seen}\n\nafter:\n${plan}`).toEqual([...silent].sort());
+      expect([...failures.keys()].sort(), `what does not answer:\n${seen}\n\nafter:\n${plan}`).toEqual(
+        [...silent].sort(),
+      );
     });
     for (const host of silent.filter((it) => !evening.silent.includes(it))) {
       expect(plan, `${host} has stopped answering, so the plan must name it`).toContain(host);

@@ -12,7 +12,7 @@ use hearth_backends::BackendError;
 use hearth_backends::codec::decode;
 use hearth_engine::{Clock, SystemClock};
 use hyper::header::{CONTENT_TYPE, HOST};
-use hyper::{Method, Request, Response};
+use hyper::{Method, Request, Response, StatusCode};
 use hyper_util::rt::TokioIo;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -155,8 +155,12 @@ impl Client {
         if head.status.is_success() {
             return Ok(body.into());
         }
-        Err(serde_json::from_slice(&body)
-            .unwrap_or_else(|_| self.unavailable(format!("{} for {path}", head.status))))
+        Err(serde_json::from_slice(&body).unwrap_or_else(|_| match head.status {
+            StatusCode::UNPROCESSABLE_ENTITY => BackendError::Unavailable(
+                "the agent does not know this request; update Hearth on its machine".into(),
+            ),
+            status => self.unavailable(format!("{status} for {path}")),
+        }))
     }
 }
 

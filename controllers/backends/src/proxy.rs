@@ -77,7 +77,7 @@ pub struct Listeners {
     pub route_hosts: Vec<String>,
     /// `None` if everybody is answered.
     pub home_only: Option<HomeOnly>,
-    /// The networks of proxies that report the address and the scheme of their visitors. Refusals then go by that
+    /// The networks of proxies that report the address and the scheme of their visitors. Refusals then follow that
     /// address, but exemptions from the sign-in never do. Sorted.
     pub trusted_proxies: Vec<String>,
     /// The request headers with `_` in their name that reach apps.
@@ -181,6 +181,9 @@ pub enum RouteAction {
         /// `host:port`, reachable from the proxy.
         address: String,
     },
+    /// A reverse proxy to another device, whose certificate is not verified. If it does not answer, or has the address at
+    /// which the visitor reached the proxy, a page is sent with status 503.
+    Device { address: std::net::SocketAddrV4, is_https: bool },
     /// A reverse proxy to whichever socket answers. If none does, the page is sent with status 503.
     Balanced {
         /// As paths in the proxy's own file system.

@@ -47,6 +47,7 @@ pub mod shared_files;
 pub mod app_files;
 pub mod shares;
 pub mod host;
+pub mod resolver;
 pub mod sensors;
 pub mod host_config;
 

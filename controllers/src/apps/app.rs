@@ -40,10 +40,12 @@ mod callers;
 mod local_name;
 mod mail;
 mod settings;
+mod own_proxy;
 mod children;
 pub(crate) mod data_folders;
 pub(crate) mod databases;
 mod networks;
+mod pages;
 mod observe;
 mod record;
 mod saved_spec;
@@ -158,6 +160,7 @@ impl Controller for AppController {
             related: related
                 .chain([granted, silent, moves, imports, disks, domain, restarted])
                 .chain(holds)
+                .chain([own_proxy::watch()])
                 .chain(mail::watches())
                 .collect(),
         }

@@ -16,6 +16,7 @@ use hearth_engine::controller::{
 };
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, Object, Query, Store, WriteError, WriteOptions};
+use hearth_kinds::home_network::ProxyUrl;
 use hearth_kinds::network::Pool;
 use hearth_kinds::route::{OwnAddresses, RouteMode, Splash};
 use hearth_kinds::{
@@ -40,6 +41,7 @@ pub struct ShortcutObservation {
     dependents: Vec<Arc<Object>>,
     own: OwnAddresses,
     is_hosted: bool,
+    own_proxy: Option<ProxyUrl>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -144,7 +146,9 @@ impl ShortcutController {
         };
         let route = observed.find("Route").and_then(Object::status_of::<Route>);
         let domain_host = route.and_then(|route| route.domain_host.as_deref());
-        let domain_url = domain_host.map(|host| url("https", host, (self.https_port, 443)));
+        let at_proxy = observed.own_proxy.as_ref().zip(spec.host_names.first());
+        let at_proxy = at_proxy.map(|(proxy, name)| format!("{}{}", proxy.origin_of(name), spec.path()));
+        let domain_url = domain_host.map(|host| url("https", host, (self.https_port, 443))).or(at_proxy);
         let name = observed.find("MdnsName").and_then(|name| name.common().summary);
         ShortcutStatus {
             url: if observed.is_hosted {
@@ -223,7 +227,8 @@ impl Controller for ShortcutController {
         let mut dependents = self.store.dependents(desired.uid());
         dependents.retain(|object| object.is::<Route>() || object.is::<MdnsName>());
         let own = own_addresses::load(&self.store, self.pool);
-        Ok(ShortcutObservation { dependents, own, is_hosted: home::is_hosted(&self.store) })
+        let own_proxy = home::load(&self.store).spec.own_proxy();
+        Ok(ShortcutObservation { dependents, own, is_hosted: home::is_hosted(&self.store), own_proxy })
     }
 
     /// Its dependents follow the addresses of the machine, so their changes are no drift.

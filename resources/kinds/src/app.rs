@@ -372,6 +372,13 @@ fn check_values(values: &[AppValue]) -> Vec<Problem> {
             }
             _ => {}
         }
+        let secret = value.value_from.as_ref().map(|source| source.secret_key_ref.name.as_str());
+        if secret == Some(crate::fields::MAIL_REFERENCE) {
+            problems.push(Problem::new(
+                format!("{field}.valueFrom.secretKeyRef.name"),
+                "names no Secret; with permissions.mail, the password is in HEARTH_MAIL_PASSWORD",
+            ));
+        }
         let plain = |c: char| c.is_ascii_alphanumeric() || c == '_';
         if !value.name.chars().all(plain) || value.name.starts_with(|c: char| c.is_ascii_digit()) {
             problems.push(Problem::new(
@@ -388,6 +395,15 @@ mod tests {
     use serde_json::json;
 
     use super::default;
+
+    #[test]
+    fn value_cannot_refer_to_the_mail_password() {
+        let reference = crate::mail_server::password_reference();
+        let value = json!({ "name": "A", "valueFrom": { "secretKeyRef": reference } });
+        let problems = super::check_values(&[serde_json::from_value(value).unwrap()]);
+        let fields = String::from_iter(problems.into_iter().map(|it| it.field));
+        assert_eq!(fields, "spec.values[0].valueFrom.secretKeyRef.name");
+    }
 
     #[test]
     fn applying_same_file_again_changes_nothing() {

@@ -488,6 +488,7 @@ impl Kind for Container {
 fn guarded_secrets(container: &Value, exists: Exists<'_>) -> Vec<String> {
     let spec = ContainerSpec::deserialize(&container["spec"]).unwrap_or_default();
     let is_granted = spec.host_network
+        || spec.has_mail_password()
         || spec.ports.len() + spec.devices.len() > 0
         || spec.capabilities.iter().any(|name| GRANTABLE_CAPABILITIES.contains(&name.as_str()))
         || spec.folders.iter().any(|mount| !is_own_folder(container, &mount.folder, exists));

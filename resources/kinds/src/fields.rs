@@ -5,6 +5,9 @@ use hearth_meta::quantity::{parse_bytes, parse_millicpus};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+/// In the place of a Secret's name, it stands for the Secret of the MailServer. No Secret can have this name.
+pub const MAIL_REFERENCE: &str = "mailserver/home";
+
 /// A key of a Secret in the same namespace.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]

@@ -166,6 +166,10 @@ pub struct HomeNetworkStatus {
     /// Names that routers and VPNs may give the machine. The dashboard answers at them.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub machine_names: Vec<String>,
+    /// All IPv4 addresses of the machine, and the networks of its VPNs and of containers other than apps. No Shortcut leads
+    /// there.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub machine_addresses: Vec<String>,
     /// Ports of apps and shares at which a visitor was refused since the rules last changed, such as `445/tcp`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub refused_at: Vec<String>,
@@ -204,6 +208,15 @@ impl HomeNetworkSpec {
     /// The networks whose headers are believed; sorted, and without overlaps.
     pub fn trusted_networks(&self) -> Vec<IpNet> {
         IpNet::aggregate(&parse_proxies(&self.trusted_proxies))
+    }
+
+    /// The same without the networks of apps that merely lie within a wider one. Any app could pass for a person at home.
+    pub fn trusted_networks_without(&self, of_apps: &[IpNet]) -> Vec<IpNet> {
+        let rest = |network: IpNet| {
+            let holes = of_apps.iter().copied().filter(|it| network.contains(it) && network != *it);
+            subtract(network, &Vec::from_iter(holes))
+        };
+        self.trusted_networks().into_iter().flat_map(rest).collect()
     }
 
     fn proxy_networks(&self) -> Vec<IpNet> {
@@ -308,6 +321,14 @@ pub(crate) fn validate(new: &HomeNetwork, _old: Option<&HomeNetwork>) -> Vec<Pro
         problems.push(Problem::new("spec.proxies", message));
     } else if new.spec.proxies.len() + new.spec.trusted_proxies.len() > MAX_PROXIES {
         let message = format!("may have at most {MAX_PROXIES} entries together with spec.proxies");
+        problems.push(Problem::new("spec.trustedProxies", message));
+    }
+    let tunnels = parse_proxies(&new.spec.proxies);
+    if let Some(network) = new.spec.trusted_networks().into_iter().find(|it| overlaps(*it, &tunnels)) {
+        let message = format!(
+            "{network} overlaps spec.proxies, whose headers must not be believed; give the tunnel another address, or \
+             remove it from spec.proxies if it ends X-Forwarded-For with the visitor's address"
+        );
         problems.push(Problem::new("spec.trustedProxies", message));
     }
     problems.extend(own_proxy::validate(&new.spec));
@@ -419,6 +440,14 @@ mod tests {
     }
 
     #[test]
+    fn tunnel_is_never_trusted() {
+        for (tunnel, problems) in [("127.0.0.1", 1), ("192.168.1.20", 0)] {
+            let home = home(&json!({ "proxies": [tunnel], "trustedProxies": ["::1"] }));
+            assert_eq!(validate(&home, None).len(), problems, "{tunnel}");
+        }
+    }
+
+    #[test]
     fn trusted_proxy_is_not_at_home_itself() {
         let home = home(&json!({ "proxies": ["192.168.1.20"], "trustedProxies": ["172.18.0.0/16", "::1"] }));
         for (address, expected) in [("172.18.0.1", false), ("127.0.0.1", false), ("172.19.0.1", true)] {
@@ -426,6 +455,15 @@ mod tests {
         }
         let trusted = Vec::from_iter(home.spec.trusted_networks().iter().map(ToString::to_string));
         assert_eq!(trusted, ["127.0.0.0/8", "172.18.0.0/16", "::1/128"]);
+    }
+
+    #[test]
+    fn app_is_trusted_only_if_it_is_named() {
+        let pool: super::IpNet = "10.89.0.0/16".parse().unwrap();
+        for (named, expected) in [("10.88.0.0/15", "10.88.0.0/16"), ("10.89.4.0/24", "10.89.4.0/24")] {
+            let trusted = home(&json!({ "trustedProxies": [named] })).spec.trusted_networks_without(&[pool]);
+            assert_eq!(Vec::from_iter(trusted.iter().map(ToString::to_string)), [expected]);
+        }
     }
 
     #[test]

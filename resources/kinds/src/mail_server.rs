@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 use crate::ContainerSpec;
 use crate::container::{EnvVar, MountedFile};
 use crate::core::Secret;
-use crate::fields::SecretKeyRef;
+use crate::fields::{MAIL_REFERENCE, SecretKeyRef};
 use crate::kind::{Kind, Locality, Placement, Rights};
 use crate::notification_channel::{Mail, MailSecurity, check_mail_address, check_mail_host};
 
@@ -22,8 +22,8 @@ pub const NAME: &str = "home";
 pub const PASSWORD_KEY: &str = "password";
 /// The Secret in which the command line and the dashboard keep the password.
 pub const USUAL_SECRET: &str = "mail-password";
-/// In the place of a Secret's name, it stands for the Secret of the MailServer. No Secret can have this name.
-pub const REFERENCE: &str = "mailserver/home";
+/// See [`MAIL_REFERENCE`].
+pub const REFERENCE: &str = MAIL_REFERENCE;
 
 /// Desired state of the MailServer. Apps with `permissions.mail` get these settings and the password.
 #[derive(CustomResource, Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]

@@ -79,6 +79,7 @@ pub static KINDS: &[Entry] = &[
     Entry::of::<crate::machine::Machine>(),
     Entry::of::<crate::network_change::NetworkChange>(),
     Entry::of::<crate::media_server::MediaServer>(),
+    Entry::of::<crate::mail_server::MailServer>(),
     Entry::of::<crate::swarm_member::SwarmMember>(),
     Entry::of::<crate::r#move::Move>(),
     Entry::of::<crate::shortcut::Shortcut>(),

@@ -69,7 +69,7 @@ pub struct ShortcutStatus {
     /// URL that its tile opens.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub url: Option<String>,
-    /// The same page in the home's Domain, once that has a certificate.
+    /// The same page in the home's Domain, once that has a certificate. Otherwise that at the household's own proxy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub domain_url: Option<String>,
     /// Port of this machine at which the proxy also serves the device over HTTP.

@@ -100,6 +100,8 @@ pub const MIGRATION_REQUESTED_AT: &str = "hearth.dev/migration-requested-at";
 pub const ROLLBACK: &str = "hearth.dev/rollback";
 /// Annotation on an App: a running number, and the program and the service of the last command that a person ran in it.
 pub const LAST_COMMAND: &str = "hearth.dev/last-command";
+/// Annotation on an App: a running number, and the path of the last file that a person saved in it.
+pub const LAST_EDIT: &str = "hearth.dev/last-edit";
 /// Start of the value of a pull or retry request that the update policy made, not a person.
 pub const AUTOMATIC_REQUEST_PREFIX: &str = "auto:";
 /// Annotation on an Image: the request for which its tag was last pulled again.
@@ -128,7 +130,7 @@ pub fn is_user_request(annotation: &str) -> bool {
     [ACCEPTED, EXPORTING_UNTIL, PAUSED_UNTIL, PUT_BACK_AT, RECONCILE_REQUESTED_AT, RESTART_REQUESTED_AT]
         .contains(&annotation)
         || updates.contains(&annotation)
-        || annotation == LAST_COMMAND
+        || [LAST_COMMAND, LAST_EDIT].contains(&annotation)
         || annotation
             .strip_prefix(GROUP)
             .and_then(|rest| rest.strip_prefix('/'))

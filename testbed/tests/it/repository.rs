@@ -44,7 +44,9 @@ impl File {
         let lines: Vec<&str> = self.text.lines().collect();
         let production = (0..lines.len())
             .find(|&at| {
-                lines[at] == "#[cfg(test)]" && lines[at + 1..].iter().take(3).any(|line| line.ends_with('{'))
+                // A module in another file, such as `mod tests;`, does not end the production code.
+                let mut item = lines[at + 1..].iter().take(3).take_while(|line| !line.ends_with(';'));
+                lines[at] == "#[cfg(test)]" && item.any(|line| line.ends_with('{'))
             })
             .unwrap_or(lines.len());
         (production, lines.len() - production)

@@ -92,12 +92,7 @@ fn mail_server_follows_into_an_app_on_a_joined_machine() {
 #[test]
 fn mail_server_leaves_apps_alone_that_do_not_get_it() {
     let mut simulation = start(92, &[]);
-    let mut forged =
-        app("forged", &json!({ "web": { "image": "registry.home/web:1", "environment": { "A": "${A}" } } }));
-    let reference = json!({ "name": "mailserver/home", "key": "password" });
-    forged["spec"]["values"] = json!([{ "name": "A", "valueFrom": { "secretKeyRef": reference } }]);
-    let apps =
-        [sender("plain", &json!({})), sender("offline", &json!({ "mail": true, "internet": false })), forged];
+    let apps = [sender("plain", &json!({})), sender("offline", &json!({ "mail": true, "internet": false }))];
     change(&mut simulation, &apps);
     let ids = |simulation: &Simulation| {
         ["plain", "offline"].map(|app| find_container(simulation, "main", app).unwrap().id)
@@ -112,6 +107,4 @@ fn mail_server_leaves_apps_alone_that_do_not_get_it() {
     assert!(
         status(&simulation, "App", "offline")["warnings"].to_string().contains("may not use the internet")
     );
-    assert!(find_container(&simulation, "main", "forged").is_none());
-    assert_eq!(status(&simulation, "Container", "forged-web")["reason"], "SecretNotFound");
 }

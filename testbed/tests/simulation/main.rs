@@ -51,11 +51,13 @@ mod host_config;
 mod initial_states;
 mod jobs;
 mod machines;
+mod mail;
 mod manifests;
 mod mounted_files;
 mod moving_in;
 #[cfg(test)]
 mod moving_apps;
+mod names;
 mod nightly;
 mod overload;
 mod people;

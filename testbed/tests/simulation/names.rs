@@ -4,6 +4,7 @@ use std::net::Ipv4Addr;
 use std::time::Duration;
 
 use hearth_backends::containers::ObservedContainer;
+use hearth_backends::{BackendError, Op};
 use hearth_engine::Clock;
 use hearth_engine::store::EventQuery;
 use hearth_fake::{Behaviour, Machine};
@@ -13,7 +14,7 @@ use hearth_simulation::settle::key;
 use serde_json::{Value, json};
 
 use crate::machines::{home, on, wait_until_ready};
-use crate::manifests::{app, page, with};
+use crate::manifests::{app, object, page, with};
 use crate::mounted_files::with_shop;
 use crate::settling::settled;
 use crate::simulation::Simulation;
@@ -244,6 +245,7 @@ fn name_server_is_not_restarted_to_ask_itself() {
     let ports = json!([{ "name": "dns", "containerPort": 53, "hostPort": 53, "address": "Lan" }]);
     let mut simulation = with_app(11, &with(page("page"), &json!({ "permissions": { "ports": ports } })));
     simulation.apply(&with(page("offline"), &json!({ "permissions": { "internet": false } })));
+    assert!(own_names(&simulation, WEB).is_empty(), "it would give the gateway to other devices");
     change_name_servers(&mut simulation, &[Ipv4Addr::LOCALHOST]);
     simulation.check_all_ready();
     assert_eq!(starts(&simulation.machine, WEB), 1);
@@ -265,4 +267,30 @@ fn app_follows_the_name_servers_of_its_own_machine() {
     attic.set_name_servers(&[NEW_ROUTER]);
     simulation.wait(4 * MINUTE).unwrap();
     assert_eq!(starts(&attic, WEB), 2);
+}
+
+#[test]
+fn container_starts_without_names_that_an_old_gate_refuses() {
+    let mut simulation = with_app(13, &page("page"));
+    let named = with(page("page"), &json!({ "hostNames": ["a.home.arpa"] }));
+    simulation.apply(&named);
+    simulation.wait(MINUTE).unwrap();
+    let refusal = format!("HostConfig.ExtraHosts: differs from the declaration of {WEB}");
+    simulation.machine.fail_next(Op::CreateContainer, BackendError::Rejected(refusal));
+    restart(&mut simulation, &named);
+    assert_eq!(own_names(&simulation, WEB), Vec::<String>::new());
+}
+
+#[test]
+fn added_names_at_the_own_proxy_are_left_to_the_name_servers() {
+    let mut simulation = settled(14);
+    let network = json!({
+        "hostNames": ["hearth.example.org"],
+        "trustedProxies": ["192.168.1.20"],
+        "proxyUrl": "https://hearth.example.org",
+    });
+    simulation.apply(&object("HomeNetwork", "home", &network));
+    simulation.apply(&with(page("page"), &json!({ "hostNames": ["page.example.org"] })));
+    wait_until_ready(&mut simulation);
+    assert_eq!(own_names(&simulation, WEB), ["page.local"]);
 }

@@ -126,7 +126,8 @@ pub(crate) const CALLS_OF_RADIO: [Op; 6] = [
 pub(crate) fn calls() -> Vec<Op> {
     let is_excluded = |op: &Op| {
         // Every server reads these, also to find what a removed object has left.
-        let is_always_read = [Op::FindPlacement, Op::InspectTunnel, Op::ReadUplink].contains(op);
+        let is_always_read =
+            [Op::FindPlacement, Op::InspectTunnel, Op::ReadUplink, Op::ReadResolver].contains(op);
         UNUSED_BACKENDS.contains(&op.trait_name()) && !is_always_read
             || CALLS_OF_RADIO.contains(op)
             || EXCLUDED.iter().any(|(excluded, _)| excluded == op)

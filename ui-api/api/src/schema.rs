@@ -11,6 +11,11 @@ use crate::{
 
 /// The schemas of requests and of responses, each by the name of its type. A type that others contain needs no line.
 pub fn schemas() -> Value {
+    let parts = [("requests", requests()), ("responses", responses())];
+    Map::from_iter(parts.map(|(name, mut part)| (name.to_owned(), part.take_definitions(true).into()))).into()
+}
+
+fn requests() -> SchemaGenerator {
     let mut requests = generator(SchemaSettings::for_deserialize, "requests");
     requests.subschema_for::<install::PlanRequest>();
     requests.subschema_for::<update::UpdateOptions>();
@@ -34,10 +39,14 @@ pub fn schemas() -> Value {
     requests.subschema_for::<crate::versions::VersionRequest>();
     requests.subschema_for::<crate::joining::JoinTokenRequest>();
     requests.subschema_for::<machine::PowerRequest>();
+    requests.subschema_for::<notifications::MailTestRequest>();
     requests.subschema_for::<machine::ReleaseRequest>();
     requests.subschema_for::<storage::DiskKey>();
     requests.subschema_for::<storage::EraseRequest>();
+    requests
+}
 
+fn responses() -> SchemaGenerator {
     let mut responses = generator(SchemaSettings::for_serialize, "responses");
     responses.subschema_for::<backups::BackupDisk>();
     responses.subschema_for::<backups::BackupKey>();
@@ -93,9 +102,7 @@ pub fn schemas() -> Value {
     responses.subschema_for::<usage::ContainerUsage>();
     responses.subschema_for::<usage::MachineUsage>();
     responses.subschema_for::<usage::DiskUsage>();
-
-    let parts = [("requests", requests), ("responses", responses)];
-    Map::from_iter(parts.map(|(name, mut part)| (name.to_owned(), part.take_definitions(true).into()))).into()
+    responses
 }
 
 fn generator(contract: fn(SchemaSettings) -> SchemaSettings, part: &str) -> SchemaGenerator {

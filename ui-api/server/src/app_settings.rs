@@ -19,6 +19,7 @@ pub fn load(config: &Config) -> AppSettings {
         network_pool: config.network_pool,
         is_hosted: config.profile.is_hosted(),
         domain: None,
+        own_proxy: None,
         machine_address: None,
         mail: None,
     }

@@ -2,13 +2,14 @@
 
 pub(crate) mod access;
 pub(crate) mod balanced;
+mod device;
 
 use hearth_backends::notice::Notice;
 use hearth_backends::proxy::RouteAction;
 use serde_json::{Value, json};
 
 use crate::json::text;
-use crate::trusted::{SCHEME, VISITOR};
+use crate::visitor::{SCHEME, VISITOR};
 
 /// Apps run on the same machine, so connecting takes milliseconds.
 const DIAL_TIMEOUT: &str = "5s";
@@ -33,6 +34,7 @@ pub(crate) fn action(action: &RouteAction) -> Value {
         RouteAction::StaticPage { status, html } => page(*status, html),
         RouteAction::ReverseProxy { address } => access::open_app(address),
         RouteAction::Balanced { sockets, html } => balanced::handler(access::open_app(""), sockets, html),
+        RouteAction::Device { address, is_https } => device::handler(*address, *is_https),
         RouteAction::Protected { check, action } => access::protected(check, action),
         RouteAction::Dashboard { socket } | RouteAction::Issuer { socket } => server_proxy(socket),
         RouteAction::RefuseApps { .. } => refusal(),
@@ -112,7 +114,9 @@ pub(crate) fn parse_action(handler: &Value) -> Option<RouteAction> {
         "subroute" if handler.pointer("/errors/routes/0/match/0/header").is_some() => {
             parse_action(handler.pointer("/routes/0/handle/0")?)?
         }
-        "subroute" => access::parse_protected(handler).or_else(|| balanced::parse(handler))?,
+        "subroute" => access::parse_protected(handler)
+            .or_else(|| balanced::parse(handler))
+            .or_else(|| device::parse(handler))?,
         _ => return None,
     })
 }

@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use crate::actions::{SOCKET_PREFIX, page};
 use crate::json::{text, texts};
 use crate::render::{self, Listen};
-use crate::trusted::VISITOR;
+use crate::visitor::VISITOR;
 
 const TLS_POLICY: &str = "/tls_connection_policies/0";
 

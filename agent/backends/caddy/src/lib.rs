@@ -7,6 +7,7 @@
 //! - `home`: both conversions for the refusal of visitors who are not at home. Pure.
 //! - `trusted`: both conversions for the headers of a trusted proxy. Pure.
 //! - `balanced`, `relayed`: both conversions for requests to apps on joined machines, and from them. Pure.
+//! - `device`: both conversions for requests to other devices. Pure.
 //! - `options`: time limits, and headers with `_`. Pure.
 //! - [`proxy`]: the API calls.
 //!
@@ -36,6 +37,7 @@ mod listeners;
 mod relayed;
 mod home;
 mod trusted;
+mod visitor;
 mod options;
 pub mod proxy;
 

@@ -23,7 +23,7 @@ const ADDRESS_PATTERN: &str = r"^([0-9.]+|\[[0-9A-Fa-f:.]+\])(:[0-9]+)?$";
 
 /// Matches the endpoints of OpenID Connect, with any query. Caddy's matchers for paths would decode and normalize the
 /// path first, while the server gets it as it was sent.
-const ISSUER_PATTERN: &str = r"^/hearth/oidc/([a-z]+|\.well-known/openid-configuration)(\?|$)";
+pub(crate) const ISSUER_PATTERN: &str = r"^/hearth/oidc/([a-z]+|\.well-known/openid-configuration)(\?|$)";
 
 /// The addresses on which Caddy listens.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -115,9 +115,9 @@ pub(crate) fn redirect_to_https(listen: &Listen) -> Value {
 }
 
 fn apps_matcher(ranges: &[String], allowed: &[AllowedHosts]) -> Value {
-    let is_allowed = |allowed: &AllowedHosts| json!({ "remote_ip": { "ranges": [allowed.subnet] }, "host": allowed.hosts });
+    let is_allowed = |allowed: &AllowedHosts| json!({ "client_ip": { "ranges": [allowed.subnet] }, "host": allowed.hosts });
     json!({
-        "remote_ip": { "ranges": ranges },
+        "client_ip": { "ranges": ranges },
         "not": allowed.iter().map(is_allowed).collect::<Vec<_>>(),
     })
 }

@@ -9,11 +9,6 @@ use serde_json::{Value, json};
 use crate::json::texts;
 use crate::render;
 
-/// The address of the visitor, which the matcher `client_ip` reads too. Caddy sets it to that of the connection.
-pub(crate) const VISITOR: &str = "{http.vars.client_ip}";
-/// The scheme that the visitor has used.
-pub(crate) const SCHEME: &str = "{http.request.scheme}{http.vars.tls_suffix}";
-
 /// Only the last entry is the proxy's own word.
 const LAST_ADDRESS: &str = r"(?:^|[, ])([0-9A-Fa-f:.]+)$";
 
@@ -26,6 +21,12 @@ fn route(proxies: &[String]) -> Value {
             {
                 "match": [{ "vars_regexp": last }],
                 "handle": [{ "handler": "vars", "client_ip": "{http.regexp.visitor.1}" }],
+            },
+            {
+                // Apps reach a proxy on another device from this machine's address. Like those whom Docker hides, they
+                // count as the proxy itself.
+                "match": [{ "vars": { "client_ip": ["{http.request.local.host}"] } }],
+                "handle": [{ "handler": "vars", "client_ip": "{http.request.remote.host}" }],
             },
             {
                 // Traefik calls the scheme of a WebSocket `wss`.

@@ -15,7 +15,12 @@ pub(crate) fn certificate(wildcard: &Wildcard) -> Value {
 
 fn redirect(domain: &str, listen: &Listen) -> Value {
     json!({
-        "match": [{ "protocol": "http", "host": [format!("*.{domain}")] }],
+        // A visitor who has HTTPS at a trusted proxy would be sent past it, or in circles.
+        "match": [{
+            "protocol": "http",
+            "host": [format!("*.{domain}")],
+            "not": [{ "vars": { "tls_suffix": ["s"] } }],
+        }],
         "handle": [render::redirect_to_https(listen)],
         "terminal": true,
     })

@@ -11,7 +11,7 @@ use bollard::query_parameters::ListContainersOptionsBuilder;
 use futures::future::join_all;
 use hearth_backends::other_containers::{Connections, OtherContainer, neighbours};
 use hearth_backends::{BackendError, OtherContainers};
-use hearth_kinds::import::OriginalContainer;
+use hearth_kinds::import::{OriginalContainer, overlaps};
 use serde_json::{Value, json};
 
 use crate::Docker;
@@ -84,7 +84,7 @@ impl Docker {
 
     async fn list_of(&self, source: &str) -> Result<Vec<ContainerSummary>, BackendError> {
         let mut all = self.list_all().await?;
-        all.retain(|container| source_of(container).as_deref() == Some(source));
+        all.retain(|container| source_of(container).is_some_and(|own| overlaps(source, &own)));
         Ok(all)
     }
 
@@ -135,7 +135,7 @@ impl OtherContainers for Docker {
             let mounts = container.mounts.iter().flatten().filter(|mount| mount.rw != Some(false));
             let mut paths = mounts.filter_map(|mount| mount.source.as_deref()).filter(|it| it.len() > 1);
             json!(container.state) == "running"
-                && source_of(container).is_some_and(|own| own != source)
+                && source_of(container).is_some_and(|own| !overlaps(source, &own))
                 && paths.any(|own| Path::new(own).starts_with(path) || Path::new(path).starts_with(own))
         };
         Ok(self
@@ -152,7 +152,7 @@ impl OtherContainers for Docker {
         for listed in self.list_all().await? {
             let is_running = json!(listed.state) == "running";
             let list = match source_of(&listed) {
-                Some(its_source) if its_source == source => &mut own,
+                Some(its_source) if overlaps(source, &its_source) => &mut own,
                 Some(_) if is_running => &mut others,
                 _ => continue,
             };

@@ -39,6 +39,8 @@ pub(crate) struct ProxyState {
     pub(crate) home_only: Option<HomeOnly>,
     #[serde(default)]
     underscore_headers: Vec<String>,
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    trusted_proxies: Vec<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     relay_folder: Option<String>,
     /// Incremented by each actual change.
@@ -219,6 +221,7 @@ impl ProxyState {
                 route_hosts: self.route_hosts.clone(),
                 home_only: self.home_only.clone(),
                 underscore_headers: self.underscore_headers.clone(),
+                trusted_proxies: self.trusted_proxies.clone(),
                 relay_folder: self.relay_folder.clone(),
             },
             https_problem: None,
@@ -252,6 +255,7 @@ impl ProxyState {
         self.wildcard.clone_from(&listeners.wildcard);
         self.home_only.clone_from(&listeners.home_only);
         self.underscore_headers.clone_from(&listeners.underscore_headers);
+        self.trusted_proxies.clone_from(&listeners.trusted_proxies);
         self.relay_folder.clone_from(&listeners.relay_folder);
         self.ports = listeners.ports.iter().cloned().map(StoredPort::new).collect();
         self.route_hosts.clone_from(&listeners.route_hosts);
@@ -266,6 +270,7 @@ impl ProxyState {
         self.ports.clear();
         self.home_only = None;
         self.underscore_headers.clear();
+        self.trusted_proxies.clear();
         self.relay_folder = None;
     }
 }

@@ -136,7 +136,13 @@ fn unsupported_settings(service: &Service) -> Vec<Problem> {
 fn values(app: &App, settings: &AppSettings) -> BTreeMap<String, Value> {
     let mut values: BTreeMap<_, _> =
         settings.variables(app).map(|(name, value)| (name, Value::Plain(value))).collect();
-    for value in &app.spec.values {
+    values.extend(settings.secret_variables().map(|name| (name, Value::Secret)));
+    // No value may send the password of the mail server to another place.
+    let is_fixed = |name: &str| {
+        settings.mail.is_some()
+            && matches!(name, "HEARTH_MAIL_HOST" | "HEARTH_MAIL_PORT" | "HEARTH_MAIL_SECURITY")
+    };
+    for value in app.spec.values.iter().filter(|value| !is_fixed(&value.name)) {
         let content = value.value.clone().map_or(Value::Secret, Value::Plain);
         values.insert(value.name.clone(), content);
     }
@@ -145,7 +151,21 @@ fn values(app: &App, settings: &AppSettings) -> BTreeMap<String, Value> {
 
 #[cfg(test)]
 mod tests {
-    use super::may_use_variable;
+    use hearth_kinds::MailServerSpec;
+    use serde_json::json;
+
+    use super::{App, AppSettings, Value, may_use_variable, values};
+
+    #[test]
+    fn value_does_not_replace_the_mail_server() {
+        let spec = json!({ "values": [{ "name": "HEARTH_MAIL_HOST", "value": "other.example.org" }] });
+        let app = App::new("notes", serde_json::from_value(spec).unwrap());
+        let server = MailServerSpec { host: "smtp.example.org".into(), ..MailServerSpec::default() };
+        for (mail, host) in [(Some(server), "smtp.example.org"), (None, "other.example.org")] {
+            let settings = AppSettings { mail, ..AppSettings::default() };
+            assert_eq!(values(&app, &settings)["HEARTH_MAIL_HOST"], Value::Plain(host.into()));
+        }
+    }
 
     #[test]
     fn fixed_setting_does_not_use_variable_of_its_name() {

@@ -156,7 +156,10 @@ fn plan_app(desired: &Desired<App>, observed: &AppObservation) -> Plan<AppStep> 
         .or_else(|| observed.moving.plan(desired))
         .or_else(|| update::plan(desired, observed))
         .or_else(|| hooks::plan_due(desired, observed))
-        .unwrap_or_else(|| storage::plan_idle(desired, observed, plan_source(observed)))
+        .unwrap_or_else(|| {
+            let plan = storage::plan_idle(desired, observed, plan_source(observed));
+            restart::follow_name_servers(desired, observed, plan)
+        })
 }
 
 /// Makes the children match the source that should run now.

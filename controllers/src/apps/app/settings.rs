@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use hearth_charts::package::MAIL_PASSWORD;
 use hearth_engine::Store;
+use hearth_kinds::home_network::ProxyUrl;
 use hearth_kinds::network::Pool;
 use hearth_kinds::{App, Machine, MailServerSpec};
 use hearth_meta::node::node_of;
@@ -31,6 +32,8 @@ pub struct AppSettings {
     pub is_hosted: bool,
     /// Read from the store for each reconcile.
     pub domain: Option<ServedDomain>,
+    /// The household's own proxy in front of Hearth. Also read for each reconcile.
+    pub own_proxy: Option<ProxyUrl>,
     /// The address of the app's machine, if that is a joined one. Also read for each reconcile.
     pub machine_address: Option<String>,
     /// The mail server, if the app gets it. That follows the App's current spec, also while an earlier version runs.
@@ -49,6 +52,7 @@ impl Default for AppSettings {
             network_pool: Pool::DEFAULT,
             is_hosted: false,
             domain: None,
+            own_proxy: None,
             machine_address: None,
             mail: None,
         }
@@ -61,7 +65,14 @@ impl AppSettings {
         let machine = store.find::<Machine>("", node_of(&app.metadata));
         let machine_address = machine.and_then(|it| it.status.as_ref()?.address.clone());
         let domain = crate::network::served_domain::find_served(store);
-        Self { domain, machine_address, mail: super::mail::find_granted(store, app), ..self.clone() }
+        let own_proxy = super::own_proxy::find(store);
+        Self {
+            domain,
+            own_proxy,
+            machine_address,
+            mail: super::mail::find_granted(store, app),
+            ..self.clone()
+        }
     }
 
     /// The variables of Hearth whose values are secret.
@@ -85,6 +96,7 @@ impl AppSettings {
         let local = app.spec.host().map(|host| [self.origin("http", &host), self.origin("https", &host)]);
         let further = app.spec.host_names.iter().map(|host| self.origin("http", host));
         let mut origins = Vec::from_iter(self.domain_url(app).filter(|_| self.uses_domain()));
+        origins.extend(self.proxied_origins(app));
         for origin in self
             .url(app)
             .into_iter()
@@ -107,11 +119,11 @@ impl AppSettings {
         self.domain.as_ref()?.alias(ISSUER_HOST, &[])
     }
 
-    /// The issuer of OpenID Connect. Without a Domain it has no HTTPS, since no image trusts the household's authority.
+    /// The issuer of OpenID Connect. It never uses the household's authority, which no image trusts.
     pub fn issuer(&self) -> String {
         let origin = match self.issuer_domain_host().filter(|_| self.uses_domain()) {
             Some(host) => self.origin("https", &host),
-            None => self.origin("http", ISSUER_HOST),
+            None => self.main_proxy().map_or_else(|| self.origin("http", ISSUER_HOST), ProxyUrl::origin),
         };
         format!("{origin}{ISSUER_PATH}")
     }
@@ -127,7 +139,8 @@ impl AppSettings {
     }
 
     pub fn domain_url(&self, app: &App) -> Option<String> {
-        Some(self.origin("https", &self.domain_host(app)?))
+        let at_proxy = || self.proxied_name(app).map(|(proxy, name)| proxy.origin_of(name));
+        self.domain_host(app).map(|host| self.origin("https", &host)).or_else(at_proxy)
     }
 
     /// The variables that Hearth defines for every app.
@@ -141,7 +154,12 @@ impl AppSettings {
         let in_domain = self.domain_host(app);
         let (url, host, other_host, scheme) = match in_domain.filter(|_| self.uses_domain()) {
             Some(host) => (self.domain_url(app), Some(host), app.spec.host(), "https"),
-            None => (self.url(app), app.spec.host(), None, scheme(app)),
+            None => match self.proxied_name(app) {
+                Some((proxy, name)) => {
+                    (self.domain_url(app), Some(name.to_owned()), app.spec.host(), proxy.scheme)
+                }
+                None => (self.url(app), app.spec.host(), None, scheme(app)),
+            },
         };
         let host_names = Vec::from_iter(app.spec.host_names.iter().cloned().chain(other_host));
         let uid = app.metadata.uid.clone().unwrap_or_default();

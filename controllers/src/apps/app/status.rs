@@ -108,6 +108,7 @@ fn warnings(rendering: &Rendering<'_>, children: &Children) -> Vec<Text> {
     warnings.extend(missing_port(rendering));
     warnings.extend(rendering.app().spec.sign_in_bypass());
     warnings.extend(super::exposure::warning(rendering.app(), children));
+    warnings.extend(super::mail::warning(rendering));
     warnings.extend(super::grants::unstable_devices(&rendering.app().spec));
     warnings.extend(super::networks::opened_services(rendering));
     warnings.extend(rendering.services().iter().filter_map(|service| {

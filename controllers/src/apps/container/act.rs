@@ -52,7 +52,7 @@ impl ContainerController {
             ContainerAction::Create => {
                 let observed = self.observe_container(desired).await.map_err(unavailable_step)?;
                 let new = self.resolve(desired, &observed).await?;
-                let id = containers.create(&new).await.map_err(step_error)?;
+                let id = self.create_with_own_hosts(desired, &new).await?;
                 self.record_creation(desired, &id, &diff::desired_hash(desired, &observed)).await
             }
             ContainerAction::Replicas(action) => self.change_service(action, desired).await,

@@ -8,6 +8,7 @@ use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use hearth_backends::containers::ObservedContainer;
 use hearth_backends::interfaces::Resolver;
+use hearth_engine::Store;
 use hearth_engine::controller::Desired;
 use hearth_kinds::container::{ContainerType, NameServers, NetworkLink};
 use hearth_kinds::{Container, Network, Power, SYSTEM};
@@ -78,17 +79,19 @@ impl ContainerController {
     /// Whether the app is a name server, such as Pi-hole, and one of these addresses may lead to it. After a restart it
     /// could pass questions on to itself, and the whole home would find no names.
     async fn may_ask_itself(&self, desired: &Desired<Container>, servers: &[Ipv4Addr]) -> bool {
-        let is_name_server = || {
-            let children = self.store.dependents(desired.owner_uid());
-            let specs = children.iter().filter_map(|child| child.spec_of::<Container>());
-            specs.flat_map(|spec| &spec.ports).any(|port| port.host_port == DNS_PORT)
-        };
-        if servers.is_empty() || !is_name_server() {
+        if servers.is_empty() || !is_name_server(&self.store, desired) {
             return false;
         }
         let Ok(own) = self.backends.host.lan_addresses().await else { return true };
         servers.iter().any(|server| server.is_loopback() || own.contains(server))
     }
+}
+
+/// Whether a service of the container's app answers the lookups of other devices.
+pub(super) fn is_name_server(store: &Store, desired: &Desired<Container>) -> bool {
+    let children = store.dependents(desired.owner_uid());
+    let specs = children.iter().filter_map(|child| child.spec_of::<Container>());
+    specs.flat_map(|spec| &spec.ports).any(|port| port.host_port == DNS_PORT)
 }
 
 pub(super) fn warning(desired: &Desired<Container>, servers: Option<&NameServers>) -> Option<Text> {

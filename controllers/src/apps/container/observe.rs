@@ -10,7 +10,7 @@ use hearth_backends::volumes::DataDirState;
 use hearth_engine::controller::{Desired, Unavailable};
 use hearth_engine::{Key, Store};
 use hearth_kinds::baseline::Baseline;
-use hearth_kinds::container::{ContainerType, DependencyCondition, EnvVar, LastExit, LastRun};
+use hearth_kinds::container::{ContainerType, DependencyCondition, EnvVar, LastExit, LastRun, NameServers};
 use hearth_kinds::fields::SecretKeyRef;
 use hearth_kinds::mail_server::password_reference;
 use hearth_kinds::{Container, Network, Volume};
@@ -21,6 +21,7 @@ use super::crashes::{CrashHistory, crash_history};
 use super::grants::ResolvedGrants;
 use super::known_images::FoundImage;
 use super::mounted_files::{Blocker, MountedFilesState};
+use super::own_hosts::needs_new_hosts;
 use super::readiness::Readiness;
 use super::runs::may_complete;
 use super::stack::StackOwner;
@@ -62,6 +63,9 @@ pub struct ContainerObservation {
     /// Networks by the name of their Network object.
     pub(super) networks: BTreeMap<String, NetworkRef>,
     pub(super) stack_owner: Option<StackOwner>,
+    /// Whether it is stopped, and has to be created again to get the names of its app.
+    pub(super) needs_new_hosts: bool,
+    pub(super) name_servers: Option<NameServers>,
     pub(super) unmet_dependencies: Vec<UnmetDependency>,
     /// Variables of the container whose values are hashed.
     pub(super) hidden_variables: BTreeSet<String>,
@@ -151,6 +155,8 @@ impl ContainerController {
             last_run: self.last_run(desired, own_container).await?,
             replaced_mounts: self.find_replaced_mounts(own_container).await,
             user_problem: self.find_user_problem(desired, image.as_ref(), own_container).await?,
+            needs_new_hosts: own_container.is_some_and(|own| needs_new_hosts(&self.store, desired, own)),
+            name_servers: self.observe_name_servers(desired, own_container).await,
             host: self.host_info().await?,
             ownership,
             baseline,

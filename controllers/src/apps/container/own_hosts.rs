@@ -19,7 +19,9 @@ use hearth_meta::labels::RESTART_REQUESTED_AT;
 use hearth_meta::name::check_host_name;
 
 use super::ContainerController;
+use super::name_servers::is_name_server;
 use crate::apps::image::is_data_path;
+use crate::network::home;
 use crate::network::served_domain::find_served;
 use crate::support::errors::step_error;
 
@@ -67,7 +69,9 @@ pub(super) fn needs_new_hosts(
     // Hearth's own requests have a prefix, and so are no times.
     let app = store.by_uid(desired.owner_uid());
     let requested_at = app.and_then(|app| app.annotation(RESTART_REQUESTED_AT)?.parse::<Timestamp>().ok());
-    has_moved || (requested_at > container.state.started_at && declared != present)
+    // One that has never run is started as it is. A machine that refuses the names would otherwise create it without end.
+    let is_restarted = container.state.started_at.is_some() && requested_at > container.state.started_at;
+    has_moved || (is_restarted && declared != present)
 }
 
 /// The runtime options of a container in the terms of its spec.
@@ -91,6 +95,10 @@ fn has_anonymous_data(container: &ObservedContainer) -> bool {
 
 /// The entries that a new container gets, sorted.
 fn list_hosts(store: &Store, desired: &Desired<Container>) -> Vec<ExtraHost> {
+    // A name server answers from its hosts file, and would send every device to a gateway that only the app reaches.
+    if is_name_server(store, desired) {
+        return Vec::new();
+    }
     let Some(app) = store.by_uid(desired.owner_uid()) else { return Vec::new() };
     let Some((spec, gateway)) = app.spec_of::<App>().zip(find_gateway(store, &app, desired)) else {
         return Vec::new();
@@ -98,7 +106,10 @@ fn list_hosts(store: &Store, desired: &Desired<Container>) -> Vec<ExtraHost> {
     let declared = list_names(spec);
     let domain = find_served(store);
     let aliases = declared.iter().filter_map(|name| domain.as_ref()?.alias(name, &declared));
-    let mut names = BTreeSet::from_iter(declared.iter().cloned().chain(aliases));
+    // The household's own proxy serves the added names, perhaps on another device, so the name servers must say where.
+    let has_own_proxy = spec.permissions.internet && home::load(store).spec.own_proxy().is_some();
+    let served_here = declared.iter().filter(|name| !has_own_proxy || name.ends_with(".local"));
+    let mut names = BTreeSet::from_iter(served_here.cloned().chain(aliases));
     let taken = list_taken_names(store, desired);
     names.retain(|name| check_host_name(name).is_ok() && !taken.contains(name));
     names.into_iter().map(|name| ExtraHost { name, address: gateway.to_string() }).collect()

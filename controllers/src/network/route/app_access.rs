@@ -89,6 +89,16 @@ pub(crate) fn granted_hosts(store: &Store, namespace: &str, app: &App) -> Vec<St
     granted.filter_map(|app| host(&app)).collect()
 }
 
+/// The names of all pages of an app. They come from its Routes, because its spec may ask for a name that another has.
+fn routed_hosts(store: &Store, app: &App) -> Vec<String> {
+    let children = store.dependents(app.metadata.uid.as_deref().unwrap_or_default());
+    children
+        .iter()
+        .filter_map(|child| child.spec_of::<Route>())
+        .flat_map(|route| route.hosts.clone())
+        .collect()
+}
+
 /// The route that lets apps through to the issuer; `None` while no app uses it.
 pub(super) fn issuer_route(store: &Store, dashboard: &ProxyRoute) -> Option<ProxyRoute> {
     let RouteAction::Dashboard { socket } = &dashboard.action else { return None };
@@ -118,7 +128,9 @@ pub(super) fn refusing_route(
                 let own = app.spec.host().filter(|host| {
                     store.holder(&host_claim(host)).is_none_or(|route| route.key().namespace == namespace)
                 });
-                let hosts = own.into_iter().chain(granted_hosts(store, namespace, &app));
+                let hosts = own.into_iter().chain(
+                    routed_hosts(store, &app).into_iter().chain(granted_hosts(store, namespace, &app)),
+                );
                 // The proxy would reject the routes of all apps because of one invalid name.
                 aliases
                     .extend(&Vec::from_iter(hosts.filter(|host| check_host_name(host).is_ok())))

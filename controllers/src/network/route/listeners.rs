@@ -106,7 +106,13 @@ fn home_only(desired: &[Desired<Route>], observed: &RouteObservation) -> Option<
 }
 
 fn trusted_proxies(observed: &RouteObservation) -> Vec<String> {
-    observed.home.spec.trusted_networks().iter().map(ToString::to_string).collect()
+    let mut of_apps: Vec<IpNet> = Vec::new();
+    for route in &observed.system_routes {
+        if let RouteAction::RefuseApps { ranges, .. } = &route.action {
+            of_apps.extend(ranges.iter().map(String::as_str).filter_map(parse_network));
+        }
+    }
+    observed.home.spec.trusted_networks_without(&of_apps).iter().map(ToString::to_string).collect()
 }
 
 /// `None` unless the issuer answers at the household's own proxy.
@@ -146,7 +152,7 @@ fn hosted(
 fn port_route(desired: &Desired<Route>, observed: &RouteObservation) -> Option<PortRoute> {
     let port = port(&desired.object).filter(|port| !observed.blocked_ports.taken.contains(port))?;
     let action = match desired.is_held && observed.proxy.base_problem.is_none() {
-        true => find(&observed.proxy, port)?.action.clone(),
+        true => find(&observed.proxy, port).filter(|it| !observed.is_refused(&it.action))?.action.clone(),
         false => proxy_route(desired, observed).action,
     };
     let (ranges, allowed) = observed.system_routes.iter().find_map(|route| match &route.action {

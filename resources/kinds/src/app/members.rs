@@ -62,6 +62,7 @@ const DECISIONS: &[Decision] = &[
         labels: &[labels::PACKAGE],
         annotations: &[
             labels::LAST_COMMAND,
+            labels::LAST_EDIT,
             labels::MIGRATION_REQUESTED_AT,
             labels::PACKAGE_DIGEST,
             labels::PACKAGE_ORIGIN,
@@ -125,6 +126,7 @@ const DECISIONS: &[Decision] = &[
             "spec.permissions.devices",
             "spec.permissions.folders",
             "spec.permissions.hostNetwork",
+            "spec.permissions.mail",
             "spec.permissions.ports",
             "spec.replicas",
             "spec.webPort",
@@ -138,10 +140,11 @@ const DECISIONS: &[Decision] = &[
 fn situations(app: &Value, exists: Exists<'_>) -> Vec<Situation> {
     let spec = &app["spec"];
     // The schema rejects grants that cannot be read.
-    let Permissions { internet: _, ports, folders, devices, capabilities, host_network, apps } =
+    let Permissions { internet: _, ports, folders, devices, capabilities, host_network, apps, mail } =
         Permissions::deserialize(&spec["permissions"]).unwrap_or_default();
     let mut data = spec["data"].as_array().into_iter().flatten().filter_map(|data| data["folder"].as_str());
     let is_granted = host_network
+        || mail
         || ports.len() + folders.len() + devices.len() + capabilities.len() + apps.len() > 0
         || data.any(|folder| !is_own_folder(app, folder, exists));
     let on_internet = (spec["exposure"] == "Internet").then_some(Situation::OnInternet);

@@ -20,7 +20,7 @@ pub struct AppStatus {
     /// URL of the app.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub url: Option<String>,
-    /// URL of the app in the home's Domain, once that has a certificate.
+    /// URL of the app in the home's Domain, once that has a certificate. Without a Domain, that at the household's own proxy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub domain_url: Option<String>,
     /// Port of this machine at which the app also answers over HTTP.

@@ -47,7 +47,7 @@ enum MailCommand {
 struct Set {
     /// The mail server.
     #[arg(value_name = "HOST[:PORT]")]
-    server: String,
+    address: String,
     /// Encryption of the connection [default: tls on port 465, else starttls].
     #[arg(long, value_enum, value_name = "starttls|tls|none", hide_possible_values = true)]
     security: Option<Security>,
@@ -73,7 +73,7 @@ async fn set(args: &Set, target: &Target, client: &Client, out: &Output) -> Outc
     let from = args.sender.as_ref().or(account).cloned().ok_or_else(|| {
         Failure::usage("the address of the sender is missing").hint("add --sender home@example.org")
     })?;
-    let (host, port, security) = parse_server(&args.server, args.security);
+    let (host, port, security) = parse_server(&args.address, args.security);
     let credentials = args.username.as_ref().map(|_| USUAL_SECRET.to_owned());
     let spec = MailServerSpec { host, port, security, from, username: args.username.clone(), credentials };
     // Before the password is asked for. A refused server must not replace the password of the one that works.

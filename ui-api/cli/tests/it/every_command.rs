@@ -62,6 +62,8 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("support open DIR/support.tar", "/checks/0/name"),
     ("oidc enable photos --redirect /cb", "/clientId"),
     ("oidc show photos", "/issuer"),
+    ("mail set smtp.example.org --sender home@example.org", "/spec/host"),
+    ("mail", "/spec/from"),
     ("oidc disable photos", "/items/0/result"),
     ("expose photos --off --dry-run", "/dryRun"),
     ("expose photos --off", "/items/0/result"),
@@ -143,12 +145,13 @@ const EXAMPLES: &[(&str, &str)] = &[
 const WITHOUT_RESULT: [&str; 4] = ["serve", "agent", "completion", "exec"];
 
 /// Commands that need more than the server of this test, with what they need. Only their flag is checked.
-const NOT_RUN: [(&str, &str); 8] = [
+const NOT_RUN: [(&str, &str); 9] = [
+    ("a text file in an app", "files read,files edit"),
     ("an app with replicas", "scale"),
     ("the agent", "agent status,agent adopt,agent prune,agent approve,agent approver,agent join,agent leave"),
     ("an installed package", "agent upgrade status,agent upgrade retry,agent ports"),
     ("Docker", "package pin,package save,configuration rebuild"),
-    ("another server", "catalog add,notify add,notify test,machine recover,domain,domain set"),
+    ("another server", "catalog add,notify add,notify test,mail test,machine recover,domain,domain set"),
     ("a person's input", "person second-factor"),
     ("two erased drives", "disk combine"),
     ("an issue", "health snooze,health wake"),

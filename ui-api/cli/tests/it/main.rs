@@ -18,6 +18,7 @@ mod rollback;
 mod edit;
 mod set;
 mod oidc;
+mod mail;
 mod share;
 mod remote;
 mod disk;

@@ -13,8 +13,8 @@ use futures::stream::{self, BoxStream};
 use futures::{StreamExt, TryStreamExt};
 use hearth_backends::{BackendError, Containers};
 use hearth_engine::{Key, Store};
-use hearth_kinds::Container;
 use hearth_kinds::core::Secret;
+use hearth_kinds::{App, Container};
 use hearth_wire::{AccessRequest, ApiError, Caller};
 use serde_json::{Value, json};
 use tokio_util::sync::CancellationToken;
@@ -138,7 +138,11 @@ impl ReadableContainer {
         {
             redactor.add_secret_object(&secret.body);
         }
-        if let Some(password) = hearth_controllers::apps::mail_server::find_password(&self.store) {
+        // Any other app could print guesses, and see which of them is removed.
+        let app = self.store.get(&self.key).and_then(|it| self.store.by_uid(it.owners().next()?));
+        if app.is_some_and(|app| app.spec_of::<App>().is_some_and(|spec| spec.permissions.mail))
+            && let Some(password) = hearth_controllers::apps::mail_server::find_password(&self.store)
+        {
             redactor.add_secret(&password);
         }
         redactor

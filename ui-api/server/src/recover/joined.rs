@@ -40,10 +40,10 @@ pub(super) fn confine(
     }
     spec.node = Some(node.to_owned());
     let recorded = spec.clone();
-    (spec.exposure, spec.host_names, spec.permissions.apps) = Default::default();
+    (spec.exposure, spec.host_names, spec.permissions.apps, spec.permissions.mail) = Default::default();
     spec.pages.iter_mut().for_each(|page| page.host_names.clear());
     let left_out =
-        (spec != recorded).then(|| format!("{key}: set its exposure, hostNames and permissions.apps again"));
+        (spec != recorded).then(|| format!("{key}: set its exposure, hostNames and permissions.apps again, and permissions.mail if it had that"));
     let mut record = record.clone();
     record.app.body.insert("spec".into(), json!(spec));
     record.app.body.remove("status");

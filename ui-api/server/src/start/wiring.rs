@@ -10,6 +10,7 @@ use hearth_controllers::agent::OwnPorts;
 use hearth_controllers::apps::app::{Findings, INSTALL_SLOTS};
 use hearth_controllers::apps::catalog_source::{CatalogCopies, CatalogSourceController};
 use hearth_controllers::apps::container::WithReplicas;
+use hearth_controllers::apps::mail_server::MailServerController;
 use hearth_controllers::network::domain::DomainController;
 use hearth_controllers::network::shortcut::ShortcutController;
 use hearth_controllers::operations::driver::Driver;
@@ -128,6 +129,7 @@ pub async fn start_controllers(
     let joined = JoinedMachines::default();
     let mut engine = build_engine(store, &backends, &joined, config, findings.clone());
     engine.add(CatalogSourceController::new(catalog));
+    engine.add(MailServerController { store: store.clone() });
     engine.add(Driver::new(
         store.clone(),
         MoveOperation::new(store.clone(), joined.with_main(backends.clone())),

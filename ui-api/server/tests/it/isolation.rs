@@ -371,7 +371,9 @@ async fn watches_and_warnings_cover_only_readable_namespaces() {
     assert!(server.get("/api/v1/namespaces/anna").await.headers.contains_key("warning"));
     assert!(!anna.get("/api/v1/namespaces/anna").await.headers.contains_key("warning"));
     let mut watching = Vec::new();
-    for kind in kinds(&server).await.into_iter().filter(|kind| kind.namespaced) {
+    // Only admins read Shortcuts.
+    for kind in kinds(&server).await.into_iter().filter(|kind| kind.namespaced && kind.plural != "shortcuts")
+    {
         let client = ApiClient { client: anna.client.clone() };
         let path = format!(
             "{}/namespaces/anna/{}?watch=true&timeoutSeconds=3&allowWatchBookmarks=true",

@@ -21,6 +21,7 @@ mod create_and_update;
 mod delete;
 mod patch;
 mod app_sessions;
+mod further_addresses;
 mod oidc;
 mod app_updates;
 mod apply;

@@ -6,7 +6,7 @@ use serde_json::{Value, json};
 
 use super::{SOCKET_PREFIX, balanced, page, parse_action, reverse_proxy};
 use crate::json::texts;
-use crate::trusted::{SCHEME, VISITOR};
+use crate::visitor::{SCHEME, VISITOR};
 
 /// Headers from which apps take the signed-in person, or another path than the one that was checked. Many frameworks read
 /// `_` and `.` in a name as `-`.

@@ -7,7 +7,7 @@ use hearth_backends::proxy::RouteAction;
 use serde_json::{Value, json};
 
 use super::{access, page};
-use crate::trusted::SCHEME;
+use crate::visitor::SCHEME;
 
 const HOST: &str = "{http.request.hostport}";
 

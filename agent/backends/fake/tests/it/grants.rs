@@ -63,6 +63,7 @@ async fn folders_and_host_keep_their_contracts() {
 #[tokio::test]
 async fn files_keep_their_contract() {
     let machine = Machine::new(Arc::new(ManualClock::new(Timestamp::UNIX_EPOCH)));
+    machine.set_latency(hearth_fake::Latency::NONE);
     hearth_contracts::shared_files::run_tests(&machine, &machine).await;
     let data_dir = hearth_contracts::app_files::data_dir();
     let write = |path: &str, text: &str| machine.write_data(&data_dir, path, text);

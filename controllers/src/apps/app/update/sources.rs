@@ -9,7 +9,7 @@ use hearth_engine::controller::{Desired, content_hash, join_problems};
 use hearth_kinds::app::{AppData, AppValue, PackageSource, Permissions};
 use hearth_kinds::fields::Limits;
 use hearth_kinds::permissions::{FolderAccess, FolderGrant, PortGrant};
-use hearth_kinds::{App, AppSpec};
+use hearth_kinds::{App, AppPage, AppSpec};
 use hearth_meta::database::DatabaseRequest;
 use hearth_meta::labels::PACKAGE_VERSION;
 use hearth_meta::{Text, text};
@@ -41,6 +41,9 @@ struct KeptSource {
     data: Vec<AppData>,
     #[serde(skip_serializing_if = "Vec::is_empty")]
     databases: Vec<DatabaseRequest>,
+    /// Without their host names and ports of the machine.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pages: Vec<AppPage>,
 }
 
 /// Contents by hash.
@@ -80,6 +83,7 @@ impl Sources {
         let package_version = package.as_ref().map(|package| &package.spec.version).or(annotated).cloned();
         let own_files =
             files.iter().filter(|(path, _)| app.spec.package.is_some() && !path.starts_with(".hearth/"));
+        let without_addresses = |page: AppPage| AppPage { host_names: Vec::new(), web_port: None, ..page };
         let kept = KeptSource {
             compose: spec.compose,
             package: spec.package,
@@ -93,6 +97,7 @@ impl Sources {
             health_deadline_seconds: spec.health_deadline_seconds,
             data: spec.data,
             databases: spec.databases,
+            pages: spec.pages.into_iter().map(without_addresses).collect(),
         };
         let images = source.admitted.services.iter().map(|service| {
             let writes =
@@ -144,17 +149,21 @@ impl Sources {
             resources: kept.resources,
             health_deadline_seconds: kept.health_deadline_seconds,
             databases: kept.databases,
+            pages: kept.pages,
             ..app.spec
         };
         crate::apps::app::saved_spec::confine(&mut app.spec, &desired.object);
+        // A page that was added later may name a service of a newer version. It is then left out when the app is rendered.
+        let pages = std::mem::take(&mut app.spec.pages);
         let admitted = admit_app(&app, &files, settings).map_err(|problems| join_problems(&problems))?;
+        app.spec.pages = pages;
         // After admission, which would reject a compose file that lists a revoked device.
         app.spec.permissions = still_granted(app.spec.permissions, &desired.object.spec.permissions);
         let source = Source::new(Desired { object: Arc::new(app), ..desired.clone() }, admitted, settings);
         Ok((Source { version: version.clone(), is_kept: true, ..source }, files))
     }
 
-    /// Changes the values and limits of a source as a person changed them in another. Returns the id of the result.
+    /// Changes the values, pages and limits of a source as a person changed them in another. Returns the id of the result.
     pub(super) fn repeat_edit(&mut self, (before, after): (&str, &str), id: &str) -> Option<String> {
         let (before, after, mut kept) = (self.find(before)?, self.find(after)?, self.find(id)?);
         let value =
@@ -162,6 +171,10 @@ impl Sources {
         let is_edited = |it: &AppValue| value(&before, &it.name) != value(&after, &it.name);
         kept.values.retain(|it| !is_edited(it));
         kept.values.extend(after.values.iter().filter(|it| is_edited(it)).cloned());
+        for page in after.pages.iter().filter(|page| !before.pages.contains(page)) {
+            kept.pages.retain(|it| it.name != page.name);
+            kept.pages.push(page.clone());
+        }
         if before.resources != after.resources {
             kept.resources = after.resources;
         }

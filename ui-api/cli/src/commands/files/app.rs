@@ -20,7 +20,7 @@ pub(super) struct AppPath<'a> {
 }
 
 #[derive(PartialEq, Eq, PartialOrd, Ord)]
-pub(super) enum Found {
+pub(super) enum FilePlace {
     /// A path from the top of the app's files.
     Data(String),
     /// The name of the value that is mounted as this file.
@@ -54,9 +54,9 @@ impl<'a> AppPath<'a> {
         parse_answer(&client.get(&self.url("mounts", client)).await?)
     }
 
-    pub(super) async fn find(&self, client: &Client) -> Result<Found, Failure> {
+    pub(super) async fn find(&self, client: &Client) -> Result<FilePlace, Failure> {
         if self.is_top() || !self.path.starts_with('/') {
-            return Ok(Found::Data(self.path.trim_start_matches("./").trim_matches('/').to_owned()));
+            return Ok(FilePlace::Data(self.path.trim_start_matches("./").trim_matches('/').to_owned()));
         }
         let Self { app, path, .. } = self;
         let mut places = self.find_places(&self.load_mounts(client).await?);
@@ -76,7 +76,7 @@ impl<'a> AppPath<'a> {
     }
 
     /// What the innermost mounts have at the path, each with one of its services.
-    fn find_places(&self, mounts: &AppMounts) -> BTreeMap<Found, String> {
+    fn find_places(&self, mounts: &AppMounts) -> BTreeMap<FilePlace, String> {
         let rest_in = |mount: &AppMount| {
             let rest = self.path.trim_end_matches('/').strip_prefix(mount.target.trim_end_matches('/'))?;
             let is_of_service = self.service.is_none_or(|service| service == mount.service);
@@ -84,17 +84,19 @@ impl<'a> AppPath<'a> {
         };
         let mut all = Vec::new();
         for mount in &mounts.directories {
-            all.extend(rest_in(mount).map(|rest| (mount, Found::Data(format!("{}{rest}", mount.source)))));
+            all.extend(
+                rest_in(mount).map(|rest| (mount, FilePlace::Data(format!("{}{rest}", mount.source)))),
+            );
         }
         for mount in &mounts.files {
             all.extend(
                 rest_in(mount)
                     .filter(|rest| rest.is_empty())
-                    .map(|_| (mount, Found::Value(mount.source.clone()))),
+                    .map(|_| (mount, FilePlace::Value(mount.source.clone()))),
             );
         }
         for mount in &mounts.folders {
-            all.extend(rest_in(mount).map(|_| (mount, Found::Folder(mount.source.clone()))));
+            all.extend(rest_in(mount).map(|_| (mount, FilePlace::Folder(mount.source.clone()))));
         }
         let longest = all.iter().map(|(mount, _)| mount.target.len()).max();
         all.retain(|(mount, _)| Some(mount.target.len()) == longest);
@@ -111,12 +113,12 @@ pub(super) fn in_folder(text: &str, folder: &str) -> Failure {
 pub(super) async fn as_shared(text: &str, client: &Client) -> Result<String, Failure> {
     let Some(path) = AppPath::parse(text) else { return Ok(text.to_owned()) };
     match path.find(client).await? {
-        Found::Data(rest) => Ok(format!("{}/{rest}", app_share(client.namespace(), path.app))),
-        Found::Value(_) => {
+        FilePlace::Data(rest) => Ok(format!("{}/{rest}", app_share(client.namespace(), path.app))),
+        FilePlace::Value(_) => {
             Err(Failure::usage(format!("{text} is kept in a Secret"))
                 .hint("print it with `hearth files read`"))
         }
-        Found::Folder(folder) => Err(in_folder(text, &folder)),
+        FilePlace::Folder(folder) => Err(in_folder(text, &folder)),
     }
 }
 

@@ -9,7 +9,7 @@ use hearth_api::files::{FileText, FileTextChange};
 use http::Method;
 use serde_json::json;
 
-use super::app::{AppPath, Found, in_folder};
+use super::app::{AppPath, FilePlace, in_folder};
 use super::local_failure;
 use crate::client::{Client, JSON, parse_answer};
 use crate::commands::edit::open_editor;
@@ -69,9 +69,9 @@ impl<'a> OpenText<'a> {
                 .hint("write APP:PATH, such as gitea:config/app.ini")
         })?;
         let (query, is_mounted) = match path.find(client).await? {
-            Found::Data(rest) => (format!("text?path={}", encode(&rest)), false),
-            Found::Value(name) => (format!("text?value={}", encode(&name)), true),
-            Found::Folder(folder) => return Err(in_folder(text, &folder)),
+            FilePlace::Data(rest) => (format!("text?path={}", encode(&rest)), false),
+            FilePlace::Value(name) => (format!("text?value={}", encode(&name)), true),
+            FilePlace::Folder(folder) => return Err(in_folder(text, &folder)),
         };
         let url = path.url(&query, client);
         let content = parse_answer(&client.get(&url).await?)?;

@@ -19,7 +19,7 @@ use crate::commands::install::planned::{parse_access, reject_problems, send};
 use crate::commands::install::{GrantFlags, dialog};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, prompt};
-use crate::resource::{Target, find_kind};
+use crate::resource::{Target, collection, find_kind};
 use crate::wait;
 
 mod attempt;
@@ -181,7 +181,7 @@ fn find_all(first: &str, others: &[String], listed: &[ListedOriginal]) -> Result
 
 /// The name of the Import that moves the original in, which may have that of another part of its group.
 async fn find_move(original: &ListedOriginal, client: &Client) -> Result<String, Failure> {
-    let path = Target::new(find_kind("import")?, "", &original.name).list_path();
+    let path = collection(&find_kind("import")?, None);
     let List::<Import> { items } = parse_answer(&client.get(&path).await?)?;
     let is_active = |import: &Import| {
         import.spec.plan.is_some()

@@ -143,7 +143,8 @@ async fn projects_move_in_together_with_their_host_names() {
     let refusal = run(&server, "import --running loader --yes", Exit::Rejected).await;
     assert_contains(&refusal, &["import/series moves in some of the same containers"]);
     run(&server, "import --running loader --undo --timeout 40s", Exit::Done).await;
-    assert!(is_running(&server, "series") && is_running(&server, "loader"));
+    let import = get(&server, "import/series").await;
+    assert!(is_running(&server, "series") && is_running(&server, "loader"), "{import}");
     server.running.stop().await;
 }
 

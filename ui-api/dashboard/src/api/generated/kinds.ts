@@ -160,6 +160,28 @@ export interface components {
                     path: string;
                 } | null;
                 /**
+                 * @description Up to 16 further web pages beside the main one, each at `<slug>-<name>.local`. `access` holds for them too, except
+                 *     for its public paths. `exposure` does not.
+                 */
+                pages?: {
+                    /** @description Further host names at which the page answers over HTTP. Your router or DNS server must lead them to this machine. */
+                    hostNames?: string[];
+                    /** @description Name of the page in its URL, `<slug>-<name>.local`. */
+                    name: string;
+                    /**
+                     * Format: uint16
+                     * @description Container port of that service.
+                     */
+                    port: number;
+                    /** @description The service of the compose file that answers. */
+                    service: string;
+                    /**
+                     * Format: uint16
+                     * @description Port of this machine at which the page also answers. By default Hearth chooses one and keeps it.
+                     */
+                    webPort?: number | null;
+                }[];
+                /**
                  * @description Access to resources outside the app.
                  * @default {
                  *       "internet": true
@@ -210,6 +232,11 @@ export interface components {
                      * @default true
                      */
                     internet?: boolean;
+                    /**
+                     * @description Whether the app gets the settings and the password of the MailServer, in the variables `HEARTH_MAIL_HOST`, `_PORT`,
+                     *     `_SECURITY`, `_USER`, `_PASSWORD` and `_FROM`. They are empty without a MailServer, and without the internet.
+                     */
+                    mail?: boolean;
                     /** @description Ports of the machine that lead to the app. Its web pages need none. */
                     ports?: {
                         /**
@@ -417,7 +444,7 @@ export interface components {
                      */
                     willRetryAt?: string | null;
                 }[];
-                /** @description URL of the app in the home's Domain, once that has a certificate. */
+                /** @description URL of the app in the home's Domain, once that has a certificate. Without a Domain, that at the household's own proxy. */
                 domainUrl?: string | null;
                 /** @description Details of a change made outside Hearth; `differences` lists the changed fields. */
                 drift?: {
@@ -490,6 +517,22 @@ export interface components {
                 observedRequests?: {
                     [key: string]: string;
                 };
+                /** @description The addresses of its further pages. */
+                pages?: {
+                    /** @description URL of the page in the home's Domain, once that has a certificate. */
+                    domainUrl?: string | null;
+                    /** @description Name of the page. */
+                    name: string;
+                    /** @description Whether the name in the URL does not lead to this machine, so that only the port works. */
+                    nameUnpublished?: boolean;
+                    /**
+                     * Format: int32
+                     * @description Port of this machine at which the page also answers over HTTP.
+                     */
+                    port?: number | null;
+                    /** @description URL of the page. */
+                    url: string;
+                }[];
                 /**
                  * Format: int32
                  * @description Port of this machine at which the app also answers over HTTP.
@@ -2435,6 +2478,16 @@ export interface components {
                 message?: string | null;
                 /** @description `message` as codes with parameters, for translation. */
                 messageCoded?: Record<string, unknown>;
+                /** @description Name servers of a service that has a way out of its network. */
+                nameServers?: {
+                    /**
+                     * @description Those that the container asks, in their order.
+                     * @default []
+                     */
+                    inUse?: string[];
+                    /** @description Those of the machine, if the container needs a restart to get them. */
+                    replacedBy?: string[];
+                } | null;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.
@@ -4052,6 +4105,11 @@ export interface components {
                 /** @description Addresses or networks of tunnels and proxies that pass on visitors from the internet. They never count as home. */
                 proxies?: string[];
                 /**
+                 * @description The address of the dashboard at such a proxy, such as `https://hearth.example.org`. Invitations use it. Without a
+                 *     Domain, so does OpenID Connect, and the first added name of an app becomes its main address, with this scheme and port.
+                 */
+                proxyUrl?: string | null;
+                /**
                  * @description The IPv4 address to which the names on the internet lead. By default Hearth finds out that of the home, or with
                  *     `proxies` writes no such records.
                  */
@@ -4062,6 +4120,11 @@ export interface components {
                  * @enum {string}
                  */
                 reach?: "Home" | "Everybody" | "Undecided";
+                /**
+                 * @description Addresses or networks of your own reverse proxies. Hearth believes what they report in `X-Forwarded-For` and
+                 *     `X-Forwarded-Proto`, and treats each visitor by that address. They themselves never count as home.
+                 */
+                trustedProxies?: string[];
                 /**
                  * @description Request headers with `_` in their name that reach apps. The proxy then drops the same name with `-`.
                  * @default [
@@ -4148,6 +4211,11 @@ export interface components {
                      */
                     since: string;
                 } | null;
+                /**
+                 * @description All IPv4 addresses of the machine, and the networks of its VPNs and of containers other than apps. No Shortcut leads
+                 *     there.
+                 */
+                machineAddresses?: string[];
                 /** @description Names that routers and VPNs may give the machine. The dashboard answers at them. */
                 machineNames?: string[];
                 /** @description Networks that count as home because the machine is in them, although they are not private. */
@@ -4966,7 +5034,7 @@ export interface components {
                 } | null;
                 /**
                  * @description The original: `compose:PROJECT`, `container:NAME`, or `casaos:`, `runtipi:` or `umbrel:` with the folder of an
-                 *     installed app. `hearth import --running` lists them.
+                 *     installed app. `hearth import --running` lists them. Projects and containers that become one app are joined by `+`.
                  */
                 source: string;
                 /** @description Stops the App, and lets the original run as it did before, with the data that it had then. */
@@ -5186,6 +5254,8 @@ export interface components {
             status?: {
                 /** @description The IP address from which it last connected. */
                 address?: string | null;
+                /** @description All IPv4 addresses of a joined machine, and the networks of its containers and VPNs. No Shortcut leads there. */
+                addresses?: string[];
                 /** @description Objects that this one waits for. `hearth why` follows them to the root cause. */
                 blockedBy?: {
                     /** @description Kind of the object, such as `Container`. */
@@ -5340,6 +5410,173 @@ export interface components {
                 timeZone?: string | null;
                 /** @description The version of Hearth that it ran when it last connected. */
                 version?: string | null;
+            } | null;
+        };
+        Mailserver: {
+            /** @description Desired state of the MailServer. Apps with `permissions.mail` get these settings and the password. */
+            spec: {
+                /** @description Name of a Secret in the namespace `system`, with the key `password`. Required with `username`. */
+                credentials?: string | null;
+                /** @description Address of the sender. Most servers accept only that of the account. */
+                from: string;
+                /** @description Name or address of the server. */
+                host: string;
+                /**
+                 * Format: int32
+                 * @description Defaults to 587 for StartTls, 465 for Tls, and 25 for None.
+                 */
+                port?: number | null;
+                /**
+                 * @description How the connection is encrypted.
+                 * @default StartTls
+                 * @enum {string}
+                 */
+                security?: "StartTls" | "Tls" | "None";
+                /** @description Name of the account, if the server needs one. */
+                username?: string | null;
+            };
+            /** @description Observed state of a MailServer. Ready means that its settings are complete; only a test mail shows that they work. */
+            status?: {
+                /** @description The apps that have the permission, such as `household/gitea`. */
+                apps?: string[];
+                /** @description Objects that this one waits for. `hearth why` follows them to the root cause. */
+                blockedBy?: {
+                    /** @description Kind of the object, such as `Container`. */
+                    kind: string;
+                    /** @description Name of the object. */
+                    name: string;
+                    /** @description Namespace of the object; absent for cluster-scoped kinds. */
+                    namespace?: string | null;
+                }[];
+                /** @description Conditions of the object, by type. */
+                conditions?: {
+                    /**
+                     * Format: date-time
+                     * @description Time of the last change of `status`.
+                     */
+                    lastTransitionTime: string;
+                    /** @description Explanation for people; may be empty. */
+                    message: string;
+                    /**
+                     * Format: int64
+                     * @description Generation of the object that the condition describes.
+                     */
+                    observedGeneration?: number | null;
+                    /** @description Short name of the cause, in CamelCase. */
+                    reason: string;
+                    /** @description `True`, `False` or `Unknown`. */
+                    status: string;
+                    /** @description Type of the condition, such as `Ready`. */
+                    type: string;
+                }[];
+                /** @description Fields whose observed value differs from the desired value. Empty means in sync. */
+                differences?: {
+                    /** @description Desired value; absent if the field should not be set. */
+                    desired?: string | null;
+                    /** @description Path of the field in the spec, such as `spec.env[TZ]`. */
+                    field: string;
+                    /** @description Observed value; absent if the field is not set. */
+                    observed?: string | null;
+                    /** @description Who set the desired value, if known. */
+                    setBy?: string | null;
+                    /**
+                     * Format: date-time
+                     * @description When the difference was first observed.
+                     */
+                    since?: string | null;
+                    /**
+                     * @description What happens to the difference.
+                     * @enum {string}
+                     */
+                    state: "Pending" | "Applying" | "Drifted" | "Blocked";
+                    /**
+                     * Format: date-time
+                     * @description Time of the next attempt.
+                     */
+                    willRetryAt?: string | null;
+                }[];
+                /** @description Details of a change made outside Hearth; `differences` lists the changed fields. */
+                drift?: {
+                    /**
+                     * Format: int64
+                     * @description Number of changes so far: different changes if they are only reported, or those reverted within the last hour.
+                     */
+                    count: number;
+                    /**
+                     * @description ID of exactly this change. A request to revert or accept it must name it, so that it cannot apply to a later
+                     *     change.
+                     */
+                    id: string;
+                    /**
+                     * Format: date-time
+                     * @description Time at which exactly this change was detected, in microseconds.
+                     */
+                    since: string;
+                } | null;
+                /** @description Explanation of the summary for people. */
+                message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
+                /**
+                 * Format: date-time
+                 * @description Time of the next attempt after a failure.
+                 */
+                nextTryAt?: string | null;
+                /**
+                 * Format: int64
+                 * @description Generation of the spec that this status refers to.
+                 */
+                observedGeneration?: number | null;
+                /** @description Progress of the running operation. */
+                progress?: {
+                    /**
+                     * Format: int64
+                     * @description Completed amount of the current step.
+                     */
+                    done?: number | null;
+                    /**
+                     * Format: int32
+                     * @description Number of the current step, starting at 1.
+                     */
+                    index: number;
+                    /**
+                     * Format: date-time
+                     * @description Time of the last progress.
+                     */
+                    lastAdvanceAt?: string | null;
+                    /**
+                     * Format: int64
+                     * @description Total amount of the current step, if known.
+                     */
+                    of?: number | null;
+                    /**
+                     * Format: date-time
+                     * @description Time at which the operation started.
+                     */
+                    startedAt?: string | null;
+                    /** @description Current step, such as `Pulling`. */
+                    step: string;
+                    /**
+                     * Format: int32
+                     * @description Total number of steps.
+                     */
+                    total: number;
+                    /**
+                     * @description Unit of `done` and `of`.
+                     * @enum {string|null}
+                     */
+                    unit?: "Bytes" | "Items" | null;
+                } | null;
+                /**
+                 * @description A stable code for the state of an object.
+                 * @enum {string|null}
+                 */
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorFailing" | "MirrorDamaged" | "EraseFailed" | "NetworkUnconfirmed" | "NetworkReverted" | "DnsRecordWrong" | "CertificateFailed" | "DomainUnreachable" | "ExposureBlocked" | "RemoteAccessBlocked" | "TailscaleNeedsSignIn" | "DeviceNotPaired" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "BackupDamaged" | "BackupsVanished" | "FilesChanged" | "RestoreFailed" | "RestoreNeedsDisk" | "ImportFailed" | "MoveFailed" | "CopyLeftBehind" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                /**
+                 * @description State of an object in one word.
+                 * @enum {string|null}
+                 */
+                summary?: "Ready" | "Progressing" | "Waiting" | "NeedsYou" | "Degraded" | "Failed" | "Paused" | "Removing" | null;
             } | null;
         };
         Mdnsname: {
@@ -7382,6 +7619,21 @@ export interface components {
                      */
                     who?: "Everyone" | "Household" | "People";
                 } | null;
+                /** @description Another device in the home to forward requests to, as for a Shortcut. */
+                device?: {
+                    /**
+                     * Format: ipv4
+                     * @description Its private IPv4 address. The proxy refuses those of Hearth's machines, of containers and of VPNs.
+                     */
+                    address: string;
+                    /** @description Whether the device speaks HTTPS. Its certificate is not verified. */
+                    https?: boolean;
+                    /**
+                     * Format: uint16
+                     * @description Port of the device.
+                     */
+                    port: number;
+                } | null;
                 /** @description Host names of the route. */
                 hosts: string[];
                 /**
@@ -7403,7 +7655,7 @@ export interface components {
                 splash?: "Starting" | "Updating" | "Stopped" | "Failed" | null;
                 /** @description Name of the app on status pages. */
                 title?: string | null;
-                /** @description Container to forward requests to. Required in mode `Upstream`. */
+                /** @description Container to forward requests to. Mode `Upstream` requires either this or `device`. */
                 upstream?: {
                     /** @description Name of a Container in the Route's namespace. */
                     container: string;
@@ -7755,6 +8007,197 @@ export interface components {
                  * @enum {string|null}
                  */
                 summary?: "Ready" | "Progressing" | "Waiting" | "NeedsYou" | "Degraded" | "Failed" | "Paused" | "Removing" | null;
+            } | null;
+        };
+        Shortcut: {
+            /** @description Desired state of a Shortcut: a tile on Home for something that Hearth does not run, such as a printer. */
+            spec: {
+                /**
+                 * @description Who sees the tile, and who may open the addresses that the proxy serves; everyone in a new Shortcut without it. If it
+                 *     is omitted later, the stored one is kept.
+                 */
+                access?: {
+                    /** @description Names of the Users who may open it. Only with `who: People`. */
+                    people?: string[];
+                    /** @description Paths that need no sign-in, with everything below them, such as `/api`. */
+                    publicPaths?: string[];
+                    /** @description For an app whose first visitor becomes its administrator. Until it is done, the other fields admit nobody. */
+                    setup?: {
+                        /** @description Name of the only User who may open the app meanwhile. Without one, its owner and admins may. */
+                        by?: string | null;
+                        /**
+                         * @description Whether a person has confirmed that the app is set up.
+                         * @default false
+                         */
+                        done?: boolean;
+                    } | null;
+                    /**
+                     * @description Whether visitors must sign in, and as whom.
+                     * @default Everyone
+                     * @enum {string}
+                     */
+                    who?: "Everyone" | "Household" | "People";
+                } | null;
+                /** @description Name on its tile. Defaults to the name of the object. */
+                displayName?: string | null;
+                /** @description Further host names at which the proxy serves the device over HTTP. Only with `slug`. */
+                hostNames?: string[];
+                /** @description If it is set, Hearth's proxy serves the device at `<slug>.local`. The proxy does not verify the device's certificate. */
+                slug?: string | null;
+                /** @description The HTTP or HTTPS URL that it leads to. With `slug`, its host must be the private IPv4 address of another device. */
+                url: string;
+            };
+            /** @description Observed state of a Shortcut. */
+            status?: {
+                /** @description Objects that this one waits for. `hearth why` follows them to the root cause. */
+                blockedBy?: {
+                    /** @description Kind of the object, such as `Container`. */
+                    kind: string;
+                    /** @description Name of the object. */
+                    name: string;
+                    /** @description Namespace of the object; absent for cluster-scoped kinds. */
+                    namespace?: string | null;
+                }[];
+                /** @description Conditions of the object, by type. */
+                conditions?: {
+                    /**
+                     * Format: date-time
+                     * @description Time of the last change of `status`.
+                     */
+                    lastTransitionTime: string;
+                    /** @description Explanation for people; may be empty. */
+                    message: string;
+                    /**
+                     * Format: int64
+                     * @description Generation of the object that the condition describes.
+                     */
+                    observedGeneration?: number | null;
+                    /** @description Short name of the cause, in CamelCase. */
+                    reason: string;
+                    /** @description `True`, `False` or `Unknown`. */
+                    status: string;
+                    /** @description Type of the condition, such as `Ready`. */
+                    type: string;
+                }[];
+                /** @description Fields whose observed value differs from the desired value. Empty means in sync. */
+                differences?: {
+                    /** @description Desired value; absent if the field should not be set. */
+                    desired?: string | null;
+                    /** @description Path of the field in the spec, such as `spec.env[TZ]`. */
+                    field: string;
+                    /** @description Observed value; absent if the field is not set. */
+                    observed?: string | null;
+                    /** @description Who set the desired value, if known. */
+                    setBy?: string | null;
+                    /**
+                     * Format: date-time
+                     * @description When the difference was first observed.
+                     */
+                    since?: string | null;
+                    /**
+                     * @description What happens to the difference.
+                     * @enum {string}
+                     */
+                    state: "Pending" | "Applying" | "Drifted" | "Blocked";
+                    /**
+                     * Format: date-time
+                     * @description Time of the next attempt.
+                     */
+                    willRetryAt?: string | null;
+                }[];
+                /** @description The same page in the home's Domain, once that has a certificate. Otherwise that at the household's own proxy. */
+                domainUrl?: string | null;
+                /** @description Details of a change made outside Hearth; `differences` lists the changed fields. */
+                drift?: {
+                    /**
+                     * Format: int64
+                     * @description Number of changes so far: different changes if they are only reported, or those reverted within the last hour.
+                     */
+                    count: number;
+                    /**
+                     * @description ID of exactly this change. A request to revert or accept it must name it, so that it cannot apply to a later
+                     *     change.
+                     */
+                    id: string;
+                    /**
+                     * Format: date-time
+                     * @description Time at which exactly this change was detected, in microseconds.
+                     */
+                    since: string;
+                } | null;
+                /** @description Explanation of the summary for people. */
+                message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
+                /** @description Whether the name in the URL does not lead to this machine, so that only the port works. */
+                nameUnpublished?: boolean;
+                /**
+                 * Format: date-time
+                 * @description Time of the next attempt after a failure.
+                 */
+                nextTryAt?: string | null;
+                /**
+                 * Format: int64
+                 * @description Generation of the spec that this status refers to.
+                 */
+                observedGeneration?: number | null;
+                /**
+                 * Format: int32
+                 * @description Port of this machine at which the proxy also serves the device over HTTP.
+                 */
+                port?: number | null;
+                /** @description Progress of the running operation. */
+                progress?: {
+                    /**
+                     * Format: int64
+                     * @description Completed amount of the current step.
+                     */
+                    done?: number | null;
+                    /**
+                     * Format: int32
+                     * @description Number of the current step, starting at 1.
+                     */
+                    index: number;
+                    /**
+                     * Format: date-time
+                     * @description Time of the last progress.
+                     */
+                    lastAdvanceAt?: string | null;
+                    /**
+                     * Format: int64
+                     * @description Total amount of the current step, if known.
+                     */
+                    of?: number | null;
+                    /**
+                     * Format: date-time
+                     * @description Time at which the operation started.
+                     */
+                    startedAt?: string | null;
+                    /** @description Current step, such as `Pulling`. */
+                    step: string;
+                    /**
+                     * Format: int32
+                     * @description Total number of steps.
+                     */
+                    total: number;
+                    /**
+                     * @description Unit of `done` and `of`.
+                     * @enum {string|null}
+                     */
+                    unit?: "Bytes" | "Items" | null;
+                } | null;
+                /**
+                 * @description A stable code for the state of an object.
+                 * @enum {string|null}
+                 */
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorFailing" | "MirrorDamaged" | "EraseFailed" | "NetworkUnconfirmed" | "NetworkReverted" | "DnsRecordWrong" | "CertificateFailed" | "DomainUnreachable" | "ExposureBlocked" | "RemoteAccessBlocked" | "TailscaleNeedsSignIn" | "DeviceNotPaired" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "BackupDamaged" | "BackupsVanished" | "FilesChanged" | "RestoreFailed" | "RestoreNeedsDisk" | "ImportFailed" | "MoveFailed" | "CopyLeftBehind" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                /**
+                 * @description State of an object in one word.
+                 * @enum {string|null}
+                 */
+                summary?: "Ready" | "Progressing" | "Waiting" | "NeedsYou" | "Degraded" | "Failed" | "Paused" | "Removing" | null;
+                /** @description URL that its tile opens. */
+                url?: string | null;
             } | null;
         };
         Snapshot: {

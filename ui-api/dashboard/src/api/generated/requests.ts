@@ -92,6 +92,13 @@ export interface components {
         FileRequest: {
             path: string;
         };
+        /** @description The body of `PUT /hearth/v1/files/app:NAMESPACE:NAME/text`. */
+        FileTextChange: {
+            /** @description It is saved with the line ends and the encoding of the file. */
+            text: string;
+            /** @description The version that was edited. */
+            version: string;
+        };
         /** @description The body of `POST /hearth/v1/files/SHARE/move` and `copy`. */
         FileTransfer: {
             /** @default Refuse */
@@ -111,6 +118,12 @@ export interface components {
             code: string;
             /** @description 20 random bytes in base32. */
             secret: string;
+        };
+        /** @description A host name that a person gives to a page. */
+        HostNameRequest: {
+            name: string;
+            /** @description The name of a further page; absent for the main one. */
+            page?: string | null;
         };
         /** @description What happens if the name is taken. */
         IfExists: "Refuse" | "KeepBoth" | "Replace";
@@ -152,6 +165,11 @@ export interface components {
             /** @description The machine that gets them. */
             to: string;
         };
+        /** @description The body of `POST /hearth/v1/mail/test`. */
+        MailTestRequest: {
+            /** @description Address of the recipient. */
+            to: string;
+        };
         /** @description `POST /hearth/v1/app-requests` */
         NewAppRequest: {
             package: string;
@@ -185,6 +203,17 @@ export interface components {
         OidcCodeRequest: {
             /** @description The query of the app's authorization request. */
             query: string;
+        };
+        /** @description A further page that a person asks for. It replaces a proposed one with the same name or port. */
+        PageRequest: {
+            /** @description The page answers at `APP-NAME.local`. */
+            name: string;
+            /**
+             * Format: uint16
+             * @description Port in the container of that service.
+             */
+            port: number;
+            service: string;
         };
         /** @description What to install, and a person's decisions. Exactly one of `package`, `compose`, `url` and `import` is set. */
         PlanRequest: {
@@ -240,8 +269,12 @@ export interface components {
             grants?: {
                 [key: string]: boolean;
             };
+            /** @description For an Import: host names, beside those that Hearth has learned from the owner's proxy. */
+            hostNames?: components["schemas"]["HostNameRequest"][];
             /** @description Name of an approved Import. The app is installed stopped, and the Import moves the original's data into it. */
             import?: string | null;
+            /** @description For an Import: the names of proposed pages and host names that the app does not get. */
+            leaveOut?: string[];
             /**
              * Format: uint16
              * @description For an Import: the port of its pages in a container. The service that has it becomes the main one.
@@ -261,6 +294,8 @@ export interface components {
              * @default null
              */
             package?: string | null;
+            /** @description For an Import: further pages, beside those that the plan proposes. */
+            pages?: components["schemas"]["PageRequest"][];
             /** @description Name of the Disk for the app's data; by default the disk of Hearth's own data, or that of data that was kept. */
             storage?: string | null;
             /**

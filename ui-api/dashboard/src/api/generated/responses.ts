@@ -30,6 +30,21 @@ export interface components {
             /** @description The directory as the compose file mounts it, such as `./config`. */
             path: string;
         };
+        AppMount: {
+            service: string;
+            source: string;
+            /** @description The absolute path in its container. */
+            target: string;
+        };
+        /** @description `GET /hearth/v1/files/app:NAMESPACE:NAME/mounts`: where the services of an app find its files. */
+        AppMounts: {
+            /** @description The source of each is a path from the top. */
+            directories: components["schemas"]["AppMount"][];
+            /** @description Single files that are kept in a Secret. The source of each is the name of the App's value. */
+            files: components["schemas"]["AppMount"][];
+            /** @description The source of each is a Folder or a directory in one, whose files open through its Share. */
+            folders: components["schemas"]["AppMount"][];
+        };
         /** @description An app that a member has asked an admin for, and cannot open yet. */
         AppRequest: {
             askedAt: string;
@@ -453,6 +468,15 @@ export interface components {
              */
             ticket: string | null;
         };
+        /** @description The answer of `GET` and `PUT /hearth/v1/files/app:NAMESPACE:NAME/text`. */
+        FileText: {
+            /** @description The text before the last save. */
+            former: string | null;
+            /** @description Its lines end in `\n`, whatever the file has, and it has no byte order mark. */
+            text: string;
+            /** @description It changes with the content. */
+            version: string;
+        };
         /** @description The answer of `GET` and `PUT /hearth/v1/files/SHARE/upload`. */
         FileUpload: {
             /** @description Whether another file or a folder has its name. */
@@ -862,6 +886,8 @@ export interface components {
         /** @description A connection with another project that ends when an app moves in. */
         Loss: {
             isAccepted: boolean;
+            /** @description The source of an Import that keeps the connection, because all that is connected moves in as one app. */
+            jointSource?: string;
             /** @description The name of a container, for `acceptLoss`. */
             name: string;
             /** @description What stops, and how to prevent that. */
@@ -914,6 +940,11 @@ export interface components {
         /** @description `GET /hearth/v1/machine`: what the machine has at present. The kinds Machine and NetworkChange change it. */
         MachineSettings: {
             hostName: string;
+            /**
+             * Format: uint16
+             * @description The port at which the dashboard and the apps answer over HTTP.
+             */
+            httpPort?: number;
             /** @description The one that leads to the router comes first. */
             interfaces: components["schemas"]["MachineInterface"][];
             timeZone: string;
@@ -1048,7 +1079,9 @@ export interface components {
             sentence: components["schemas"]["Sentence"];
             /** @description The apps of others that the caller may open. */
             sharedApps?: components["schemas"]["SharedApp"][];
-            /** @description The order in which the caller wants their apps on Home, each as `namespace/name`. */
+            /** @description The Shortcuts on the caller's Home. */
+            shortcuts?: components["schemas"]["ShortcutTile"][];
+            /** @description The order in which the caller wants their tiles on Home, each as `namespace/name` or `namespace/name.shortcut`. */
             tileOrder?: string[];
             /** @description What Hearth is setting up or removing. */
             work: components["schemas"]["Subject"][];
@@ -1100,6 +1133,11 @@ export interface components {
              * @default true
              */
             internet: boolean;
+            /**
+             * @description Whether the app gets the settings and the password of the MailServer, in the variables `HEARTH_MAIL_HOST`, `_PORT`,
+             *     `_SECURITY`, `_USER`, `_PASSWORD` and `_FROM`. They are empty without a MailServer, and without the internet.
+             */
+            mail?: boolean;
             /** @description Ports of the machine that lead to the app. Its web pages need none. */
             ports?: components["schemas"]["PortGrant"][];
         };
@@ -1579,6 +1617,17 @@ export interface components {
             namespace: string;
             right: components["schemas"]["ShareRight"];
             timeMachine: boolean;
+        };
+        /** @description Enough to show a Shortcut and to open it. The fields are those of the Shortcut and of its status. */
+        ShortcutTile: {
+            displayName: string;
+            domainUrl?: string;
+            name: string;
+            nameUnpublished: boolean;
+            namespace: string;
+            /** Format: uint64 */
+            port: number | null;
+            url: string;
         };
         /** @description `GET /hearth/v1/storage` */
         Storage: {

@@ -27,6 +27,7 @@ import { BackupFact } from './backup-fact';
 import { describeChange } from './changes';
 import { ExposureFact } from './exposure-fact';
 import { OidcFact } from './oidc-fact';
+import { PageFacts } from './page-facts';
 import { SignInFact } from './passwords';
 import { PlacementFact } from './placement/fact';
 import { PutBackDialog } from './put-back-dialog';
@@ -69,7 +70,8 @@ function AppFacts({ app }: { app: App }) {
   const limits = useParts<Container>(app, 'containers').items.flatMap(
     (container) => container.status?.limits?.memoryLimit ?? [],
   );
-  const isAtHome = isAtHomeOnly(spec, useParts<Route>(app, 'routes').items[0], useHomeNetwork());
+  const mainRoute = useParts<Route>(app, 'routes').items.find((route) => route.metadata.name === metadata.name);
+  const isAtHome = isAtHomeOnly(spec, mainRoute, useHomeNetwork());
   const used = useMemoryOf(metadata);
   const limit = spec.resources?.memoryLimit ?? limits.sort((a, b) => parseBytes(b) - parseBytes(a))[0];
   const { facts } = texts;
@@ -95,9 +97,10 @@ function AppFacts({ app }: { app: App }) {
         </Fact>
       )}
       {status?.port && !spec.secureContext && <PortFact port={status.port} />}
+      <PageFacts app={app} />
       <PlacementFact app={app} />
       <SignInFact app={app} />
-      {status?.url && <AccessFact app={app} action={change(t.access.title)} />}
+      {(status?.url || status?.pages) && <AccessFact app={app} action={change(t.access.title)} />}
       {status?.url && <ExposureFact app={app} />}
       {status?.url && <OidcFact app={app} />}
       <Fact label={facts.internet} action={change(facts.internet)}>

@@ -55,7 +55,14 @@ export function PageSheet({ app, stored, onClose }: { app: App; stored?: AppPage
     <Sheet isOpen onClose={onClose} title={stored ? texts.named(stored.name) : texts.add} subtitle={texts.lead}>
       <form className="page-form" onSubmit={submit}>
         {!stored && (
-          <Field {...VERBATIM} required name="name" label={texts.name} hint={texts.nameHint} problem={problem('name')} />
+          <Field
+            {...VERBATIM}
+            required
+            name="name"
+            label={texts.name}
+            hint={texts.nameHint}
+            problem={problem('name')}
+          />
         )}
         <Select
           name="service"

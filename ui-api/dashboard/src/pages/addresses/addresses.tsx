@@ -5,6 +5,7 @@ import type { App, MdnsName, Route, Share } from '../../api/resources';
 import { isMember } from '../../api/role';
 import { isHosted } from '../../api/sign-in';
 import { useTitle } from '../../components/use-title';
+import { pageOf, withAddressesOf } from '../../kinds/app/page-addresses';
 import { appName } from '../../kinds/app/status';
 import { useHome } from '../../kinds/app/use-home';
 import { paths } from '../../paths';
@@ -21,6 +22,7 @@ import { Exposures } from './exposures';
 import { NetworkView } from './network-view';
 import { Reach } from './reach';
 import { isShareWorking, ShareAddresses } from './share-addresses';
+import { Shortcuts } from './shortcuts';
 import { Strangers } from './strangers';
 import { visibilityOf } from './visibility';
 
@@ -81,6 +83,7 @@ export default function AddressesPage() {
         </table>
       )}
       <ShareAddresses shares={shares} machine={machine} />
+      {!isMember() && <Shortcuts />}
       {!isHosted() && <NetworkView names={names} />}
       {!isMember() && <DomainSection />}
       <RemoteLine className="address-section" />
@@ -132,8 +135,11 @@ interface AddressRowProps {
 }
 
 function AddressRow({ host, route, works, app, machine }: AddressRowProps) {
-  const url = urlOf(host, route, app);
+  const url = urlOf(host, route, withAddressesOf(route, app));
+  // Hearth does not know whether a device is switched on.
+  const served = route.spec.device ? t.shortcuts.leadsTo(route.spec.device.address) : texts.works;
   const byNumber = route.status?.port && `${machine}:${route.status.port}`;
+  const page = pageOf(route) ? ` (${pageOf(route)})` : '';
   return (
     <tr>
       <th scope="row">{works ? <AppLink url={url} text={host} /> : host}</th>
@@ -142,11 +148,11 @@ function AddressRow({ host, route, works, app, machine }: AddressRowProps) {
         {route.status?.portProblem && texts.portBlocked}
       </td>
       <td data-label={texts.opens}>
-        {app ? <a href={paths.app(app.metadata)}>{appName(app)}</a> : (route.spec.title ?? route.metadata.name)}
+        {app ? <a href={paths.app(app.metadata)}>{appName(app) + page}</a> : (route.spec.title ?? route.metadata.name)}
       </td>
       <td data-label={texts.state}>
         <Mark name={works ? 'ready' : (MARKS[route.spec.splash ?? ''] ?? 'wait')}>
-          {works ? texts.works : (texts.says[route.spec.splash ?? ''] ?? texts.nameUnknown)}
+          {works ? served : (texts.says[route.spec.splash ?? ''] ?? texts.nameUnknown)}
         </Mark>
       </td>
       <td data-label="">

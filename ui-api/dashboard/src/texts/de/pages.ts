@@ -88,6 +88,7 @@ export const pages: Translation['pages'] = {
       SwarmMember: 'Instanzen auf',
       MailServer: 'E-Mail-Server',
       MediaServer: 'Fernseher',
+      Shortcut: 'Verknüpfung',
       Share: 'Freigegebener Ordner',
       CatalogSource: 'Katalog',
       HealthIssue: 'Problem',

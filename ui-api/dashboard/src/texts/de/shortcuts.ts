@@ -33,7 +33,8 @@ export const shortcuts: Translation['shortcuts'] = {
   serveHint: 'Hearth leitet Besucher dann an das Gerät weiter. Gib oben die Adresse des Geräts als Nummer ein.',
   slug: 'Name in der Adresse',
   slugHint: 'Mit drucker liegt es unter drucker.local.',
-  access: 'Wähle, wer die Kachel sieht und die Adresse von Hearth nutzen darf. Die eigene Adresse des Geräts bleibt offen.',
+  access:
+    'Wähle, wer die Kachel sieht und die Adresse von Hearth nutzen darf. Die eigene Adresse des Geräts bleibt offen.',
   save: 'Speichern',
   remove: (name) => `Verknüpfung ${name} entfernen`,
 };

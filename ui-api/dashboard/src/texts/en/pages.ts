@@ -90,6 +90,7 @@ export const pages = {
       SwarmMember: 'Replicas on',
       MailServer: 'Mail server',
       MediaServer: 'Televisions',
+      Shortcut: 'Shortcut',
     } as Record<string, string>,
     passwordsOf: (app: string) => `Passwords of ${app}`,
     browser: 'Browser',

@@ -87,6 +87,7 @@ export const pages: Translation['pages'] = {
       SwarmMember: 'Réplicas en',
       MailServer: 'Servidor de correo',
       MediaServer: 'Televisores',
+      Shortcut: 'Acceso directo',
       Share: 'Carpeta compartida',
       CatalogSource: 'Catálogo',
       HealthIssue: 'Problema',

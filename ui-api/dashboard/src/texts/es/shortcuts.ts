@@ -33,7 +33,8 @@ export const shortcuts: Translation['shortcuts'] = {
   serveHint: 'Hearth pasará entonces las visitas al dispositivo. Escribe arriba la dirección numérica del dispositivo.',
   slug: 'Nombre en la dirección',
   slugHint: 'Con impresora, está en impresora.local.',
-  access: 'Elige quién ve la ficha y puede usar la dirección de Hearth. La dirección propia del dispositivo sigue abierta.',
+  access:
+    'Elige quién ve la ficha y puede usar la dirección de Hearth. La dirección propia del dispositivo sigue abierta.',
   save: 'Guardar',
   remove: (name) => `Quitar el acceso directo ${name}`,
 };

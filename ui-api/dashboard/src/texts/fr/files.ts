@@ -135,7 +135,8 @@ export const files: Translation['files'] = {
     all: 'Fichiers des applis',
     hint: 'Ouvrez un fichier texte pour le modifier, même quand l’appli ne fonctionne pas.',
     seenAt: (name, path) => `L’appli trouve « ${name} » dans ${path}.`,
-    inFolders: (names) => `Elle utilise aussi ces dossiers, qui s’ouvrent sous Fichiers dans le menu principal : ${names}.`,
+    inFolders: (names) =>
+      `Elle utilise aussi ces dossiers, qui s’ouvrent sous Fichiers dans le menu principal : ${names}.`,
     single: 'Fichiers isolés',
     singleHint: 'Un fichier de réglages que Hearth garde pour l’appli',
   },

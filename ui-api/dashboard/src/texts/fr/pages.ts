@@ -89,6 +89,7 @@ export const pages: Translation['pages'] = {
       SwarmMember: 'Instances sur',
       MailServer: 'Serveur d’e-mail',
       MediaServer: 'Téléviseurs',
+      Shortcut: 'Raccourci',
       Share: 'Dossier partagé',
       CatalogSource: 'Catalogue',
       HealthIssue: 'Problème',

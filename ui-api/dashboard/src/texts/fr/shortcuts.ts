@@ -33,7 +33,8 @@ export const shortcuts: Translation['shortcuts'] = {
   serveHint: 'Hearth transmet alors les visiteurs à l’appareil. Saisissez ci-dessus l’adresse numérique de l’appareil.',
   slug: 'Nom dans l’adresse',
   slugHint: 'Avec imprimante, il se trouve à imprimante.local.',
-  access: 'Choisissez qui voit la tuile et peut utiliser l’adresse de Hearth. L’adresse propre de l’appareil reste ouverte.',
+  access:
+    'Choisissez qui voit la tuile et peut utiliser l’adresse de Hearth. L’adresse propre de l’appareil reste ouverte.',
   save: 'Enregistrer',
   remove: (name) => `Retirer le raccourci ${name}`,
 };

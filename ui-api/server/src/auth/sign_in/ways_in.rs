@@ -162,7 +162,7 @@ mod tests {
     /// These ask for a session, or admit everybody alike.
     const WITHOUT_CREDENTIAL: &str = "App Exposure HomeNetwork MediaServer RemoteAccess Route Shortcut";
     /// These admit a machine, a friend or an app, and no person.
-    const OF_NO_PERSON: &str = "BackupSpace Database DatabaseServer Machine SwarmMember";
+    const OF_NO_PERSON: &str = "BackupSpace Database DatabaseServer Machine MailServer SwarmMember";
     const WITHOUT_ACCESS: &str = "Backup BackupTarget CatalogSource Container Disk Domain Erasure Folder HealthIssue \
         HostFile HostPackage HostUnit Image Import MdnsName Move Network NetworkChange NotificationChannel Restore \
         Revision Snapshot Volume";

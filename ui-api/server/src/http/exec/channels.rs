@@ -52,6 +52,7 @@ impl Session {
         };
         let discard = async { while let Some(Ok(_)) = messages.next().await {} };
         self.target
+            .inside
             .access
             .store()
             .clock()

@@ -12,6 +12,7 @@ use hearth_backends::proxy::{
 
 use super::{Fixture, fixture, free_port};
 
+mod devices;
 mod machines;
 mod trusted;
 

@@ -110,7 +110,7 @@ impl SecretField {
         let kind = self.authorize("get")?;
         let secret = self.access.store().get(&self.secret);
         let secret = secret.ok_or_else(|| ApiError::not_found(kind, &self.secret.name))?;
-        // An app whose key is missing is repaired by writing the file anew.
+        // An app whose key is missing is repaired by writing the file again.
         let current = read_key(&secret, &self.key).unwrap_or(Content(Vec::new()));
         Ok(TextVersions { current, former: read_key(&secret, &format!("{}{FORMER}", self.key)) })
     }

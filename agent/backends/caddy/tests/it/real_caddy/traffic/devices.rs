@@ -47,7 +47,8 @@ async fn device_may_sign_its_own_certificate() {
     let action = RouteAction::StaticPage { status: 200, html: "old disks".into() };
     // Like that of a rented server, this Caddy also has a certificate for a client that names no host.
     let networks = vec!["127.0.0.0/8".into()];
-    let home_only = Some(HomeOnly { networks, public_hosts: Vec::new(), socket: None, is_hosted: true });
+    let home_only =
+        Some(HomeOnly { networks, public_hosts: Vec::new(), socket: None, is_hosted: true, issuer: None });
     let listeners = Listeners { https_hosts: vec!["hearth.local".into()], home_only, ..Listeners::default() };
     let route = ProxyRoute { id: "a".into(), hosts: vec!["a.local".into()], action };
     device.proxy.reset(&[route], &listeners).await.unwrap();

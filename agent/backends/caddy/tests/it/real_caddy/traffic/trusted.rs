@@ -31,7 +31,7 @@ async fn serve_behind_proxy(fixture: &Fixture) -> u16 {
 }
 
 #[tokio::test]
-async fn app_gets_address_and_scheme_of_a_trusted_proxys_visitor() {
+async fn app_gets_address_and_scheme_from_a_trusted_proxy() {
     let Some(fixture) = fixture().await else { return };
     let own_port = serve_behind_proxy(&fixture).await;
     for (port, reported, scheme) in
@@ -67,5 +67,21 @@ async fn only_the_last_reported_address_decides_who_gets_in() {
         let header = format!("-HX-Forwarded-For: {reported}");
         let page = curl("http", fixture.port, &[&header, "--request-target", path]);
         assert!(page.contains(expected), "{reported} at {path}: {page}");
+    }
+}
+
+#[tokio::test]
+async fn visitor_with_the_address_of_this_machine_counts_as_the_proxy() {
+    let Some(fixture) = fixture().await else { return };
+    serve_app(&fixture).await;
+    let observed = fixture.proxy.read().await.unwrap();
+    let Some(ObservedRoute::Managed(app)) = observed.routes.first().cloned() else { panic!("{observed:?}") };
+    let listeners = Listeners { trusted_proxies: vec!["127.0.0.2/32".into()], ..observed.listeners };
+    fixture.proxy.write(&[app], &listeners, &observed.etag).await.unwrap();
+    for (reported, expected) in [("127.0.0.3", "x-real-ip: 127.0.0.3"), ("127.0.0.1", "x-real-ip: 127.0.0.2")]
+    {
+        let header = format!("-HX-Forwarded-For: {reported}");
+        let request = curl("http", fixture.port, &["--interface", "127.0.0.2", header.as_str()]);
+        assert!(request.lines().any(|line| line == expected), "{request}");
     }
 }
