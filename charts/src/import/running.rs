@@ -406,8 +406,9 @@ impl Restorer<'_> {
                 let volume = mount["x-volume"]
                     .as_str()
                     .map(|name| if name.is_empty() { anonymous() } else { name.to_owned() });
-                // The directory is named after the volume, but volumes of two projects may have the same name.
-                let named = volume.map_or_else(|| path.clone(), |volume| format!("{path}/{volume}"));
+                // The directory is named after the volume, but volumes of two projects may have the same name. No
+                // mounted path has two slashes in a row, so a directory in the volume is not taken for it.
+                let named = volume.map_or_else(|| path.clone(), |volume| format!("{path}//{volume}"));
                 let directory =
                     self.directories.entry(path.clone()).or_insert_with(|| self.folders.assign(&named));
                 let source = format!("./{directory}");

@@ -118,16 +118,30 @@ impl Survey<'_> {
             let is_published = |it: &PublishedPort| {
                 !it.is_restricted && self.endpoint(&it.service, it.container_port) == *endpoint
             };
-            self.published.iter().any(is_published) || self.handling_of(endpoint) == Some(Handling::Plain)
+            let ways = || self.proxied.iter().filter(|it| self.endpoint(&it.service, it.port) == *endpoint);
+            // Labels are often copied to a machine that has no proxy to follow them.
+            let is_served = self.is_shared(&endpoint.0) || ways().any(|it| !it.is_from_labels);
+            let is_passed_on = is_served && self.handling_of(endpoint) == Some(Handling::Plain);
+            ways().all(|it| it.handling != Handling::Guarded)
+                && (is_passed_on || self.published.iter().any(is_published))
         };
-        // The importer has judged a main page to which no known proxy leads.
-        let main = self.main().filter(|main| self.handling_of(main).is_some() && !was_open(main));
+        // The importer has judged a main page to which no proxy can lead.
+        let may_be_proxied = |main: &Endpoint| {
+            self.handling_of(main).is_some()
+                || self.is_shared(&main.0) && self.spec.permissions.host_network.is_none()
+        };
+        let main = self.main().filter(|main| may_be_proxied(main) && !was_open(main));
         let further = pages.iter().find(|page| !was_open(&self.endpoint(&page.service, page.port)));
         main.map(|_| self.spec.main_service.clone()).or_else(|| Some(further?.service.clone()))
     }
 
     fn endpoint(&self, service: &str, port: u16) -> Endpoint {
         (stack_owner(self.model, service).to_owned(), port)
+    }
+
+    /// Whether another project can call it.
+    fn is_shared(&self, service: &str) -> bool {
+        self.usage.shared.contains(text(&self.model["services"][service]["container_name"]))
     }
 
     fn main(&self) -> Option<Endpoint> {

@@ -30,6 +30,8 @@ pub(super) struct ProxiedPort {
     pub(super) port: u16,
     pub(super) hosts: Vec<String>,
     pub(super) handling: Handling,
+    /// Whether only the labels or variables of the service say so, and no file of a proxy.
+    pub(super) is_from_labels: bool,
 }
 
 /// With names and values in lower case.
@@ -48,6 +50,7 @@ pub(super) fn find(model: &Value, proxies: &[Proxy]) -> Vec<ProxiedPort> {
             port: port.unwrap_or_else(|| usual_port(fields)),
             hosts: site.hosts,
             handling: site.handling.max(guard),
+            is_from_labels: true,
         }));
         found.extend(proxies.iter().flat_map(|proxy| proxy.find_ports(service, fields)));
     }
@@ -81,6 +84,7 @@ impl Proxy {
                 port,
                 hosts: site.hosts.clone(),
                 handling: if is_divided { Handling::Complex } else { site.handling },
+                is_from_labels: false,
             }));
         }
         found

@@ -187,9 +187,21 @@ fn classify_for_nginx(line: &Line<'_>) -> Handling {
             Handling::Plain
         }
         _ if arguments == "off" => Handling::Plain,
-        "auth_basic" | "auth_request" | "deny" | "if" | "include" | "ssl_verify_client" => Handling::Guarded,
+        "deny" | "if" | "include" | "ssl_verify_client" => Handling::Guarded,
+        name if name.starts_with("auth_") || name.starts_with("access_by_") => Handling::Guarded,
+        "listen" if !line.arguments.first().is_some_and(|it| is_at_all_addresses(it)) => Handling::Guarded,
         _ => Handling::Plain,
     }
+}
+
+fn is_at_all_addresses(socket: &str) -> bool {
+    let port = ["*:", "[::]:", "0.0.0.0:"].into_iter().find_map(|all| socket.strip_prefix(all));
+    port.unwrap_or(socket).parse::<u16>().is_ok()
+}
+
+/// Whether it includes the types of files, or a directory of further sites.
+fn is_usual_include(line: &Line<'_>) -> bool {
+    line.name == "include" && line.arguments.iter().all(|it| it.ends_with("mime.types") || it.contains('*'))
 }
 
 fn nginx_sites(lines: &[Line<'_>]) -> Vec<Site> {
@@ -214,8 +226,8 @@ fn nginx_sites(lines: &[Line<'_>]) -> Vec<Site> {
                 _ => {}
             }
         }
-        // A guard beside the sites holds for all of them. What is included there are types of files, or further sites.
-        let around = lines.iter().filter(|line| line.depth == head.depth && line.name != "include");
+        // A guard beside the sites holds for all of them.
+        let around = lines.iter().filter(|line| line.depth == head.depth && !is_usual_include(line));
         sites.push(site.finish(around.chain(*body).map(classify_for_nginx).max().unwrap_or_default()));
     }
     sites

@@ -173,3 +173,28 @@ fn person_adds_renames_and_leaves_out() {
         ["leaveOut", "pages", "hostNames", "hostNames"]
     );
 }
+
+#[test]
+fn guarded_name_of_a_published_page_gets_the_sign_in() {
+    let caddyfile = [
+        site("feeds.home.arpa", "reverse_proxy feeds:8080"),
+        site("sync.home.arpa", "import ask\nreverse_proxy 192.168.1.5:9384"),
+    ];
+    let found = converted(&media(), &behind(&caddyfile.concat()));
+    assert_eq!(found.package.file.spec.access, Access::Household);
+}
+
+#[test]
+fn main_page_behind_an_unread_proxy_gets_the_sign_in() {
+    let mut feeds = with_ports("feeds", "reader:1", &[8080], &[]);
+    feeds["NetworkSettings"]["Networks"]["proxy"] = json!({});
+    assert_eq!(converted(&[feeds], &behind("")).package.file.spec.access, Access::Household);
+}
+
+#[test]
+fn labels_that_no_proxy_follows_open_no_page() {
+    let mut containers = media();
+    containers[2]["Config"]["Labels"]["traefik.http.routers.r.rule"] = json!("Host(`a.arpa`)");
+    let found = converted(&containers, &PortUse { main_port: Some(8085), ..PortUse::default() });
+    assert_eq!(found.package.file.spec.access, Access::Household);
+}

@@ -61,3 +61,16 @@ fn broken_file_has_no_plain_site() {
         }
     }
 }
+
+#[test]
+fn address_module_or_included_file_of_nginx_may_be_a_guard() {
+    for (beside, inside, expected) in [
+        ("include conf.d/*.conf;", "listen [::]:443 ssl;", "Plain"),
+        ("include only-home.conf;", "", "Guarded"),
+        ("", "listen 100.64.0.5:80;", "Guarded"),
+        ("", "auth_ldap Who;", "Guarded"),
+    ] {
+        let content = format!("{beside} server {{ server_name a.arpa; {inside} proxy_pass http://wiki; }}");
+        assert_eq!(summarize(Syntax::Nginx, &content), [format!("a.arpa -> wiki:80 {expected}")]);
+    }
+}

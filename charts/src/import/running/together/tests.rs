@@ -93,3 +93,15 @@ fn stack_and_address_of_another_project_are_found() {
     assert_eq!(model["services"]["loader"]["network_mode"], "service:vpn");
     assert!(matches!(&warnings[..], [only] if only.contains("series calls tunnel-vpn-1")), "{warnings:?}");
 }
+
+#[test]
+fn volume_and_a_directory_in_it_get_a_copy_each() {
+    let mut gallery = container("gallery", "web", "gallery:1", "TZ=UTC");
+    let source = "/var/lib/docker/volumes/cloud_data/_data/data";
+    gallery["Mounts"] = json!([{ "Type": "bind", "Source": source, "Destination": "/data", "RW": true }]);
+    let (model, _) = model_of(&[container("cloud", "app", "cloud:1", "TZ=UTC"), gallery]).unwrap();
+    let copies = mounted_paths(&model).into_iter().map(|it| (it.path, Treatment::Copy(DataClass::State)));
+    let converted = convert("cloud", &model, &BTreeMap::from_iter(copies), &PortUse::default()).unwrap();
+    let directories = Vec::from_iter(converted.directories.values());
+    assert!(directories.len() == 2 && directories[0] != directories[1], "{directories:?}");
+}

@@ -181,7 +181,7 @@ fn find_all(first: &str, others: &[String], listed: &[ListedOriginal]) -> Result
 
 /// The name of the Import that moves the original in, which may have that of another part of its group.
 async fn find_move(original: &ListedOriginal, client: &Client) -> Result<String, Failure> {
-    let path = collection(&find_kind("import")?, None);
+    let path = collection(find_kind("import")?.as_ref(), None);
     let List::<Import> { items } = parse_answer(&client.get(&path).await?)?;
     let is_active = |import: &Import| {
         import.spec.plan.is_some()

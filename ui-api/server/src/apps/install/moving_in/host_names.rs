@@ -8,12 +8,13 @@ use hearth_backends::other_containers::{Neighbour, OtherContainer};
 use hearth_backends::other_files::OtherPath;
 use hearth_backends::{BackendError, Backends};
 use hearth_charts::import::running::proxied::Proxy;
-use hearth_charts::import::running::proxy_files::{Site, Syntax};
+use hearth_charts::import::running::proxy_files::{Handling, Site, Syntax};
 use hearth_controllers::network::home;
 use hearth_engine::{Query, Store};
 use hearth_kinds::import::{Original, overlaps};
 use hearth_kinds::{AppSpec, Import, Route};
 use hearth_meta::{Text, text};
+use serde_json::{Map, Value};
 
 /// At these, a container reaches the machine if it was given the name, or Docker has its usual network.
 const GATEWAY_HOSTS: [&str; 2] = ["host.docker.internal", "172.17.0.1"];
@@ -82,7 +83,21 @@ async fn read_sites(
             Err(error) => return Err(error),
         }
     }
+    if !is_open_to_all(container) {
+        for site in &mut sites {
+            site.handling = site.handling.max(Handling::Guarded);
+        }
+    }
     Ok(sites)
+}
+
+/// A proxy without a port at all addresses of the machine may be meant only for a VPN, or a tunnel that asks who comes.
+fn is_open_to_all(proxy: &OtherContainer) -> bool {
+    let host = &proxy.container["HostConfig"];
+    let ports = host["PortBindings"].as_object().into_iter().flat_map(Map::values);
+    let mut bindings = ports.filter_map(Value::as_array).flatten();
+    host["NetworkMode"] == "host"
+        || bindings.any(|it| matches!(it["HostIp"].as_str(), None | Some("" | "0.0.0.0" | "::")))
 }
 
 async fn list_machine_hosts(
