@@ -1,7 +1,9 @@
 /** Grants that come near root wait for a person, and the server's account cannot stand in for one. */
 
+import { approve } from '../../ui-api/dashboard/e2e/approve';
 import { expect, test } from '../../ui-api/dashboard/e2e/browser';
 import { DASHBOARD, eventually, passwordOf, setUp } from '../../ui-api/dashboard/e2e/household';
+import type { Page } from '../../ui-api/dashboard/e2e/playwright';
 import { docker, HAS_REAL_MACHINE, WEB_IMAGE } from '../../ui-api/dashboard/e2e/real-machine';
 import type { Box } from './box';
 import { apply, containersOf, expectStatus, withBoxes } from './home';
@@ -42,10 +44,23 @@ test('grants wait for approval', { tag: ['@real', '@box', '@long'] }, ({ launchO
     await anna.keyboard.press('Enter');
     await expectStatus(server, 'app/lamps', 'Ready');
 
+    await approveWithoutTyping(anna, server);
     await approveAsRoot(server);
     await expectSetupRevealsNoFileOfRoot(server);
   }),
 );
+
+/** The agent checks the password that the tab has kept, for each grant by itself. */
+async function approveWithoutTyping(anna: Page, server: Box): Promise<void> {
+  await server.run('mkdir /mnt/music');
+  await apply(server, 'Folder', 'music', { path: '/mnt/music' });
+  await expectStatus(server, 'folder/music', 'NeedsYou ApprovalRequired');
+  await anna.getByRole('button', { name: 'Approve', exact: true }).click();
+  await expect(anna.getByRole('dialog')).toContainText('everything in /mnt/music');
+  await expect(anna.getByLabel('Admin password')).toBeHidden();
+  await approve(anna, 'is not typed');
+  await expectStatus(server, 'folder/music', 'Ready');
+}
 
 /** A person would type the printed code into the server's page. */
 async function expectSetupRevealsNoFileOfRoot(server: Box): Promise<void> {

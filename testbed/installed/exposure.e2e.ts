@@ -2,6 +2,7 @@
  * One app on the internet, with the installed package. The server has a public address, as if a router forwarded every port,
  * and the laptop reaches that from a public address of its own.
  */
+import { approve } from '../../ui-api/dashboard/e2e/approve';
 import { addSecondFactor, codeField, codeOf } from '../../ui-api/dashboard/e2e/authenticator';
 import { expect, test } from '../../ui-api/dashboard/e2e/browser';
 import { DASHBOARD, eventually, passwordOf, press, signIn, smbclient } from '../../ui-api/dashboard/e2e/household';
@@ -28,8 +29,7 @@ async function approveOnHome(anna: Page, warning: string): Promise<void> {
   await anna.goto(DASHBOARD);
   await press(anna, 'Approve');
   await expect(anna.getByRole('dialog')).toContainText(warning);
-  await anna.getByLabel('Admin password').fill(passwordOf('anna'));
-  await anna.keyboard.press('Enter');
+  await approve(anna, passwordOf('anna'));
 }
 
 test('one app answers the internet, and nothing else does', { tag: ['@real', '@box', '@long'] }, ({ launchOptions }) =>

@@ -2,6 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { approve } from '../../ui-api/dashboard/e2e/approve';
 import { expect, test } from '../../ui-api/dashboard/e2e/browser';
 import {
   DASHBOARD,
@@ -151,7 +152,6 @@ async function expectRestored(boxes: Boxes, authority: string): Promise<void> {
   await apply(server, 'Folder', 'films', { path: '/mnt/films' });
   await expectStatus(server, 'folder/films', 'NeedsYou ApprovalRequired');
   await press(anna, 'Approve');
-  await anna.getByRole('dialog').getByLabel('Admin password').fill(passwordOf('anna'));
-  await anna.keyboard.press('Enter');
+  await approve(anna, passwordOf('anna'));
   await expectStatus(server, 'folder/films', 'Ready');
 }

@@ -1,5 +1,6 @@
 /** Real Gitea with PostgreSQL runs under Docker Compose, moves into Hearth despite kills, and leaves again. */
 import { realpathSync } from 'node:fs';
+import { approve } from '../../ui-api/dashboard/e2e/approve';
 import { expect, test } from '../../ui-api/dashboard/e2e/browser';
 import { DASHBOARD, open, passwordOf, press, signIn } from '../../ui-api/dashboard/e2e/household';
 import type { Box } from './box';
@@ -175,9 +176,7 @@ test('apps behind a VPN and from CasaOS move in', { tag: ['@real', '@box', '@lon
       const anna = await open(home, `${DASHBOARD}/store`);
       await signIn(anna, 'anna');
       await press(anna, 'Move in notes');
-      await anna.locator('#bring').getByRole('button', { name: 'Approve' }).click();
-      await anna.getByLabel('Admin password').fill(passwordOf('anna'));
-      await anna.keyboard.press('Enter');
+      await approve(anna, passwordOf('anna'));
       await press(anna, 'Stop the original and move in');
       await expect(anna.getByText('It has moved in.')).toBeVisible({ timeout: 150_000 });
       await eventually(async () => expect(await page('notes', 'note')).toBe('kept'));

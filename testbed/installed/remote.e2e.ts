@@ -1,5 +1,6 @@
 /** The installed package behind a router with NAT. The laptop is that router, and a third box is a phone outside. */
 import { join } from 'node:path';
+import { approve } from '../../ui-api/dashboard/e2e/approve';
 import { expect, test } from '../../ui-api/dashboard/e2e/browser';
 import { Program } from '../../ui-api/dashboard/e2e/host';
 import {
@@ -107,9 +108,7 @@ test('a phone reaches the home through a router', { tag: ['@real', '@box', '@lon
           await press(anna, 'Turn WireGuard on');
           await anna.getByLabel('Ask the router to open the port').check();
           await press(anna, 'Save');
-          await press(anna, 'Approve');
-          await anna.getByLabel('Admin password').fill(passwordOf('anna'));
-          await anna.keyboard.press('Enter');
+          await approve(anna, passwordOf('anna'));
           await expect(anna.getByText('The router forwards the port.')).toBeVisible({ timeout: 60_000 });
           await eventually(async () => expect(await server.run('hearth domain')).toContain(`It leads to ${PUBLIC}`));
           await expectNothingReached(phone, lan);

@@ -2,6 +2,7 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { approve } from '../../ui-api/dashboard/e2e/approve';
 import { expect, test } from '../../ui-api/dashboard/e2e/browser';
 import { DASHBOARD, eventually, open, passwordOf, press, setUp, signIn } from '../../ui-api/dashboard/e2e/household';
 import type { Page } from '../../ui-api/dashboard/e2e/playwright';
@@ -41,8 +42,7 @@ test('a home with a second disk returns with that disk, and without it', LONG, a
         const anna = await restoreOnNewServer(boxes, ['--disk', backups, '--disk', tank], key);
         await expect(restores(anna)).toContainText('Approve the disk tank');
         await restores(anna).getByRole('button', { name: 'Approve' }).click();
-        await anna.getByRole('dialog').getByLabel('Admin password').fill(passwordOf('anna'));
-        await anna.keyboard.press('Enter');
+        await approve(anna, passwordOf('anna'));
         await expectHome(server, anna);
         expect(await checksums(server, ON_TANK)).toBe(before);
       });

@@ -200,9 +200,11 @@ async function fixAddress(anna: Walk, address: string): Promise<Page> {
   await anna.task('try a fixed address', async () => {
     await anna.press(anna.button('Change the address'));
     await anna.type(anna.field('Address'), address);
-    await anna.press(anna.inSheet('Try this address'), anna.button('Approve'));
-    await anna.type(anna.field('Admin password'), passwordOf('anna'));
-    await anna.page.keyboard.press('Enter');
+    await anna.press(anna.inSheet('Try this address'));
+    await expect(anna.inSheet('Approve')).toBeVisible({ timeout: 60_000 });
+    if (await anna.field('Admin password').isVisible())
+      await anna.type(anna.field('Admin password'), passwordOf('anna'));
+    await anna.press(anna.inSheet('Approve'));
     await expect(anna.page.getByRole('dialog')).toBeHidden();
   });
   const link = (await anna.link(/^http:.*settings$/).getAttribute('href')) ?? '';

@@ -20,6 +20,9 @@ pub struct Identity {
     pub role: Option<String>,
     /// Not so for root and for tokens.
     pub has_account: bool,
+    /// Whether the server has an agent, so that far-reaching grants wait for an approval.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_agent: bool,
     /// `*` means all.
     pub namespaces: Vec<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]

@@ -226,7 +226,8 @@ impl Server {
             |it: &ProxyAccess| DashboardAddress::of_proxy(&store, addresses, it.port, it.https_port);
         let dashboard = proxy.as_ref().map_or(DashboardAddress::Api(address), of_proxy);
         let backends = machine.as_ref().map(|machine| machine.backends.clone());
-        let sign_in = SignInState::new(&store, backends, dashboard.clone(), &data_dir)?;
+        let mut sign_in = SignInState::new(&store, backends, dashboard.clone(), &data_dir)?;
+        sign_in.has_agent = machine.as_ref().is_some_and(|machine| machine.mirror.is_some());
         let setup = crate::auth::sign_in::setup::ensure_code(&sign_in).map(|code| (dashboard.url(), code));
         let state = ServerState {
             containers,

@@ -1,6 +1,7 @@
 /** Signing in: the link `http://hearth.local/#CODE` is exchanged for a session. */
 
 import { useQuery } from '@tanstack/react-query';
+import { forgetPassword } from './approval-password';
 import type { Responses } from './bodies';
 import { request } from './client';
 import { isStatus } from './errors';
@@ -38,6 +39,7 @@ export async function whoAmI(): Promise<Person | null> {
   const wasRefused = isSessionRefused();
   setSessionRefused(!person);
   rememberRole(person);
+  if (!person) forgetPassword();
   if (person && wasRefused) reconnect();
   if (person?.displayName) rememberPerson({ name: person.name, displayName: person.displayName });
   if (person) await followLanguageOf(person);

@@ -55,10 +55,12 @@ export async function deleteNetworkChange({ metadata }: NetworkChange): Promise<
 }
 
 /** Each change is tried only once, so each gets a new name. */
-export async function startNetworkChange(spec: Pick<NetworkChange['spec'], 'interface' | 'fixed'>): Promise<void> {
+export async function startNetworkChange(spec: Pick<NetworkChange['spec'], 'interface' | 'fixed'>): Promise<string> {
   const { items } = await request<{ items: NetworkChange[] }>(collectionPath('networkchanges'));
   await Promise.all(items.filter(isFinished).map(deleteNetworkChange));
-  await create('networkchanges', 'NetworkChange', `address-${Date.now().toString(36)}`, spec);
+  const name = `address-${Date.now().toString(36)}`;
+  await create('networkchanges', 'NetworkChange', name, spec);
+  return name;
 }
 
 export function confirmNetworkChange({ metadata }: NetworkChange): Promise<void> {

@@ -1,11 +1,13 @@
 /** Drives, the Disks on them, and the place of folders. */
+
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { bytes } from '../lib/format';
 import { t } from '../texts/texts';
+import { findRefusal, forgetPassword, keepPassword } from './approval-password';
 import type { Requests, Responses } from './bodies';
 import { openedBundle } from './bundle';
 import { request } from './client';
-import { isStatus, RequestError } from './errors';
+import { isStatus } from './errors';
 import { useObjects } from './live';
 import { isOn, MAIN, machineOf, nodeField, onMachine } from './machines';
 import { type App, collectionPath, type Disk, type Erasure, type Folder, objectPath, type Resource } from './resources';
@@ -61,10 +63,12 @@ export const removeDisk = ({ metadata }: Disk) => request(objectPath('disks', me
 export async function erase(body: Requests['EraseRequest']): Promise<string | undefined> {
   try {
     await request(`${PATH}/erase`, { method: 'POST', body });
+    if (body.password) keepPassword(body.password);
   } catch (error) {
-    const cause = error instanceof RequestError && error.causes.find(({ field }) => field === 'password');
-    if (!cause) throw error;
-    return cause.message.replaceAll('`', '"');
+    const refusal = findRefusal(error);
+    if (!refusal) throw error;
+    forgetPassword();
+    return refusal;
   }
 }
 

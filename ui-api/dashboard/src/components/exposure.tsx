@@ -1,14 +1,15 @@
 /** Whether an app or the dashboard is on the internet, and the button that changes it. */
 
+import { useState } from 'react';
 import { useDomain } from '../api/domain';
-import type { Exposure } from '../api/resources';
+import type { Exposure, Metadata } from '../api/resources';
 import { isHosted } from '../api/sign-in';
 import { t } from '../texts/texts';
 import { Button } from '../ui/button';
 import { Sheet } from '../ui/sheet';
 import { Failure } from '../ui/states';
-import { SheetButton } from './sheet-button';
-import { useAction } from './use-action';
+import { useApprovalStep } from './approval-step';
+import { useAction, useConnectionReason } from './use-action';
 
 const texts = t.exposure;
 
@@ -31,19 +32,42 @@ interface ExposeProps {
   /** Why it cannot be done now. */
   obstacle?: string;
   expose: () => Promise<unknown>;
+  /** Of the Exposure that results. */
+  metadata: Pick<Metadata, 'namespace' | 'name'>;
+  /** Takes it off the internet. Given while it is there, or on its way. */
+  withdraw?: () => Promise<unknown>;
 }
 
-export function ExposeButton(props: ExposeProps) {
+/** One component for both ways, since the sheet goes on to the approval after the button has changed. */
+export function ExposeButton({ withdraw, ...props }: ExposeProps) {
+  const [isOpen, setOpen] = useState(false);
+  const unavailable = useConnectionReason();
   return (
-    <SheetButton look="link" sheet={(onClose) => <ExposeSheet {...props} onClose={onClose} />}>
-      {texts.expose}
-    </SheetButton>
+    <>
+      {withdraw ? (
+        <WithdrawButton withdraw={withdraw} />
+      ) : (
+        <Button look="link" unavailable={unavailable} onClick={() => setOpen(true)}>
+          {texts.expose}
+        </Button>
+      )}
+      {isOpen && <ExposeSheet {...props} onClose={() => setOpen(false)} />}
+    </>
   );
 }
 
-function ExposeSheet({ name, warnings, obstacle, expose, onClose }: ExposeProps & { onClose: () => void }) {
+function ExposeSheet({ name, warnings, obstacle, expose, metadata, onClose }: ExposeProps & { onClose: () => void }) {
   const { domain, isComplete } = useDomain();
-  const { run, error, unavailable } = useAction(expose, onClose);
+  const approval = useApprovalStep(onClose);
+  const { run, error, unavailable } = useAction(expose, () =>
+    approval.begin({ kind: 'Exposure', plural: 'exposures', namespace: metadata.namespace, name: metadata.name }),
+  );
+  if (approval.step)
+    return (
+      <Sheet isOpen onClose={onClose} title={texts.question(name)}>
+        {approval.step}
+      </Sheet>
+    );
   const missing = obstacle ?? (isComplete && !domain?.status?.certificate && texts.needsDomain);
   return (
     <Sheet isOpen onClose={onClose} title={texts.question(name)}>

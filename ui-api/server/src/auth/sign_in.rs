@@ -61,6 +61,8 @@ const BODY_TIMEOUT: Duration = Duration::from_secs(10);
 #[derive(Clone)]
 pub(crate) struct SignInState {
     pub(crate) store: Store,
+    /// Whether an agent asks for approvals.
+    pub(crate) has_agent: bool,
     /// `None` if no controllers run.
     accounts: Option<Arc<dyn Accounts>>,
     repositories: Option<Arc<dyn Repositories>>,
@@ -85,6 +87,7 @@ impl SignInState {
     ) -> anyhow::Result<Self> {
         Ok(Self {
             store: store.clone(),
+            has_agent: false,
             accounts: backends.as_ref().map(|backends| backends.accounts.clone()),
             repositories: backends.map(|backends| backends.repositories),
             address,

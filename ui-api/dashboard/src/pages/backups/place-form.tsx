@@ -6,6 +6,7 @@ import { RequestError } from '../../api/errors';
 import { MAIN } from '../../api/machines';
 import type { BackupTarget } from '../../api/resources';
 import { type Drive, erase, removeErasure, usePendingErasure, useStorage } from '../../api/storage';
+import { ApprovalPassword } from '../../components/approval-form';
 import { list } from '../../components/issue-words';
 import { t } from '../../texts/texts';
 import { Field, Tick } from '../../ui/field';
@@ -13,7 +14,6 @@ import { Mark } from '../../ui/mark';
 import { Empty, Failure, Loading } from '../../ui/states';
 import { EraseProof, isBlank, readProof } from '../disks/erase-proof';
 import { CredentialForm, VERBATIM } from '../sign-in/credential-form';
-import { ApprovalPassword } from './approval-step';
 import { DiskChoice, findDefault, listOptions } from './disk-choice';
 import { DEFAULT_PATH, freeName, kindOf, readPlace } from './location';
 import { DISK_POLLING, LocationFields, locationProblems } from './location-fields';
@@ -122,7 +122,9 @@ function useDiskFields(isShown: boolean, target?: BackupTarget) {
               <b>{t.storage.erase.lead}</b>
             </p>
             <EraseProof drive={drive} problem={problem('drives[0]')} />
-            {storage.data?.takesPassword && <ApprovalPassword autoFocus={isBlank(drive) && isPointerUsed()} />}
+            {storage.data?.takesPassword && (
+              <ApprovalPassword isErasure autoFocus={isBlank(drive) && isPointerUsed()} />
+            )}
           </div>
         )}
         {chosen && !drive && (

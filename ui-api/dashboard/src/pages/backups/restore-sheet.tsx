@@ -1,4 +1,5 @@
 /** Says what a restore replaces and what stays, and starts it. */
+
 import { useQuery } from '@tanstack/react-query';
 import { useNavigate } from '@tanstack/react-router';
 import { type FormEvent, useState } from 'react';
@@ -7,6 +8,7 @@ import { RequestError } from '../../api/errors';
 import { useObjects } from '../../api/live';
 import type { App, BackupTarget, Restore } from '../../api/resources';
 import { loadChoice } from '../../api/restores';
+import { useApprovalStep } from '../../components/approval-step';
 import { DiscardDatabase } from '../../components/discard-database';
 import { list } from '../../components/issue-words';
 import { useAction } from '../../components/use-action';
@@ -74,10 +76,12 @@ export function RestoreSheet({ target, backup, item, files, onClose }: RestoreSh
   };
   const isChoosing = way === 'home' && !chosen;
   const navigate = useNavigate();
-  const { run, error, unavailable, isAsked } = useAction(
-    () => startRestore(spec),
-    () => void navigate({ to: paths.backups }),
-  );
+  const approval = useApprovalStep(() => void navigate({ to: paths.backups }));
+  const { run, error, unavailable, isAsked } = useAction(async () => {
+    const { metadata } = await startRestore(spec);
+    if (way === 'home') approval.begin({ kind: 'Restore', plural: 'restores', name: metadata.name });
+    else approval.end();
+  });
   const submit = (event: FormEvent) => {
     event.preventDefault();
     if (!isAsked && !isChoosing) run();
@@ -86,6 +90,12 @@ export function RestoreSheet({ target, backup, item, files, onClose }: RestoreSh
   const action = texts.actions[way] ?? texts.action(subject);
   const nameProblem = error instanceof RequestError && error.causes.find(({ field }) => field === 'spec.as')?.message;
   const isRisky = way === 'inPlace' || spec.changedFiles === 'Replace';
+  if (approval.step)
+    return (
+      <Sheet isOpen onClose={approval.end} title={texts.title(subject)}>
+        {approval.step}
+      </Sheet>
+    );
   return (
     <Sheet isOpen onClose={onClose} title={texts.title(subject)} subtitle={describeSource(backup)}>
       <form className="backup-form" onSubmit={submit}>

@@ -5,6 +5,7 @@ import { removeTarget, useBackups, useTargets } from '../../api/backup-targets';
 import type { BackupTarget } from '../../api/resources';
 import { useSafety } from '../../api/safety';
 import { usePendingErasure } from '../../api/storage';
+import { PendingApproval } from '../../components/approval-step';
 import { describeSafety, narrowToTarget } from '../../components/safety-words';
 import { useAction } from '../../components/use-action';
 import { Row } from '../../kinds/app/updates/rows';
@@ -16,7 +17,6 @@ import { Mark } from '../../ui/mark';
 import { Sentence } from '../../ui/sentence';
 import { Sheet } from '../../ui/sheet';
 import { Failure, Loading } from '../../ui/states';
-import { ApprovalStep } from './approval-step';
 import { ErasureRow } from './erasure-row';
 import { KeySteps } from './key-page';
 import { MessageStep } from './message-step';
@@ -90,7 +90,8 @@ export function SetUpSheet({ name, onCreated, onClose }: SetUpSheetProps) {
 function PlaceStep({ target, refusal }: { target: BackupTarget; refusal?: string }) {
   const erasure = usePendingErasure(target.spec.disk?.uuid);
   const object = erasure ?? target;
-  if (object.status?.reason === 'ApprovalRequired') return <ApprovalStep {...{ object, refusal }} />;
+  if (object.status?.reason === 'ApprovalRequired')
+    return <PendingApproval object={{ kind: object.kind, name: object.metadata.name }} refusal={refusal} />;
   return <ul className="updates">{erasure ? <ErasureRow erasure={erasure} /> : <TargetNotices target={target} />}</ul>;
 }
 

@@ -1,7 +1,9 @@
 /** When a target gets backups, what they hold and how long they stay. */
+
 import { type FormEvent, useId, useState } from 'react';
 import { patchTarget, removeTarget } from '../../api/backup-targets';
 import type { BackupTarget } from '../../api/resources';
+import { useApprovalStep } from '../../components/approval-step';
 import { useAction } from '../../components/use-action';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
@@ -29,18 +31,29 @@ export function SettingsSheet({ target, onClose }: SettingsProps) {
   const [changes, setChanges] = useState<Partial<BackupTarget['spec']>>({});
   const { exclude, expectChanges, appendOnly, suspend, restoreTest } = { ...spec, ...changes };
   const change = (more: typeof changes) => setChanges({ ...changes, ...more });
-  const save = useAction((data: FormData) => {
+  const approval = useApprovalStep(onClose);
+  const save = useAction(async (data: FormData) => {
     const number = (name: string) => (data.has(name) ? Number(data.get(name)) : null);
     const schedule = { at: data.get('at'), everyHours: number('everyHours') };
     const keep = Object.fromEntries(PERIODS.map((period) => [period, number(period)]));
     const limit = Math.round(Number(data.get('uploadLimit')) * KILOBITS_PER_MEGABIT);
-    return patchTarget(target, { spec: { ...changes, schedule, keep, uploadLimitKilobitsPerSecond: limit || null } });
-  }, onClose);
+    const keepsFewer = PERIODS.some((period) => (number(period) ?? 0) < (spec.keep?.[period] ?? DEFAULTS.keep[period]));
+    await patchTarget(target, { spec: { ...changes, schedule, keep, uploadLimitKilobitsPerSecond: limit || null } });
+    if (keepsFewer) approval.begin({ kind: 'BackupTarget', plural: 'backuptargets', name: target.metadata.name });
+    else onClose();
+  });
   const submit = (event: FormEvent<HTMLFormElement>) => {
     event.preventDefault();
     save.run(new FormData(event.currentTarget));
   };
   if (isRemoving) return <RemoveSheet {...{ target, onClose }} />;
+  const title = texts.title(targetName(target));
+  if (approval.step)
+    return (
+      <Sheet isOpen {...{ onClose, title }}>
+        {approval.step}
+      </Sheet>
+    );
   const foot = (
     <>
       <Button look="plain" onClick={() => setRemoving(true)}>
@@ -53,7 +66,7 @@ export function SettingsSheet({ target, onClose }: SettingsProps) {
   );
   const testDays = spec.restoreTest?.everyDays || DEFAULTS.testEveryDays;
   return (
-    <Sheet isOpen onClose={onClose} title={texts.title(targetName(target))} foot={foot}>
+    <Sheet isOpen onClose={onClose} title={title} foot={foot}>
       <form id={form} className="backup-form" onSubmit={submit}>
         <ScheduleFields schedule={spec.schedule} />
         <fieldset>

@@ -1,4 +1,5 @@
 /** The forms of a space for a friend. */
+
 import { useState } from 'react';
 import { changeSpace, createCode, createSpace, removeSpace, spaceName, useSpaces } from '../../api/backup-spaces';
 import { MAIN } from '../../api/machines';
@@ -6,6 +7,7 @@ import { useRemoteAccess } from '../../api/remote';
 import type { BackupSpace } from '../../api/resources';
 import { isHosted } from '../../api/sign-in';
 import { listMounted, useDisks } from '../../api/storage';
+import { useApprovalStep } from '../../components/approval-step';
 import { accountName } from '../../lib/account-name';
 import { serverNow } from '../../lib/clock';
 import { parseBytes } from '../../lib/format';
@@ -29,49 +31,49 @@ export function SpaceSheet({ space, onClose }: Pick<SpaceProps, 'onClose'> & Par
   const taken = useSpaces().items.map(({ metadata }) => metadata.name);
   const disks = listMounted(useDisks(MAIN).items, 'folders');
   const endpoint = useRemoteAccess().access?.status?.endpoint?.replace(/:\d+$/, '');
+  const approval = useApprovalStep(onClose);
   const send = async (value: (name: string) => string) => {
     const [title, address] = [value('name').trim(), value('address').trim().replace(/\.$/, '').toLowerCase()];
     const spec = { quota: `${value('quota')}G`, address };
-    if (space) await changeSpace(space, spec);
-    else
-      await createSpace(freeName(accountName(title) || 'friend', taken), title, {
-        ...spec,
-        disk: value('disk') || undefined,
-      });
-    onClose();
+    if (space) return changeSpace(space, spec).then(onClose);
+    const name = freeName(accountName(title) || 'friend', taken);
+    await createSpace(name, title, { ...spec, disk: value('disk') || undefined });
+    approval.begin({ kind: 'BackupSpace', plural: 'backupspaces', name });
   };
   return (
     <Sheet isOpen onClose={onClose} title={space ? spaceName(space) : texts.offer}>
-      <CredentialForm send={send} button={space ? t.shell.save : texts.offer}>
-        {(problem) => (
-          <>
-            {!space && <Field required data-autofocus name="name" maxLength={64} label={texts.name} />}
-            <Field
-              {...{ required: true, type: 'number', min: 1 }}
-              name="quota"
-              label={texts.quota}
-              defaultValue={space ? Math.ceil(parseBytes(space.spec.quota) / 1e9) : 100}
-              problem={problem('spec.quota')}
-            />
-            <Field
-              {...VERBATIM}
-              name="address"
-              label={texts.address}
-              hint={texts.addressHint}
-              defaultValue={space?.spec.address ?? (isHosted() ? location.hostname : endpoint)}
-              problem={problem('spec.address')}
-            />
-            {!space && disks.length > 0 && (
-              <Select name="disk" label={texts.disk}>
-                <option value="">{texts.dataDisk}</option>
-                {disks.map((name) => (
-                  <option key={name}>{name}</option>
-                ))}
-              </Select>
-            )}
-          </>
-        )}
-      </CredentialForm>
+      {approval.step ?? (
+        <CredentialForm send={send} button={space ? t.shell.save : texts.offer}>
+          {(problem) => (
+            <>
+              {!space && <Field required data-autofocus name="name" maxLength={64} label={texts.name} />}
+              <Field
+                {...{ required: true, type: 'number', min: 1 }}
+                name="quota"
+                label={texts.quota}
+                defaultValue={space ? Math.ceil(parseBytes(space.spec.quota) / 1e9) : 100}
+                problem={problem('spec.quota')}
+              />
+              <Field
+                {...VERBATIM}
+                name="address"
+                label={texts.address}
+                hint={texts.addressHint}
+                defaultValue={space?.spec.address ?? (isHosted() ? location.hostname : endpoint)}
+                problem={problem('spec.address')}
+              />
+              {!space && disks.length > 0 && (
+                <Select name="disk" label={texts.disk}>
+                  <option value="">{texts.dataDisk}</option>
+                  {disks.map((name) => (
+                    <option key={name}>{name}</option>
+                  ))}
+                </Select>
+              )}
+            </>
+          )}
+        </CredentialForm>
+      )}
     </Sheet>
   );
 }

@@ -2,8 +2,8 @@
 import { useEffect } from 'react';
 import { useObjects } from '../../api/live';
 import type { Disk, Erasure } from '../../api/resources';
+import { PendingApproval } from '../../components/approval-step';
 import { Loading } from '../../ui/states';
-import { ApprovalStep } from '../backups/approval-step';
 
 interface ApprovalWaitProps {
   plural: 'disks' | 'erasures';
@@ -19,5 +19,9 @@ export function ApprovalWait({ plural, name, refusal, onEnd }: ApprovalWaitProps
   useEffect(() => {
     if (isOver) onEnd();
   }, [isOver, onEnd]);
-  return object && reason && !isOver ? <ApprovalStep {...{ object, refusal }} /> : <Loading />;
+  return object && reason && !isOver ? (
+    <PendingApproval object={{ kind: object.kind, name }} refusal={refusal} />
+  ) : (
+    <Loading />
+  );
 }

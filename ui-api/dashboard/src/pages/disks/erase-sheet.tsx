@@ -2,10 +2,10 @@
 import { use, useState } from 'react';
 import { nodeField, ShownMachine } from '../../api/machines';
 import { type Drive, driveName, erase, useStorage } from '../../api/storage';
+import { ApprovalPassword } from '../../components/approval-form';
 import { t } from '../../texts/texts';
 import { Select, Tick } from '../../ui/field';
 import { Sheet } from '../../ui/sheet';
-import { ApprovalPassword } from '../backups/approval-step';
 import { CredentialForm } from '../sign-in/credential-form';
 import { ApprovalWait } from './approval-wait';
 import { diskNameOf, NameField } from './drive-facts';
@@ -78,7 +78,7 @@ export function EraseSheet({ drives, first, mirror, onClose }: EraseSheetProps) 
               {chosen.map((drive, index) => (
                 <EraseProof key={drive.fingerprint} drive={drive} problem={problem(`drives[${index}]`)} />
               ))}
-              {takesPassword && <ApprovalPassword />}
+              {takesPassword && <ApprovalPassword isErasure />}
             </>
           )}
         </CredentialForm>

@@ -1,9 +1,13 @@
 /** The sign-in to Tailscale or Headscale, for admins. */
+
+import { useState } from 'react';
 import { httpPortSuffix } from '../../api/addresses';
 import { changeRemoteAccess } from '../../api/remote';
 import type { RemoteAccess } from '../../api/resources';
-import { SheetButton } from '../../components/sheet-button';
+import { useApprovalStep } from '../../components/approval-step';
+import { useConnectionReason } from '../../components/use-action';
 import { t } from '../../texts/texts';
+import { Button } from '../../ui/button';
 import { Field } from '../../ui/field';
 import { Mark } from '../../ui/mark';
 import { Sheet } from '../../ui/sheet';
@@ -15,6 +19,9 @@ const texts = t.remote.tailscale;
 export function TailscaleSection({ access }: { access?: RemoteAccess }) {
   const { state, signInUrl, name, keyExpiresAt, advice } = access?.status?.tailscale ?? {};
   const day = keyExpiresAt && new Date(keyExpiresAt).toLocaleDateString(t.language, { dateStyle: 'long' });
+  // Its button disappears with the request, and the sheet goes on to the approval.
+  const [isOpen, setOpen] = useState(false);
+  const unavailable = useConnectionReason();
   return (
     <section className="remote-section" aria-label={texts.title}>
       <h2>{texts.title}</h2>
@@ -47,32 +54,38 @@ export function TailscaleSection({ access }: { access?: RemoteAccess }) {
             remove={() => changeRemoteAccess({ tailscale: null }, access)}
           />
         ) : (
-          <SheetButton sheet={(onClose) => <ServerSheet access={access} onClose={onClose} />}>{texts.on}</SheetButton>
+          <Button unavailable={unavailable} onClick={() => setOpen(true)}>
+            {texts.on}
+          </Button>
         )}
       </div>
+      {isOpen && <ServerSheet access={access} onClose={() => setOpen(false)} />}
     </section>
   );
 }
 
 function ServerSheet({ access, onClose }: { access?: RemoteAccess; onClose: () => void }) {
+  const approval = useApprovalStep(onClose);
   const send = async (value: (name: string) => string) => {
     await changeRemoteAccess({ tailscale: { loginServer: value('server').trim() || null } }, access);
-    onClose();
+    approval.begin({ kind: 'RemoteAccess', plural: 'remoteaccesses', name: access?.metadata.name ?? 'home' });
   };
   return (
     <Sheet isOpen onClose={onClose} title={texts.on}>
-      <CredentialForm button={texts.save} send={send}>
-        {(problem) => (
-          <Field
-            {...VERBATIM}
-            required={false}
-            name="server"
-            label={texts.server}
-            hint={texts.serverHint}
-            problem={problem('spec.tailscale.loginServer')}
-          />
-        )}
-      </CredentialForm>
+      {approval.step ?? (
+        <CredentialForm button={texts.save} send={send}>
+          {(problem) => (
+            <Field
+              {...VERBATIM}
+              required={false}
+              name="server"
+              label={texts.server}
+              hint={texts.serverHint}
+              problem={problem('spec.tailscale.loginServer')}
+            />
+          )}
+        </CredentialForm>
+      )}
     </Sheet>
   );
 }

@@ -1,8 +1,10 @@
 /** The settings of WireGuard, for admins. */
+
 import { useState } from 'react';
 import { useDomain } from '../../api/domain';
 import { changeRemoteAccess } from '../../api/remote';
 import type { RemoteAccess } from '../../api/resources';
+import { useApprovalStep } from '../../components/approval-step';
 import { SheetButton } from '../../components/sheet-button';
 import { t } from '../../texts/texts';
 import { Field, Tick } from '../../ui/field';
@@ -54,36 +56,39 @@ interface SettingsSheetProps {
 function SettingsSheet({ access, suggestion, onClose }: SettingsSheetProps) {
   const stored = access?.spec.wireguard;
   const [openPort, setOpenPort] = useState(stored?.openPort ?? false);
+  const approval = useApprovalStep(onClose);
   const send = async (value: (name: string) => string) => {
     const endpoint = value('endpoint').trim().replace(/\.$/, '').toLowerCase() || null;
     await changeRemoteAccess({ wireguard: { openPort, endpoint, port: Number(value('port')) } }, access);
-    onClose();
+    approval.begin({ kind: 'RemoteAccess', plural: 'remoteaccesses', name: access?.metadata.name ?? 'home' });
   };
   return (
     <Sheet isOpen onClose={onClose} title={texts.title} subtitle={stored ? texts.changeHint : undefined}>
-      <CredentialForm button={texts.save} send={send}>
-        {(problem) => (
-          <>
-            <Tick label={texts.openPort} hint={texts.openPortHint} checked={openPort} onChange={setOpenPort} />
-            <Field
-              {...VERBATIM}
-              required={false}
-              name="endpoint"
-              label={texts.endpoint}
-              hint={texts.endpointHint}
-              defaultValue={stored?.endpoint ?? suggestion}
-              problem={problem('spec.wireguard.endpoint')}
-            />
-            <Field
-              {...{ required: true, type: 'number', min: 1, max: 65535 }}
-              name="port"
-              label={texts.port}
-              defaultValue={stored?.port ?? 51820}
-              problem={problem('spec.wireguard.port')}
-            />
-          </>
-        )}
-      </CredentialForm>
+      {approval.step ?? (
+        <CredentialForm button={texts.save} send={send}>
+          {(problem) => (
+            <>
+              <Tick label={texts.openPort} hint={texts.openPortHint} checked={openPort} onChange={setOpenPort} />
+              <Field
+                {...VERBATIM}
+                required={false}
+                name="endpoint"
+                label={texts.endpoint}
+                hint={texts.endpointHint}
+                defaultValue={stored?.endpoint ?? suggestion}
+                problem={problem('spec.wireguard.endpoint')}
+              />
+              <Field
+                {...{ required: true, type: 'number', min: 1, max: 65535 }}
+                name="port"
+                label={texts.port}
+                defaultValue={stored?.port ?? 51820}
+                problem={problem('spec.wireguard.port')}
+              />
+            </>
+          )}
+        </CredentialForm>
+      )}
     </Sheet>
   );
 }

@@ -1,6 +1,7 @@
 import { type ChangeEvent, useId, useState } from 'react';
 import { RequestError } from '../../api/errors';
 import { type MachineInterface, startNetworkChange } from '../../api/settings';
+import { useApprovalStep } from '../../components/approval-step';
 import { useAction } from '../../components/use-action';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
@@ -25,7 +26,10 @@ export function AddressSheet({ connection, onClose }: { connection: MachineInter
     gateway: connection.gateway ?? '',
     nameServers: connection.nameServers.join(', '),
   });
-  const { run, error, unavailable, isAsked } = useAction(startNetworkChange, onClose);
+  const approval = useApprovalStep(onClose);
+  const { run, error, unavailable, isAsked } = useAction(async (spec: Parameters<typeof startNetworkChange>[0]) =>
+    approval.begin({ kind: 'NetworkChange', plural: 'networkchanges', name: await startNetworkChange(spec) }),
+  );
   const host = values.address.trim();
   const fixed = {
     address: `${host}/${values.length.trim()}`,
@@ -43,6 +47,15 @@ export function AddressSheet({ connection, onClose }: { connection: MachineInter
     autoComplete: 'off',
     onChange: ({ target }: ChangeEvent<HTMLInputElement>) => setValues({ ...values, [name]: target.value }),
   });
+  if (approval.step)
+    return (
+      <Sheet isOpen onClose={onClose} title={texts.change}>
+        <div className="settings-form">
+          <NextSteps host={source === 'fixed' ? host : undefined} />
+          {approval.step}
+        </div>
+      </Sheet>
+    );
   const foot = (
     <>
       <span />

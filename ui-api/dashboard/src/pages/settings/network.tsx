@@ -1,8 +1,10 @@
+import { useState } from 'react';
 import { useObjects } from '../../api/live';
 import type { NetworkChange } from '../../api/resources';
 import { isFinished, type MachineInterface } from '../../api/settings';
-import { SheetButton } from '../../components/sheet-button';
+import { useConnectionReason } from '../../components/use-action';
 import { t } from '../../texts/texts';
+import { Button } from '../../ui/button';
 import { AddressSheet } from './address-sheet';
 import { ChangeNotice } from './change-notice';
 import { hostOf } from './values';
@@ -12,6 +14,9 @@ const texts = t.settings.network;
 export function Network({ interfaces }: { interfaces: MachineInterface[] }) {
   const changes = useObjects<NetworkChange>('networkchanges').items;
   const hasSeveral = interfaces.length > 1;
+  // Its button disappears with the request, and the sheet goes on to the approval.
+  const [changed, setChanged] = useState<MachineInterface>();
+  const unavailable = useConnectionReason();
   return (
     <section className="settings-section">
       <h2>{texts.title}</h2>
@@ -36,14 +41,15 @@ export function Network({ interfaces }: { interfaces: MachineInterface[] }) {
           {!connection.canChange && <p className="soft">{texts.cannotChange}</p>}
           {connection.canChange && changes.every(isFinished) && (
             <div className="acts">
-              <SheetButton sheet={(onClose) => <AddressSheet {...{ connection, onClose }} />}>
+              <Button unavailable={unavailable} onClick={() => setChanged(connection)}>
                 {texts.change}
                 {hasSeveral && <span className="sr"> {connection.name}</span>}
-              </SheetButton>
+              </Button>
             </div>
           )}
         </div>
       ))}
+      {changed && <AddressSheet connection={changed} onClose={() => setChanged(undefined)} />}
     </section>
   );
 }

@@ -1,8 +1,9 @@
 import { useNavigate } from '@tanstack/react-router';
 import { type FormEvent, useEffect, useState } from 'react';
 import { isStatus, RequestError } from '../../api/errors';
-import { DISPLAY_NAME } from '../../api/resources';
+import { DISPLAY_NAME, HOUSEHOLD } from '../../api/resources';
 import { createFolder } from '../../api/shares';
+import { useApprovalStep } from '../../components/approval-step';
 import { useAction } from '../../components/use-action';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
@@ -35,13 +36,17 @@ export function NewFolderSheet({ entries, onClose }: { entries: Entry[]; onClose
   const [path, setPath] = useState<string>();
   const [uid, setUid] = useState<string>();
   const name = networkName(title) || (title.trim() && unusedName(entries));
+  const [isDone, setDone] = useState(false);
+  const approval = useApprovalStep(() => setDone(true));
   const { run, error, unavailable, isAsked } = useAction(async () => {
     const metadata = { name, annotations: { [DISPLAY_NAME]: title.trim() } };
     setUid((await createFolder(metadata, { path: path?.trim().replace(/(.)\/+$/, '$1') })).metadata.uid);
+    if (path === undefined) approval.end();
+    else approval.begin({ kind: 'Folder', plural: 'folders', namespace: HOUSEHOLD, name });
   });
   const navigate = useNavigate();
   const created = uid && entries.find(({ source }) => source?.metadata.uid === uid);
-  const page = created && paths.share(created);
+  const page = isDone && created && paths.share(created);
   useEffect(() => {
     if (page) void navigate({ to: page });
   }, [page, navigate]);
@@ -52,6 +57,12 @@ export function NewFolderSheet({ entries, onClose }: { entries: Entry[]; onClose
     event.preventDefault();
     if (name) run();
   };
+  if (approval.step)
+    return (
+      <Sheet isOpen onClose={onClose} title={texts.title}>
+        {approval.step}
+      </Sheet>
+    );
   return (
     <Sheet isOpen onClose={onClose} title={texts.title}>
       <form className="folder-form" onSubmit={submit}>

@@ -195,7 +195,6 @@ export const reasons: Translation['reasons'] = {
   },
   ApprovalRequired: {
     state: 'wartet auf eine Genehmigung',
-    title: (name) => `Genehmige den Zugriff, um den ${name} bittet`,
     advice: 'Es geht um weitreichenden Zugriff auf den Server. Ein Admin muss das zuerst genehmigen.',
   },
   NotManaged: {

@@ -187,7 +187,6 @@ export const reasons: Record<string, ReasonWords> = {
   },
   ApprovalRequired: {
     state: 'waits for approval',
-    title: (name) => `Approve the access that ${name} asks for`,
     advice: 'It asks for far-reaching access to the server. An admin has to approve that first.',
   },
   NotManaged: {

@@ -191,7 +191,6 @@ export const reasons: Translation['reasons'] = {
   },
   ApprovalRequired: {
     state: 'espera una aprobación',
-    title: (name) => `Aprueba el acceso que pide ${name}`,
     advice: 'Pide un acceso muy amplio al servidor. Un administrador tiene que aprobarlo antes.',
   },
   NotManaged: {

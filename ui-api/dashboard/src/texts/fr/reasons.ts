@@ -192,7 +192,6 @@ export const reasons: Translation['reasons'] = {
   },
   ApprovalRequired: {
     state: 'attend une approbation',
-    title: (name) => `Approuvez l’accès demandé par ${name}`,
     advice: 'Il s’agit d’un accès étendu au serveur. Un admin doit d’abord l’approuver.',
   },
   NotManaged: {

@@ -35,6 +35,7 @@ pub(crate) async fn who_am_i(
         name: caller.name.clone(),
         role: tokens::attribute(&caller, tokens::ROLE).first().map(|role| role.to_lowercase()),
         has_account: tokens::has_account(&caller),
+        has_agent: state.has_agent,
         namespaces: if tokens::is_admin(&caller) { vec!["*".to_owned()] } else { namespaces.to_vec() },
         display_name: person.as_ref().map(|person| display_name(person).to_owned()),
         language: language.filter(|code| !code.is_empty()).map(str::to_owned),

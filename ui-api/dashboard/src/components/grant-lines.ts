@@ -3,9 +3,10 @@ import { MAIN } from '../api/machines';
 import type { FixRequest } from '../api/overview';
 import { type Drive, driveName, useStorage } from '../api/storage';
 import { t } from '../texts/texts';
-import './approve-button.css';
 
 const texts = t.drives.grants;
+/** How a grant names a directory on a file system. */
+const ON_DISK = /^\/.* on the disk [\dA-Fa-f-]+$/;
 
 interface Privilege {
   Erase?: { fingerprints: string[]; uuid: string };
@@ -13,6 +14,9 @@ interface Privilege {
   BackupLocation?: string;
   BackupRetention?: { daily: number; weekly: number; monthly: number };
 }
+
+export const grantsOf = ({ body }: FixRequest) =>
+  (body as { grants?: { privilege: Privilege }[] } | undefined)?.grants ?? [];
 
 function explain(privilege: Privilege, all: Privilege[], drives: Drive[]): string | undefined {
   const { Erase, Disk, BackupLocation, BackupRetention: keep } = privilege;
@@ -29,22 +33,18 @@ function explain(privilege: Privilege, all: Privilege[], drives: Drive[]): strin
     const name = [partition.label && t.files.quoted(partition.label), driveName(drive)].filter(Boolean).join(', ');
     return Disk ? texts.disk(name) : texts.backups(name);
   }
+  if (Disk) return t.approvals.unseenDisk;
+  if (BackupLocation && ON_DISK.test(BackupLocation)) return t.approvals.unseenBackups;
 }
 
-/** `sentences` has one for each grant in the request. */
-export function GrantList({ request, sentences }: { request: FixRequest; sentences: string[] }) {
-  const { grants = [] } = request.body as { grants?: { privilege: Privilege }[] };
-  const all = grants.map(({ privilege }) => privilege);
+/** `sentences` has one for each grant in the request. Returns nothing while the drives are being read. */
+export function useGrantLines(request: FixRequest, sentences: string[]): string[] | undefined {
+  const all = grantsOf(request).map(({ privilege }) => privilege);
   const isAboutDrives = all.some(({ Erase, Disk, BackupLocation }) => Erase || Disk || BackupLocation);
-  const drives = useStorage([], MAIN, isAboutDrives).data?.drives ?? [];
+  const { data, isLoading } = useStorage([], MAIN, isAboutDrives);
+  const drives = data?.drives ?? [];
   const lines = sentences.map((line, index) => explain(all[index] ?? {}, all, drives) ?? line);
   // What cannot be undone comes first.
   const erased = lines.filter((_, index) => all[index]?.Erase);
-  return (
-    <ul>
-      {[...new Set([...erased, ...lines])].map((line) => (
-        <li key={line}>{line}</li>
-      ))}
-    </ul>
-  );
+  return isLoading ? undefined : [...new Set([...erased, ...lines])];
 }

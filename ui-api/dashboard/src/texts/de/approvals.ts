@@ -1,0 +1,25 @@
+import type { Translation } from '../translation';
+
+export const approvals: Translation['approvals'] = {
+  keeps: (minutes, count) =>
+    `Dieser Tab behält es dann ${minutes} Minuten lang für bis zu ${count} weitere Genehmigungen.`,
+  kept: (count) =>
+    count === 1
+      ? 'Das eingegebene Passwort gilt für diese Genehmigung und für keine weitere.'
+      : `Das eingegebene Passwort gilt für diese Genehmigung und ${count - 1} weitere.`,
+  forget: 'Jetzt vergessen',
+  erasingAsks: 'Zum Löschen ist es immer nötig.',
+  preparing:
+    'Hearth bereitet das vor und bittet dich hier um deine Genehmigung. Wenn du das schließt, wartet sie auf der Startseite.',
+  unseenDisk: 'Apps und Freigaben können alles auf einem Laufwerk erhalten, das Hearth gerade nicht sieht.',
+  unseenBackups:
+    'Alle Daten werden mit allen Konten und Passwörtern auf ein Laufwerk gesichert, das Hearth gerade nicht sieht.',
+  titles: {
+    Container: (name) => `${name} besondere Rechte auf dem Server geben`,
+    Folder: (name) => `Apps und Freigaben den vorhandenen Ordner ${name} nutzen lassen`,
+    Exposure: (name) => `${name} ins Internet stellen`,
+    RemoteAccess: () => 'Geräten den Zugang von unterwegs erlauben',
+    BackupSpace: (name) => `Sicherungen von ${name} über das Internet annehmen`,
+    Import: (name) => `Hearth ${name} für den Umzug lesen lassen`,
+  },
+};
