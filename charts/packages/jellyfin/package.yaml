@@ -33,8 +33,8 @@ spec:
   firstSignIn:
     visitorBecomesAdmin: true
     note: >-
-      Create the administrator's account; your films are in /media/movies. On a television, enter the app's IP address
-      and port.
+      Create the administrator's account; your films are in /media/movies. On a television, enter the app's address
+      by number, with the port that Hearth shows for it.
   data:
     - { path: ./config, class: State }
     - { path: ./artwork, class: Files }

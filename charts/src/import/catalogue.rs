@@ -60,6 +60,7 @@ pub(super) struct Listing {
     pub summary: String,
     pub description: String,
     pub version: String,
+    pub release_notes: String,
     pub category: String,
     pub homepage: String,
     pub icon_url: String,

@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use hearth_meta::name::check_slug;
 
+use super::catalogue::Listing;
 use super::report::one_line;
 use super::variables::names;
 use super::{Conversion, ImportRequest, entries_of, images, items_of, main_service};
@@ -20,6 +21,7 @@ use crate::secret::{self, Part};
 const HEALTH_DEADLINE_SECONDS: u32 = 600;
 
 const MAX_LIST_ITEMS: usize = 8;
+const MAX_RELEASE_NOTES_CHARS: usize = 4000;
 
 /// A valid name for the app.
 pub(super) fn app_name(request: &ImportRequest<'_>, declared: Option<&str>, root: Option<&Node>) -> String {
@@ -51,7 +53,7 @@ pub(super) fn package(conversion: &Conversion<'_>, services: &Map, compose: &str
         one_line(if text.trim().is_empty() { fallback } else { text }, length)
     };
     let tag = services.get(&main.service).map_or("latest", |service| images::repository_and_tag(service).1);
-    let summary = text(&listing.summary, "Imported from a compose file", 500);
+    let summary = text(purpose(listing, &report.name), "Imported from a compose file", 500);
     let homepage = if listing.homepage.starts_with("https://") {
         one_line(&listing.homepage, 200)
     } else {
@@ -65,7 +67,7 @@ pub(super) fn package(conversion: &Conversion<'_>, services: &Map, compose: &str
         databases: Vec::new(),
         hooks: Vec::new(),
         version: text(&listing.version, tag, 40),
-        release_notes: None,
+        release_notes: release_notes(&listing.release_notes),
         follow: None,
         upgrade_from: None,
         digests: BTreeMap::new(),
@@ -95,6 +97,27 @@ pub(super) fn package(conversion: &Conversion<'_>, services: &Map, compose: &str
     };
     let metadata = PackageMetadata { name: report.name.clone() };
     PackageFile { api_version: "hearth.dev/v1".to_owned(), kind: "Package".to_owned(), metadata, spec }
+}
+
+/// The tagline, or the first sentence of the description if the tagline is missing or only repeats the name.
+fn purpose<'a>(listing: &'a Listing, name: &str) -> &'a str {
+    let letters = |text: &str| text.to_lowercase().replace(|c: char| !c.is_alphanumeric(), "");
+    let tagline = letters(&listing.summary);
+    let is_telling = !letters(&listing.title).contains(&tagline) && tagline != letters(name);
+    let description = listing.description.trim();
+    if is_telling || description.is_empty() {
+        return &listing.summary;
+    }
+    let end = [". ", ".\n", "\n\n"].into_iter().filter_map(|end| description.find(end)).min();
+    &description[..end.unwrap_or(description.len())]
+}
+
+/// Keeps the lines, since most release notes are lists.
+fn release_notes(text: &str) -> Option<String> {
+    let text: String = text.chars().take(MAX_RELEASE_NOTES_CHARS).collect();
+    let mut lines: Vec<String> = text.lines().map(|line| one_line(line, MAX_RELEASE_NOTES_CHARS)).collect();
+    lines.dedup_by(|line, previous| line.is_empty() && previous.is_empty());
+    Some(lines.join("\n").trim().to_owned()).filter(|notes| !notes.is_empty())
 }
 
 fn picture(url: impl AsRef<str>) -> Option<String> {

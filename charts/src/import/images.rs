@@ -100,6 +100,11 @@ pub(super) fn manages_containers(service: &Node) -> bool {
     is_of_portainer || has_word(word, NAMES)
 }
 
+/// Whether the image is Docker's own daemon, for containers inside a container.
+pub(super) fn runs_docker(service: &Node) -> bool {
+    is(service, "docker") && repository_and_tag(service).1.contains("dind")
+}
+
 pub(super) fn plays_media(service: &Node) -> bool {
     is(service, "plex pms-docker jellyfin emby embyserver navidrome")
 }

@@ -5,7 +5,7 @@ use std::fmt;
 
 use hearth_meta::text::ErrorText;
 use hearth_meta::{Problem, Text, text};
-use serde::Serialize;
+use serde::{Deserialize, Serialize};
 
 use super::SOURCE_FOLDER;
 use crate::secret;
@@ -31,6 +31,9 @@ pub struct ImportReport {
     pub rejected: Vec<ReportEntry>,
     /// Set if Hearth can never run the file as an app.
     pub unsupported: Option<UnsupportedReason>,
+    /// Whether its catalogue marks the app as no longer offered.
+    #[serde(skip)]
+    pub is_withdrawn: bool,
     /// The questions whose default is a person's own password.
     #[serde(skip)]
     pub own_passwords: Vec<String>,
@@ -154,7 +157,7 @@ impl fmt::Display for ReportEntry {
     }
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub enum UnsupportedReason {
     /// Invalid YAML, or not a valid compose file.

@@ -14,7 +14,7 @@ use hearth_engine::controller::{
     Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step, StepContext,
     StepError, Unavailable, spec_hash,
 };
-use hearth_kinds::catalog_source::RejectedPackage;
+use hearth_kinds::catalog_source::{RejectedPackage, VerdictCounts};
 use hearth_kinds::{CatalogSource, CatalogSourceSpec, CatalogSourceStatus};
 use hearth_meta::labels::RECONCILE_REQUESTED_AT;
 use hearth_meta::{Reason, Summary, Text, Time, text};
@@ -50,6 +50,7 @@ pub struct CopyStamp {
 pub struct CopySummary {
     pub stamp: CopyStamp,
     pub packages: usize,
+    pub verdicts: VerdictCounts,
     pub rejected: Vec<RejectedPackage>,
 }
 
@@ -172,6 +173,7 @@ fn is_current(desired: &Desired<CatalogSource>, stamp: &CopyStamp) -> bool {
 fn status_of(copy: &CopySummary) -> CatalogSourceStatus {
     CatalogSourceStatus {
         packages: copy.packages.try_into().ok(),
+        verdicts: Some(copy.verdicts),
         rejected: copy.rejected.iter().take(MAX_REPORTED_ENTRIES).cloned().collect(),
         synced_at: Some(copy.stamp.synced_at.clone()),
         ..CatalogSourceStatus::default()

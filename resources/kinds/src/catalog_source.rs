@@ -106,6 +106,9 @@ pub struct CatalogSourceStatus {
     /// Number of packages that can be installed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub packages: Option<i64>,
+    /// How many of its packages have each verdict on this machine.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub verdicts: Option<VerdictCounts>,
     /// The first 50 entries that could not be used. If one was valid before, that version stays in the catalogue.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub rejected: Vec<RejectedPackage>,
@@ -113,6 +116,44 @@ pub struct CatalogSourceStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
     pub synced_at: Option<Time>,
+}
+
+/// What the files of a package say about running it here, from the best case to the worst. The app itself is not tried.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize)]
+pub enum Verdict {
+    /// Nothing is known against it.
+    #[default]
+    Works,
+    /// A part of it does not work, or needs a person's attention.
+    Limited,
+    /// It lacks something without which it is of no use.
+    WillNotWork,
+}
+
+/// The number of packages with each verdict.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct VerdictCounts {
+    /// Packages against which nothing is known.
+    pub works: i64,
+    /// Packages of which a part does not work.
+    pub limited: i64,
+    /// Packages that lack something without which they are of no use.
+    pub will_not_work: i64,
+}
+
+impl FromIterator<Verdict> for VerdictCounts {
+    fn from_iter<I: IntoIterator<Item = Verdict>>(verdicts: I) -> Self {
+        let mut counts = Self::default();
+        for verdict in verdicts {
+            match verdict {
+                Verdict::Works => counts.works += 1,
+                Verdict::Limited => counts.limited += 1,
+                Verdict::WillNotWork => counts.will_not_work += 1,
+            }
+        }
+        counts
+    }
 }
 
 /// An entry of a source that could not be used.

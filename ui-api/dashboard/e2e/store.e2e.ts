@@ -22,10 +22,16 @@ function packCatalogue(folder: string, url: string): Promise<string> {
       category: 'files',
       tagline: 'A sample',
       description: '<b>Bold</b>',
+      disabled: number === 1,
       ...pictures,
     };
-    const web = { image: `example/${id}:1`, ...(number === 398 && { pid: 'host' }) };
-    const services = { app_proxy: { environment: { APP_HOST: `${id}_web_1`, APP_PORT: 80 } }, web };
+    const web = {
+      image: `example/${id}:1`,
+      ...(number === 396 && { privileged: true }),
+      ...(number === 398 && { pid: 'host' }),
+    };
+    const docker = number === 397 ? { image: 'docker:27-dind', privileged: true } : undefined;
+    const services = { app_proxy: { environment: { APP_HOST: `${id}_web_1`, APP_PORT: 80 } }, web, docker };
     mkdirSync(app, { recursive: true });
     writeFileSync(join(app, 'umbrel-app.yml'), JSON.stringify(manifest));
     writeFileSync(join(app, 'docker-compose.yml'), number === 0 ? '{ broken' : JSON.stringify({ services }));
@@ -46,12 +52,15 @@ test('the Store shows 400 apps of another product, as text', async ({ ownHome })
     const url = `http://127.0.0.1:${(publisher.address() as AddressInfo).port}`;
     await packCatalogue(folder, url);
     await page.goto('/store');
+    await page.getByRole('button', { name: 'Add a catalogue' }).click();
     await expect(page.getByRole('button', { name: 'Add umbrelOS' })).toBeVisible();
     await page.getByText('Add more catalogues of apps').click();
     await page.getByLabel('Address of the catalogue').fill(`${url}/store.tar.gz`);
     await page.getByLabel('What you call it').fill('Club');
     await page.keyboard.press('Enter');
-    await expect(page.getByText('398 of its apps can be installed.')).toBeVisible();
+    // One app is unreadable, and one is withdrawn.
+    await expect(page.getByText('Apps that should work: 395. With limits: 1. Will not work: 2.')).toBeVisible();
+    await page.getByRole('dialog').getByRole('button', { name: 'Close' }).click();
     await expect(page.getByRole('button', { name: /Show all 4\d\d apps/ })).toBeVisible();
 
     const search = page.getByRole('searchbox');
@@ -65,9 +74,22 @@ test('the Store shows 400 apps of another product, as text', async ({ ownHome })
       return performance.now() - start;
     });
     console.log(`    a search in 400 apps: ${milliseconds.toFixed(0)} ms (goal 200)`);
-    await expect(page.getByText('Cannot run here, from club')).toBeVisible();
+    await expect(page.getByText('Will not work, from club')).toBeVisible();
     await page.getByRole('link', { name: 'Sample 398', exact: true }).click();
     await expect(page.getByRole('main')).toContainText('manage the machine');
+    await page.goBack();
+
+    await search.fill('sample 396');
+    await expect(page.getByText('Works with limits, from club. Features that reach')).toBeVisible();
+    await search.fill('sample 397');
+    await expect(page.getByText('It needs control of the whole server')).toBeVisible();
+    await expect(page.getByRole('button', { name: 'Install Sample 397' })).toHaveCount(0);
+    await page.getByRole('link', { name: 'Sample 397', exact: true }).click();
+    await page.getByRole('button', { name: 'Try it anyway' }).click();
+    await expect(page.getByRole('button', { name: 'Install it anyway' })).toBeVisible();
+    await expect(page.getByText('runs a Docker of its own')).toBeHidden();
+    await page.getByText('Technical notes').click();
+    await expect(page.getByText('runs a Docker of its own')).toBeVisible();
     await page.goBack();
 
     await search.fill('onerror');
@@ -83,6 +105,16 @@ test('the Store shows 400 apps of another product, as text', async ({ ownHome })
   } finally {
     publisher.close();
   }
+});
+
+test('the first steps follow the installation, and name the port', async ({ ownHome }) => {
+  const { page } = await ownHome();
+  await page.goto('/store/jellyfin');
+  await page.getByRole('button', { name: 'Install Jellyfin' }).click();
+  const sheet = page.getByRole('dialog');
+  await sheet.getByRole('button', { name: 'Install Jellyfin' }).click();
+  await expect(sheet).toContainText('Jellyfin is ready');
+  await expect(sheet).toContainText(/with the port: http:\S+:\d+/);
 });
 
 test('an app moves in, and back', async ({ ownHome }) => {

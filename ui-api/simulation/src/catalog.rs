@@ -15,7 +15,12 @@ pub(crate) struct EmptySources(Mutex<BTreeMap<String, CopyStamp>>);
 impl CatalogCopies for EmptySources {
     async fn find(&self, uid: &str) -> Result<Option<CopySummary>, BackendError> {
         let stamp = self.0.lock().await.get(uid).cloned();
-        Ok(stamp.map(|stamp| CopySummary { stamp, packages: 0, rejected: Vec::new() }))
+        Ok(stamp.map(|stamp| CopySummary {
+            stamp,
+            packages: 0,
+            verdicts: Default::default(),
+            rejected: Vec::new(),
+        }))
     }
 
     async fn refresh(&self, uid: &str, _: &CatalogSourceSpec, stamp: CopyStamp) -> Result<(), String> {

@@ -16,6 +16,7 @@ pub(super) fn read(conversion: &mut Conversion<'_>, root: &mut Node) {
         summary: english(app, "tagline"),
         description: english(app, "description"),
         version: english(app, "version"),
+        release_notes: english(app, "release_notes"),
         category: english(app, "category"),
         homepage: english(app, "website"),
         icon_url: english(app, "icon"),

@@ -33,6 +33,7 @@ pub(super) fn read(conversion: &mut Conversion<'_>, root: &Node, config: &Json) 
         );
     }
     let port = scalar(&config["port"]).parse().unwrap_or(8099);
+    conversion.report.is_withdrawn |= config["deprecated"] == true || config["available"] == false;
     let catalogue = &mut conversion.catalogue;
     catalogue.is_complete = !config.is_null();
     catalogue.published_port = Some(port);

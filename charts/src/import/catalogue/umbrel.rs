@@ -64,6 +64,7 @@ fn read_manifest(conversion: &mut Conversion<'_>, manifest: &Json) {
         summary: text("tagline"),
         description: text("description"),
         version: text("version"),
+        release_notes: text("releaseNotes"),
         category: text("category"),
         homepage: text("website"),
         icon_url: picture(non_empty(text("icon")).unwrap_or_else(|| "icon.svg".to_owned())),
@@ -78,16 +79,28 @@ fn read_manifest(conversion: &mut Conversion<'_>, manifest: &Json) {
     catalogue.first_sign_in.note = non_empty(path.into_iter().chain(password).collect());
     catalogue.first_sign_in.password =
         (manifest["deterministicPassword"] == true).then(|| "APP_PASSWORD".to_owned());
-    for app in items(&manifest["dependencies"]) {
-        conversion
-            .report
-            .warn(FILE, text!(NeedsUmbrelApp, "the app needs Umbrel's app `{app}`", app = scalar(app)));
-    }
+    conversion.report.is_withdrawn |= manifest["disabled"] == true;
+    report_dependencies(conversion, manifest);
     if conversion.request.files.contains_key("hooks/pre-start") {
         conversion.report.warn(
             "hooks/pre-start",
             text!(NoHostScripts, "Hearth runs no scripts on the host; the app may lack what it prepares"),
         );
+    }
+}
+
+/// Some apps only suggest another one, such as a downloader. Others get its address and passwords as `APP_NAME_*`.
+fn report_dependencies(conversion: &mut Conversion<'_>, manifest: &Json) {
+    let used: BTreeSet<String> =
+        conversion.request.compose_texts().flat_map(template::uses).map(|used| used.name).collect();
+    for app in items(&manifest["dependencies"]).map(scalar) {
+        let prefix = format!("APP_{}_", app.to_uppercase().replace('-', "_"));
+        let reason = if used.iter().any(|name| name.starts_with(&prefix)) {
+            text!(TakesSettingsOfUmbrelApp, "the app takes its settings from Umbrel's app `{app}`")
+        } else {
+            text!(NeedsUmbrelApp, "the app needs Umbrel's app `{app}`")
+        };
+        conversion.report.warn(FILE, reason);
     }
 }
 

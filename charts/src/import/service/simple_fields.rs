@@ -23,6 +23,10 @@ impl ServiceConverter<'_, '_> {
                 OwnSharedMemory,
                 "the app gets its own shared memory; set shm_size if it needs more"
             )),
+            ("privileged", _) if images::runs_docker(self.node) => self.warn(text!(
+                RunsOwnDocker,
+                "the service runs a Docker of its own, which does not start without full control of the machine"
+            )),
             ("privileged", _) => self.warn(text!(
                 NotPrivileged,
                 "the app does not get full control of the machine; grant the devices that it needs"

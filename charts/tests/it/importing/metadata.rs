@@ -136,3 +136,37 @@ services:
     assert_eq!(services["web"].aliases, ["notes_web_1"]);
     assert_eq!(spec.first_sign_in.unwrap().user.unwrap(), "me");
 }
+
+#[test]
+fn reads_which_apps_a_catalogue_has_withdrawn() {
+    for (file, text, is_withdrawn) in [
+        ("umbrel-app.yml", "{id: a, disabled: true}", true),
+        ("umbrel-app.yml", "{id: a, disabled: false}", false),
+        ("config.json", r#"{"tipi_version": 1, "available": true, "deprecated": true}"#, true),
+        ("config.json", r#"{"tipi_version": 1, "available": false}"#, true),
+        ("config.json", r#"{"tipi_version": 1, "available": true, "deprecated": false}"#, false),
+        ("config.json", r#"{"deprecated": true}"#, false),
+    ] {
+        let report = imported("services: {web: {image: w}}", &[(file, text)]).report;
+        assert_eq!(report.is_withdrawn, is_withdrawn, "{text}");
+    }
+}
+
+#[test]
+fn reads_purpose_and_release_notes() {
+    for (tagline, summary) in [("Sells bread", "Sells bread"), ("the-shop", "A till"), ("", "A till")] {
+        let compose = format!(
+            r#"
+services: {{web: {{image: w}}}}
+x-casaos:
+  title: {{en_US: The Shop}}
+  tagline: {{en_US: "{tagline}"}}
+  description: {{en_US: A till. It counts.}}
+  release_notes: {{en_US: "New:\n\n\n  - Rolls\n  - Buns\n"}}
+"#
+        );
+        let spec = imported(&compose, &[]).package.unwrap().file.spec;
+        assert_eq!(spec.summary, summary);
+        assert_eq!(spec.release_notes.as_deref(), Some("New:\n\n- Rolls\n- Buns"));
+    }
+}

@@ -68,10 +68,17 @@ pub(super) async fn run(args: Catalog, client: &Client, out: &Output) -> Outcome
     let (ready, timeout) = (Goal::Summary(Summary::Ready), client.wait_timeout(READ_TIMEOUT));
     let exit = wait_for_all(client, out, std::slice::from_ref(&target), &ready, timeout).await?;
     let status = client.find(&target).await?.unwrap_or_default()["status"].take();
-    out.record_fields(&target, json!({ "packages": status["packages"] }));
-    out.line(&format!(
-        "{name} has {} apps that can be installed; see `hearth get packages`",
-        status["packages"]
-    ));
+    let verdicts = &status["verdicts"];
+    out.record_fields(&target, json!({ "packages": status["packages"], "verdicts": verdicts }));
+    // An earlier release has no verdicts.
+    let counts = if verdicts.is_object() {
+        format!(
+            "{} apps that should work, {} with limits, and {} that will not work",
+            verdicts["works"], verdicts["limited"], verdicts["willNotWork"]
+        )
+    } else {
+        format!("{} apps that can be installed", status["packages"])
+    };
+    out.line(&format!("{name} has {counts}; see `hearth get packages`"));
     Ok(exit)
 }

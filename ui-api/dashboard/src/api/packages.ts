@@ -13,6 +13,10 @@ export interface PermissionRequest {
 
 type RequestLists = Partial<Record<'folders' | 'devices' | 'ports' | 'capabilities' | 'apps', PermissionRequest[]>>;
 
+/** What the files of a package say about running it here, from the best case to the worst. */
+export const VERDICTS = ['Works', 'Limited', 'WillNotWork'] as const;
+export type Verdict = (typeof VERDICTS)[number];
+
 export interface Package {
   metadata: { name: string; labels?: Record<string, string>; annotations?: Record<string, string> };
   spec: {
@@ -34,6 +38,8 @@ export interface Package {
     /** Its requests, by kind. */
     permissions?: RequestLists & { hostNetwork?: PermissionRequest; mail?: PermissionRequest; internet?: boolean };
   };
+  /** `warnings` are the reasons for the verdict. */
+  status?: { verdict: Verdict; warnings?: string[] };
 }
 
 const PACKAGES = {
@@ -53,7 +59,7 @@ export function usePreloadedPackages(): void {
 export const sourceOf = ({ metadata }: Package) => metadata.labels?.['hearth.dev/catalog-source'];
 /** Why it cannot run here. */
 export const obstacleOf = ({ metadata }: Package) => metadata.annotations?.['hearth.dev/obstacle'];
-export const warningOf = ({ metadata }: Package) => metadata.annotations?.['hearth.dev/warning'];
+export const verdictOf = ({ status }: Package): Verdict => status?.verdict ?? 'Works';
 /** The name of the package that the Store shows for the same app. */
 export const listedAs = ({ metadata }: Package) => metadata.annotations?.['hearth.dev/listed-as'] ?? metadata.name;
 

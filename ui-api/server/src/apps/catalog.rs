@@ -5,7 +5,7 @@
 //!
 //! - [`source`] reads folders and indexes; `archive` and `foreign` read the catalogues of other products.
 //! - [`built_in`] adds the digests of a release to Hearth's own packages.
-//! - `listing` joins the copies, and `pictures` keeps icons and screenshots.
+//! - `listing` joins the copies, `verdict` says whether each app works here, and `pictures` keeps icons and screenshots.
 
 use std::collections::BTreeMap;
 use std::io::ErrorKind;
@@ -32,10 +32,14 @@ mod archive;
 mod foreign;
 mod listing;
 pub(crate) mod pictures;
+pub(crate) mod verdict;
 
 use archive::Download;
 use listing::ListedSource;
 pub(crate) use listing::{CatalogEntry, Entries};
+
+/// Another version of Hearth may convert the same files differently. The last number counts such changes within a version.
+const CONVERTER: &str = concat!(env!("CARGO_PKG_VERSION"), "/2");
 
 /// How long the catalogue stays in memory after a picture was requested.
 const RECENT: Duration = Duration::from_secs(5);
@@ -141,11 +145,10 @@ impl Catalog {
         (uid, url): (&str, String),
         copy: Option<&SourceCopy>,
     ) -> Result<Option<(Vec<source::Entry>, Option<ArchiveVersion>)>, String> {
-        let (unpacked, converted_by) =
-            (self.folder.join(format!("{uid}.unpacked")), env!("CARGO_PKG_VERSION"));
+        let unpacked = self.folder.join(format!("{uid}.unpacked"));
         let known = copy
             .and_then(|copy| copy.archive.as_ref())
-            .filter(|it| it.url == url && it.converted_by == converted_by);
+            .filter(|it| it.url == url && it.converted_by == CONVERTER);
         private_file::create_folder(&self.folder).map_err(|error| format!("{error:#}"))?;
         remove_folder(&unpacked).await?;
         let read = async {
@@ -157,11 +160,8 @@ impl Catalog {
             let entries =
                 foreign::read(&unpacked, copy.map_or(&BTreeMap::new(), |it| &it.packages), &self.logos(uid))
                     .await?;
-            let version = |entity_tag| ArchiveVersion {
-                url: url.clone(),
-                entity_tag,
-                converted_by: converted_by.into(),
-            };
+            let version =
+                |entity_tag| ArchiveVersion { url: url.clone(), entity_tag, converted_by: CONVERTER.into() };
             Ok(Some((entries, tag.map(version))))
         };
         let read = read.await;
@@ -202,9 +202,12 @@ async fn remove_folder(path: &Path) -> Result<(), String> {
 impl CatalogCopies for Catalog {
     async fn find(&self, uid: &str) -> Result<Option<CopySummary>, BackendError> {
         let copy = self.load(uid).await.map_err(BackendError::Unavailable)?;
-        Ok(copy.map(|copy| CopySummary {
+        let Some(copy) = copy else { return Ok(None) };
+        let assessments: Vec<_> = copy.packages.values().map(verdict::assess).collect();
+        Ok(Some(CopySummary {
             stamp: copy.stamp,
-            packages: copy.packages.values().filter(|package| package.obstacle.is_none()).count(),
+            packages: assessments.iter().filter(|assessment| assessment.obstacle.is_none()).count(),
+            verdicts: assessments.iter().map(|assessment| assessment.verdict).collect(),
             rejected: copy.rejected,
         }))
     }

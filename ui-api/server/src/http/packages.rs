@@ -11,12 +11,13 @@ use hearth_engine::{Object, Query};
 use hearth_kinds::CatalogSource;
 use hearth_meta::labels;
 use hearth_wire::{AccessRequest, ApiError, Caller, ComputedObjects, serve_computed};
+use serde_json::json;
 
 use super::kubernetes_views::nodes::access_request;
 use super::state::{ServerAccess, ServerAuthorizer};
 use crate::apps::catalog::CatalogEntry;
 use crate::apps::catalog::pictures::media_type;
-use crate::resource::package::kind;
+use crate::resource::package::{PackageStatus, kind};
 
 /// `/apis/hearth.dev/v1/packages` and `/apis/hearth.dev/v1/packages/NAME`.
 pub(super) async fn serve(
@@ -38,7 +39,7 @@ pub(super) async fn serve(
         cells: |_| Vec::new(),
         objects: list(&access).await,
         updates: Some(updates.boxed()),
-        comparable: |package| package.spec().clone(),
+        comparable: |package| json!([package.spec(), package.status()]),
     };
     serve_computed(&access, computed, path, (&uri, &headers), access.state().closing.clone())
 }
@@ -78,12 +79,14 @@ async fn list(access: &ServerAccess) -> Vec<Object> {
         object.metadata.labels = entry.source.map(|source| [(labels::CATALOG_SOURCE.into(), source)].into());
         let notes = [
             (labels::LISTED_AS, entry.listed_as),
-            (labels::OBSTACLE, entry.obstacle),
+            (labels::OBSTACLE, entry.assessment.obstacle),
             (labels::WARNING, entry.warnings.into_iter().next().map(String::from)),
         ];
         let notes =
             BTreeMap::from_iter(notes.into_iter().filter_map(|(name, text)| Some((name.to_owned(), text?))));
         object.metadata.annotations = Some(notes).filter(|notes| !notes.is_empty());
+        let status = PackageStatus { verdict: entry.assessment.verdict, warnings: entry.assessment.reasons };
+        object.body.insert("status".to_owned(), json!(status));
         object
     };
     access.state().catalog.list(access.store()).await.into_iter().map(object).collect()

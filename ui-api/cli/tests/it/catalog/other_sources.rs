@@ -20,6 +20,9 @@ fn shell(folder: &Path, script: &str) -> String {
     String::from_utf8(output.stdout).unwrap().trim().to_owned()
 }
 
+/// The version with which [`add_app`] marks an app as no longer offered.
+const WITHDRAWN: &str = "9";
+
 /// Writes an app in the format of umbrelOS, and packs the store again.
 fn add_app(folder: &Path, (id, title, version): (&str, &str, &str), service: Value) {
     let app = folder.join("store-master").join(id);
@@ -27,6 +30,7 @@ fn add_app(folder: &Path, (id, title, version): (&str, &str, &str), service: Val
     let manifest = json!({
         "manifestVersion": 1, "id": id, "name": title, "version": version, "category": "files", "port": 8123,
         "tagline": "Keeps <b>notes</b>", "description": "$(reboot) {{text}}", "website": "https://example.org",
+        "releaseNotes": format!("News of {version}"), "disabled": version == WITHDRAWN,
     });
     let proxy = json!({ "environment": { "APP_HOST": format!("{id}_web_1"), "APP_PORT": 80 } });
     fs::write(app.join("umbrel-app.yml"), manifest.to_string()).unwrap();
@@ -51,7 +55,11 @@ async fn archive_lists_installs_and_updates_its_apps() {
     add_app(folder, ("jellyfin", "Jellyfin", "99"), notes("99"));
     add_app(folder, ("notes", "Notes <i>", "1.0"), notes("1.0"));
     let add = format!("catalog add club --archive {}/store.tar.gz", publish(folder.to_owned()).await);
-    run(&server, &add, Exit::Done).await;
+    assert_contains(&run(&server, &add, Exit::Done).await, &["2 apps that should work, 0 with limits"]);
+    assert_contains(
+        &run(&server, "get package/master -o wide", Exit::Done).await,
+        &["WillNotWork", "whole server"],
+    );
 
     let spec = get(&server, "package/notes").await["spec"].take();
     assert_eq!(
@@ -66,12 +74,23 @@ async fn archive_lists_installs_and_updates_its_apps() {
     assert_contains(&note("jellyfin.club", "hearth.dev/listed-as").await, &["jellyfin"]);
     assert_ne!(get(&server, "package/jellyfin").await["spec"]["version"], "99");
 
-    run(&server, "install notes --yes", Exit::Done).await;
+    let plan = run(&server, "install notes --yes", Exit::Done).await;
+    assert!(!plan.contains("taken along"), "{plan}");
     add_app(folder, ("notes", "Notes", "1.1"), notes("1.1"));
     run(&server, "reconcile catalog/club", Exit::Done).await;
     server.until(&["get", "package/notes"], "1.1").await;
-    run(&server, "upgrade notes --yes", Exit::Done).await;
+    let plan = run(&server, "upgrade notes --yes", Exit::Done).await;
+    assert!(plan.contains("News of 1.1") && !plan.contains("taken along"), "{plan}");
     assert_contains(&get(&server, "app/notes").await["spec"]["compose"].to_string(), &["example/notes:1.1"]);
+
+    add_app(folder, ("notes", "Notes", WITHDRAWN), notes(WITHDRAWN));
+    run(&server, "reconcile catalog/club", Exit::Done).await;
+    server.until(&["get", "catalog/club", "-o", "yaml"], "works: 1").await;
+    run(&server, "install notes --name second --yes", Exit::NotFound).await;
+    // The search runs every minute, and at once when the app changes.
+    run(&server, "set app/notes metadata.annotations.checked=now", Exit::Done).await;
+    server.until(&["get", "app/notes", "-o", "json"], "no longer offers this app").await;
+    run(&server, "wait app/notes --for=ready", Exit::Done).await;
     server.running.stop().await;
 }
 

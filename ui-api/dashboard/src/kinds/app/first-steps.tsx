@@ -1,4 +1,5 @@
 /** What a person has to do once after installing an app. */
+import { useMachineAddress } from '../../api/addresses';
 import { useObjects } from '../../api/live';
 import { isOn, MAIN } from '../../api/machines';
 import { usePackageOf } from '../../api/packages';
@@ -54,8 +55,18 @@ function StepLinks({ app }: { app: App }) {
         </p>
       )}
       {app.spec.permissions?.folders && !isMember() && !isHosted() && <UnsharedFolders app={app} />}
+      <AddressByNumber app={app} />
     </>
   );
+}
+
+/** Televisions and players do not find the name of a media app. Its port is known only once it is installed. */
+function AddressByNumber({ app }: { app: App }) {
+  const address = useMachineAddress();
+  const isMedia = usePackageOf(app, Number.POSITIVE_INFINITY)?.spec.categories.includes('Media');
+  const port = app.status?.port;
+  if (!isMedia || !port || app.spec.secureContext) return null;
+  return <p>{t.add.signIn.byNumber(`http://${address}:${port}`)}</p>;
 }
 
 /** The folders of an app into which nobody can put files yet. */
@@ -102,12 +113,17 @@ export function FinishStepsButton({ app }: { app: App }) {
   );
 }
 
-/** How far the installation of a planned app is, and the way into it once it runs. */
-export function InstallProgress({ planned: { metadata } }: { planned: App }) {
-  const now = useNow();
-  const app = useHome().apps.find(
+/** The app that was installed from a plan, once the server has reported it. */
+export function usePlannedApp({ metadata }: App): App | undefined {
+  return useHome().apps.find(
     (app) => app.metadata.namespace === metadata.namespace && app.metadata.name === metadata.name,
   );
+}
+
+/** How far the installation of a planned app is, and the way into it once it runs. */
+export function InstallProgress({ planned }: { planned: App }) {
+  const now = useNow();
+  const app = usePlannedApp(planned);
   if (!app) return null;
   const { mark, short, detail, done } = appState(app, now);
   return (

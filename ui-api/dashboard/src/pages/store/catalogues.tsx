@@ -3,11 +3,13 @@ import { Library } from 'lucide-react';
 import { useEffect } from 'react';
 import { addCatalog, KNOWN_CATALOGS, removeCatalog, useCatalogs } from '../../api/catalogs';
 import type { CatalogSource } from '../../api/resources';
+import { SheetButton } from '../../components/sheet-button';
 import { useAction } from '../../components/use-action';
 import { readableName } from '../../lib/known-apps';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Sentence } from '../../ui/sentence';
+import { Sheet } from '../../ui/sheet';
 import { Failure } from '../../ui/states';
 import { CatalogueForm } from './catalogue-form';
 
@@ -24,10 +26,19 @@ export function Catalogues() {
     [versions],
   );
   return (
-    <section id="catalogues">
-      <h2>{texts.title}</h2>
-      <p className="soft">{texts.text}</p>
-      <ul className="shelf">
+    <div id="catalogues">
+      <SheetButton look="plain" sheet={(onClose) => <CatalogueSheet items={items} onClose={onClose} />}>
+        <Library className="i" aria-hidden="true" />
+        {texts.open}
+      </SheetButton>
+    </div>
+  );
+}
+
+function CatalogueSheet({ items, onClose }: { items: readonly CatalogSource[]; onClose: () => void }) {
+  return (
+    <Sheet isOpen onClose={onClose} title={texts.title} subtitle={texts.text}>
+      <ul className="shelf catalogues">
         {KNOWN_CATALOGS.map((catalog) => {
           const source = items.find(({ spec }) => spec.catalog === catalog);
           return (
@@ -40,17 +51,18 @@ export function Catalogues() {
             <Catalogue key={source.metadata.uid} name={readableName(source.metadata.name)} source={source} />
           ))}
       </ul>
-      <details>
+      <details className="further-catalogue">
         <summary>{t.add.sources}</summary>
         <CatalogueForm />
       </details>
-    </section>
+    </Sheet>
   );
 }
 
 function Catalogue({ name, source, add }: { name: string; source?: CatalogSource; add?: () => Promise<unknown> }) {
   const action = useAction(async () => (source ? removeCatalog(source) : add?.()));
-  const { summary, packages, message } = source?.status ?? {};
+  const { summary, verdicts, message } = source?.status ?? {};
+  const counts = verdicts && texts.apps(verdicts.works, verdicts.limited, verdicts.willNotWork);
   return (
     <li>
       <span className="stone low">
@@ -60,7 +72,7 @@ function Catalogue({ name, source, add }: { name: string; source?: CatalogSource
         <h3>{name}</h3>
         {source && (
           <p>
-            <Sentence>{summary === 'Ready' ? texts.apps(packages ?? 0) : (message ?? texts.reading)}</Sentence>
+            <Sentence>{summary === 'Ready' ? counts : (message ?? texts.reading)}</Sentence>
           </p>
         )}
         {action.error && <Failure title={texts.failed} error={action.error} />}

@@ -1,8 +1,9 @@
 import { useMachineAddress } from '../../api/addresses';
 import { useFurtherMachine } from '../../api/machines';
 import type { InstallPlan } from '../../api/plan';
-import { InstallProgress } from '../../kinds/app/first-steps';
-import { awaitsSetup } from '../../kinds/app/status';
+import { InstallProgress, usePlannedApp } from '../../kinds/app/first-steps';
+import { appState, awaitsSetup } from '../../kinds/app/status';
+import { useNow } from '../../lib/clock';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { CopyButton } from '../../ui/copy-button';
@@ -18,6 +19,11 @@ export function FirstSignIn({ plan, onClose }: { plan: InstallPlan; onClose: () 
   const { user, password, note } = plan.firstSignIn ?? {};
   const [ofServer, machine] = [useMachineAddress(), useFurtherMachine(plannedMachine(plan))];
   const address = machine ? (machine.status?.address ?? machine.metadata.name) : ofServer;
+  const [app, now] = [usePlannedApp(plan.app), useNow()];
+  const state = app && appState(app, now);
+  const isReady = state?.canOpen || state?.mark === 'ready';
+  const pendingTitle = !state || state.mark === 'busy' ? texts.title : texts.notReady;
+  const title = (isReady ? texts.ready : pendingTitle)(plan.title);
   const foot = (
     <>
       <p className="small soft">{password && texts.keep}</p>
@@ -27,7 +33,7 @@ export function FirstSignIn({ plan, onClose }: { plan: InstallPlan; onClose: () 
     </>
   );
   return (
-    <Sheet isOpen onClose={onClose} title={texts.title(plan.title)} subtitle={texts.lead} foot={foot}>
+    <Sheet isOpen onClose={onClose} title={title} subtitle={isReady ? texts.readyLead : texts.lead} foot={foot}>
       <Facts>
         <Warnings plan={plan} />
         {user && <Fact label={texts.user}>{user}</Fact>}

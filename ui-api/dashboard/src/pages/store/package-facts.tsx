@@ -1,6 +1,6 @@
 /** The lists on the page of an app in the Store. */
 import { ArrowUpRight } from 'lucide-react';
-import { listedAs, obstacleOf, type Package, sourceOf, usePackages } from '../../api/packages';
+import { listedAs, type Package, sourceOf, usePackages, verdictOf } from '../../api/packages';
 import { memory, parseBytes } from '../../lib/format';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
@@ -87,7 +87,7 @@ export function OtherOffers({ item }: { item: Package }) {
           <Fact
             key={offer.metadata.name}
             label={sourceOf(offer) ?? texts.own}
-            note={obstacleOf(offer) && t.add.cannotRun}
+            note={t.add.verdict.names[verdictOf(offer)]}
           >
             <a href={paths.package(offer.metadata.name)}>{texts.version(offer.spec.version)}</a>
           </Fact>

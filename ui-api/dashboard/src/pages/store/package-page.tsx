@@ -2,7 +2,7 @@
 import { useParams } from '@tanstack/react-router';
 import { useState } from 'react';
 import { openedBundle } from '../../api/bundle';
-import { obstacleOf, type Package, usePackages, warningOf } from '../../api/packages';
+import { obstacleOf, type Package, usePackages, verdictOf } from '../../api/packages';
 import { useTitle } from '../../components/use-title';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
@@ -13,6 +13,7 @@ import { OtherOffers, PackageDetails, PackagePermissions } from './package-facts
 import { PackageIcon, Screenshot } from './package-pictures';
 import { PlanSheet } from './plan-sheet';
 import { useCopies } from './use-copies';
+import { VerdictSection } from './verdict';
 import './store.css';
 
 const texts = t.add.about;
@@ -41,7 +42,6 @@ export default function PackagePage() {
 function About({ item }: { item: Package }) {
   const [isInstalling, setInstalling] = useState(false);
   const { description, screenshots = [], firstSignIn, notes = [], releaseNotes } = item.spec;
-  const [obstacle, warning] = [obstacleOf(item), warningOf(item)];
   const steps = [
     firstSignIn?.password && texts.password,
     firstSignIn?.user && t.add.signIn.asUser(firstSignIn.user),
@@ -53,11 +53,7 @@ function About({ item }: { item: Package }) {
         <a href={paths.store}>{t.add.title}</a>
       </p>
       <Head item={item} onInstall={() => setInstalling(true)} />
-      {(obstacle ?? warning) && (
-        <p className="lead">
-          <Mark name="flaw">{obstacle ? texts.cannotRun(obstacle) : warning}</Mark>
-        </p>
-      )}
+      <VerdictSection item={item} />
       {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll the row */}
       <section className="screenshots" aria-label={texts.pictures} tabIndex={0}>
         {screenshots.map((url, index) => (
@@ -69,7 +65,7 @@ function About({ item }: { item: Package }) {
           <Paragraphs title={texts.what} lines={[description]} />
           <Paragraphs title={t.add.signIn.note} lines={steps} />
           <Paragraphs title={t.add.plan.notes} lines={notes} />
-          {!obstacle && <PackagePermissions item={item} />}
+          {!obstacleOf(item) && <PackagePermissions item={item} />}
         </div>
         <aside>
           <PackageDetails item={item} />
@@ -85,6 +81,7 @@ function About({ item }: { item: Package }) {
 function Head({ item, onInstall }: { item: Package; onInstall: () => void }) {
   const { title, summary } = item.spec;
   const copy = useCopies()(item.metadata.name);
+  const mayWork = verdictOf(item) !== 'WillNotWork';
   return (
     <header className="head">
       <PackageIcon item={item} />
@@ -94,7 +91,12 @@ function Head({ item, onInstall }: { item: Package; onInstall: () => void }) {
         {copy && <Mark name="ready">{t.add.copy.exists(copy.name)}</Mark>}
       </div>
       <div className="acts">
-        {!obstacleOf(item) && (
+        {!mayWork && !obstacleOf(item) && (
+          <Button look="link" onClick={onInstall}>
+            {t.add.verdict.tryAnyway}
+          </Button>
+        )}
+        {mayWork && (
           <Button look={copy ? 'plain' : 'main'} onClick={onInstall}>
             {copy ? t.add.copy.install : t.add.installNamed(title)}
           </Button>

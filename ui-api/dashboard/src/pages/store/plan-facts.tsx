@@ -18,6 +18,8 @@ const texts = t.add.plan;
 
 interface PlanFactsProps {
   plan: InstallPlan;
+  /** Notes that the sheet shows folded. */
+  folded: string[];
   onRename: (name: string) => void;
   onGrant: (id: string, isGranted: boolean) => void;
   onAccess: (access: Access) => void;
@@ -47,16 +49,17 @@ export function Warnings({ plan: { warnings } }: { plan: InstallPlan }) {
   );
 }
 
-export function PlanFacts({ plan, onRename, onGrant, onAccess }: PlanFactsProps) {
+export function PlanFacts({ plan, folded, onRename, onGrant, onAccess }: PlanFactsProps) {
   const { spec } = plan.app;
   const kinds = [...new Set(plan.grants.map(kindOf))];
+  const shownElsewhere = [...plan.warnings, ...folded];
   return (
     <Facts>
       <Warnings plan={plan} />
       <Address plan={plan} onRename={onRename} />
       <Lines
         label={texts.notes}
-        lines={plan.notes.filter((note, at) => !plan.warnings.includes(note) && !isProposal(plan.notesCoded?.[at]))}
+        lines={plan.notes.filter((note, at) => !shownElsewhere.includes(note) && !isProposal(plan.notesCoded?.[at]))}
       />
       {hasPages(plan.app) && <Audience app={plan.app} onAccess={onAccess} />}
       {kinds.map((kind) => (

@@ -5,10 +5,12 @@ import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { useNavigate } from '@tanstack/react-router';
 import { useState } from 'react';
 import { type FieldProblem, RequestError } from '../../api/errors';
+import { usePackages, type Verdict, verdictOf } from '../../api/packages';
 import { type InstallPlan, install, loadPlan, type PlanRequest } from '../../api/plan';
 import { isMember } from '../../api/role';
 import { useAction } from '../../components/use-action';
 import { AskAdmin } from '../../kinds/app/ask-admin';
+import { ConversionNotes, sortNotes } from '../../kinds/app/conversion-notes';
 import { Picture } from '../../kinds/app/picture';
 import { DiskChoice } from '../../kinds/app/placement/disk-choice';
 import { otherProblems, PlanProblems } from '../../kinds/app/plan-problems';
@@ -41,6 +43,7 @@ export function PlanSheet({ wanted, onTogether, onClose }: PlanSheetProps) {
   const [changes, setChanges] = useState<PlanRequest>({});
   const navigate = useNavigate();
   const copyOf = useCopies();
+  const packages = usePackages(Boolean(wanted.package), Number.POSITIVE_INFINITY).data;
   const [lacksDisk, setLacksDisk] = useState(false);
   const [installed, setInstalled] = useState<InstallPlan>();
   // Not a new plan for every letter of an answer.
@@ -74,6 +77,11 @@ export function PlanSheet({ wanted, onTogether, onClose }: PlanSheetProps) {
   const isChecking = isFetching || action.isAsked || mainPort !== changes.mainPort;
   const obstacle = isChecking ? texts.checking : plan?.problems.length !== 0 && texts.cannot;
   const copy = plan && !wanted.import && !action.isAsked && copyOf(wanted.package ?? plan.app.metadata.name);
+  const item = packages?.find(({ metadata }) => metadata.name === wanted.package);
+  const verdict = item ? verdictOf(item) : 'Works';
+  // For an app that moves in, each change may stop something that works today.
+  const folded = plan && !wanted.import ? sortNotes(plan).conversionNotes : [];
+  const confirm = verdict === 'WillNotWork' ? t.add.verdict.installAnyway : t.add.installNamed(name);
   // The list itself may be scrolled out of sight.
   const granted = plan?.grants.filter(({ isGranted }) => isGranted).length ?? 0;
   const foot = (
@@ -83,11 +91,11 @@ export function PlanSheet({ wanted, onTogether, onClose }: PlanSheetProps) {
       </p>
       <AskAdmin name={wanted.package} />
       <Button
-        look="main"
+        look={verdict === 'WillNotWork' ? 'plain' : 'main'}
         unavailable={action.unavailable || obstacle || (lacksDisk && t.safety.disks.choose)}
         onClick={() => plan && action.run(plan)}
       >
-        {wanted.import ? t.add.bring.confirm : t.add.installNamed(name)}
+        {wanted.import ? t.add.bring.confirm : confirm}
       </Button>
     </>
   );
@@ -96,7 +104,7 @@ export function PlanSheet({ wanted, onTogether, onClose }: PlanSheetProps) {
       isOpen
       onClose={onClose}
       title={plan ? texts.title(name) : t.add.install}
-      subtitle={plan ? summaryOf(plan) : error ? texts.cannot : texts.checking}
+      subtitle={plan ? summaryOf(plan, verdict) : error ? texts.cannot : texts.checking}
       picture={
         plan && (
           <span className="stone low">
@@ -155,6 +163,7 @@ export function PlanSheet({ wanted, onTogether, onClose }: PlanSheetProps) {
       {plan && (
         <PlanFacts
           plan={plan}
+          folded={folded}
           onRename={(newName) => setChanges({ ...changes, name: newName })}
           onAccess={(access) => setChanges({ ...changes, access })}
           onGrant={(id, isGranted) => setChanges({ ...changes, grants: { ...changes.grants, [id]: isGranted } })}
@@ -168,6 +177,7 @@ export function PlanSheet({ wanted, onTogether, onClose }: PlanSheetProps) {
           onUndecided={setLacksDisk}
         />
       )}
+      <ConversionNotes notes={folded} />
     </Sheet>
   );
 }
@@ -176,13 +186,15 @@ export function PlanSheet({ wanted, onTogether, onClose }: PlanSheetProps) {
 const needsAdmin = ({ field }: FieldProblem) => isMember() && field?.startsWith('grants.');
 
 /** The first line says whether it works out. */
-function summaryOf(plan: InstallPlan): string {
+function summaryOf(plan: InstallPlan, verdict: Verdict): string {
   const { problems, conflicts, questions } = plan;
   if (problems.some(needsAdmin)) return texts.needsAdmin;
   if (problems.length > 0 && problems.every(isLoss)) return t.add.bring.cutsOff;
   if (problems.length > 0) return otherProblems(plan).length > 0 ? texts.cannot : texts.needsAnswers;
   const shortage = shortageOf(plan);
+  if (verdict === 'WillNotWork') return `${t.add.verdict.names[verdict]}.`;
   if (shortage) return shortage;
+  if (verdict === 'Limited') return `${t.add.verdict.names[verdict]}.`;
   if (plan.warnings.length > 0) return texts.warns(plan.warnings.length);
   if (conflicts.length > 0) return texts.solved(conflicts.length);
   return questions.length > 0 ? texts.asks(questions.length) : texts.fits;

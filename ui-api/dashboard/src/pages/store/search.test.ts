@@ -2,11 +2,11 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
-import type { Package } from '../../api/packages';
+import type { Package, Verdict } from '../../api/packages';
 import { APP_COLOURS } from '../../design/app-colours';
 import { findKnownApp } from '../../lib/known-apps';
 import { t } from '../../texts/texts';
-import { keywordsOfPackage, matchesSearch, searchPackages } from './search';
+import { keywordsOfPackage, listPackages, matchesSearch, searchPackages } from './search';
 
 const folder = join(import.meta.dirname, '../../../../../charts/packages');
 const packages: Package[] = readdirSync(folder)
@@ -50,6 +50,23 @@ test('a similar name does not get the keywords of an app', () => {
   const named = (icon: string) => ({ metadata, spec: { icon } }) as unknown as Package;
   expect(keywordsOfPackage(named('photoprism'))).toContain('google photos');
   expect(keywordsOfPackage(named('ghostfolio'))).toBe('');
+});
+
+test('the best apps come first, and each once', () => {
+  const offer = (name: string, verdict: Verdict, annotations = {}) => {
+    const metadata = { name, labels: { 'hearth.dev/catalog-source': 'club' }, annotations };
+    return { metadata, spec: { icon: name }, status: { verdict } } as unknown as Package;
+  };
+  const listed = listPackages([
+    offer('abacus', 'WillNotWork'),
+    offer('bell', 'Limited'),
+    offer('chalk', 'Works'),
+    offer('drum', 'Works'),
+    offer('drum.other', 'Works', { 'hearth.dev/listed-as': 'drum' }),
+    offer('photoprism', 'Works'),
+    ...packages.filter(({ metadata }) => metadata.name === 'vaultwarden'),
+  ]);
+  expect(listed.map(({ metadata }) => metadata.name).join(' ')).toBe('vaultwarden photoprism drum chalk bell abacus');
 });
 
 test('every package has keywords, a purpose and a colour', () => {

@@ -1,11 +1,11 @@
 import { useState } from 'react';
-import { obstacleOf, type Package, sourceOf, warningOf } from '../../api/packages';
-import { memory, parseBytes } from '../../lib/format';
+import { type Package, verdictOf } from '../../api/packages';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { PackageIcon } from './package-pictures';
 import { useCopies } from './use-copies';
+import { VerdictLine } from './verdict';
 
 /** Hundreds of rows would make every letter of a search slow. */
 const FIRST_ROWS = 16;
@@ -35,7 +35,7 @@ export function Shelf({ packages, onInstall }: ShelfProps) {
                   </a>
                 </h3>
                 <p>{spec.summary}</p>
-                <p className="faint">{shared ? t.add.copy.atHome : factsOf(item)}</p>
+                {shared ? <p className="faint">{t.add.copy.atHome}</p> : <VerdictLine item={item} />}
               </div>
               {app && (
                 <a className="btn plain" href={paths.app(app.metadata)}>
@@ -49,7 +49,7 @@ export function Shelf({ packages, onInstall }: ShelfProps) {
                   <span className="sr"> {spec.title}</span>
                 </a>
               )}
-              {!app && !shared && !obstacleOf(item) && (
+              {!app && !shared && verdictOf(item) !== 'WillNotWork' && (
                 <Button onClick={() => onInstall(metadata.name)}>
                   {t.add.install}
                   <span className="sr"> {spec.title}</span>
@@ -66,13 +66,4 @@ export function Shelf({ packages, onInstall }: ShelfProps) {
       )}
     </>
   );
-}
-
-function factsOf(item: Package): string {
-  const [source, obstacle] = [sourceOf(item), obstacleOf(item)];
-  const from = source ? t.add.from(source) : '';
-  if (obstacle) return t.add.cannotRun + from;
-  const requests = Object.keys(item.spec.permissions ?? {}).flatMap((kind) => t.add.requests[kind] ?? []);
-  const asks = requests.length > 0 ? t.add.asksFor(requests.join(', ')) : '';
-  return t.add.memory(memory(parseBytes(item.spec.memory))) + from + asks + (warningOf(item) ? t.add.hasWarning : '');
 }

@@ -48,6 +48,7 @@ function Store() {
         {t.add.lead} {all.length > 0 && <a href="#own">{t.add.own.jump}</a>}{' '}
         {all.length > 0 && canVisit(paths.advanced) && <a href="#bring">{t.add.bring.jump}</a>}
       </p>
+      {canVisit(paths.advanced) && <Catalogues />}
       {packages.isPending && <Loading lines={6} />}
       {packages.error && (
         <Failure
@@ -100,7 +101,6 @@ function Store() {
         <ComposeInput action={t.add.own.next} onPlan={setWanted} />
       </section>
       {canVisit(paths.advanced) && <BringApps />}
-      {canVisit(paths.advanced) && <Catalogues />}
       {wanted && <PlanSheet wanted={wanted} onClose={() => setWanted(undefined)} />}
     </div>
   );

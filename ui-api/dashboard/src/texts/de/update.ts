@@ -81,6 +81,7 @@ export const update: Translation['update'] = {
     migrate: 'Datenbank für die neue Version umwandeln',
     migrateHint: 'Hearth kopiert sie zuerst. Bei einer großen Datenbank ist die App länger nicht erreichbar.',
     migrateFirst: 'Stimme zuerst dem Umwandeln der Datenbank zu',
+    downloads: 'Genaue Downloads',
     exact: 'Genaue Änderungen',
     away: 'Die App ist eine Weile nicht erreichbar. Du kannst das Update 7 Tage lang rückgängig machen.',
     noLink: 'Diese App lässt sich nicht über einen Link aktualisieren. Füge die Datei selbst ein.',

@@ -82,6 +82,7 @@ export const update = {
     migrate: 'Convert the database for the new version',
     migrateHint: 'Hearth copies it first. A large database keeps the app away for longer.',
     migrateFirst: 'Agree to convert the database first',
+    downloads: 'Exact downloads',
     exact: 'Exact changes',
     away: 'It is away for a while. You can undo this for 7 days.',
     noLink: 'This app cannot be updated from a link. Paste the file itself.',

@@ -81,6 +81,7 @@ export const update: Translation['update'] = {
     migrate: 'Convertir la base de datos para la nueva versión',
     migrateHint: 'Hearth la copia antes. Con una base de datos grande, la app tarda más en volver.',
     migrateFirst: 'Primero acepta convertir la base de datos',
+    downloads: 'Descargas exactas',
     exact: 'Cambios exactos',
     away: 'No estará disponible durante un rato. Tienes 7 días para deshacerlo.',
     noLink: 'Esta app no se puede actualizar desde un enlace. Pega el propio archivo.',

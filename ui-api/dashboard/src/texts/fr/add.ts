@@ -28,12 +28,17 @@ export const add: Translation['add'] = {
   from: (source) => `, provient ${de(source)}`,
   sources: 'Ajouter d’autres catalogues d’applis',
   showAll: (count) => (count === 1 ? 'Afficher l’appli' : `Afficher les ${count} applis`),
-  cannotRun: 'Incompatible',
-  hasWarning: '. Tout ne convient pas',
+  verdict: {
+    names: { Works: 'Devrait fonctionner', Limited: 'Fonctionne avec des limites', WillNotWork: 'Ne fonctionnera pas' },
+    basis: 'Hearth le déduit des fichiers de l’appli. Personne ne l’a essayée avec Hearth.',
+    tryAnyway: 'Essayer quand même',
+    installAnyway: 'Installer quand même',
+  },
   about: {
     own: 'Hearth',
     version: (version) => `Version ${version}`,
-    cannotRun: (reason) => `Elle ne peut pas fonctionner ici : ${reason}`,
+    withdrawn:
+      'Cette appli n’est plus proposée. Elle continue de fonctionner avec ses données, mais ne reçoit plus de nouvelles versions de son catalogue.',
     screenshot: (number) => `Capture d’écran ${number}`,
     pictures: 'Images',
     what: 'Ce qu’elle fait',
@@ -64,16 +69,15 @@ export const add: Translation['add'] = {
     readMore: 'En savoir plus dans la Boutique',
   },
   catalogues: {
+    open: 'Ajouter un catalogue',
     title: 'Des centaines d’autres',
     text: 'Ces catalogues sont tenus par d’autres personnes, et Hearth les télécharge depuis GitHub. Leurs applis n’obtiennent que ce que vous autorisez.',
     names: { Umbrel: 'umbrelOS', CasaOS: 'CasaOS', Runtipi: 'Runtipi', BigBear: 'BigBear' },
     add: 'Ajouter',
     remove: 'Retirer',
     reading: 'Hearth est en train de le lire. Cela peut prendre quelques minutes.',
-    apps: (count) =>
-      count === 0
-        ? 'Aucune de ses applis ne peut être installée.'
-        : `${count} de ses applis ${count === 1 ? 'peut être installée' : 'peuvent être installées'}.`,
+    apps: (works, limited, willNotWork) =>
+      `Applis qui devraient fonctionner : ${works}. Avec des limites : ${limited}. Ne fonctionneront pas : ${willNotWork}.`,
     failed: 'Il n’a pas été modifié',
     address: 'Adresse du catalogue',
     addressHint: 'Ses auteurs la publient. Elle se termine par index.json ou .tar.gz.',
@@ -156,16 +160,6 @@ export const add: Translation['add'] = {
     { title: 'Atelier', categories: ['Tools', 'Development'] },
   ],
   other: 'Autres',
-  memory: (size) => `Nécessite ${size} de mémoire`,
-  asksFor: (things) => `. Demande : ${things}`,
-  requests: {
-    folders: 'dossiers',
-    devices: 'appareils',
-    ports: 'ports',
-    capabilities: 'droits spéciaux',
-    hostNetwork: 'votre réseau',
-    apps: 'autres applis',
-  },
   install: 'Installer',
   installNamed: (name) => `Installer ${name}`,
   installed: 'Installée',
@@ -190,6 +184,10 @@ export const add: Translation['add'] = {
   },
   signIn: {
     title: (name) => `Installation ${de(name)} en cours`,
+    ready: (name) => `${name} est prête`,
+    notReady: (name) => `${name} n’est pas encore prête`,
+    readyLead: 'Voici comment vous connecter.',
+    byNumber: (address) => `Son adresse numérique, avec le port : ${address}`,
     lead: 'Voici comment vous connecter dès qu’elle sera prête.',
     user: 'Nom d’utilisateur',
     password: 'Mot de passe',
@@ -253,6 +251,7 @@ export const add: Translation['add'] = {
     undo: 'Vous pouvez la retirer à tout moment.',
     line: (line) => `Ligne ${line}`,
     notes: 'Bon à savoir',
+    conversion: 'Notes techniques',
     warnings: 'Avertissements',
     failed: 'Elle n’a pas été installée',
   },

@@ -81,6 +81,7 @@ export const update: Translation['update'] = {
     migrate: 'Convertir la base de données pour la nouvelle version',
     migrateHint: 'Hearth la copie d’abord. Avec une grosse base de données, l’appli est indisponible plus longtemps.',
     migrateFirst: 'Acceptez d’abord la conversion de la base de données',
+    downloads: 'Téléchargements exacts',
     exact: 'Modifications exactes',
     away: 'L’appli sera indisponible un moment. Vous pourrez annuler pendant 7 jours.',
     noLink: 'Cette appli ne peut pas être mise à jour à partir d’un lien. Collez le fichier lui-même.',

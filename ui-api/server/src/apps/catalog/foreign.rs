@@ -12,8 +12,8 @@ use hearth_engine::controller::{content_hash, join_problems, spec_hash};
 use hearth_meta::name::check_slug;
 
 use super::archive::LOGO;
-use super::pictures;
 use super::source::{CheckedPackage, Entry, Packages, collect_limited};
+use super::{CONVERTER, pictures};
 use crate::apps::install::Package;
 use crate::apps::install::limits::{self, MAX_PACKAGE_BYTES, run_parser};
 
@@ -31,9 +31,12 @@ pub(super) async fn read(unpacked: &Path, before: &Packages, logos: &Path) -> Re
     } else if folders.len() > MAX_APPS {
         return Err(format!("the archive has more than {MAX_APPS} apps"));
     }
-    let entries = futures::StreamExt::then(futures::stream::iter(folders), |(name, folder)| {
+    let entries = futures::StreamExt::filter_map(futures::stream::iter(folders), |(name, folder)| {
         let (known, logos, own_name) = (before.get(&name).cloned(), logos.to_owned(), name.clone());
-        async move { (name, run_parser(move || convert(&own_name, &folder, known, &logos)).await.flatten()) }
+        async move {
+            let converted = run_parser(move || convert(&own_name, &folder, known, &logos)).await.flatten();
+            converted.transpose().map(|converted| (name, converted))
+        }
     });
     collect_limited(entries).await
 }
@@ -63,12 +66,13 @@ fn find_apps(folder: &Path, depth: usize, found: &mut BTreeMap<String, PathBuf>)
     }
 }
 
+/// `None` if the catalogue has withdrawn the app.
 fn convert(
     name: &str,
     folder: &Path,
     known: Option<CheckedPackage>,
     logos: &Path,
-) -> Result<CheckedPackage, String> {
+) -> Result<Option<CheckedPackage>, String> {
     check_slug(name)?;
     let LocalFiles { file, files, .. } = read_from_disk(folder).map_err(|error| {
         let (ReadError::Unreadable(message) | ReadError::InvalidText(message)) = error;
@@ -76,13 +80,15 @@ fn convert(
     })?;
     let logo = fs::read(folder.join(LOGO)).ok().and_then(|bytes| pictures::keep(logos, &bytes).ok());
     let hashes: BTreeMap<_, _> = files.iter().map(|(name, bytes)| (name, content_hash(bytes))).collect();
-    // Another version of Hearth may convert the same files differently.
-    let digests = BTreeMap::from([(file.clone(), spec_hash(&(hashes, &logo, env!("CARGO_PKG_VERSION"))))]);
+    let digests = BTreeMap::from([(file.clone(), spec_hash(&(hashes, &logo, CONVERTER)))]);
     if let Some(unchanged) = known.filter(|known| known.digests == digests) {
-        return Ok(unchanged);
+        return Ok(Some(unchanged));
     }
     let ImportResult { package, listing, report } =
         import(&ImportRequest { file: &file, files: &files, name: Some(name), folder: None });
+    if report.is_withdrawn {
+        return Ok(None);
+    }
     let rejection = report.rejected.first().map(ToString::to_string);
     let (mut file, compose): (PackageFile, String) = match (package, listing) {
         (Some(package), _) => (package.file, package.compose),
@@ -98,5 +104,6 @@ fn convert(
     let obstacle =
         rejection.or_else(|| package.example_objects().err().map(|problems| join_problems(&problems).into()));
     let warnings = report.warnings.iter().map(ReportEntry::to_text).collect();
-    Ok(CheckedPackage { package, digests, notes: report.notes(), warnings, obstacle })
+    let (notes, unsupported) = (report.notes(), report.unsupported);
+    Ok(Some(CheckedPackage { package, digests, notes, warnings, obstacle, unsupported }))
 }

@@ -8,6 +8,7 @@ use hearth_meta::Text;
 
 use super::built_in;
 use super::source::{CheckedPackage, Packages};
+use super::verdict::{Assessment, assess};
 use crate::apps::install::Package;
 use crate::apps::install::versions::version_order;
 
@@ -22,8 +23,7 @@ pub(crate) struct CatalogEntry {
     pub(crate) package: Package,
     pub(crate) notes: Vec<Text>,
     pub(crate) warnings: Vec<Text>,
-    /// Why it cannot be installed on this machine.
-    pub(crate) obstacle: Option<String>,
+    pub(crate) assessment: Assessment,
     /// The entry under which the Store lists the same app.
     pub(crate) listed_as: Option<String>,
 }
@@ -69,25 +69,15 @@ pub(super) fn join(sources: Vec<ListedSource>) -> Entries {
 }
 
 fn entry(source: Option<String>, checked: CheckedPackage) -> CatalogEntry {
-    let CheckedPackage { package, notes, warnings, obstacle, .. } = checked;
-    let architecture = match std::env::consts::ARCH {
-        "x86_64" => "amd64",
-        "aarch64" => "arm64",
-        same => same,
-    };
-    let built_for = &package.file.spec.architectures;
-    let is_for_others = !built_for.is_empty() && built_for.iter().all(|it| it != architecture);
-    let obstacle = obstacle.or_else(|| {
-        is_for_others
-            .then(|| format!("it exists for {}, and this machine is {architecture}", built_for.join(" and ")))
-    });
+    let assessment = assess(&checked);
+    let CheckedPackage { package, notes, warnings, .. } = checked;
     CatalogEntry {
         is_built_in: source.is_none(),
         source,
         package,
         notes,
         warnings,
-        obstacle,
+        assessment,
         listed_as: None,
     }
 }
@@ -99,7 +89,9 @@ fn mark_repeated(entries: &mut Entries, mut foreign: Vec<String>) {
         [&file.metadata.name, &file.spec.title]
             .map(|it| it.to_lowercase().replace(|c: char| !c.is_alphanumeric(), ""))
     };
-    foreign.sort_by_key(|name| entries.get(name).map(|it| (it.obstacle.is_some(), !it.warnings.is_empty())));
+    foreign.sort_by_key(|name| {
+        entries.get(name).map(|it| (it.assessment.verdict, it.assessment.obstacle.is_some()))
+    });
     let mut listed: BTreeMap<String, (String, Option<String>)> = BTreeMap::new();
     let is_foreign: std::collections::BTreeSet<&String> = foreign.iter().collect();
     for (name, entry) in entries.iter().filter(|(name, _)| !is_foreign.contains(name)) {

@@ -7,6 +7,7 @@ use base64::prelude::{BASE64_STANDARD, Engine};
 use futures::{Stream, StreamExt, TryStreamExt, stream};
 use hearth_backends::InstanceFiles;
 use hearth_backends::remote::Remote;
+use hearth_charts::import::UnsupportedReason;
 use hearth_charts::package::{COMPOSE_FILE, PACKAGE_FILE};
 use hearth_engine::controller::join_problems;
 use hearth_kinds::CatalogSourceSpec;
@@ -47,11 +48,21 @@ pub(super) struct CheckedPackage {
     /// Why it is only listed, and cannot be installed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub(super) obstacle: Option<String>,
+    /// The kind of that obstacle, if the conversion has named one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) unsupported: Option<UnsupportedReason>,
 }
 
 impl CheckedPackage {
     pub(super) fn of(package: Package) -> Self {
-        Self { package, digests: BTreeMap::new(), notes: Vec::new(), warnings: Vec::new(), obstacle: None }
+        Self {
+            package,
+            digests: BTreeMap::new(),
+            notes: Vec::new(),
+            warnings: Vec::new(),
+            obstacle: None,
+            unsupported: None,
+        }
     }
 }
 

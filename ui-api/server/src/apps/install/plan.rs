@@ -12,7 +12,7 @@ use hearth_kinds::{App, AppSpec, HOUSEHOLD};
 use hearth_meta::{ObjectMeta, Problem, Text, labels, text};
 
 use super::observe::Observed;
-use super::source::Source;
+use super::source::{Source, is_about_earlier_data};
 use super::{OWN_FILE, databases, first_visit, grants, oidc, origin, values};
 
 pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) -> InstallPlan {
@@ -64,10 +64,7 @@ pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) 
     let warnings = [grants.warnings, source.warnings.clone()].concat();
     let own_notes = notes(source, &spec, observed, kept_data.is_empty());
     let mut source_notes = source.notes.clone();
-    // An upgrade keeps who may open the app.
-    source_notes.retain(|note| {
-        observed.installed.is_none() || note.find_param("AboutField", "field") != Some("access")
-    });
+    source_notes.retain(|note| observed.installed.is_none() || applies_to_upgrade(note));
     InstallPlan {
         title: package.title.clone(),
         digest,
@@ -93,6 +90,11 @@ pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) 
         machines: Vec::new(),
         problems: [values.problems, grants.problems, kept_data].concat(),
     }
+}
+
+/// An upgrade keeps the app's data, and who may open it.
+fn applies_to_upgrade(note: &Text) -> bool {
+    !is_about_earlier_data(note) && note.find_param("AboutField", "field") != Some("access")
 }
 
 fn app_hook(hook: &package::PackageHook) -> Hook {

@@ -17,6 +17,7 @@ use url::Url;
 
 use super::limits::run_parser;
 use super::{Files, Package};
+use crate::apps::catalog::verdict::cause_of;
 use crate::apps::catalog::{Catalog, CatalogEntry};
 use crate::download::Downloader;
 
@@ -48,12 +49,14 @@ pub(crate) enum SourceError {
 }
 
 impl Source {
+    /// The reasons of its verdict are the warnings, and those of the conversion become notes.
     pub(crate) fn of_entry(name: &str, entry: &CatalogEntry) -> Self {
+        let notes = entry.notes.iter().filter(|note| !is_about_earlier_data(note));
         Self {
             catalog_name: Some(name.to_owned()),
             catalog_source: entry.source.clone().filter(|_| !entry.is_built_in),
-            notes: entry.notes.clone(),
-            warnings: entry.warnings.clone(),
+            notes: entry.warnings.iter().cloned().chain(notes.cloned()).collect(),
+            warnings: entry.assessment.reasons.clone(),
             ..entry.package.clone().into()
         }
     }
@@ -107,6 +110,12 @@ impl Source {
     }
 }
 
+/// Whether a note says what becomes of the data that the files had with Docker alone. It applies neither to an app of the
+/// catalogue nor to an update.
+pub(super) fn is_about_earlier_data(note: &Text) -> bool {
+    matches!(cause_of(note), Some("VolumeDataNotTaken" | "VolumeStartsEmpty" | "DoesNotSeeFiles"))
+}
+
 impl From<Package> for Source {
     fn from(package: Package) -> Self {
         Self {
@@ -154,9 +163,10 @@ pub(crate) async fn load(
 async fn find_in_catalog(name: &str, catalog: &Catalog, store: &Store) -> Result<Source, SourceError> {
     let mut entries = catalog.list(store).await;
     if let Some(entry) = entries.remove(name) {
-        if let Some(obstacle) = entry.obstacle {
-            let other =
-                entry.listed_as.filter(|other| entries.get(other).is_some_and(|it| it.obstacle.is_none()));
+        if let Some(obstacle) = entry.assessment.obstacle {
+            let other = entry
+                .listed_as
+                .filter(|other| entries.get(other).is_some_and(|it| it.assessment.obstacle.is_none()));
             let advice = other.map(|other| format!("; install {other} instead")).unwrap_or_default();
             return Err(SourceError::Invalid(vec![Problem::new(
                 "package",

@@ -27,7 +27,17 @@ pub(crate) fn find_entry<'a>(catalog: &'a Entries, app: &App) -> Option<(&'a Str
     let names = source.iter().flat_map(|source| [format!("{name}.{source}"), name.to_owned()]);
     let mut own =
         names.filter_map(|name| catalog.get_key_value(&name)).filter(|(_, entry)| entry.source == source);
-    own.next().or_else(|| catalog.get_key_value(label)).filter(|(_, entry)| entry.obstacle.is_none())
+    own.next()
+        .or_else(|| catalog.get_key_value(label))
+        .filter(|(_, entry)| entry.assessment.obstacle.is_none())
+}
+
+/// Whether the source that an app came from has other packages, but no longer this one.
+pub(crate) fn is_withdrawn(catalog: &Entries, app: &App, source: &str) -> bool {
+    let Some(label) = app.labels().get(PACKAGE) else { return false };
+    let offered = catalog.iter().filter(|(_, entry)| entry.source.as_deref() == Some(source));
+    let mut names = offered.map(|(name, _)| name.split('.').next()).peekable();
+    names.peek().is_some() && names.all(|name| name != label.split('.').next())
 }
 
 /// The image whose tags the package follows.

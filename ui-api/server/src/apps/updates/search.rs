@@ -211,15 +211,17 @@ impl Updater {
             return;
         }
         *answer = match self.plan_package(app, packages, tags).await {
-            Ok(offer) => {
-                Answer { inputs, found: offer.unzip().0.unwrap_or_default(), error: self.catalog_error(app) }
-            }
+            Ok(offer) => Answer {
+                inputs,
+                found: offer.unzip().0.unwrap_or_default(),
+                error: self.catalog_error(app, packages),
+            },
             Err(error) => Answer { error: Some(Text::detail(format!("{error:#}"))), ..Answer::default() },
         };
     }
 
     /// The copy of a source that cannot be read may lack a newer version.
-    fn catalog_error(&self, app: &App) -> Option<Text> {
+    fn catalog_error(&self, app: &App, packages: &Packages) -> Option<Text> {
         let name = Origin::of(app)?.catalog_source?;
         let Some(source) = self.store.get(&Key::of::<CatalogSource>("", &name)) else {
             return Some(text!(
@@ -227,6 +229,12 @@ impl Updater {
                 "the catalogue {name} was removed; add it again to get updates"
             ));
         };
+        if packages.get().is_some_and(|packages| versions::is_withdrawn(packages, app, &name)) {
+            return Some(text!(
+                AppWithdrawn,
+                "the catalogue {name} no longer offers this app; it keeps running, but gets no new versions from there"
+            ));
+        }
         let is_failing = source.common().reason == Some(Reason::StepFailed);
         is_failing.then(|| text!(CatalogueUnreadable, "the catalogue {name} cannot be read"))
     }

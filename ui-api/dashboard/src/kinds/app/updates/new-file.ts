@@ -3,8 +3,9 @@ import { isFromOwnFile } from '../../../api/packages';
 import { type InstallPlan, loadUpgradePlan, type PlanRequest } from '../../../api/plan';
 import type { App } from '../../../api/resources';
 import { t } from '../../../texts/texts';
+import type { PlanNotes } from '../conversion-notes';
 
-export type NewFile = Pick<InstallPlan, 'app' | 'secrets' | 'questions' | 'notes' | 'problems'>;
+export type NewFile = Pick<InstallPlan, 'app' | 'secrets' | 'questions' | 'problems'> & PlanNotes;
 
 export async function planNewFile(installed: App, file: PlanRequest): Promise<NewFile> {
   // A compose file is converted only if the first one was, because converting may rename its data directories.

@@ -18,21 +18,34 @@ function describeImage({ from, to }: VersionPlan['images'][number]): string {
   return from === to ? texts.otherBuild(to) : `${from} → ${to}`;
 }
 
-/** The most telling line comes first. */
+const withoutDigest = (reference?: string) => reference?.split('@')[0];
+
+/** The versions of the package, or else the tags of its images. */
 export function versionLines({ fromVersion, toVersion, images }: VersionPlan): string[] {
-  const version = toVersion && toVersion !== fromVersion ? [[fromVersion, toVersion].filter(Boolean).join(' → ')] : [];
-  return [...new Set([...version, ...images.map(describeImage)])];
+  if (toVersion && toVersion !== fromVersion) return [[fromVersion, toVersion].filter(Boolean).join(' → ')];
+  const tagged = images.map((image) => ({ ...image, from: withoutDigest(image.from), to: withoutDigest(image.to) }));
+  return [...new Set(tagged.map(describeImage))];
 }
 
 export function VersionFact({ plan }: { plan: VersionPlan }) {
-  const [first, ...rest] = versionLines(plan);
+  const lines = versionLines(plan);
+  const [first, ...rest] = lines;
   if (!first) return null;
+  const exact = [...new Set(plan.images.map(describeImage))].filter((line) => !lines.includes(line));
   return (
     <Fact label={texts.version}>
       <b>{first}</b>
       {rest.map((line) => (
         <p key={line}>{line}</p>
       ))}
+      {exact.length > 0 && (
+        <details className="exact-changes">
+          <summary>{texts.downloads}</summary>
+          {exact.map((line) => (
+            <p key={line}>{line}</p>
+          ))}
+        </details>
+      )}
     </Fact>
   );
 }
@@ -68,6 +81,11 @@ export function UpdateFacts({ plan, decisions: { grants, migrate }, onDecide }: 
   return (
     <Facts>
       <VersionFact plan={plan} />
+      {plan.releaseNotes && (
+        <Fact label={texts.news}>
+          <div className="release-notes">{plan.releaseNotes}</div>
+        </Fact>
+      )}
       {hazards.length > 0 && (
         <Fact label={texts.database}>
           <div className="hazards">
@@ -94,11 +112,6 @@ export function UpdateFacts({ plan, decisions: { grants, migrate }, onDecide }: 
               onGrant={(id, isGranted) => onDecide({ grants: { ...grants, [id]: isGranted } })}
             />
           ))}
-        </Fact>
-      )}
-      {plan.releaseNotes && (
-        <Fact label={texts.news}>
-          <div className="release-notes">{plan.releaseNotes}</div>
         </Fact>
       )}
       <Fact label={texts.data} note={capitalise(statePaths(plan))}>

@@ -11,6 +11,7 @@ import { Choice } from '../../../ui/field';
 import { Sheet } from '../../../ui/sheet';
 import { Empty, Failure, Loading } from '../../../ui/states';
 import { ComposeInput } from '../compose-input';
+import { ConversionNotes } from '../conversion-notes';
 import { otherProblems, PlanProblems } from '../plan-problems';
 import { PlanQuestions } from '../plan-questions';
 import { appName } from '../status';
@@ -49,7 +50,7 @@ function Plan({ app, file, onClose }: UpdateSheetProps & { file?: PlanRequest })
   const planAgain = () => void refetch().then(action.reset);
   if (error) return <Failure title={texts.cannot} error={error} onRetry={planAgain} />;
   if (!proposal) return <Loading lines={4} />;
-  const { plan, questions, problems, notes } = proposal;
+  const { plan, questions, problems, notes, conversionNotes } = proposal;
   if (!plan?.hasChanges && problems.length === 0 && !action.isAsked)
     return file ? <Empty title={t.update.check.upToDate} /> : <FreshCheck app={app} isPlanning={isStale} />;
   const needsConsent = !decisions.migrate && plan?.hazards.some(({ canMigrate }) => canMigrate);
@@ -66,6 +67,7 @@ function Plan({ app, file, onClose }: UpdateSheetProps & { file?: PlanRequest })
         onChange={(answers) => decide({ answers })}
       />
       <Notes notes={notes} />
+      <ConversionNotes notes={conversionNotes} />
       {plan && plan.differences.length > 0 && (
         <details className="exact-changes">
           <summary>{texts.exact}</summary>

@@ -5,11 +5,13 @@ import type { PlanRequest } from '../../../api/plan';
 import type { App } from '../../../api/resources';
 import { saveSecret } from '../../../api/secrets';
 import { requestUpdate, type UpdatePlan, type UpdateRequest } from '../../../api/updates';
+import { sortNotes } from '../conversion-notes';
 import { planNewFile } from './new-file';
 
 export type Decisions = Required<Pick<UpdateRequest, 'answers' | 'grants' | 'migrate'>>;
 
 interface Proposal extends Pick<UpdatePlan, 'questions' | 'notes' | 'problems'> {
+  conversionNotes: string[];
   /** Missing while a new file has problems, like `apply`. */
   plan?: UpdatePlan;
   apply?: () => Promise<unknown>;
@@ -23,21 +25,24 @@ async function propose(app: App, request: UpdateRequest): Promise<Required<Propo
   // A permission that the person has not ticked is refused.
   const undecided = plan.grants.filter(({ id }) => request.grants?.[id] === undefined);
   if (undecided.length === 0)
-    return { ...plan, plan, apply: () => requestUpdate(app, { ...request, digest: plan.digest }) };
+    return { ...plan, ...sortNotes(plan), plan, apply: () => requestUpdate(app, { ...request, digest: plan.digest }) };
   const refused = Object.fromEntries(undecided.map(({ id }) => [id, false]));
   return propose(app, { ...request, grants: { ...refused, ...request.grants } });
 }
 
 async function proposeFile(app: App, file: PlanRequest, { answers, migrate }: Decisions): Promise<Proposal> {
   const converted = await planNewFile(app, { ...file, answers });
-  if (converted.problems.length > 0) return converted;
+  const ofFile = sortNotes(converted);
+  if (converted.problems.length > 0) return { ...converted, ...ofFile };
   const update = await propose(app, { spec: converted.app.spec, migrate });
   // The app is written last, so that an interrupted request can be repeated.
   const apply = async () => {
     for (const secret of converted.secrets) await saveSecret(secret);
     await update.apply();
   };
-  return { ...update, questions: converted.questions, notes: [...converted.notes, ...update.notes], apply };
+  const notes = [...ofFile.notes, ...update.notes];
+  const conversionNotes = [...ofFile.conversionNotes, ...update.conversionNotes];
+  return { ...update, questions: converted.questions, notes, conversionNotes, apply };
 }
 
 /** The plan of an update to the newest version or to a file. It follows the person's decisions. */

@@ -28,7 +28,7 @@ fn catalog(version: &str, upgrade_from: Option<&str>) -> Entries {
         package,
         notes,
         warnings,
-        obstacle: None,
+        assessment: Default::default(),
         listed_as: None,
     };
     [("cloud".to_owned(), entry)].into()
