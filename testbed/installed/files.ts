@@ -12,7 +12,7 @@ export async function useFiles({ server, laptop, ben }: Home): Promise<void> {
   await ben.keyboard.press('Escape');
   const [chooser] = await Promise.all([ben.waitForEvent('filechooser'), press(ben, 'Upload files')]);
   await chooser.setFiles({ name: 'poem.txt', mimeType: 'text/plain', buffer: Buffer.from('Roses') });
-  await expect(ben.getByRole('button', { name: 'poem.txt' })).toBeVisible();
+  await expect(ben.getByRole('button', { name: 'poem.txt', exact: true })).toBeVisible();
   expect(await laptop.run(`${smbclient('ben', 'ben')} -c 'get poem.txt -; put letter.txt poem.txt'`)).toContain(
     'Roses',
   );

@@ -66,3 +66,6 @@ run_browser_tests() {
     # The summary counts failed tests, but not a failure of the runner itself.
     grep -qsE '<(failure|error)' "$BROWSER_REPORT" || FAILED=$((FAILED + 1))
 }
+
+# For e2e/firefox.e2e.ts.
+ensure_firefox() { has firefox-esr || install_debian firefox-esr; }

@@ -79,6 +79,113 @@ test('an admin opens a folder, fills it and tidies it', async ({ ownHome, newPer
   for (const name of ['Previous', 'Next']) await expect(button(page, name)).toBeInViewport({ ratio: 0.99 });
 });
 
+test('the viewer zooms, swipes, deletes, and closes with Back', async ({ ownHome, newPerson }) => {
+  const page = await newPerson((await ownHome()).server, 'ben');
+  const viewer = page.getByRole('dialog');
+  const picture = (name: string) => viewer.getByRole('img', { name });
+  const width = async (name: string) => (await picture(name).boundingBox())?.width;
+  await openOwnFolder(page);
+  await upload(page, [file('a.png', PICTURE), file('b.png', PICTURE), file('c.png', 'no picture')]);
+  await expect(uploads(page)).toContainText('Uploaded 3 of 3.');
+  await button(page, 'a.png').click();
+  await expect.poll(() => width('a.png')).toBe(192);
+  await expectAccessible(page);
+  await picture('a.png').hover();
+  await page.mouse.wheel(0, -200);
+  await expect.poll(() => width('a.png')).toBe(384);
+  await button(page, 'Zoom out').click();
+  await expect.poll(() => width('a.png')).toBe(192);
+
+  await page.mouse.move(1000, 300);
+  await page.mouse.down();
+  await page.mouse.move(200, 300, { steps: 8 });
+  await page.mouse.up();
+  await expect(viewer).toHaveAccessibleName('b.png');
+  await page.keyboard.press('Delete');
+  await expect(viewer).toHaveAccessibleName('c.png');
+  await expect(viewer).toContainText('This browser cannot show this file.');
+  await viewer.getByRole('button', { name: 'Undo' }).click();
+  await expect(viewer).toHaveAccessibleName('b.png');
+  await page.goBack();
+  await expect(viewer).toBeHidden();
+  await expect(button(page, 'b.png')).toBeFocused();
+});
+
+test('files are tidied by menu, dragging and keys', async ({ ownHome, newPerson }) => {
+  const page = await newPerson((await ownHome()).server, 'ben');
+  const { keyboard } = page;
+  const rows = page.getByRole('list', { name: 'Files' }).getByRole('listitem');
+  const name = async (text: string) => {
+    await page.getByRole('textbox', { name: 'Name' }).fill(text);
+    await keyboard.press('Enter');
+    await expect(page.getByRole('dialog')).toBeHidden();
+  };
+  await openOwnFolder(page);
+  await upload(page, [file('a.txt', 'a'), file('b.txt', 'b'), file('c.txt', 'c')]);
+  await expect(uploads(page)).toContainText('Uploaded 3 of 3.');
+  await uploads(page).getByRole('button', { name: 'Close' }).click();
+  await button(page, 'New folder').click();
+  await name('Trip');
+
+  await button(page, 'c.txt').click({ button: 'right' });
+  await expect(page.getByRole('menuitem', { name: 'Send a link' })).toBeVisible();
+  await expectAccessible(page);
+  await page.getByRole('menuitem', { name: 'Rename' }).click();
+  await name('d.txt');
+  await button(page, 'd.txt').dragTo(link(page, 'Trip'));
+  await expect(rows).toHaveText([/^Trip/, /^a\.txt/, /^b\.txt/]);
+  await button(page, 'Undo').click();
+  await expect(page.getByText('Moved 1 item back.')).toBeVisible();
+
+  await link(page, 'Trip').focus();
+  for (const key of ['ArrowDown', 'Shift+ArrowDown']) await keyboard.press(key);
+  await expect(page.getByText('2 of 4 selected')).toBeVisible();
+  for (const key of ['ControlOrMeta+x', 'Home', 'Enter']) await keyboard.press(key);
+  await expect(page.getByText('This folder is empty.')).toBeVisible();
+  await keyboard.press('ControlOrMeta+v');
+  await expect(page.getByText('Moved 2 items.')).toBeVisible();
+  await button(page, 'b.txt').dragTo(page.getByRole('link', { name: /’s files/ }));
+  await expect(page.getByText('Moved 1 item.')).toBeVisible();
+  await keyboard.press('Backspace');
+  await expect(rows).toHaveText([/^Trip/, /^b\.txt/, /^d\.txt/]);
+  await button(page, 'd.txt').press('Delete');
+  await expect(rows).toHaveText([/^Trip/, /^b\.txt/]);
+});
+
+test('the viewer goes on across the pages of a folder', { tag: '@long' }, async ({ ownHome, newPerson }) => {
+  const { server } = await ownHome();
+  const page = await newPerson(server, 'ben');
+  const viewer = page.getByRole('dialog');
+  await openOwnFolder(page);
+  await upload(
+    page,
+    Array.from({ length: 110 }, (_, index) => file(`${100 + index}.txt`, 'x')),
+  );
+  await expect(uploads(page)).toContainText('Uploaded 110 of 110.');
+  await page.goto('/files/ben?open=/199.txt');
+  await expect(button(page, 'Next')).toBeEnabled();
+  await page.keyboard.press('ArrowRight');
+  await expect(viewer).toHaveAccessibleName('200.txt');
+  await page.goto('/files/ben?open=/209.txt');
+  await expect(viewer.getByRole('link', { name: 'Download' })).toHaveAttribute('download', '209.txt');
+  await page.goto('/files/ben?open=/absent.txt');
+  await expect(viewer).toContainText('It is no longer there.');
+  await page.keyboard.press('Escape');
+  await expect(page).toHaveURL(/\/files\/ben$/);
+});
+
+test('a folder names the missing programs', { tag: '@long' }, async ({ ownHome, newPerson }) => {
+  const { server } = await ownHome();
+  const advice = { Admin: 'sudo apt install ffmpeg', Member: 'Ask an admin to install ffmpeg.' };
+  for (const role of ['Admin', 'Member'] as const) {
+    const page = await newPerson(server, role === 'Admin' ? 'anna' : 'ben', role);
+    const json = { items: [], total: 0, skipped: 0, missingPrograms: ['ffmpeg'] };
+    await page.route(/\/entries\?/, (route) => route.fulfill({ json }));
+    await openOwnFolder(page);
+    await expect(page.getByRole('note')).toContainText(advice[role]);
+  }
+});
+
 test('uploads resume, and ask once about taken names', { tag: '@long' }, async ({ ownHome, newPerson }) => {
   const page = await newPerson((await ownHome()).server, 'ben');
   await openOwnFolder(page);

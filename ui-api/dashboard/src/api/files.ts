@@ -26,7 +26,7 @@ export interface TextPlace {
 }
 
 export interface Sorting {
-  order: 'name' | 'modified' | 'size';
+  order: 'name' | 'modified' | 'size' | 'taken';
   descending: boolean;
 }
 

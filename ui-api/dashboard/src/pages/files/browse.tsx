@@ -44,7 +44,7 @@ export default function BrowsePage() {
           {folder.hasTrash && folder.right === 'write' && !place.trash && (
             <a href={paths.folder({ share, path: '', trash: true })}>{texts.trash}</a>
           )}
-          {folder.right === 'write' && !place.trash && <VersionsButton look="link" {...{ folder, path }} />}
+          {(folder.right === 'write' || isMember()) && !place.trash && <VersionsButton {...{ folder, path }} />}
           {folder.right !== 'write' && !isMember() && <BackupsLink folder={folder} path={place.trash ? '' : path} />}
           <a href={paths.share(folder)}>{texts.sharing}</a>
         </div>

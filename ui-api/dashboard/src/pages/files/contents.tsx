@@ -1,26 +1,37 @@
 /** The entries of a folder or the results of a search in it, with everything that can be done with them. */
 import { useDebouncedValue, useLocalStorage } from '@mantine/hooks';
-import { useState } from 'react';
-import { type FilePlace, type Sorting, useFolderEntries, useFoundFiles } from '../../api/files';
+import { lazy, Suspense, useState } from 'react';
+import { type FilePlace, nameOf, type Sorting } from '../../api/files';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Choice } from '../../ui/field';
 import { Empty, Loading } from '../../ui/states';
+import { actionsFor } from './actions';
 import { EntryList } from './entry-list';
+import { EntryMenu, type MenuAnchor } from './entry-menu';
 import { FolderButtons } from './folder-buttons';
-import { Preview } from './preview';
+import { MissingPrograms } from './missing-programs';
 import { FileFailure } from './problems';
 import { SelectionBar } from './selection-bar';
+import { TaskOutcome } from './task-outcome';
 import { TaskSheet } from './task-sheet';
+import { useClipboard } from './use-clipboard';
+import { useEntries } from './use-entries';
+import { focusEntry, useFileKeys } from './use-file-keys';
 import type { OpenFolder } from './use-folders';
+import { useOpenFile } from './use-open-file';
+import { useSelection } from './use-selection';
 import { useTasks } from './use-tasks';
 
 const texts = t.files;
+const Viewer = lazy(() => import('./viewer'));
 const ORDERS = {
   name: { order: 'name', descending: false },
   nameDescending: { order: 'name', descending: true },
   newest: { order: 'modified', descending: true },
   oldest: { order: 'modified', descending: false },
+  takenLast: { order: 'taken', descending: true },
+  takenFirst: { order: 'taken', descending: false },
   largest: { order: 'size', descending: true },
   smallest: { order: 'size', descending: false },
 } satisfies Record<string, Sorting>;
@@ -35,23 +46,26 @@ export function Contents({ folder, place, title }: { folder: OpenFolder; place: 
   const [sorting, setSorting] = useRemembered<SortingName>('sorting', 'name');
   const [typed, setTyped] = useState('');
   const [text] = useDebouncedValue(typed.trim(), 250);
-  const [selection, select] = useState<ReadonlySet<string>>(new Set());
-  const [previewed, preview] = useState<string>();
-  const tasks = useTasks(place, () => select(new Set()));
-  const listing = useFolderEntries(place, ORDERS[sorting]);
-  const found = useFoundFiles(place, text);
-  const { error, refetch } = text ? found : listing;
-  // A file that arrives between two pages moves another one onto both.
-  const listed = listing.data?.pages.flatMap(({ items }) => items.map((entry) => [entry.path, entry] as const));
-  const entries = text ? found.data?.items : listed && [...new Map(listed).values()];
-  const { total = 0, skipped = 0 } = listing.data?.pages.at(-1) ?? {};
-  const loadMore =
-    !text && listing.hasNextPage ? () => void listing.fetchNextPage({ cancelRefetch: false }) : undefined;
-  const selected = entries?.filter(({ path }) => selection.has(path)) ?? [];
-  const shared = { folder, place, tasks };
+  const { entries, error, refetch, loadMore, isFetching, ...listing } = useEntries(place, ORDERS[sorting], text);
+  const selection = useSelection(entries ?? []);
+  const tasks = useTasks(place, selection.clear);
+  const workplace = { folder, place, tasks };
+  const clipboard = useClipboard(workplace);
+  const [menu, openMenu] = useState<MenuAnchor>();
+  const opened = useOpenFile(place, text !== '');
+  const shown = { ...workplace, entries: entries ?? [] };
+  useFileKeys({ ...shown, selection, clipboard, openMenu });
+  const inMenu = menu ? selection.around(menu.path) : [];
+  const openFile = (path: string) => {
+    tasks.dismiss();
+    opened.open(path);
+  };
+  const failure = error && (
+    <FileFailure title={t.shell.loadFailed(title)} error={error} onRetry={() => void refetch()} />
+  );
   return (
     <>
-      {!folder.isOfApp && <FolderButtons {...shared} title={title} isEmpty={total === 0} />}
+      {!folder.isOfApp && <FolderButtons {...workplace} title={title} isEmpty={listing.total === 0} />}
       <div className="files-tools">
         {!place.trash && (
           <input
@@ -79,20 +93,45 @@ export function Contents({ folder, place, title }: { folder: OpenFolder; place: 
         )}
         <Choice label={texts.view} options={VIEWS} value={view} onChange={setView} />
       </div>
-      <SelectionBar {...shared} {...{ selected, select }} entries={entries ?? []} total={text ? undefined : total} />
-      {error && <FileFailure title={t.shell.loadFailed(title)} error={error} onRetry={() => void refetch()} />}
+      <MissingPrograms names={listing.missingPrograms} />
+      <SelectionBar {...shown} {...{ selection, clipboard }} total={text ? undefined : listing.total}>
+        {!opened.path && <TaskOutcome tasks={tasks} />}
+      </SelectionBar>
+      {failure}
       {!entries && !error && <Loading lines={6} />}
       {entries?.length === 0 && (
         <Empty title={text ? texts.nothingFound(text) : place.trash ? texts.trashEmpty : texts.empty}>
           {!text && !place.trash && folder.right === 'write' && texts.emptyHint}
         </Empty>
       )}
-      {entries && <EntryList {...shared} {...{ entries, view, selection, select, preview, loadMore }} />}
+      {entries && <EntryList {...shown} {...{ view, selection, openMenu, openFile, loadMore }} menuPath={menu?.path} />}
       {loadMore && <Button onClick={loadMore}>{texts.showMore}</Button>}
-      {text && found.data?.isComplete === false && <p className="small soft">{texts.moreFound}</p>}
-      {!text && skipped > 0 && <p className="small soft">{texts.notListed(skipped)}</p>}
-      {entries && previewed && <Preview {...{ folder, place, entries, loadMore }} path={previewed} onShow={preview} />}
-      <TaskSheet {...shared} />
+      {listing.mayFindMore && <p className="small soft">{texts.moreFound}</p>}
+      {!text && listing.skipped > 0 && <p className="small soft">{texts.notListed(listing.skipped)}</p>}
+      {menu && inMenu.length > 0 && (
+        <EntryMenu
+          key={`${menu.x} ${menu.y}`}
+          anchor={menu}
+          subject={inMenu.length === 1 ? nameOf(menu.path) : texts.items(inMenu.length)}
+          actions={actionsFor(workplace, inMenu)}
+          onClose={() => {
+            openMenu(undefined);
+            focusEntry(menu.path, { preventScroll: true });
+          }}
+        />
+      )}
+      <Suspense>
+        {entries && opened.path && (
+          <Viewer
+            key={opened.path}
+            {...shown}
+            {...{ loadMore, isFetching, failure }}
+            start={opened.path}
+            onClose={opened.close}
+          />
+        )}
+      </Suspense>
+      <TaskSheet {...workplace} />
     </>
   );
 }

@@ -1,88 +1,136 @@
-import { useIntersection } from '@mantine/hooks';
-import { File, FileText, Film, Folder, Image, Music } from 'lucide-react';
-import { useEffect, useRef, useState } from 'react';
-import { type FileEntry, type FilePlace, nameOf, parentOf } from '../../api/files';
+/** The entries of a folder, as a list or as a grid. */
+import { useIntersection, useLongPress } from '@mantine/hooks';
+import { Ellipsis, File, FileText, Film, Folder, Image, Music, Play } from 'lucide-react';
+import { type MouseEvent, type TouchEvent, useEffect, useState } from 'react';
+import { type FileEntry, nameOf, parentOf } from '../../api/files';
 import { bytes } from '../../lib/format';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
+import { Button } from '../../ui/button';
 import { Time } from '../../ui/time';
+import type { Workplace } from './actions';
+import { anchorBelow, type MenuAnchor } from './entry-menu';
 import { thumbnailUrl } from './links';
-import type { OpenFolder } from './use-folders';
+import { useEntryDrag } from './use-entry-drag';
+import type { Selection } from './use-selection';
 
 const texts = t.files;
 const ICONS = { Picture: Image, Video: Film, Sound: Music, Pdf: FileText, Text: FileText };
 
-interface EntryListProps {
-  folder: OpenFolder;
-  place: FilePlace;
+interface EntryListProps extends Workplace {
   entries: FileEntry[];
   view: 'list' | 'grid';
-  selection: ReadonlySet<string>;
-  select: (paths: Set<string>) => void;
-  preview: (path: string) => void;
+  selection: Selection;
+  /** The entry whose menu is open. */
+  menuPath?: string;
+  openMenu: (anchor: MenuAnchor) => void;
+  openFile: (path: string) => void;
   loadMore?: () => void;
 }
 
-export function EntryList({ folder, place, entries, view, selection, select, preview, loadMore }: EntryListProps) {
-  const lastTicked = useRef<number>(undefined);
+export function EntryList(props: EntryListProps) {
+  const { entries, view, selection, menuPath, openMenu, loadMore, place } = props;
   const end = useIntersection({ rootMargin: '600px' });
   const isAtEnd = end.entry?.isIntersecting;
   // biome-ignore lint/correctness/useExhaustiveDependencies: only reaching the end loads a page
   useEffect(() => void (isAtEnd && loadMore?.()), [isAtEnd]);
-  const tick = (index: number, isOn: boolean, isRange: boolean) => {
-    const other = (isRange ? lastTicked.current : undefined) ?? index;
-    const next = new Set(selection);
-    for (const { path } of entries.slice(Math.min(index, other), Math.max(index, other) + 1))
-      next[isOn ? 'add' : 'delete'](path);
-    lastTicked.current = index;
-    select(next);
-  };
+  const startDrag = useEntryDrag(props);
+  // Safari on an iPhone sends no event `contextmenu`.
+  const longPress = useLongPress(
+    (event) => {
+      const touch = (event as TouchEvent).touches[0];
+      const path = (event.target as Element).closest('li')?.dataset.path;
+      if (touch && path) openMenu({ path, x: touch.clientX, y: touch.clientY });
+    },
+    { events: ['touch'], threshold: 500, cancelOnMove: true, onFinish: (event) => event.preventDefault() },
+  );
   return (
     <div>
-      <ul className={`file-entries as-${view}`} aria-label={texts.title}>
-        {entries.map((entry, index) => {
-          const { path, isFolder } = entry;
-          const label = (
-            <>
-              <Thumbnail url={entry.hasThumbnail && !place.trash ? thumbnailUrl(folder, entry) : ''} entry={entry} />
-              <span>{nameOf(path)}</span>
-            </>
-          );
-          return (
-            <li key={path}>
-              <label>
-                <input
-                  type="checkbox"
-                  aria-label={texts.select(nameOf(path))}
-                  checked={selection.has(path)}
-                  onChange={({ target, nativeEvent }) =>
-                    tick(index, target.checked, (nativeEvent as MouseEvent).shiftKey)
-                  }
-                />
-              </label>
-              {isFolder ? (
-                <a className="file-name" href={paths.folder({ ...place, path })}>
-                  {label}
-                </a>
-              ) : (
-                <button className="file-name" type="button" onClick={() => preview(path)}>
-                  {label}
-                </button>
-              )}
-              <p className="small soft">
-                {parentOf(path) !== place.path && (
-                  <a href={paths.folder({ ...place, path: parentOf(path) })}>{parentOf(path)}</a>
-                )}
-                {!isFolder && <span>{bytes(entry.bytes)}</span>}
-                {/* What leads to the data directories of an app has neither a version nor a time. */}
-                {entry.version && <Time at={new Date(entry.modified * 1000)} />}
-              </p>
-            </li>
-          );
-        })}
+      <ul className={`file-entries as-${view}`} aria-label={texts.title} {...longPress}>
+        {entries.map((entry) => (
+          <li
+            key={entry.path}
+            data-path={entry.path}
+            data-drop-path={entry.isFolder && !place.trash ? entry.path : undefined}
+            data-has-menu={entry.path === menuPath || undefined}
+            draggable={Boolean(startDrag)}
+            onDragStart={(event) => startDrag?.(event, selection.around(entry.path))}
+            onContextMenu={(event) => {
+              event.preventDefault();
+              openMenu({ path: entry.path, x: event.clientX, y: event.clientY });
+            }}
+          >
+            <Entry {...props} entry={entry} />
+          </li>
+        ))}
       </ul>
       <div ref={end.ref} />
     </div>
+  );
+}
+
+function Entry({
+  entry,
+  folder,
+  place,
+  selection,
+  menuPath,
+  openMenu,
+  openFile,
+}: EntryListProps & { entry: FileEntry }) {
+  const { path, isFolder } = entry;
+  const select = (isRange: boolean) => (isRange ? selection.extendTo(path) : selection.toggle(path));
+  const onClick = (event: MouseEvent) => {
+    if (event.shiftKey || event.ctrlKey || event.metaKey) {
+      event.preventDefault();
+      select(event.shiftKey);
+    } else if (!isFolder) openFile(path);
+  };
+  const label = (
+    <>
+      <Thumbnail url={entry.hasThumbnail && !place.trash ? thumbnailUrl(folder, entry) : ''} entry={entry} />
+      <span>{nameOf(path)}</span>
+    </>
+  );
+  return (
+    <>
+      <label>
+        <input
+          type="checkbox"
+          aria-label={texts.select(nameOf(path))}
+          checked={selection.has(path)}
+          onChange={({ nativeEvent }) => select((nativeEvent as PointerEvent).shiftKey)}
+        />
+      </label>
+      {isFolder ? (
+        <a className="file-name" href={paths.folder({ ...place, path })} draggable={false} onClick={onClick}>
+          {label}
+        </a>
+      ) : (
+        <button className="file-name" type="button" onClick={onClick}>
+          {label}
+        </button>
+      )}
+      <p className="small soft">
+        {parentOf(path) !== place.path && (
+          <a href={paths.folder({ ...place, path: parentOf(path) })}>{parentOf(path)}</a>
+        )}
+        {!isFolder && <span>{bytes(entry.bytes)}</span>}
+        {/* What leads to the data directories of an app has neither a version nor a time. */}
+        {entry.version && <Time at={new Date((entry.takenAt ?? entry.modified) * 1000)} />}
+      </p>
+      {/* The keyboard has the menu key, and is spared a third stop in each row. */}
+      <Button
+        look="more"
+        tabIndex={-1}
+        aria-haspopup="menu"
+        aria-expanded={path === menuPath}
+        aria-label={texts.moreFor(nameOf(path))}
+        onClick={({ currentTarget }) => openMenu(anchorBelow(path, currentTarget))}
+      >
+        <Ellipsis className="i" aria-hidden="true" />
+      </Button>
+    </>
   );
 }
 
@@ -92,7 +140,10 @@ function Thumbnail({ url, entry }: { url: string; entry: FileEntry }) {
   return (
     <span className="file-picture">
       {url && url !== failedUrl ? (
-        <img src={url} alt="" loading="lazy" draggable={false} onError={() => setFailedUrl(url)} />
+        <>
+          <img src={url} alt="" loading="lazy" draggable={false} onError={() => setFailedUrl(url)} />
+          {entry.preview === 'Video' && <Play className="i file-play" aria-hidden="true" />}
+        </>
       ) : (
         <Icon className="i pic" aria-hidden="true" />
       )}

@@ -11,6 +11,13 @@ export const contentUrl = ({ name, ticket }: OpenFolder, { trash }: FilePlace, p
 export const thumbnailUrl = ({ name, ticket }: OpenFolder, { path, version }: FileEntry) =>
   fileUrl(name, 'thumbnail', { path, version, ticket });
 
+/** The addresses under which a browser may be able to show a picture, the best one first. */
+export function pictureUrls(folder: OpenFolder, place: FilePlace, { path, version }: FileEntry): string[] {
+  const original = contentUrl(folder, place, path);
+  if (place.trash || !/\.(heic|heif|avif|tiff?)$/i.test(path)) return [original];
+  return [fileUrl(folder.name, 'preview', { path, version, ticket: folder.ticket }), original];
+}
+
 export const archiveUrl = ({ name, ticket }: OpenFolder, path: string, names?: string[]) =>
   fileUrl(name, 'archive', { path, name: names, ticket });
 

@@ -1,24 +1,33 @@
-/** The questions before a change: a name, a folder, or the confirmation of a final deletion. */
-import { useId, useState } from 'react';
+/** The sheet of a task: a name, a folder, a link, earlier versions, or the confirmation of a final deletion. */
+import { lazy, Suspense, useId, useState } from 'react';
 import { createDirectory, type FilePlace, joinPath, nameOf, parentOf, transferFile } from '../../api/files';
 import { useAction } from '../../components/use-action';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Field } from '../../ui/field';
 import { Sheet } from '../../ui/sheet';
+import type { Workplace } from './actions';
 import { FolderPicker } from './folder-picker';
 import { problemOf } from './problems';
-import type { OpenFolder } from './use-folders';
 import type { Tasks } from './use-tasks';
+import { VersionsSheet } from './versions-sheet';
 
 const texts = t.files;
+const LinkSheet = lazy(() => import('./link-sheet').then(({ LinkSheet }) => ({ default: LinkSheet })));
 
-export function TaskSheet({ folder, place, tasks }: { folder: OpenFolder; place: FilePlace; tasks: Tasks }) {
+export function TaskSheet({ folder, place, tasks }: Workplace) {
   if (!tasks.question) return null;
-  const { kind, paths } = tasks.question;
+  const { kind, paths, isFolder = false } = tasks.question;
   const onClose = () => tasks.ask(undefined);
   const what = paths.length === 1 ? texts.quoted(nameOf(paths.join())) : texts.items(paths.length);
   if (kind === 'newFolder' || kind === 'rename') return <NameSheet {...{ place, tasks, onClose }} renamed={paths[0]} />;
+  if (kind === 'versions') return <VersionsSheet {...{ folder, onClose }} path={paths.join()} />;
+  if (kind === 'link')
+    return (
+      <Suspense>
+        <LinkSheet share={place.share} path={paths.join()} {...{ isFolder, onClose }} />
+      </Suspense>
+    );
   if (kind !== 'erase') {
     const onChoose = (goal: FilePlace) => void tasks.transfer(kind, paths, goal);
     return <FolderPicker verb={kind} start={place} {...{ paths, what, onChoose, onClose }} />;

@@ -22,8 +22,16 @@ const texts = t.files;
 
 /** For `erase`, the empty path is the whole trash. */
 export interface Question {
-  kind: 'newFolder' | 'rename' | 'move' | 'copy' | 'erase';
+  kind: 'newFolder' | 'rename' | 'move' | 'copy' | 'erase' | 'link' | 'versions';
   paths: string[];
+  /** Whether the first of them is a folder. */
+  isFolder?: boolean;
+}
+
+interface TransferOptions {
+  /** The Share that has the paths, if it is not the open one. */
+  from?: string;
+  ifExists?: IfExists;
 }
 
 interface Result {
@@ -97,29 +105,41 @@ export function useTasks(place: FilePlace, onChanged: () => void) {
         ];
       },
     );
+  /** `origins` has the former path of each entry, by its present one. */
+  const moveBack = (share: string, origins: Map<string, string>) =>
+    runEach(
+      [...origins.keys()],
+      (path) => transferFile(share, 'move', { path, to: origins.get(path) ?? path, ifExists: 'Refuse' }),
+      texts.done.moveBack,
+    );
   function transfer(
     verb: 'move' | 'copy',
     paths: string[],
     goal: FilePlace,
-    ifExists: IfExists = 'Refuse',
+    options: TransferOptions = {},
   ): Promise<void> {
-    const change = (path: string) => {
+    const { from = place.share, ifExists = 'Refuse' } = options;
+    // Moving back would bring no replaced file back, and would copy everything again between two Shares.
+    const canUndo = verb === 'move' && goal.share === from && ifExists !== 'Replace';
+    const origins = new Map<string, string>();
+    const change = async (path: string) => {
       const to = joinPath(goal.path, nameOf(path));
-      const isDuplicate = verb === 'copy' && goal.share === place.share && to === path;
-      return transferFile(place.share, verb, {
-        path,
-        to,
-        toShare: goal.share,
-        ifExists: isDuplicate ? 'KeepBoth' : ifExists,
-      });
+      const isDuplicate = verb === 'copy' && goal.share === from && to === path;
+      const body = { path, to, toShare: goal.share, ifExists: isDuplicate ? 'KeepBoth' : ifExists } as const;
+      const done = await transferFile(from, verb, body);
+      if (canUndo && done.path && done.path !== path) origins.set(done.path, path);
+      return done;
     };
     return runEach(paths, change, texts.done[verb], ({ failures }) => {
       const taken = failures.filter(({ error }) => isNameTaken(error)).map(({ path }) => path);
       const choices = choicesIn(goal.share).filter((choice) => taken.length > 0 && choice !== ifExists);
-      return choices.map((choice) => ({
-        label: texts.choices[choice],
-        run: () => void transfer(verb, taken, goal, choice),
-      }));
+      return [
+        ...(origins.size > 0 ? [{ label: texts.undo, run: () => void moveBack(from, origins) }] : []),
+        ...choices.map((choice) => ({
+          label: texts.choices[choice],
+          run: () => void transfer(verb, taken, goal, { from, ifExists: choice }),
+        })),
+      ];
     });
   }
   const unavailable = offline || (progress !== undefined && texts.working);

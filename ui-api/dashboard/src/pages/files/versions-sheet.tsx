@@ -24,23 +24,39 @@ interface PlaceProps {
   path: string;
 }
 
+interface SheetProps extends PlaceProps {
+  onClose: () => void;
+}
+
 interface ListProps extends PlaceProps {
   restoreButton: (path: string, version: string, about: string) => ReactNode;
 }
 
+const titleOf = ({ folder, path }: PlaceProps) => texts.title(t.files.quoted(nameOf(path) || folder.title));
 const when = (time: string) => exact(new Date(time));
 const explain = (error: unknown) => (error instanceof RequestError && texts.problems[error.reason]) || problemOf(error);
 const describeFile = (size: number, modifiedAt: string) => texts.file(bytes(size), when(modifiedAt));
 
-export function VersionsButton({ look, ...place }: PlaceProps & { look: 'link' | 'plain' }) {
+export function VersionsButton(place: PlaceProps) {
   return (
-    <SheetButton look={look} sheet={(onClose) => <VersionsSheet {...place} onClose={onClose} />}>
+    <SheetButton look="link" sheet={(onClose) => <VersionsSheet {...place} onClose={onClose} />}>
       {t.files.earlierVersions}
     </SheetButton>
   );
 }
 
-function VersionsSheet({ folder, path, onClose }: PlaceProps & { onClose: () => void }) {
+/** The server shows backups only to those who may change the folder. The others learn who can help. */
+export function VersionsSheet({ folder, path, onClose }: SheetProps) {
+  if (folder.right === 'write') return <RestoringSheet {...{ folder, path, onClose }} />;
+  return (
+    <Sheet isOpen onClose={onClose} title={titleOf({ folder, path })}>
+      <p>{t.files.versionsNeedRight}</p>
+      {!isMember() && <BackupsLink folder={folder} path={parentOf(path)} />}
+    </Sheet>
+  );
+}
+
+function RestoringSheet({ folder, path, onClose }: SheetProps) {
   const [opened, setOpened] = useState<FileVersion>();
   const queries = useQueryClient();
   const restore = useMutation({
@@ -63,7 +79,7 @@ function VersionsSheet({ folder, path, onClose }: PlaceProps & { onClose: () => 
       {failure && <Failure title={texts.notRestored(name)} error={failure} />}
     </div>
   );
-  const title = texts.title(t.files.quoted(nameOf(path) || folder.title));
+  const title = titleOf({ folder, path });
   return (
     <Sheet isOpen {...{ onClose, title, foot }} subtitle={texts.lead}>
       <div hidden={!!opened}>
