@@ -11,8 +11,11 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use clap::ValueEnum;
+use hearth_meta::{Reason, Summary};
+use serde_json::Value;
 
 pub(crate) mod caret;
+mod causes;
 pub(crate) mod table;
 pub(crate) mod placement;
 pub(crate) mod jsonpath;
@@ -21,12 +24,16 @@ pub(crate) mod prompt;
 mod printable;
 mod document;
 
+pub(crate) use causes::Causes;
 pub(crate) use document::identity;
 pub use printable::strip_colors;
 pub(crate) use printable::{log_line, one_line};
 
 use document::Document;
 use printable::printable;
+
+/// The word for an object that is Ready because it is stopped on purpose.
+const STOPPED: &str = "Stopped";
 
 /// When to use colors.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
@@ -84,6 +91,13 @@ pub(crate) fn wrap(text: &str, width: usize) -> Vec<String> {
         }
     }
     lines
+}
+
+/// The summary of a status as people say it. Documents keep `Ready` for what is stopped.
+pub(crate) fn summary_word(status: &Value) -> Option<&str> {
+    let summary = status["summary"].as_str()?;
+    let is_stopped = summary == Summary::Ready.as_str() && status["reason"] == Reason::Stopped.as_str();
+    Some(if is_stopped { STOPPED } else { summary })
 }
 
 /// Where a command writes. Clones share the same streams.
@@ -198,7 +212,7 @@ impl Output {
     }
 
     /// Writes a JSON document.
-    pub fn json(&self, value: &serde_json::Value) {
+    pub fn json(&self, value: &Value) {
         self.data(&format!("{value:#}\n"));
     }
 
@@ -294,6 +308,27 @@ impl Output {
             .map_or_else(|| vec![text.to_owned()], |width| wrap(text, width.saturating_sub(margin)))
     }
 
+    /// A sentence as lines that fit the terminal. All but the first are indented.
+    pub(crate) fn paragraph(&self, text: &str) -> Vec<String> {
+        let mut lines = self.wrap(text, 2);
+        lines.iter_mut().skip(1).for_each(|line| line.insert_str(0, "  "));
+        lines
+    }
+
+    /// Names with their states beside them, for a place that is indented by `margin`. A long state continues in its column.
+    pub(crate) fn name_rows(&self, rows: &[(String, String)], margin: usize) -> Vec<String> {
+        let column = rows.iter().map(|(name, _)| display_width(name)).max().unwrap_or(0) + 2;
+        let mut lines = Vec::new();
+        for (name, state) in rows {
+            for (number, part) in self.wrap(state, margin + column).iter().enumerate() {
+                let name = if number == 0 { name.as_str() } else { "" };
+                let blank = " ".repeat(column - display_width(name));
+                lines.push(format!("{name}{blank}{part}").trim_end().to_owned());
+            }
+        }
+        lines
+    }
+
     /// The same output with lines of data on standard error.
     #[must_use]
     pub fn data_to_stderr(&self) -> Self {
@@ -329,6 +364,7 @@ impl Output {
             "✓" => "+",
             "✗" => "x",
             "●" => "*",
+            "○" => "o",
             "…" => "...",
             "→" => "->",
             "←" => "<-",
@@ -343,6 +379,7 @@ impl Output {
     pub fn summary(&self, word: &str) -> String {
         let (symbol, style) = match word {
             "Ready" => ("✓", Style::Success),
+            STOPPED => ("○", Style::Dim),
             "Progressing" | "Removing" => ("●", Style::Pending),
             "Waiting" | "Paused" => ("●", Style::Pending),
             "NeedsYou" | "Degraded" | "Failed" => ("✗", Style::Error),

@@ -67,7 +67,11 @@ pub(super) fn report(
         if let Ok(pins) = image_pins(&rendering, children) {
             let containers = rendering.containers(&pins);
             let version = (&pins, containers.as_slice());
-            status.revision = current_revision(&rendering, children, version).or(status.revision);
+            if let Some(revision) = current_revision(&rendering, children, version) {
+                let service = rendering.main().or(rendering.services().first());
+                status.version = rendering.version.label(service.map(|service| &service.name));
+                status.revision = Some(revision);
+            }
         }
         match outcome {
             Outcome::Waiting(_)

@@ -36,6 +36,9 @@ pub struct AppStatus {
     /// Name of the Revision that was applied last.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub revision: Option<String>,
+    /// What people call that Revision: the version of its package, or else the image tag of the main service.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub version: Option<String>,
     /// Result of the last request to pull the app's images again.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub image_update: Option<ImageUpdate>,

@@ -68,7 +68,13 @@ where
 {
     let patient = |client: Client| client.with_minimum_timeout(TARGET_TIMEOUT);
     match args.command {
-        BackupCommand::Store(command) => store_file::run(command, connect, out).await,
+        BackupCommand::Store(command) => {
+            if matches!(command, store_file::StoreCommand::List(_)) {
+                out.note("This lists copies of Hearth's configuration, as `hearth configuration list` does.");
+                out.note("For the backups of your apps and files, see `hearth backup show` and `hearth backup status`.");
+            }
+            store_file::run(command, connect, out).await
+        }
         BackupCommand::Disks => drive::list(&connect().await?, out).await,
         BackupCommand::Add(args) => add::run(args, &patient(connect().await?), out).await,
         BackupCommand::Key(args) => key::run(args, &patient(connect().await?), out).await,

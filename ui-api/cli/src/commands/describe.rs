@@ -12,7 +12,7 @@ use crate::client::{Client, as_kind};
 use crate::complete;
 use crate::exit::{Exit, Outcome};
 use crate::output::table::{Table, age};
-use crate::output::{Output, Style, paint, placement};
+use crate::output::{Causes, Output, Style, paint, placement, summary_word};
 use crate::resource::{Target, kind_by_name, parse_one};
 use crate::wait::last_output::read_excerpts;
 use crate::wait::progress::progress_text;
@@ -50,7 +50,8 @@ pub(super) async fn run(args: Describe, client: &Client, out: &Output) -> Outcom
         return Ok(Exit::Done);
     }
     let now = client.now();
-    out.line(&summary_line(&target, &tree.object, out));
+    out.paragraph(&summary_line(&target, &tree.object, out)).iter().for_each(|line| out.line(line));
+    let causes = Causes::after(tree.object["status"]["message"].as_str().unwrap_or_default());
     section("", details(&tree.object, now), out);
     let permissions = as_kind::<App>(&tree.object).map(|app| app.spec.permissions);
     section(
@@ -60,11 +61,11 @@ pub(super) async fn run(args: Describe, client: &Client, out: &Output) -> Outcom
     );
     section("Updates", status_text::details(&target, &tree.object, now), out);
     section("Rejected packages", rejected_packages(&tree.object), out);
-    section("Conditions", conditions(&tree.object, now, out), out);
+    section("Conditions", conditions(&tree.object, causes.clone(), now, out), out);
     section("Differences", differences(&tree.object, now, out), out);
     section("Waiting for", blocking_objects(&tree.object), out);
     if !tree.dependents.is_empty() {
-        section("Dependents", tree.lines(out), out);
+        section("Dependents", tree.lines(causes, 2, out), out);
     }
     for member in tree.objects() {
         for excerpt in read_excerpts(member, client).await {
@@ -79,7 +80,7 @@ pub(super) async fn run(args: Describe, client: &Client, out: &Output) -> Outcom
 pub(super) fn summary_line(target: &Target, object: &Value, out: &Output) -> String {
     let status = &object["status"];
     let name = paint(Style::Bold, &target.to_string());
-    let summary = status["summary"].as_str().unwrap_or_default();
+    let summary = summary_word(status).unwrap_or_default();
     let message = match status["message"].as_str() {
         Some(message) if !message.is_empty() => format!(": {message}"),
         _ => String::new(),
@@ -132,6 +133,7 @@ fn details(object: &Value, now: Timestamp) -> Vec<String> {
         ("Port", status["port"].as_i64().map(|port| format!("{port}, at any address of this machine"))),
         ("Desired state", text(&spec["state"]).or_else(|| text(&spec["power"]))),
         ("Path", text(&status["path"])),
+        ("Version", text(&status["version"])),
         ("Revision", text(&status["revision"])),
         ("Memory limit", text(&status["limits"]["memoryLimit"])),
         ("CPU limit", text(&status["limits"]["cpuLimit"])),
@@ -160,7 +162,7 @@ pub(super) fn time_until(time: &str, now: Timestamp) -> String {
     }
 }
 
-fn conditions(object: &Value, now: Timestamp, out: &Output) -> Vec<String> {
+fn conditions(object: &Value, mut causes: Causes, now: Timestamp, out: &Output) -> Vec<String> {
     let conditions = object["status"]["conditions"].as_array().map(Vec::as_slice).unwrap_or_default();
     let mut table = Table::new(&["condition", "status", "reason", "since", "message"]);
     for condition in conditions {
@@ -170,7 +172,7 @@ fn conditions(object: &Value, now: Timestamp, out: &Output) -> Vec<String> {
             text("status"),
             text("reason"),
             age(&text("lastTransitionTime"), now),
-            text("message"),
+            causes.take_new(&text("message")).unwrap_or_default().to_owned(),
         ]);
     }
     if table.is_empty() { Vec::new() } else { table.indented_lines(out) }

@@ -122,7 +122,7 @@ async fn diff_live(
         }
         items.push(item);
         if language.is_none() {
-            out.line(&summary_line(&target, member, out));
+            out.paragraph(&summary_line(&target, member, out)).iter().for_each(|line| out.line(line));
             let now = client.now();
             differences(member, now, out).iter().for_each(|line| out.line(&format!("  {line}")));
             if !member["status"]["drift"].is_null() {

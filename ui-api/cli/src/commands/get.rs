@@ -19,13 +19,15 @@ pub(super) use format::{DocumentFormat, hide_details, with_kind};
 use format::{OutputFormat, list_of};
 
 /// List objects, with problems first.
+///
+/// `hearth list`, `hearth ls` and `hearth ps` are the same command.
 #[derive(Debug, Args)]
 #[command(
     after_help = "Examples:\n  hearth get apps\n  hearth get photos -o yaml\n  hearth get containers -A -o wide -w\n  hearth get apps -o jsonpath='{.items[*].status.url}'\n  hearth get all"
 )]
 pub(super) struct Get {
     /// Names of apps, KIND, KIND,KIND, all, KIND NAME..., or KIND/NAME...
-    #[arg(required = true, value_name = "WHAT", add = complete::kinds_and_objects())]
+    #[arg(default_value = "apps", value_name = "WHAT", add = complete::kinds_and_objects())]
     what: Vec<String>,
     /// List all namespaces.
     #[arg(short = 'A', long)]
@@ -45,6 +47,9 @@ pub(super) struct Get {
     /// Show the values of secrets.
     #[arg(long)]
     reveal: bool,
+    /// Without effect, for the habit of `docker ps -a`.
+    #[arg(short = 'a', hide = true)]
+    with_stopped: bool,
 }
 
 impl Get {

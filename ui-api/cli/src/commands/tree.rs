@@ -5,7 +5,7 @@ use clap::Args;
 use crate::client::Client;
 use crate::complete;
 use crate::exit::{Exit, Outcome};
-use crate::output::Output;
+use crate::output::{Causes, Output};
 use crate::resource::parse_one;
 use crate::wait::tree::load_tree;
 
@@ -23,6 +23,6 @@ pub(super) async fn run(args: Tree, client: &Client, out: &Output) -> Outcome {
     let object = client.get_existing(&target).await?;
     let tree = load_tree(client, object).await?;
     out.answer(tree.to_json());
-    tree.lines(out).iter().for_each(|line| out.line(line));
+    tree.lines(Causes::default(), 0, out).iter().for_each(|line| out.line(line));
     Ok(Exit::Done)
 }

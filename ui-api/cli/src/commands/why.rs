@@ -20,7 +20,7 @@ use super::events;
 use crate::client::{Client, ClientError};
 use crate::complete;
 use crate::exit::{Exit, Failure, Outcome};
-use crate::output::{Output, Style, display_width, paint};
+use crate::output::{Causes, Output, Style, paint, summary_word};
 use crate::resource::{Target, parse_one};
 use crate::wait::last_output::read_excerpts;
 use crate::wait::status_text;
@@ -57,10 +57,13 @@ pub(crate) async fn print_reason(object: &[String], client: &Client, out: &Outpu
         .collect();
     let causes = Vec::from_iter(relevant.iter().skip(1).map(|step| step_entry(step)));
     out.answer(json!({ "object": step_entry(&steps[0]), "causes": causes, "rootCause": step_entry(root) }));
-    out.line(&headline(&steps[0], root, out).unwrap_or_else(|| summary_line(&target, &object, out)));
+    let first = headline(&steps[0], root, out).unwrap_or_else(|| summary_line(&target, &object, out));
+    out.paragraph(&first).iter().for_each(|line| out.line(line));
     if relevant.len() > 1 {
         out.line("");
-        cause_tree(&relevant, root, out).iter().for_each(|line| out.line(&format!("  {line}")));
+        let cause = message_of(root);
+        let causes = if first.ends_with(&cause) { Causes::after(&cause) } else { Causes::default() };
+        cause_tree(&relevant, root, causes, out).iter().for_each(|line| out.line(&format!("  {line}")));
     }
     print_details(root, client, out).await?;
     // An update may be why the app fails, or why it does not run the version in its spec.
@@ -172,17 +175,13 @@ async fn install_lines(client: &Client) -> Vec<String> {
 }
 
 /// The path to the root cause as a tree.
-fn cause_tree(steps: &[&Step<'_>], root: &Step<'_>, out: &Output) -> Vec<String> {
+fn cause_tree(steps: &[&Step<'_>], root: &Step<'_>, mut causes: Causes, out: &Output) -> Vec<String> {
     let rows: Vec<(String, String)> = steps
         .iter()
         .enumerate()
-        .map(|(number, step)| row(step, &branch_prefix(steps, number, out), root, out))
+        .map(|(number, step)| row(step, &branch_prefix(steps, number, out), root, &mut causes, out))
         .collect();
-    let widest = rows.iter().map(|(name, _)| display_width(name)).max().unwrap_or(0);
-    let format_row = |(name, rest): (String, String)| {
-        format!("{name}{}  {rest}", " ".repeat(widest - display_width(&name)))
-    };
-    rows.into_iter().map(format_row).collect()
+    out.name_rows(&rows, 2)
 }
 
 /// The tree lines before a step: a vertical line for every level that continues below it.
@@ -201,16 +200,27 @@ fn branch_prefix(steps: &[&Step<'_>], number: usize, out: &Output) -> String {
     lines.chain(std::iter::once(branch)).collect()
 }
 
-fn row(step: &Step<'_>, branch_prefix: &str, root: &Step<'_>, out: &Output) -> (String, String) {
+fn row(
+    step: &Step<'_>,
+    branch_prefix: &str,
+    root: &Step<'_>,
+    causes: &mut Causes,
+    out: &Output,
+) -> (String, String) {
     let summary = match (&step.object, step.summary()) {
         (None, _) => paint(Style::Error, "missing"),
-        (Some(_), Some(summary)) => out.summary(summary.as_str()),
+        (Some(object), Some(summary)) => {
+            out.summary(summary_word(object.status()).unwrap_or(summary.as_str()))
+        }
         (Some(_), None) => "not reconciled yet".into(),
     };
     let message = if step.object.is_none() { String::new() } else { message_of(step) };
     let marker =
         if std::ptr::eq(step, root) { format!("   {} root cause", out.symbol("←")) } else { String::new() };
-    let state = if message.is_empty() { summary } else { format!("{summary}  {message}") };
+    let state = match causes.take_new(&message) {
+        Some(message) => format!("{summary}  {message}"),
+        None => summary,
+    };
     (format!("{}{}", paint(Style::Dim, branch_prefix), name_of(&step.reference)), format!("{state}{marker}"))
 }
 
@@ -236,7 +246,7 @@ fn fix_of(root: &Step<'_>, reason: Option<Reason>) -> String {
 
 fn print_advice(advice: &str, out: &Output) {
     out.add_fields(json!({ "advice": advice }));
-    out.line(&format!("\nYou can: {advice}"));
+    out.paragraph(&format!("\nYou can: {advice}")).iter().for_each(|line| out.line(line));
 }
 
 /// Differences, recent events and log of the root cause, and how to fix it.

@@ -4,7 +4,7 @@ use hearth_meta::{Summary, Timestamp};
 use hearth_server::duration;
 use serde_json::Value;
 
-use super::{Output, Style, display_width, one_line, paint, placement, strip_colors};
+use super::{Output, STOPPED, Style, display_width, one_line, paint, placement, strip_colors, summary_word};
 
 /// Columns are not cut below this width; the terminal wraps the line instead.
 const MIN_WIDTH: usize = 16;
@@ -71,7 +71,12 @@ impl Table {
             if is_elsewhere && self.headings.iter().all(|heading| heading != MACHINE) {
                 self.headings.push(MACHINE.to_owned());
             }
+            // Only the rows of some kinds have their whole object.
+            let word = summary_word(&row["object"]["status"]);
             let mut row = read_row(row, &columns, definitions, options, now);
+            if let (Some(STOPPED), Some(cell)) = (word, status.and_then(|index| row.cells.get_mut(index))) {
+                STOPPED.clone_into(cell);
+            }
             row.summary = status.and_then(|index| Some((index, summary_rank(row.cells.get(index)?)?)));
             match self.rows.iter_mut().find(|old| old.key == row.key && !row.key.is_empty()) {
                 Some(old) => *old = row,
@@ -228,7 +233,7 @@ fn summary_rank(word: &str) -> Option<usize> {
         Summary::Paused,
         Summary::Ready,
     ];
-    ORDER.iter().position(|summary| summary.as_str() == word)
+    ORDER.iter().map(|summary| summary.as_str()).chain([STOPPED]).position(|known| known == word)
 }
 
 fn format_row(cells: &[String], widths: &[usize], out: &Output) -> String {

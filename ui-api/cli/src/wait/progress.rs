@@ -2,12 +2,13 @@
 
 use std::cell::RefCell;
 
+use hearth_meta::Summary;
 use hearth_server::duration;
 use serde_json::{Value, json};
 use tokio::time::Instant;
 
 use super::{Goal, WaitResult, current_summary};
-use crate::output::{Output, Style, identity, paint};
+use crate::output::{Causes, Output, Style, identity, paint, summary_word};
 use crate::resource::Target;
 
 /// One line for each object that a command waits for.
@@ -18,6 +19,8 @@ pub(crate) struct ProgressDisplay<'a> {
     lines: RefCell<Vec<Line>>,
     /// The number of lines on the terminal.
     drawn: RefCell<usize>,
+    /// What a pipe has got about each object.
+    causes: RefCell<Vec<Causes>>,
 }
 
 #[derive(Clone, Default)]
@@ -33,29 +36,28 @@ struct Line {
 impl<'a> ProgressDisplay<'a> {
     pub(crate) fn new(out: &'a Output, targets: &'a [Target]) -> Self {
         let lines = RefCell::new(vec![Line::default(); targets.len()]);
-        Self { out, targets, started_at: Instant::now(), lines, drawn: RefCell::new(0) }
+        let causes = RefCell::new(vec![Causes::default(); targets.len()]);
+        Self { out, targets, started_at: Instant::now(), lines, drawn: RefCell::new(0), causes }
     }
 
     /// Shows the current state of an object; a deleted one keeps its last state.
     pub(crate) fn show(&self, index: usize, object: Option<&Value>) {
         let Some(object) = object else { return };
         let step = step_of(self.out, object);
-        let text = format!(
-            "{}  {}",
-            paint(Style::Bold, &self.targets[index].to_string()),
-            state_of(self.out, object)
-        );
+        let name = paint(Style::Bold, &self.targets[index].to_string());
+        let text = format!("{name}  {}", state_of(self.out, object));
         let is_new = {
             let mut lines = self.lines.borrow_mut();
             let is_new = lines[index].step != step;
             let dependents = std::mem::take(&mut lines[index].dependents);
-            lines[index] = Line { text: text.clone(), step, object: object.clone(), dependents };
+            lines[index] = Line { text, step, object: object.clone(), dependents };
             is_new
         };
         if self.is_live() {
             self.draw();
-        } else if is_new {
-            self.out.note(&text);
+        } else if is_new && !ends_wait(object) {
+            let state = state_with_new_cause(self.out, object, &mut self.causes.borrow_mut()[index]);
+            self.out.note(&format!("{name}  {state}"));
         }
     }
 
@@ -93,7 +95,7 @@ impl<'a> ProgressDisplay<'a> {
         let elapsed =
             duration::format(i64::try_from(self.started_at.elapsed().as_secs()).unwrap_or(i64::MAX));
         let object = self.lines.borrow()[index].object.clone();
-        let summary = object["status"]["summary"].as_str().unwrap_or("Unknown").to_owned();
+        let summary = summary_word(&object["status"]).unwrap_or("Unknown").to_owned();
         let message = match object["status"]["message"].as_str() {
             Some(message) if !message.is_empty() => format!(": {message}"),
             _ => String::new(),
@@ -106,16 +108,16 @@ impl<'a> ProgressDisplay<'a> {
             }
             WaitResult::Deleted => self.out.message(&format!("{target} was deleted")),
             WaitResult::Unhealthy(_) => {
-                self.out.message(&format!("{target} {}{message}", self.out.summary(&summary)));
+                let state = format!("{target} {}{message}", self.out.summary(&summary));
+                self.out.message(&self.out.paragraph(&state).join("\n"));
                 self.out.message(&format!("  find out what to do with `hearth why {target}`"));
             }
             WaitResult::TimedOut => {
                 let state =
                     if current_summary(&object).is_some() { summary } else { "not yet observed".into() };
-                self.out.message(&format!(
-                    "{target} is not {} after {elapsed}; it is {state}{message}",
-                    goal_text(goal)
-                ));
+                let text =
+                    format!("{target} is not {} after {elapsed}; it is {state}{message}", goal_text(goal));
+                self.out.message(&self.out.paragraph(&text).join("\n"));
                 self.out.message(&format!("  find out why with `hearth why {target}`; the server continues"));
             }
         }
@@ -172,6 +174,12 @@ fn goal_text(goal: &Goal) -> String {
     }
 }
 
+/// Whether the result of the wait will name this state and its cause.
+fn ends_wait(object: &Value) -> bool {
+    object["metadata"]["deletionTimestamp"].is_null()
+        && matches!(current_summary(object), Some(Summary::Failed | Summary::NeedsYou))
+}
+
 /// The state without amounts, which changes only from step to step.
 fn step_of(out: &Output, object: &Value) -> String {
     let mut object = object.clone();
@@ -183,6 +191,11 @@ fn step_of(out: &Output, object: &Value) -> String {
 
 /// An object's summary with its progress and message.
 pub(crate) fn state_of(out: &Output, object: &Value) -> String {
+    state_with_new_cause(out, object, &mut Causes::default())
+}
+
+/// The same without a message that was printed before.
+pub(crate) fn state_with_new_cause(out: &Output, object: &Value, causes: &mut Causes) -> String {
     let status = &object["status"];
     let is_terminating = !object["metadata"]["deletionTimestamp"].is_null();
     match status["summary"].as_str() {
@@ -192,10 +205,9 @@ pub(crate) fn state_of(out: &Output, object: &Value) -> String {
         _ if current_summary(object).is_none() => return "pending".into(),
         _ => {}
     }
-    let summary = out.summary(status["summary"].as_str().unwrap_or("Unknown"));
-    let (progress, message) =
-        (progress_text(&status["progress"]), status["message"].as_str().unwrap_or_default());
-    match (progress, message) {
+    let summary = out.summary(summary_word(status).unwrap_or("Unknown"));
+    let message = status["message"].as_str().and_then(|message| causes.take_new(message));
+    match (progress_text(&status["progress"]), message.unwrap_or_default()) {
         (Some(progress), message) if progress.contains(message) => format!("{summary}  {progress}"),
         (Some(progress), message) => format!("{summary}  {progress}: {message}"),
         (None, "") => summary,
@@ -239,6 +251,7 @@ pub(crate) fn bytes(count: i64) -> String {
 
 #[cfg(test)]
 mod tests {
+    use hearth_meta::Summary;
     use serde_json::json;
 
     use super::{ProgressDisplay, bytes, progress_text};
@@ -252,6 +265,21 @@ mod tests {
         assert_eq!(progress_text(&progress).unwrap(), "step 2/5 Pulling 34% (70 MiB of 205 MiB)");
         assert_eq!(progress_text(&json!(null)), None);
         assert_eq!((bytes(12), bytes(1_300_000_000_000)), ("12 B".into(), "1.1 TiB".into()));
+    }
+
+    #[test]
+    fn pipe_gets_each_cause_once() {
+        let (out, captured) = Output::captured(None);
+        let targets = [Target::new(find_kind("app").unwrap(), "household", "photos")];
+        let display = ProgressDisplay::new(&out, &targets);
+        for (summary, message) in
+            [("Progressing", "No route"), ("Waiting", "No route"), ("Failed", "No disk")]
+        {
+            display.show(0, Some(&json!({ "status": { "summary": summary, "message": message } })));
+        }
+        display.print_result(0, &Goal::Summary(Summary::Ready), &WaitResult::Unhealthy(Summary::Failed));
+        let text = captured.stderr();
+        assert_eq!(["No route", "No disk"].map(|cause| text.matches(cause).count()), [1, 1], "{text}");
     }
 
     #[test]

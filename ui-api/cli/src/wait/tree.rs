@@ -7,9 +7,9 @@ use hearth_meta::Summary;
 use serde_json::Value;
 
 use super::current_summary;
-use super::progress::{state_entry, state_of};
+use super::progress::{state_entry, state_with_new_cause};
 use crate::client::{Client, ClientError, JSON};
-use crate::output::{Output, Style, display_width, paint};
+use crate::output::{Causes, Output, Style, paint};
 use crate::resource::{Target, collection, kinds};
 
 /// An object with its dependents.
@@ -75,34 +75,42 @@ impl ObjectTree {
         entry
     }
 
-    pub(crate) fn lines(&self, out: &Output) -> Vec<String> {
+    /// The tree for a place that is indented by `margin`. It leaves out the messages in `causes`.
+    pub(crate) fn lines(&self, mut causes: Causes, margin: usize, out: &Output) -> Vec<String> {
         let mut rows = Vec::new();
-        self.add_rows(out, "", "", &mut rows);
-        let widest = rows.iter().map(|(name, _)| display_width(name)).max().unwrap_or(0);
-        let format_row = |(name, state): (String, String)| {
-            let blank = " ".repeat(widest - display_width(&name));
-            format!("{name}{blank}  {state}").trim_end().to_owned()
-        };
-        rows.into_iter().map(format_row).collect()
+        self.add_rows(out, ("", ""), &mut causes, &mut rows);
+        out.name_rows(&rows, margin)
     }
 
     /// The tree without its root and without healthy branches.
     pub(crate) fn unhealthy_lines(&self, out: &Output) -> Vec<String> {
         let dependents = self.unhealthy_dependents().into_iter().cloned().collect();
-        let tree = Self { object: self.object.clone(), dependents };
-        tree.lines(out).into_iter().skip(1).collect()
+        let (tree, mut rows) = (Self { object: self.object.clone(), dependents }, Vec::new());
+        tree.add_rows(out, ("", ""), &mut Causes::default(), &mut rows);
+        out.name_rows(&rows[1..], 0)
     }
 
-    fn add_rows(&self, out: &Output, prefix: &str, indent: &str, rows: &mut Vec<(String, String)>) {
+    fn add_rows(
+        &self,
+        out: &Output,
+        (prefix, indent): (&str, &str),
+        causes: &mut Causes,
+        rows: &mut Vec<(String, String)>,
+    ) {
         let name = Target::from_object(&self.object).map(|target| target.to_string()).unwrap_or_default();
         let has_status = !self.object["status"].is_null();
-        let state = if has_status { state_of(out, &self.object) } else { String::new() };
+        let state = if has_status { state_with_new_cause(out, &self.object, causes) } else { String::new() };
         rows.push((format!("{}{name}", paint(Style::Dim, prefix)), state));
         for (number, dependent) in self.dependents.iter().enumerate() {
             let is_last = number + 1 == self.dependents.len();
             let (branch, trunk) = if is_last { ("└─ ", "   ") } else { ("├─ ", "│  ") };
             let (branch, trunk) = (out.symbol(branch), out.symbol(trunk));
-            dependent.add_rows(out, &format!("{indent}{branch}"), &format!("{indent}{trunk}"), rows);
+            dependent.add_rows(
+                out,
+                (&format!("{indent}{branch}"), &format!("{indent}{trunk}")),
+                causes,
+                rows,
+            );
         }
     }
 }

@@ -1,4 +1,4 @@
-//! Bare names of apps, `hearth restart`, dry runs, and what JSON must not show.
+//! Bare names of apps, everyday words, `hearth restart`, dry runs, and what JSON must not show.
 
 use hearth_cli::exit::Exit;
 use serde_json::{Value, json};
@@ -19,6 +19,10 @@ async fn bare_name_is_an_app_unless_it_is_a_kind() {
     for (line, exit, expected) in [
         ("get wiki blog -o name", Exit::Done, "app/wiki\napp/blog\n"),
         ("get app/routes wiki -o name", Exit::Done, "app/routes\napp/wiki\n"),
+        ("list -o name", Exit::Done, "app/blog\napp/routes\napp/wiki\n"),
+        ("ps -a", Exit::Done, "wiki"),
+        ("remove wiki --dry-run", Exit::Done, "its data is kept"),
+        ("backup list", Exit::Done, "see `hearth backup show`"),
         ("get routes", Exit::Done, "no routes"),
         ("get wikki", Exit::Usage, "did you mean app/wiki?"),
         ("get contaner", Exit::Usage, "did you mean \"container\"?"),
@@ -52,7 +56,10 @@ async fn restart_waits_for_new_start_and_keeps_the_spec() {
     assert_eq!(run("get container/photos-web -o jsonpath={.status.state}").await, "running\n");
     assert!(!run("export photos").await.contains("restart-requested-at"));
 
-    run("stop photos --wait").await;
+    assert!(run("stop photos --wait").await.contains("app/photos ○ Stopped after "));
+    let list = run("list").await;
+    assert!(list.contains("photos  ○ Stopped  2.1 "), "{list}");
+    assert_eq!(run("get photos -o jsonpath={.status.summary}").await, "Ready\n");
     run("restart photos --wait").await;
     assert_eq!(run("get container/photos-web -o jsonpath={.status.state}").await, "running\n");
 }
@@ -150,4 +157,20 @@ async fn second_address_is_refused_during_a_trial() {
     assert_eq!(server.run(&["machine", "address", "192.168.1.20/24"]).await.exit, Exit::Done);
     let refused = server.run(&["machine", "address", "dhcp"]).await;
     assert_eq!(refused.exit, Exit::Conflict, "{refused:?}");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn search_finds_apps_by_name_and_purpose() {
+    let server = FullServer::start().await;
+    for (text, first) in [
+        ("pihole", json!("pi-hole")),
+        ("Plex", json!("plex")),
+        ("password manager", json!("vaultwarden")),
+        ("xylophone", Value::Null),
+        ("(*", Value::Null),
+    ] {
+        let output = server.run(&["search", text, "-o", "json"]).await;
+        let found: Value = serde_json::from_str(&output.stdout).unwrap();
+        assert_eq!((output.exit, &found["items"][0]["name"]), (Exit::Done, &first), "{text}");
+    }
 }

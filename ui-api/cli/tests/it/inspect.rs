@@ -65,11 +65,29 @@ async fn why_finds_root_cause_and_suggests_fix() {
          \n\
          \x20 app/photos                ● Waiting  Waits for its service web\n\
          \x20 └─ container/photos-web   ● Waiting  Waits for its volume\n\
-         \x20    └─ volume/photos-data  ✗ NeedsYou  Its data is gone from the disk   ← root cause\n\
+         \x20    └─ volume/photos-data  ✗ NeedsYou   ← root cause\n\
          \n\
          You can: {fix}\n"
     );
     assert_eq!(output.stdout, expected);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn long_cause_is_printed_once_and_fits_the_terminal() {
+    let server = app_without_data().await;
+    let cause = format!("Pull image failed: {}", ["no such host"; 20].join(", "));
+    for (kind, name, message) in [
+        ("Volume", "photos-data", cause.clone()),
+        ("Container", "photos-web", cause.clone()),
+        ("App", "photos", format!("Container photos-web: {cause}")),
+    ] {
+        server.set_status(kind, name, json!({ "summary": "Failed", "message": message })).await;
+    }
+    for verb in ["why", "describe", "tree"] {
+        let text = server.run_wide(80, &[verb, "photos"]).await.stdout;
+        assert_eq!(text.matches("Pull").count(), 1, "{verb}: {text}");
+        assert!(text.lines().all(|line| line.chars().count() <= 80), "{verb}: {text}");
+    }
 }
 
 #[tokio::test(flavor = "multi_thread")]
@@ -299,7 +317,7 @@ async fn why_omits_healthy_dependents() {
         [
             "  app/photos   ✗ Degraded  Two parts are unwell",
             "  ├─ volume/a  ● Waiting  a it is",
-            "  └─ volume/c  ✗ Failed  c it is   ← root cause",
+            "  └─ volume/c  ✗ Failed   ← root cause",
         ],
         "{}",
         output.stdout

@@ -161,7 +161,7 @@ impl Version {
     }
 
     /// What people call it: the version of its package, or else the tag of a service.
-    pub(super) fn label(&self, service: Option<&String>) -> Option<String> {
+    pub(in crate::apps::app) fn label(&self, service: Option<&String>) -> Option<String> {
         let tag = || {
             let name = self.images.get(service?)?.reference.split('@').next()?.rsplit('/').next()?;
             Some(name.split_once(':').map_or("latest", |(_, tag)| tag).to_owned())

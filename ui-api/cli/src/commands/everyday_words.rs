@@ -1,0 +1,177 @@
+//! The words that people try before they read the help, many of them from Docker, apt and the shell.
+//!
+//! A word with one obvious meaning is an alias, and stays like any command. Other words only get a tip.
+
+use std::ffi::OsString;
+
+use clap::Command;
+use clap::error::{ContextKind, ContextValue};
+use hearth_meta::problem::nearest;
+
+/// A command, and its other names.
+const ALIASES: &[(&str, &[&str])] = &[
+    ("get", &["list", "ls", "ps"]),
+    ("uninstall", &["remove", "rm"]),
+    ("exec", &["shell"]),
+    ("logs", &["log"]),
+    ("describe", &["info", "inspect", "show"]),
+    ("backup show", &["ls"]),
+    ("backup now", &["run"]),
+    ("context list", &["ls"]),
+    ("disk list", &["ls"]),
+    ("drift list", &["ls"]),
+    ("files list", &["ls"]),
+    ("files copy", &["cp"]),
+    ("files move", &["mv", "rename"]),
+    ("files delete", &["remove", "rm"]),
+    ("machine list", &["ls"]),
+    ("machine restart", &["reboot"]),
+    ("machine switch-off", &["poweroff", "shutdown"]),
+    ("token list", &["ls"]),
+];
+
+/// A command (empty for `hearth` itself), words that it does not have, and what people mean by them.
+const TIPS: &[(&str, &str, &str)] = &[
+    ("", "apps", "get apps"),
+    ("", "add run", "install NAME"),
+    ("", "find store", "search WORD"),
+    ("", "up", "start APP"),
+    ("", "down kill", "stop APP"),
+    ("", "pull", "upgrade"),
+    ("", "undo revert", "rollback APP"),
+    ("", "purge", "uninstall APP --data"),
+    ("", "bash sh ssh terminal", "exec APP"),
+    ("", "stats", "top"),
+    ("", "df storage", "disk"),
+    ("", "people user users", "get users"),
+    ("", "adduser invite passwd password", "person invite NAME"),
+    ("", "vpn wireguard", "remote"),
+    ("", "notifications", "notify add"),
+    ("", "reboot", "machine restart"),
+    ("", "poweroff shutdown", "machine switch-off"),
+    ("backup", "start", "backup now"),
+    ("catalog", "list ls", "get catalog"),
+    ("catalog", "search", "search WORD"),
+    ("catalog", "delete remove rm", "delete catalog/NAME"),
+    ("files", "find search", "files list FOLDER --search WORD"),
+    ("notify", "list ls", "get channels"),
+    ("notify", "delete remove rm", "delete channel/NAME"),
+    ("package", "list ls search", "search"),
+    ("person", "list ls", "get users"),
+    ("person", "add create password", "person invite NAME"),
+    ("person", "delete remove rm", "delete user/NAME"),
+    ("remote", "list ls", "get remotedevices -A"),
+    ("token", "delete remove rm", "token revoke NAME"),
+    ("disk", "status", "disk"),
+    ("domain", "status", "domain"),
+    ("machine", "status", "machine"),
+    ("remote", "status", "remote"),
+];
+
+/// A shorter word is the start of too many commands.
+const MIN_PREFIX_LETTERS: usize = 3;
+
+/// Gives the commands below this one their other names. `path` is empty for `hearth` itself.
+pub(super) fn add_aliases(command: Command, path: &str) -> Command {
+    command.mut_subcommands(|verb| {
+        let path = join(path, verb.get_name());
+        let aliases = ALIASES.iter().filter(|(name, _)| *name == path).flat_map(|(_, aliases)| *aliases);
+        add_aliases(verb.aliases(aliases.copied()), &path)
+    })
+}
+
+/// Replaces clap's guesses at an unknown command, which are often many and unrelated, with at most one.
+pub(super) fn with_tip(mut error: clap::Error, root: &Command, args: &[OsString]) -> clap::Error {
+    let Some(ContextValue::String(word)) = error.get(ContextKind::InvalidSubcommand).cloned() else {
+        return error;
+    };
+    let (mut parent, mut path) = (root, String::new());
+    for argument in args.iter().skip(1).take_while(|argument| **argument != *word) {
+        if let Some(verb) = parent.find_subcommand(argument) {
+            (parent, path) = (verb, join(&path, verb.get_name()));
+        }
+    }
+    // The command exists, but does not go with a flag before it.
+    if parent.find_subcommand(&word).is_some() {
+        return error;
+    }
+    error.remove(ContextKind::SuggestedSubcommand);
+    if let Some(line) = find_tip(&path, &word) {
+        let tip = format!("try `hearth {line}`");
+        error.insert(ContextKind::Suggested, ContextValue::StyledStrs(vec![tip.into()]));
+    } else if let Some(name) = find_similar(parent, &word) {
+        error.insert(ContextKind::SuggestedSubcommand, ContextValue::String(name.to_owned()));
+    }
+    error
+}
+
+fn find_tip(path: &str, word: &str) -> Option<&'static str> {
+    let mut tips = TIPS.iter().filter(|(command, ..)| *command == path);
+    tips.find(|(_, words, _)| words.split(' ').any(|known| known == word)).map(|(.., line)| *line)
+}
+
+/// The command that the word is a typing error of, or else the only one that begins with it.
+fn find_similar<'a>(parent: &'a Command, word: &str) -> Option<&'a str> {
+    let verbs = || parent.get_subcommands().filter(|verb| !verb.is_hide_set());
+    let names = || verbs().map(Command::get_name);
+    let by_start = || {
+        let mut longer = names().filter(|name| word.len() >= MIN_PREFIX_LETTERS && name.starts_with(word));
+        longer.next().filter(|_| longer.next().is_none())
+    };
+    nearest(word, names().chain(verbs().flat_map(Command::get_all_aliases))).or_else(by_start)
+}
+
+fn join(path: &str, name: &str) -> String {
+    format!("{path} {name}").trim_start().to_owned()
+}
+
+#[cfg(test)]
+mod tests {
+    use clap::error::ErrorKind;
+
+    use super::{ALIASES, TIPS};
+    use crate::commands::{command, parse_args};
+
+    fn refusal(line: &str) -> Option<clap::Error> {
+        parse_args(format!("hearth {line}").split_whitespace().map(Into::into)).err()
+    }
+
+    #[test]
+    fn every_alias_leads_to_its_command() {
+        let root = command();
+        for (path, aliases) in ALIASES {
+            let (group, name) = path.split_once(' ').unwrap_or(("", path));
+            let parent = root.find_subcommand(group).unwrap_or(&root);
+            for alias in *aliases {
+                assert_eq!(parent.find_subcommand(alias).map(clap::Command::get_name), Some(name));
+            }
+        }
+    }
+
+    #[test]
+    fn every_tip_is_given_and_names_a_command() {
+        for (path, words, line) in TIPS {
+            let word = words.rsplit(' ').next().unwrap();
+            let text = refusal(&format!("{path} {word}")).unwrap().to_string();
+            assert!(text.contains(&format!("try `hearth {line}`")), "{path} {word}: {text}");
+            let kind = refusal(line).map(|error| error.kind());
+            assert!(matches!(kind, None | Some(ErrorKind::MissingRequiredArgument)), "{line}: {kind:?}");
+        }
+    }
+
+    #[test]
+    fn near_miss_gets_one_suggestion() {
+        for (line, expected) in [
+            ("remvoe photos", Some("'remove'")),
+            ("stauts", Some("'status'")),
+            ("-n anna backup stauts", Some("'status'")),
+            ("backups", Some("'backup'")),
+            ("dash", Some("'dashboard'")),
+            ("relocate", None),
+        ] {
+            let text = refusal(line).unwrap().to_string();
+            let tip = text.lines().find(|line| line.contains("tip:"));
+            assert_eq!(tip.and_then(|tip| tip.split("exists: ").last()), expected, "{text}");
+        }
+    }
+}

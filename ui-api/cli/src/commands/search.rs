@@ -1,0 +1,116 @@
+//! `hearth search`: finds apps in the Store by name or purpose.
+
+use clap::Args;
+use hearth_api::List;
+use hearth_kinds::catalog_source::Verdict;
+use hearth_meta::labels::LISTED_AS;
+use k8s_openapi::apimachinery::pkg::apis::meta::v1::ObjectMeta;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use crate::client::{Client, JSON, parse_answer};
+use crate::exit::{Exit, Outcome};
+use crate::output::Output;
+use crate::output::table::Table;
+use crate::resource::{collection, find_kind};
+
+/// A shorter word is part of too many names, and no plural.
+const MIN_LETTERS: usize = 4;
+
+/// Find apps in the Store by name or purpose.
+#[derive(Debug, Args)]
+#[command(after_help = "Examples:\n  hearth search photos\n  hearth search password manager")]
+pub(super) struct Search {
+    /// Words of the name or the description [default: all apps].
+    #[arg(value_name = "WORD")]
+    words: Vec<String>,
+}
+
+#[derive(Deserialize)]
+struct Package {
+    metadata: ObjectMeta,
+    spec: Description,
+    /// An earlier server sends none.
+    #[serde(default)]
+    status: Value,
+}
+
+/// The part of a package's spec that people read.
+#[derive(Deserialize)]
+struct Description {
+    version: String,
+    title: String,
+    summary: String,
+    description: String,
+}
+
+impl Package {
+    fn name(&self) -> &str {
+        self.metadata.name.as_deref().unwrap_or_default()
+    }
+
+    fn annotation(&self, name: &str) -> Option<&str> {
+        self.metadata.annotations.as_ref()?.get(name).map(String::as_str)
+    }
+
+    fn has_verdict(&self, verdict: Verdict) -> bool {
+        self.status["verdict"] == json!(verdict)
+    }
+
+    /// For each word that it has, where: 0 is the name, 1 the summary and 2 the description.
+    fn places_of(&self, words: &[String]) -> Vec<usize> {
+        let name = format!("{} {}", self.name(), self.spec.title);
+        let texts = [&name, &self.spec.summary, &self.spec.description].map(|text| words_of(text));
+        let place = |word: &String| {
+            let stem = word.strip_suffix('s').filter(|stem| stem.len() >= MIN_LETTERS).unwrap_or(word);
+            if word.len() >= MIN_LETTERS && texts[0].concat().contains(word.as_str()) {
+                return Some(0);
+            }
+            texts.iter().position(|text| text.iter().any(|other| other.starts_with(stem)))
+        };
+        words.iter().filter_map(place).collect()
+    }
+}
+
+pub(super) async fn run(args: Search, client: &Client, out: &Output) -> Outcome {
+    let (kind, text) = (find_kind("package")?, args.words.join(" "));
+    let List::<Package> { items } = parse_answer(&client.list(&collection(&kind, None), JSON).await?)?;
+    let found = select(&items, &text);
+    let mut table = Table::new(&["name", "version", "what"]);
+    let mut entries = Vec::new();
+    for package in found {
+        let (name, spec) = (package.name(), &package.spec);
+        let warnings = [(Verdict::Limited, "(limited) "), (Verdict::WillNotWork, "(will not work) ")];
+        let warning = warnings.into_iter().find(|(verdict, _)| package.has_verdict(*verdict));
+        let what = format!("{}{}", warning.map_or("", |(_, words)| words), spec.summary);
+        table.push(vec![name.to_owned(), spec.version.clone(), what]);
+        entries.push(json!({
+            "name": name, "title": spec.title, "version": spec.version, "summary": spec.summary,
+            "verdict": package.status["verdict"],
+        }));
+    }
+    out.answer(json!({ "items": entries }));
+    if table.is_empty() {
+        out.note(&format!("no app in the Store matches {text:?}; `hearth catalog add` adds more apps"));
+    } else {
+        table.lines(out).iter().for_each(|line| out.line(line));
+        out.note("install one with `hearth install NAME`");
+    }
+    Ok(Exit::Done)
+}
+
+/// The apps that have the most of the words, the best first. An app of several catalogues is listed once.
+fn select<'a>(packages: &'a [Package], text: &str) -> Vec<&'a Package> {
+    let words = words_of(text);
+    let listed = packages.iter().filter(|it| it.annotation(LISTED_AS).is_none_or(|name| name == it.name()));
+    let mut found = Vec::from_iter(listed.map(|package| (package, package.places_of(&words))));
+    let most = found.iter().map(|(_, places)| places.len()).max().unwrap_or(0);
+    found.retain(|(_, places)| text.is_empty() || places.len() == most.max(1));
+    found.sort_by_key(|(it, places)| (it.has_verdict(Verdict::WillNotWork), places.iter().sum::<usize>()));
+    found.into_iter().map(|(package, _)| package).collect()
+}
+
+fn words_of(text: &str) -> Vec<String> {
+    let words = text.split(|letter: char| !letter.is_alphanumeric());
+    words.filter(|word| !word.is_empty()).map(str::to_lowercase).collect()
+}
