@@ -16,6 +16,7 @@ import { useCopies } from '../store/use-copies';
 
 /** A word such as "restart" matches every app, and they must not crowd out the places. */
 const MAX_APPS = 5;
+const MAX_ACTIONS = 8;
 
 export const filterActions: SpotlightFilterFunction = (search, actions) => {
   const found = findByWords(actions as SpotlightActionData[], search, ({ label, keywords = [], description }) => [
@@ -23,7 +24,7 @@ export const filterActions: SpotlightFilterFunction = (search, actions) => {
     [keywords, description].flat().join(' '),
   ]);
   const apps = found.filter(({ keywords }) => [keywords].flat().includes(t.search.appTasks));
-  return search.trim() ? found.filter((action) => apps.indexOf(action) < MAX_APPS) : found;
+  return (search.trim() ? found.filter((action) => apps.indexOf(action) < MAX_APPS) : found).slice(0, MAX_ACTIONS);
 };
 
 /** The folders, and the apps of the Store that the home does not have. */

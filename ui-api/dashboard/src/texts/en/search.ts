@@ -11,7 +11,7 @@ const BOOKS = 'ebooks books library reader kindle';
 const RECIPES = 'recipes cooking meal planner';
 const NOTES = 'notes notebook evernote onenote';
 
-/** Words that people type when they do not know the name. None of them is shown. */
+/** What the search offers, and the words that people type when they do not know a name. Those words are never shown. */
 export const search = {
   /** What an app does and which services it can replace, by its id in `lib/known-apps.ts`. */
   apps: {
@@ -60,20 +60,90 @@ export const search = {
     vaultwarden: PASSWORDS,
     zigbee2mqtt: `${SMART_HOME} zigbee hue tradfri`,
   } as Record<string, string>,
-  /** By the address of the page. */
-  places: {
-    '/disks': 'disk drive storage space usb',
-    '/usage': 'cpu processor memory ram load slow',
-    '/updates': 'upgrade version',
-    '/names': 'domain certificate https ip',
-    '/settings':
-      'updates version restart reboot switch off shut down name time zone language network fixed ip dhcp television tv dlna mail smtp make it safe safety secure security strangers internet firewall hackers',
-    '/advanced': 'machine',
-  } as Record<string, string>,
+  /** The pages, settings and tasks of `pages/shell/palette-destinations.ts`, as they are shown. */
+  labels: {
+    install: 'Install an app',
+    updates: 'Update apps',
+    password: 'Change my password',
+    secondFactor: 'Add a second factor or a passkey',
+    signOut: 'Sign out a browser',
+    colours: 'Choose light or dark colours',
+    language: 'Choose my language',
+    notifications: 'Set up notifications',
+    remote: 'Connect from away from home',
+    upload: 'Upload or download files',
+    links: 'See the links that I have sent',
+    share: 'Share a folder',
+    invite: 'Invite a person',
+    backUp: 'Make a backup',
+    restore: 'Restore from a backup',
+    disks: 'Add, combine or replace disks',
+    problems: 'See what is wrong',
+    activity: 'See what happened',
+    usage: 'Usage',
+    addresses: 'See the addresses of apps',
+    certificate: 'Get the certificate for my devices',
+    domain: 'Use my own domain',
+    reach: 'Choose who can reach the server',
+    updateHearth: 'Update Hearth and the system',
+    power: 'Restart or switch off the server',
+    name: 'Change the server’s name or time zone',
+    network: 'Give the server a fixed address',
+    televisions: 'Show folders on televisions',
+    mail: 'Let apps send mail',
+    machines: 'Add a machine',
+    support: 'Get help',
+    tokens: 'Create a token',
+    advanced: 'Advanced',
+  },
+  /** Other words for each of them. */
+  words: {
+    install: 'store add new compose file link catalogue docker',
+    updates: 'updates upgrade version',
+    password: 'account login passphrase',
+    secondFactor: '2fa mfa otp totp two step verification authentication authenticator fingerprint security recovery',
+    signOut: 'log out logout account profile sessions devices',
+    colours: 'colors theme mode night appearance',
+    language: 'english german french spanish deutsch français español',
+    notifications: 'notify alerts warnings messages push email mail phone ntfy webhook',
+    remote: 'vpn remote access outside travel phone wireguard tailscale tunnel',
+    upload: 'pictures videos documents',
+    links: 'share send public guest revoke',
+    share: 'folders sharing network drive nas smb samba time machine connect permissions',
+    invite: 'people add users family members forgot reset password disable remove',
+    backUp: 'back up backups safety copy usb disk key',
+    restore: 'recover lost earlier versions snapshots',
+    disks: 'storage hard drives hdd ssd usb raid mirror pool format erase encrypt eject free space full',
+    problems: 'health problems errors broken status check',
+    activity: 'activity history changes who changed events logs',
+    usage: 'cpu processor memory ram load slow',
+    addresses: 'url ip ports names',
+    certificate: 'https ssl tls not secure warning',
+    domain: 'dns ddns dyndns internet public publish https',
+    reach: 'make it safe safety secure security strangers internet firewall hackers',
+    updateHearth: 'updates upgrade version firmware security',
+    power: 'reboot shut down shutdown power',
+    name: 'settings preferences options hostname rename timezone clock',
+    network: 'network static ip dhcp lan',
+    televisions: 'tv dlna upnp',
+    mail: 'email smtp',
+    machines: 'machines second computer server join node cluster',
+    support: 'support bundle report bug',
+    tokens: 'tokens api script command line cli',
+    advanced: 'yaml objects expert',
+  },
+  /** Other words for the recycle bin of a folder. */
+  bin: 'trash recycle bin rubbish wastebasket deleted files undelete restore',
   /** What is done on the page of an installed app. */
   appTasks: 'restart stop logs uninstall',
   /** They say nothing about what is wanted. */
   ignored: 'a an and alternative app apps for instead like my of replacement the to',
   inStore: (summary: string) => `In the Store: ${summary}`,
   folder: 'Folder',
+  files: {
+    searching: 'Searching your files…',
+    incomplete: 'Nothing was found, but not every folder could be searched.',
+    more: 'There may be more files',
+    moreHint: 'Search in one folder to see them all.',
+  },
 };

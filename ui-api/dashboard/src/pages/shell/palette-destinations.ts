@@ -1,0 +1,64 @@
+/** The pages, settings and tasks that the search finds, beside the places. Their words are in `texts/en/search.ts`. */
+import { isMember } from '../../api/role';
+import { isHosted } from '../../api/sign-in';
+import { canVisit, paths } from '../../paths';
+import { t } from '../../texts/texts';
+
+type Id = keyof typeof t.search.labels;
+
+/** Of two that fit a search equally well, the earlier one comes first. */
+const PATHS: Record<Id, string> = {
+  install: paths.store,
+  updates: paths.updates,
+  password: paths.account,
+  secondFactor: paths.account,
+  signOut: paths.account,
+  colours: paths.account,
+  language: paths.account,
+  notifications: paths.notifications,
+  remote: paths.remote,
+  upload: paths.files,
+  links: paths.links,
+  share: paths.shares,
+  invite: paths.people,
+  backUp: paths.backups,
+  restore: paths.backups,
+  disks: paths.disks,
+  problems: paths.health,
+  activity: paths.activity,
+  usage: paths.usage,
+  addresses: paths.addresses,
+  certificate: paths.addresses,
+  domain: paths.addresses,
+  reach: paths.reach,
+  updateHearth: paths.settings,
+  power: paths.settings,
+  name: paths.settings,
+  network: paths.settings,
+  televisions: paths.settings,
+  mail: paths.settings,
+  machines: paths.machines,
+  support: paths.support,
+  tokens: paths.tokens,
+  advanced: paths.advanced,
+};
+
+/** Members may visit the page, but it does not offer them this. */
+const FOR_ADMINS: Id[] = ['domain', 'reach'];
+/** A rented server does not have these. */
+const AT_HOME: Id[] = ['upload', 'links', 'share', 'certificate', 'reach', 'network', 'televisions'];
+
+export interface Destination {
+  id: Id;
+  path: string;
+  label: string;
+  keywords: string;
+}
+
+/** Those that the signed-in person may use. */
+export function listDestinations(): Destination[] {
+  return (Object.keys(PATHS) as Id[])
+    .filter((id) => canVisit(PATHS[id]))
+    .filter((id) => !(isMember() && FOR_ADMINS.includes(id)) && !(isHosted() && AT_HOME.includes(id)))
+    .map((id) => ({ id, path: PATHS[id], label: t.search.labels[id], keywords: t.search.words[id] }));
+}
