@@ -6,6 +6,7 @@ mod backends;
 mod client;
 pub mod joining;
 pub mod mirror;
+pub mod outages;
 
 pub use backends::{CHANGE_PATH, READ_PATH, RELAY_PATH, UNPACK_PATH, UPLOAD_PATH};
 pub use client::{Client, Link, send_over};

@@ -15,6 +15,7 @@ use hearth_controllers::network::route::PROXY;
 use hearth_docker::Docker;
 use hearth_docker::system::{ServerContainer, ServerState};
 use hearth_kinds::SYSTEM;
+use tokio::sync::Notify;
 
 use crate::{Config, probe};
 
@@ -42,6 +43,8 @@ pub(crate) const STOP_GRACE: Duration = Duration::from_secs(15);
 #[derive(Default)]
 pub struct Launcher {
     images: Mutex<Option<ImageIds>>,
+    /// Notified after each attempt, whether it has worked or not.
+    pub(crate) reconciled: Notify,
 }
 
 impl Launcher {
@@ -60,6 +63,7 @@ impl Launcher {
         let mut reported = String::new();
         loop {
             let Err(error) = self.watch(config, &mut resolver, &mut reported).await;
+            self.reconciled.notify_one();
             let message = format!("{error:#}");
             if message != reported {
                 tracing::warn!(error = message, "cannot launch the server; retrying");
@@ -89,6 +93,7 @@ impl Launcher {
                 event.ok_or_else(|| BackendError::Unavailable("Docker has stopped".into()))??;
             }
             interval = self.reconcile(&docker, config, resolver).await?;
+            self.reconciled.notify_one();
             reported.clear();
         }
     }

@@ -12,6 +12,7 @@ pub mod disk;
 pub mod gate;
 pub mod joined;
 pub mod membership;
+mod outage;
 pub mod peer;
 pub mod ports;
 pub mod reply;

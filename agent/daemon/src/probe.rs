@@ -1,6 +1,7 @@
 //! Asks an HTTP server on a UNIX socket whether it is alive.
 
 use std::fs::File;
+use std::io;
 use std::os::fd::AsRawFd;
 use std::os::unix::fs::FileTypeExt;
 use std::path::Path;
@@ -27,8 +28,24 @@ pub(crate) async fn status(socket: &Path, path: &str) -> Option<u16> {
 
 /// Like [`status`], for a socket that the server could replace with a link to any other one of the machine.
 pub(crate) async fn status_without_link(socket: &Path, path: &str) -> Option<u16> {
+    let file = open_without_link(socket)?;
+    status(Path::new(&format!("/proc/self/fd/{}", file.as_raw_fd())), path).await
+}
+
+/// Whether a process has this socket, even if it is too busy to answer. No link is followed, and nothing is sent.
+pub(crate) async fn is_listening(socket: &Path) -> bool {
+    let Some(file) = open_without_link(socket) else { return false };
+    let path = format!("/proc/self/fd/{}", file.as_raw_fd());
+    !UnixStream::connect(path).await.is_err_and(|error| is_absent(&error))
+}
+
+/// Whether a failed connection shows that nobody listens.
+pub(crate) fn is_absent(error: &io::Error) -> bool {
+    matches!(error.kind(), io::ErrorKind::NotFound | io::ErrorKind::ConnectionRefused)
+}
+
+fn open_without_link(socket: &Path) -> Option<File> {
     let flags = OFlags::PATH | OFlags::NOFOLLOW | OFlags::CLOEXEC;
     let file = File::from(rustix::fs::open(socket, flags, Mode::empty()).ok()?);
-    file.metadata().ok().filter(|found| found.file_type().is_socket())?;
-    status(Path::new(&format!("/proc/self/fd/{}", file.as_raw_fd())), path).await
+    file.metadata().is_ok_and(|found| found.file_type().is_socket()).then_some(file)
 }

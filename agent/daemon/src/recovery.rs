@@ -95,13 +95,13 @@ async fn keep_socket(proxy_data: &Path, data_dir: &Path) {
 }
 
 /// The socket on which the proxy expects the server. The server creates its own again once this one is closed.
-struct BorrowedSocket {
+pub(crate) struct BorrowedSocket {
     path: PathBuf,
     inode: u64,
 }
 
 impl BorrowedSocket {
-    fn bind(proxy_data: &Path) -> io::Result<(UnixListener, Self)> {
+    pub(crate) fn bind(proxy_data: &Path) -> io::Result<(UnixListener, Self)> {
         // The mode is set in root's directory, where the server cannot put a link in the socket's place.
         let (staged, path) = (proxy_data.join("page.sock"), proxy_data.join("run/api.sock"));
         let _ = fs::remove_file(&staged);
@@ -112,7 +112,7 @@ impl BorrowedSocket {
         Ok((listener, Self { path, inode }))
     }
 
-    async fn replaced(&self) {
+    pub(crate) async fn replaced(&self) {
         while self.path.symlink_metadata().is_ok_and(|found| found.ino() == self.inode) {
             sleep(RETRY_INTERVAL).await;
         }

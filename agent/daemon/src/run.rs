@@ -73,7 +73,8 @@ async fn serve(config: Config) -> anyhow::Result<()> {
         let (agent, stop) = (agent.clone(), stop.clone());
         tasks.spawn(async move {
             let resolver = ServerResolver::new(&*agent.backends.interfaces, &agent.store);
-            stop.run_until_cancelled(Box::pin(agent.launcher.run(&agent.config, resolver))).await;
+            let launcher = Box::pin(agent.launcher.run(&agent.config, resolver));
+            stop.run_until_cancelled(futures::future::join(launcher, crate::outage::run(&agent))).await;
         });
     }
     if agent.link.is_joined() {

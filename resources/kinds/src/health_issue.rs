@@ -86,6 +86,33 @@ pub struct HealthIssueStatus {
     /// How often it has returned less than a day after it ended.
     #[serde(default)]
     pub recurrences: i32,
+    /// Time at which it last returned, if that was less than a day after it ended.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
+    pub returned_at: Option<Time>,
+    /// The times that it lasted before, the oldest first: at most 10, of the 7 days before it last returned.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub earlier: Vec<PastOccurrence>,
+}
+
+/// A time for which an issue lasted, before it returned.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
+pub struct PastOccurrence {
+    /// What was wrong, in one sentence.
+    #[serde(flatten, with = "field::title", default)]
+    #[schemars(!flatten, with = "Text")]
+    pub title: Text,
+    /// The objects that suffered from it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub affects: Vec<ObjectRef>,
+    /// Time at which it began.
+    #[schemars(with = "hearth_meta::schema_types::DateTime")]
+    pub since: Time,
+    /// Time at which it ended.
+    #[schemars(with = "hearth_meta::schema_types::DateTime")]
+    pub resolved_at: Time,
 }
 
 /// How bad an issue is, the mildest first.
@@ -124,6 +151,13 @@ impl HealthIssueStatus {
     /// The names of checks are in lower case, and those of root causes are not.
     pub fn is_of_check(&self) -> bool {
         self.check.starts_with(|first: char| first.is_ascii_lowercase())
+    }
+
+    /// Its message, unless that is the raw error of a download or of a service, which the title says in plain words.
+    pub fn plain_message(&self) -> Option<&Text> {
+        const RAW: [&str; 5] =
+            ["ImagePullFailed", "ImageUnknown", "DockerUnavailable", "NamesUnavailable", "SambaNotAnswering"];
+        self.common.message.as_ref().filter(|_| !RAW.contains(&self.check.as_str()))
     }
 
     pub fn is_open(&self) -> bool {

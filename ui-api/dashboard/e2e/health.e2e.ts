@@ -5,6 +5,7 @@ import type { AddressInfo } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { expectAccessible } from './accessibility';
 import { expect, heading, test } from './browser';
+import { webApp } from './server';
 
 const FAILING_DRIVE = {
   id: 'naa.5000',
@@ -67,6 +68,39 @@ test('a failing drive is on Home until it is snoozed', { tag: '@long' }, async (
   await page.goto('/health');
   await page.getByRole('button', { name: 'Show it again' }).click();
   await expect(heading(page)).toHaveText('Two things need you.');
+});
+
+test('Activity tells the beginning of a problem, and its end after a restart', { tag: '@long' }, async ({
+  ownHome,
+}) => {
+  test.setTimeout(5 * 60_000);
+  const { page, server } = await ownHome({ machine: { readings: { drives: [FAILING_DRIVE] } } });
+  const expectProblem = (text: RegExp) =>
+    expect(async () => {
+      // It makes the server check the machine now.
+      await server.cli('doctor').catch(() => undefined);
+      await page.goto('/activity');
+      await page.getByLabel('Problems').check();
+      await expect(page.getByRole('main').getByRole('listitem').filter({ hasText: text })).toBeVisible();
+    }).toPass({ timeout: 120_000 });
+  await expectProblem(/A drive is about to fail.*This is not solved yet/);
+  await server.editMachine((machine) => Object.assign(machine.readings.drives[0], { health: 'Good' }));
+  await expectProblem(/Solved after .*: A drive is about to fail/);
+  await expectProblem(/(?<!: )A drive is about to fail$/);
+  await expectAccessible(page);
+});
+
+test('Activity has sentences, and an open tab names the cause of an outage', async ({ ownHome }) => {
+  const { page, server } = await ownHome({ manifests: webApp('notes') });
+  await page.goto('/activity');
+  await expect(page.getByRole('link', { name: /^\w+ installed Notes$/ })).toBeVisible();
+  // The simulated machine has no agent, so this is its answer.
+  await page.route('**/healthz', (route) =>
+    route.fulfill({ status: 502, headers: { 'Hearth-Outage': 'DockerStopped' } }),
+  );
+  await server.kill();
+  await expect(page.getByRole('status').filter({ hasText: 'Reconnecting' })).toContainText('Docker is not running.');
+  await expect(page.getByRole('main')).toContainText('sudo systemctl start docker');
 });
 
 test('Home leads to the usage of the machine and of an app', async ({ page }) => {

@@ -102,9 +102,7 @@ test('a token is shown once, and works until it is revoked', async ({ page }) =>
   await expect(page.getByRole('row', { name: /script/ })).toBeHidden();
   await expect.poll(status).toBe(401);
   await link(page, 'Activity').click();
-  await expect(page.getByRole('listitem').filter({ hasText: 'Token script' }).first()).toContainText(
-    'Admin removed it',
-  );
+  await expect(page.getByText('Admin removed the token script')).toBeVisible();
 });
 
 test('a forged bundle offers no links, and can always be closed', { tag: '@long' }, async ({ page }) => {

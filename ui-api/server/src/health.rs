@@ -1,23 +1,29 @@
 //! The one list of what is wrong: the HealthIssues.
 //!
 //! `monitor` samples the root causes and the checks of [`crate::diagnose`]. `sources` says which of their results are
-//! issues, and `ledger` when one begins and ends.
+//! issues, and `ledger` when one begins and ends. `problems` lists those times for Activity.
 //!
 //! The list is in memory, and the objects are its copy. A disk that is full or read-only is the issue that matters most,
 //! and it must be shown and sent although the store cannot be written.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
+use hearth_agent_client::outages;
+use hearth_api::problems::ProblemPeriod;
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::{HealthIssue, HealthIssueSpec, HealthIssueStatus};
+use hearth_meta::Timestamp;
 use tokio::sync::Notify;
 
 mod ledger;
 mod monitor;
+mod problems;
 mod sources;
 
 pub(crate) use monitor::Monitor;
+pub(crate) use problems::Reader;
 
 /// The issues that last, and those that have ended in the last days. Clones share them.
 #[derive(Clone, Default)]
@@ -26,6 +32,8 @@ pub struct Issues {
     /// The issues whose snooze has ended, but is still in the store.
     woken: Arc<Mutex<BTreeSet<String>>>,
     check_request: Arc<Notify>,
+    /// The agent's record of the times in which the server did not run.
+    outage_file: Option<PathBuf>,
 }
 
 impl Issues {
@@ -36,6 +44,24 @@ impl Issues {
             |object: &Object| object.typed::<HealthIssue>().ok()?.status.filter(|it| it.since.is_some());
         let by_name = stored.iter().filter_map(|it| Some((it.name().to_owned(), status(it)?))).collect();
         Self { by_name: Arc::new(Mutex::new(by_name)), ..Self::default() }
+    }
+
+    pub(crate) fn with_agent(self, socket: Option<&Path>) -> Self {
+        Self { outage_file: socket.map(|socket| socket.with_file_name(outages::FILE_NAME)), ..self }
+    }
+
+    /// The one that began last is first.
+    pub(crate) fn list_problems(&self, reader: &Reader<'_>, now: Timestamp) -> Vec<ProblemPeriod> {
+        let issues = self.lock().clone();
+        let mut periods =
+            Vec::from_iter(issues.iter().flat_map(|(name, issue)| problems::of_issue(name, issue, reader)));
+        match self.outage_file.as_deref().map(outages::load) {
+            Some(Ok(all)) => periods.extend(all.iter().filter_map(|outage| problems::of_outage(outage, now))),
+            Some(Err(error)) => tracing::warn!(%error, "cannot read the agent's record of outages"),
+            None => {}
+        }
+        periods.sort_by_cached_key(|period| std::cmp::Reverse(period.since.parse::<Timestamp>().ok()));
+        periods
     }
 
     /// Each has a snooze only while that lasts.

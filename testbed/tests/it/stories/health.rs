@@ -92,6 +92,9 @@ fn fake_failing_drive_is_sent_once_across_restarts() {
         until(server, "the end is reported", || webhook.titles().len() > 1).await;
         assert_eq!(webhook.titles(), ["A drive is about to fail", "Solved: A drive is about to fail"]);
         assert!(server.cli(&["health", "--all"]).await.contains("Solved:\n  A drive is about to fail"));
+        let problems = server.cli(&["history", "--problems"]).await;
+        assert_eq!(problems.matches("A drive is about to fail\n    began ").count(), 1, "{problems}");
+        assert!(problems.contains("solved after "), "{problems}");
     });
 }
 

@@ -1,12 +1,17 @@
 //! Errors of the API client, and their exit codes and hints.
 
 use std::error::Error;
+use std::path::Path;
 use std::time::Duration;
 
+use hearth_agent_client::outages::{self, Cause};
 use hearth_meta::Problem;
 use hearth_server::installation::Installation;
 
 use crate::exit::{Exit, Failure};
+
+/// The runtime directory of the package's agent.
+const AGENT_RUN_DIR: &str = "/run/hearth";
 
 /// Why a request failed.
 #[derive(Debug)]
@@ -72,6 +77,9 @@ impl From<ClientError> for Failure {
                 );
                 Self::new(Exit::Unreachable, message).hint(advice(&address, Installation::of_machine()))
             }
+            ClientError::Unreachable { address, .. } if let Some(cause) = find_outage(&address) => {
+                explain(cause)
+            }
             ClientError::Unreachable { address, cause } => {
                 Self::new(Exit::Unreachable, format!("cannot reach the server at {address}: {cause}"))
                     .hint(advice(&address, Installation::of_machine()))
@@ -81,11 +89,25 @@ impl From<ClientError> for Failure {
     }
 }
 
+fn is_local(address: &str) -> bool {
+    ["unix://", "://127.", "://localhost:", "://[::1]"].iter().any(|part| address.contains(part))
+}
+
+/// What the agent of this machine says on its page.
+fn find_outage(address: &str) -> Option<Cause> {
+    let file = is_local(address).then(|| Path::new(AGENT_RUN_DIR).join(outages::FILE_NAME))?;
+    outages::find_current(&outages::load(&file).ok()?)
+}
+
+fn explain(cause: Cause) -> Failure {
+    let commands = cause.commands().iter().map(|command| format!("{}: `{}`", command.purpose, command.line));
+    Failure::new(Exit::Unreachable, format!("cannot reach the server: {}", cause.title()))
+        .hint(Vec::from_iter(commands).join("; "))
+}
+
 /// What to do about a server that does not answer. How another machine starts it is unknown here.
 fn advice(address: &str, installation: Installation) -> String {
-    let is_local =
-        ["unix://", "://127.", "://localhost:", "://[::1]"].iter().any(|part| address.contains(part));
-    let first = match is_local {
+    let first = match is_local(address) {
         true => format!(
             "start it with `{}`; if it does not answer then, run `{}`",
             installation.start_command(),

@@ -56,12 +56,31 @@ pub(super) async fn run(args: Doctor, connection: &ConnectionOptions<'_>, out: &
     match args.output {
         Some(OutputFormat::Json) => out.json(&with_former_names(json!(Report::from(checks.clone())), DOCTOR)),
         None => {
-            lines(&checks, out).iter().for_each(|line| out.line(line));
-            out.note(&totals(&checks));
+            let shown = Vec::from_iter(checks.iter().filter(|check| !is_repeated(check, &checks)).cloned());
+            lines(&shown, out).iter().for_each(|line| out.line(line));
+            out.note(&totals(&shown));
         }
     }
     let failed = checks.iter().any(|check| check.status == CheckStatus::Failure);
     Ok(if failed { Exit::Differs } else { Exit::Done })
+}
+
+/// Whether another check names the same cause.
+fn is_repeated(check: &Check, all: &[Check]) -> bool {
+    let better: &[&str] = match (check.name.as_str(), check.subject.as_str()) {
+        _ if check.status != CheckStatus::Warning => &[],
+        // It quotes the last error of each controller, which is the message of an object.
+        ("controllers", _) => &["objects"],
+        ("issue", "docker-unavailable") => &["docker"],
+        ("issue", "proxy-down") => &["proxy", "edge"],
+        ("issue", "names-unavailable") => &["names"],
+        ("issue", "agent-unavailable") => &["agent"],
+        ("issue", "disk-full") => &["disk"],
+        _ => &[],
+    };
+    all.iter().any(|other| {
+        other.status != CheckStatus::Ok && other.node == check.node && better.contains(&other.name.as_str())
+    })
 }
 
 /// A joined machine has no store and no certificates, so it must get no advice to restore them.

@@ -1,9 +1,12 @@
-//! `hearth history`: who changed the spec of an object, or of any object, when and how.
+//! `hearth history`: who changed the spec of an object, or of any object, when and how; or when problems began and ended.
 
 use clap::Args;
+use hearth_api::problems::ProblemHistory;
+use hearth_meta::Timestamp;
 use serde_json::{Value, json};
 
-use crate::client::Client;
+use super::why::name_of;
+use crate::client::{Client, parse_answer};
 use crate::complete;
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::table::age;
@@ -16,7 +19,7 @@ const MAX_DIFFERENCES: usize = 5;
 /// Show who changed an object or anything at all, when and how, newest first.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Examples:\n  hearth history\n  hearth history app/photos\n  hearth history app/photos --full"
+    after_help = "Examples:\n  hearth history\n  hearth history app/photos\n  hearth history app/photos --full\n  hearth history --problems"
 )]
 pub(super) struct History {
     /// Name of an app, or any object as KIND/NAME; it may be deleted already [default: all objects in all namespaces that you may read].
@@ -28,6 +31,9 @@ pub(super) struct History {
     /// Also show the changes by controllers, without an object.
     #[arg(long, conflicts_with = "object")]
     controllers: bool,
+    /// Instead, show when each problem of the last 7 days began and ended.
+    #[arg(long, conflicts_with_all = ["object", "limit", "controllers", "full"])]
+    problems: bool,
     /// Show all fields of every change.
     #[arg(long)]
     full: bool,
@@ -41,6 +47,9 @@ fn is_json(text: &str) -> Result<bool, String> {
 }
 
 pub(super) async fn run(args: History, client: &Client, out: &Output) -> Outcome {
+    if args.problems {
+        return print_problems(&args, client, out).await;
+    }
     let (rows, has_more) = if args.object.is_empty() {
         latest_rows(&args, client).await?
     } else {
@@ -66,6 +75,31 @@ pub(super) async fn run(args: History, client: &Client, out: &Output) -> Outcome
     }
     if has_more {
         out.note("there are older changes; show more with --limit COUNT");
+    }
+    Ok(Exit::Done)
+}
+
+async fn print_problems(args: &History, client: &Client, out: &Output) -> Outcome {
+    let answer = client.get("/hearth/v1/problems").await?;
+    if args.output == Some(true) {
+        out.json(&answer);
+        return Ok(Exit::Done);
+    }
+    let ProblemHistory { items } = parse_answer(&answer)?;
+    if items.is_empty() {
+        out.note("there was no problem in the last 7 days");
+    }
+    for problem in items {
+        let since = problem.since.as_str();
+        let end = problem.resolved_at.as_deref().and_then(|end| end.parse::<Timestamp>().ok());
+        let state = end
+            .map_or_else(|| "not solved yet".to_owned(), |end| format!("solved after {}", age(since, end)));
+        out.line(&paint(Style::Bold, &problem.title));
+        out.line(&format!("    began {} ago, {state}", age(since, client.now())));
+        if !problem.affects.is_empty() {
+            let names = Vec::from_iter(problem.affects.iter().map(name_of)).join(", ");
+            out.wrap(&format!("affects {names}"), 4).iter().for_each(|line| out.line(&format!("    {line}")));
+        }
     }
     Ok(Exit::Done)
 }

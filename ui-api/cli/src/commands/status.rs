@@ -6,7 +6,7 @@ use clap::Args;
 use hearth_api::doctor::{Check, CheckStatus};
 use hearth_api::overview::{Issue, Overview};
 use hearth_api::safety::{Rating, Safety};
-use hearth_meta::Summary;
+use hearth_meta::{Reason, Summary};
 use hearth_server::diagnose::overview;
 use hearth_server::resource::namespace_flag;
 use serde_json::{Value, json};
@@ -23,6 +23,10 @@ use crate::wait::{current_summary, status_text};
 
 const MAX_LISTED: usize = 8;
 const MAX_CAUSES: usize = 4;
+/// Also in a pipe or a wide terminal. `hearth why` has the whole message.
+const MAX_LINE_WIDTH: usize = 140;
+/// A shorter message could be part of another by chance.
+const MIN_SHARED_LENGTH: usize = 20;
 /// Checks that are shown even if they pass: free disk space and the age of the last copy of the store.
 const ALWAYS_SHOWN: [&str; 2] = ["disk", "copies"];
 
@@ -126,6 +130,16 @@ async fn print_updates(client: &Client, out: &Output) -> Result<(), Failure> {
         entry
     };
     out.add_fields(json!({ "apps": Vec::from_iter(apps.clone().map(entry)) }));
+    let stopped = apps.clone().filter(|app| app["status"]["reason"] == Reason::Stopped.as_str());
+    let stopped = Vec::from_iter(
+        stopped
+            .filter_map(Target::from_object)
+            .map(|app| format!("{app}{}", app.namespace_flag(client.namespace()))),
+    );
+    if !stopped.is_empty() {
+        out.line("");
+        out.wrap(&format!("Stopped: {}", stopped.join(", ")), 0).iter().for_each(|line| out.line(line));
+    }
     let reminders = apps.clone().filter_map(|app| confirm_setup::reminder(app, client.namespace()));
     section("Waiting for their setup:", reminders.collect(), out);
     let mut lines: Vec<String> =
@@ -232,16 +246,36 @@ pub(super) fn lines(unhealthy: &[UnhealthyObject], out: &Output) -> Vec<String> 
         format!("{}{namespace_flag}", entry.target)
     };
     let widest = unhealthy.iter().map(|entry| display_width(&name(entry))).max().unwrap_or(0);
-    let format_entry = |entry: &UnhealthyObject| {
-        let name = name(entry);
-        let line =
-            format!("{name}{}  {}", " ".repeat(widest - display_width(&name)), state_of(out, &entry.object));
-        match out.width() {
-            Some(width) if display_width(&line) + 2 > width => {
-                out.cut(&crate::output::strip_colors(&line), width.saturating_sub(2))
-            }
-            _ => line,
+    let width = out.width().map_or(MAX_LINE_WIDTH, |width| width.min(MAX_LINE_WIDTH));
+    let format_entry = |(index, entry): (usize, &UnhealthyObject)| {
+        let mut object = entry.object.clone();
+        if let Some(origin) = find_origin(unhealthy, index) {
+            let is_equal = message_of(origin) == message_of(entry);
+            let relation = if is_equal { "like" } else { "because of" };
+            object["status"]["message"] = format!("{relation} {}", origin.target).into();
         }
+        let name = name(entry);
+        let line = format!("{name}{}  {}", " ".repeat(widest - display_width(&name)), state_of(out, &object));
+        if display_width(&line) + 2 > width {
+            return out.cut(&crate::output::strip_colors(&line), width.saturating_sub(2));
+        }
+        line
     };
-    unhealthy.iter().map(format_entry).collect()
+    unhealthy.iter().enumerate().map(format_entry).collect()
+}
+
+fn message_of(entry: &UnhealthyObject) -> &str {
+    entry.object["status"]["message"].as_str().unwrap_or_default()
+}
+
+/// The listed object whose message this one repeats. This only shortens what is printed.
+fn find_origin(unhealthy: &[UnhealthyObject], index: usize) -> Option<&UnhealthyObject> {
+    let message = message_of(&unhealthy[index]);
+    let listed = unhealthy.iter().enumerate().take(MAX_LISTED);
+    let (position, origin) = listed
+        .filter(|(_, other)| {
+            message_of(other).len() >= MIN_SHARED_LENGTH && message.contains(message_of(other))
+        })
+        .min_by_key(|(_, other)| message_of(other).len())?;
+    (position != index).then_some(origin)
 }

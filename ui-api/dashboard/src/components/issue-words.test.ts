@@ -2,7 +2,7 @@ import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
 import type { Overview } from '../api/overview';
 import { t } from '../texts/texts';
-import { describeNews } from './issue-words';
+import { describeNews, issueDetail } from './issue-words';
 
 const lines = readFileSync(`${import.meta.dirname}/../../e2e/reasons.jsonl`, 'utf8')
   .trim()
@@ -31,4 +31,14 @@ test.each([
   ['ServerPaused', 'InSync', ['Solved: All repairs are paused']],
 ])('from %s to %s is announced as %j', (before, after, news) => {
   expect(describeNews(example(before), example(after))).toEqual(news);
+});
+
+test('a missing disk names what it affects once, and not itself', () => {
+  const subject = (kind: string, name: string) => ({ object: { kind, name }, chain: [] });
+  const affected = [subject('Disk', 'safe'), subject('App', 'music'), subject('Share', 'music')];
+  const details = example('DiskMissing').issues.map((issue) => {
+    const cause = { object: { kind: 'Disk', name: 'safe' }, summary: null, reason: null };
+    return issueDetail({ ...issue, cause, affected });
+  });
+  expect(details).toEqual([expect.stringMatching(/^It affects Music\. /)]);
 });

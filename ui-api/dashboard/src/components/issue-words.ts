@@ -130,10 +130,12 @@ export function issueFact(issue: Issue): string | undefined {
 /** The line below the title. */
 export function issueDetail(issue: Issue): string {
   const items = issue.params.items?.split(/,\s*/).filter(Boolean);
-  const names = items?.map(itemName) ?? issue.affected.map(subjectName);
+  // A folder and its share have one name, and a disk does not affect itself.
+  const others = issue.affected.filter(({ object }) => object.kind !== 'Disk' || object.name !== findDisk(issue));
+  const names = [...new Set(items?.map(itemName) ?? others.map(subjectName))];
   const detail = issueFact(issue) ?? issueAdvice(issue);
   // Most titles name the first one.
-  const isUnnamed = issue.isMachineWide || items || findBackupCheck(issue);
+  const isUnnamed = issue.isMachineWide || items || findBackupCheck(issue) || issue.cause?.object.kind === 'Disk';
   return names.length > (isUnnamed ? 0 : 1) ? `${t.issues.affects(list(names))} ${detail}` : detail;
 }
 

@@ -135,7 +135,7 @@ fn member_rules(namespace: &str) -> Vec<Rule> {
 fn overview_rule() -> Rule {
     Rule {
         verbs: vec!["get"],
-        paths: vec![crate::paths::OVERVIEW, crate::paths::SHARE_CONNECTIONS],
+        paths: vec![crate::paths::OVERVIEW, crate::paths::PROBLEMS, crate::paths::SHARE_CONNECTIONS],
         ..Rule::default()
     }
 }

@@ -105,7 +105,8 @@ pub fn summarize(objects: &Objects, server: &ServerConditions, caller: &Caller) 
     let mut issues = merge_consequences(issues);
     issues.iter_mut().for_each(|issue| issue.title = title::of(issue));
     records::join(&mut issues, &server.open_issues, objects, caller);
-    issues.sort_by_key(|issue| (issue.is_snoozed(), issue.severity, !issue.is_machine_wide));
+    issues
+        .sort_by_key(|issue| (issue.is_snoozed(), !is_urgent(issue), issue.severity, !issue.is_machine_wide));
     Overview {
         sentence: sentence(objects, &issues, &work),
         issues,
@@ -114,6 +115,17 @@ pub fn summarize(objects: &Objects, server: &ServerConditions, caller: &Caller) 
         shortcuts: Vec::new(),
         tile_order: Vec::new(),
         app_requests: Vec::new(),
+    }
+}
+
+/// A machine that does not work, and data that is missing or in danger, matter more than an app that has failed.
+fn is_urgent(issue: &Issue) -> bool {
+    use Reason as R;
+    match issue.reason {
+        Diagnosis::Status(R::DiskMissing | R::FolderMissing | R::DataMissing) => true,
+        Diagnosis::Status(R::MirrorDegraded | R::MirrorFailing | R::MirrorDamaged) => true,
+        Diagnosis::Status(R::DiskFull) => issue.severity != Severity::Degraded,
+        _ => issue.is_machine_wide && issue.severity == Severity::Failed,
     }
 }
 

@@ -4,11 +4,13 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use hearth_kinds::HealthIssueStatus;
+use hearth_kinds::health_issue::PastOccurrence;
 use hearth_meta::{SignedDuration, Time, Timestamp};
 
 use super::sources::{Finding, Sample};
 
-const KEEP_RESOLVED: SignedDuration = SignedDuration::from_hours(7 * 24);
+pub(super) const KEEP_RESOLVED: SignedDuration = SignedDuration::from_hours(7 * 24);
+const MAX_PAST_OCCURRENCES: usize = 10;
 /// An issue that returns within this time is the same trouble.
 const RECURRENCE_TIME: SignedDuration = SignedDuration::from_hours(24);
 /// So many crashes are an issue, if none is longer than the time after the one before.
@@ -82,13 +84,32 @@ fn continue_from(
     found: HealthIssueStatus,
     found_at: Timestamp,
 ) -> (HealthIssueStatus, bool) {
+    let earlier = known.map(|known| past_occurrences(known, found_at)).unwrap_or_default();
+    let found = HealthIssueStatus { earlier, ..found };
     let is_recent = |end: &Time| found_at.duration_since(end.0) < RECURRENCE_TIME;
     let Some(known) = known.filter(|known| known.resolved_at.as_ref().is_none_or(is_recent)) else {
         return (HealthIssueStatus { since: Some(Time(found_at)), ..found }, true);
     };
     let is_news = found.severity > known.severity || found.check != known.check && found.needs_person();
     let recurrences = known.recurrences.saturating_add((!known.is_open()).into());
-    (HealthIssueStatus { since: known.since.clone(), recurrences, ..found }, is_news)
+    let returned_at = if known.is_open() { known.returned_at.clone() } else { Some(Time(found_at)) };
+    (HealthIssueStatus { since: known.since.clone(), recurrences, returned_at, ..found }, is_news)
+}
+
+/// Those that it has, and its last one if that has ended.
+fn past_occurrences(known: &HealthIssueStatus, now: Timestamp) -> Vec<PastOccurrence> {
+    let mut all = known.earlier.clone();
+    let since = known.returned_at.clone().or_else(|| known.since.clone());
+    if let (Some(since), Some(resolved_at)) = (since, known.resolved_at.clone()) {
+        all.retain(|past| now.duration_since(past.resolved_at.0) < KEEP_RESOLVED);
+        all.push(PastOccurrence {
+            title: known.title.clone(),
+            affects: known.affects.clone(),
+            since,
+            resolved_at,
+        });
+    }
+    all.split_off(all.len().saturating_sub(MAX_PAST_OCCURRENCES))
 }
 
 #[cfg(test)]
@@ -148,6 +169,22 @@ mod tests {
         fn clears(&self, _: &str, _: &HealthIssueStatus) -> bool {
             true
         }
+    }
+
+    #[test]
+    fn each_return_keeps_the_time_before_it() {
+        let (mut ledger, mut issues) = (Ledger::default(), BTreeMap::new());
+        // The second time is within a day of the first, and the third is not.
+        for hour in 0..60_u64 {
+            let is_bad = [1, 2, 5, 6, 50, 51].contains(&hour);
+            let now = Timestamp::from_second((hour * 3600).cast_signed()).unwrap();
+            ledger.apply(&mut issues, &Crash(is_bad), (Duration::from_secs(hour * 3600), now));
+        }
+        let hour = |time: &hearth_meta::Time| time.0.as_second() / 3600;
+        let issue = &issues["app"];
+        let earlier =
+            Vec::from_iter(issue.earlier.iter().map(|past| (hour(&past.since), hour(&past.resolved_at))));
+        assert_eq!((earlier, issue.since.as_ref().map(hour)), (vec![(1, 3), (5, 7)], Some(50)));
     }
 
     #[test]

@@ -40,7 +40,7 @@ pub(super) async fn diagnose(Authorized(access): Authorized) -> Json<Report> {
 /// The other issues are among the checks already.
 fn check_of_cause(issue: &HealthIssue) -> Option<Check> {
     let status = issue.status.as_ref().filter(|status| !status.is_of_check())?;
-    let message = Text::join([&status.title].into_iter().chain(&status.common.message).cloned(), ": ");
+    let message = Text::join([&status.title].into_iter().chain(status.plain_message()).cloned(), ": ");
     Some(Check::warning("issue", message, status.advice.clone()).about(issue.metadata.name.as_deref()?))
 }
 

@@ -1,4 +1,4 @@
-//! Serves the overview of [`crate::diagnose::overview`], once or whenever it changes.
+//! Serves the overview of [`crate::diagnose::overview`], once or whenever it changes, and the problems of the last days.
 
 use std::time::Duration;
 
@@ -6,14 +6,16 @@ use axum::{Extension, Json};
 use futures::{FutureExt, Stream, stream};
 use hearth_agent_client::mirror::Mirror;
 use hearth_api::overview::Overview;
+use hearth_api::problems::ProblemHistory;
 use hearth_engine::store::Watch;
 use hearth_engine::{Query, Store};
-use hearth_wire::Caller;
+use hearth_meta::{ObjectRef, Timestamp};
+use hearth_wire::{AccessRequest, Caller};
 use serde_json::{Value, json};
 
 use super::state::Authorized;
 use crate::diagnose::overview::read;
-use crate::health::Issues;
+use crate::health::{Issues, Reader};
 
 /// A change moves from object to object. This saves most of the states in between.
 const SETTLE_TIME: Duration = Duration::from_millis(50);
@@ -27,6 +29,25 @@ pub(super) async fn show(
 ) -> Json<Overview> {
     let (store, state) = (access.store(), access.state());
     Json(read(store, state.mirror(), state.issues.list_open(store), &caller))
+}
+
+/// `GET /hearth/v1/problems`
+pub(super) async fn list_problems(
+    Authorized(access): Authorized,
+    Extension(caller): Extension<Caller>,
+) -> Json<ProblemHistory> {
+    let store = access.store();
+    let could_read = |object: &ObjectRef, at: Timestamp| {
+        let namespace = object.namespace.as_deref().unwrap_or_default();
+        let request = store
+            .kind(&object.kind)
+            .map(|kind| AccessRequest::for_kind("get", kind, namespace, &object.name));
+        request.is_some_and(|request| caller.is_allowed(&request)) && store.can_see_past(namespace, at)
+    };
+    let is_admin =
+        caller.is_allowed(&AccessRequest::resource("list", ("hearth.dev", "healthissues", ""), "", ""));
+    let reader = if is_admin { Reader::Admin } else { Reader::Other(&could_read) };
+    Json(ProblemHistory { items: access.state().issues.list_problems(&reader, store.clock().now()) })
 }
 
 /// The current overview, and then every different one, until the store closes.

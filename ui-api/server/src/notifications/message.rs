@@ -1,5 +1,7 @@
 //! The words of a notification. As JSON it is the body of a webhook, so its fields are only ever added to.
 
+use std::collections::BTreeSet;
+
 use hearth_engine::controller::spec_hash;
 use hearth_kinds::HealthIssueStatus;
 use hearth_kinds::health_issue::Severity;
@@ -101,14 +103,40 @@ fn details(Notice { issue, is_over, .. }: &Notice) -> String {
     if *is_over {
         return "This is over, and needs nothing more from you.".to_owned();
     }
-    let mut names = Vec::from_iter(issue.affects.iter().take(MAX_NAMED).map(|object| object.name.clone()));
-    names.extend(
-        (issue.affects.len() > MAX_NAMED).then(|| format!("and {} more", issue.affects.len() - MAX_NAMED)),
-    );
+    // A Folder and its Share have one name.
+    let mut seen = BTreeSet::new();
+    let all = issue.affects.iter().map(|object| object.name.clone());
+    let mut names = Vec::from_iter(all.filter(|name| seen.insert(name.clone())));
+    let more = names.len().saturating_sub(MAX_NAMED);
+    names.truncate(MAX_NAMED);
+    names.extend((more > 0).then(|| format!("and {more} more")));
     let paragraphs = [
-        Some(issue.common.message.as_ref().unwrap_or(&issue.title).to_string()),
+        Some(issue.plain_message().unwrap_or(&issue.title).to_string()),
         (!names.is_empty()).then(|| format!("It affects {}.", names.join(", "))),
         (!issue.advice.is_empty()).then(|| format!("What to do: {}", issue.advice)),
     ];
     Vec::from_iter(paragraphs.into_iter().flatten()).join("\n\n")
+}
+
+#[cfg(test)]
+mod tests {
+    use hearth_meta::{CommonStatus, Text};
+
+    use super::{HealthIssueStatus, Notice, ObjectRef, details};
+
+    #[test]
+    fn has_no_raw_error_and_no_name_twice() {
+        let issue = HealthIssueStatus {
+            common: CommonStatus {
+                message: Some(Text::detail("dial tcp: timeout")),
+                ..CommonStatus::default()
+            },
+            check: "ImagePullFailed".into(),
+            title: Text::verbatim("photos could not be downloaded"),
+            affects: ["App", "Share"].map(|kind| ObjectRef::cluster(kind, "photos")).into(),
+            ..HealthIssueStatus::default()
+        };
+        let text = details(&Notice { name: "image".into(), issue, is_over: false });
+        assert_eq!(text, "photos could not be downloaded\n\nIt affects photos.");
+    }
 }

@@ -27,7 +27,8 @@ pub(super) struct Observers {
 impl Observers {
     /// Starts nothing.
     pub(super) fn new(store: &Store, machine: MachineAccess, config: &Config) -> Self {
-        let (issues, time_zone) = (Issues::load(store), load_time_zone(config));
+        let (issues, time_zone) =
+            (Issues::load(store).with_agent(config.agent.as_deref()), load_time_zone(config));
         let notifier = Notifier::new(store.clone(), issues.clone(), machine.clone(), time_zone.clone());
         let (usage, stop, running) = Default::default();
         Self { issues, usage, notifier, machine, time_zone, stop, running }

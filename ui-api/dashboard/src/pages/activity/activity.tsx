@@ -1,8 +1,9 @@
-import { useInfiniteQuery } from '@tanstack/react-query';
+import { useInfiniteQuery, useQuery } from '@tanstack/react-query';
 import { useEffect, useState } from 'react';
 import { loadHomeHistory } from '../../api/history';
 import { useObjects } from '../../api/live';
 import { usePeopleNames } from '../../api/people';
+import { loadProblems } from '../../api/problems';
 import type { App, Event, Resource } from '../../api/resources';
 import { FieldDifference } from '../../components/field-difference';
 import { useTitle } from '../../components/use-title';
@@ -12,7 +13,7 @@ import { Button } from '../../ui/button';
 import { Choice } from '../../ui/field';
 import { Empty, Failure, Loading } from '../../ui/states';
 import { Time } from '../../ui/time';
-import { type Entry, entriesOfEvent, entryOfChange, type Filter, isByPerson } from './entries';
+import { type Entry, entriesOfEvent, entriesOfProblem, entryOfChange, type Filter, isByPerson } from './entries';
 import './activity.css';
 
 const texts = t.pages.activity;
@@ -25,18 +26,20 @@ export default function ActivityPage() {
   const { items: apps, isComplete } = useObjects<App>('apps');
   const events = useObjects<Event & Resource>('events').items;
   const { data, error, isPending, hasNextPage, fetchNextPage, refetch } = useHistory(apps);
+  const problems = useQuery({ queryKey: ['problems'], queryFn: loadProblems, refetchInterval: REFRESH });
   const names = usePeopleNames();
   const [filter, setFilter] = useState<Filter>('everything');
   const [limit, setLimit] = useState(PAGE);
   useTitle(texts.title);
-  if (!isComplete || isPending) return <Loading lines={8} />;
+  if (!isComplete || isPending || problems.isPending) return <Loading lines={8} />;
   const changes =
     data?.pages.flatMap(({ items }) => items.filter(isByPerson).map((change) => entryOfChange(change, apps, names))) ??
     [];
   const hasOlderChanges = hasNextPage && filter !== 'problems';
   // Older events wait for the changes of their time, so that the list has no gaps.
   const oldest = hasOlderChanges ? Date.parse(changes.at(-1)?.at ?? '') || 0 : 0;
-  const entries = [...changes, ...events.flatMap((event) => entriesOfEvent(event, apps))]
+  const ofProblems = problems.data?.flatMap((problem) => entriesOfProblem(problem, apps, names)) ?? [];
+  const entries = [...changes, ...ofProblems, ...events.flatMap((event) => entriesOfEvent(event, apps))]
     .filter((entry) => (filter === 'everything' || entry.filter === filter) && Date.parse(entry.at) >= oldest)
     .sort((a, b) => Date.parse(b.at) - Date.parse(a.at));
   const showOlder = () => {
@@ -53,7 +56,14 @@ export default function ActivityPage() {
           <Row key={entry.key} entry={entry} />
         ))}
       </ul>
-      {entries.length === 0 && !error && <Empty title={texts.nothing}>{texts.emptyHint}</Empty>}
+      {problems.error && (
+        <Failure
+          title={t.shell.loadFailed(t.happened.problems)}
+          error={problems.error}
+          onRetry={() => void problems.refetch()}
+        />
+      )}
+      {entries.length === 0 && !error && !problems.error && <Empty title={texts.nothing}>{texts.emptyHint}</Empty>}
       {error && (
         <Failure title={t.shell.loadFailed(t.details.changes.what)} error={error} onRetry={() => void refetch()} />
       )}
@@ -76,14 +86,14 @@ function useHistory(apps: App[]) {
   return history;
 }
 
-function Row({ entry: { at, subject, href, text, filter, differences = [] } }: { entry: Entry }) {
+function Row({ entry: { at, sentence, href, note, isBad, differences = [] } }: { entry: Entry }) {
   const [isOpen, setOpen] = useState(false);
   return (
     <li>
       <Time at={at} />
-      {href ? <a href={href}>{subject}</a> : <b>{subject}</b>}
       <div>
-        <span className={filter === 'problems' ? 'odd' : ''}>{text}</span>
+        <span className={isBad ? 'odd' : ''}>{href ? <a href={href}>{sentence}</a> : sentence}</span>
+        {note && <p className="small soft">{note}</p>}
         {differences.length > 0 && (
           <Button look="link" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
             {isOpen ? t.details.changes.hide : t.details.changes.show}

@@ -1,88 +1,152 @@
-/** Changes and events as the rows of Activity. Pure. */
+/** Changes, events and problems as the sentences of Activity. Pure. */
 import type { Difference, HomeChange } from '../../api/history';
+import type { Problem } from '../../api/problems';
 import type { App, Event } from '../../api/resources';
+import { list } from '../../components/issue-words';
 import { authorName, describeChange, type Names } from '../../kinds/app/changes';
 import { describeEvent, isNotable } from '../../kinds/app/events';
 import { appName } from '../../kinds/app/status';
-import { sentenceCase } from '../../lib/format';
+import { capitalise } from '../../lib/field-name';
+import { duration } from '../../lib/format';
 import { displayName } from '../../lib/known-apps';
-import { paths } from '../../paths';
+import { canVisit, paths } from '../../paths';
 import { t } from '../../texts/texts';
 
-const texts = t.pages.activity;
+const texts = t.happened;
 
 export type Filter = 'everything' | 'people' | 'problems';
 
 export interface Entry {
   key: string;
   at: string;
-  subject: string;
+  sentence: string;
   href?: string;
-  text: string;
+  /** A second, smaller line. */
+  note?: string;
   filter: Filter;
+  /** Whether it tells that something went wrong. */
+  isBad?: boolean;
   differences?: Difference[];
 }
 
-/** Hearth's own setup, such as its proxy and the standard folders, is no news. */
-export const isByPerson = ({ actor }: HomeChange) => actor !== 'hearth' && actor !== 'system';
+type Reference = HomeChange['object'];
 
-/** People know a part of an app only by that app, and a person by their own name. */
-function subjectOf({ kind, namespace, name }: HomeChange['object'], apps: App[], names: Names): string {
-  const label = t.details.status.kinds[kind] ?? texts.kinds[kind] ?? sentenceCase(kind);
-  const ofApp = (name: string) =>
-    appName(
-      apps.find(({ metadata }) => metadata.namespace === namespace && metadata.name === name) ?? { metadata: { name } },
-    );
-  const [, owner] = name.match(/^(.+)-secrets$/) ?? [];
-  if (kind === 'Secret' && owner) return texts.passwordsOf(ofApp(owner));
+/** Tasks that are removed when they are done. Only their start is news. */
+const TASKS = ['Backup', 'Restore', 'Erasure', 'Move', 'Import', 'NetworkChange'];
+/** The end of a generated name: a UUID, or a hash. */
+const GENERATED = /-(?:[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|(?=[a-f]*\d)[\da-f]{5,})$/;
+
+/** Hearth's own setup is no news, nor is what it stores beside a person or a machine. */
+export const isByPerson = ({ actor, verb, object }: HomeChange) =>
+  actor !== 'hearth' &&
+  actor !== 'system' &&
+  !(object.kind === 'Namespace' && verb !== 'update') &&
+  !(object.kind === 'Secret' && object.namespace === 'system') &&
+  !(TASKS.includes(object.kind) && verb === 'delete');
+
+const findApp = ({ namespace, name }: Omit<Reference, 'kind'>, apps: App[]) =>
+  apps.find(({ metadata }) => metadata.namespace === namespace && metadata.name === name);
+
+function nameOf(object: Reference, apps: App[], names: Names): string {
+  const { kind, name } = object;
+  if (kind === 'App') return appName(findApp(object, apps) ?? { metadata: { name } });
   if (kind === 'User' || kind === 'Namespace') return names.get(name) ?? displayName(name);
-  if (kind === 'Image' || kind === 'Revision' || kind === 'Snapshot') {
-    const app = apps.find(({ metadata }) => `-${name}`.includes(`-${metadata.name}-`));
-    return app ? texts.object(label, appName(app)) : label;
-  }
-  return texts.object(label, displayName(name.replace(/-[\da-f]{6,}$/, '')));
+  return kind === 'Token' ? name : displayName(name.replace(GENERATED, ''));
+}
+
+/** What was changed, as a part of a sentence. */
+function thingOf(object: Reference, apps: App[], names: Names): string {
+  const [, owner] = object.name.match(/^(.+)-secrets$/) ?? [];
+  if (object.kind === 'Secret' && owner)
+    return texts.passwordsOf(nameOf({ ...object, kind: 'App', name: owner }, apps, names));
+  const name = nameOf(object, apps, names);
+  if (object.kind === 'App') return name;
+  return texts.named[object.kind]?.(name) ?? texts.unnamed[object.kind] ?? texts.setting;
+}
+
+function sentenceOf(change: HomeChange, apps: App[], names: Names): string {
+  const { object, verb, source } = change;
+  const [person, name] = [authorName(change.actor, names), nameOf(object, apps, names)];
+  const isBack = source === 'adopt' || verb === 'restore';
+  if (verb === 'update' && ['App', 'User'].includes(object.kind))
+    return texts.about(name, describeChange(change, names));
+  const started = verb === 'create' && !isBack && texts.started[object.kind];
+  if (started) return started(person, name);
+  const action = isBack
+    ? texts.broughtBack
+    : verb === 'create'
+      ? texts.added
+      : verb === 'delete'
+        ? texts.removed
+        : texts.changed;
+  return action(person, thingOf(object, apps, names));
 }
 
 export function entryOfChange(change: HomeChange, apps: App[], names: Names): Entry {
   const { object, actor, verb } = change;
-  const entry: Entry = {
-    key: change.resourceVersion,
-    at: change.at,
-    subject: subjectOf(object, apps, names),
-    text: describeChange(change, names),
-    filter: 'people',
+  const entry = { key: change.resourceVersion, at: change.at, filter: 'people' } as const;
+  if (object.kind === 'Token' && /^browser-[\da-f]{10}$/.test(object.name) && verb !== 'update') {
+    const { signedIn, signedOut } = t.pages.activity;
+    return { ...entry, sentence: (verb === 'delete' ? signedOut : signedIn)(authorName(actor, names)) };
+  }
+  return {
+    ...entry,
+    sentence: sentenceOf(change, apps, names),
+    href: object.kind === 'App' && findApp(object, apps) ? paths.app(object, 'changes') : undefined,
     // Those of a Secret are hashes, and the annotations of a User are JSON.
     differences:
       verb === 'update' && object.kind !== 'Secret'
         ? change.differences.filter(({ field }) => !/tile-order|app-requests/.test(field))
         : undefined,
   };
-  if (object.kind === 'Token' && /^browser-[\da-f]{10}$/.test(object.name) && verb !== 'update') {
-    const text = (verb === 'delete' ? texts.signedOut : texts.signedIn)(authorName(actor, names));
-    return { ...entry, subject: texts.browser, href: paths.account, text };
-  }
-  if (object.kind !== 'App') return entry;
-  const app = apps.find(({ metadata }) => metadata.namespace === object.namespace && metadata.name === object.name);
-  return {
-    ...entry,
-    subject: app ? appName(app) : displayName(object.name),
-    href: app && paths.app(object, 'changes'),
-  };
 }
 
-/** None for events that tell a person nothing. */
+/** Its end, if it has one, and its beginning. */
+export function entriesOfProblem(problem: Problem, apps: App[], names: Names): Entry[] {
+  const { name, since, resolvedAt } = problem;
+  const title = capitalise(problem.title);
+  const known = problem.affects.filter(({ kind }) => ['App', 'Folder', 'Share', 'User'].includes(kind));
+  const affected = [...new Set(known.map((object) => nameOf(object, apps, names)))];
+  const isNamed = affected.every((one) => title.toLowerCase().includes(one.toLowerCase()));
+  const beginning: Entry = {
+    key: `${name} ${since}`,
+    at: since,
+    sentence: title,
+    href: !resolvedAt && canVisit(paths.health) ? paths.health : undefined,
+    note: [!isNamed && texts.affected(list(affected)), !resolvedAt && texts.lasts].filter(Boolean).join(' '),
+    filter: 'problems',
+    isBad: true,
+  };
+  if (!resolvedAt) return [beginning];
+  const sentence = texts.solved(duration(Date.parse(resolvedAt) - Date.parse(since)), title);
+  return [{ key: `${beginning.key} end`, at: resolvedAt, sentence, filter: 'problems' }, beginning];
+}
+
+/** None for events that tell a person nothing, or only quote a backend. If its error lasts, that is a problem. */
 export function entriesOfEvent(event: Event, apps: App[]): Entry[] {
   if (!isNotable(event)) return [];
-  const { namespace, name } = event.involvedObject;
+  const { kind, namespace, name } = event.involvedObject;
+  const isBad = event.type === 'Warning';
+  const hasOwnWords = kind === 'Container' && event.reason in t.details.events;
+  if (isBad && !hasOwnWords && hasDetail((event as { messageCoded?: unknown }).messageCoded)) return [];
   // `photos-old-web` belongs to `photos-old`, not to `photos`.
   const [app] = apps
     .filter(({ metadata }) => metadata.namespace === namespace && `${name}-`.startsWith(`${metadata.name}-`))
     .sort((a, b) => b.metadata.name.length - a.metadata.name.length);
   const text = app && describeEvent(event, app.metadata.name);
   if (!text) return [];
-  const key = event.metadata.uid ?? event.metadata.name;
-  const filter = event.type === 'Warning' ? 'problems' : 'everything';
   return [
-    { key, at: event.lastTimestamp, subject: appName(app), href: paths.app(app.metadata, 'status'), text, filter },
+    {
+      key: event.metadata.uid ?? event.metadata.name,
+      at: event.lastTimestamp,
+      sentence: texts.about(appName(app), text),
+      href: paths.app(app.metadata, 'status'),
+      filter: isBad ? 'problems' : 'everything',
+      isBad,
+    },
   ];
 }
+
+/** Whether a coded text contains what a backend has reported. */
+const hasDetail = (coded: unknown): boolean =>
+  typeof coded === 'object' && coded !== null && ('detail' in coded || Object.values(coded).some(hasDetail));

@@ -12,6 +12,7 @@ import { ItemRating } from '../../components/item-rating';
 import { SheetButton } from '../../components/sheet-button';
 import { appName } from '../../kinds/app/status';
 import { capitalise } from '../../lib/field-name';
+import { findPlainWords } from '../../lib/plain-status';
 import { t } from '../../texts/texts';
 import { ProgressBar } from '../../ui/progress';
 import { Sentence } from '../../ui/sentence';
@@ -106,7 +107,7 @@ function MovableRow({ object: { spec, status }, path, safety, choices, ...data }
       {desired !== place && <p>{moving}</p>}
       {status?.message && !['Progressing', 'Ready'].includes(status.summary ?? '') && (
         <p>
-          <Sentence>{capitalise(status.message)}</Sentence>
+          <Sentence>{capitalise(findPlainWords(status)?.state ?? status.message)}</Sentence>
         </p>
       )}
       {desired !== place && !!of && <ProgressBar done={(done ?? 0) / of} label={moving} />}

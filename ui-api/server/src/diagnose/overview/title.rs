@@ -10,7 +10,12 @@ pub(super) fn of(issue: &Issue) -> Text {
     let folder =
         issue.cause.as_ref().filter(|cause| ["Folder", "Disk"].contains(&cause.object.kind.as_str()));
     let first = folder.or_else(|| issue.affected.first()?.chain.first()).or(issue.cause.as_ref());
-    let name = first.map(|link| Text::verbatim(link.label.as_ref().unwrap_or(&link.object.name)));
+    let name = first.map(|link| match link.object.kind.as_str() {
+        // Their names end with a hash.
+        "Restore" => text!(SomeRestore, "A restore"),
+        "Move" => text!(SomeMove, "The move of an app"),
+        _ => Text::verbatim(link.label.as_ref().unwrap_or(&link.object.name)),
+    });
     let name = name.unwrap_or(text!(TheServer, "The server"));
     let sentence = match issue.reason {
         D::MachineUnreachable => {
@@ -21,6 +26,7 @@ pub(super) fn of(issue: &Issue) -> Text {
             );
         }
         D::OutOfMemory => text!(TitleOutOfMemory, "{name} has too little memory"),
+        D::ImageUnknown => title_of_download(&name),
         D::DockerUnavailable => text!(TitleDockerSilent, "Docker does not answer"),
         D::ProxyDown => text!(TitleProxyDown, "Apps cannot be opened"),
         D::NamesUnavailable => text!(TitleNamesUnavailable, "Apps cannot be found by their names"),
@@ -81,6 +87,10 @@ pub(super) fn of(issue: &Issue) -> Text {
         },
     };
     title_on(machine_of(issue), sentence)
+}
+
+fn title_of_download(name: &Text) -> Text {
+    text!(TitleDownloadFailed, "{name} could not be downloaded")
 }
 
 /// Disks, backups and restores.
@@ -157,6 +167,7 @@ fn of_connections(reason: Reason, name: &Text) -> Option<Text> {
         Reason::NetworkReverted => {
             text!(TitleAddressReverted, "The server has its former address again")
         }
+        Reason::ImagePullFailed => title_of_download(name),
         Reason::ImportFailed => text!(TitleImportFailed, "{name} could not move in"),
         Reason::MoveFailed => text!(TitleMoveFailed, "An app could not move to another machine"),
         Reason::CopyLeftBehind => {

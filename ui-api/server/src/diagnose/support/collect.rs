@@ -28,8 +28,18 @@ const PART_TIMEOUT: Duration = Duration::from_secs(30);
 const MAX_PART_BYTES: usize = 64 << 20;
 const MAX_PARALLEL_REQUESTS: usize = 8;
 /// Reports of the server, by the last part of their path.
-const REPORTS: [&str; 9] =
-    ["overview", "doctor", "controllers", "recover", "manifests", "usage", "copies", "machines", "safety"];
+const REPORTS: [&str; 10] = [
+    "overview",
+    "doctor",
+    "controllers",
+    "recover",
+    "manifests",
+    "usage",
+    "copies",
+    "machines",
+    "safety",
+    "problems",
+];
 /// Parts that describe the program, not the household. They contain no secrets, but many fields that are named like one.
 const DESCRIPTIONS: [(&str, &str); 3] = [
     ("answers/version.json", "/version"),

@@ -1,0 +1,73 @@
+/** The sentences of Activity, and the causes of an outage. */
+export const happened = {
+  added: (person: string, thing: string) => `${person} added ${thing}`,
+  changed: (person: string, thing: string) => `${person} changed ${thing}`,
+  removed: (person: string, thing: string) => `${person} removed ${thing}`,
+  broughtBack: (person: string, thing: string) => `${person} brought back ${thing}`,
+  about: (name: string, sentence: string) => `${name}: ${sentence}`,
+  passwordsOf: (app: string) => `the passwords of ${app}`,
+  solved: (time: string, title: string) => `Solved after ${time}: ${title}`,
+  affected: (names: string) => `It affected ${names}.`,
+  setting: 'a setting',
+  lasts: 'This is not solved yet.',
+  problems: 'The problems',
+  /** What is added, changed or removed, by kind. */
+  named: {
+    User: (name) => `the account of ${name}`,
+    Folder: (name) => `the folder ${name}`,
+    Share: (name) => `the sharing of ${name}`,
+    Disk: (name) => `the disk ${name}`,
+    BackupTarget: (name) => `the place for backups ${name}`,
+    BackupSpace: (name) => `the space for the backups of ${name}`,
+    CatalogSource: (name) => `the catalogue ${name}`,
+    RemoteDevice: (name) => `the device ${name}`,
+    Machine: (name) => `the machine ${name}`,
+    Shortcut: (name) => `the shortcut ${name}`,
+    Token: (name) => `the token ${name}`,
+  } as Record<string, (name: string) => string>,
+  unnamed: {
+    Secret: 'a password',
+    ShareLink: 'a link',
+    NotificationChannel: 'a way to be notified',
+    HealthIssue: 'the snooze of a problem',
+    HomeNetwork: 'the settings of the home network',
+    RemoteAccess: 'remote access',
+    Domain: 'the domain',
+    MailServer: 'the mail server',
+    MediaServer: 'the access for televisions',
+    Snapshot: 'a copy of an app’s data',
+    Backup: 'a backup',
+    Restore: 'a restore',
+    Move: 'the move of an app',
+    Import: 'the takeover of an app',
+    NetworkChange: 'the address of the server',
+  } as Record<string, string>,
+  /** The kinds whose creation has a sentence of its own. */
+  started: {
+    App: (person, name) => `${person} installed ${name}`,
+    Backup: (person) => `${person} started a backup`,
+    Restore: (person) => `${person} started to restore from a backup`,
+    Erasure: (person) => `${person} asked to erase a drive`,
+    Move: (person) => `${person} started to move an app to another machine`,
+    Import: (person) => `${person} started to take over an app from Docker`,
+    NetworkChange: (person) => `${person} asked for another address of the server`,
+  } as Record<string, (person: string, name: string) => string>,
+  outages: {
+    DockerStopped: {
+      sentence: 'Docker is not running.',
+      hint: 'Restart the server, or run “sudo systemctl start docker” on it.',
+    },
+    ServerStopped: {
+      sentence: 'Hearth was stopped.',
+      hint: 'To start it again, run “sudo docker start hearth-server” on the server.',
+    },
+    DiskFull: {
+      sentence: 'Hearth cannot start, because its disk is full.',
+      hint: 'Leave the server on, and delete large files from the shared folders.',
+    },
+    ServerFailing: {
+      sentence: 'Hearth does not start.',
+      hint: 'It keeps trying. On the server, “sudo docker logs hearth-server” shows why it fails.',
+    },
+  } as Record<string, { sentence: string; hint: string }>,
+};
