@@ -58,7 +58,7 @@ async function useAlbum({ server, laptop }: Home, file: string): Promise<void> {
 async function expectAgentShown({ anna }: Home): Promise<void> {
   await anna.goto('/advanced/machine');
   await expect(anna.getByRole('main')).toContainText(/Agent.*Working.*Last heard/);
-  await expect(heading(anna)).toHaveText('Hearth looks after this machine.');
+  await expect(heading(anna)).toHaveText('Hearth looks after this server.');
 }
 
 async function deleteAlbum({ server, laptop }: Home): Promise<void> {

@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, heading, test, tile } from '../../ui-api/dashboard/e2e/browser';
 import { DASHBOARD, eventually, passwordOf, setUp, smbclient } from '../../ui-api/dashboard/e2e/household';
+import { placeName } from '../../ui-api/dashboard/e2e/navigation';
 import { docker, HAS_REAL_MACHINE, WEB_IMAGE } from '../../ui-api/dashboard/e2e/real-machine';
 import { run } from '../../ui-api/dashboard/e2e/server';
 import { installHearth, withBackupDisk } from './backups';
@@ -211,10 +212,10 @@ async function useStoreAndHome(anna: Walk, ben: Walk): Promise<void> {
   await anna.task('choose a language', async () => {
     await anna.go('Settings');
     await anna.press(anna.button('Deutsch'));
-    await expect(heading(anna.page)).toHaveText('Einstellungen');
+    await expect(placeName(anna.page)).toHaveText('Einstellungen');
   });
   await anna.button('English').click();
-  await expect(heading(anna.page)).toHaveText('Settings');
+  await expect(placeName(anna.page)).toHaveText('Settings');
 }
 
 async function changeOwnApps(anna: Walk, ben: Walk, { server }: Home): Promise<void> {

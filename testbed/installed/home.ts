@@ -148,7 +148,7 @@ export async function openTabWithoutServer(page: Page, server: Box): Promise<voi
   await server.run('systemctl start hearth-agent');
   // The container starts only after the agent has checked its mounts.
   await eventually(() => server.run('docker start hearth-server'));
-  await expect(heading(tab)).toHaveText('Settings', { timeout: 90_000 });
+  await expect(heading(tab)).toHaveText('How your server is set up.', { timeout: 90_000 });
   await tab.close();
 }
 

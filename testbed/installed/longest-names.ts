@@ -2,6 +2,7 @@
 import { expectToFit } from '../../ui-api/dashboard/e2e/accessibility';
 import { expect, heading, PHONE, test } from '../../ui-api/dashboard/e2e/browser';
 import { press } from '../../ui-api/dashboard/e2e/household';
+import { placeName } from '../../ui-api/dashboard/e2e/navigation';
 import type { Page } from '../../ui-api/dashboard/e2e/playwright';
 import type { Box } from './box';
 import { expectStatus } from './home';
@@ -19,7 +20,7 @@ export async function showLongestNames(page: Page, server: Box, app: string): Pr
   await giveNames(page, server, app);
   await page.goto('/settings');
   await press(page, 'Deutsch');
-  await expect(heading(page)).toHaveText('Einstellungen');
+  await expect(placeName(page)).toHaveText('Einstellungen');
   await expect(page.getByRole('textbox').first()).toHaveValue(MACHINE);
   for (const [name, path, text] of [
     ['home', '/', APP],

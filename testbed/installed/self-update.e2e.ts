@@ -93,7 +93,7 @@ async function installGoodVersion(home: Home, releases: Releases): Promise<void>
     done`);
   visitor.catch(() => {});
   await changeVersion(home, 'a release with another Caddy', async () => {
-    await anna.goto(`${DASHBOARD}/settings`);
+    await anna.goto(`${DASHBOARD}/updates`);
     const updates = anna.getByRole('region', { name: 'Updates' });
     await expect(updates).toContainText('Hearth 1.1.0 did not work');
     await updates.getByRole('button', { name: 'Look for updates' }).click();

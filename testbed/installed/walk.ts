@@ -1,6 +1,7 @@
 /** Does tasks with a mouse, on a phone and without a mouse, and prints their clicks. Each leaves a screenshot. */
 import { expectToFit } from '../../ui-api/dashboard/e2e/accessibility';
 import { PHONE, test } from '../../ui-api/dashboard/e2e/browser';
+import { goTo } from '../../ui-api/dashboard/e2e/navigation';
 import type { Locator, Page } from '../../ui-api/dashboard/e2e/playwright';
 import { reachWithKeys, tap } from '../../ui-api/dashboard/e2e/ways';
 
@@ -51,12 +52,8 @@ export class Walk {
     await list.selectOption({ label });
   }
 
-  /** Opens a place of the rail, which a phone may have under "More". */
-  async go(name: string): Promise<void> {
-    const navigation = this.page.getByRole('navigation', { name: 'Main' });
-    const link = navigation.getByRole('link', { name, exact: true });
-    await navigation.waitFor();
-    if (await link.isVisible()) await this.press(link);
-    else await this.press(this.button('More'), this.page.getByRole('menuitem', { name }));
+  /** Opens a place or one of its tabs. */
+  go(name: string): Promise<void> {
+    return goTo(this.page, name, (target) => this.press(target));
   }
 }

@@ -1,6 +1,7 @@
 /** Putting an app and the dashboard on the internet, with the simulated router and provider. */
 import { expectAccessible } from './accessibility';
 import { expect, test } from './browser';
+import { unfold } from './navigation';
 import { HOUSEHOLD } from './server';
 
 test('an app goes on the internet once there is a domain, and comes back', async ({ ownHome }) => {
@@ -24,6 +25,7 @@ test('an app goes on the internet once there is a domain, and comes back', async
   await expect(page.getByRole('dialog')).toContainText('controls the whole server');
   await press('Yes, put it on the internet');
   await expect(page.getByRole('region', { name: 'On the internet' })).toContainText('https://hearth.home.example.org');
+  await unfold(page, 'Who can reach your home');
   const statement = page.getByRole('region', { name: 'Safety from strangers' });
   await expect(statement).toContainText('with exceptions.Put on the internet: the dashboard.');
   await expectAccessible(page);

@@ -11,13 +11,13 @@ test("the browser's language is used and loaded alone", async ({ browser, server
   const loaded = new Set<string | undefined>();
   page.on('request', (request) => loaded.add(request.url().match(/assets\/(de|fr|es)-/)?.[1]));
   await page.goto(await server.signInLink());
-  await expect(page.getByRole('link', { name: 'Adressen' })).toBeVisible();
+  await expect(page.getByRole('link', { name: 'Einstellungen' })).toBeVisible();
   await expect(page.locator('html')).toHaveAttribute('lang', 'de-DE');
   expect([...loaded].filter(Boolean)).toEqual(['de']);
 
   await page.route('**/assets/de-*', (route) => route.abort());
   await page.reload();
-  await expect(page.getByRole('link', { name: 'Addresses' })).toBeVisible();
+  await expect(page.getByRole('link', { name: 'Settings' })).toBeVisible();
   await device.close();
 });
 
@@ -61,7 +61,7 @@ test('faults are explained without an English sentence', async ({ browser, ownHo
   const device = await newDevice(browser, server.url, 'de');
   const page = await device.newPage();
   await page.goto(await server.signInLink());
-  await expect(page.getByRole('link', { name: 'Adressen' })).toBeVisible();
+  await expect(page.getByRole('link', { name: 'Einstellungen' })).toBeVisible();
   const expectReason = (object: string, reason: string) =>
     expect.poll(() => server.cli('get', object, '-o', 'jsonpath={.status.reason}'), { timeout: 30_000 }).toBe(reason);
 

@@ -1,4 +1,4 @@
-/** Updates in the settings, on a simulated machine. */
+/** Updates of Hearth and of the system, on a simulated machine. */
 import { expectAccessible, expectToFit } from './accessibility';
 import { expect, PHONE, test } from './browser';
 
@@ -8,7 +8,7 @@ const releases = { published: { version: '2.0.0', notes, bytes: 47e6 }, vulnerab
 test('an admin finds and installs updates, and leaves them to the night', async ({ ownHome }) => {
   const { page, server } = await ownHome({ machine: { releases } });
   await page.setViewportSize(PHONE);
-  await page.goto('/settings');
+  await page.goto('/updates');
   const updates = page.getByRole('region', { name: 'Updates' });
   await updates.getByRole('button', { name: 'Look for updates' }).click();
   await expect(updates).toContainText('Shows <img src=x> as text, and links too.');
@@ -24,4 +24,19 @@ test('an admin finds and installs updates, and leaves them to the night', async 
   await expect(updates).toContainText('This is Hearth 2.0.0.');
   await updates.getByRole('button', { name: 'Install security updates' }).click();
   await expect(updates).toContainText('only after a restart');
+});
+
+test('security updates by Debian are shown only while they are on', async ({ ownHome }) => {
+  const { page, server } = await ownHome({ machine: { releases } });
+  const byDebian = page.getByLabel('Security updates by Debian');
+  await page.goto('/updates');
+  await expect(page.getByLabel('Install security updates at night')).toBeVisible();
+  await expect(byDebian).toHaveCount(0);
+  const file = { kind: 'HostFile', metadata: { name: 'security-updates' }, spec: { intervalDays: 1 } };
+  await server.apply(JSON.stringify({ apiVersion: 'hearth.dev/v1', ...file }));
+  await page.getByRole('button', { name: 'Set up the rest' }).click();
+  await expect(page.getByText('In effect')).toBeVisible();
+  await server.cli('wait', 'hostpackage/unattended-upgrades');
+  await byDebian.selectOption('Leave it to the system');
+  await expect(byDebian).toHaveCount(0);
 });

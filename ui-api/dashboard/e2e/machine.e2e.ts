@@ -1,15 +1,15 @@
 /** The settings of the machine, and the state of its agent. */
 import { expect, heading, test } from './browser';
 
-test('an admin switches security updates on and sees that the agent is silent', async ({ ownHome }) => {
+test('an admin limits the system’s log and sees that the agent is silent', async ({ ownHome }) => {
   const { page, server } = await ownHome({});
   await page.goto('/advanced/machine');
   await expect(page.getByText('Hearth runs as one program')).toBeVisible();
-  await page.getByLabel('Security updates').selectOption('Install every day');
+  await page.getByLabel('Space for the system’s log').selectOption('1024');
   await expect(page.getByText('In effect')).toBeVisible();
-  await server.cli('wait', 'hostpackage/unattended-upgrades');
-  await page.getByLabel('Security updates').selectOption('Leave it to the system');
-  await expect(page.getByLabel('Security updates')).toHaveValue('');
+  await server.cli('wait', 'hostfile/journal-size');
+  await page.getByLabel('Space for the system’s log').selectOption('Leave it to the system');
+  await expect(page.getByLabel('Space for the system’s log')).toHaveValue('');
 
   const status = {
     conditions: [{ type: 'AgentReady', status: 'False', reason: 'AgentUnavailable' }],
@@ -17,6 +17,6 @@ test('an admin switches security updates on and sees that the agent is silent', 
   };
   await page.route('**/api/v1/nodes', (route) => route.fulfill({ json: { items: [{ status }] } }));
   await page.reload();
-  await expect(heading(page)).toHaveText('Changes to this machine have to wait.');
+  await expect(heading(page)).toHaveText('Changes to this server have to wait.');
   await expect(page.getByText('Version 1.1 did not work')).toBeVisible();
 });

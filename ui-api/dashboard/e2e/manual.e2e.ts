@@ -3,7 +3,7 @@ import { expectAccessible } from './accessibility';
 import { expect, heading, newDevice, test } from './browser';
 
 test('the manual opens from the dashboard, and its links lead on', async ({ page }) => {
-  await page.goto('/');
+  await page.goto('/settings');
   const opened = page.context().waitForEvent('page');
   await page.getByRole('link', { name: 'Manual' }).click();
   const manual = await opened;

@@ -1,6 +1,7 @@
 /** Who can reach the home: the question after an upgrade, the setting, and what Settings says about strangers. */
 import { expectAccessible, expectToFit } from './accessibility';
 import { expect, PHONE, test } from './browser';
+import { unfold } from './navigation';
 
 test('an admin decides about the reach and names a network', async ({ ownHome }) => {
   const { page, server } = await ownHome({});
@@ -11,6 +12,7 @@ test('an admin decides about the reach and names a network', async ({ ownHome })
   await expect(page.getByRole('button', { name: /Only at home/ })).toHaveCount(0);
 
   await page.goto('/names');
+  await unfold(page, 'Who can reach your home');
   const form = page.getByRole('form', { name: 'Who can reach your home' });
   await expect(form.getByRole('combobox')).toHaveValue('Home');
   await form.getByLabel('More networks').fill('office');
@@ -20,6 +22,7 @@ test('an admin decides about the reach and names a network', async ({ ownHome })
   await form.getByRole('button', { name: 'Save' }).click();
   await expect(form.getByText('Saved.')).toBeVisible();
   await page.reload();
+  await unfold(page, 'Who can reach your home');
   await expect(form.getByLabel('More networks')).toHaveValue('203.0.113.0/24, 2001:db8::/48');
 });
 

@@ -17,6 +17,7 @@ import {
   smbclient,
   useShares,
 } from './household';
+import { unfold } from './navigation';
 import { HAS_REAL_MACHINE } from './real-machine';
 import { plugIn, type TwoHosts, withTwoHosts } from './two-hosts';
 
@@ -137,6 +138,7 @@ async function visitFromOutside({ server, laptop }: TwoHosts, anna: Page): Promi
   expect(await laptop.run('curl --silent http://203.0.113.1')).toContain('At home only');
   await expect(laptop.run(`timeout 3 ${share}`)).rejects.toThrow();
   await eventually(() => anna.goto('/names'));
+  await unfold(anna, 'Who can reach your home');
   await anna.getByLabel('More networks').fill('203.0.113.9');
   await press(anna, 'Save');
   await eventually(() => laptop.run(share));

@@ -1,7 +1,8 @@
-/** The page Settings: the machine's name, time zone, power and address, and televisions. */
+/** The page Settings: the server's name, time zone, power and address, and televisions. */
 import type { Page } from '@playwright/test';
 import { expectAccessible, expectToFit } from './accessibility';
-import { expect, heading, PHONE, test } from './browser';
+import { expect, PHONE, test } from './browser';
+import { goTo, placeName } from './navigation';
 import type { Server } from './server';
 
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
@@ -19,16 +20,16 @@ test('the search finds the settings by what they do', async ({ page }) => {
     await expect(result, words).toBeVisible();
   }
   await result.click();
-  await expect(heading(page)).toHaveText('Settings');
+  await expect(placeName(page)).toHaveText('Settings');
 });
 
-test('an admin names the machine, sets its zone and restarts it', async ({ ownHome }) => {
+test('an admin names the server, sets its zone and restarts it', async ({ ownHome }) => {
   const { page, server } = await ownHome();
-  await page.getByRole('link', { name: 'Settings', exact: true }).click();
-  await field(page, 'Name of the machine').fill('our attic');
+  await goTo(page, 'Settings');
+  await field(page, 'Name of the server').fill('our attic');
   await button(page, 'Save').click();
-  await expect(field(page, 'Name of the machine')).toHaveAccessibleDescription(/letters from a to z/);
-  await field(page, 'Name of the machine').fill('Attic');
+  await expect(field(page, 'Name of the server')).toHaveAccessibleDescription(/letters from a to z/);
+  await field(page, 'Name of the server').fill('Attic');
   await button(page, 'Save').click();
   await expect(status(page, 'It is saved.')).toBeVisible();
   await page.getByRole('combobox', { name: 'Time zone' }).fill('berlin');
@@ -39,8 +40,8 @@ test('an admin names the machine, sets its zone and restarts it', async ({ ownHo
 
   await button(page, 'Restart').click();
   await expectAccessible(page);
-  await button(page, 'Restart the machine').click();
-  await expect(status(page, 'The machine is restarting.')).toBeVisible();
+  await button(page, 'Restart the server').click();
+  await expect(status(page, 'The server is restarting.')).toBeVisible();
 });
 
 test('a fixed address is kept, and another change is taken back', async ({ ownHome }) => {
@@ -68,7 +69,7 @@ test('a fixed address is kept, and another change is taken back', async ({ ownHo
   await button(page, 'Go back').click();
   await expect(button(page, 'Change the address')).toBeVisible();
   await page.reload();
-  await expect(page.getByText(`The machine has the fixed address ${address}.`)).toBeVisible();
+  await expect(page.getByText(`The server has the fixed address ${address}.`)).toBeVisible();
 });
 
 test('televisions get the folders that are switched on', async ({ ownHome }) => {
@@ -88,7 +89,7 @@ test('televisions get the folders that are switched on', async ({ ownHome }) => 
   await expect(tick('films from Media')).not.toBeChecked();
 });
 
-test('a member has no settings of the machine', { tag: '@long' }, async ({ ownHome, newPerson }) => {
+test('a member has no settings of the server', { tag: '@long' }, async ({ ownHome, newPerson }) => {
   const member = await newPerson((await ownHome()).server, 'anna');
   await expect(member.getByRole('link', { name: 'Settings', exact: true })).toHaveCount(0);
 });

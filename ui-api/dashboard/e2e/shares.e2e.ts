@@ -2,6 +2,7 @@
 import type { Page } from '@playwright/test';
 import { expectAccessible, expectToFit } from './accessibility';
 import { expect, heading, PHONE, test } from './browser';
+import { goTo } from './navigation';
 import type { Server } from './server';
 
 const user = (name: string) =>
@@ -81,8 +82,7 @@ test('a share that was edited by hand is put back or kept', { tag: '@long' }, as
 
 test('an existing directory is checked, and waits for its disk', { tag: '@long' }, async ({ ownHome }) => {
   const { page } = await ownHome();
-  await page.getByRole('link', { name: 'Files', exact: true }).click();
-  await page.getByRole('link', { name: 'Folders & sharing' }).click();
+  await goTo(page, 'Folders & sharing');
   await page.getByRole('button', { name: 'Add a folder' }).click();
   await page.getByLabel('Name').fill('Films');
   await page.getByLabel('The files are already on the server').check();

@@ -1,6 +1,7 @@
 /** Further pages of an app, and shortcuts. */
 import { expectAccessible } from './accessibility';
 import { expect, test } from './browser';
+import { unfold } from './navigation';
 
 const MEDIA = JSON.stringify({
   apiVersion: 'hearth.dev/v1',
@@ -32,6 +33,7 @@ test('an admin adds a page and a shortcut, and removes both', async ({ ownHome }
   await page.goto('/names');
   const row = page.getByRole('row').filter({ hasText: 'media-sync.local' });
   await expect(row).toContainText('Works');
+  await unfold(page, 'Shortcuts');
   await press('Add a shortcut');
   await field('Name').fill('Printer');
   await field('Web address').fill('http://localhost');

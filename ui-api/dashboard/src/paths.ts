@@ -29,6 +29,7 @@ export const paths = {
   store: '/store',
   updates: '/updates',
   files: '/files',
+  links: '/links',
   shares: '/shares',
   backups: '/backups',
   newBackupTarget: '/backups?add=true',

@@ -66,6 +66,7 @@ const pages = [
   page(paths.updates, () => import('./pages/updates/updates')),
   page(paths.files, () => import('./pages/files/files')),
   page(`${paths.files}/$share`, () => import('./pages/files/browse')),
+  page(paths.links, async () => ({ default: (await import('./pages/files/link-list')).LinkList })),
   page(paths.shares, () => import('./pages/shares/shares')),
   page(`${paths.shares}/$namespace/$name`, () => import('./pages/shares/folder-page')),
   page(paths.backups, () => import('./pages/backups/backups')),

@@ -14,7 +14,7 @@ export const isUnderWay = (attempt?: Attempt | null): boolean =>
   !!attempt && attempt.phase !== 'Succeeded' && attempt.phase !== 'Failed';
 
 /** The machine keeps this state outside the store, so the live connection does not carry it. */
-export function useMachineUpdates() {
+export function useMachineUpdates(enabled = true) {
   const machine = use(ShownMachine);
   return useQuery({
     queryKey: ['machine-updates', machine],
@@ -22,6 +22,7 @@ export function useMachineUpdates() {
     refetchInterval: ({ state: { data } }) =>
       data?.isChecking || isUnderWay(data?.attempt) || isUnderWay(data?.security?.attempt) ? 1500 : 15_000,
     staleTime: 0,
+    enabled,
   });
 }
 

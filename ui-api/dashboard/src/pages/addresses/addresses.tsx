@@ -14,7 +14,6 @@ import { CopyButton } from '../../ui/copy-button';
 import { Mark, type MarkName } from '../../ui/mark';
 import { Empty, Forbidden, Loading } from '../../ui/states';
 import '../../ui/table.css';
-import { RemoteLine } from '../remote/remote-line';
 import './addresses.css';
 import { Certificate } from './certificate';
 import { DomainSection } from './domain-section';
@@ -23,7 +22,6 @@ import { NetworkView } from './network-view';
 import { Reach } from './reach';
 import { isShareWorking, ShareAddresses } from './share-addresses';
 import { Shortcuts } from './shortcuts';
-import { Strangers } from './strangers';
 import { visibilityOf } from './visibility';
 
 const texts = t.pages.addresses;
@@ -51,6 +49,8 @@ export default function AddressesPage() {
     <>
       <h1>{texts.sentence(working, rows.length + shares.length)}</h1>
       <p className="soft lead">{isHosted() ? t.exposure.hosted.lead : texts.lead}</p>
+      {!openedBundle() && !isHosted() && <Certificate problem={routes.items[0]?.status?.httpsProblem} />}
+      <h2 className="address-list">{t.places.addresses.ofApps}</h2>
       {rows.length === 0 ? (
         <Empty
           title={texts.title}
@@ -83,14 +83,13 @@ export default function AddressesPage() {
         </table>
       )}
       <ShareAddresses shares={shares} machine={machine} />
-      {!isMember() && <Shortcuts />}
-      {!isHosted() && <NetworkView names={names} />}
       {!isMember() && <DomainSection />}
-      <RemoteLine className="address-section" />
       {!isMember() && !isHosted() && <Exposures routes={routes.items} />}
-      {!isMember() && !isHosted() && <Strangers className="address-section" />}
-      {!isMember() && !isHosted() && <Reach />}
-      {!openedBundle() && !isHosted() && <Certificate problem={routes.items[0]?.status?.httpsProblem} />}
+      <div className="address-section">
+        {!isMember() && <Shortcuts />}
+        {!isHosted() && <NetworkView names={names} />}
+        {!isMember() && !isHosted() && <Reach />}
+      </div>
     </>
   );
 }

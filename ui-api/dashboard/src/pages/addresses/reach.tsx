@@ -1,3 +1,4 @@
+import { useLocation } from '@tanstack/react-router';
 import { useState } from 'react';
 import { RequestError } from '../../api/errors';
 import { changeHomeNetwork, useHomeNetwork } from '../../api/home-network';
@@ -8,6 +9,8 @@ import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Field, Select } from '../../ui/field';
 import { Failure } from '../../ui/states';
+import { Fold } from './fold';
+import { Strangers } from './strangers';
 
 const texts = t.reach;
 const LISTS = ['networks', 'proxies', 'trustedProxies', 'hostNames', 'underscoreHeaders'] as const;
@@ -29,9 +32,19 @@ function showIfLinked(form: HTMLFormElement | null): void {
 /** Whom Hearth answers, and at which names. */
 export function Reach() {
   const home = useHomeNetwork();
+  const isLinked = useLocation().href === paths.reach;
+  if (!home) return null;
+  return (
+    <Fold title={texts.title} matters={isLinked || home.spec.reach === 'Undecided'}>
+      <Strangers />
+      <ReachForm home={home} />
+    </Fold>
+  );
+}
+
+function ReachForm({ home }: { home: HomeNetwork }) {
   const [edits, setEdits] = useState<Edits>({});
   const save = useAction(changeHomeNetwork, () => setEdits({}));
-  if (!home) return null;
   const edit = (change: Edits) => {
     save.reset();
     setEdits({ ...edits, ...change });
@@ -41,15 +54,14 @@ export function Reach() {
   return (
     <form
       ref={showIfLinked}
-      className="address-section reach"
+      className="reach"
       aria-label={texts.title}
       onSubmit={(event) => {
         event.preventDefault();
         save.run(specOf(edits));
       }}
     >
-      <h2>{texts.title}</h2>
-      <p className="soft lead">{texts.lead}</p>
+      <p className="soft">{texts.lead}</p>
       <Select
         label={texts.label}
         value={edits.reach ?? home.spec.reach}

@@ -3,6 +3,7 @@ import { type Shortcut, useShortcuts } from '../../api/shortcuts';
 import { SheetButton } from '../../components/sheet-button';
 import { t } from '../../texts/texts';
 import { Fact, Facts } from '../../ui/facts';
+import { Fold } from './fold';
 import { ShortcutSheet } from './shortcut-sheet';
 
 const texts = t.shortcuts;
@@ -11,19 +12,20 @@ export function Shortcuts() {
   const { items, denial } = useShortcuts();
   if (denial) return null;
   return (
-    <section className="address-section" aria-label={texts.title}>
-      <h2>{texts.title}</h2>
-      <p className="soft lead">{texts.lead}</p>
-      {items.length > 0 && (
-        <Facts>
-          {items.map((shortcut) => (
-            <ShortcutFact key={shortcut.metadata.uid} shortcut={shortcut} />
-          ))}
-        </Facts>
-      )}
-      <div className="domain-actions">
-        <SheetButton sheet={(onClose) => <ShortcutSheet others={items} onClose={onClose} />}>{texts.add}</SheetButton>
-      </div>
+    <section aria-label={texts.title}>
+      <Fold title={texts.title} matters={items.length > 0}>
+        <p className="soft lead">{texts.lead}</p>
+        {items.length > 0 && (
+          <Facts>
+            {items.map((shortcut) => (
+              <ShortcutFact key={shortcut.metadata.uid} shortcut={shortcut} />
+            ))}
+          </Facts>
+        )}
+        <div className="domain-actions">
+          <SheetButton sheet={(onClose) => <ShortcutSheet others={items} onClose={onClose} />}>{texts.add}</SheetButton>
+        </div>
+      </Fold>
     </section>
   );
 }

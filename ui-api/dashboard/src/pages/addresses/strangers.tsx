@@ -18,7 +18,7 @@ const texts = t.reach.strangers;
 const MARKS = { none: 'ready', some: 'flaw', everybody: 'flaw', unknown: 'wait' } as const;
 const listOf = (names: string[]) => new Intl.ListFormat(t.language).format(new Set(names));
 
-export function Strangers({ className, children }: { className: string; children?: ReactNode }) {
+export function Strangers({ className = '', children }: { className?: string; children?: ReactNode }) {
   return (
     <section className={`${className} strangers`} aria-label={texts.title}>
       <h2>{texts.title}</h2>

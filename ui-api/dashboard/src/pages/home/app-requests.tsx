@@ -11,6 +11,7 @@ import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Failure } from '../../ui/states';
+import { REQUESTS_ID } from './pointers';
 
 const texts = t.home.requests;
 
@@ -23,7 +24,7 @@ interface RequestProps {
 export function AppRequests({ requests, ...props }: RequestProps & { requests: AppRequest[] }) {
   if (requests.length === 0) return null;
   return (
-    <section className="news">
+    <section className="news" id={REQUESTS_ID} tabIndex={-1}>
       <h2 className="sr">{texts.title}</h2>
       <ul className="updates">
         {requests.map((request) => (

@@ -19,7 +19,7 @@ export function BackupLine({ now }: { now: Date }) {
   const { nameOf } = useItems();
   const { safety, isLoading } = useSafety();
   if (denial) return null;
-  // Keeps its height, so that the tiles do not move when it arrives.
+  // Keeps its height, so that the rows below do not move when it arrives.
   if (!isComplete) return <div className="backup-line" />;
   if (restore) {
     const title = texts.run.restoring(texts.run.wholeHome);

@@ -1,12 +1,13 @@
 import { Fragment, lazy, Suspense, useState } from 'react';
 import { openedBundle } from '../../api/bundle';
 import { isAwake, isOutage, useOverview } from '../../api/overview';
+import { isMember } from '../../api/role';
 import { isHosted } from '../../api/sign-in';
 import { IssueList } from '../../components/issue-list';
 import { sentenceOf } from '../../components/issue-words';
 import { useTitle } from '../../components/use-title';
 import { canOpen } from '../../kinds/app/status';
-import { updateProgress } from '../../kinds/app/updates/status';
+import { hasOffer, updateProgress } from '../../kinds/app/updates/status';
 import { useHome } from '../../kinds/app/use-home';
 import { useNow } from '../../lib/clock';
 import { canVisit, paths } from '../../paths';
@@ -17,6 +18,7 @@ import { DiskSpace } from '../health/disk-space';
 import { Glance } from '../usage/glance';
 import { AppRequests } from './app-requests';
 import { BackupLine } from './backup-line';
+import { ISSUES_ID, Pointers } from './pointers';
 import { SetupReminders } from './setup-reminders';
 import { FilesLine, InviteLine } from './suggestions';
 import { UpdateNews } from './update-news';
@@ -43,7 +45,6 @@ export default function HomePage() {
   const isOnlyUpdating = overview.sentence.code === 'Working' && overview.sentence.count === updating;
   const sentence = isOnlyUpdating ? [t.update.page.running(updating)] : sentenceOf(overview);
   const fullDisk = issues.find(({ reason }) => reason === 'DiskFull');
-  const backups = canVisit(paths.backups) && <BackupLine now={now} />;
   return (
     <>
       <h1>
@@ -53,18 +54,30 @@ export default function HomePage() {
           </Fragment>
         ))}
       </h1>
-      <p className="report soft">{total === 0 ? t.home.firstReport : !isMachineDown && t.home.report(open, total)}</p>
-      {issues.length > 0 && <h2 className="sr">{t.home.issues}</h2>}
-      {issues.length > 0 && <IssueList issues={issues} />}
-      {fullDisk && <DiskSpace machine={fullDisk.params.machine} rows={5} />}
-      {total > 0 && backups}
-      {!openedBundle() && <AppRequests requests={appRequests} apps={home.apps} onInstall={setWanted} />}
-      <SetupReminders apps={home.apps} />
-      <UpdateNews apps={home.apps} now={now} />
+      <div className="report soft">
+        <span>{total === 0 ? t.home.firstReport : !isMachineDown && t.home.report(open, total)}</span>
+        <Pointers
+          issues={issues.length}
+          requests={isMember() || openedBundle() ? 0 : appRequests.length}
+          updates={home.apps.filter(hasOffer).length}
+        />
+      </div>
       {total === 0 && !isHosted() && !openedBundle() && <FilesLine />}
       <Wall apps={home.apps} overview={overview} now={now} onInstall={setWanted} />
-      {total === 0 && backups}
-      {canVisit(paths.people) && !openedBundle() && <InviteLine />}
+      <div className="below-wall">
+        {issues.length > 0 && (
+          <section id={ISSUES_ID} tabIndex={-1}>
+            <h2 className="wall-title">{t.home.issues}</h2>
+            <IssueList issues={issues} />
+            {fullDisk && <DiskSpace machine={fullDisk.params.machine} rows={5} />}
+          </section>
+        )}
+        {canVisit(paths.backups) && <BackupLine now={now} />}
+        {!openedBundle() && <AppRequests requests={appRequests} apps={home.apps} onInstall={setWanted} />}
+        <SetupReminders apps={home.apps} />
+        <UpdateNews apps={home.apps} now={now} />
+        {canVisit(paths.people) && !openedBundle() && <InviteLine />}
+      </div>
       {canVisit(paths.usage) && !openedBundle() && <Glance />}
       <AccountOffer />
       <Suspense>{wanted && <PlanSheet wanted={{ package: wanted }} onClose={() => setWanted(undefined)} />}</Suspense>

@@ -15,7 +15,6 @@ import { NameAndZone } from './name-and-zone';
 import { Network } from './network';
 import { Power } from './power';
 import { Televisions } from './televisions';
-import { Updates } from './updates';
 import './settings.css';
 
 const texts = t.settings;
@@ -27,7 +26,7 @@ export default function SettingsPage() {
   if (isMember()) return <Forbidden />;
   return (
     <div className="settings-page">
-      <h1>{texts.title}</h1>
+      <h1>{texts.sentence}</h1>
       <p className="soft lead">{texts.lead}</p>
       <Strangers className="settings-section">
         {!isHosted() && (
@@ -39,7 +38,6 @@ export default function SettingsPage() {
       {isLoading && <Loading lines={4} />}
       {error && !machine && <Failure title={t.machine.loadFailed} error={error} onRetry={refetch} />}
       {machine && !isHosted() && <Network interfaces={machine.interfaces} />}
-      {machine && <Updates />}
       {machine && <NameAndZone machine={machine} />}
       <section className="settings-section">
         <h2>{t.languages.title}</h2>
@@ -50,13 +48,6 @@ export default function SettingsPage() {
       {!openedBundle() && <Mail />}
       <Machines />
       <Power />
-      <section className="settings-section">
-        <h2>{t.shell.advanced}</h2>
-        <p className="soft">{t.machine.summary}</p>
-        <p>
-          <a href={paths.machine}>{texts.more}</a>
-        </p>
-      </section>
     </div>
   );
 }

@@ -1,57 +1,102 @@
-/** The places of the dashboard, for the rail, the bar of phones and the search. */
+/** The places of the dashboard and their tabs, for the rail, the bar of phones, the head of each page and the search. */
 import {
-  ArchiveRestore,
-  ChartLine,
-  CircleArrowUp,
+  CircleUser,
   Folder,
-  Globe,
   HardDrive,
   HeartPulse,
   House,
   type LucideIcon,
-  ScrollText,
   Settings,
   Store,
   Users,
-  Wrench,
 } from 'lucide-react';
+import { openedBundle } from '../../api/bundle';
+import { isMember } from '../../api/role';
 import { isHosted } from '../../api/sign-in';
-import { paths } from '../../paths';
+import { canVisit, paths } from '../../paths';
 import { t } from '../../texts/texts';
 
-export interface Place {
+const texts = t.places;
+
+export interface Tab {
   path: string;
   title: string;
-  Icon: LucideIcon;
 }
 
-export const HOME: Place = { path: paths.home, title: t.shell.home, Icon: House };
-export const STORE: Place = { path: paths.store, title: t.shell.store, Icon: Store };
-export const UPDATES: Place = { path: paths.updates, title: t.update.page.title, Icon: CircleArrowUp };
-export const SHARES: Place = { path: paths.shares, title: t.shares.title, Icon: Folder };
-/** A rented server has no Shares, so it only lists the folders of its apps. */
-export const FILES: Place = isHosted() ? SHARES : { path: paths.files, title: t.files.title, Icon: Folder };
-export const BACKUPS: Place = { path: paths.backups, title: t.backups.title, Icon: ArchiveRestore };
-export const DISKS: Place = { path: paths.disks, title: t.storage.title, Icon: HardDrive };
-export const HEALTH: Place = { path: paths.health, title: t.shell.health, Icon: HeartPulse };
-export const USAGE: Place = { path: paths.usage, title: t.usage.title, Icon: ChartLine };
-export const PEOPLE: Place = { path: paths.people, title: t.people.title, Icon: Users };
-export const ADDRESSES: Place = { path: paths.addresses, title: t.shell.addresses, Icon: Globe };
-export const ACTIVITY: Place = { path: paths.activity, title: t.shell.activity, Icon: ScrollText };
-export const SETTINGS: Place = { path: paths.settings, title: t.settings.title, Icon: Settings };
-export const ADVANCED: Place = { path: paths.advanced, title: t.shell.advanced, Icon: Wrench };
+export interface Place extends Tab {
+  Icon: LucideIcon;
+  /** Empty for a place with one page. */
+  tabs: Tab[];
+}
 
-export const PLACES = [
-  HOME,
-  STORE,
-  UPDATES,
-  FILES,
-  PEOPLE,
-  ADDRESSES,
-  DISKS,
-  BACKUPS,
-  ACTIVITY,
-  USAGE,
-  HEALTH,
-  SETTINGS,
-];
+const tab = (path: string, title: string): Tab => ({ path, title });
+
+const UPDATES = tab(paths.updates, t.update.page.title);
+const ADDRESSES = tab(paths.addresses, t.shell.addresses);
+const REMOTE = tab(paths.remote, t.remote.title);
+const ACTIVITY = tab(paths.activity, t.shell.activity);
+const NOTIFICATIONS = tab(paths.notifications, t.notifications.title);
+
+export const HOME: Place = { path: paths.home, title: t.shell.home, Icon: House, tabs: [] };
+export const STORE: Place = { path: paths.store, title: t.shell.store, Icon: Store, tabs: [] };
+/** A rented server has no Shares, so it only lists the folders of its apps. */
+export const FILES: Place = isHosted()
+  ? { path: paths.shares, title: t.files.title, Icon: Folder, tabs: [] }
+  : {
+      path: paths.files,
+      title: t.files.title,
+      Icon: Folder,
+      tabs: [tab(paths.files, texts.allFiles), tab(paths.links, texts.links), tab(paths.shares, t.shares.title)],
+    };
+export const PEOPLE: Place = { path: paths.people, title: t.people.title, Icon: Users, tabs: [] };
+export const STORAGE: Place = {
+  path: paths.disks,
+  title: texts.storage,
+  Icon: HardDrive,
+  tabs: [tab(paths.disks, t.storage.title), tab(paths.backups, t.backups.title)],
+};
+export const HEALTH: Place = {
+  path: paths.health,
+  title: t.shell.health,
+  Icon: HeartPulse,
+  tabs: [tab(paths.health, texts.overview), ACTIVITY, tab(paths.usage, t.usage.title), NOTIFICATIONS],
+};
+export const SETTINGS: Place = {
+  path: paths.settings,
+  title: t.settings.title,
+  Icon: Settings,
+  tabs: [
+    tab(paths.settings, texts.server),
+    tab(paths.machines, t.machines.title),
+    UPDATES,
+    ADDRESSES,
+    REMOTE,
+    tab(paths.advanced, t.shell.advanced),
+  ],
+};
+
+export const PLACES = [HOME, STORE, FILES, PEOPLE, STORAGE, HEALTH, SETTINGS];
+
+export const ACCOUNT: Place = { path: paths.account, title: t.account.title, Icon: CircleUser, tabs: [] };
+/** Members have neither Health nor Settings, so the tabs of those that they may use are beside their account. */
+const MEMBER_ACCOUNT: Place = {
+  ...ACCOUNT,
+  tabs: [tab(paths.account, texts.overview), NOTIFICATIONS, REMOTE, ADDRESSES, UPDATES, ACTIVITY],
+};
+
+const contains = ({ path }: Tab, pathname: string) => pathname === path || pathname.startsWith(`${path}/`);
+
+/** The place of this person that a page belongs to. The pages of an app have a name and tabs of their own. */
+export function findPlace(pathname: string): Place | undefined {
+  return [...PLACES, isMember() ? MEMBER_ACCOUNT : ACCOUNT].find(
+    (place) => canVisit(place.path) && [place, ...place.tabs].some((part) => contains(part, pathname)),
+  );
+}
+
+/** `/settings/machines` is below two tabs, and belongs to the later one. */
+export const findTab = ({ tabs }: Place, pathname: string) => tabs.findLast((part) => contains(part, pathname));
+
+/** A support bundle holds neither files nor links. */
+export const listTabs = (place: Place): Tab[] => (place === FILES && openedBundle() ? [] : place.tabs);
+
+export const hasManual = (place: Place) => place === SETTINGS || place === MEMBER_ACCOUNT;

@@ -1,17 +1,19 @@
 import { Link } from '@tanstack/react-router';
-import { BookOpen, Search } from 'lucide-react';
+import { Search } from 'lucide-react';
 import { canVisit, paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Logo } from './logo';
-import { ADVANCED, HEALTH, HOME, PLACES, type Place } from './places';
+import { ACCOUNT, HEALTH, PLACES, type Place } from './places';
 
-interface RailProps {
+export interface NavigationProps {
+  /** The place of the page that is shown. */
+  current?: Place;
+  /** How many issues need the person. */
   needed: number;
   person: string;
-  onSearch: () => void;
 }
 
-export function Rail({ needed, person, onSearch }: RailProps) {
+export function Rail({ current, needed, person, onSearch }: NavigationProps & { onSearch: () => void }) {
   return (
     <nav className="rail" aria-label={t.shell.navigation}>
       <Link className="home" to={paths.home} aria-label={t.shell.product}>
@@ -23,20 +25,10 @@ export function Rail({ needed, person, onSearch }: RailProps) {
         <span>{t.shell.search}</span>
         <kbd>{t.languages.searchKeys}</kbd>
       </button>
-      {PLACES.map((place) => (
-        <PlaceLink key={place.path} place={place} needed={place === HEALTH ? needed : 0} />
+      {PLACES.filter(({ path }) => canVisit(path)).map((place) => (
+        <PlaceLink key={place.path} {...{ place, current }} needed={place === HEALTH ? needed : 0} />
       ))}
-      <PlaceLink place={ADVANCED} className="last" />
-      <a
-        href={paths.manual()}
-        target="_blank"
-        rel="noreferrer"
-        className={canVisit(ADVANCED.path) ? undefined : 'last'}
-      >
-        <BookOpen className="i" aria-hidden="true" />
-        {t.shell.manual}
-      </a>
-      <Link to={paths.account}>
+      <Link to={ACCOUNT.path} className="last" aria-current={current?.path === ACCOUNT.path ? 'page' : undefined}>
         <span className="person" aria-hidden="true">
           {person.charAt(0).toUpperCase()}
         </span>
@@ -46,24 +38,23 @@ export function Rail({ needed, person, onSearch }: RailProps) {
   );
 }
 
-interface PlaceLinkProps {
-  place: Place;
-  needed?: number;
-  className?: string;
-}
-
-export function PlaceLink({ place: { path, title, Icon }, needed = 0, className }: PlaceLinkProps) {
-  if (!canVisit(path)) return null;
+export function PlaceLink({ place, current, needed = 0 }: { place: Place; current?: Place; needed?: number }) {
+  const { path, title, Icon } = place;
   return (
-    <Link to={path} className={className} activeOptions={{ exact: path === HOME.path }}>
+    <Link to={path} activeOptions={{ exact: true }} aria-current={place === current ? 'page' : undefined}>
       <Icon className="i" aria-hidden="true" />
       {title}
-      {needed > 0 && (
-        <b className="count">
-          <span aria-hidden="true">{needed}</span>
-          <span className="sr">{t.shell.needsYou(needed)}</span>
-        </b>
-      )}
+      <Count needed={needed} />
     </Link>
+  );
+}
+
+export function Count({ needed }: { needed: number }) {
+  if (needed === 0) return null;
+  return (
+    <b className="count">
+      <span aria-hidden="true">{needed}</span>
+      <span className="sr">{t.shell.needsYou(needed)}</span>
+    </b>
   );
 }

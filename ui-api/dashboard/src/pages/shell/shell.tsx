@@ -17,6 +17,8 @@ import { AwayNotice, ConnectionStrip } from './connection-strip';
 import { Keys } from './keys';
 import { Logo } from './logo';
 import { PhoneBar } from './phone-bar';
+import { PlaceHead } from './place-head';
+import { findPlace } from './places';
 import { Rail } from './rail';
 import { Tray } from './tray';
 import { useAway } from './use-away';
@@ -45,6 +47,7 @@ export function Shell({ person }: { person: string }) {
   const needed = issues.filter(isAwake).length;
   const main = useRef<HTMLElement>(null);
   const { pathname } = useLocation();
+  const place = findPlace(pathname);
   // Screen readers continue at the new page.
   // biome-ignore lint/correctness/useExhaustiveDependencies: the address is what triggers it
   useEffect(() => main.current?.focus({ preventScroll: true }), [pathname]);
@@ -62,8 +65,9 @@ export function Shell({ person }: { person: string }) {
         </Button>
       </header>
       <div className="frame">
-        <Rail needed={needed} person={person} onSearch={search} />
+        <Rail current={place} needed={needed} person={person} onSearch={search} />
         <main className="page" id="main" tabIndex={-1} ref={main}>
+          {place && <PlaceHead {...{ place, pathname }} />}
           {isAway && <AwayNotice />}
           {canVisit(pathname) ? <Outlet /> : <Forbidden />}
         </main>
@@ -71,7 +75,7 @@ export function Shell({ person }: { person: string }) {
       {overview && <Announcer overview={overview} />}
       <Tray work={work} />
       <Suspense>{hasUploads && <UploadPanel />}</Suspense>
-      <PhoneBar needed={needed} person={person} />
+      <PhoneBar current={place} needed={needed} person={person} />
       <Sheet isOpen={isHelping} onClose={help.close} title={t.shell.shortcuts.title}>
         <Keys />
       </Sheet>

@@ -3,7 +3,7 @@ import { useEffect } from 'react';
 import { canVisit, paths } from '../../paths';
 
 /** Other pages are loaded when the pointer reaches their link, which saves no time on a phone. */
-const MOST_VISITED = [paths.store, paths.files, paths.health, paths.updates];
+const MOST_VISITED = [paths.store, paths.files, paths.health];
 /** Safari has no idle callbacks. */
 const PAUSE_MS = 300;
 

@@ -1,5 +1,8 @@
 import type { ComponentType } from 'react';
+import { openedBundle } from '../../api/bundle';
+import { type MachineUpdates, useMachineUpdates } from '../../api/machine-updates';
 import type { App } from '../../api/resources';
+import { isMember } from '../../api/role';
 import { useTitle } from '../../components/use-title';
 import { appName } from '../../kinds/app/status';
 import { UpdateAllButton } from '../../kinds/app/updates/buttons';
@@ -11,6 +14,7 @@ import { useHome } from '../../kinds/app/use-home';
 import { useNow } from '../../lib/clock';
 import { t } from '../../texts/texts';
 import { Forbidden, Loading } from '../../ui/states';
+import { Updates } from '../settings/updates';
 
 const { page: texts, policy } = t.update;
 const RECENT_DAYS = 7;
@@ -20,16 +24,20 @@ const isUnchecked = ({ status }: App) => status?.updateCheck?.error;
 const isUnfinished = ({ status }: App) => status?.update && !status.update.finishedAt;
 const startOf = ({ status }: App) => status?.update?.startedAt ?? '';
 
-function sentenceOf(apps: App[]): string {
+function sentenceOf(apps: App[], server?: MachineUpdates): string {
   if (apps.some(updateProgress)) return texts.running(apps.filter(updateProgress).length);
   if (apps.some(hasOffer)) return texts.available(apps.filter(hasOffer).length);
   if (apps.some(isHeld)) return texts.held(apps.filter(isHeld).length);
+  if (server?.available) return t.machineUpdates.available(server.available.version);
+  if (server?.security?.packages?.length) return t.machineUpdates.security.available;
   return apps.some(isUnchecked) ? texts.unknown : texts.none;
 }
 
 export default function UpdatesPage() {
   const { apps, isComplete, denial } = useHome();
   const now = useNow(60_000);
+  const showsServer = !isMember() && !openedBundle();
+  const { data: server } = useMachineUpdates(showsServer);
   useTitle(texts.title);
   if (denial) return <Forbidden denial={denial} />;
   if (!isComplete) return <Loading lines={6} />;
@@ -39,7 +47,7 @@ export default function UpdatesPage() {
     .sort((a, b) => Number(isHeld(b)) - Number(isHeld(a)) || startOf(b).localeCompare(startOf(a)));
   return (
     <>
-      <h1>{sentenceOf(apps)}</h1>
+      <h1>{sentenceOf(apps, server)}</h1>
       <p className="soft lead">{texts.lead}</p>
       <div className="acts">
         {offered.length > 0 && <UpdateAllButton look="main" apps={offered} />}
@@ -51,6 +59,7 @@ export default function UpdatesPage() {
           <Section title={texts.sections.available} apps={offered} Row={OfferRow} />
           <Section title={texts.sections.recent} apps={recent} Row={OutcomeRow} empty={texts.nothingRecent} />
           <Section title={texts.sections.unknown} apps={apps.filter(isUnchecked)} Row={FailedCheckRow} />
+          {showsServer && <Updates />}
         </div>
         {apps.length > 0 && (
           <section>

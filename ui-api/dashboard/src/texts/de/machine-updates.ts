@@ -2,6 +2,7 @@ import type { Translation } from '../translation';
 
 export const machineUpdates: Translation['machineUpdates'] = {
   title: 'Updates',
+  heading: 'Updates von Hearth und System',
   running: (version) => `Das ist Hearth ${version}.`,
   byHand: 'Es sucht nicht nach neuen Versionen. Installiere sie so wie diese.',
   withdrawn: 'Diese Version wurde zurückgezogen. Installiere die nächste, sobald sie erscheint.',
@@ -30,6 +31,8 @@ export const machineUpdates: Translation['machineUpdates'] = {
     OnTrial: 'Die neue Version wird geprüft',
   },
   security: {
+    check: 'Nach Sicherheitsupdates suchen',
+    available: 'Es gibt Sicherheitsupdates.',
     none: 'Für das System warten keine Sicherheitsupdates.',
     pending: (count) => `Sicherheitsupdates des Systems: ${count}`,
     effect: 'Apps und geteilte Ordner können kurz ausfallen.',

@@ -1,15 +1,15 @@
 import type { Translation } from '../translation';
 
 export const machine: Translation['machine'] = {
-  title: 'Rechner',
-  summary: 'Sicherheitsupdates, der Laptop-Deckel und die laufende Version.',
-  sentence: 'Hearth kümmert sich um diesen Rechner.',
-  troubled: 'Änderungen an diesem Rechner müssen warten.',
+  title: 'System',
+  summary: 'Der Laptop-Deckel, die Pflege von SSDs und die laufende Version.',
+  sentence: 'Hearth kümmert sich um diesen Server.',
+  troubled: 'Änderungen an diesem Server müssen warten.',
   lead: 'Was du hier wählst, bleibt so, auch nach einem Neustart.',
-  loadFailed: 'Der Status des Rechners ist nicht bekannt',
+  loadFailed: 'Der Status des Servers ist nicht bekannt',
   version: 'Version',
   agent: 'Agent',
-  agentHint: 'Der Teil von Hearth, der den Rechner in Ordnung hält, auch wenn der Rest gestoppt ist.',
+  agentHint: 'Der Teil von Hearth, der den Server in Ordnung hält, auch wenn der Rest gestoppt ist.',
   noAgent: 'Nicht nötig: Hearth läuft hier als ein einziges Programm.',
   working: 'Läuft',
   connecting: 'Hat noch nicht geantwortet',
@@ -27,8 +27,8 @@ export const machine: Translation['machine'] = {
   changeFailed: 'Die Änderung wurde nicht gespeichert',
   settings: {
     updates: {
-      label: 'Sicherheitsupdates',
-      hint: 'Korrekturen für das System selbst. Apps werden auf ihren eigenen Seiten aktualisiert.',
+      label: 'Sicherheitsupdates durch Debian',
+      hint: 'Debians unattended-upgrades installiert sie nach eigenem Zeitplan.',
       option: (days) => (days === 1 ? 'Jeden Tag installieren' : `Alle ${days} Tage installieren`),
     },
     lid: {

@@ -1,5 +1,6 @@
 export const machineUpdates = {
   title: 'Updates',
+  heading: 'Updates of Hearth and the system',
   running: (version: string) => `This is Hearth ${version}.`,
   byHand: 'It does not look for new versions. Install those in the same way as this one.',
   withdrawn: 'This version was withdrawn. Install the next one as soon as it appears.',
@@ -28,6 +29,8 @@ export const machineUpdates = {
     OnTrial: 'Checking that the new version works',
   } as Record<string, string>,
   security: {
+    check: 'Look for security updates',
+    available: 'Security updates are available.',
     none: 'The system has no security updates waiting.',
     pending: (count: number) => `Security updates of the system: ${count}`,
     effect: 'Apps and shared folders may be away for a moment.',

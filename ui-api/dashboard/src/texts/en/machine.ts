@@ -1,13 +1,13 @@
 export const machine = {
-  title: 'Machine',
-  summary: 'Security updates, the laptop lid, and the version that runs.',
-  sentence: 'Hearth looks after this machine.',
-  troubled: 'Changes to this machine have to wait.',
+  title: 'System',
+  summary: 'The laptop lid, the care of SSDs, and the version that runs.',
+  sentence: 'Hearth looks after this server.',
+  troubled: 'Changes to this server have to wait.',
   lead: 'What you choose here stays so, also after a restart.',
-  loadFailed: 'The state of the machine is not known',
+  loadFailed: 'The state of the server is not known',
   version: 'Version',
   agent: 'Agent',
-  agentHint: 'The part of Hearth that keeps the machine in order, even while the rest is stopped.',
+  agentHint: 'The part of Hearth that keeps the server in order, even while the rest is stopped.',
   noAgent: 'Not needed: Hearth runs as one program here.',
   working: 'Working',
   connecting: 'Has not answered yet',
@@ -25,8 +25,8 @@ export const machine = {
   changeFailed: 'The change was not saved',
   settings: {
     updates: {
-      label: 'Security updates',
-      hint: 'Fixes for the system itself. Apps are updated on their own pages.',
+      label: 'Security updates by Debian',
+      hint: 'Debian’s unattended-upgrades installs them on its own schedule.',
       option: (days: number) => (days === 1 ? 'Install every day' : `Install every ${days} days`),
     },
     lid: {

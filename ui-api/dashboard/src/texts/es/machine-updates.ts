@@ -2,6 +2,7 @@ import type { Translation } from '../translation';
 
 export const machineUpdates: Translation['machineUpdates'] = {
   title: 'Actualizaciones',
+  heading: 'Actualizaciones de Hearth y del sistema',
   running: (version) => `Esto es Hearth ${version}.`,
   byHand: 'No busca versiones nuevas. Instálalas igual que esta.',
   withdrawn: 'Esta versión se ha retirado. Instala la siguiente en cuanto aparezca.',
@@ -30,6 +31,8 @@ export const machineUpdates: Translation['machineUpdates'] = {
     OnTrial: 'Comprobando la versión nueva',
   },
   security: {
+    check: 'Buscar actualizaciones de seguridad',
+    available: 'Hay actualizaciones de seguridad.',
     none: 'El sistema no tiene actualizaciones de seguridad pendientes.',
     pending: (count) => `Actualizaciones de seguridad del sistema: ${count}`,
     effect: 'Las aplicaciones y las carpetas compartidas pueden fallar un momento.',

@@ -1,15 +1,15 @@
 import type { Translation } from '../translation';
 
 export const machine: Translation['machine'] = {
-  title: 'Máquina',
-  summary: 'Las actualizaciones de seguridad, la tapa del portátil y la versión en uso.',
-  sentence: 'Hearth cuida de esta máquina.',
-  troubled: 'Los cambios en esta máquina tienen que esperar.',
+  title: 'Sistema',
+  summary: 'La tapa del portátil, el cuidado de los SSD y la versión en uso.',
+  sentence: 'Hearth cuida de este servidor.',
+  troubled: 'Los cambios en este servidor tienen que esperar.',
   lead: 'Lo que elijas aquí se mantiene, también después de reiniciar.',
-  loadFailed: 'No se conoce el estado de la máquina',
+  loadFailed: 'No se conoce el estado del servidor',
   version: 'Versión',
   agent: 'Agente',
-  agentHint: 'La parte de Hearth que mantiene la máquina en orden, incluso cuando el resto está detenido.',
+  agentHint: 'La parte de Hearth que mantiene el servidor en orden, incluso cuando el resto está detenido.',
   noAgent: 'No hace falta: aquí Hearth funciona como un solo programa.',
   working: 'Funciona',
   connecting: 'Aún no ha respondido',
@@ -27,8 +27,8 @@ export const machine: Translation['machine'] = {
   changeFailed: 'El cambio no se guardó',
   settings: {
     updates: {
-      label: 'Actualizaciones de seguridad',
-      hint: 'Correcciones del propio sistema. Las apps se actualizan en sus páginas.',
+      label: 'Actualizaciones de seguridad a cargo de Debian',
+      hint: 'El programa unattended-upgrades de Debian las instala con su propio horario.',
       option: (days) => (days === 1 ? 'Instalar cada día' : `Instalar cada ${days} días`),
     },
     lid: {

@@ -2,6 +2,7 @@ import type { Translation } from '../translation';
 
 export const machineUpdates: Translation['machineUpdates'] = {
   title: 'Mises à jour',
+  heading: 'Mises à jour de Hearth et du système',
   running: (version) => `Vous utilisez Hearth ${version}.`,
   byHand: 'Il ne cherche pas de nouvelles versions. Installez-les comme celle-ci.',
   withdrawn: 'Cette version a été retirée. Installez la suivante dès sa parution.',
@@ -31,6 +32,8 @@ export const machineUpdates: Translation['machineUpdates'] = {
     OnTrial: 'Vérification de la nouvelle version',
   },
   security: {
+    check: 'Rechercher des mises à jour de sécurité',
+    available: 'Des mises à jour de sécurité sont disponibles.',
     none: 'Aucune mise à jour de sécurité du système n’est en attente.',
     pending: (count) => `Mises à jour de sécurité du système : ${count}`,
     effect: 'Les applications et les dossiers partagés peuvent s’interrompre un instant.',

@@ -1,15 +1,15 @@
 import type { Translation } from '../translation';
 
 export const machine: Translation['machine'] = {
-  title: 'Machine',
-  summary: 'Les mises à jour de sécurité, le capot du portable et la version en service.',
-  sentence: 'Hearth prend soin de cette machine.',
-  troubled: 'Les modifications de cette machine doivent attendre.',
+  title: 'Système',
+  summary: 'Le capot du portable, l’entretien des SSD et la version en service.',
+  sentence: 'Hearth prend soin de ce serveur.',
+  troubled: 'Les modifications de ce serveur doivent attendre.',
   lead: 'Ce que vous choisissez ici est conservé, même après un redémarrage.',
-  loadFailed: 'L’état de la machine est inconnu',
+  loadFailed: 'L’état du serveur est inconnu',
   version: 'Version',
   agent: 'Agent',
-  agentHint: 'Le composant de Hearth qui garde la machine en ordre, même quand le reste est à l’arrêt.',
+  agentHint: 'Le composant de Hearth qui garde le serveur en ordre, même quand le reste est à l’arrêt.',
   noAgent: 'Inutile : ici, Hearth fonctionne en un seul programme.',
   working: 'Fonctionne',
   connecting: 'N’a pas encore répondu',
@@ -27,8 +27,8 @@ export const machine: Translation['machine'] = {
   changeFailed: 'La modification n’a pas été enregistrée',
   settings: {
     updates: {
-      label: 'Mises à jour de sécurité',
-      hint: 'Les correctifs du système lui-même. Les applis se mettent à jour depuis leur propre page.',
+      label: 'Mises à jour de sécurité par Debian',
+      hint: 'Le programme unattended-upgrades de Debian les installe selon son propre calendrier.',
       option: (days) => (days === 1 ? 'Installer chaque jour' : `Installer tous les ${days} jours`),
     },
     lid: {

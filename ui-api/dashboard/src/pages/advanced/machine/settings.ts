@@ -18,18 +18,20 @@ export interface Setting {
 
 const { updates, lid, journal, watches, trim } = t.machine.settings;
 
+/** It is shown with the other updates. */
+export const UNATTENDED_UPGRADES: Setting = {
+  ...updates,
+  object: { kind: 'HostFile', name: 'security-updates' },
+  field: 'intervalDays',
+  values: [1, 7],
+  needs: [
+    { kind: 'HostPackage', name: 'unattended-upgrades' },
+    { kind: 'HostUnit', name: 'apt-daily.timer', spec: { enabled: true } },
+    { kind: 'HostUnit', name: 'apt-daily-upgrade.timer', spec: { enabled: true } },
+  ],
+};
+
 export const SETTINGS: Setting[] = [
-  {
-    ...updates,
-    object: { kind: 'HostFile', name: 'security-updates' },
-    field: 'intervalDays',
-    values: [1, 7],
-    needs: [
-      { kind: 'HostPackage', name: 'unattended-upgrades' },
-      { kind: 'HostUnit', name: 'apt-daily.timer', spec: { enabled: true } },
-      { kind: 'HostUnit', name: 'apt-daily-upgrade.timer', spec: { enabled: true } },
-    ],
-  },
   { ...lid, object: { kind: 'HostFile', name: 'laptop-lid' }, values: [true] },
   {
     ...journal,

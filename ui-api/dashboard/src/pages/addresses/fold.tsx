@@ -1,0 +1,15 @@
+import { type ReactNode, useState } from 'react';
+
+/** A part that few people need. It opens by itself once it matters, and only a person closes it again. */
+export function Fold({ title, matters, children }: { title: string; matters: boolean; children: ReactNode }) {
+  const [hasMattered, setMattered] = useState(matters);
+  if (matters && !hasMattered) setMattered(true);
+  return (
+    <details className="address-fold" open={hasMattered}>
+      <summary>
+        <h2>{title}</h2>
+      </summary>
+      {children}
+    </details>
+  );
+}

@@ -1,0 +1,17 @@
+import type { Translation } from '../translation';
+
+export const places: Translation['places'] = {
+  tabs: 'Teile dieses Bereichs',
+  storage: 'Speicher',
+  overview: 'Übersicht',
+  server: 'Server',
+  allFiles: 'Alle Dateien',
+  links: 'Links',
+  home: {
+    issues: 'Ansehen, was dich braucht',
+    requests: (count) => (count === 1 ? 'Eine Anfrage nach einer App' : `${count} Anfragen nach Apps`),
+    updates: 'Updates ansehen',
+  },
+  addresses: { ofApps: 'Adressen der Apps', certificateSteps: 'So installierst du es auf jedem Gerät' },
+  findings: (count) => (count === 1 ? 'Eine Prüfung hat etwas gefunden.' : `${count} Prüfungen haben etwas gefunden.`),
+};

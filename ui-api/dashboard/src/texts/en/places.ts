@@ -1,0 +1,17 @@
+/** The places and their tabs, as far as their pages do not name them. */
+export const places = {
+  tabs: 'Parts of this place',
+  storage: 'Storage',
+  overview: 'Overview',
+  server: 'Server',
+  allFiles: 'All files',
+  links: 'Links',
+  home: {
+    issues: 'See what needs you',
+    requests: (count: number) => (count === 1 ? 'One request for an app' : `${count} requests for apps`),
+    updates: 'See the updates',
+  },
+  addresses: { ofApps: 'Addresses of apps', certificateSteps: 'How to install it on each device' },
+  findings: (count: number) =>
+    count === 1 ? 'One check has found something.' : `${count} checks have found something.`,
+};

@@ -1,0 +1,18 @@
+import type { Translation } from '../translation';
+
+export const places: Translation['places'] = {
+  tabs: 'Partes de esta sección',
+  storage: 'Almacenamiento',
+  overview: 'Resumen',
+  server: 'Servidor',
+  allFiles: 'Todos los archivos',
+  links: 'Enlaces',
+  home: {
+    issues: 'Ver qué te necesita',
+    requests: (count) => (count === 1 ? 'Una solicitud de app' : `${count} solicitudes de apps`),
+    updates: 'Ver las actualizaciones',
+  },
+  addresses: { ofApps: 'Direcciones de las apps', certificateSteps: 'Cómo instalarlo en cada dispositivo' },
+  findings: (count) =>
+    count === 1 ? 'Una comprobación ha encontrado algo.' : `${count} comprobaciones han encontrado algo.`,
+};

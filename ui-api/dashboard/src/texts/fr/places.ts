@@ -1,0 +1,18 @@
+import type { Translation } from '../translation';
+
+export const places: Translation['places'] = {
+  tabs: 'Parties de cette rubrique',
+  storage: 'Stockage',
+  overview: 'Aperçu',
+  server: 'Serveur',
+  allFiles: 'Tous les fichiers',
+  links: 'Liens',
+  home: {
+    issues: 'Voir ce qui vous attend',
+    requests: (count) => (count === 1 ? 'Une demande d’appli' : `${count} demandes d’applis`),
+    updates: 'Voir les mises à jour',
+  },
+  addresses: { ofApps: 'Adresses des applis', certificateSteps: 'Comment l’installer sur chaque appareil' },
+  findings: (count) =>
+    count === 1 ? 'Une vérification a trouvé quelque chose.' : `${count} vérifications ont trouvé quelque chose.`,
+};
