@@ -9,7 +9,7 @@ const PAGES = {
   '/store/frigate': /Frigate/,
   '/updates': /update|check/,
   '/files': /files/,
-  '/links': /./,
+  '/links': /without an account/,
   '/shares': /shared/,
   '/names': /addresses/,
   '/backups': /backed up/,

@@ -7,6 +7,7 @@ export const places: Translation['places'] = {
   server: 'Server',
   allFiles: 'Alle Dateien',
   links: 'Links',
+  linksPage: { sentence: 'Ein Link funktioniert ohne Konto.', lead: 'Widerrufst du ihn, gilt er sofort nicht mehr.' },
   home: {
     issues: 'Ansehen, was dich braucht',
     requests: (count) => (count === 1 ? 'Eine Anfrage nach einer App' : `${count} Anfragen nach Apps`),

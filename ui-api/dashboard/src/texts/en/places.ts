@@ -6,6 +6,7 @@ export const places = {
   server: 'Server',
   allFiles: 'All files',
   links: 'Links',
+  linksPage: { sentence: 'A link works without an account.', lead: 'Revoke one, and it stops working at once.' },
   home: {
     issues: 'See what needs you',
     requests: (count: number) => (count === 1 ? 'One request for an app' : `${count} requests for apps`),

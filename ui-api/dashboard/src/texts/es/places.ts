@@ -7,6 +7,7 @@ export const places: Translation['places'] = {
   server: 'Servidor',
   allFiles: 'Todos los archivos',
   links: 'Enlaces',
+  linksPage: { sentence: 'Un enlace funciona sin cuenta.', lead: 'Si lo revocas, deja de funcionar al instante.' },
   home: {
     issues: 'Ver qué te necesita',
     requests: (count) => (count === 1 ? 'Una solicitud de app' : `${count} solicitudes de apps`),

@@ -7,6 +7,10 @@ export const places: Translation['places'] = {
   server: 'Serveur',
   allFiles: 'Tous les fichiers',
   links: 'Liens',
+  linksPage: {
+    sentence: 'Un lien fonctionne sans compte.',
+    lead: 'Si vous le révoquez, il cesse aussitôt de fonctionner.',
+  },
   home: {
     issues: 'Voir ce qui vous attend',
     requests: (count) => (count === 1 ? 'Une demande d’appli' : `${count} demandes d’applis`),

@@ -49,7 +49,7 @@ export function NewVersion({ updates }: { updates: MachineUpdates }) {
 }
 
 function State({ updates }: { updates: MachineUpdates }) {
-  const { available, attempt, held, waitsFor, checkedAt, checkFailure } = updates;
+  const { available, attempt, held, waitsFor, checkedAt, checkFailure, source } = updates;
   if (isWaiting(updates) && attempt?.isAutomatic) return <Mark name="wait">{texts.waitsForNight}</Mark>;
   if (isWaiting(updates) && waitsFor) return <Mark name="wait">{texts.waitsForWork}</Mark>;
   if (attempt && isUnderWay(attempt))
@@ -58,5 +58,5 @@ function State({ updates }: { updates: MachineUpdates }) {
     return <Obstacle title={texts.held(held.version)} message={attempt?.message ?? held.reason} />;
   if (attempt?.message) return <Obstacle title={texts.failed} message={attempt.message} />;
   if (available) return <b>{texts.available(available.version)}</b>;
-  return checkedAt && !checkFailure && <Mark name="ready">{texts.newest}</Mark>;
+  return source && checkedAt && !checkFailure && <Mark name="ready">{texts.newest}</Mark>;
 }
