@@ -9,7 +9,7 @@ use std::net::IpAddr;
 use hearth_engine::{Object, Query, Store};
 use hearth_kinds::access::{Access, Audience};
 use hearth_kinds::domain::alias;
-use hearth_kinds::exposure::DASHBOARD_HOST;
+use hearth_kinds::exposure::{DASHBOARD_HOST, LINKS_HOST};
 use hearth_kinds::home_network::Reach;
 use hearth_kinds::route::host_claim;
 use hearth_kinds::{App, AppSpec, Domain, Exposure, ExposureSpec, Route};
@@ -38,6 +38,8 @@ pub enum Served {
     /// Of the dashboard, only what it takes to sign in to an app.
     SignInPages,
     Dashboard,
+    /// Only the links to files.
+    Links,
 }
 
 impl PublicNames {
@@ -53,6 +55,11 @@ impl PublicNames {
             let Some(approved) = status.approved else { continue };
             if approved.host == DASHBOARD_HOST {
                 names.hosts.extend(dashboard.clone().map(|host| (host, Served::Dashboard)));
+            } else if approved.host == LINKS_HOST {
+                // The holder of either name would get the visitors, and so their secrets.
+                let is_free = |host: &str| store.holder(&host_claim(host)).is_none();
+                let host = domain.alias(LINKS_HOST, &[]).filter(|host| is_free(host) && is_free(LINKS_HOST));
+                names.hosts.extend(host.map(|host| (host, Served::Links)));
             } else if let Some((route, host, needs_sign_in)) = find_app(store, &domain, object, &approved) {
                 names.routes.insert(route);
                 names.hosts.insert(host, Served::App);
@@ -66,6 +73,11 @@ impl PublicNames {
             names.address = names.address.or(status.public_address);
         }
         names
+    }
+
+    /// The name at which links answer the internet.
+    pub fn links_host(&self) -> Option<&str> {
+        self.hosts.iter().find(|(_, served)| **served == Served::Links).map(|(host, _)| host.as_str())
     }
 
     /// Who may open the Route with this UID. On a rented server, nothing is open without an approved Exposure.

@@ -268,6 +268,10 @@ impl Controller for RouteController {
             route.hosts = aliases.extend(&route.hosts);
         }
         let issuer = dashboard.as_ref().and_then(|route| app_access::issuer_route(&self.store, route));
+        if let Some((route, host)) = dashboard.as_mut().zip(public.links_host()) {
+            route.hosts.push(host.to_owned());
+            route.hosts.sort();
+        }
         let system_routes = issuer.into_iter().chain([refusing_route]).chain(dashboard).collect();
         let proxy = self.proxy.read().await.map_err(unavailable)?;
         let ports = desired.iter().filter_map(|route| listeners::port(&route.object)).collect();

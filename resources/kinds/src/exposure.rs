@@ -1,5 +1,5 @@
 //! `Exposure`: a name that answers visitors from the internet. An App with `exposure: Internet` owns one, and an admin
-//! creates that of the dashboard.
+//! creates those of the dashboard and of links.
 
 use hearth_meta::name::check_host_name;
 use hearth_meta::text::field;
@@ -15,6 +15,10 @@ use crate::kind::{AppPart, Kind, Placement, Rights};
 pub const DASHBOARD_HOST: &str = "hearth.local";
 /// The name of the dashboard's Exposure, in the namespace `system`.
 pub const DASHBOARD: &str = "dashboard";
+/// Stands for the links to files. Only its alias in the Domain exists, and serves nothing else.
+pub const LINKS_HOST: &str = "hearth-links.local";
+/// The name of the Exposure of links, in the namespace `system`.
+pub const LINKS: &str = "links";
 const ALL_PATHS: &str = "/";
 
 /// Desired state of an Exposure.
@@ -35,8 +39,8 @@ const ALL_PATHS: &str = "/";
 )]
 #[serde(rename_all = "camelCase")]
 pub struct ExposureSpec {
-    /// The `.local` name of a Route in this namespace, or `hearth.local` for the dashboard. Only its alias in the home's
-    /// Domain answers the internet, and only over HTTPS.
+    /// The `.local` name of a Route in this namespace, `hearth.local` for the dashboard, or `hearth-links.local` for
+    /// links to files. Only its alias in the home's Domain answers the internet, and only over HTTPS.
     #[schemars(length(min = 1))]
     pub host: String,
     /// Paths that may answer without Hearth's sign-in; `/` stands for all. A Route that opens more stays at home.
@@ -113,6 +117,12 @@ pub fn sentence(host: &str, open_path: Option<&str>) -> Text {
                 "Everybody on the internet can reach the dashboard and its API, which control the whole server."
             )
         }
+        None if host == LINKS_HOST => {
+            text!(
+                ExposesLinks,
+                "Everybody on the internet who has a link can use it. That name serves nothing else."
+            )
+        }
         None => text!(ExposesName, "Everybody on the internet can reach {name}, and attack it."),
         Some(ALL_PATHS) => {
             text!(
@@ -149,6 +159,10 @@ impl Kind for Exposure {
         let place = (new.metadata.namespace.as_deref(), new.metadata.name.as_deref());
         if host == DASHBOARD_HOST && place != (Some(SYSTEM), Some(DASHBOARD)) {
             let message = "is the dashboard, whose Exposure must be named dashboard, in the namespace system";
+            problems.push(Problem::new("spec.host", message));
+        }
+        if host == LINKS_HOST && place != (Some(SYSTEM), Some(LINKS)) {
+            let message = "stands for links, whose Exposure must be named links, in the namespace system";
             problems.push(Problem::new("spec.host", message));
         }
         if !open_paths.iter().all(|path| path == ALL_PATHS || is_plain_path(path)) {

@@ -83,6 +83,7 @@ pub static KINDS: &[Entry] = &[
     Entry::of::<crate::swarm_member::SwarmMember>(),
     Entry::of::<crate::r#move::Move>(),
     Entry::of::<crate::shortcut::Shortcut>(),
+    Entry::of::<crate::share_link::ShareLink>(),
 ];
 
 /// What a kind declares about itself.

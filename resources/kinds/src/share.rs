@@ -42,6 +42,10 @@ pub struct ShareSpec {
     /// Names of the Users who may read, change and delete the files.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub write: Vec<String>,
+    /// Names of the Users who may also send links to the files, as far as their own right goes. Only admins add names. The
+    /// person whose Share it is needs no entry, and neither do admins for a Share of the household.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub link: Vec<String>,
     /// Whether Macs may keep their Time Machine backups in it.
     #[serde(default)]
     pub time_machine: bool,
@@ -60,6 +64,7 @@ impl Default for ShareSpec {
             folder: String::new(),
             read: Vec::new(),
             write: Vec::new(),
+            link: Vec::new(),
             time_machine: false,
             recycle_bin: None,
             drift_policy: DriftPolicy::Report,
@@ -123,6 +128,7 @@ const MEMBER_RULES: MemberRules = MemberRules::new(&[
             "spec.write",
         ],
     ),
+    Decision::of([Right::Remove; 3], &["spec.link"]),
 ]);
 
 impl Kind for Share {
@@ -155,6 +161,7 @@ impl Kind for Share {
         }
         problems.extend(check_people("spec.read", &new.spec.read));
         problems.extend(check_people("spec.write", &new.spec.write));
+        problems.extend(check_people("spec.link", &new.spec.link));
         problems
     }
 

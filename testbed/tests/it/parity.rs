@@ -11,6 +11,7 @@ const WITHOUT_CONTROLLER: &[(&str, &str)] = &[
     ("HealthIssue", "written by the server's monitor, which also works while the store cannot be written"),
     ("NotificationChannel", "served by the server's notifier, for the same reason"),
     ("Revision", "created by the App controller, and immutable"),
+    ("ShareLink", "only read when somebody visits it; it changes nothing on the machine"),
     ("Token", "only read by authentication; it changes nothing on the machine"),
 ];
 

@@ -29,7 +29,8 @@ pub struct WayIn {
     pub last_used_at: Option<Time>,
 }
 
-/// What lets a person in. An `AppSignIn` is a grant of OpenID Connect, and a `Device` is one of remote access.
+/// What lets a person in. An `AppSignIn` is a grant of OpenID Connect, a `Device` is one of remote access, and a
+/// `ShareLink` lets somebody else use files with the person's rights.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 pub enum WayInKind {
     Password,
@@ -43,6 +44,7 @@ pub enum WayInKind {
     SshKey,
     Device,
     Token,
+    ShareLink,
 }
 
 /// Whether it lets the person in. It is `Closing` if it should not, until the machine has confirmed that.
@@ -59,7 +61,7 @@ impl WayInKind {
         match self {
             Self::Password | Self::RecoveryCode | Self::Shares | Self::Ssh => false,
             Self::Invitation | Self::Passkey | Self::Session | Self::AppSignIn => true,
-            Self::SshKey | Self::Device | Self::Token => true,
+            Self::SshKey | Self::Device | Self::Token | Self::ShareLink => true,
         }
     }
 
@@ -68,7 +70,7 @@ impl WayInKind {
         match self {
             Self::Password | Self::RecoveryCode | Self::Shares | Self::Ssh => false,
             Self::Invitation | Self::Passkey | Self::Session | Self::AppSignIn => false,
-            Self::SshKey | Self::Device | Self::Token => true,
+            Self::SshKey | Self::Device | Self::Token | Self::ShareLink => true,
         }
     }
 }

@@ -8,7 +8,7 @@
 pub(crate) mod admin_credential;
 pub(crate) mod app_sessions;
 pub(crate) mod authentication;
-mod body;
+pub(crate) mod body;
 pub(crate) mod browser;
 pub(crate) mod limits;
 pub(crate) mod oidc;

@@ -22,7 +22,7 @@ use super::{UserObservation, UserStep};
 use crate::support::triggers::wait_for_machine;
 
 /// Where specs list people, as JSON pointers.
-const PEOPLE_LISTS: [&str; 3] = ["/read", "/write", "/access/people"];
+const PEOPLE_LISTS: [&str; 4] = ["/read", "/write", "/link", "/access/people"];
 
 pub(super) fn plan(desired: &Desired<User>, observed: &UserObservation) -> Plan<UserStep> {
     let disable = observed.account.present().and_then(|account| update(&desired.object, account));

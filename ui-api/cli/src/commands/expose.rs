@@ -1,10 +1,10 @@
-//! `hearth expose`: puts an app or the dashboard on the internet, and shows what is there.
+//! `hearth expose`: puts an app, the dashboard or links on the internet, and shows what is there.
 
 use std::time::Duration;
 
 use clap::{ArgGroup, Args};
 use hearth_kinds::domain::{DomainCheckName, DomainCheckResult, alias};
-use hearth_kinds::exposure::{DASHBOARD, DASHBOARD_HOST};
+use hearth_kinds::exposure::{DASHBOARD, DASHBOARD_HOST, LINKS, LINKS_HOST};
 use hearth_kinds::{App, Domain, Exposure, ExposureSpec, SYSTEM};
 use hearth_meta::{Reason, Text};
 use http::Method;
@@ -26,8 +26,8 @@ const TIMEOUT: Duration = Duration::from_secs(10);
 /// Only its name in your domain answers, and only over HTTPS. With the package, an admin must also approve it.
 #[derive(Debug, Args)]
 #[command(
-    group = ArgGroup::new("subject").args(["name", "dashboard"]),
-    after_help = "Examples:\n  hearth expose photos\n  hearth expose\n  hearth expose photos --off\n  hearth expose --dashboard"
+    group = ArgGroup::new("subject").args(["name", "dashboard", "links"]),
+    after_help = "Examples:\n  hearth expose photos\n  hearth expose\n  hearth expose photos --off\n  hearth expose --dashboard\n  hearth expose --links"
 )]
 pub(super) struct Expose {
     /// Name of the app.
@@ -36,6 +36,9 @@ pub(super) struct Expose {
     /// The dashboard and its API instead of an app.
     #[arg(long)]
     dashboard: bool,
+    /// All links to files instead of an app, at a name that serves nothing else.
+    #[arg(long)]
+    links: bool,
     /// Take it off the internet.
     #[arg(long, requires = "subject")]
     off: bool,
@@ -51,9 +54,11 @@ pub(super) async fn run(args: Expose, client: &Client, out: &Output) -> Outcome 
     let target = match &args.name {
         Some(name) => parse_app(name, client)?,
         None if args.dashboard => Target::new(find_kind("exposure")?, SYSTEM, DASHBOARD),
+        None if args.links => Target::new(find_kind("exposure")?, SYSTEM, LINKS),
         None => return show(client, out).await,
     };
-    let name = args.name.as_deref().unwrap_or("the dashboard");
+    let name =
+        args.name.as_deref().unwrap_or(if args.links { "the page for links" } else { "the dashboard" });
     if args.dry_run {
         let (result, effect) = match can_withdraw(&args, &target, client).await? {
             true => ("withdrawn", "would be taken off the internet"),
@@ -97,7 +102,7 @@ async fn offer_approval(subject: &Target, client: &Client, out: &Output) -> Resu
 /// Returns whether it is exposed. It fails if the server would refuse the withdrawal.
 async fn can_withdraw(args: &Expose, target: &Target, client: &Client) -> Result<bool, Failure> {
     let path = format!("{}?dryRun=All", target.path());
-    if !args.dashboard {
+    if args.name.is_some() {
         let app = client.get_existing(target).await?;
         client.send(Method::PATCH, &path, MERGE_PATCH, &json!({ "spec": { "exposure": null } })).await?;
         return Ok(!parse_object::<App>(&app)?.spec.exposure.is_home());
@@ -110,7 +115,7 @@ async fn can_withdraw(args: &Expose, target: &Target, client: &Client) -> Result
 }
 
 async fn withdraw(args: &Expose, target: &Target, client: &Client) -> Result<(), Failure> {
-    if !args.dashboard {
+    if args.name.is_some() {
         client.patch(target, &json!({ "spec": { "exposure": null } })).await?;
     } else if client.find(target).await?.is_some() {
         client.send(Method::DELETE, &target.path(), JSON, &json!({})).await?;
@@ -126,9 +131,12 @@ async fn expose(args: &Expose, target: &Target, client: &Client, out: &Output) -
         )
         .hint("see `hearth domain set --help`"));
     }
-    let spec = match args.dashboard {
-        true => ExposureSpec { host: DASHBOARD_HOST.into(), open_paths: Vec::new() },
-        false => {
+    let spec = match args.name {
+        None => {
+            let host = if args.links { LINKS_HOST } else { DASHBOARD_HOST };
+            ExposureSpec { host: host.into(), open_paths: Vec::new() }
+        }
+        Some(_) => {
             let App { spec, .. } = parse_answer(&client.get_existing(target).await?)?;
             ExposureSpec::of(spec.host().unwrap_or_default(), &spec.access.unwrap_or_default())
         }
@@ -137,8 +145,8 @@ async fn expose(args: &Expose, target: &Target, client: &Client, out: &Output) -
     if !args.yes {
         prompt::confirm("this opens it to the internet", "add --yes", out).await?;
     }
-    if args.dashboard {
-        super::notify::save(target, json!(Exposure::new(DASHBOARD, spec)), client).await?;
+    if args.name.is_none() {
+        super::notify::save(target, json!(Exposure::new(&target.name, spec)), client).await?;
     } else {
         client.patch(target, &json!({ "spec": { "exposure": "Internet" } })).await?;
     }

@@ -142,7 +142,7 @@ async fn read_token(file: &Path, out: &Output) -> Result<String, Failure> {
     Ok(token.to_owned())
 }
 
-async fn read_secret(label: &str, file: &Path, out: &Output) -> Result<String, Failure> {
+pub(super) async fn read_secret(label: &str, file: &Path, out: &Output) -> Result<String, Failure> {
     let noun = label.to_lowercase();
     let text = match file == Path::new("-") {
         true if prompt::is_interactive(out) => {

@@ -34,6 +34,12 @@ pub(super) struct Share {
     /// People who lose their access.
     #[arg(long, value_name = "PEOPLE", value_delimiter = ',')]
     remove: Vec<String>,
+    /// People who may also send links to its files. Only admins allow that.
+    #[arg(long, value_name = "PEOPLE", value_delimiter = ',')]
+    link: Vec<String>,
+    /// People who may no longer send links. Their links end.
+    #[arg(long, value_name = "PEOPLE", value_delimiter = ',')]
+    no_link: Vec<String>,
     /// Name on the network [default: that of the folder, after that of its person].
     #[arg(long)]
     name: Option<String>,
@@ -75,6 +81,12 @@ impl Share {
         let time_machine = self.time_machine.unwrap_or(before["timeMachine"] == true);
         let mut spec =
             json!({ "folder": self.folder, "read": read, "write": write, "timeMachine": time_machine });
+        let linking = before["link"].as_array().into_iter().flatten().filter_map(Value::as_str);
+        let mut link = BTreeSet::from_iter(linking.chain(self.link.iter().map(String::as_str)));
+        link.retain(|name| self.no_link.iter().chain(&self.remove).all(|named| named != name));
+        if !link.is_empty() || before["link"].is_array() {
+            spec["link"] = json!(link);
+        }
         if let Some(recycle_bin) = self.recycle_bin.or(before["recycleBin"].as_bool()) {
             spec["recycleBin"] = recycle_bin.into();
         }
@@ -91,7 +103,7 @@ pub(super) async fn run(args: Share, client: &Client, out: &Output) -> Outcome {
     }
     let target_of = |kind: &str, name: &str| parse_one(&[format!("{kind}/{name}")], client.namespace());
     client.get_existing(&target_of("folder", split_reference(&args.folder).0)?).await?;
-    for name in args.read.iter().chain(&args.write) {
+    for name in args.read.iter().chain(&args.write).chain(&args.link) {
         // Only admins can look up other people.
         let user = target_of("user", name)?;
         if matches!(client.find(&user).await, Ok(None)) {

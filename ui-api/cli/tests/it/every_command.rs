@@ -112,6 +112,12 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("files list films --trash", "/items/0/bytes"),
     ("files restore films/a.yaml", "/path"),
     ("files versions films/a.yaml", "/items"),
+    ("share films --link anna", "/items/0/spec/link/0"),
+    ("wait share/films", "/items/0/wait"),
+    ("link create films/a.yaml --person anna --for 2d", "/url"),
+    ("link list", "/items/0/spec/expiresAt"),
+    ("link revoke LINK --dry-run", "/dryRun"),
+    ("link revoke LINK", "/items/0/result"),
     ("machine", "/interfaces/0/address"),
     ("machine list", "/items/0/name"),
     ("machine set --time-zone Europe/Berlin", "/items/0/result"),
@@ -233,15 +239,19 @@ async fn standard_output_is_one_json_document() {
     }
     let kubeconfig = std::fs::read_to_string(server.running.server.kubeconfig()).unwrap();
     let address = kubeconfig.lines().find_map(|line| line.trim().strip_prefix("server: ")).unwrap();
-    let mut failures = Vec::new();
+    let (mut failures, mut link) = (Vec::new(), String::new());
     for (line, field) in EXAMPLES {
         let text = format!("{line} {} json", json_flag(&path_of(line)));
         let text = text.replace("DIR", folder.to_str().unwrap()).replace("SERVER", address);
+        let text = text.replace("LINK", &link);
         let output = server.run(&Vec::from_iter(text.split(' '))).await;
         let document: Value = serde_json::from_str(&output.stdout).unwrap_or_default();
         let has_field = document.pointer(field).is_some_and(|value| !value.is_null());
         if !has_field || ![Exit::Done, Exit::Differs].contains(&output.exit) {
             failures.push(format!("{line} has no {field}: {output:?}"));
+        }
+        if line.starts_with("link create") {
+            link = document["name"].as_str().unwrap_or_default().to_owned();
         }
         if let Some(token) = document["token"].as_str() {
             std::fs::write(folder.join("token"), token).unwrap();

@@ -19,7 +19,7 @@ fn examples() -> Vec<(String, String)> {
     files
         .map(read_example)
         .filter(|(name, _)| {
-            !["case", "token", "revision", "snapshot", "remotedevice"].contains(&name.as_str())
+            !["case", "token", "revision", "snapshot", "remotedevice", "sharelink"].contains(&name.as_str())
         })
         .collect()
 }

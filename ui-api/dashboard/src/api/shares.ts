@@ -44,7 +44,18 @@ export function rightOf(spec: Settings | undefined, person: string): Right {
 export function setRight(target: ShareTarget, person: string, right: Right): Promise<void> {
   const listed = (list: Right, people: string[] = []) =>
     people.filter((name) => name !== person).concat(list === right ? [person] : []);
-  return changeShare(target, ({ read, write }) => ({ read: listed('read', read), write: listed('write', write) }));
+  return changeShare(target, ({ read, write, link }) => ({
+    read: listed('read', read),
+    write: listed('write', write),
+    link: right === 'none' ? link?.filter((name) => name !== person) : link,
+  }));
+}
+
+/** Only admins may allow it. */
+export function setMayLink(target: ShareTarget, person: string, mayLink: boolean): Promise<void> {
+  return changeShare(target, ({ link = [] }) => ({
+    link: link.filter((name) => name !== person).concat(mayLink ? [person] : []),
+  }));
 }
 
 /** Creates the Share if needed. It starts from the newest version, so that a right taken away meanwhile stays away. */

@@ -11,7 +11,7 @@ use tokio_util::sync::CancellationToken;
 use super::limits::{Limits, TIMED_BODY_BYTES};
 
 /// A request body that fails if it takes too long, or if the token is revoked before it is complete.
-pub(super) fn limited_body(body: Body, limits: &Limits, revoked: &CancellationToken) -> Body {
+pub(crate) fn limited_body(body: Body, limits: &Limits, revoked: &CancellationToken) -> Body {
     if body.is_end_stream() {
         return body;
     }

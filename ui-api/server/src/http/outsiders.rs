@@ -20,6 +20,7 @@ use hearth_meta::oidc::ISSUER_PATH;
 use hearth_meta::text;
 use hearth_wire::ApiError;
 
+use super::files::links;
 use super::listen::Proxied;
 use super::sign_in_pages::{self, SignInOnly};
 use crate::auth::browser::PlainHttp;
@@ -93,7 +94,9 @@ fn find_served(public: &PublicNames, request: &Request) -> Option<Served> {
         // At the name of an app, only the proxy's own question reaches this server.
         Served::App => path.starts_with(CHECK_PATH),
         Served::SignInPages => sign_in_pages::contains(path),
-        Served::Dashboard => true,
+        // Links need an approval of their own.
+        Served::Dashboard => !links::is_for_visitors(path),
+        Served::Links => links::is_for_visitors(path),
     };
     (is_included && request.extensions().get::<PlainHttp>().is_none()).then_some(served)
 }

@@ -19,6 +19,7 @@ use hearth_wire::ApiError;
 use serde::Deserialize;
 use serde_json::json;
 
+use super::files::links::validity;
 use super::pause_warnings::describe;
 use super::placed;
 use super::state::{Authorized, ServerAccess};
@@ -218,6 +219,12 @@ fn missing_secrets(store: &Store) -> Vec<MissingSecret> {
 
 /// `POST /hearth/v1/recover`: accepts the store, so that the controllers may change the machine.
 pub(super) async fn accept(Authorized(access): Authorized) -> Response {
+    let options = WriteOptions { source: "links".into(), ..access.write_options(false) };
+    if access.store().observe_only().is_some()
+        && let Err(error) = validity::remove_all(access.store(), &options).await
+    {
+        return error.into_response();
+    }
     if let Err(error) = access.store().accept(&access.caller().audit_name()).await {
         return (StatusCode::INTERNAL_SERVER_ERROR, error.to_string()).into_response();
     }

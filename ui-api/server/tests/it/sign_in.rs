@@ -26,6 +26,7 @@ mod personal;
 mod random_member;
 mod member_settings;
 mod second_factor;
+mod share_links;
 mod versions;
 mod ways_in;
 mod erase;

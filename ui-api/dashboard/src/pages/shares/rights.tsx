@@ -1,8 +1,8 @@
 import { useObjects } from '../../api/live';
 import { usePeopleNames } from '../../api/people';
-import type { User } from '../../api/resources';
+import { HOUSEHOLD, type User } from '../../api/resources';
 import { isMember } from '../../api/role';
-import { changeShare, type Right, rightOf, setRight, useShareConnections } from '../../api/shares';
+import { changeShare, type Right, rightOf, setMayLink, setRight, useShareConnections } from '../../api/shares';
 import { list } from '../../components/issue-words';
 import { useAction, useConnectionReason } from '../../components/use-action';
 import { paths } from '../../paths';
@@ -80,7 +80,21 @@ function PersonRow({ entry, person, name }: { entry: Entry; person: string; name
       </div>
       <Choice label={texts.may(name)} options={RIGHT_OPTIONS} value={right} onChange={run} />
       {error && <Failure title={texts.changeFailed} error={error} />}
+      {!isMember() && right !== 'none' && <MayLink entry={entry} person={person} />}
     </li>
+  );
+}
+
+/** People always link their own folder, and admins those of the household. */
+function MayLink({ entry, person }: { entry: Entry; person: string }) {
+  const { run, error } = useAction((mayLink: boolean) => setMayLink(entry, person, mayLink));
+  const user = useObjects<User>('users').items.find(({ metadata }) => metadata.name === person);
+  if (!user || entry.namespace === person || (entry.namespace === HOUSEHOLD && user.spec.role === 'Admin')) return null;
+  return (
+    <>
+      <Tick label={t.links.mayLink} checked={!!entry.share?.spec.link?.includes(person)} onChange={run} />
+      {error && <Failure title={texts.changeFailed} error={error} />}
+    </>
   );
 }
 

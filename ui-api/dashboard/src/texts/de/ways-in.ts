@@ -15,6 +15,7 @@ export const waysIn: Translation['waysIn'] = {
     SshKey: 'SSH-Schlüssel',
     Device: 'Gerät für unterwegs',
     Token: 'Token',
+    ShareLink: 'Link zu Dateien',
   },
   named: (kind: string, name: string) => `${kind}: ${name}`,
   states: { Closing: 'Noch nicht beendet', Suspended: 'Ausgesetzt' },

@@ -13,6 +13,7 @@ export const waysIn = {
     SshKey: 'SSH key',
     Device: 'Device away from home',
     Token: 'Token',
+    ShareLink: 'Link to files',
   },
   named: (kind: string, name: string) => `${kind}: ${name}`,
   states: { Closing: 'Not ended yet', Suspended: 'Suspended' },

@@ -15,6 +15,7 @@ export const waysIn: Translation['waysIn'] = {
     SshKey: 'Clave SSH',
     Device: 'Dispositivo fuera de casa',
     Token: 'Token',
+    ShareLink: 'Enlace a archivos',
   },
   named: (kind: string, name: string) => `${kind}: ${name}`,
   states: { Closing: 'Aún no retirado', Suspended: 'Suspendido' },

@@ -15,6 +15,7 @@ export const waysIn: Translation['waysIn'] = {
     SshKey: 'Clé SSH',
     Device: 'Appareil hors de la maison',
     Token: 'Jeton',
+    ShareLink: 'Lien vers des fichiers',
   },
   named: (kind: string, name: string) => `${kind} : ${name}`,
   states: { Closing: 'Pas encore révoqué', Suspended: 'Suspendu' },

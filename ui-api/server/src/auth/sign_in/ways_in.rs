@@ -11,7 +11,7 @@ use axum::{Extension, Json};
 use hearth_api::List;
 use hearth_api::ways_in::{WayIn, WayInKind};
 use hearth_engine::{Key, Object, WriteError, WriteOptions};
-use hearth_kinds::{RemoteDevice, Token, User, UserSpec};
+use hearth_kinds::{RemoteDevice, ShareLink, Token, User, UserSpec};
 use hearth_meta::text;
 use hearth_wire::{AccessRequest, ApiError, Caller};
 
@@ -23,10 +23,10 @@ mod sources;
 
 use sources::Sources;
 
-/// The devices, keys and tokens of a person, which a new password does not end.
+/// The devices, keys, tokens and links of a person, which a new password does not end.
 pub(super) fn list_lasting(state: &SignInState, user: &Object) -> Vec<WayIn> {
     let sources = Sources::new(state, user);
-    let mut ways = [sources.ssh_keys(), sources.devices(), sources.tokens()].concat();
+    let mut ways = [sources.ssh_keys(), sources.devices(), sources.tokens(), sources.links()].concat();
     ways.retain(|way| way.is_lasting);
     ways
 }
@@ -40,6 +40,7 @@ async fn list_all(state: &SignInState, provider: &Provider, user: &Object) -> Re
         sources.ssh_keys(),
         sources.devices(),
         sources.tokens(),
+        sources.links(),
     ]
     .concat();
     ways.sort_by_key(|way| way.kind);
@@ -114,6 +115,7 @@ async fn end(
     let key = match kind {
         WayInKind::Session | WayInKind::Token => Key::of::<Token>("", id),
         WayInKind::Device => Key::of::<RemoteDevice>(user.name(), id),
+        WayInKind::ShareLink => Key::of::<ShareLink>(user.name(), id),
         WayInKind::SshKey => return remove_ssh_key(state, user, id, options).await,
         WayInKind::AppSignIn => return provider.remove_sign_in(id).await.map_err(internal),
         WayInKind::Invitation => return state.records.update(user, |record| record.invite = None).await,
@@ -158,7 +160,7 @@ mod tests {
     use hearth_kinds::registry::{Entry, KINDS};
 
     /// The kinds that `sources` reads. A Share admits a person only through their account, which is listed.
-    const LISTED: &str = "RemoteDevice Share Token User";
+    const LISTED: &str = "RemoteDevice Share ShareLink Token User";
     /// These ask for a session, or admit everybody alike.
     const WITHOUT_CREDENTIAL: &str = "App Exposure HomeNetwork MediaServer RemoteAccess Route Shortcut";
     /// These admit a machine, a friend or an app, and no person.

@@ -1,7 +1,8 @@
 //! Who may read and change the files of a Share.
 //!
 //! A person has the rights that the Share gives them, also an admin. Root and an admin token that belongs to no person
-//! have all, and other tokens none. A Share without a right looks like one that does not exist.
+//! have all, and other tokens none. A Share without a right looks like one that does not exist. The visitor of a link
+//! has the rights of its person, narrowed to the link.
 
 use std::sync::Arc;
 
@@ -15,12 +16,15 @@ use hearth_backends::files::{FileInfo, FilePath, FileRef, FileTop, not_available
 use hearth_backends::folders::FolderRef;
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::paths::split_reference;
+use hearth_kinds::share_link::LinkAccess;
 use hearth_kinds::user::Allow;
 use hearth_kinds::{Folder, Share, User};
 use hearth_meta::labels;
 use hearth_meta::node::MAIN;
 use hearth_wire::{AccessRequest, ApiError, Caller};
 
+use super::links::visits::Visit;
+use super::links::{ShareLinks, validity};
 use super::{app, refusal};
 use crate::auth::person::{Person, display_name, uid_of_caller};
 use crate::auth::tokens;
@@ -56,16 +60,21 @@ fn find_right(access: &ServerAccess, share: &Object) -> Option<ShareRight> {
     }
 }
 
-fn find_folder(access: &ServerAccess, share: &Share) -> Option<Arc<Object>> {
+/// The name is a claim, so no two namespaces have it.
+pub(super) fn find_share(store: &Store, name: &str) -> Option<Arc<Object>> {
+    store.list(&Query::of::<Share>()).items.into_iter().find(|it| it.name() == name)
+}
+
+pub(super) fn find_folder(store: &Store, share: &Share) -> Option<Arc<Object>> {
     let namespace = share.metadata.namespace.as_deref()?;
-    access.store().on_node(MAIN).get(&Key::of::<Folder>(namespace, split_reference(&share.spec.folder).0))
+    store.on_node(MAIN).get(&Key::of::<Folder>(namespace, split_reference(&share.spec.folder).0))
 }
 
 pub(super) fn list(access: &ServerAccess) -> Vec<FileShare> {
     let describe = |object: &Arc<Object>| {
         let (right, share, key) = (find_right(access, object)?, object.typed::<Share>().ok()?, object.key());
         Some(FileShare {
-            description: find_folder(access, &share)
+            description: find_folder(access.store(), &share)
                 .and_then(|it| it.spec_of::<Folder>()?.description.clone()),
             owner: access
                 .store()
@@ -100,6 +109,8 @@ pub(super) struct OpenShare {
     /// Each with the path at which it is shown. A Share has one, at the top, and an app has its data directories.
     tops: Vec<(FilePath, FileTop)>,
     app: Option<InsideApp>,
+    /// With one, paths lead from the path of its link.
+    visit: Option<Visit>,
     pub(super) backends: Backends,
     pub(super) has_trash: bool,
 }
@@ -116,13 +127,19 @@ impl FromRequestParts<ServerAuthorizer> for OpenShare {
     }
 }
 
-/// The extractor of the requests that only read, which also open the data of an app.
+/// The extractor of the requests that only read, which also open the data of an app and what a link offers.
 pub(super) struct Readable(pub(super) OpenShare);
 
 impl FromRequestParts<ServerAuthorizer> for Readable {
     type Rejection = ApiError;
 
     async fn from_request_parts(parts: &mut Parts, authorizer: &ServerAuthorizer) -> Result<Self, ApiError> {
+        if let Some((links, visit)) =
+            parts.extensions.get::<ShareLinks>().zip(parts.extensions.get::<Visit>())
+        {
+            let is_download = visit.spec.access == LinkAccess::Download;
+            return if is_download { links.open(visit).map(Self) } else { Err(no_share()) };
+        }
         let (caller, name) = read_request(parts).await?;
         match parse_app_share(&name) {
             Some(_) => OpenShare::of_app(app::open(authorizer, &caller, &name).await?).map(Self),
@@ -145,12 +162,10 @@ fn no_share() -> ApiError {
 impl OpenShare {
     pub(super) fn open(authorizer: &ServerAuthorizer, caller: &Caller, name: &str) -> Result<Self, ApiError> {
         let access = authorize(authorizer, caller)?;
-        // The name is a claim, so no two namespaces have it.
-        let object =
-            access.store().list(&Query::of::<Share>()).items.into_iter().find(|it| it.name() == name);
+        let object = find_share(access.store(), name);
         let object = object.filter(|it| find_right(&access, it).is_some()).ok_or_else(no_share)?;
         let share: Share = object.typed().map_err(ApiError::internal)?;
-        let (folder, machine) = (find_folder(&access, &share), access.state().machine.as_ref());
+        let (folder, machine) = (find_folder(access.store(), &share), access.state().machine.as_ref());
         let (folder, machine) = folder.zip(machine).ok_or_else(|| refusal(not_available()))?;
         let (key, path) =
             (folder.key(), folder.read::<Folder>().map_err(ApiError::internal)?.spec.path.clone());
@@ -160,7 +175,7 @@ impl OpenShare {
         };
         let (backends, has_trash) = (machine.backends.clone(), share.spec.has_recycle_bin());
         let tops = vec![(FilePath::default(), top)];
-        Ok(Self { access, object, folder, tops, app: None, backends, has_trash })
+        Ok(Self { access, object, folder, tops, app: None, visit: None, backends, has_trash })
     }
 
     pub(super) fn of_app(inside: InsideApp) -> Result<Self, ApiError> {
@@ -173,8 +188,19 @@ impl OpenShare {
             tops: volumes.iter().filter_map(|volume| app::top_of(volume)).collect(),
             backends: placed::backends(&inside.access, node)?,
             app: Some(inside),
+            visit: None,
             has_trash: false,
         })
+    }
+
+    /// Leaves only what the link offers.
+    pub(super) fn narrow(self, visit: Visit) -> Self {
+        Self { visit: Some(visit), has_trash: false, ..self }
+    }
+
+    /// The Share, or the App whose data is opened like one.
+    pub(super) fn object(&self) -> &Object {
+        &self.object
     }
 
     pub(super) fn name(&self) -> &str {
@@ -200,6 +226,14 @@ impl OpenShare {
 
     /// Read again for each block, so that taking a right away also ends a transfer.
     fn right(&self) -> Result<ShareRight, ApiError> {
+        if let Some(visit) = &self.visit {
+            validity::check(self.store(), &visit.link)?;
+            return Ok(if visit.spec.access == LinkAccess::Upload {
+                ShareRight::Write
+            } else {
+                ShareRight::Read
+            });
+        }
         let current = self.access.store().by_uid(self.object.uid());
         if let Some(inside) = &self.app {
             // Any change of the spec may be a grant.
@@ -225,7 +259,10 @@ impl OpenShare {
     }
 
     pub(super) fn locate(&self, path: &str, is_in_trash: bool) -> Result<FileRef, ApiError> {
-        let path = parse(path)?;
+        let mut path = parse(path)?;
+        if let Some(visit) = &self.visit {
+            path = visit.resolve(&path).filter(|_| !is_in_trash).ok_or_else(|| refusal(not_found(&path)))?;
+        }
         let found = self.tops.iter().find_map(|(shown, top)| Some((top.clone(), path.below(shown)?)));
         let (top, rest) = found.ok_or_else(|| app::not_in_data(&path))?;
         let start = if is_in_trash { FilePath::trash() } else { FilePath::default() };

@@ -28,7 +28,7 @@ const TIME_TOLERANCE: u64 = 2;
 /// They keep the network busy while the disk pauses.
 const WAITING_BLOCKS: usize = 2;
 /// Browsers see no answer while they still send, so a refused body is read for this long. That is enough for a piece.
-const DISCARD_TIME: Duration = Duration::from_secs(10);
+pub(super) const DISCARD_TIME: Duration = Duration::from_secs(10);
 /// Of several uploads that fit only one by one, some stop early enough for the others to finish.
 const CHECK_ROOM_EVERY_BYTES: u64 = 16 << 20;
 
@@ -128,7 +128,7 @@ pub(super) async fn receive(
 }
 
 /// Sends the body in blocks. What has arrived of a body that breaks off is sent too, and then the error.
-async fn split(body: Body, sender: mpsc::Sender<Result<Vec<u8>, ApiError>>) {
+pub(super) async fn split(body: Body, sender: mpsc::Sender<Result<Vec<u8>, ApiError>>) {
     let (mut data, mut block, mut failure) = (body.into_data_stream(), Vec::new(), None);
     while failure.is_none()
         && let Some(part) = data.next().await

@@ -172,6 +172,19 @@ async fn stranger_gets_sign_in_pages_until_dashboard_is_exposed() {
     assert_eq!(status(&server, STRANGER, dashboard, APPS).await, 401);
     assert_eq!(status(&server, STRANGER, "https://192.168.1.5", APPS).await, 403);
 
+    // Links need an Exposure of their own, and its name serves nothing else, not even at home.
+    let links = "https://hearth-links.home.example.org";
+    assert_eq!(status(&server, STRANGER, links, "/link").await, 403);
+    let exposure = object("Exposure", "links", &json!({ "host": "hearth-links.local" }));
+    ok(home.root.post("/apis/hearth.dev/v1/namespaces/system/exposures", &exposure).await);
+    until(|| PublicNames::load(store).links_host().is_some()).await;
+    assert_eq!(status(&server, STRANGER, links, "/link").await, 200);
+    assert_eq!(status(&server, STRANGER, dashboard, "/link").await, 403);
+    for path in ["/", WHO_AM_I, "/link/other", "/link/../store", "/hearth/v1/visits/a/../../sign-in"] {
+        assert_eq!(status(&server, STRANGER, links, path).await, 403, "{path}");
+        assert_eq!(status(&server, "192.168.1.21", links, path).await, 404, "{path}");
+    }
+
     ok(home.root.merge(HOME, &json!({ "spec": { "proxies": ["127.0.0.1"] } })).await);
     assert_eq!(status(&server, "::1", "http://hearth.local", WHO_AM_I).await, 403);
     ok(home.root.get(WHO_AM_I).await);

@@ -9,7 +9,7 @@ use hearth_api::ways_in::{WayIn, WayInKind, WayInState};
 use hearth_engine::{Object, Query};
 use hearth_kinds::remote_device::DeviceState;
 use hearth_kinds::user::{Allow, UserRole};
-use hearth_kinds::{RemoteDevice, Token, User, UserSpec, UserStatus};
+use hearth_kinds::{RemoteDevice, ShareLink, Token, User, UserSpec, UserStatus};
 use hearth_meta::Reason;
 use hearth_meta::labels::finalizer;
 
@@ -108,6 +108,19 @@ impl<'a> Sources<'a> {
             }
         };
         self.list_tokens().into_iter().map(describe).collect()
+    }
+
+    pub(super) fn links(&self) -> Vec<WayIn> {
+        let (store, now) = (&self.state.store, self.state.store.clock().now());
+        let own = store.list(&Query::of::<ShareLink>().in_namespace(self.user.name())).items;
+        let describe = |object: &Arc<Object>| {
+            let link = object.typed::<ShareLink>().ok()?;
+            let way = self.checked_by_server(WayInKind::ShareLink, object.name(), link.spec.title());
+            let is_current = !object.is_terminating() && link.spec.expires_at.is_none_or(|end| end.0 > now);
+            let last_used_at = link.status.and_then(|status| status.last_visit_at);
+            is_current.then_some(WayIn { created_at: link.metadata.creation_timestamp, last_used_at, ..way })
+        };
+        own.iter().filter_map(describe).collect()
     }
 
     /// `all` are those of everybody.

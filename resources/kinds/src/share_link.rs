@@ -1,0 +1,172 @@
+//! `ShareLink`: a file or a folder that somebody without an account may download, or a folder into which they may upload.
+//!
+//! Only the server creates one, for a person whose right it has checked, and nobody changes it afterwards.
+
+use hearth_meta::name::check_dns_label;
+use hearth_meta::resource::{Gate, ListObjects};
+use hearth_meta::{CommonStatus, HasCommonStatus, KindInfo, Problem, Time};
+use kube::CustomResource;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use crate::Settings;
+use crate::kind::{Kind, Placement, Rights};
+
+/// The largest `spec.maxBytes`.
+pub const MAX_UPLOAD_BYTES: u64 = 1_000_000_000_000;
+/// Fields that the API never returns.
+const WRITE_ONLY_FIELDS: [&str; 2] = ["spec.sha256", "spec.passwordHash"];
+
+/// Desired state of a ShareLink: a link for somebody without an account. It is in the namespace of its person. `hearth link
+/// create` creates one, and it is immutable.
+#[derive(CustomResource, Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[kube(
+    group = "hearth.dev",
+    version = "v1",
+    kind = "ShareLink",
+    plural = "sharelinks",
+    singular = "sharelink",
+    namespaced,
+    status = "ShareLinkStatus",
+    derive = "PartialEq",
+    printcolumn = r#"{"name":"Share","type":"string","jsonPath":".spec.share","description":"Share that has the files"}"#,
+    printcolumn = r#"{"name":"Path","type":"string","jsonPath":".spec.path","description":"File or folder in the Share"}"#,
+    printcolumn = r#"{"name":"Access","type":"string","jsonPath":".spec.access","description":"What visitors may do"}"#,
+    printcolumn = r#"{"name":"Expires","type":"string","jsonPath":".spec.expiresAt","description":"Expiry time"}"#,
+    printcolumn = r#"{"name":"Visits","type":"integer","jsonPath":".status.visits","description":"How often it was opened"}"#,
+    printcolumn = r#"{"name":"Age","type":"date","jsonPath":".metadata.creationTimestamp","description":"Time since creation"}"#
+)]
+#[serde(rename_all = "camelCase")]
+pub struct ShareLinkSpec {
+    /// Name of the Share that has the files.
+    pub share: String,
+    /// The file or the folder, from the top of the Share. It is empty for the whole Share.
+    #[serde(default)]
+    pub path: String,
+    /// Whether the path is a folder. A link to a file never shows a folder that has taken its name.
+    #[serde(default)]
+    pub is_folder: bool,
+    /// What visitors may do.
+    #[serde(default)]
+    pub access: LinkAccess,
+    /// Expiry time. Without one, it works until it is revoked.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
+    pub expires_at: Option<Time>,
+    /// How much all visitors together may upload. It is required for `Upload`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<i64>")]
+    pub max_bytes: Option<u64>,
+    /// Whether visitors need a password.
+    #[serde(default)]
+    pub has_password: bool,
+    /// A hash of the identities of the User, the Share and its directory. The link ends if one of them is replaced.
+    pub binding: String,
+    /// SHA-256 of the link's secret, in hex. The API never returns it.
+    pub sha256: String,
+    /// The salt and the Argon2id hash of the password. The API never returns it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub password_hash: Option<String>,
+}
+
+/// What the visitors of a link may do.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum LinkAccess {
+    /// See and download the file, or everything in the folder.
+    #[default]
+    Download,
+    /// Add files to the folder, without seeing what is in it.
+    Upload,
+}
+
+/// Observed state of a ShareLink.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct ShareLinkStatus {
+    /// Fields that every status has.
+    #[serde(flatten)]
+    pub common: CommonStatus,
+    /// How often it was opened. All openings within ten minutes count as one.
+    #[serde(default)]
+    #[schemars(with = "i64")]
+    pub visits: u64,
+    /// Time of the last visit, to ten minutes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
+    pub last_visit_at: Option<Time>,
+    /// Number of files that visitors have uploaded.
+    #[serde(default)]
+    #[schemars(with = "i64")]
+    pub received_files: u64,
+    /// Their size. It counts towards `spec.maxBytes`, also after they were deleted.
+    #[serde(default)]
+    #[schemars(with = "i64")]
+    pub received_bytes: u64,
+}
+
+impl HasCommonStatus for ShareLinkStatus {
+    fn common(&self) -> &CommonStatus {
+        &self.common
+    }
+    fn common_mut(&mut self) -> &mut CommonStatus {
+        &mut self.common
+    }
+}
+
+impl ShareLinkSpec {
+    /// The name of the file or the folder, or that of the Share for all of it.
+    pub fn title(&self) -> &str {
+        self.path.rsplit('/').next().filter(|name| !name.is_empty()).unwrap_or(&self.share)
+    }
+}
+
+/// Keeps the hashes of an existing link, which clients cannot send back.
+fn default(new: &mut Value, old: Option<&Value>) {
+    let (Some(spec), Some(old)) = (new.get_mut("spec").and_then(Value::as_object_mut), old) else { return };
+    for field in ["sha256", "passwordHash"] {
+        if let Some(kept) = old["spec"].get(field) {
+            spec.entry(field).or_insert_with(|| kept.clone());
+        }
+    }
+}
+
+/// The author of a manifest would choose both its person and its secret.
+fn refuse_creation(_new: &Value, old: Option<&Value>, _list: ListObjects<'_>) -> Option<String> {
+    old.is_none()
+        .then(|| "a link cannot be declared; create it in Files, or with `hearth link create`".into())
+}
+
+impl Kind for ShareLink {
+    /// Members create and revoke theirs at the paths for links.
+    const RIGHTS: Rights = Rights::Read;
+    const PLACEMENT: Placement = Placement::Server;
+    /// It also keeps them out of the backup of the home, from which a revoked link would return.
+    const NOT_EXPORTED: Option<&'static str> =
+        Some("the server does not keep their secrets; create new ones with `hearth link create`");
+    const HAS_FINALIZER: bool = false;
+    const GATE: Option<Gate> = Some(refuse_creation);
+
+    fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {
+        let spec = &new.spec;
+        let is_upload = spec.access == LinkAccess::Upload;
+        let size = match spec.max_bytes {
+            Some(1..=MAX_UPLOAD_BYTES) | None if is_upload == spec.max_bytes.is_some() => None,
+            _ if is_upload => Some("must be between 1 byte and 1 TB"),
+            _ => Some("is only for a link for uploads; remove it"),
+        };
+        let is_changed = old.is_some_and(|old| old.spec != *spec);
+        let problems = [
+            ("spec", is_changed.then_some("is immutable; revoke the link, and create another")),
+            ("spec.access", (is_upload && !spec.is_folder).then_some("can be Upload only for a folder")),
+            ("spec.maxBytes", size),
+        ];
+        let problems =
+            problems.into_iter().filter_map(|(field, message)| Some(Problem::new(field, message?)));
+        problems.chain(check_dns_label(&spec.share).err().map(|it| Problem::new("spec.share", it))).collect()
+    }
+
+    fn extend(info: KindInfo, _: &Settings) -> KindInfo {
+        KindInfo { default, write_only_fields: &WRITE_ONLY_FIELDS, ..info }
+    }
+}

@@ -1,0 +1,78 @@
+//! Links to files for people without an account: how their person creates them, and what a visitor's page asks.
+
+use hearth_kinds::share_link::LinkAccess;
+use hearth_meta::Time;
+use hearth_meta::schema_types::DateTime;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::files::FileEntry;
+
+/// `GET /hearth/v1/files/SHARE/links`: which links the caller may create in this Share.
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct LinkOptions {
+    pub allowed: Vec<LinkAccess>,
+    /// Otherwise, links work only at home.
+    pub is_on_internet: bool,
+}
+
+/// `POST /hearth/v1/files/SHARE/links`
+#[derive(Default, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", default, deny_unknown_fields)]
+pub struct LinkRequest {
+    /// The file or the folder, from the top of the Share.
+    pub path: String,
+    pub access: LinkAccess,
+    /// Defaults to 14 days.
+    pub lifetime_seconds: Option<u64>,
+    /// It works until it is revoked.
+    pub is_permanent: bool,
+    /// How much all visitors together may upload. Defaults to 10 GB.
+    pub max_bytes: Option<u64>,
+    pub password: Option<String>,
+    /// The name of its person. Only for root and for an admin token without a person.
+    pub person: Option<String>,
+}
+
+/// The answer has the only copy of the secret.
+#[derive(Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct NewLink {
+    /// The name of the ShareLink.
+    pub name: String,
+    pub namespace: String,
+    /// The secret follows `#`, so browsers send it in no address and no `Referer`.
+    pub url: String,
+    /// Otherwise, `url` may begin with any address of the dashboard.
+    pub is_on_internet: bool,
+    #[schemars(with = "Option<DateTime>")]
+    pub expires_at: Option<Time>,
+}
+
+/// `POST /hearth/v1/visits`, which needs no account.
+#[derive(Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct VisitRequest {
+    /// What follows `#` in the link.
+    pub secret: String,
+    pub password: Option<String>,
+}
+
+/// What an opened link offers. The answer also sets the cookie for the requests below `path`.
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct LinkVisit {
+    /// Such as `/hearth/v1/visits/ID`.
+    pub path: String,
+    /// The name of the file or the folder.
+    pub title: String,
+    /// The display name of the link's person.
+    pub sender: String,
+    pub access: LinkAccess,
+    /// `None` for a folder.
+    pub file: Option<FileEntry>,
+    pub max_bytes: Option<u64>,
+    #[schemars(with = "Option<DateTime>")]
+    pub expires_at: Option<Time>,
+}

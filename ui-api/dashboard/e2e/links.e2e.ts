@@ -1,0 +1,64 @@
+/** Links to files, from their sheet to the visitor's page. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Page } from '@playwright/test';
+import { expectAccessible, expectToFit } from './accessibility';
+import { expect, heading, newDevice, PHONE, test } from './browser';
+
+const PICTURE = readFileSync(join(import.meta.dirname, '../public/icon-192.png'));
+const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
+
+async function createLink(page: Page, fill: () => Promise<void>): Promise<string> {
+  await page.getByRole('main').getByRole('link', { name: 'Trip', exact: true }).click({ button: 'right' });
+  await page.getByRole('menuitem', { name: 'Send a link' }).click();
+  await fill();
+  await button(page, 'Create the link').click();
+  const url = (await page.getByRole('dialog').locator('code').textContent()) ?? '';
+  await button(page, 'Done').click();
+  return url;
+}
+
+test('a relative uploads and downloads through links', async ({ browser, ownHome, newPerson }) => {
+  const { server } = await ownHome();
+  const page = await newPerson(server, 'ben');
+  await page.goto('/files/ben');
+  await expect(page.getByText('This folder is empty.')).toBeVisible();
+  await button(page, 'New folder').click();
+  await page.getByRole('textbox', { name: 'Name' }).fill('Trip');
+  await page.keyboard.press('Enter');
+  const forUploads = await createLink(page, () => page.getByRole('dialog').getByText('Upload to it').click());
+  const forDownloads = await createLink(page, () => page.getByLabel('Password (optional)').fill('sea and sun'));
+
+  const phone = await (await newDevice(browser, server.url, 'de-AT')).newPage();
+  await phone.setViewportSize(PHONE);
+  await phone.goto(forUploads);
+  const [chooser] = await Promise.all([phone.waitForEvent('filechooser'), button(phone, 'Dateien auswählen').click()]);
+  await chooser.setFiles({ name: '<b>beach.png', mimeType: 'image/png', buffer: PICTURE });
+  await expect(phone.getByRole('status')).toHaveText('1 von 1 gesendet.');
+
+  await phone.goto(forDownloads);
+  await phone.getByLabel('Passwort').fill('a wrong one');
+  await button(phone, 'Öffnen').click();
+  await expect(phone.getByRole('alert')).toHaveText('Das ist nicht das Passwort.');
+  await phone.getByLabel('Passwort').fill('sea and sun');
+  await button(phone, 'Öffnen').click();
+  const tile = phone.getByRole('button', { name: '<b>beach.png' });
+  await expect(tile.locator('img')).toHaveJSProperty('naturalWidth', 192);
+  await expectAccessible(phone);
+  await expectToFit(phone);
+  await tile.click();
+  await expect(phone.getByRole('dialog').getByRole('img')).toHaveJSProperty('naturalWidth', 192);
+  await button(phone, 'Schließen').click();
+  const started = phone.waitForEvent('download');
+  await phone.getByRole('link', { name: 'Alles herunterladen' }).click();
+  expect(readFileSync(await (await started).path()).includes(PICTURE)).toBe(true);
+
+  await page.goto('/links');
+  const row = page.getByRole('row').filter({ hasText: 'With a password' });
+  await row.getByRole('button', { name: 'Revoke the link to Trip' }).click();
+  await button(page, 'Revoke').click();
+  await expect(row).toBeHidden();
+  await phone.reload();
+  await expect(heading(phone)).toHaveText('Dieser Link wurde widerrufen');
+  await phone.context().close();
+});

@@ -1,0 +1,170 @@
+//! How people create and revoke their links. They read them as ShareLinks, which they may not write.
+
+use axum::body::Bytes;
+use axum::extract::Path;
+use axum::http::StatusCode;
+use axum::response::{IntoResponse, Response};
+use axum::{Extension, Json};
+use hearth_api::links::{LinkOptions, LinkRequest, NewLink};
+use hearth_controllers::network::public_names::PublicNames;
+use hearth_engine::{Key, Object, Query, Store, WriteError, WriteOptions};
+use hearth_kinds::share_link::LinkAccess;
+use hearth_kinds::{ShareLink, ShareLinkSpec};
+use hearth_meta::{Time, Timestamp, labels, text};
+use hearth_wire::{AccessRequest, ApiError, Caller};
+
+use super::validity::{binding, may_link};
+use super::{SECRET_BYTES, ShareLinks, page, random_hex};
+use crate::auth::person::{Person, uid_of_caller};
+use crate::auth::sessions;
+use crate::auth::sign_in::{invalid, unavailable, uncached};
+use crate::credentials::hash_token;
+use crate::http::files::share::OpenShare;
+
+const DEFAULT_LIFETIME_SECONDS: u64 = 14 * 24 * 3600;
+const MAX_LIFETIME_SECONDS: u64 = 10 * 365 * 24 * 3600;
+const DEFAULT_UPLOAD_BYTES: u64 = 10_000_000_000;
+/// For each person, including those that have expired.
+const MAX_LINKS: usize = 200;
+
+/// A token that may only read must not hand out access, or take it away.
+fn right_to_change(person: &str) -> AccessRequest {
+    AccessRequest::resource("update", (labels::GROUP, "shares", ""), person, "")
+}
+
+/// The gate of the kind refuses every creation that comes as a request of the API.
+fn write_options(caller: &Caller) -> WriteOptions {
+    WriteOptions { source: "links".into(), ..sessions::write_options(caller) }
+}
+
+fn forbidden(message: &str) -> ApiError {
+    ApiError::new(StatusCode::FORBIDDEN, "Forbidden", message)
+}
+
+/// The caller's person. A caller without one has opened the Share as root or with an admin token, and names somebody.
+fn find_person(store: &Store, caller: &Caller, named: Option<&str>) -> Result<Person, ApiError> {
+    let person = match (uid_of_caller(caller), named) {
+        (Some(uid), _) => Person::find_by_uid(store, uid)
+            .filter(|own| named.is_none_or(|name| name == own.name()))
+            .ok_or_else(|| forbidden("you can create links only for yourself"))?,
+        (None, named) => named.and_then(|name| Person::find(store, name)).ok_or_else(|| {
+            invalid(
+                "person",
+                "must name a person who is enabled, since a link has their rights; add --person NAME",
+            )
+        })?,
+    };
+    caller.check(&right_to_change(person.name()))?;
+    Ok(person)
+}
+
+/// `GET /hearth/v1/files/SHARE/links`
+pub(super) async fn show_options(
+    share: OpenShare,
+    Extension(links): Extension<ShareLinks>,
+) -> Json<LinkOptions> {
+    let person = find_person(&links.store, share.caller(), None).ok();
+    let mut allowed = vec![LinkAccess::Download, LinkAccess::Upload];
+    allowed.retain(|access| person.as_ref().is_some_and(|person| may_link(person, share.object(), *access)));
+    Json(LinkOptions { allowed, is_on_internet: PublicNames::load(&links.store).links_host().is_some() })
+}
+
+fn find_end(request: &LinkRequest, now: Timestamp) -> Result<Option<Time>, ApiError> {
+    let seconds = match (request.is_permanent, request.lifetime_seconds) {
+        (true, None) => return Ok(None),
+        (true, Some(_)) => {
+            return Err(invalid("lifetimeSeconds", "contradicts isPermanent; remove one of them"));
+        }
+        (false, seconds) => seconds.unwrap_or(DEFAULT_LIFETIME_SECONDS),
+    };
+    if !(1..=MAX_LIFETIME_SECONDS).contains(&seconds) {
+        return Err(invalid("lifetimeSeconds", "must be between 1 second and 10 years"));
+    }
+    let end = Timestamp::from_second(now.as_second() + seconds.cast_signed());
+    end.map(|end| Some(Time(end))).map_err(|error| ApiError::internal(error.to_string()))
+}
+
+/// `POST /hearth/v1/files/SHARE/links`
+pub(super) async fn create(
+    share: OpenShare,
+    Extension(links): Extension<ShareLinks>,
+    body: Bytes,
+) -> Result<Response, ApiError> {
+    let request: LinkRequest = serde_json::from_slice(&body)
+        .map_err(|error| ApiError::bad_request(format!("the body is no request for a link: {error}")))?;
+    let person = find_person(&links.store, share.caller(), request.person.as_deref())?;
+    if !may_link(&person, share.object(), request.access) {
+        return Err(forbidden(if may_link(&person, share.object(), LinkAccess::Download) {
+            "a link for uploads needs the right to change the folder"
+        } else {
+            "only its owner and those whom an admin has allowed can link this folder; see `hearth share --help`"
+        }));
+    }
+    let expires_at = find_end(&request, links.store.clock().now())?;
+    let file = share.get(&share.locate(&request.path, false)?).await?;
+    let password_hash = match &request.password {
+        Some(password) => Some(links.passwords.hash_new(password).await?),
+        None => None,
+    };
+    let (secret, name) = (random_hex(SECRET_BYTES)?, format!("link-{}", random_hex(4)?));
+    let spec = ShareLinkSpec {
+        share: share.name().to_owned(),
+        path: request.path,
+        is_folder: file.is_directory,
+        access: request.access,
+        expires_at: expires_at.clone(),
+        max_bytes: request
+            .max_bytes
+            .or((request.access == LinkAccess::Upload).then_some(DEFAULT_UPLOAD_BYTES)),
+        has_password: password_hash.is_some(),
+        binding: binding(&person, share.object(), &share.folder),
+        sha256: hash_token(&secret),
+        password_hash,
+    };
+    let (mut link, namespace) = (ShareLink::new(&name, spec), person.name().to_owned());
+    link.metadata.namespace = Some(namespace.clone());
+    save(&links, Object::from_typed(&link), share.caller()).await?;
+    let public = PublicNames::load(&links.store).links_host().map(|host| format!("https://{host}"));
+    let is_on_internet = public.is_some();
+    let origin =
+        public.or_else(|| links.address.url_by_name(&links.store)).unwrap_or_else(|| links.address.url());
+    let url = format!("{origin}{}#{secret}", page::PATH);
+    Ok((StatusCode::CREATED, uncached(NewLink { name, namespace, url, is_on_internet, expires_at }))
+        .into_response())
+}
+
+async fn save(links: &ShareLinks, link: Object, caller: &Caller) -> Result<(), ApiError> {
+    let (store, key, _turn) = (&links.store, link.key(), links.creating.lock().await);
+    let kind = store.kind(&key.kind).ok_or_else(ApiError::path_not_found)?;
+    let refusal = |error: WriteError| ApiError::from_write_error(error, kind, &key.name);
+    if store.observe_only().is_some() {
+        return Err(unavailable("the store was restored; run `hearth configuration accept` first"));
+    }
+    if let Some(problem) = store.low_disk_space() {
+        return Err(refusal(WriteError::InsufficientStorage(problem)));
+    }
+    if store.list(&Query::of::<ShareLink>().in_namespace(&key.namespace)).items.len() >= MAX_LINKS {
+        let message = text!(
+            TooManyLinks,
+            "a person can have at most {count} links; revoke some first",
+            count = MAX_LINKS
+        );
+        return Err(ApiError::new(StatusCode::CONFLICT, "Conflict", message));
+    }
+    store.create(link, &write_options(caller)).await.map(drop).map_err(refusal)
+}
+
+/// `DELETE /hearth/v1/links/NAMESPACE/NAME`
+pub(super) async fn revoke(
+    Extension(links): Extension<ShareLinks>,
+    Extension(caller): Extension<Caller>,
+    Path((namespace, name)): Path<(String, String)>,
+) -> Result<StatusCode, ApiError> {
+    caller.check(&right_to_change(&namespace))?;
+    let link = links.store.get(&Key::of::<ShareLink>(&namespace, &name)).ok_or_else(|| {
+        let message = format!("{namespace} has no link {name}; `hearth link list` shows them");
+        ApiError::new(StatusCode::NOT_FOUND, "NotFound", message)
+    })?;
+    sessions::remove_object(&links.store, &link, &write_options(&caller)).await?;
+    Ok(StatusCode::NO_CONTENT)
+}

@@ -1,0 +1,81 @@
+/** Sends the visitor's files one after the other. The page lists only what this visitor has chosen. */
+import { actions, button, element, introduce, show, sizeOf, urlOf } from './parts.js';
+import { t } from './texts.js';
+
+/** @typedef {import('./parts.js').Visit} Visit */
+
+const RETRY_MILLISECONDS = 5000;
+
+/** Resolves to the reason of a refusal, or to nothing. @type {(visit: Visit, file: File, bar: HTMLProgressElement) => Promise<string | undefined>} */
+function send(visit, file, bar) {
+  if (file.size > visit.maxBytes) return Promise.resolve('LinkFull');
+  const query = { name: file.name, bytes: file.size, modified: Math.floor(file.lastModified / 1000) };
+  return new Promise((resolve) => {
+    // Only this interface reports the progress of an upload.
+    const request = new XMLHttpRequest();
+    request.open('PUT', urlOf(visit, 'upload', query));
+    request.responseType = 'json';
+    request.upload.onprogress = ({ loaded }) => {
+      bar.value = loaded;
+    };
+    request.onloadend = () => resolve(request.status === 204 ? undefined : (request.response?.reason ?? 'Other'));
+    request.send(file);
+  });
+}
+
+/** @type {(visit: Visit) => void} */
+export function showUpload(visit) {
+  const [list, summary] = [element('ul', { className: 'uploads' }), element('p', { role: 'status' })];
+  let [queue, chosen, arrived, waiting] = [Promise.resolve(), 0, 0, 0];
+
+  function enqueue(/** @type {File} */ file, /** @type {HTMLElement} */ row) {
+    const [name, bar] = [element('span', {}, file.name), element('progress', { max: file.size || 1, value: 0 })];
+    bar.ariaLabel = file.name;
+    row.replaceChildren(name, bar);
+    waiting++;
+    summary.textContent = `${t.sentCount(arrived, chosen)} ${t.keepOpen}`;
+    queue = queue.then(async () => {
+      let reason = await send(visit, file, bar);
+      while (reason === 'TooManyRequests') {
+        await new Promise((resolve) => setTimeout(resolve, RETRY_MILLISECONDS));
+        reason = await send(visit, file, bar);
+      }
+      waiting--;
+      if (reason) {
+        const problem = t.uploadProblems[reason] ?? t.refusals[reason]?.join('. ') ?? t.uploadProblems.Other;
+        const retry = button(t.tryAgain, () => enqueue(file, row));
+        bar.replaceWith(element('span', { className: 'problem' }, problem), actions(retry));
+      } else {
+        arrived++;
+        bar.replaceWith(element('small', {}, `✓ ${t.arrived}`));
+      }
+      summary.textContent = `${t.sentCount(arrived, chosen)} ${waiting > 0 ? t.keepOpen : ''}`.trim();
+    });
+  }
+
+  function add(/** @type {FileList} */ files) {
+    chosen += files.length;
+    for (const file of [...files]) enqueue(file, list.appendChild(element('li')));
+  }
+
+  const input = element('input', { type: 'file', multiple: true, hidden: true });
+  input.onchange = () => {
+    add(input.files);
+    input.value = '';
+  };
+  addEventListener('dragover', (event) => event.preventDefault());
+  addEventListener('drop', (event) => {
+    event.preventDefault();
+    add(event.dataTransfer.files);
+  });
+  addEventListener('beforeunload', (event) => waiting > 0 && event.preventDefault());
+  const choose = button(t.choose, () => input.click(), 'main');
+  show(
+    visit.title,
+    introduce(visit, t.asks(visit.sender, sizeOf(visit.maxBytes))),
+    actions(choose),
+    input,
+    summary,
+    list,
+  );
+}

@@ -1,0 +1,137 @@
+//! Whether a link works at this moment, and the removal of those that have ended.
+//!
+//! Every request and every block of a transfer asks [`check`], so nothing waits for the removal. The removal only keeps a link
+//! from returning together with a right that was taken away.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::http::StatusCode;
+use hearth_controllers::network::home::is_hosted;
+use hearth_engine::{Object, Query, Store, WriteOptions};
+use hearth_kinds::share_link::LinkAccess;
+use hearth_kinds::user::Allow;
+use hearth_kinds::{Folder, HOUSEHOLD, Share, ShareLink, User};
+use hearth_meta::SignedDuration;
+use hearth_wire::ApiError;
+use tokio_util::sync::CancellationToken;
+
+use crate::auth::person::Person;
+use crate::auth::sessions::remove_object;
+use crate::credentials::hash_token;
+use crate::http::files::share::{find_folder, find_share};
+
+/// For so long, visitors read that a link has expired, and its person still finds it in their list.
+const KEPT_AFTER_EXPIRY: SignedDuration = SignedDuration::from_hours(30 * 24);
+const CHECK_INTERVAL: Duration = Duration::from_hours(1);
+
+/// Why a link does not work.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(in crate::http) enum Refusal {
+    /// Visitors do not learn whether its person has revoked it or has lost their right.
+    Revoked,
+    Expired,
+    /// The store cannot be trusted or read, which ends no link.
+    Unavailable,
+}
+
+impl From<Refusal> for ApiError {
+    fn from(refusal: Refusal) -> Self {
+        let (status, reason, message) = match refusal {
+            Refusal::Revoked => (StatusCode::GONE, "LinkRevoked", "this link was revoked; ask for a new one"),
+            Refusal::Expired => (StatusCode::GONE, "LinkExpired", "this link has expired; ask for a new one"),
+            Refusal::Unavailable => (
+                StatusCode::SERVICE_UNAVAILABLE,
+                "ServiceUnavailable",
+                "this is not available now; try again later",
+            ),
+        };
+        Self::new(status, reason, message)
+    }
+}
+
+/// Identifies a person and the directory that a Share leads to. Each has another UID once it is created again.
+pub(in crate::http) fn binding(person: &Object, share: &Object, folder: &Object) -> String {
+    let reference = share.spec_of::<Share>().map_or("", |spec| spec.folder.as_str());
+    let path = folder.spec_of::<Folder>().and_then(|spec| spec.path.as_deref()).unwrap_or_default();
+    hash_token(&[person.uid(), share.uid(), folder.uid(), reference, path].join("\0"))
+}
+
+/// Whether a person may have such a link in this Share. Admins need no entry in `spec.link` for a Share of the household,
+/// since they decide about that list.
+pub(super) fn may_link(person: &Person, share: &Object, access: LinkAccess) -> bool {
+    let Some(spec) = share.spec_of::<Share>().filter(|_| !share.is_terminating()) else { return false };
+    let [reads, writes, links] =
+        [&spec.read, &spec.write, &spec.link].map(|list| list.iter().any(|name| name == person.name()));
+    let namespace = share.key().namespace;
+    let is_allowed = links || namespace == person.name() || namespace == HOUSEHOLD && person.is_admin();
+    let has_right = writes || reads && access == LinkAccess::Download;
+    is_allowed && has_right && person.settings().allow.contains(&Allow::Files)
+}
+
+fn find_person(store: &Store, link: &Object) -> Result<Person, Refusal> {
+    let spec = link.spec_of::<ShareLink>().ok_or(Refusal::Unavailable)?;
+    let person = Person::find(store, &link.key().namespace).ok_or(Refusal::Revoked)?;
+    let share = find_share(store, &spec.share).ok_or(Refusal::Revoked)?;
+    let declared = share.read::<Share>().map_err(|_| Refusal::Unavailable)?;
+    let folder = find_folder(store, declared).filter(|it| !it.is_terminating()).ok_or(Refusal::Revoked)?;
+    folder.read::<Folder>().map_err(|_| Refusal::Unavailable)?;
+    let is_same = binding(&person, &share, &folder) == spec.binding;
+    let works = is_same && may_link(&person, &share, spec.access) && !is_hosted(store);
+    works.then_some(person).ok_or(Refusal::Revoked)
+}
+
+fn has_expired(store: &Store, link: &Object, since: SignedDuration) -> bool {
+    let end = link.spec_of::<ShareLink>().and_then(|spec| spec.expires_at.as_ref());
+    end.is_some_and(|end| store.clock().now().duration_since(end.0) >= since)
+}
+
+/// Returns the person of a link that works now. `link` may have been read long ago.
+pub(in crate::http) fn check(store: &Store, link: &Object) -> Result<Person, Refusal> {
+    // An older copy of the store may have links that were revoked later.
+    if store.observe_only().is_some() {
+        return Err(Refusal::Unavailable);
+    }
+    let link = store.by_uid(link.uid()).filter(|it| !it.is_terminating()).ok_or(Refusal::Revoked)?;
+    let person = find_person(store, &link)?;
+    if has_expired(store, &link, SignedDuration::ZERO) { Err(Refusal::Expired) } else { Ok(person) }
+}
+
+/// For a restored store, before it is accepted: nobody knows which of its links were revoked after the copy was made.
+pub(in crate::http) async fn remove_all(store: &Store, options: &WriteOptions) -> Result<(), ApiError> {
+    for link in store.list(&Query::of::<ShareLink>()).items {
+        remove_object(store, &link, options).await?;
+    }
+    Ok(())
+}
+
+/// Deletes the links that have lost their right or have expired long ago, until the server stops.
+pub(super) async fn remove_ended(store: Store, closing: CancellationToken) {
+    let options = WriteOptions::controller("links");
+    let has_ended = |link: &Arc<Object>| {
+        store.observe_only().is_none()
+            && (find_person(&store, link).err() == Some(Refusal::Revoked)
+                || has_expired(&store, link, KEPT_AFTER_EXPIRY))
+    };
+    while !store.is_closed() {
+        let Ok(mut users) = store.watch(Query::of::<User>(), None) else { return };
+        let Ok(mut shares) = store.watch(Query::of::<Share>(), None) else { return };
+        let Ok(mut folders) = store.watch(Query::of::<Folder>(), None) else { return };
+        loop {
+            let mut ended = store.list(&Query::of::<ShareLink>()).items;
+            ended.retain(has_ended);
+            for link in ended {
+                if let Err(error) = remove_object(&store, &link, &options).await {
+                    tracing::warn!(?error, "cannot delete a link that has ended");
+                }
+            }
+            tokio::select! {
+                () = closing.cancelled() => return,
+                change = users.next() => if change.is_none() { break },
+                change = shares.next() => if change.is_none() { break },
+                change = folders.next() => if change.is_none() { break },
+                () = store.clock().sleep(CHECK_INTERVAL) => {}
+            }
+        }
+    }
+}
