@@ -26,6 +26,7 @@ mod rules;
 mod spec;
 #[cfg(test)]
 mod tests;
+mod translations;
 
 pub use embedded::{EmbeddedPackage, embedded_packages};
 pub use permissions::{
@@ -119,6 +120,7 @@ pub fn lint(files: &BTreeMap<String, Vec<u8>>) -> Result<PackageFile, Vec<Proble
     let (package, document) = parse_with_positions(&String::from_utf8_lossy(text))?;
     let mut review = PackageReview { package: &package, document: &document, problems: Vec::new() };
     rules::check(&mut review);
+    translations::check(&mut review);
     compose_rules::check(&mut review, files, &String::from_utf8_lossy(compose));
     let problems = review.problems;
     if problems.is_empty() { Ok(package) } else { Err(problems) }

@@ -37,3 +37,28 @@ spec:
   data:
     - { path: ./config, class: State }
     - { path: ./work, class: Files }
+  translations:
+    - en: Blocks adverts and trackers for every device at home
+      de: Blockiert Werbung und Tracker für alle Geräte zu Hause
+      es: Bloquea anuncios y rastreadores en todos los dispositivos de casa
+      fr: Bloque publicités et traqueurs sur tous les appareils de la maison
+    - en: Answers the name look-ups of your network and leaves out those of advertisers. Can also protect children and set rules for single devices. Enter this server as DNS server in your router to use it everywhere.
+      de: Beantwortet die Namensanfragen deines Netzwerks und lässt die der Werbeanbieter aus. Kann auch Kinder schützen und Regeln für einzelne Geräte festlegen. Trage diesen Server in deinem Router als DNS-Server ein, damit es überall wirkt.
+      es: Responde a las consultas de nombres de tu red y descarta las de los anunciantes. También puede proteger a los niños y fijar reglas para cada dispositivo. Indica este servidor como servidor DNS en tu router para usarlo en toda la casa.
+      fr: Répond aux recherches de noms de votre réseau et écarte celles des publicitaires. Peut aussi protéger les enfants et fixer des règles par appareil. Indiquez ce serveur comme serveur DNS dans votre routeur pour en profiter partout.
+    - en: While it is stopped or installs an update, devices that use it as their only DNS server find no websites.
+      de: Solange die App gestoppt ist oder ein Update installiert, finden Geräte, die sie als einzigen DNS-Server nutzen, keine Websites.
+      es: Mientras está detenida o instala una actualización, los dispositivos que la usan como único servidor DNS no encuentran ningún sitio web.
+      fr: Pendant un arrêt ou une mise à jour, les appareils qui l’utilisent comme seul serveur DNS ne trouvent aucun site web.
+    - en: Enter the IP address of this server as DNS server in your router, not the address that AdGuard Home shows.
+      de: Trage in deinem Router die IP-Adresse dieses Servers als DNS-Server ein, nicht die Adresse, die AdGuard Home anzeigt.
+      es: Indica en tu router la dirección IP de este servidor como servidor DNS, no la dirección que muestra AdGuard Home.
+      fr: Indiquez l’adresse IP de ce serveur comme serveur DNS dans votre routeur, et non l’adresse qu’affiche AdGuard Home.
+    - en: Answers the name look-ups of your devices
+      de: Beantwortet die Namensanfragen deiner Geräte
+      es: Responde a las consultas de nombres de tus dispositivos
+      fr: Répond aux recherches de noms de vos appareils
+    - en: Answers long name look-ups of your devices
+      de: Beantwortet lange Namensanfragen deiner Geräte
+      es: Responde a las consultas de nombres largas de tus dispositivos
+      fr: Répond aux longues recherches de noms de vos appareils

@@ -31,3 +31,20 @@ spec:
     note: Add a plugin for each brand, and scan the code on its first page with the Home app of your iPhone.
   data:
     - { path: ./data, class: State }
+  translations:
+    - en: Brings other brands into the Home app of your iPhone
+      de: Bringt andere Marken in die Home-App deines iPhones
+      es: Lleva otras marcas a la app Casa de tu iPhone
+      fr: Ajoute d’autres marques à l’app Maison de votre iPhone
+    - en: Makes devices that know nothing of Apple appear in the Home app, so that Siri and your automations can use them.
+      de: Lässt Geräte, die Apple nicht kennen, in der Home-App erscheinen, damit Siri und deine Automationen sie nutzen können.
+      es: Hace que los dispositivos no compatibles con Apple aparezcan en la app Casa, para que Siri y tus automatizaciones puedan usarlos.
+      fr: Fait apparaître dans l’app Maison les appareils qui ne connaissent pas Apple, pour que Siri et vos automatisations puissent les utiliser.
+    - en: Add a plugin for each brand, and scan the code on its first page with the Home app of your iPhone.
+      de: Füge für jede Marke ein Plugin hinzu und scanne den Code auf der ersten Seite mit der Home-App deines iPhones.
+      es: Añade un complemento para cada marca y escanea el código de la primera página con la app Casa de tu iPhone.
+      fr: Ajoutez un plugin pour chaque marque, puis scannez le code de la première page avec l’app Maison de votre iPhone.
+    - en: iPhones only find Homebridge in their own network
+      de: iPhones finden Homebridge nur in ihrem eigenen Netzwerk
+      es: Los iPhone solo encuentran Homebridge en su propia red
+      fr: Les iPhone ne trouvent Homebridge que dans leur propre réseau

@@ -72,3 +72,96 @@ spec:
     note: In the Java Edition of the game, choose Multiplayer and enter the IP address of this server.
   data:
     - { path: ./world, class: State }
+  translations:
+    - en: A world of your own for family and friends
+      de: Eine eigene Welt für Familie und Freunde
+      es: Un mundo propio para la familia y los amigos
+      fr: Un monde à vous pour la famille et les amis
+    - en: A server for the Java Edition of Minecraft. In the game, choose Multiplayer and enter the address of this server. Unless you name the players, everybody who can reach the server and owns the game may join.
+      de: Ein Server für die Java Edition von Minecraft. Wähle im Spiel Mehrspieler und gib die Adresse dieses Servers ein. Solange du keine Spieler nennst, dürfen alle mitspielen, die den Server erreichen und das Spiel besitzen.
+      es: Un servidor para la Java Edition de Minecraft. En el juego, elige Multijugador y escribe la dirección de este servidor. Si no indicas los jugadores, puede entrar cualquiera que llegue al servidor y tenga el juego.
+      fr: Un serveur pour l’édition Java de Minecraft. Dans le jeu, choisissez Multijoueur et saisissez l’adresse de ce serveur. Si vous ne nommez pas les joueurs, toute personne qui atteint le serveur et possède le jeu peut le rejoindre.
+    - en: I accept the Minecraft licence
+      de: Ich akzeptiere die Lizenz von Minecraft
+      es: Acepto la licencia de Minecraft
+      fr: J’accepte la licence de Minecraft
+    - en: Read it at aka.ms/MinecraftEULA. The server does not start without it.
+      de: Lies sie unter aka.ms/MinecraftEULA. Ohne Zustimmung startet der Server nicht.
+      es: Léela en aka.ms/MinecraftEULA. Sin aceptarla, el servidor no se inicia.
+      fr: Lisez-la sur aka.ms/MinecraftEULA. Sans votre accord, le serveur ne démarre pas.
+    - en: Game mode
+      de: Spielmodus
+      es: Modo de juego
+      fr: Mode de jeu
+    - en: Survival
+      de: Überleben
+      es: Supervivencia
+      fr: Survie
+    - en: Creative
+      de: Kreativ
+      es: Creativo
+      fr: Créatif
+    - en: Adventure
+      de: Abenteuer
+      es: Aventura
+      fr: Aventure
+    - en: Difficulty
+      de: Schwierigkeit
+      es: Dificultad
+      fr: Difficulté
+    - en: Peaceful
+      de: Friedlich
+      es: Pacífica
+      fr: Paisible
+    - en: Easy
+      de: Einfach
+      es: Fácil
+      fr: Facile
+    - en: Normal
+      de: Normal
+      es: Normal
+      fr: Normale
+    - en: Hard
+      de: Schwer
+      es: Difícil
+      fr: Difficile
+    - en: Version of the game
+      de: Version des Spiels
+      es: Versión del juego
+      fr: Version du jeu
+    - en: All players need the same version. A higher one converts the world for good, and LATEST can do so at any start.
+      de: Alle Spieler brauchen dieselbe Version. Eine höhere wandelt die Welt endgültig um, und LATEST kann das bei jedem Start tun.
+      es: Todos los jugadores necesitan la misma versión. Una más alta convierte el mundo para siempre, y LATEST puede hacerlo en cualquier inicio.
+      fr: Tous les joueurs ont besoin de la même version. Une version plus récente convertit le monde définitivement, et LATEST peut le faire à chaque démarrage.
+    - en: Players who may join
+      de: Spieler, die mitspielen dürfen
+      es: Jugadores que pueden entrar
+      fr: Joueurs autorisés à rejoindre
+    - en: Their names in the game, with commas between them. If none was ever entered, everybody may.
+      de: Ihre Namen im Spiel, durch Kommas getrennt. Wurde nie einer eingetragen, dürfen alle mitspielen.
+      es: Sus nombres en el juego, separados por comas. Si nunca se ha escrito ninguno, pueden entrar todos.
+      fr: Leurs noms dans le jeu, séparés par des virgules. Si aucun n’a jamais été saisi, tout le monde est autorisé.
+    - en: Players who may use commands
+      de: Spieler, die Befehle verwenden dürfen
+      es: Jugadores que pueden usar comandos
+      fr: Joueurs autorisés à utiliser des commandes
+    - en: Their names in the game, with commas between them.
+      de: Ihre Namen im Spiel, durch Kommas getrennt.
+      es: Sus nombres en el juego, separados por comas.
+      fr: Leurs noms dans le jeu, séparés par des virgules.
+    - en: Memory for the world
+      de: Arbeitsspeicher für die Welt
+      es: Memoria para el mundo
+      fr: Mémoire pour le monde
+    - en: 1G is enough for a few players, 4G for many. The machine needs 1 GB more than this.
+      de: 1G genügt für wenige Spieler, 4G für viele. Der Rechner braucht 1 GB mehr als das.
+      es: 1G basta para pocos jugadores, y 4G para muchos. La máquina necesita 1 GB más que esto.
+      fr: 1G suffit pour quelques joueurs, 4G pour beaucoup. La machine a besoin de 1 Go de plus.
+    - en: In the Java Edition of the game, choose Multiplayer and enter the IP address of this server.
+      de: Wähle in der Java Edition des Spiels Mehrspieler und gib die IP-Adresse dieses Servers ein.
+      es: En la Java Edition del juego, elige Multijugador y escribe la dirección IP de este servidor.
+      fr: Dans l’édition Java du jeu, choisissez Multijoueur et saisissez l’adresse IP de ce serveur.
+    - en: Players connect to this port
+      de: Spieler verbinden sich mit diesem Port
+      es: Los jugadores se conectan a este puerto
+      fr: Les joueurs se connectent à ce port

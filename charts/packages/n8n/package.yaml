@@ -31,3 +31,24 @@ spec:
     note: Create the owner's account.
   data:
     - { path: ./data, class: State }
+  translations:
+    - en: Lets your apps do routine work for you
+      de: Lässt deine Apps Routinearbeit für dich erledigen
+      es: Deja que tus apps hagan por ti el trabajo rutinario
+      fr: Confie les tâches répétitives à vos applis
+    - en: "Connects hundreds of services: when something happens in one, n8n does something in another. You draw the steps instead of writing a program."
+      de: "Verbindet Hunderte Dienste: Passiert in einem etwas, tut n8n etwas in einem anderen. Du zeichnest die Schritte, statt ein Programm zu schreiben."
+      es: "Conecta cientos de servicios: cuando pasa algo en uno, n8n hace algo en otro. Dibujas los pasos en lugar de escribir un programa."
+      fr: "Relie des centaines de services : quand il se passe quelque chose dans l’un, n8n agit dans un autre. Vous dessinez les étapes au lieu d’écrire un programme."
+    - en: Create the owner's account.
+      de: Lege das Konto des Besitzers an.
+      es: Crea la cuenta del propietario.
+      fr: Créez le compte du propriétaire.
+    - en: Workflows call this app
+      de: Workflows rufen diese App auf
+      es: Los flujos de trabajo llaman a esta app
+      fr: Les workflows appellent cette appli
+    - en: Sends invitations, and links to reset a password
+      de: Verschickt Einladungen und Links zum Zurücksetzen eines Passworts
+      es: Envía invitaciones y enlaces para restablecer una contraseña
+      fr: Envoie des invitations et des liens pour réinitialiser un mot de passe

@@ -30,3 +30,20 @@ spec:
     note: Change this password in Navidrome, because the log of its first start shows it.
   data:
     - { path: ./data, class: State }
+  translations:
+    - en: Your music collection on every phone
+      de: Deine Musiksammlung auf jedem Handy
+      es: Tu colección de música en todos los teléfonos
+      fr: Votre collection de musique sur chaque téléphone
+    - en: Plays your own music in the browser and in the many apps for Subsonic, also on the road.
+      de: Spielt deine eigene Musik im Browser und in den vielen Apps für Subsonic ab, auch unterwegs.
+      es: Reproduce tu propia música en el navegador y en las muchas apps para Subsonic, también fuera de casa.
+      fr: Lit votre propre musique dans le navigateur et dans les nombreuses applis pour Subsonic, même en déplacement.
+    - en: Change this password in Navidrome, because the log of its first start shows it.
+      de: Ändere dieses Passwort in Navidrome, denn es steht im Protokoll des ersten Starts.
+      es: Cambia esta contraseña en Navidrome, porque aparece en el registro de su primer inicio.
+      fr: Changez ce mot de passe dans Navidrome, car il figure dans le journal de son premier démarrage.
+    - en: Your music
+      de: Deine Musik
+      es: Tu música
+      fr: Votre musique

@@ -34,3 +34,32 @@ spec:
     password: ADMIN_PASSWORD
   data:
     - { path: ./data, class: State }
+  translations:
+    - en: Rules for your home that you draw as flows
+      de: Regeln für dein Zuhause, die du als Abläufe zeichnest
+      es: Reglas para tu casa que dibujas como flujos
+      fr: Des règles pour votre maison, dessinées sous forme de flux
+    - en: Connects sensors, lamps and web services with wires on a drawing board. It works with Mosquitto from the start, and with Home Assistant once you add its nodes from the palette.
+      de: Verbindet Sensoren, Lampen und Webdienste mit Drähten auf einem Zeichenbrett. Mit Mosquitto funktioniert es sofort, mit Home Assistant, sobald du dessen Nodes aus der Palette hinzufügst.
+      es: Conecta sensores, lámparas y servicios web con cables en un tablero de dibujo. Funciona con Mosquitto desde el principio, y con Home Assistant cuando añades sus nodos desde la paleta.
+      fr: Relie capteurs, lampes et services web par des fils sur une planche à dessin. Fonctionne d’emblée avec Mosquitto, et avec Home Assistant dès que vous ajoutez ses nœuds depuis la palette.
+    - en: The password protects the editor. Pages and addresses that your flows serve are open to everybody who may open the app.
+      de: Das Passwort schützt den Editor. Seiten und Adressen, die deine Abläufe anbieten, stehen allen offen, die die App öffnen dürfen.
+      es: La contraseña protege el editor. Las páginas y direcciones que sirven tus flujos están abiertas a todos los que pueden abrir la app.
+      fr: Le mot de passe protège l’éditeur. Les pages et adresses que servent vos flux sont ouvertes à toute personne autorisée à ouvrir l’appli.
+    - en: Flows exchange messages with your devices
+      de: Abläufe tauschen Nachrichten mit deinen Geräten aus
+      es: Los flujos intercambian mensajes con tus dispositivos
+      fr: Les flux échangent des messages avec vos appareils
+    - en: Flows read and switch the devices of Home Assistant
+      de: Abläufe lesen und schalten die Geräte von Home Assistant
+      es: Los flujos leen y controlan los dispositivos de Home Assistant
+      fr: Les flux lisent et commandent les appareils de Home Assistant
+    - en: Flows send notifications to your phone
+      de: Abläufe schicken Benachrichtigungen auf dein Handy
+      es: Los flujos envían notificaciones a tu teléfono
+      fr: Les flux envoient des notifications sur votre téléphone
+    - en: Flows call this app
+      de: Abläufe rufen diese App auf
+      es: Los flujos llaman a esta app
+      fr: Les flux appellent cette appli

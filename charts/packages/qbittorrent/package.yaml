@@ -33,3 +33,20 @@ spec:
     password: ADMIN_PASSWORD
   data:
     - { path: ./config, class: State }
+  translations:
+    - en: Downloads large files through BitTorrent
+      de: Lädt große Dateien über BitTorrent herunter
+      es: Descarga archivos grandes por BitTorrent
+      fr: Télécharge de gros fichiers par BitTorrent
+    - en: Runs on the server day and night, and saves to the shared media folder, where Jellyfin and Sonarr find the files.
+      de: Läuft Tag und Nacht auf dem Server und speichert in den freigegebenen Ordner Medien, wo Jellyfin und Sonarr die Dateien finden.
+      es: Funciona día y noche en el servidor y guarda en la carpeta compartida Multimedia, donde Jellyfin y Sonarr encuentran los archivos.
+      fr: Tourne jour et nuit sur le serveur et enregistre dans le dossier partagé Médias, où Jellyfin et Sonarr trouvent les fichiers.
+    - en: Others can connect to you, which makes downloads faster
+      de: Andere können sich mit dir verbinden, was Downloads beschleunigt
+      es: Otros pueden conectarse contigo, lo que acelera las descargas
+      fr: Les autres peuvent se connecter à vous, ce qui accélère les téléchargements
+    - en: Saves downloads to the downloads folder
+      de: Speichert Downloads im Ordner downloads
+      es: Guarda las descargas en la carpeta downloads
+      fr: Enregistre les téléchargements dans le dossier downloads

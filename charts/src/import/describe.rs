@@ -66,6 +66,7 @@ pub(super) fn package(conversion: &Conversion<'_>, services: &Map, compose: &str
         needed_files: Vec::new(),
         databases: Vec::new(),
         hooks: Vec::new(),
+        translations: Vec::new(),
         version: text(&listing.version, tag, 40),
         release_notes: release_notes(&listing.release_notes),
         follow: None,

@@ -5,7 +5,9 @@ use hearth_meta::name::check_slug;
 use hearth_meta::oidc::{CLIENT_SECRET, check_redirects};
 use hearth_meta::quantity::parse_bytes;
 
-use super::{GRANTABLE_CAPABILITIES, PROVIDED_VARIABLES, PackageReview, Question, QuestionType};
+use super::{
+    GRANTABLE_CAPABILITIES, PROVIDED_VARIABLES, PackageReview, Question, QuestionType, RequestedPermissions,
+};
 
 pub(super) fn check(review: &mut PackageReview<'_>) {
     let package = review.package;
@@ -29,7 +31,7 @@ pub(super) fn check(review: &mut PackageReview<'_>) {
 }
 
 /// Rejects empty and long texts. Only the description may have several lines.
-fn check_text(review: &mut PackageReview<'_>, field: &str, text: &str, max_length: usize) {
+pub(super) fn check_text(review: &mut PackageReview<'_>, field: &str, text: &str, max_length: usize) {
     let length = text.trim().chars().count();
     review.reject_if(length == 0, field, "must not be empty");
     review.reject_if(
@@ -147,7 +149,7 @@ fn check_oidc(review: &mut PackageReview<'_>) {
 fn check_permissions(review: &mut PackageReview<'_>) {
     let requested = &review.package.spec.permissions;
     review.check_unique("spec.permissions.ports", requested.ports.iter().map(|port| port.name.as_str()));
-    for (field, reason) in reasons(review) {
+    for (field, reason) in reasons(requested) {
         check_text(review, &format!("{field}.reason"), &reason, 80);
     }
     for (index, folder) in requested.folders.iter().enumerate() {
@@ -166,8 +168,7 @@ fn check_permissions(review: &mut PackageReview<'_>) {
 }
 
 /// The field and reason of every request.
-fn reasons(review: &PackageReview<'_>) -> Vec<(String, String)> {
-    let requested = &review.package.spec.permissions;
+pub(super) fn reasons(requested: &RequestedPermissions) -> Vec<(String, String)> {
     let lists: [(&str, Vec<&String>); 5] = [
         ("ports", requested.ports.iter().map(|port| &port.reason).collect()),
         ("folders", requested.folders.iter().map(|folder| &folder.reason).collect()),

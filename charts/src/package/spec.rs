@@ -102,6 +102,10 @@ pub struct PackageSpec {
     /// Commands that run around backups, restores and updates.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub hooks: Vec<PackageHook>,
+    /// The texts of this package in other languages. Each entry has one text under `en`, and its translations under
+    /// two-letter codes such as `de`. A text without a translation is shown in English.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub translations: Vec<BTreeMap<String, String>>,
 }
 
 /// The app as a client of OpenID Connect.

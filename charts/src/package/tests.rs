@@ -144,3 +144,45 @@ fn every_package_folder_is_embedded() {
     let embedded: Vec<&str> = embedded_packages().iter().map(|package| package.name).collect();
     assert_eq!(embedded, folders);
 }
+
+#[test]
+fn embedded_packages_are_translated_completely() {
+    let mut missing = Vec::new();
+    for embedded in embedded_packages() {
+        let spec = PackageFile::parse(embedded.package).unwrap().spec;
+        for language in ["de", "es", "fr"] {
+            let translated = spec.translations_into(language);
+            let texts = spec.translatable_texts().into_iter().filter(|text| !translated.contains_key(text));
+            missing.extend(texts.map(|text| format!("{} lacks `{language}` for: {text}", embedded.name)));
+        }
+    }
+    assert!(missing.is_empty(), "{}", missing.join("\n"));
+}
+
+#[test]
+fn translation_is_found_however_its_text_is_wrapped() {
+    let package =
+        format!("{PACKAGE}  translations: [ {{ en: \"Shows\\n  photos.\", de: Zeigt Bilder. }} ]\n");
+    let spec = lint_files(&package, COMPOSE).unwrap().spec;
+    let expected = BTreeMap::from([("Shows photos.".to_owned(), "Zeigt Bilder.".to_owned())]);
+    assert_eq!(spec.translations_into("de"), expected);
+    assert!(spec.translations_into("fr").is_empty());
+}
+
+#[test]
+fn rejects_translations_that_would_not_be_shown() {
+    let rows = [
+        ("{ de: Dunkel }", "[0]", "needs the English text"),
+        ("{ en: Darker, de: Dunkler }", "[0].en", "copy its present wording"),
+        ("{ en: Dark, de: Dunkel }, { en: Dark, fr: Sombre }", "[1]", "repeats the English text"),
+        ("{ en: Dark, german: Dunkel }", "[0].german", "two-letter code"),
+        ("{ en: Dark, de: '' }", "[0].de", "must not be empty"),
+        ("{ en: Dark, de: Dunkel wie eine Nacht ohne Mond }", "[0].de", "at most 28"),
+    ];
+    for (entries, field, message) in rows {
+        let problems = lint_files(&format!("{PACKAGE}  translations: [ {entries} ]\n"), COMPOSE).unwrap_err();
+        assert_eq!(problems.len(), 1, "{}", lines(&problems));
+        assert_eq!(problems[0].field, format!("spec.translations{field}"));
+        assert!(problems[0].message.contains(message), "{}", lines(&problems));
+    }
+}

@@ -238,3 +238,10 @@ pub enum ConflictKind {
     Address,
     Port,
 }
+
+/// `GET /hearth/v1/package-translations/LANGUAGE`: the texts of the catalogue in one language.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+pub struct PackageTranslations {
+    /// By the name of the package, and by the English text with single spaces between its words.
+    pub packages: BTreeMap<String, BTreeMap<String, String>>,
+}

@@ -2,6 +2,7 @@
 
 import { useQuery } from '@tanstack/react-query';
 import { request, send } from './client';
+import { loadTranslations, withTranslations } from './package-translations';
 import type { FirstSignIn, Grant, Question } from './plan';
 import type { App } from './resources';
 
@@ -42,10 +43,13 @@ export interface Package {
   status?: { verdict: Verdict; warnings?: string[] };
 }
 
-const PACKAGES = {
-  queryKey: ['packages'],
-  queryFn: async () => (await request<{ items: Package[] }>('/apis/hearth.dev/v1/packages')).items,
-};
+async function loadPackages(): Promise<Package[]> {
+  const { items } = await request<{ items: Package[] }>('/apis/hearth.dev/v1/packages');
+  const translations = await loadTranslations(items.map(({ metadata, spec }) => metadata.name + spec.version).join());
+  return items.map((item) => ({ ...item, spec: withTranslations(item.spec, item.metadata.name, translations) }));
+}
+
+const PACKAGES = { queryKey: ['packages'], queryFn: loadPackages };
 
 export function usePackages(enabled = true, staleTime = 0) {
   return useQuery({ ...PACKAGES, staleTime, enabled });

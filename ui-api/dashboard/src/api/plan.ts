@@ -5,6 +5,7 @@ import { findParam } from '../texts/server';
 import { t } from '../texts/texts';
 import type { Requests, Responses } from './bodies';
 import { request } from './client';
+import { type Notes, translatePlan } from './package-translations';
 import type { App } from './resources';
 
 export type PlanRequest = Requests['PlanRequest'];
@@ -34,8 +35,6 @@ function withShortField(note: string, coded: unknown): string {
   return short.replace(/\bmainPort\b/, t.files.quoted(fieldName('spec.mainPort')));
 }
 
-type Notes = { notes: string[]; notesCoded?: unknown[]; warnings?: string[]; warningsCoded?: unknown[] };
-
 /** The plan with people's names for the fields of a compose file. */
 export function withShortFields<Plan extends Notes>(plan: Plan): Plan {
   return {
@@ -45,8 +44,9 @@ export function withShortFields<Plan extends Notes>(plan: Plan): Plan {
   };
 }
 
-export function loadPlan(wanted: PlanRequest): Promise<InstallPlan> {
-  return request<InstallPlan>('/hearth/v1/plan', { method: 'POST', body: wanted }).then(withShortFields);
+export async function loadPlan(wanted: PlanRequest): Promise<InstallPlan> {
+  const plan = await request<InstallPlan>('/hearth/v1/plan', { method: 'POST', body: wanted });
+  return translatePlan(withShortFields(plan), wanted.package);
 }
 
 /** The plan for a new version of an installed app. */
@@ -55,6 +55,7 @@ export function loadUpgradePlan({ metadata: { name, namespace } }: App, source: 
 }
 
 /** Installs what was shown. The answer has the passwords that were stored. */
-export function install(wanted: PlanRequest, { app, digest }: InstallPlan): Promise<InstallPlan> {
-  return request('/hearth/v1/install', { method: 'POST', body: { ...wanted, name: app.metadata.name, digest } });
+export async function install(wanted: PlanRequest, { app, digest }: InstallPlan): Promise<InstallPlan> {
+  const body = { ...wanted, name: app.metadata.name, digest };
+  return translatePlan(await request<InstallPlan>('/hearth/v1/install', { method: 'POST', body }), wanted.package);
 }

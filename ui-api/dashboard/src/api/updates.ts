@@ -1,6 +1,8 @@
 /** Updates and rollbacks of an app. With `dryRun` the server only answers with the plan. */
 import type { Requests, Responses } from './bodies';
 import { request } from './client';
+import { translatePlan } from './package-translations';
+import { catalogName } from './packages';
 import { withShortFields } from './plan';
 import type { App } from './resources';
 
@@ -14,8 +16,9 @@ export type RollbackPlan = Responses['RollbackPlan'];
 
 const appPath = ({ metadata }: App) => `/hearth/v1/namespaces/${metadata.namespace}/apps/${metadata.name}`;
 
-export function requestUpdate(app: App, body: UpdateRequest): Promise<UpdatePlan> {
-  return request<UpdatePlan>(`${appPath(app)}/update`, { method: 'POST', body }).then(withShortFields);
+export async function requestUpdate(app: App, body: UpdateRequest): Promise<UpdatePlan> {
+  const plan = await request<UpdatePlan>(`${appPath(app)}/update`, { method: 'POST', body });
+  return translatePlan(withShortFields(plan), catalogName(app));
 }
 
 /** `to` names a Snapshot or a Revision. By default the last update or rollback is undone. */

@@ -2,11 +2,12 @@
 
 use std::collections::BTreeMap;
 
-use axum::Extension;
 use axum::extract::{Path, State};
 use axum::http::{HeaderMap, StatusCode, Uri, header};
 use axum::response::{IntoResponse, Response};
+use axum::{Extension, Json};
 use futures::{StreamExt, stream};
+use hearth_api::install::PackageTranslations;
 use hearth_engine::{Object, Query};
 use hearth_kinds::CatalogSource;
 use hearth_meta::labels;
@@ -71,8 +72,23 @@ pub(super) async fn show_picture(
     Ok((headers, bytes).into_response())
 }
 
+/// `GET /hearth/v1/package-translations/LANGUAGE`.
+pub(super) async fn list_translations(
+    State(authorizer): State<ServerAuthorizer>,
+    Extension(caller): Extension<Caller>,
+    Path(language): Path<String>,
+) -> Result<Json<PackageTranslations>, ApiError> {
+    let access = authorizer
+        .authorize(&caller, &AccessRequest::resource("list", (labels::GROUP, "packages", ""), "", ""))?;
+    let entries = access.state().catalog.list(access.store()).await;
+    let translated = entries.into_iter().map(|(name, entry)| (name, entry.translations_into(&language)));
+    Ok(Json(PackageTranslations { packages: translated.filter(|(_, texts)| !texts.is_empty()).collect() }))
+}
+
 async fn list(access: &ServerAccess) -> Vec<Object> {
-    let object = |(name, entry): (String, CatalogEntry)| {
+    let object = |(name, mut entry): (String, CatalogEntry)| {
+        // Clients ask `list_translations` for the one language that they show.
+        entry.package.file.spec.translations.clear();
         let mut object = Object::from_typed(&entry.package.file);
         object.metadata.name = Some(name);
         object.metadata.resource_version = Some(access.store().resource_version().to_string());

@@ -8,7 +8,7 @@ import { isMember } from '../../api/role';
 import { isHosted } from '../../api/sign-in';
 import { useAction } from '../../components/use-action';
 import { useNow } from '../../lib/clock';
-import { readableName } from '../../lib/known-apps';
+import { folderName } from '../../lib/folder-name';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
@@ -81,7 +81,7 @@ function UnsharedFolders({ app }: { app: App }) {
       ({ metadata, spec }) => metadata.namespace === namespace && top(spec.folder) === name && spec.write?.length,
     );
   return (shares.isComplete ? folders.filter(isUnshared) : []).map(({ metadata }) => {
-    const title = metadata.annotations?.[DISPLAY_NAME] || readableName(metadata.name);
+    const title = metadata.annotations?.[DISPLAY_NAME] || folderName(metadata.name);
     return (
       <p key={metadata.uid}>
         {texts.unshared(title)} <a href={paths.share(metadata)}>{texts.share}</a>

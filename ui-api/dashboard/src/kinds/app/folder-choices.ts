@@ -2,10 +2,9 @@
 
 import { isOn, machineOf } from '../../api/machines';
 import { type App, DISPLAY_NAME, type Folder, HOUSEHOLD } from '../../api/resources';
-import { readableName } from '../../lib/known-apps';
+import { folderName } from '../../lib/folder-name';
 
-export const folderTitle = ({ metadata }: Folder) =>
-  metadata.annotations?.[DISPLAY_NAME] || readableName(metadata.name);
+export const folderTitle = ({ metadata }: Folder) => metadata.annotations?.[DISPLAY_NAME] || folderName(metadata.name);
 
 /** An app gets the Folder of its own namespace, or else that of the household, if it is on the app's machine. */
 export function foldersFor(app: App, folders: Folder[]): Folder[] {

@@ -3,7 +3,8 @@ import { useObjects } from '../../api/live';
 import { useOwnerName } from '../../api/people';
 import { DISPLAY_NAME, type Folder } from '../../api/resources';
 import { useHome } from '../../kinds/app/use-home';
-import { displayName, readableName } from '../../lib/known-apps';
+import { folderName } from '../../lib/folder-name';
+import { displayName } from '../../lib/known-apps';
 import { t } from '../../texts/texts';
 import type { ItemNames } from './status';
 
@@ -23,7 +24,7 @@ export function useItems(): { items: string[]; nameOf: ItemNames } {
     const [name, person] = rest.toReversed();
     if (!name) return texts.home;
     const chosen = objects.get(item)?.annotations?.[DISPLAY_NAME]?.trim();
-    const title = chosen || (kind === 'app' ? displayName(name) : readableName(name));
+    const title = chosen || (kind === 'app' ? displayName(name) : folderName(name));
     if (person) return texts.owned(title, ownerName(person));
     return kind === 'app' ? title : texts.folder(title);
   };

@@ -2,7 +2,7 @@ import { useEffect } from 'react';
 import { type FileShare, useFileShares } from '../../api/files';
 import { useConnection, useObjects } from '../../api/live';
 import type { Share } from '../../api/resources';
-import { readableName } from '../../lib/known-apps';
+import { folderName } from '../../lib/folder-name';
 import { t } from '../../texts/texts';
 import { useEntries } from '../shares/use-entries';
 
@@ -28,7 +28,7 @@ export function useFolders() {
   }, [isLive, versions]);
   const titleOf = ({ name, namespace, owner }: FileShare) =>
     entries.find((entry) => entry.name === name)?.title ??
-    (owner && name === namespace ? t.shares.filesOf(owner) : readableName(name));
+    (owner && name === namespace ? t.shares.filesOf(owner) : folderName(name));
   const folders = data?.items.map((share): OpenFolder => ({ ...share, title: titleOf(share), ticket: data.ticket }));
   return { folders: folders?.sort((a, b) => a.title.localeCompare(b.title)), error, refetch };
 }

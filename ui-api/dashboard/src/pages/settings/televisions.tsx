@@ -3,7 +3,7 @@ import { MAIN, machineOf } from '../../api/machines';
 import { DISPLAY_NAME, type Folder, HOUSEHOLD, type MediaServer } from '../../api/resources';
 import { offerToTelevisions } from '../../api/settings';
 import { useAction } from '../../components/use-action';
-import { readableName } from '../../lib/known-apps';
+import { folderName } from '../../lib/folder-name';
 import { t } from '../../texts/texts';
 import { Tick } from '../../ui/field';
 import { Mark } from '../../ui/mark';
@@ -36,7 +36,7 @@ export function Televisions({ only }: { only?: string }) {
     .sort((a, b) => parentOf(a).localeCompare(parentOf(b)));
   const labelOf = (row: string) => {
     const [parent = '', part] = row.split('/');
-    const title = folders.find(({ name }) => name === parent)?.annotations?.[DISPLAY_NAME] ?? readableName(parent);
+    const title = folders.find(({ name }) => name === parent)?.annotations?.[DISPLAY_NAME] ?? folderName(parent);
     return part ? texts.part(texts.parts[part] ?? part, title) : title;
   };
   const isLoading = !servers.isComplete || !all.isComplete;

@@ -4,7 +4,7 @@ import { DISPLAY_NAME, type Folder, HOUSEHOLD, type Share } from '../../api/reso
 import type { SharedWithMe, ShareTarget } from '../../api/shares';
 import { capitalise } from '../../lib/field-name';
 import { folderDescription } from '../../lib/folder-description';
-import { readableName } from '../../lib/known-apps';
+import { folderName } from '../../lib/folder-name';
 import { t } from '../../texts/texts';
 import type { MarkName } from '../../ui/mark';
 
@@ -27,13 +27,13 @@ export function listEntries(
   nameOf: (person: string) => string,
 ): Entry[] {
   const titleOf = (namespace: string, name: string) =>
-    name === namespace ? texts.filesOf(nameOf(name)) : readableName(name);
+    name === namespace ? texts.filesOf(nameOf(name)) : folderName(name);
   const entryOf = (namespace: string, name: string, folder: string, share?: Share): Entry => {
     const [parent = '', part] = folder.split('/');
     const source = folders.find(({ metadata }) => metadata.namespace === namespace && metadata.name === parent);
     const title = (!part && source?.metadata.annotations?.[DISPLAY_NAME]) || titleOf(namespace, name);
     const description = part
-      ? texts.partOf(readableName(parent))
+      ? texts.partOf(folderName(parent))
       : folderDescription(source?.spec.description) || undefined;
     return { namespace, name, folder, title, description, source, share };
   };

@@ -3,6 +3,7 @@ import type { Translation } from '../translation';
 const PASTE = 'Gib diese Adresse ein:';
 
 export const shares: Translation['shares'] = {
+  names: { media: 'Medien', photos: 'Fotos', documents: 'Dokumente' },
   descriptions: {
     media: 'Filme, Serien, Musik und Downloads',
     photos: 'Fotos und eigene Videos',

@@ -1,6 +1,7 @@
 const PASTE = 'Enter this address:';
 
 export const shares = {
+  names: { media: 'Media', photos: 'Photos', documents: 'Documents' },
   /** The descriptions that the standard folders have until somebody changes them. */
   descriptions: {
     media: 'Movies, series, music and downloads',

@@ -3,6 +3,7 @@ import type { Translation } from '../translation';
 const PASTE = 'Escribe esta dirección:';
 
 export const shares: Translation['shares'] = {
+  names: { media: 'Multimedia', photos: 'Fotos', documents: 'Documentos' },
   descriptions: {
     media: 'Películas, series, música y descargas',
     photos: 'Fotos y vídeos caseros',

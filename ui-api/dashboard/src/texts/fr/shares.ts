@@ -4,6 +4,7 @@ import { counted, de } from './numbers';
 const PASTE = 'Saisissez cette adresse :';
 
 export const shares: Translation['shares'] = {
+  names: { media: 'Médias', photos: 'Photos', documents: 'Documents' },
   descriptions: {
     media: 'Films, séries, musique et téléchargements',
     photos: 'Photos et vidéos de famille',

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-use hearth_charts::package::embedded_packages;
+use hearth_charts::package::{PackageFile, embedded_packages};
 use hearth_meta::Text;
 
 use super::built_in;
@@ -36,11 +36,24 @@ pub(super) struct ListedSource {
     pub(super) packages: Packages,
 }
 
-/// Parsed once, since many pages of the dashboard list the packages.
+impl CatalogEntry {
+    /// Its texts in one language, by their English wording.
+    pub(crate) fn translations_into(&self, language: &str) -> BTreeMap<String, String> {
+        let listed = &self.package.file;
+        let embedded =
+            embedded_packages().iter().find(|it| self.source.is_none() && it.name == listed.metadata.name);
+        let whole = embedded.and_then(|embedded| PackageFile::parse(embedded.package).ok());
+        whole.as_ref().unwrap_or(listed).spec.translations_into(language)
+    }
+}
+
+/// Parsed once, since many pages of the dashboard list the packages. Their translations are most of their size and are
+/// seldom requested, so those are not kept.
 static BUILT_IN: LazyLock<Entries> = LazyLock::new(|| {
     let mut entries = Entries::new();
     for embedded in embedded_packages() {
-        let package = built_in::load(embedded);
+        let mut package = built_in::load(embedded);
+        package.file.spec.translations = Vec::new();
         entries.insert(embedded.name.to_owned(), entry(None, CheckedPackage::of(package)));
     }
     entries

@@ -117,7 +117,9 @@ pub(super) fn is_about_earlier_data(note: &Text) -> bool {
 }
 
 impl From<Package> for Source {
-    fn from(package: Package) -> Self {
+    fn from(mut package: Package) -> Self {
+        // Plans are in English, and a new translation must not change their digest.
+        package.file.spec.translations.clear();
         Self {
             package,
             catalog_name: None,

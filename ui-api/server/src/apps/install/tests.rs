@@ -215,3 +215,15 @@ fn new_port_is_for_the_home_unless_opened() {
     super::grants::keep_reach(&mut replacement, &earlier, &std::collections::BTreeMap::new());
     assert_eq!(replacement.permissions.ports[0].reach, None, "an update keeps the reach of a port");
 }
+
+#[test]
+fn translations_change_neither_app_nor_digest() {
+    let plan_of = |package: Package| {
+        let observed = Observed::example(&package);
+        let plan = super::plan::plan(&package.into(), &serde_json::from_value(json!({})).unwrap(), &observed);
+        (plan.digest, json!(plan.app))
+    };
+    let translated = Package::parse(&embedded_packages()[0].files()).unwrap();
+    assert!(!translated.file.spec.translations.is_empty());
+    assert_eq!(plan_of(translated), plan_of(package_with("translations", json!([])).unwrap()));
+}

@@ -8,7 +8,7 @@ import { isMember } from '../../../api/role';
 import { list } from '../../../components/issue-words';
 import { SheetButton } from '../../../components/sheet-button';
 import { useAction } from '../../../components/use-action';
-import { readableName } from '../../../lib/known-apps';
+import { folderName } from '../../../lib/folder-name';
 import { paths } from '../../../paths';
 import { t } from '../../../texts/texts';
 import { Button } from '../../../ui/button';
@@ -55,7 +55,7 @@ function MachineFact({ app }: { app: App }) {
 function MoveSheet({ app, destinations, onClose }: { app: App; destinations: string[]; onClose: () => void }) {
   const [{ node, disk }, choose] = useState<{ node: string; disk?: string }>({ node: destinations[0] ?? '' });
   const action = useAction(() => patchApp(app, { spec: { node, storage: disk ?? null } }), onClose);
-  const folders = (app.spec.permissions?.folders ?? []).map(({ folder }) => readableName(folder));
+  const folders = (app.spec.permissions?.folders ?? []).map(({ folder }) => folderName(folder));
   const obstacle = folders.length > 0 && texts.folders(list([...new Set(folders)]));
   const [isUndecided, setUndecided] = useState(false);
   const foot = (
