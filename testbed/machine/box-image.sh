@@ -5,6 +5,8 @@ BARE_PACKAGES=systemd,systemd-sysv,dbus,procps,iproute2
 # What Hearth's package depends on or recommends for disks, and the clients that tests use.
 BOX_PACKAGES='docker.io avahi-daemon samba samba-vfs-modules zstd btrfs-progs mergerfs e2fsprogs acl ca-certificates libnss-mdns smbclient curl'
 BOX_PACKAGES+=' wireguard-tools wireguard-go dnsmasq-base miniupnpc natpmpc'
+# They are large, so only the boxes that need them get them. The last one makes the files of the tests.
+PHOTO_PACKAGES='bubblewrap ffmpeg libvips-tools libimage-exiftool-perl'
 
 # Debian's testing release moves, so no version is pinned. These need no newer library than Debian 13 has.
 NEWEST_DOCKER_PACKAGES='docker.io docker-cli containerd runc tini tini-static'
@@ -92,6 +94,14 @@ RUN mkdir -p /tmp/newest/lists/partial && cd /tmp/newest && \\
     dpkg --install --auto-deconfigure *.deb && rm -r /tmp/newest && \\
     mkdir -p /etc/docker && echo '$NEWEST_DOCKER_SETTINGS' >/etc/docker/daemon.json
 DOCKERFILE
+}
+
+# Replaces BOX_IMAGE by one with the programs for photos, and builds that if it is missing.
+choose_photo_image() {
+    local recipe="FROM $BOX_IMAGE
+RUN apt-get update && apt-get install --yes --no-install-recommends $PHOTO_PACKAGES && rm /var/cache/apt/archives/*.deb"
+    BOX_IMAGE=hearth/box:$(tag_of <<<"$recipe")
+    has_image "$BOX_IMAGE" || quietly "box-image-$PLATFORM-photos" build_image "$BOX_IMAGE" <<<"$recipe"
 }
 
 # Replaces BOX_IMAGE by one whose Docker has userns-remap, and builds that if it is missing.

@@ -14,9 +14,11 @@ use crate::volumes::DataDir;
 
 mod listing;
 mod path;
+mod pictures;
 
 pub use listing::{Listing, Order, Page};
 pub use path::{FilePath, MAX_NAME_BYTES, TRASH, UPLOADS};
+pub use pictures::{MAX_PHOTO_BYTES, PICTURE_PROGRAMS, PictureRequest, Program, Rendition, not_decoded};
 
 /// The most that one call reads or writes.
 pub const BLOCK_BYTES: usize = 1 << 20;
@@ -44,6 +46,15 @@ pub trait Files: Send + Sync {
     /// The space of the file system that holds the shared directory.
     #[read(ReadSharedSpace, remote = SharedSpace)]
     async fn shared_space(&self, at: &FileRef) -> Result<Space, BackendError>;
+
+    /// An upright JPEG file, which a program makes in a sandbox. Returns [`BackendError::Rejected`] if the file is the
+    /// cause of a failure, and [`BackendError::Conflict`] if it has another version.
+    #[read(RenderPicture, by_hand)]
+    async fn render(&self, request: &PictureRequest) -> Result<Vec<u8>, BackendError>;
+
+    /// The packages of [`PICTURE_PROGRAMS`] that the machine lacks.
+    #[read(ListMissingPrograms, remote = MissingPrograms)]
+    async fn missing_programs(&self) -> Result<Vec<String>, BackendError>;
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

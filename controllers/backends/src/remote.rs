@@ -12,7 +12,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::archive::Archive;
 use crate::codec::decode;
-use crate::files::{Block, FileRef};
+use crate::files::{Block, FileRef, PictureRequest};
 use crate::volumes::DataDir;
 use crate::{BackendError, Op, Request};
 
@@ -66,6 +66,8 @@ pub enum AgentRequest {
     },
     /// Its result is the bytes themselves, and not JSON.
     ReadBlock(Block),
+    /// Its result is the JPEG file itself.
+    RenderPicture(PictureRequest),
     /// Its result is an encoded [`Output`](crate::relay::Output).
     PullBytes {
         id: String,

@@ -1,6 +1,6 @@
 //! Contract tests of people's files.
 
-use hearth_backends::files::{Block, FilePath, FileRef, FileTop, Order, Page};
+use hearth_backends::files::{Block, FilePath, FileRef, FileTop, Order, Page, PictureRequest, Rendition};
 use hearth_backends::folders::FolderRef;
 use hearth_backends::{BackendError, FileChanges, Files, Folders};
 
@@ -36,6 +36,29 @@ pub async fn run_tests(folders: &dyn Folders, files: &(impl Files + FileChanges)
     assert!((1..=space.total_bytes).contains(&space.free_bytes), "{space:?}");
     upload_continues_and_appears_whole(files).await;
     changes_replace_nothing(files).await;
+    file_that_is_no_picture_is_rejected(files).await;
+}
+
+/// A machine without the programs must name them instead.
+async fn file_that_is_no_picture_is_rejected(files: &impl Files) {
+    let (file, missing) = (at("Film 10"), files.missing_programs().await.expect("it is readable"));
+    let version = files.inspect(&file).await.expect("it is readable").expect("it exists").version;
+    for rendition in [Rendition::PhotoThumbnail, Rendition::FilmThumbnail] {
+        let request = PictureRequest { file: file.clone(), version: version.clone(), rendition };
+        let needed = rendition.programs().map(|program| program.package);
+        match (files.render(&request).await, missing.iter().find(|name| needed.contains(&name.as_str()))) {
+            (Err(BackendError::Failed(message)), Some(package)) => {
+                assert!(message.contains(package), "{message}")
+            }
+            (result, package) => {
+                assert!(matches!(result, Err(BackendError::Rejected(_))) && package.is_none(), "{result:?}");
+            }
+        }
+        let changed = files.render(&PictureRequest { version: "other".into(), ..request.clone() }).await;
+        assert!(matches!(changed, Err(BackendError::Conflict(_))), "{changed:?}");
+        let folder = files.render(&PictureRequest { file: at("new"), ..request }).await;
+        assert!(matches!(folder, Err(BackendError::NotFound(_))), "{folder:?}");
+    }
 }
 
 async fn upload_continues_and_appears_whole(files: &(impl Files + FileChanges)) {

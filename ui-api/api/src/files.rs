@@ -27,8 +27,8 @@ pub fn parse_app_share(share: &str) -> Option<(&str, &str)> {
 #[serde(rename_all = "camelCase")]
 pub struct FileShares {
     pub items: Vec<FileShare>,
-    /// Only for a browser session. In the query of a link to `content`, `thumbnail` or `archive`, it replaces the header
-    /// with the session's key. It is valid only together with the session's cookie, and until the server restarts.
+    /// Only for a browser session. In the query of a link to `content`, `thumbnail`, `preview` or `archive`, it replaces the
+    /// header with the session's key. It is valid only together with the session's cookie, and until the server restarts.
     pub ticket: Option<String>,
 }
 
@@ -57,9 +57,14 @@ pub struct FileEntry {
     pub bytes: u64,
     /// When its content was last changed, in seconds since 1970.
     pub modified: i64,
-    /// It changes with the content. In the query of `thumbnail`, it lets a browser keep the picture.
+    /// When the photo or the film was taken, in seconds since 1970. Only a listing with `order=taken` has it, for the
+    /// files that record it. The others are sorted by `modified`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub taken_at: Option<i64>,
+    /// It changes with the content. In the query of `thumbnail` and `preview`, it lets a browser keep the picture.
     pub version: String,
-    /// How a browser may show it. Without one, it is only downloaded.
+    /// How a browser may show it. Without one, it is only downloaded. Not every browser shows a picture in HEIC, HEIF,
+    /// AVIF or TIFF, so `GET preview` sends those as JPEG.
     pub preview: Option<FilePreview>,
     pub has_thumbnail: bool,
 }
@@ -81,6 +86,9 @@ pub struct FilePage {
     pub total: usize,
     /// The number of links, special files and names that are not UTF-8. They are not listed.
     pub skipped: usize,
+    /// The Debian packages without which some of these files have no thumbnail or preview.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub missing_programs: Vec<String>,
 }
 
 /// `GET /hearth/v1/files/SHARE/search`

@@ -26,7 +26,15 @@ pub fn load(config: &Config) -> AppSettings {
 }
 
 pub(crate) fn load_time_zone(config: &Config) -> TimeZone {
-    let name = &load(config).time_zone;
+    load_zone(&load(config).time_zone)
+}
+
+/// The zone of the computer that runs the server, also if its machine is simulated.
+pub(crate) fn load_local_time_zone() -> TimeZone {
+    time_zone().map_or(TimeZone::UTC, |name| load_zone(&name))
+}
+
+fn load_zone(name: &str) -> TimeZone {
     let rules = std::fs::read(std::path::Path::new(TIME_ZONES).join(name)).unwrap_or_default();
     TimeZone::tzif(name, &rules).or_else(|_| TimeZone::posix(name)).unwrap_or_else(|_| {
         if !name.ends_with("UTC") {

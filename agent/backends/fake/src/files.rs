@@ -9,8 +9,8 @@ use async_trait::async_trait;
 use hearth_backends::file_systems::Space;
 use hearth_backends::files::{
     BLOCK_BYTES, Block, DISK_FULL, FileInfo, FilePath, FileRef, FileTop, Listing, MAX_FOUND, Page,
-    SearchResult, changed_meanwhile, check_upload, data_not_available, matcher, name_taken, not_available,
-    not_found,
+    PictureRequest, SearchResult, changed_meanwhile, check_upload, data_not_available, matcher, name_taken,
+    not_available, not_decoded, not_found,
 };
 use hearth_backends::text_files::{Content, TextReplacement, TextVersions, check_size};
 use hearth_backends::volumes::DataDirState;
@@ -21,6 +21,8 @@ use crate::folders::SharedFolders;
 use crate::machine::Machine;
 use crate::state::fingerprint;
 use crate::volumes::{Disk, Node, check_data_dir, host_path};
+
+mod pictures;
 
 /// Begins content that is not UTF-8.
 const BINARY: char = '\u{f8ff}';
@@ -241,6 +243,23 @@ impl Files for Machine {
 
     async fn shared_space(&self, at: &FileRef) -> Result<Space, BackendError> {
         self.read_files(at, |_, _| Ok(Space { free_bytes: DISK_BYTES / 2, total_bytes: DISK_BYTES }))
+    }
+
+    async fn render(&self, request: &PictureRequest) -> Result<Vec<u8>, BackendError> {
+        let PictureRequest { file, version, .. } = request;
+        let block = Block { file: file.clone(), version: version.clone(), offset: 0, bytes: BLOCK_BYTES };
+        let beginning = Files::read(self, &block).await?;
+        let bytes = Files::inspect(self, file).await?.map_or(0, |found| found.bytes);
+        self.call(Op::RenderPicture, file.path.as_str(), |state| {
+            request.check(bytes, &state.disk.shared.missing_programs)?;
+            pictures::render(beginning).ok_or_else(|| not_decoded(&file.path))
+        })
+        .await
+    }
+
+    async fn missing_programs(&self) -> Result<Vec<String>, BackendError> {
+        self.check_reachable(Backend::Disk)?;
+        Ok(self.read_state(|state| state.disk.shared.missing_programs.clone()))
     }
 }
 

@@ -35,6 +35,8 @@ pub(crate) struct SharedFolders {
     pub(crate) incomplete_mounts: BTreeSet<String>,
     /// The id of the mounted directory, by the name of the mount.
     pub(crate) mounts: BTreeMap<String, String>,
+    /// The packages for pictures that are not installed.
+    pub(crate) missing_programs: Vec<String>,
 }
 
 impl SharedFolders {

@@ -73,6 +73,10 @@ async fn execute_by_hand(agent: &Agent, request: AgentRequest) -> Result<Vec<u8>
             requests::check_file(&block.file)?;
             agent.backends.files.read(&block).await
         }
+        AgentRequest::RenderPicture(request) => {
+            requests::check_file(&request.file)?;
+            agent.backends.files.render(&request).await
+        }
         AgentRequest::PullBytes { id } => agent.backends.relay.pull_bytes(&id).await?.encode(),
         AgentRequest::Addresses => encode(&hearth_avahi::reachable_addresses().map_err(|error| {
             BackendError::Unavailable(format!("cannot read the network addresses: {error}"))

@@ -16,7 +16,7 @@ use hearth_agent_client::mirror::messages::{ADOPT, PRUNE, PRUNE_PREVIEW};
 use hearth_agent_client::{CHANGE_PATH, Client, MAX_BODY_BYTES, READ_PATH};
 use hearth_backends::archive::{Archive, empty_directory};
 use hearth_backends::containers::{ImageDefaults, NewContainer, ObservedContainer};
-use hearth_backends::files::Page;
+use hearth_backends::files::{FileRef, FileTop, Page, PictureRequest, Rendition};
 use hearth_backends::host::Listener;
 use hearth_backends::probes::CheckResult;
 use hearth_backends::remote::{AgentRequest, NewDataDir, Remote};
@@ -202,6 +202,49 @@ async fn opens_only_the_files_in_data_directories_of_apps() {
     for call in calls(&json!(own)) {
         assert!(client.post::<_, serde_json::Value>(CHANGE_PATH, &call).await.is_ok(), "{call}");
     }
+}
+
+#[tokio::test]
+async fn renders_only_its_own_pictures_of_allowed_files() {
+    let folder = TempDir::new().unwrap();
+    let Served { client, remote, machine } = serve(folder.path(), None).await;
+    let proxy = DataDir { instance: "caddy".into(), ..app_files::data_dir() };
+    for data_dir in [&app_files::data_dir(), &proxy] {
+        Volumes::create(&machine, data_dir, app_files::MARKER, None, None, None).await.unwrap();
+        machine.write_data(data_dir, "photo.heic", "....ftypheic");
+    }
+    let file = app_files::at("photo.heic");
+    let version = hearth_backends::Files::inspect(&remote, &file).await.unwrap().unwrap().version;
+    let own = PictureRequest { file, version, rendition: Rendition::PhotoPreview };
+    assert!(hearth_backends::Files::render(&remote, &own).await.unwrap().starts_with(&[0xff, 0xd8]));
+
+    let top = FileTop::App { data_dir: proxy, marker: app_files::MARKER.into() };
+    let of_proxy = PictureRequest { file: FileRef { top, path: own.file.path.clone() }, ..own.clone() };
+    let refused = hearth_backends::Files::render(&remote, &of_proxy).await;
+    assert!(matches!(refused, Err(BackendError::Rejected(_))), "{refused:?}");
+
+    // A picture is no JSON, so only a request that reaches the program can get this error.
+    let reached = BackendError::Failed("the program was started".into());
+    machine.fail_next(Op::RenderPicture, reached.clone());
+    let mut with_arguments = json!(own);
+    with_arguments["arguments"] = json!(["-i", "other"]);
+    let changes = [
+        ("/file/data_dir/path", "../files"),
+        ("/file/path", "../config/photo.heic"),
+        ("/file/path", "/etc/shadow"),
+        ("/file/marker", OTHER_MARKER),
+        ("/rendition", "sh"),
+    ];
+    let forged = changes.map(|(field, value)| {
+        let mut request = json!(own);
+        *request.pointer_mut(field).unwrap() = value.into();
+        request
+    });
+    for request in forged.into_iter().chain([with_arguments]) {
+        let result = client.post::<_, ()>(READ_PATH, &json!({ "RenderPicture": request })).await;
+        assert!(result.is_err_and(|error| error != reached), "{request}");
+    }
+    assert_eq!(client.post::<_, ()>(READ_PATH, &json!({ "RenderPicture": own })).await, Err(reached));
 }
 
 #[tokio::test]

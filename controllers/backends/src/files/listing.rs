@@ -14,6 +14,8 @@ pub enum Order {
     Name,
     Modified,
     Size,
+    /// By the time at which a photo or a film was taken. Only the server knows that, so a backend sorts by `Modified`.
+    Taken,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -37,14 +39,18 @@ impl Page {
     pub const MAX_ENTRIES: usize = 1000;
 
     /// Sorts all entries, directories first, and returns those of this page.
-    pub fn select(self, mut entries: Vec<FileInfo>) -> Vec<FileInfo> {
+    pub fn select(self, entries: Vec<FileInfo>) -> Vec<FileInfo> {
+        self.select_by(entries, |entry| match self.order {
+            Order::Name => 0,
+            Order::Modified | Order::Taken => entry.modified,
+            Order::Size => entry.bytes.cast_signed(),
+        })
+    }
+
+    /// Like [`Page::select`], in the order of a number and then of the names.
+    pub fn select_by(self, mut entries: Vec<FileInfo>, number: impl Fn(&FileInfo) -> i64) -> Vec<FileInfo> {
         entries.sort_by_cached_key(|entry| {
-            let number = match self.order {
-                Order::Name => 0,
-                Order::Modified => entry.modified,
-                Order::Size => entry.bytes.cast_signed(),
-            };
-            (entry.is_directory == self.is_descending, number, sort_key(&entry.name))
+            (entry.is_directory == self.is_descending, number(entry), sort_key(&entry.name))
         });
         if self.is_descending {
             entries.reverse();

@@ -5,7 +5,7 @@ use futures::stream::{self, BoxStream, StreamExt};
 use super::{AgentRequest, Message, NewDataDir, Remote, not_offered};
 use crate::archive::Archive;
 use crate::containers::ObservedContainer;
-use crate::files::{Block, FileRef};
+use crate::files::{Block, FileRef, PictureRequest};
 use crate::folders::FolderRef;
 use crate::probes::CheckResult;
 use crate::relay::Output;
@@ -51,6 +51,10 @@ pub(crate) async fn is_listening(
 
 pub(crate) async fn read(remote: &Remote, block: &Block) -> Result<Vec<u8>, BackendError> {
     remote.transport()?.send(&Message::ByHand(AgentRequest::ReadBlock(block.clone()))).await
+}
+
+pub(crate) async fn render(remote: &Remote, request: &PictureRequest) -> Result<Vec<u8>, BackendError> {
+    remote.transport()?.send(&Message::ByHand(AgentRequest::RenderPicture(request.clone()))).await
 }
 
 pub(crate) async fn write(

@@ -15,7 +15,7 @@ use hearth_wire::Caller;
 use super::browser::{self, KEY};
 use crate::credentials::{generate_token, hash_token};
 
-const READING: [&str; 3] = ["/content", "/thumbnail", "/archive"];
+const READING: [&str; 4] = ["/content", "/thumbnail", "/preview", "/archive"];
 
 /// One for each session, by its hash. Clones share them.
 #[derive(Clone, Default)]

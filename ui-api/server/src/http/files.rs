@@ -8,20 +8,23 @@ use axum::http::request::Parts;
 use axum::http::{HeaderMap, StatusCode};
 use axum::routing::{get, post};
 use axum::{Extension, Json, Router};
-use hearth_api::files::{FilePage, FileShares, FoundFiles, PATH};
+use hearth_api::files::{FileEntry, FilePage, FileShares, FoundFiles, PATH};
 use hearth_backends::BackendError;
-use hearth_backends::files::{DISK_FULL, FilePath, Listing, MAX_FOUND, Order, Page, not_found};
+use hearth_backends::files::{DISK_FULL, FileInfo, FilePath, Listing, MAX_FOUND, Order, Page, not_found};
 use hearth_wire::{ApiError, Caller};
 use serde::Deserialize;
 use serde::de::DeserializeOwned;
 
 use super::state::ServerAuthorizer;
+use crate::app_settings::load_local_time_zone;
 use crate::auth::tickets::Tickets;
 
 mod app;
 mod archive;
+mod cache;
 mod changes;
 mod content;
+mod dates;
 mod formats;
 mod place;
 mod progress;
@@ -31,17 +34,20 @@ mod thumbnails;
 mod upload;
 mod versions;
 
+use dates::{Dates, TakenAt};
 use share::Readable;
 
 const DEFAULT_PAGE: usize = 100;
 const MAX_SEARCH_BYTES: usize = 255;
 
 pub(super) fn routes(tickets: Tickets, data_dir: &Path) -> Router<ServerAuthorizer> {
+    let pictures = Extension(thumbnails::Thumbnails::new(data_dir));
     let of_share = Router::new()
-        .route("/entries", get(list))
+        .route("/entries", get(list).layer(Extension(Dates::new(data_dir, load_local_time_zone()))))
         .route("/search", get(search))
         .route("/content", get(content::download))
-        .route("/thumbnail", get(thumbnails::show).layer(Extension(thumbnails::Thumbnails::new(data_dir))))
+        .route("/thumbnail", get(thumbnails::show).layer(pictures.clone()))
+        .route("/preview", get(thumbnails::show_preview).layer(pictures))
         .route("/archive", get(archive::download))
         .route("/upload", get(upload::show).put(upload::receive).delete(upload::discard))
         .route("/create-folder", post(changes::create_folder))
@@ -108,22 +114,31 @@ struct ListQuery {
 
 async fn list(
     Readable(share): Readable,
+    Extension(dates): Extension<Dates>,
     Params(query): Params<ListQuery>,
 ) -> Result<Json<FilePage>, ApiError> {
     let (shown, limit) = (share::parse(&query.path)?, query.limit.unwrap_or(DEFAULT_PAGE));
     let page = Page { offset: query.offset, limit, order: query.order, is_descending: query.descending };
-    let listing = if let Some(tops) = share.find_tops_below(&shown) {
+    let (listing, taken) = if let Some(tops) = share.find_tops_below(&shown) {
         let entries = app::list_above_data(&shown, &tops);
-        Listing { total: entries.len(), entries: page.select(entries), skipped: 0 }
+        (Listing { total: entries.len(), entries: page.select(entries), skipped: 0 }, TakenAt::default())
     } else {
         let at = share.locate(&query.path, query.trash)?;
-        match share.backends.files.list(&at, page).await.map_err(refusal)? {
-            None if at.path == FilePath::trash() => Listing::default(),
-            listing => listing.ok_or_else(|| refusal(not_found(&at.path)))?,
-        }
+        let (listing, taken) = match page.order {
+            Order::Taken => dates.list(&share, &at, page).await?,
+            _ => (share.backends.files.list(&at, page).await.map_err(refusal)?, TakenAt::default()),
+        };
+        let listing = listing.or_else(|| (at.path == FilePath::trash()).then(Listing::default));
+        (listing.ok_or_else(|| refusal(not_found(&at.path)))?, taken)
     };
-    let items = listing.entries.into_iter().map(|file| formats::describe(&shown, file)).collect();
-    Ok(Json(FilePage { items, total: listing.total, skipped: listing.skipped }))
+    let missing_programs = thumbnails::list_missing_programs(&share, &listing.entries).await;
+    let describe = |file: FileInfo| {
+        let lacks_program = missing_programs.iter().any(|package| formats::needs_package(&file, package));
+        let (taken_at, entry) = (taken.find(&file), formats::describe(&shown, file));
+        FileEntry { taken_at, has_thumbnail: entry.has_thumbnail && !lacks_program, ..entry }
+    };
+    let items = listing.entries.into_iter().map(describe).collect();
+    Ok(Json(FilePage { items, total: listing.total, skipped: listing.skipped, missing_programs }))
 }
 
 async fn search(

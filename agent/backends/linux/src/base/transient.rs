@@ -64,6 +64,20 @@ pub(crate) const FILE_SYSTEM_PROGRAMS: Unit = Unit {
     properties: &["NoNewPrivileges=yes", "RestrictAddressFamilies=AF_UNIX", "KillMode=process"],
 };
 
+/// Makes the namespaces in which a program decodes an untrusted file. The unit adds limits for all its processes together.
+pub(crate) const PICTURES: Unit = Unit {
+    name: "picture",
+    properties: &[
+        "NoNewPrivileges=yes",
+        "RestrictAddressFamilies=AF_UNIX AF_NETLINK",
+        // In a user namespace of its own, the program would reach much more of the kernel.
+        "RestrictNamespaces=cgroup ipc mnt net pid uts",
+        "MemoryMax=1G",
+        "MemorySwapMax=0",
+        CEILING,
+    ],
+};
+
 impl Unit {
     /// The command line that runs `command` in this unit, with the caller's standard streams but not its environment.
     pub(crate) fn command(&self, command: &[&str]) -> Vec<String> {

@@ -7,7 +7,9 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use hearth_backends::file_systems::Space;
-use hearth_backends::files::{Block, FileInfo, FilePath, FileRef, FileTop, Listing, Page, SearchResult};
+use hearth_backends::files::{
+    Block, FileInfo, FilePath, FileRef, FileTop, Listing, Page, PictureRequest, SearchResult,
+};
 use hearth_backends::text_files::{TextReplacement, TextVersions};
 use hearth_backends::{BackendError, FileChanges, Files, TextFiles};
 use tokio::sync::Semaphore;
@@ -19,6 +21,7 @@ use crate::storage::volumes::{Disk, LinuxVolumes};
 mod change;
 mod copy;
 mod edit;
+mod pictures;
 mod read;
 mod top;
 
@@ -28,6 +31,7 @@ use top::Top;
 /// The agent has few threads, and a sign-in must find one while a disk hangs.
 const MAX_CALLS: usize = 4;
 const MAX_SLOW_CALLS: usize = 2;
+const MAX_PICTURES: usize = 2;
 
 pub struct LinuxFiles {
     folders: LinuxFolders,
@@ -39,13 +43,14 @@ pub struct LinuxFiles {
     searches: Arc<Semaphore>,
     /// An edit can wait long for the lock of the data directories.
     edits: Arc<Semaphore>,
+    pictures: Arc<Semaphore>,
 }
 
 impl LinuxFiles {
     pub fn new(folders: LinuxFolders) -> Self {
-        let [calls, slow_calls, searches, edits] =
-            [MAX_CALLS, MAX_SLOW_CALLS, 1, 1].map(|count| Arc::new(Semaphore::new(count)));
-        Self { folders, disk: None, calls, slow_calls, searches, edits }
+        let [calls, slow_calls, searches, edits, pictures] =
+            [MAX_CALLS, MAX_SLOW_CALLS, 1, 1, MAX_PICTURES].map(|count| Arc::new(Semaphore::new(count)));
+        Self { folders, disk: None, calls, slow_calls, searches, edits, pictures }
     }
 
     /// Lets it open the data directories of these volumes.
@@ -118,6 +123,20 @@ impl Files for LinuxFiles {
 
     async fn shared_space(&self, at: &FileRef) -> Result<Space, BackendError> {
         self.run_read(&self.calls, at, |top, _| top.space()).await
+    }
+
+    async fn render(&self, request: &PictureRequest) -> Result<Vec<u8>, BackendError> {
+        let owned = request.clone();
+        self.run_read(&self.pictures, &request.file, move |top, _| pictures::render(top, &owned)).await
+    }
+
+    async fn missing_programs(&self) -> Result<Vec<String>, BackendError> {
+        let slot = self.calls.clone().acquire_owned().await;
+        run_blocking(move || {
+            let _slot = slot;
+            Ok(pictures::list_missing_packages())
+        })
+        .await
     }
 }
 

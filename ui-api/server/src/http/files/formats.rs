@@ -2,10 +2,7 @@
 
 use hearth_api::files::FileEntry;
 use hearth_api::files::FilePreview::{self, Pdf, Picture, Sound, Text, Video};
-use hearth_backends::files::{FileInfo, FilePath};
-
-/// Larger pictures get no thumbnail.
-const MAX_PICTURE_BYTES: u64 = 40 << 20;
+use hearth_backends::files::{FileInfo, FilePath, MAX_PHOTO_BYTES, Rendition};
 
 const FORMATS: &[(&str, FilePreview, &str)] = &[
     ("jpg jpeg", Picture, "image/jpeg"),
@@ -15,6 +12,7 @@ const FORMATS: &[(&str, FilePreview, &str)] = &[
     ("avif", Picture, "image/avif"),
     ("bmp", Picture, "image/bmp"),
     ("heic heif", Picture, "image/heic"),
+    ("tif tiff", Picture, "image/tiff"),
     // Browsers that play QuickTime and Matroska do so under these types.
     ("mp4 m4v mov", Video, "video/mp4"),
     ("webm mkv", Video, "video/webm"),
@@ -40,20 +38,64 @@ pub(super) fn find(name: &str) -> Option<(FilePreview, &'static str)> {
     format.map(|(_, preview, media_type)| (*preview, *media_type))
 }
 
-pub(super) fn has_thumbnail(file: &FileInfo) -> bool {
-    let is_decoded =
-        |(_, media_type)| matches!(media_type, "image/jpeg" | "image/png" | "image/gif" | "image/webp");
-    !file.is_directory && file.bytes <= MAX_PICTURE_BYTES && find(&file.name).is_some_and(is_decoded)
+fn find_media_type(file: &FileInfo) -> Option<&'static str> {
+    find(&file.name).filter(|_| !file.is_directory).map(|(_, media_type)| media_type)
+}
+
+/// What makes a picture of a file.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Decoder {
+    Server,
+    Program(Rendition),
+}
+
+pub(super) fn find_thumbnail_decoder(file: &FileInfo) -> Option<Decoder> {
+    match find_media_type(file)? {
+        "video/mp4" | "video/webm" | "video/ogg" => Some(Decoder::Program(Rendition::FilmThumbnail)),
+        _ if file.bytes > MAX_PHOTO_BYTES => None,
+        "image/jpeg" | "image/png" | "image/gif" | "image/webp" => Some(Decoder::Server),
+        "image/heic" | "image/avif" | "image/tiff" => Some(Decoder::Program(Rendition::PhotoThumbnail)),
+        _ => None,
+    }
+}
+
+pub(super) fn find_preview_decoder(file: &FileInfo) -> Option<Decoder> {
+    let is_converted = find_thumbnail_decoder(file)? == Decoder::Program(Rendition::PhotoThumbnail);
+    is_converted.then_some(Decoder::Program(Rendition::PhotoPreview))
+}
+
+/// Whether the file has no thumbnail without this Debian package.
+pub(super) fn needs_package(file: &FileInfo, package: &str) -> bool {
+    let Some(Decoder::Program(rendition)) = find_thumbnail_decoder(file) else { return false };
+    rendition.programs().iter().any(|program| program.package == package)
+}
+
+/// The formats in which the date taken is looked for.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Container {
+    Jpeg,
+    Heif,
+    QuickTime,
+}
+
+pub(super) fn find_container(file: &FileInfo) -> Option<Container> {
+    match find_media_type(file)? {
+        "image/jpeg" => Some(Container::Jpeg),
+        "image/heic" | "image/avif" => Some(Container::Heif),
+        "video/mp4" => Some(Container::QuickTime),
+        _ => None,
+    }
 }
 
 pub(super) fn describe(directory: &FilePath, file: FileInfo) -> FileEntry {
     FileEntry {
         path: Vec::from_iter(directory.names().chain([file.name.as_str()])).join("/"),
         preview: find(&file.name).filter(|_| !file.is_directory).map(|(preview, _)| preview),
-        has_thumbnail: has_thumbnail(&file),
+        has_thumbnail: find_thumbnail_decoder(&file).is_some(),
         is_folder: file.is_directory,
         bytes: file.bytes,
         modified: file.modified,
+        taken_at: None,
         version: file.version,
     }
 }

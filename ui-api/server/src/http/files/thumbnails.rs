@@ -1,9 +1,9 @@
-//! Small pictures of people's pictures. The server makes them, because it has no privileges.
+//! Thumbnails of photos and films, and previews of the photos that not every browser shows.
 //!
-//! Each is kept in one of a fixed number of files, chosen by its hash. So they need neither a list nor a clean-up.
+//! The server itself shrinks the formats for which it has a decoder in Rust, which spares the start of a program. The
+//! machine's programs make the others, in a sandbox.
 
-use std::io::Cursor;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::Arc;
 
 use axum::Extension;
@@ -12,38 +12,150 @@ use axum::http::header::CACHE_CONTROL;
 use axum::response::{IntoResponse, Response};
 use futures::TryStreamExt as _;
 use hearth_api::files::FilePreview;
+use hearth_backends::BackendError;
+use hearth_backends::files::{FileInfo, FileRef, PictureRequest, Rendition};
 use hearth_wire::ApiError;
-use image::codecs::jpeg::JpegEncoder;
-use image::{DynamicImage, ImageDecoder as _, ImageReader, ImageResult, Limits, RgbImage};
-use sha2::{Digest, Sha256};
 use tokio::sync::Semaphore;
 
+use super::cache::Cache;
 use super::content::{self, FileQuery};
-use super::share::Readable;
-use super::{Params, formats};
+use super::formats::{self, Decoder};
+use super::share::{OpenShare, Readable};
+use super::{Params, refusal};
 
-const PIXELS: u32 = 320;
-const QUALITY: u8 = 75;
-/// Enough for a photo of 64 megapixels.
-const MAX_DECODED_BYTES: u64 = 200 << 20;
+mod shrink;
+
 /// About 150 MB when all are used.
-const SLOTS: u16 = 8192;
+const THUMBNAIL_SLOTS: u16 = 8192;
+const PREVIEW_SLOTS: u16 = 128;
+/// Each has its file in memory.
+const MAX_DECODERS: usize = 4;
+/// As many as the machine runs at once. The others wait here, where a closed page ends its wait.
+const MAX_PROGRAMS: usize = 2;
+/// A failure counts until the end of its day, since an update or an idle machine may succeed.
+const SECONDS_OF_A_DAY: i64 = 24 * 60 * 60;
+
+/// A JPEG file, or why the original has none.
+type Picture = Result<Vec<u8>, String>;
 
 #[derive(Clone)]
 pub(super) struct Thumbnails {
-    directory: PathBuf,
-    /// One picture is in memory at a time.
-    decoding: Arc<Semaphore>,
+    /// It also has the failures.
+    thumbnails: Cache,
+    previews: Cache,
+    decoders: Arc<Semaphore>,
+    programs: Arc<Semaphore>,
 }
 
 impl Thumbnails {
     pub(super) fn new(data_dir: &Path) -> Self {
-        Self { directory: data_dir.join("thumbnails"), decoding: Arc::new(Semaphore::new(1)) }
+        let processors = std::thread::available_parallelism().map_or(1, usize::from);
+        Self {
+            thumbnails: Cache::new(data_dir.join("thumbnails"), THUMBNAIL_SLOTS),
+            previews: Cache::new(data_dir.join("thumbnails/previews"), PREVIEW_SLOTS),
+            decoders: Arc::new(Semaphore::new(processors.min(MAX_DECODERS))),
+            programs: Arc::new(Semaphore::new(MAX_PROGRAMS)),
+        }
+    }
+
+    async fn send(
+        self,
+        share: OpenShare,
+        query: FileQuery,
+        find_decoder: fn(&FileInfo) -> Option<Decoder>,
+    ) -> Result<Response, ApiError> {
+        let at = share.locate(&query.path, query.trash)?;
+        let file = share.get(&at).await?;
+        let decoder =
+            find_decoder(&file).ok_or_else(|| unreadable("it is too large, or has another format"))?;
+        let caching =
+            if query.version == file.version { "private, max-age=604800" } else { "private, no-cache" };
+        let picture = self.ensure(share, at, file, decoder).await?.map_err(unreadable)?;
+        let headers = content::headers("picture.jpg", Some((FilePreview::Picture, "image/jpeg")));
+        Ok((headers, [(CACHE_CONTROL, caching)], picture).into_response())
+    }
+
+    async fn ensure(
+        self,
+        share: OpenShare,
+        at: FileRef,
+        file: FileInfo,
+        decoder: Decoder,
+    ) -> Result<Picture, ApiError> {
+        let key = format!("{at:?} {} {decoder:?}", file.version);
+        let failure_key = format!("{key} {}", share.store().clock().now().as_second() / SECONDS_OF_A_DAY);
+        let (cache, turns) = match decoder {
+            Decoder::Server => (self.thumbnails.clone(), self.decoders),
+            Decoder::Program(Rendition::PhotoPreview) => (self.previews, self.programs),
+            Decoder::Program(_) => (self.thumbnails.clone(), self.programs),
+        };
+        let entry = Entry { cache, key, failures: self.thumbnails, failure_key };
+        if let Some(picture) = entry.find().await {
+            return Ok(picture);
+        }
+        let turn = turns.acquire_owned().await;
+        // Another request may have made it meanwhile.
+        if let Some(picture) = entry.find().await {
+            return Ok(picture);
+        }
+        // In a task of its own, the result is kept even if the page is closed.
+        let task = tokio::spawn(async move {
+            let _turn = turn;
+            let picture = make(share, at, file, decoder).await?;
+            entry.save(&picture).await;
+            Ok::<_, ApiError>(picture)
+        });
+        task.await.map_err(|error| ApiError::internal(error.to_string()))?
+    }
+}
+
+/// The places of one picture and of its failure.
+struct Entry {
+    cache: Cache,
+    key: String,
+    failures: Cache,
+    failure_key: String,
+}
+
+impl Entry {
+    async fn find(&self) -> Option<Picture> {
+        if let Some(picture) = self.cache.find(&self.key).await {
+            return Some(Ok(picture));
+        }
+        let why = self.failures.find(&self.failure_key).await?;
+        Some(Err(String::from_utf8_lossy(&why).into_owned()))
+    }
+
+    async fn save(&self, picture: &Picture) {
+        match picture {
+            Ok(picture) => self.cache.save(&self.key, picture).await,
+            Err(why) => self.failures.save(&self.failure_key, why.as_bytes()).await,
+        }
+    }
+}
+
+/// The outer error says nothing about the file, so it is not kept.
+async fn make(share: OpenShare, at: FileRef, file: FileInfo, decoder: Decoder) -> Result<Picture, ApiError> {
+    share.check_readable()?;
+    let Decoder::Program(rendition) = decoder else {
+        let original = content::blocks(Arc::new(share), at, file.version, 0..file.bytes).try_concat().await?;
+        let shrink = move || shrink::shrink(&original).map_err(|error| error.to_string());
+        return Ok(tokio::task::spawn_blocking(shrink).await.unwrap_or_else(|error| Err(error.to_string())));
+    };
+    let request = PictureRequest { file: at, version: file.version, rendition };
+    match share.backends.files.render(&request).await {
+        Ok(picture) => Ok(Ok(picture)),
+        Err(BackendError::Rejected(why)) => Ok(Err(why)),
+        Err(error) => Err(refusal(error)),
     }
 }
 
 fn unreadable(why: impl std::fmt::Display) -> ApiError {
-    ApiError::new(StatusCode::UNPROCESSABLE_ENTITY, "Invalid", format!("this file has no thumbnail: {why}"))
+    ApiError::new(
+        StatusCode::UNPROCESSABLE_ENTITY,
+        "Invalid",
+        format!("this file has no such picture: {why}"),
+    )
 }
 
 /// `GET /hearth/v1/files/SHARE/thumbnail`
@@ -52,57 +164,25 @@ pub(super) async fn show(
     Extension(thumbnails): Extension<Thumbnails>,
     Params(query): Params<FileQuery>,
 ) -> Result<Response, ApiError> {
-    let at = share.locate(&query.path, query.trash)?;
-    let file = share.get(&at).await?;
-    if !formats::has_thumbnail(&file) {
-        return Err(unreadable("it is too large, or not JPEG, PNG, GIF or WebP"));
-    }
-    let key = Sha256::digest(format!("{at:?} {}", file.version));
-    let slot = thumbnails.directory.join((u16::from_be_bytes([key[0], key[1]]) % SLOTS).to_string());
-    let kept = tokio::fs::read(&slot).await.ok().and_then(|it| Some(it.strip_prefix(&key[..])?.to_vec()));
-    let picture = match kept {
-        Some(picture) => picture,
-        None => {
-            let turn = thumbnails.decoding.acquire_owned().await;
-            let original = content::blocks(Arc::new(share), at, file.version.clone(), 0..file.bytes)
-                .try_concat()
-                .await?;
-            let make = move || {
-                let _turn = turn;
-                let picture = shrink(&original).map_err(unreadable)?;
-                // Without room on the disk, it is made again next time.
-                let _ = std::fs::create_dir_all(&thumbnails.directory)
-                    .and_then(|()| hearth_engine::private_file::write(&slot, &[&key[..], &picture].concat()));
-                Ok::<_, ApiError>(picture)
-            };
-            tokio::task::spawn_blocking(make).await.map_err(unreadable)??
-        }
-    };
-    let caching = if query.version == file.version { "private, max-age=604800" } else { "private, no-cache" };
-    let headers = content::headers("thumbnail.jpg", Some((FilePreview::Picture, "image/jpeg")));
-    Ok((headers, [(CACHE_CONTROL, caching)], picture).into_response())
+    thumbnails.send(share, query, formats::find_thumbnail_decoder).await
 }
 
-fn shrink(original: &[u8]) -> ImageResult<Vec<u8>> {
-    let (mut reader, mut limits) =
-        (ImageReader::new(Cursor::new(original)).with_guessed_format()?, Limits::default());
-    limits.max_alloc = Some(MAX_DECODED_BYTES);
-    reader.limits(limits.clone());
-    let mut decoder = reader.into_decoder()?;
-    limits.reserve(decoder.total_bytes())?;
-    let orientation = decoder.orientation()?;
-    let mut picture = DynamicImage::from_decoder(decoder)?;
-    if picture.width().max(picture.height()) > PIXELS {
-        picture = picture.thumbnail(PIXELS, PIXELS);
+/// `GET /hearth/v1/files/SHARE/preview`
+pub(super) async fn show_preview(
+    Readable(share): Readable,
+    Extension(thumbnails): Extension<Thumbnails>,
+    Params(query): Params<FileQuery>,
+) -> Result<Response, ApiError> {
+    thumbnails.send(share, query, formats::find_preview_decoder).await
+}
+
+/// The Debian packages that the machine lacks for these files.
+pub(super) async fn list_missing_programs(share: &OpenShare, files: &[FileInfo]) -> Vec<String> {
+    if !files.iter().any(|file| matches!(formats::find_thumbnail_decoder(file), Some(Decoder::Program(_)))) {
+        return Vec::new();
     }
-    picture.apply_orientation(orientation);
-    // JPEG has no transparency, so the picture lies on white.
-    let picture = picture.into_rgba8();
-    let flat = RgbImage::from_fn(picture.width(), picture.height(), |x, y| {
-        let [red, green, blue, alpha] = picture.get_pixel(x, y).0.map(u16::from);
-        [red, green, blue].map(|it| u8::try_from(255 - (255 - it) * alpha / 255).unwrap_or(u8::MAX)).into()
-    });
-    let mut bytes = Vec::new();
-    JpegEncoder::new_with_quality(&mut bytes, QUALITY).encode_image(&flat)?;
-    Ok(bytes)
+    // A machine with an earlier release does not say. Its files are listed all the same.
+    let mut missing = share.backends.files.missing_programs().await.unwrap_or_default();
+    missing.retain(|package| files.iter().any(|file| formats::needs_package(file, package)));
+    missing
 }

@@ -29,7 +29,7 @@ fn describe(name: String, stat: &Stat) -> Option<FileInfo> {
     Some(FileInfo { name, is_directory, bytes, modified: stat.st_mtime, version: version(stat) })
 }
 
-fn version(stat: &Stat) -> String {
+pub(super) fn version(stat: &Stat) -> String {
     format!("{:x}-{:x}-{:x}-{:x}", stat.st_ino, stat.st_size, stat.st_mtime, stat.st_mtime_nsec)
 }
 

@@ -1,0 +1,192 @@
+//! [`Dates`]: when the photos and films of a folder were taken.
+//!
+//! The server reads a few blocks of each file, so that no root process parses them. It keeps the result for each folder,
+//! and reads only new and changed files again.
+
+use std::collections::HashMap;
+use std::io::{self, BufReader, Read, Seek, SeekFrom};
+use std::path::Path;
+use std::sync::Arc;
+
+use hearth_backends::files::{Block, FileInfo, FileRef, Listing, Order, Page};
+use hearth_backends::{BackendError, Files};
+use hearth_wire::ApiError;
+use k8s_openapi::jiff::tz::TimeZone;
+use tokio::runtime::Handle;
+use tokio::sync::Semaphore;
+
+use super::cache::Cache;
+use super::formats::{self, Container};
+use super::refusal;
+use super::share::OpenShare;
+
+mod parse;
+
+/// Every page of a listing needs all entries.
+const MAX_ENTRIES: usize = 50_000;
+const FOLDER_SLOTS: u16 = 256;
+/// The agent serves four calls at once, and one stays free for others.
+const MAX_READERS: usize = 3;
+/// The dates are saved after so many files, so that a request that was given up has not worked in vain.
+const BATCH: usize = 500;
+const READ_BYTES: usize = 64 << 10;
+
+/// In seconds since 1970, by the version of the file. `None` is a file that records no date.
+#[derive(Default)]
+pub(super) struct TakenAt(HashMap<String, Option<i64>>);
+
+impl TakenAt {
+    pub(super) fn find(&self, file: &FileInfo) -> Option<i64> {
+        self.0.get(&file.version).copied().flatten()
+    }
+}
+
+#[derive(Clone)]
+pub(super) struct Dates {
+    cache: Cache,
+    /// Older cameras record only what their clock shows.
+    zone: TimeZone,
+    readers: Arc<Semaphore>,
+}
+
+impl Dates {
+    pub(super) fn new(data_dir: &Path, zone: TimeZone) -> Self {
+        let cache = Cache::new(data_dir.join("thumbnails/dates"), FOLDER_SLOTS);
+        Self { cache, zone, readers: Arc::new(Semaphore::new(MAX_READERS)) }
+    }
+
+    /// A page in the order of the dates. The listing is `None` if there is no such folder.
+    pub(super) async fn list(
+        &self,
+        share: &OpenShare,
+        at: &FileRef,
+        page: Page,
+    ) -> Result<(Option<Listing>, TakenAt), ApiError> {
+        let Some(all) = list_all(share, at).await? else { return Ok((None, TakenAt::default())) };
+        let taken = self.load(share, at, &all.entries).await?;
+        let entries = page.select_by(all.entries, |file| taken.find(file).unwrap_or(file.modified));
+        Ok((Some(Listing { entries, total: all.total, skipped: all.skipped }), taken))
+    }
+
+    async fn load(&self, share: &OpenShare, at: &FileRef, files: &[FileInfo]) -> Result<TakenAt, ApiError> {
+        let key = format!("{at:?} {:?}", self.zone.iana_name());
+        let kept = self.cache.find(&key).await.unwrap_or_default();
+        let kept: HashMap<String, Option<i64>> = serde_json::from_slice(&kept).unwrap_or_default();
+        let (mut taken, mut unread) = (HashMap::new(), Vec::new());
+        for file in files {
+            if let Some(date) = kept.get(&file.version) {
+                taken.insert(file.version.clone(), *date);
+            } else if let Some(container) = formats::find_container(file) {
+                unread.push((file, container));
+            }
+        }
+        for batch in unread.chunks(BATCH) {
+            share.check_readable()?;
+            let mut reads = Vec::new();
+            for (file, container) in batch {
+                reads.push(self.read(share, at, file, *container));
+            }
+            taken.extend(futures::future::try_join_all(reads).await?);
+            let encoded = serde_json::to_vec(&taken).unwrap_or_default();
+            self.cache.save(&key, &encoded).await;
+        }
+        Ok(TakenAt(taken))
+    }
+
+    /// Returns the version of the file with its date.
+    async fn read(
+        &self,
+        share: &OpenShare,
+        folder: &FileRef,
+        file: &FileInfo,
+        container: Container,
+    ) -> Result<(String, Option<i64>), ApiError> {
+        // Nothing can open a file whose path is too long.
+        let Ok(path) = folder.path.join(&file.name) else { return Ok((file.version.clone(), None)) };
+        let turn = self.readers.clone().acquire_owned().await;
+        let remote = RemoteFile {
+            files: share.backends.files.clone(),
+            runtime: Handle::current(),
+            next: Block { file: folder.at(path), version: file.version.clone(), offset: 0, bytes: 0 },
+            bytes: file.bytes,
+            // The date of a JPEG file is at its beginning. Without one, the parser would read to the end.
+            reads_left: if container == Container::Jpeg { 2 } else { 8 },
+            error: None,
+        };
+        let zone = self.zone.clone();
+        let read = move || {
+            let (_turn, mut reader) = (turn, BufReader::with_capacity(READ_BYTES, remote));
+            let date = match container {
+                Container::Jpeg | Container::Heif => parse::date_of_photo(&mut reader, &zone),
+                Container::QuickTime => parse::date_of_film(&mut reader),
+            };
+            match reader.into_inner().error {
+                // It was changed or removed since the listing, so its version will not be seen again.
+                None | Some(BackendError::Conflict(_) | BackendError::NotFound(_)) => Ok(date),
+                Some(error) => Err(refusal(error)),
+            }
+        };
+        // A file at which the parser panics has no date.
+        let date = tokio::task::spawn_blocking(read).await.unwrap_or(Ok(None))?;
+        Ok((file.version.clone(), date))
+    }
+}
+
+async fn list_all(share: &OpenShare, at: &FileRef) -> Result<Option<Listing>, ApiError> {
+    let mut entries = Vec::new();
+    let mut page = Page { offset: 0, limit: Page::MAX_ENTRIES, order: Order::Name, is_descending: false };
+    loop {
+        let Some(part) = share.backends.files.list(at, page).await.map_err(refusal)? else { return Ok(None) };
+        if part.total > MAX_ENTRIES {
+            return Err(ApiError::bad_request(format!(
+                "a folder with more than {MAX_ENTRIES} entries cannot be sorted by the date taken; choose another order"
+            )));
+        }
+        entries.extend(part.entries);
+        page.offset += page.limit;
+        if page.offset >= part.total {
+            // A file that arrives meanwhile pushes another one onto the next page.
+            entries.dedup_by(|next, former| next.name == former.name);
+            return Ok(Some(Listing { total: entries.len(), entries, skipped: part.skipped }));
+        }
+    }
+}
+
+/// A file of the machine for parsers, which block. Each read is one call of the backend.
+struct RemoteFile {
+    files: Arc<dyn Files>,
+    runtime: Handle,
+    next: Block,
+    bytes: u64,
+    /// After these the file seems to end, so that none costs more than a few calls.
+    reads_left: u8,
+    /// The parsers do not tell a disk that fails from a file without a date.
+    error: Option<BackendError>,
+}
+
+impl Read for RemoteFile {
+    fn read(&mut self, buffer: &mut [u8]) -> io::Result<usize> {
+        if self.reads_left == 0 || self.next.offset >= self.bytes {
+            return Ok(0);
+        }
+        self.reads_left -= 1;
+        self.next.bytes = buffer.len().min(READ_BYTES);
+        let read = self.runtime.block_on(self.files.read(&self.next));
+        let block = read.inspect_err(|error| self.error = Some(error.clone())).map_err(io::Error::other)?;
+        let count = block.as_slice().read(buffer)?;
+        self.next.offset += count as u64;
+        Ok(count)
+    }
+}
+
+impl Seek for RemoteFile {
+    fn seek(&mut self, to: SeekFrom) -> io::Result<u64> {
+        let offset = match to {
+            SeekFrom::Start(offset) => Some(offset),
+            SeekFrom::Current(distance) => self.next.offset.checked_add_signed(distance),
+            SeekFrom::End(distance) => self.bytes.checked_add_signed(distance),
+        };
+        self.next.offset = offset.ok_or(io::ErrorKind::InvalidInput)?;
+        Ok(self.next.offset)
+    }
+}

@@ -1,0 +1,94 @@
+//! Photos and films: their pictures, the programs that make those, and the dates at which they were taken.
+
+use axum::http::Method;
+use exif::experimental::Writer;
+use exif::{Field, In, Tag, Value};
+use hearth_backends::BackendError;
+use hearth_fake::Op;
+use serde_json::json;
+
+use super::files::join;
+use super::{Household, ok};
+use crate::test_server::ApiClient;
+
+const FILES: &str = "/hearth/v1/files/anna";
+const HEIC: &[u8] = b"\0\0\0\x0cftypheic";
+
+async fn upload(client: &ApiClient, name: &str, modified: i64, content: &[u8]) {
+    let path =
+        format!("{FILES}/upload?path={name}&bytes={}&modified={modified}&ifExists=Replace", content.len());
+    ok(client.send(Method::PUT, &path, &[], content.to_vec()).await);
+}
+
+/// The beginning of a JPEG file that was taken at this hour of the first day of 1970.
+fn photo_taken_at(hour: u8) -> Vec<u8> {
+    let fields = [
+        (Tag::DateTimeOriginal, format!("1970:01:01 {hour:02}:00:00")),
+        (Tag::OffsetTimeOriginal, "+00:00".into()),
+    ];
+    let fields =
+        fields.map(|(tag, text)| Field { tag, ifd_num: In::PRIMARY, value: Value::Ascii(vec![text.into()]) });
+    let (mut writer, mut tiff) = (Writer::new(), std::io::Cursor::new(Vec::new()));
+    for field in &fields {
+        writer.push_field(field);
+    }
+    writer.write(&mut tiff, false).unwrap();
+    let length = u16::try_from(tiff.get_ref().len() + 8).unwrap().to_be_bytes();
+    let parts: [&[u8]; 4] = [b"\xff\xd8\xff\xe1", &length, b"Exif\0\0", tiff.get_ref()];
+    parts.concat()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn pictures_and_bad_files_cost_a_program_only_once() {
+    let home = Household::start().await;
+    let anna = join(&home, "anna", "Member").await;
+    for (name, content) in [("a.heic", HEIC), ("b.mov", HEIC), ("bad.heic", b"text".as_slice())] {
+        upload(&anna, name, 1, content).await;
+    }
+    let get = async |route: &str| anna.get(&format!("{FILES}/{route}")).await;
+
+    home.machine.set_missing_programs(&["ffmpeg"]);
+    let page = ok(get("entries").await);
+    assert_eq!(page["missingPrograms"], json!(["ffmpeg"]));
+    assert_eq!([&page["items"][0]["hasThumbnail"], &page["items"][1]["hasThumbnail"]], [true, false]);
+    assert!(ok(get("entries?limit=1").await)["missingPrograms"].is_null());
+    let refused = get("thumbnail?path=b.mov").await;
+    assert!(refused.code == 503 && refused.text.contains("apt-get install ffmpeg"), "{}", refused.text);
+
+    home.machine.set_missing_programs(&[]);
+    let expected = [
+        ("thumbnail?path=a.heic", 200),
+        ("preview?path=a.heic", 200),
+        ("thumbnail?path=b.mov", 200),
+        ("preview?path=b.mov", 422),
+        ("thumbnail?path=bad.heic", 422),
+    ];
+    for _ in 0..2 {
+        for (route, code) in expected {
+            assert_eq!(get(route).await.code, code, "{route}");
+        }
+        home.machine.fail_next(Op::RenderPicture, BackendError::Unavailable("a program ran again".into()));
+    }
+    assert_eq!(get("preview?path=a.heic").await.headers["content-type"], "image/jpeg");
+
+    home.machine.clear_planned_faults();
+    upload(&anna, "bad.heic", 2, HEIC).await;
+    assert_eq!(get("thumbnail?path=bad.heic").await.code, 200);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn folder_is_sorted_by_the_date_taken() {
+    let home = Household::start().await;
+    let anna = join(&home, "anna", "Member").await;
+    upload(&anna, "a.jpg", 1, &photo_taken_at(3)).await;
+    upload(&anna, "b.jpg", 7200, b"it has no date").await;
+    upload(&anna, "c.jpg", 99_999, &photo_taken_at(1)).await;
+    let list = async |query: &str| {
+        let page = ok(anna.get(&format!("{FILES}/entries?order=taken{query}")).await);
+        let items = page["items"].as_array().unwrap().iter();
+        json!(Vec::from_iter(items.map(|item| [&item["path"], &item["takenAt"]])))
+    };
+    assert_eq!(list("").await, json!([["c.jpg", 3600], ["b.jpg", null], ["a.jpg", 10_800]]));
+    upload(&anna, "c.jpg", 2, &photo_taken_at(4)).await;
+    assert_eq!(list("&descending=true&limit=2").await, json!([["c.jpg", 14_400], ["a.jpg", 10_800]]));
+}
