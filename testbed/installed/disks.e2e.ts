@@ -277,7 +277,7 @@ test('photos beside their only backup are not green, nor after that drive is pul
 
     await timed('the photos move there only after a warning', async () => {
       await anna.goto(`${DASHBOARD}/disks`);
-      await expect(anna.getByText('Its drive holds your backups')).toHaveCount(1);
+      await expect(anna.getByText('This disk holds your backups')).toHaveCount(1);
       await anna.getByRole('button', { name: 'Move Photos' }).click();
       await expect(anna.getByLabel('Move to')).toHaveValue('tank');
       await anna.getByLabel('Move to').selectOption('safe (holds backups)');
@@ -285,7 +285,7 @@ test('photos beside their only backup are not green, nor after that drive is pul
       await anna.getByRole('button', { name: 'Move it anyway' }).click();
       await eventually(() => server.run("hearth get folder/photos -o 'jsonpath={.status.storage}' | grep safe"));
       await server.run('hearth backup now');
-      await expectOnHome('Data and its backup are on the same drive. It affects Photos folder.');
+      await expectOnHome('Data and its backup are on the same disk. It affects Photos folder.');
       await expect(line.locator('.ready')).toHaveCount(0);
       expect(await server.run('hearth doctor || true')).toContain('the only backup of folder/photos');
     });

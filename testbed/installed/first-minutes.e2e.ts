@@ -148,6 +148,9 @@ async function addAndView(anna: Walk, trip: string): Promise<void> {
     await anna.press(button('Grüße.txt'));
     await expect(sheet).toContainText('Sun <b>all</b> week');
   });
+  // A reload ends the search, but would open the viewer again.
+  await page.keyboard.press('Escape');
+  await expect(sheet).toBeHidden();
   await page.reload();
 }
 

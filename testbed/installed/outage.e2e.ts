@@ -51,17 +51,20 @@ async function sufferOutage(home: Home, { stop, title, start }: Outage): Promise
   expect(await server.run('hearth events -A; hearth doctor || true')).not.toMatch(/port 80\b.* use[ds]/);
 }
 
-test('an outage is explained while it lasts, and afterwards', { tag: ['@real', '@box', '@long'] }, ({ launchOptions }) =>
-  withInstalledHome(launchOptions, async (home) => {
-    await timed('Docker is stopped', () => sufferOutage(home, DOCKER));
-    await timed('only the server is stopped', () => sufferOutage(home, SERVER));
-    await timed('both are known after a power cut', async () => {
-      await home.server.cut();
-      await home.server.boot();
-      await eventually(async () => {
-        const problems = await home.server.run('hearth history --problems');
-        for (const { title } of [DOCKER, SERVER]) expect(problems).toContain(title);
+test(
+  'an outage is explained while it lasts, and afterwards',
+  { tag: ['@real', '@box', '@long'] },
+  ({ launchOptions }) =>
+    withInstalledHome(launchOptions, async (home) => {
+      await timed('Docker is stopped', () => sufferOutage(home, DOCKER));
+      await timed('only the server is stopped', () => sufferOutage(home, SERVER));
+      await timed('both are known after a power cut', async () => {
+        await home.server.cut();
+        await home.server.boot();
+        await eventually(async () => {
+          const problems = await home.server.run('hearth history --problems');
+          for (const { title } of [DOCKER, SERVER]) expect(problems).toContain(title);
+        });
       });
-    });
-  }),
+    }),
 );

@@ -4,7 +4,7 @@ import { expect, heading, PHONE, test } from '../../ui-api/dashboard/e2e/browser
 import { DASHBOARD, eventually, invite, press, setUp } from '../../ui-api/dashboard/e2e/household';
 import { expectTilesOnFirstScreen, PLACES, placeName } from '../../ui-api/dashboard/e2e/navigation';
 import type { Page } from '../../ui-api/dashboard/e2e/playwright';
-import { docker, WEB_IMAGE } from '../../ui-api/dashboard/e2e/real-machine';
+import { docker, HAS_REAL_MACHINE, WEB_IMAGE } from '../../ui-api/dashboard/e2e/real-machine';
 import { applyApp, type Boxes, expectStatus, timed, withBoxes } from './home';
 
 const DESKTOP = { width: 1280, height: 800 };
@@ -19,6 +19,8 @@ const LANGUAGES = {
   },
   en: { button: 'English', places: Object.keys(PLACES) },
 };
+
+test.skip(!HAS_REAL_MACHINE, 'needs the settings of `testbed/test --machine`');
 
 test('every place fits and is accessible', { tag: ['@real', '@box', '@long'] }, ({ launchOptions }) => {
   test.setTimeout(40 * 60_000);

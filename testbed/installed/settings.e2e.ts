@@ -145,7 +145,7 @@ async function changeSettings(boxes: Boxes): Promise<void> {
   }
   const anna = new Walk(page, 'mouse');
   await anna.task('switch off', async () => {
-    await anna.press(anna.button('Switch off'), anna.inSheet('Switch off the machine'));
+    await anna.press(anna.button('Switch off'), anna.inSheet('Switch off the server'));
     await eventually(() => expect(server.run('true')).rejects.toThrow());
   });
 }
@@ -170,11 +170,11 @@ async function offerFolder(anna: Walk, server: Box, folder: string): Promise<voi
 
 async function restart(anna: Walk, server: Box): Promise<void> {
   await anna.task('restart', async () => {
-    await anna.press(anna.button('Restart'), anna.inSheet('Restart the machine'));
+    await anna.press(anna.button('Restart'), anna.inSheet('Restart the server'));
     // A box that restarts only ends. Commands fail in it before that, while a start would still do nothing.
     await docker('wait', `hearth-box-${server.name}`);
     await server.boot();
-    await expect(anna.page.getByText('The machine is back.')).toBeVisible({ timeout: 90_000 });
+    await expect(anna.page.getByText('The server is back.')).toBeVisible({ timeout: 90_000 });
     await eventually(() => server.run('curl -fsm 3 http://$(hostname -I | cut -d " " -f 1):8200/rootDesc.xml'));
   });
 }
@@ -183,7 +183,7 @@ async function rename(anna: Walk, server: Box, city: string): Promise<void> {
   // Docker mounts this file into the box.
   await server.run('umount /etc/hostname');
   await anna.task('set the name and the time zone', async () => {
-    await anna.type(anna.field('Name of the machine'), anna.way);
+    await anna.type(anna.field('Name of the server'), anna.way);
     await anna.type(anna.field('Time zone'), city);
     await anna.press(anna.button('Save'));
     const state = `hostname; grep -c ${anna.way} /etc/hosts; readlink /etc/localtime; docker inspect hearth-server`;

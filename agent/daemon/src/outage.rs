@@ -66,6 +66,9 @@ async fn follow(agent: &Agent) {
         let observed = observe(config, false).await;
         if observed != first.0 {
             first = (observed, Instant::now(), Timestamp::now());
+            if let Observation::Down(cause) = observed {
+                log.end_other(cause, first.2);
+            }
         }
         match observed {
             Observation::ServerRuns => return log.end(Timestamp::now()),
@@ -78,7 +81,10 @@ async fn follow(agent: &Agent) {
                     () = wait_for_return(config, cause) => {}
                     () = wait_for_other_cause(config, cause) => {}
                 }
-                log.end(Timestamp::now());
+                // Any other outage goes on if Docker has merely failed to answer.
+                if cause == Cause::DockerStopped {
+                    log.end(Timestamp::now());
+                }
                 first.0 = Observation::Unknown;
             }
             _ => sleep(POLL_INTERVAL).await,

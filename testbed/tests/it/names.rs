@@ -58,8 +58,6 @@ const BANNED_WORDS: &[(&str, &str)] = &[
     ("say go", "approve"),
     ("says go", "approves"),
     ("told", "reported, recorded"),
-    ("verdict", "summary"),
-    ("verdicts", "summaries"),
     ("what stands", "what exists"),
     ("whoever", "name the subject"),
     ("wish", "desired state, spec"),

@@ -36,6 +36,8 @@ fn requests() -> SchemaGenerator {
     requests.subschema_for::<files::FileRequest>();
     requests.subschema_for::<files::FileTextChange>();
     requests.subschema_for::<files::FileTransfer>();
+    requests.subschema_for::<crate::links::LinkRequest>();
+    requests.subschema_for::<crate::links::VisitRequest>();
     requests.subschema_for::<crate::versions::VersionRequest>();
     requests.subschema_for::<crate::joining::JoinTokenRequest>();
     requests.subschema_for::<machine::PowerRequest>();
@@ -63,12 +65,16 @@ fn responses() -> SchemaGenerator {
     responses.subschema_for::<changes::HistoryPage>();
     responses.subschema_for::<changes::Preview>();
     responses.subschema_for::<doctor::Report>();
+    responses.subschema_for::<crate::problems::ProblemHistory>();
     responses.subschema_for::<files::AppMounts>();
     responses.subschema_for::<files::FileChange>();
     responses.subschema_for::<files::FilePage>();
     responses.subschema_for::<files::FileShares>();
     responses.subschema_for::<files::FileText>();
     responses.subschema_for::<files::FileUpload>();
+    responses.subschema_for::<crate::links::LinkOptions>();
+    responses.subschema_for::<crate::links::LinkVisit>();
+    responses.subschema_for::<crate::links::NewLink>();
     responses.subschema_for::<files::FoundFiles>();
     responses.subschema_for::<crate::versions::EarlierFolder>();
     responses.subschema_for::<crate::versions::FileVersions>();
@@ -79,6 +85,7 @@ fn responses() -> SchemaGenerator {
     responses.subschema_for::<crate::machines::ListedMachine>();
     responses.subschema_for::<install::InstallPlan>();
     responses.subschema_for::<install::ListedOriginal>();
+    responses.subschema_for::<install::PackageTranslations>();
     responses.subschema_for::<notifications::TestResult>();
     responses.subschema_for::<oidc::OidcClient>();
     responses.subschema_for::<oidc::OidcCode>();

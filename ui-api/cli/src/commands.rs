@@ -36,11 +36,13 @@ mod drift;
 mod remote;
 pub(crate) mod edit;
 mod events;
+mod everyday_words;
 pub(crate) mod exec;
 mod explain;
 mod export;
 mod expose;
 mod files;
+mod link;
 mod get;
 mod machine;
 mod mail;
@@ -64,6 +66,7 @@ mod recover;
 mod restore;
 mod rollback;
 mod schema;
+mod search;
 mod set;
 mod share;
 mod status;
@@ -253,6 +256,7 @@ enum Remote {
     Install(install::Install),
     ConfirmSetup(confirm_setup::ConfirmSetup),
     Catalog(catalog::Catalog),
+    Search(search::Search),
     Oidc(oidc::Oidc),
     #[command(alias = "update")]
     Upgrade(upgrade::Upgrade),
@@ -264,6 +268,7 @@ enum Remote {
     Restart(power::Restart),
     Share(share::Share),
     Files(files::Files),
+    Link(link::Link),
     Machine(machine::Machine),
     Pause(pause::Pause),
     Resume(pause::Resume),
@@ -280,7 +285,7 @@ enum Local {
     Test(test::Test),
     Explain(explain::Explain),
     Compose(compose::Compose),
-    Import(import::Import),
+    Import(Box<import::Import>),
     Package(package::PackageCommand),
     Restore(restore::Restore),
     ApiResources(version::ApiResources),
@@ -296,6 +301,7 @@ pub fn command() -> clap::Command {
         command.help_template(HELP).mut_subcommands(with_template)
     }
     let command = json_flag::add_to_subcommands(Cli::command().mut_subcommands(with_template), "");
+    let command = everyday_words::add_aliases(command, "");
     let command = former_names::COMMANDS
         .iter()
         .fold(command, |command, path| change(command, path, &|verb| verb.hide(true)));
@@ -318,7 +324,9 @@ fn change(
 
 pub(crate) fn parse_args(args: impl IntoIterator<Item = OsString>) -> Result<Cli, clap::Error> {
     let mut command = command();
-    let matches = command.try_get_matches_from_mut(args)?;
+    let args = Vec::from_iter(args);
+    let matches = command.try_get_matches_from_mut(&args);
+    let matches = matches.map_err(|error| everyday_words::with_tip(error, &command, &args))?;
     let cli = Cli::from_arg_matches(&matches).map_err(|error| error.format(&mut command))?;
     Ok(Cli { is_json: json_flag::is_set(&matches), is_dry_run: json_flag::is_dry_run(&matches), ..cli })
 }
@@ -365,7 +373,7 @@ async fn run_command(cli: Cli, now: Option<Timestamp>, out: &Output) -> Outcome 
         Command::Local(Local::Explain(args)) => explain::run(&args, out),
         Command::Local(Local::Compose(args)) => compose::run(&args, out),
         Command::Local(Local::Import(args)) if args.running => {
-            import::move_in(args, &connection.client().await?, out).await
+            import::move_in(*args, &connection.client().await?, out).await
         }
         Command::Local(Local::Import(args)) => import::run(&args, out),
         Command::Local(Local::Package(args)) => package::run(&args, out).await,
@@ -418,6 +426,7 @@ async fn run_remote(verb: Remote, client: &Client, out: &Output) -> Outcome {
         Remote::Upgrade(args) => Box::pin(upgrade::run(args, client, out)).await,
         Remote::Uninstall(args) => install::uninstall(args, client, out).await,
         Remote::Catalog(args) => catalog::run(args, client, out).await,
+        Remote::Search(args) => search::run(args, client, out).await,
         Remote::ConfirmSetup(args) => confirm_setup::run(args, client, out).await,
         Remote::Oidc(args) => oidc::run(args, client, out).await,
         Remote::Start(args) => power::run(args, "Running", client, out).await,
@@ -425,6 +434,7 @@ async fn run_remote(verb: Remote, client: &Client, out: &Output) -> Outcome {
         Remote::Restart(args) => power::restart(args, client, out).await,
         Remote::Files(args) => files::run(args, client, out).await,
         Remote::Machine(args) => machine::run(args, client, out).await,
+        Remote::Link(args) => link::run(args, client, out).await,
         Remote::Share(args) => share::run(args, client, out).await,
         Remote::Pause(args) => pause::pause(args, client, out).await,
         Remote::Resume(args) => pause::resume(args, client, out).await,

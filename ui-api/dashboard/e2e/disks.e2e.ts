@@ -34,7 +34,7 @@ test('two drives become an encrypted mirror, and the photos move there', async (
   await press('Unlock');
   await page.getByLabel('Passphrase or recovery key').fill('four words are enough');
   await press('Unlock');
-  await expect(page.getByText(/Mirrored on two drives.*encrypted.*free of/)).toBeVisible();
+  await expect(page.getByText(/Mirrored on two disks.*encrypted.*free of/)).toBeVisible();
 
   await page.goto('/store');
   await page.getByRole('button', { name: 'Install Navidrome' }).click();

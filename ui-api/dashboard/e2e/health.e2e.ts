@@ -58,7 +58,7 @@ test('a failing drive is on Home until it is snoozed', { tag: '@long' }, async (
   await page.goto('/health');
   await page.getByRole('button', { name: 'A drive is about to fail' }).waitFor({ timeout: 60_000 });
   await expect(page.getByText('Nothing is backed up')).toBeVisible();
-  await expect(heading(page)).toHaveText('Two things need you.');
+  await expect(heading(page)).toHaveText('One thing needs you.');
   await expectAccessible(page);
   await page.goto('/');
   await page.getByRole('button', { name: 'A drive is about to fail' }).click();
@@ -67,7 +67,7 @@ test('a failing drive is on Home until it is snoozed', { tag: '@long' }, async (
   await expect(heading(page)).toContainText('You have snoozed one thing.');
   await page.goto('/health');
   await page.getByRole('button', { name: 'Show it again' }).click();
-  await expect(heading(page)).toHaveText('Two things need you.');
+  await expect(heading(page)).toHaveText('One thing needs you.');
 });
 
 test('Activity tells the beginning of a problem, and its end after a restart', { tag: '@long' }, async ({

@@ -54,6 +54,35 @@ test('a chosen language follows the person', async ({ browser, ownHome }) => {
   await Promise.all([phone.close(), laptop.close()]);
 });
 
+test("an app's texts follow each reader's language", async ({ browser, ownHome }) => {
+  const { page: english, server } = await ownHome();
+  const device = await newDevice(browser, server.url, 'de');
+  const page = await device.newPage();
+  await page.goto(await server.signInLink());
+  await expect(page.getByRole('link', { name: 'Einstellungen' })).toBeVisible();
+  await page.goto('/store');
+  await expect(page.getByText('Briefe und Belege, gescannt und in Sekunden gefunden')).toBeVisible();
+
+  await page.goto('/store/paperless-ngx');
+  await expect(page.getByRole('main')).toContainText('Liest den Text gescannter Papiere');
+  await page.getByRole('button', { name: 'Paperless-ngx installieren' }).click();
+  const sheet = page.getByRole('dialog');
+  await expect(sheet).toContainText('Sprache der meisten Papiere');
+  await expect(sheet).toContainText('Französisch');
+  await expect(sheet).toContainText('erhält die Rechte der Gruppe Hearth');
+  await sheet.getByRole('button', { name: /^Paperless.* installieren$/ }).click();
+  await expect(sheet).toContainText('Lege für einen Scanner einen freigegebenen Ordner');
+
+  await page.goto('/');
+  await expect(page.getByRole('main')).toContainText('Lege für einen Scanner', { timeout: 30_000 });
+  await expect(english.getByRole('main')).toContainText('For a scanner, create a shared folder');
+
+  await page.goto('/shares');
+  await expect(page.getByRole('main')).toContainText('Medien');
+  await expect(page.getByRole('main')).not.toContainText('Photos');
+  await device.close();
+});
+
 test('faults are explained without an English sentence', async ({ browser, ownHome }) => {
   test.slow();
   const registry = { versions: {}, unknown: ['example/notes:1'], unreachable: [], is_down: false };

@@ -12,7 +12,7 @@ test('the manual opens from the dashboard, and its links lead on', async ({ page
   await manual.getByRole('link', { name: 'Manual' }).click();
   await manual.getByRole('link', { name: 'Back up', exact: true }).click();
   await manual.getByRole('link', { name: 'an approval' }).click();
-  await expect(manual.getByRole('heading', { name: 'Approvals' })).toBeInViewport();
+  await expect(manual.getByRole('heading', { name: 'Approvals', exact: true })).toBeInViewport();
   await expectAccessible(manual);
   await manual.emulateMedia({ colorScheme: 'dark' });
   await expectAccessible(manual, 'color-contrast');

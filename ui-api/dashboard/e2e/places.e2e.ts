@@ -29,6 +29,7 @@ test('a phone shows tiles first, with six apps and two problems', async ({ ownHo
   await page.setViewportSize(PHONE);
   await expect(heading(page)).toContainText('Two things need you.');
   await expectTilesOnFirstScreen(page);
+  await expect(page.getByRole('link', { name: 'Your data has no backup' })).toBeInViewport();
   await expect(page.locator('.bar > *')).toHaveText(startsWith(['Home', 'Files', 'Store', 'More']));
 
   await page.getByRole('button', { name: 'See what needs you' }).click();

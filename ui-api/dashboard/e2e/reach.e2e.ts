@@ -31,7 +31,9 @@ test('Settings says whether strangers are kept out', async ({ ownHome }) => {
   const statement = page.getByRole('region', { name: 'Safety from strangers' });
   await page.getByRole('button', { name: /^Search/ }).click();
   await page.getByRole('dialog').getByRole('textbox').fill('make it safe');
-  await page.getByRole('dialog').getByRole('button', { name: 'Settings', exact: true }).click();
+  await page.getByRole('dialog').getByRole('button', { name: 'Choose who can reach the server' }).click();
+  await expect(page.getByRole('form', { name: 'Who can reach your home' })).toBeVisible();
+  await page.goto('/settings');
   await expect(statement).toContainText('Hearth keeps strangers on the internet out.');
 
   await server.cli('install', 'minecraft', '--grant', 'port:game:everybody', '--yes');

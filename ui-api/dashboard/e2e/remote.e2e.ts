@@ -2,14 +2,14 @@
 import { readFileSync } from 'node:fs';
 import { expectAccessible } from './accessibility';
 import { expect, heading, PASSWORD, test } from './browser';
+import { goTo } from './navigation';
 
 test('a phone gets a code whose key the server never sees', async ({ ownHome }) => {
   const { page } = await ownHome();
   const press = (name: string) => page.getByRole('button', { name, exact: true }).last().click();
   const sent: string[] = [];
   page.on('request', (request) => sent.push(request.postData() ?? ''));
-  await page.goto('/names');
-  await page.getByRole('link', { name: 'Your devices' }).click();
+  await goTo(page, 'Away from home');
   await press('Turn WireGuard on');
   const endpoint = page.getByLabel('Name of your home on the internet');
   await endpoint.fill('192.168.1.5');

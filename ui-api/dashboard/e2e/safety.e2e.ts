@@ -29,7 +29,7 @@ test('photos beside their only backup are not green, nor after that drive is pul
   await expect(line(page).locator('.ready')).toBeVisible();
 
   await page.goto('/disks');
-  await expect(row(page, 'Its drive holds your backups')).toContainText('safe');
+  await expect(row(page, 'This disk holds your backups')).toContainText('safe');
   await expect(row(page, /^Photos/)).toContainText('Backed up just now');
   await press(page, 'Move Photos');
   await expect(page.getByLabel('Move to')).toHaveValue('');
@@ -37,10 +37,10 @@ test('photos beside their only backup are not green, nor after that drive is pul
   await expect(page.getByRole('alert')).toContainText('The only backup of this data');
   await expectAccessible(page);
   await press(page, 'Move it anyway');
-  await expect(row(page, /^Photos/)).toContainText('Backup on the same drive');
+  await expect(row(page, /^Photos/)).toContainText('Backup on the same disk');
   await server.cli('backup', 'now');
   await page.goto('/');
-  await expect(line(page)).toContainText('Data and its backup are on the same drive. It affects Photos folder.');
+  await expect(line(page)).toContainText('Data and its backup are on the same disk. It affects Photos folder.');
   await expect(line(page).locator('.ready')).toHaveCount(0);
 
   await server.editMachine(({ storage, backups }) => {
@@ -78,10 +78,10 @@ test('a new app is not put beside the only backup by default', LONG, async ({ ow
   const { page, server } = await ownHome();
   await server.cli('disk', 'add', 'tank', '/dev/sdb');
   await addTarget(server, 'inside', { folder: '/srv/backups' });
-  await row(page, 'Data and its only backup are on the same drive')
+  await row(page, 'Data and its only backup are on the same disk')
     .getByRole('link', { name: 'Open Backups' })
     .click({ timeout: 150_000 });
-  await expect(heading(page)).toContainText('on the same drive');
+  await expect(heading(page)).toContainText('on the same disk');
   await page.goto('/store');
   await press(page, 'Install Navidrome');
   const [disk, install] = [
@@ -171,5 +171,5 @@ test('a support bundle has the answer of its time', LONG, async ({ ownHome }) =>
   const [file] = await Promise.all([page.waitForEvent('download'), press(page, 'Download a support bundle')]);
   await page.locator('input[type=file]').setInputFiles(await file.path());
   await expect(page.getByRole('region', { name: 'Support bundle' })).toBeVisible();
-  await expect(line(page)).toContainText('Data and its backup are on the same drive.');
+  await expect(line(page)).toContainText('Data and its backup are on the same disk.');
 });

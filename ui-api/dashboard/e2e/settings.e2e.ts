@@ -14,12 +14,18 @@ test('the search finds the settings by what they do', async ({ page }) => {
   await page.goto('/');
   await page.getByRole('button', { name: /^Search/ }).click();
   const search = page.getByRole('dialog');
-  const result = search.getByRole('button', { name: 'Settings', exact: true });
-  for (const words of ['settings', 'restart', 'time zone', 'language', 'network', 'television', 'DLNA']) {
+  for (const [words, name] of Object.entries({
+    settings: 'Settings',
+    restart: 'Restart or switch off the server',
+    'time zone': 'Change the server’s name or time zone',
+    language: 'Choose my language',
+    network: 'Give the server a fixed address',
+    DLNA: 'Show folders on televisions',
+  })) {
     await search.getByRole('textbox').fill(words);
-    await expect(result, words).toBeVisible();
+    await expect(search.getByRole('button', { name, exact: true }), words).toBeVisible();
   }
-  await result.click();
+  await search.getByRole('button', { name: 'Show folders on televisions' }).click();
   await expect(placeName(page)).toHaveText('Settings');
 });
 

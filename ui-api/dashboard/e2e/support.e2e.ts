@@ -2,6 +2,7 @@
 import { readFileSync } from 'node:fs';
 import type { Page } from '@playwright/test';
 import { expect, heading, signIn, test, tile } from './browser';
+import { goTo } from './navigation';
 import { docker, HAS_REAL_MACHINE, WEB_IMAGE, withRealMachine } from './real-machine';
 
 /** On the simulated machine, `write` prints one, two and three, and `serve` prints ready. */
@@ -47,16 +48,16 @@ test('a bundle opens in the same pages, without a request to the server', async 
   await expect(strip).toContainText('made by admin');
   await expect(heading(page)).toContainText('need');
   await expect(tile(page, 'Jellyfin').getByRole('link')).toHaveAttribute('href', '/apps/household/jellyfin/status');
-  await link(page, 'Activity').click();
+  await goTo(page, 'Activity');
   await expect(page.getByRole('listitem').filter({ hasText: 'signed in' }).first()).toContainText(/\d\d:\d\d:\d\d/);
-  await link(page, 'Health').click();
+  await goTo(page, 'Health');
   await expect(page.getByText(/Last checked \d+ \w+ \d\d:/)).toBeVisible();
   await expect(page.getByText(/checks found nothing wrong/)).toBeVisible();
   await page.goto('/apps/household/paperless/logs?search=fatal');
   await expect(page.getByRole('log')).toContainText('files are incompatible');
   await link(page, 'Changes').click();
   await expect(page.getByText('Admin added it')).toBeVisible();
-  await link(page, 'Advanced').click();
+  await goTo(page, 'Advanced');
   await link(page, 'Tokens').click();
   await expect(button(page, 'New token')).toHaveAttribute('title', 'A support bundle cannot be changed');
   expect(sent).toEqual([]);
@@ -101,7 +102,7 @@ test('a token is shown once, and works until it is revoked', async ({ page }) =>
   await dialog.getByRole('button', { name: 'Revoke script' }).click();
   await expect(page.getByRole('row', { name: /script/ })).toBeHidden();
   await expect.poll(status).toBe(401);
-  await link(page, 'Activity').click();
+  await goTo(page, 'Activity');
   await expect(page.getByText('Admin removed the token script')).toBeVisible();
 });
 

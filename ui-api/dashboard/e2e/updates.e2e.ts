@@ -4,6 +4,7 @@ import type { Page } from '@playwright/test';
 import { stringify } from 'yaml';
 import { expectAccessible, expectAccessibleInBothSchemes, expectToFit } from './accessibility';
 import { expect, heading, PHONE, test, tile } from './browser';
+import { goTo } from './navigation';
 import type { Server } from './server';
 
 const LONG = { tag: '@long' };
@@ -52,7 +53,7 @@ test('an update is found, installed in 2 clicks and undone', async ({ ownHome })
   await expect(sheet).toContainText(/Copied first.*data.*Left as it is.*photos/);
   await confirm('Update Diary');
 
-  await page.getByRole('link', { name: 'Updates', exact: true }).click();
+  await goTo(page, 'Updates');
   await press('Undo update');
   await expect(sheet).toContainText('Everything it has saved in the folder “data” since then is replaced');
   await confirm('Put back Diary');
@@ -64,11 +65,11 @@ test('"Update all" leaves out an app that asks for more', LONG, async ({ ownHome
   const { page, server } = await ownHome({ manifests: OUTDATED, ready: ['vaultwarden', 'jellyfin'] });
   const { main, sheet, press, confirm } = partsOf(page);
   await page.setViewportSize(PHONE);
+  await main.getByRole('link', { name: 'See the updates' }).click();
   await press('Update all');
   await expect(sheet).toContainText(/Jellyfin.*more permissions/);
   await expectAccessible(page);
   await confirm('Update one app');
-  await main.getByRole('link', { name: 'Jellyfin can be updated', exact: true }).click();
   await expect(main).toContainText('Updated to version');
   await expectToFit(page);
   await expectAccessibleInBothSchemes(page);

@@ -62,6 +62,9 @@ export const paths = {
   /** A folder in Files. The slash keeps the router from reading a name such as `1.50` as a number. */
   folder: ({ share, path, trash }: FilePlace) =>
     `${topOf(share)}${path || trash ? `?path=${encode(`/${path}`)}` : ''}${trash ? '&trash=true' : ''}`,
+  /** A file in the viewer, over its own folder or the one in which a search has found it. */
+  file: ({ share, path, trash }: FilePlace, folder = path.split('/').slice(0, -1).join('/')) =>
+    `${topOf(share)}?path=${encode(`/${folder}`)}${trash ? '&trash=true' : ''}&open=${encode(`/${path}`)}`,
   /** The editor for a text file of an app. */
   text: ({ share, path, value }: TextPlace) =>
     `${topOf(share)}?${value ? `value=${encode(value)}` : `edit=${encode(`/${path}`)}`}`,

@@ -180,7 +180,8 @@ impl RunningServer {
             false => Arc::new(links.clone()),
         };
         let controllers =
-            wiring::start_controllers(&store, (backends, agent), connector, catalog, config).await?;
+            Box::pin(wiring::start_controllers(&store, (backends, agent), connector, catalog, config))
+                .await?;
         let machine = controllers.machine(config).await;
         let addresses = machine.addresses.clone();
         let observers = observers::Observers::new(&store, machine.clone(), config);
@@ -199,7 +200,7 @@ impl RunningServer {
             app_settings: crate::app_settings::load(config),
             ..ServerOptions::new(store.clone(), config.data_dir.clone())
         };
-        match Server::start(options).await {
+        match Box::pin(Server::start(options)).await {
             Ok(server) => {
                 let copied = store.clone();
                 let copies = Task::start(|stop| async move { copied.run_scheduled_copies(stop).await });

@@ -58,7 +58,18 @@ impl Responder {
         };
         // Its directory is absent until the server has run once.
         let Ok((listener, socket)) = BorrowedSocket::bind(&proxy_data(&config.data_dir)) else {
-            return port.await;
+            // On a full disk, the server may return with only this socket.
+            let behind_proxy = proxy_data(&config.data_dir).join("run/api.sock");
+            let server = async {
+                while !probe::is_listening(&behind_proxy).await {
+                    sleep(POLL_INTERVAL).await;
+                }
+            };
+            tokio::select! {
+                () = port => {}
+                () = server => {}
+            }
+            return;
         };
         tokio::select! {
             () = port => {}
@@ -148,7 +159,7 @@ fn find_visitor(headers: &HeaderMap) -> Option<IpAddr> {
     last.to_str().ok()?.rsplit(',').next()?.trim().parse().ok()
 }
 
-/// Whoever has the port keeps it, and must get it back after a restart. So there is only one attempt, after Hearth's
+/// A program that has the port keeps it, and must get it back after a restart. So there is only one attempt, after Hearth's
 /// proxy has ended with Docker.
 pub(super) async fn take_port(config: &Config, cause: Cause) -> Option<TcpListener> {
     let admin_socket = proxy_data(&config.data_dir).join("run/admin.sock");

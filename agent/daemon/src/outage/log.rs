@@ -45,6 +45,13 @@ impl Log {
         self.save(&outages[outages.len().saturating_sub(MAX_OUTAGES)..]);
     }
 
+    /// After a reboot, commands must not name the cause that it has removed.
+    pub(super) fn end_other(&self, cause: Cause, now: Timestamp) {
+        if outages::find_current(&self.load()) != Some(cause) {
+            self.end(now);
+        }
+    }
+
     pub(super) fn end(&self, now: Timestamp) {
         let mut outages = self.load();
         if let Some(last) = outages.last_mut().filter(|outage| outage.until.is_none()) {

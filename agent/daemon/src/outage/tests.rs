@@ -110,8 +110,23 @@ fn outage_is_one_record_across_a_reboot() {
     std::fs::remove_file(&published).unwrap();
     log.publish();
     log.begin(Cause::DockerStopped, at(20));
-    log.end(at(30));
+    log.end_other(Cause::DockerStopped, at(25));
+    log.end_other(Cause::ServerFailing, at(30));
     log.end(at(40));
     let expected = Outage { cause: Cause::DockerStopped, since: at(10), until: Some(at(30)) };
     assert_eq!(outages::load(&published).unwrap(), [expected]);
+}
+
+#[tokio::test]
+async fn page_without_a_socket_ends_when_the_server_has_one() {
+    let folder = tempfile::tempdir().unwrap();
+    let config = Config { edge_http_port: 0, ..Config::in_folder(folder.path()) };
+    let home = HomeNetwork::new("home", HomeNetworkSpec::default());
+    let responder = Responder { cause: Cause::DiskFull, home };
+    let mut serving = Box::pin(responder.serve(&config));
+    assert!(futures::FutureExt::now_or_never(serving.as_mut()).is_none());
+    let run = crate::config::proxy_data(&config.data_dir).join("run");
+    std::fs::create_dir_all(&run).unwrap();
+    let _server = UnixListener::bind(run.join("api.sock")).unwrap();
+    serving.await;
 }

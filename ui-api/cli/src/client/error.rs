@@ -101,8 +101,11 @@ fn find_outage(address: &str) -> Option<Cause> {
 
 fn explain(cause: Cause) -> Failure {
     let commands = cause.commands().iter().map(|command| format!("{}: `{}`", command.purpose, command.line));
+    // It finds a damaged store, and what else keeps the server from starting.
+    let check = matches!(cause, Cause::DiskFull | Cause::ServerFailing)
+        .then(|| format!("check the machine: `{}`", Installation::of_machine().check_command()));
     Failure::new(Exit::Unreachable, format!("cannot reach the server: {}", cause.title()))
-        .hint(Vec::from_iter(commands).join("; "))
+        .hint(Vec::from_iter(commands.chain(check)).join("; "))
 }
 
 /// What to do about a server that does not answer. How another machine starts it is unknown here.

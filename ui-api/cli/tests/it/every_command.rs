@@ -30,6 +30,7 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("api-resources", "/items/0/kind"),
     ("explain app.spec", "/schema/properties"),
     ("schema", "/items/0"),
+    ("search photos", "/items/0/name"),
     ("set photos resources.memoryLimit=1Gi --wait", "/items/0/differences/0"),
     ("rollback photos --to 1 --dry-run", "/items/0/differences/0"),
     ("upgrade photos --set TITLE=x --dry-run", "/items/0/plan/differences/0"),

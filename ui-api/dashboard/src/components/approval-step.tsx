@@ -65,6 +65,9 @@ export function ApprovalStep({ object, onEnd }: { object: Written; onEnd: () => 
   );
 }
 
+/** These kinds can wait for days, for a disk or a sign-in, and no approval is under way meanwhile. */
+const LONG_WAITING = ['BackupTarget', 'RemoteAccess'];
+
 /** Whether Hearth has acted on the write without asking for an approval. */
 function useIsSettled(object: Written): boolean {
   // The live object may still be the one from before the write.
@@ -82,7 +85,8 @@ function useIsSettled(object: Written): boolean {
   if (!live || !summary || written.isPending) return false;
   const { uid, generation = 0 } = written.data?.metadata ?? live.metadata;
   const isCurrent = uid === live.metadata.uid && (observedGeneration ?? 0) >= generation;
-  return isCurrent && summary !== 'Progressing' && summary !== 'Waiting' && reason !== 'ApprovalRequired';
+  const isUnderWay = summary === 'Progressing' || (summary === 'Waiting' && !LONG_WAITING.includes(object.kind));
+  return isCurrent && !isUnderWay && reason !== 'ApprovalRequired';
 }
 
 interface PendingApprovalProps {

@@ -23,6 +23,7 @@ import {
   isAboutMachines,
   isAboutSafety,
   isAboutSettings,
+  isAboutUpdates,
   issueAdvice,
   issueTitle,
 } from './issue-words';
@@ -113,7 +114,10 @@ export function FixList({ issue }: { issue: Issue }) {
           <li>
             <Settings2 className="i" aria-hidden="true" />
             <div>{t.settings.see}</div>
-            <a className={`btn ${issue.fixes.length > 0 ? 'plain' : ''}`} href={paths.settings}>
+            <a
+              className={`btn ${issue.fixes.length > 0 ? 'plain' : ''}`}
+              href={isAboutUpdates(issue) ? paths.updates : paths.settings}
+            >
               {t.settings.title}
             </a>
           </li>

@@ -4,17 +4,20 @@ import { isBackupKind } from '../api/backup-targets';
 import { MAIN } from '../api/machines';
 import type { Fix, Issue, Overview, Subject } from '../api/overview';
 import { refKey } from '../api/resources';
+import { folderName } from '../lib/folder-name';
 import { exact, memory } from '../lib/format';
 import { displayName } from '../lib/known-apps';
 import { plainMessage } from '../lib/plain-message';
 import { findParam } from '../texts/server';
 import { t } from '../texts/texts';
+import { approvalTitle } from './approval-words';
 
 export const SEVERITY_MARKS = { Failed: 'fault', NeedsYou: 'need', Degraded: 'flaw' } as const;
 const MAX_NAMED = 3;
 
 export function subjectName({ object, chain }: Subject): string {
   if (object.kind === 'SwarmMember' || (object.kind === 'Machine' && object.name !== MAIN)) return object.name;
+  if (object.kind === 'Folder' || object.kind === 'Share') return chain[0]?.label ?? folderName(object.name);
   // Its name is that of its app, and a hash.
   if (object.kind === 'Move') return displayName(object.name.replace(/-\w+$/, ''));
   return (
@@ -52,15 +55,19 @@ const findBackupCheck = ({ reason, params }: Issue) =>
 export const isAboutSafety = (issue: Issue) =>
   findBackupCheck(issue) !== undefined || issue.cause?.object.kind === 'BackupTarget';
 
-const itemName = (item: string) => (item === 'home' ? t.backups.items.home : displayName(item.replace(/.*\//, '')));
+function itemName(item: string): string {
+  if (item === 'home') return t.backups.items.home;
+  return (item.startsWith('folder/') ? folderName : displayName)(item.replace(/.*\//, ''));
+}
 
-/** Whether its cause is changed on the page Settings. */
 const CHECKS_OF_UPDATES = ['new-version', 'own-update', 'restart', 'security-updates', 'update-source'];
 
-export const isAboutSettings = ({ cause, reason, params }: Issue) =>
-  (cause?.object.kind ?? '') in t.settings.subjects ||
-  reason === 'UpgradeFailed' ||
-  CHECKS_OF_UPDATES.includes(params.check ?? '');
+export const isAboutUpdates = ({ reason, params }: Issue) =>
+  reason === 'UpgradeFailed' || CHECKS_OF_UPDATES.includes(params.check ?? '');
+
+/** Whether its cause is changed in the place Settings. */
+export const isAboutSettings = (issue: Issue) =>
+  (issue.cause?.object.kind ?? '') in t.settings.subjects || isAboutUpdates(issue);
 
 export const isMachinesKind = (object?: { kind: string }) => object?.kind === 'Move' || object?.kind === 'SwarmMember';
 
@@ -95,6 +102,8 @@ function titleOf(issue: Issue): string {
   const name = reason === 'FilesChanged' && params.item ? itemName(params.item) : (findDisk(issue) ?? subject);
   if (reason === 'ApprovalRequired' && cause?.object.kind === 'Erasure') return t.drives.approveErasure;
   if (reason === 'ApprovalRequired' && findDisk(issue)) return t.drives.approveDisk(name);
+  const granted = reason === 'ApprovalRequired' && approvalTitle(issue, name);
+  if (granted) return granted;
   const words = t.reasons[reason];
   if (!words) return [name, message || reason].filter(Boolean).join(': ');
   return words.title?.(name) ?? t.issues.titled(name, words.state);

@@ -33,7 +33,7 @@ test.each([
   ],
   [
     answer('UnknownHardware', [item('home', 'UnknownHardware', [{ class: 'Unknown', name: 'overlay' }])]),
-    'flaw Hearth cannot tell whether the backup is on another drive. It affects home. Unknown drive (overlay).',
+    'flaw Hearth cannot tell whether the backup is on another disk. It affects home. Unknown disk (overlay).',
   ],
 ])('the answer %# reads "%s"', (safety, text) => {
   expect(read(safety)).toBe(text);

@@ -2,6 +2,7 @@ import { access } from './de/access';
 import { add } from './de/add';
 import { advanced } from './de/advanced';
 import { app } from './de/app';
+import { approvals } from './de/approvals';
 import { backups } from './de/backups';
 import { configuration } from './de/configuration';
 import { details } from './de/details';
@@ -12,9 +13,11 @@ import { exposure } from './de/exposure';
 import { files } from './de/files';
 import { form } from './de/form';
 import { friends } from './de/friends';
+import { happened } from './de/happened';
 import { home } from './de/home';
 import { issues } from './de/issues';
 import { languages } from './de/languages';
+import { links } from './de/links';
 import { machine } from './de/machine';
 import { machineUpdates } from './de/machine-updates';
 import { machines } from './de/machines';
@@ -22,6 +25,7 @@ import { notifications } from './de/notifications';
 import { oidc } from './de/oidc';
 import { pages } from './de/pages';
 import { people } from './de/people';
+import { places } from './de/places';
 import { purposes } from './de/purposes';
 import { reach } from './de/reach';
 import { reasons } from './de/reasons';
@@ -66,6 +70,7 @@ export const de: Translation = {
   advanced,
   app,
   appPages,
+  approvals,
   backups,
   configuration,
   details,
@@ -73,8 +78,10 @@ export const de: Translation = {
   drives,
   exposure,
   files,
+  links,
   form,
   friends,
+  happened,
   home,
   issues,
   languages,
@@ -85,6 +92,7 @@ export const de: Translation = {
   ownBackup,
   pages,
   people,
+  places,
   purposes,
   reach,
   reasons,

@@ -2,6 +2,7 @@ import { access } from './en/access';
 import { add } from './en/add';
 import { advanced } from './en/advanced';
 import { app } from './en/app';
+import { approvals } from './en/approvals';
 import { backups } from './en/backups';
 import { configuration } from './en/configuration';
 import { details } from './en/details';
@@ -12,9 +13,11 @@ import { exposure } from './en/exposure';
 import { files } from './en/files';
 import { form } from './en/form';
 import { friends } from './en/friends';
+import { happened } from './en/happened';
 import { home } from './en/home';
 import { issues } from './en/issues';
 import { languages } from './en/languages';
+import { links } from './en/links';
 import { machine } from './en/machine';
 import { machineUpdates } from './en/machine-updates';
 import { machines } from './en/machines';
@@ -22,6 +25,7 @@ import { notifications } from './en/notifications';
 import { oidc } from './en/oidc';
 import { pages } from './en/pages';
 import { people } from './en/people';
+import { places } from './en/places';
 import { purposes } from './en/purposes';
 import { reach } from './en/reach';
 import { reasons } from './en/reasons';
@@ -49,6 +53,7 @@ export const en = {
   advanced,
   app,
   appPages,
+  approvals,
   backups,
   configuration,
   details,
@@ -56,8 +61,10 @@ export const en = {
   drives,
   exposure,
   files,
+  links,
   form,
   friends,
+  happened,
   home,
   issues,
   languages,
@@ -68,6 +75,7 @@ export const en = {
   ownBackup,
   pages,
   people,
+  places,
   purposes,
   reach,
   reasons,

@@ -2,6 +2,7 @@ import { access } from './es/access';
 import { add } from './es/add';
 import { advanced } from './es/advanced';
 import { app } from './es/app';
+import { approvals } from './es/approvals';
 import { backups } from './es/backups';
 import { configuration } from './es/configuration';
 import { details } from './es/details';
@@ -12,9 +13,11 @@ import { exposure } from './es/exposure';
 import { files } from './es/files';
 import { form } from './es/form';
 import { friends } from './es/friends';
+import { happened } from './es/happened';
 import { home } from './es/home';
 import { issues } from './es/issues';
 import { languages } from './es/languages';
+import { links } from './es/links';
 import { machine } from './es/machine';
 import { machineUpdates } from './es/machine-updates';
 import { machines } from './es/machines';
@@ -22,6 +25,7 @@ import { notifications } from './es/notifications';
 import { oidc } from './es/oidc';
 import { pages } from './es/pages';
 import { people } from './es/people';
+import { places } from './es/places';
 import { purposes } from './es/purposes';
 import { reach } from './es/reach';
 import { reasons } from './es/reasons';
@@ -66,6 +70,7 @@ export const es: Translation = {
   advanced,
   app,
   appPages,
+  approvals,
   backups,
   configuration,
   details,
@@ -73,8 +78,10 @@ export const es: Translation = {
   drives,
   exposure,
   files,
+  links,
   form,
   friends,
+  happened,
   home,
   issues,
   languages,
@@ -85,6 +92,7 @@ export const es: Translation = {
   ownBackup,
   pages,
   people,
+  places,
   purposes,
   reach,
   reasons,

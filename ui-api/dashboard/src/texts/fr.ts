@@ -2,6 +2,7 @@ import { access } from './fr/access';
 import { add } from './fr/add';
 import { advanced } from './fr/advanced';
 import { app } from './fr/app';
+import { approvals } from './fr/approvals';
 import { backups } from './fr/backups';
 import { configuration } from './fr/configuration';
 import { details } from './fr/details';
@@ -12,9 +13,11 @@ import { exposure } from './fr/exposure';
 import { files } from './fr/files';
 import { form } from './fr/form';
 import { friends } from './fr/friends';
+import { happened } from './fr/happened';
 import { home } from './fr/home';
 import { issues } from './fr/issues';
 import { languages } from './fr/languages';
+import { links } from './fr/links';
 import { machine } from './fr/machine';
 import { machineUpdates } from './fr/machine-updates';
 import { machines } from './fr/machines';
@@ -22,6 +25,7 @@ import { notifications } from './fr/notifications';
 import { oidc } from './fr/oidc';
 import { pages } from './fr/pages';
 import { people } from './fr/people';
+import { places } from './fr/places';
 import { purposes } from './fr/purposes';
 import { reach } from './fr/reach';
 import { reasons } from './fr/reasons';
@@ -66,6 +70,7 @@ export const fr: Translation = {
   advanced,
   app,
   appPages,
+  approvals,
   backups,
   configuration,
   details,
@@ -73,8 +78,10 @@ export const fr: Translation = {
   drives,
   exposure,
   files,
+  links,
   form,
   friends,
+  happened,
   home,
   issues,
   languages,
@@ -85,6 +92,7 @@ export const fr: Translation = {
   ownBackup,
   pages,
   people,
+  places,
   purposes,
   reach,
   reasons,

@@ -66,7 +66,7 @@ pub(crate) struct SignInState {
     /// `None` if no controllers run.
     accounts: Option<Arc<dyn Accounts>>,
     repositories: Option<Arc<dyn Repositories>>,
-    address: DashboardAddress,
+    pub(crate) address: DashboardAddress,
     authority: WebAuthority,
     links: SignInLinks,
     records: records::RecordFile,

@@ -6,7 +6,7 @@ use std::path::Path;
 use axum::extract::{FromRequestParts, State};
 use axum::http::request::Parts;
 use axum::http::{HeaderMap, StatusCode};
-use axum::routing::{get, post};
+use axum::routing::{MethodRouter, get, post};
 use axum::{Extension, Json, Router};
 use hearth_api::files::{FileEntry, FilePage, FileShares, FoundFiles, PATH};
 use hearth_backends::BackendError;
@@ -26,6 +26,7 @@ mod changes;
 mod content;
 mod dates;
 mod formats;
+pub(super) mod links;
 mod place;
 mod progress;
 mod share;
@@ -40,14 +41,24 @@ use share::Readable;
 const DEFAULT_PAGE: usize = 100;
 const MAX_SEARCH_BYTES: usize = 255;
 
-pub(super) fn routes(tickets: Tickets, data_dir: &Path) -> Router<ServerAuthorizer> {
+/// The paths for callers, and those for the visitors of links.
+pub(super) fn routes(
+    tickets: Tickets,
+    links: &links::ShareLinks,
+    data_dir: &Path,
+) -> (Router<ServerAuthorizer>, Router) {
     let pictures = Extension(thumbnails::Thumbnails::new(data_dir));
+    let entries: MethodRouter<ServerAuthorizer> =
+        get(list).layer(Extension(Dates::new(data_dir, load_local_time_zone())));
+    let thumbnail: MethodRouter<ServerAuthorizer> = get(thumbnails::show).layer(pictures.clone());
+    let preview: MethodRouter<ServerAuthorizer> = get(thumbnails::show_preview).layer(pictures);
+    let visits = links.visitor_routes([entries.clone(), thumbnail.clone(), preview.clone()]);
     let of_share = Router::new()
-        .route("/entries", get(list).layer(Extension(Dates::new(data_dir, load_local_time_zone()))))
+        .route("/entries", entries)
         .route("/search", get(search))
         .route("/content", get(content::download))
-        .route("/thumbnail", get(thumbnails::show).layer(pictures.clone()))
-        .route("/preview", get(thumbnails::show_preview).layer(pictures))
+        .route("/thumbnail", thumbnail)
+        .route("/preview", preview)
         .route("/archive", get(archive::download))
         .route("/upload", get(upload::show).put(upload::receive).delete(upload::discard))
         .route("/create-folder", post(changes::create_folder))
@@ -58,9 +69,10 @@ pub(super) fn routes(tickets: Tickets, data_dir: &Path) -> Router<ServerAuthoriz
         .route("/mounts", get(app::list_mounts))
         .route("/text", get(text::show).put(text::save))
         .merge(versions::routes());
-    Router::new()
+    let own = Router::new()
         .route(PATH, get(list_shares).layer(Extension(tickets)))
-        .nest(&format!("{PATH}/{{share}}"), of_share)
+        .nest(&format!("{PATH}/{{share}}"), of_share);
+    (own, visits)
 }
 
 /// A query whose faults are answered like all errors of the API.

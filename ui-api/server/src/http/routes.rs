@@ -10,6 +10,7 @@ use hearth_backends::proxy::CHECK_PATH;
 use hearth_engine::Store;
 use hearth_wire::{ApiServer, multi_watch};
 
+use super::files::links::{self as share_links, ShareLinks};
 use super::kubernetes_views::{metrics, nodes, pod_logs};
 use super::live::{self, LiveState};
 use super::outsiders::{self, Outsiders};
@@ -69,11 +70,17 @@ pub(super) fn router(
         .route("/hearth/v1/machines/{name}/link", get(super::joining::connect))
         .with_state((links, authenticator.limits.clone()));
     let tickets = Tickets::default();
+    let (limits, address) = (authenticator.limits.clone(), sign_in.address.clone());
+    let file_links =
+        ShareLinks::start(store.clone(), authorizer.clone(), limits, address, api.shutdown.clone());
+    let (files, visits) = super::files::routes(tickets.clone(), &file_links, data_dir);
     let exec = get(super::exec::connect).post(super::exec::connect);
     let endpoints = own_endpoints()
         .layer(from_fn(former_names::translate))
         // People's files are on the disks, and no objects.
-        .merge(super::files::routes(tickets.clone(), data_dir))
+        .merge(files)
+        // The server chooses the secret of a link, and checks the right of its person.
+        .merge(file_links.own_routes())
         .merge(machine_endpoints())
         // A command in an app is a connection, and no desired state.
         .route(
@@ -104,6 +111,8 @@ pub(super) fn router(
         .layer(from_fn_with_state(authenticator, authentication::authenticate))
         .layer(map_request_with_state(tickets, tickets::redeem))
         .merge(own_authentication)
+        // The visitors of links have no account.
+        .merge(visits)
         .merge(oidc_endpoints().with_state(provider))
         // The proxy asks about a visitor of an app.
         .route(&format!("{CHECK_PATH}{{route}}"), get(check::answer).with_state(app_sessions))
@@ -113,6 +122,8 @@ pub(super) fn router(
             get(web_authority::download).with_state(WebAuthority::new(data_dir)),
         )
         .layer(from_fn(dashboard::serve))
+        .merge(share_links::page::routes())
+        .layer(from_fn(share_links::confine))
         .layer(from_fn(connection_close::close_after_early_refusal))
         .layer(from_fn_with_state(outsiders, outsiders::refuse))
 }
@@ -125,6 +136,8 @@ fn own_endpoints() -> Router<ServerAuthorizer> {
         .route("/hearth/v1/namespaces/{namespace}/containers/{name}/logs", get(logs::stream))
         // In a status, everybody who sees the container could read it.
         .route("/hearth/v1/namespaces/{namespace}/containers/{name}/health", get(logs::health))
+        // Its outages are no objects, and each caller gets another part.
+        .route(crate::paths::PROBLEMS, get(overview::list_problems))
         // The audit log is append-only, so it is no resource that clients could change.
         .route("/hearth/v1/history", get(history::of_all_objects))
         .route("/hearth/v1/history/{plural}/{name}", get(history::of_cluster_object))
@@ -150,6 +163,7 @@ fn own_endpoints() -> Router<ServerAuthorizer> {
         // A read-only kind that is not stored.
         .route("/apis/hearth.dev/v1/packages", get(packages::serve))
         .route("/apis/hearth.dev/v1/packages/{name}", get(packages::serve))
+        .route("/hearth/v1/package-translations/{language}", get(packages::list_translations))
         .route("/hearth/v1/packages/{name}/pictures/{picture}", get(packages::show_picture))
         // Decisions about one observed change, valid only while that change still exists.
         .route("/hearth/v1/drift/{plural}/{name}", post(drift::of_cluster_object))

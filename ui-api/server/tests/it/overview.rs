@@ -81,7 +81,7 @@ fn shared_cause_is_one_issue_and_worst_is_first() {
     let folder = object("Folder", "media", "Failed", "FolderMissing");
     let broken = object("App", "notes", "Failed", "InvalidSpec");
     let found = issues(&[app("films", &[&folder]), app("music", &[&folder]), folder, broken]);
-    assert_eq!(found, ["InvalidSpec: notes", "FolderMissing: films music"]);
+    assert_eq!(found, ["FolderMissing: films music", "InvalidSpec: notes"]);
 }
 
 #[test]

@@ -23,6 +23,7 @@ mod machine;
 mod hosted;
 mod internet;
 mod personal;
+mod photos;
 mod random_member;
 mod member_settings;
 mod second_factor;

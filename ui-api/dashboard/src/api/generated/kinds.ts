@@ -725,6 +725,8 @@ export interface components {
                 } | null;
                 /** @description URL of the app. */
                 url?: string | null;
+                /** @description What people call that Revision: the version of its package, or else the image tag of the main service. */
+                version?: string | null;
                 /** @description Changes made to the compose file on import, and options that were ignored. */
                 warnings?: string[];
                 /** @description `warnings` as codes with parameters, for translation. */
@@ -1893,6 +1895,24 @@ export interface components {
                  * @description Time at which the source was last read.
                  */
                 syncedAt?: string | null;
+                /** @description How many of its packages have each verdict on this machine. */
+                verdicts?: {
+                    /**
+                     * Format: int64
+                     * @description Packages of which a part does not work.
+                     */
+                    limited: number;
+                    /**
+                     * Format: int64
+                     * @description Packages that lack something without which they are of no use.
+                     */
+                    willNotWork: number;
+                    /**
+                     * Format: int64
+                     * @description Packages against which nothing is known.
+                     */
+                    works: number;
+                } | null;
             } | null;
         };
         Container: {
@@ -3538,8 +3558,8 @@ export interface components {
             /** @description Desired state of an Exposure. */
             spec: {
                 /**
-                 * @description The `.local` name of a Route in this namespace, or `hearth.local` for the dashboard. Only its alias in the home's
-                 *     Domain answers the internet, and only over HTTPS.
+                 * @description The `.local` name of a Route in this namespace, `hearth.local` for the dashboard, or `hearth-links.local` for
+                 *     links to files. Only its alias in the home's Domain answers the internet, and only over HTTPS.
                  */
                 host: string;
                 /** @description Paths that may answer without Hearth's sign-in; `/` stands for all. A Route that opens more stays at home. */
@@ -3554,8 +3574,8 @@ export interface components {
                 /** @description The spec as it was approved. The proxy follows only this. */
                 approved?: {
                     /**
-                     * @description The `.local` name of a Route in this namespace, or `hearth.local` for the dashboard. Only its alias in the home's
-                     *     Domain answers the internet, and only over HTTPS.
+                     * @description The `.local` name of a Route in this namespace, `hearth.local` for the dashboard, or `hearth-links.local` for
+                     *     links to files. Only its alias in the home's Domain answers the internet, and only over HTTPS.
                      */
                     host: string;
                     /** @description Paths that may answer without Hearth's sign-in; `/` stands for all. A Route that opens more stays at home. */
@@ -3979,6 +3999,35 @@ export interface components {
                      */
                     since: string;
                 } | null;
+                /** @description The times that it lasted before, the oldest first: at most 10, of the 7 days before it last returned. */
+                earlier?: {
+                    /** @description The objects that suffered from it. */
+                    affects?: {
+                        /** @description Kind of the object, such as `Container`. */
+                        kind: string;
+                        /** @description Name of the object. */
+                        name: string;
+                        /** @description Namespace of the object; absent for cluster-scoped kinds. */
+                        namespace?: string | null;
+                    }[];
+                    /**
+                     * Format: date-time
+                     * @description Time at which it ended.
+                     */
+                    resolvedAt: string;
+                    /**
+                     * Format: date-time
+                     * @description Time at which it began.
+                     */
+                    since: string;
+                    /**
+                     * @description What was wrong, in one sentence.
+                     * @default
+                     */
+                    title?: string;
+                    /** @description `title` as codes with parameters, for translation. */
+                    titleCoded?: Record<string, unknown>;
+                }[];
                 /** @description Whether it concerns all apps and all of Hearth's own folders. */
                 machineWide?: boolean;
                 /** @description Explanation of the summary for people. */
@@ -4053,6 +4102,11 @@ export interface components {
                  * @description Time at which it ended; absent while it lasts.
                  */
                 resolvedAt?: string | null;
+                /**
+                 * Format: date-time
+                 * @description Time at which it last returned, if that was less than a day after it ended.
+                 */
+                returnedAt?: string | null;
                 /**
                  * @description How bad it is.
                  * @default Warning
@@ -7848,6 +7902,11 @@ export interface components {
                 driftPolicy?: "Enforce" | "Report";
                 /** @description A Folder of the same namespace or a directory in it, such as `media` or `media/movies`. */
                 folder: string;
+                /**
+                 * @description Names of the Users who may also send links to the files, as far as their own right goes. Only admins add names. The
+                 *     person whose Share it is needs no entry, and neither do admins for a Share of the household.
+                 */
+                link?: string[];
                 /** @description Names of the Users who may read the files. */
                 read?: string[];
                 /**
@@ -8007,6 +8066,217 @@ export interface components {
                  * @enum {string|null}
                  */
                 summary?: "Ready" | "Progressing" | "Waiting" | "NeedsYou" | "Degraded" | "Failed" | "Paused" | "Removing" | null;
+            } | null;
+        };
+        Sharelink: {
+            /**
+             * @description Desired state of a ShareLink: a link for somebody without an account. It is in the namespace of its person. `hearth link
+             *     create` creates one, and it is immutable.
+             */
+            spec: {
+                /**
+                 * @description What visitors may do.
+                 * @default Download
+                 * @enum {string}
+                 */
+                access?: "Download" | "Upload";
+                /** @description A hash of the identities of the User, the Share and its directory. The link ends if one of them is replaced. */
+                binding: string;
+                /**
+                 * Format: date-time
+                 * @description Expiry time. Without one, it works until it is revoked.
+                 */
+                expiresAt?: string | null;
+                /**
+                 * @description Whether visitors need a password.
+                 * @default false
+                 */
+                hasPassword?: boolean;
+                /**
+                 * @description Whether the path is a folder. A link to a file never shows a folder that has taken its name.
+                 * @default false
+                 */
+                isFolder?: boolean;
+                /**
+                 * Format: int64
+                 * @description How much all visitors together may upload. It is required for `Upload`.
+                 */
+                maxBytes?: number | null;
+                /** @description The salt and the Argon2id hash of the password. The API never returns it. */
+                passwordHash?: string | null;
+                /**
+                 * @description The file or the folder, from the top of the Share. It is empty for the whole Share.
+                 * @default
+                 */
+                path?: string;
+                /** @description SHA-256 of the link's secret, in hex. The API never returns it. */
+                sha256: string;
+                /** @description Name of the Share that has the files. */
+                share: string;
+            };
+            /** @description Observed state of a ShareLink. */
+            status?: {
+                /** @description Objects that this one waits for. `hearth why` follows them to the root cause. */
+                blockedBy?: {
+                    /** @description Kind of the object, such as `Container`. */
+                    kind: string;
+                    /** @description Name of the object. */
+                    name: string;
+                    /** @description Namespace of the object; absent for cluster-scoped kinds. */
+                    namespace?: string | null;
+                }[];
+                /** @description Conditions of the object, by type. */
+                conditions?: {
+                    /**
+                     * Format: date-time
+                     * @description Time of the last change of `status`.
+                     */
+                    lastTransitionTime: string;
+                    /** @description Explanation for people; may be empty. */
+                    message: string;
+                    /**
+                     * Format: int64
+                     * @description Generation of the object that the condition describes.
+                     */
+                    observedGeneration?: number | null;
+                    /** @description Short name of the cause, in CamelCase. */
+                    reason: string;
+                    /** @description `True`, `False` or `Unknown`. */
+                    status: string;
+                    /** @description Type of the condition, such as `Ready`. */
+                    type: string;
+                }[];
+                /** @description Fields whose observed value differs from the desired value. Empty means in sync. */
+                differences?: {
+                    /** @description Desired value; absent if the field should not be set. */
+                    desired?: string | null;
+                    /** @description Path of the field in the spec, such as `spec.env[TZ]`. */
+                    field: string;
+                    /** @description Observed value; absent if the field is not set. */
+                    observed?: string | null;
+                    /** @description Who set the desired value, if known. */
+                    setBy?: string | null;
+                    /**
+                     * Format: date-time
+                     * @description When the difference was first observed.
+                     */
+                    since?: string | null;
+                    /**
+                     * @description What happens to the difference.
+                     * @enum {string}
+                     */
+                    state: "Pending" | "Applying" | "Drifted" | "Blocked";
+                    /**
+                     * Format: date-time
+                     * @description Time of the next attempt.
+                     */
+                    willRetryAt?: string | null;
+                }[];
+                /** @description Details of a change made outside Hearth; `differences` lists the changed fields. */
+                drift?: {
+                    /**
+                     * Format: int64
+                     * @description Number of changes so far: different changes if they are only reported, or those reverted within the last hour.
+                     */
+                    count: number;
+                    /**
+                     * @description ID of exactly this change. A request to revert or accept it must name it, so that it cannot apply to a later
+                     *     change.
+                     */
+                    id: string;
+                    /**
+                     * Format: date-time
+                     * @description Time at which exactly this change was detected, in microseconds.
+                     */
+                    since: string;
+                } | null;
+                /**
+                 * Format: date-time
+                 * @description Time of the last visit, to ten minutes.
+                 */
+                lastVisitAt?: string | null;
+                /** @description Explanation of the summary for people. */
+                message?: string | null;
+                /** @description `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
+                /**
+                 * Format: date-time
+                 * @description Time of the next attempt after a failure.
+                 */
+                nextTryAt?: string | null;
+                /**
+                 * Format: int64
+                 * @description Generation of the spec that this status refers to.
+                 */
+                observedGeneration?: number | null;
+                /** @description Progress of the running operation. */
+                progress?: {
+                    /**
+                     * Format: int64
+                     * @description Completed amount of the current step.
+                     */
+                    done?: number | null;
+                    /**
+                     * Format: int32
+                     * @description Number of the current step, starting at 1.
+                     */
+                    index: number;
+                    /**
+                     * Format: date-time
+                     * @description Time of the last progress.
+                     */
+                    lastAdvanceAt?: string | null;
+                    /**
+                     * Format: int64
+                     * @description Total amount of the current step, if known.
+                     */
+                    of?: number | null;
+                    /**
+                     * Format: date-time
+                     * @description Time at which the operation started.
+                     */
+                    startedAt?: string | null;
+                    /** @description Current step, such as `Pulling`. */
+                    step: string;
+                    /**
+                     * Format: int32
+                     * @description Total number of steps.
+                     */
+                    total: number;
+                    /**
+                     * @description Unit of `done` and `of`.
+                     * @enum {string|null}
+                     */
+                    unit?: "Bytes" | "Items" | null;
+                } | null;
+                /**
+                 * @description A stable code for the state of an object.
+                 * @enum {string|null}
+                 */
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorFailing" | "MirrorDamaged" | "EraseFailed" | "NetworkUnconfirmed" | "NetworkReverted" | "DnsRecordWrong" | "CertificateFailed" | "DomainUnreachable" | "ExposureBlocked" | "RemoteAccessBlocked" | "TailscaleNeedsSignIn" | "DeviceNotPaired" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "BackupDamaged" | "BackupsVanished" | "FilesChanged" | "RestoreFailed" | "RestoreNeedsDisk" | "ImportFailed" | "MoveFailed" | "CopyLeftBehind" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                /**
+                 * Format: int64
+                 * @description Their size. It counts towards `spec.maxBytes`, also after they were deleted.
+                 * @default 0
+                 */
+                receivedBytes?: number;
+                /**
+                 * Format: int64
+                 * @description Number of files that visitors have uploaded.
+                 * @default 0
+                 */
+                receivedFiles?: number;
+                /**
+                 * @description State of an object in one word.
+                 * @enum {string|null}
+                 */
+                summary?: "Ready" | "Progressing" | "Waiting" | "NeedsYou" | "Degraded" | "Failed" | "Paused" | "Removing" | null;
+                /**
+                 * Format: int64
+                 * @description How often it was opened. All openings within ten minutes count as one.
+                 * @default 0
+                 */
+                visits?: number;
             } | null;
         };
         Shortcut: {

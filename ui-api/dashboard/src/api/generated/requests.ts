@@ -140,6 +140,42 @@ export interface components {
             /** @description An approver's password. The agent asks for it once the key was confirmed. */
             password?: string | null;
         };
+        /** @description What the visitors of a link may do. */
+        LinkAccess: "Download" | "Upload";
+        /** @description `POST /hearth/v1/files/SHARE/links` */
+        LinkRequest: {
+            /** @default Download */
+            access?: components["schemas"]["LinkAccess"];
+            /**
+             * @description It works until it is revoked.
+             * @default false
+             */
+            isPermanent?: boolean;
+            /**
+             * Format: uint64
+             * @description Defaults to 14 days.
+             * @default null
+             */
+            lifetimeSeconds?: number | null;
+            /**
+             * Format: uint64
+             * @description How much all visitors together may upload. Defaults to 10 GB.
+             * @default null
+             */
+            maxBytes?: number | null;
+            /** @default null */
+            password?: string | null;
+            /**
+             * @description The file or the folder, from the top of the Share.
+             * @default
+             */
+            path?: string;
+            /**
+             * @description The name of its person. Only for root and for an admin token without a person.
+             * @default null
+             */
+            person?: string | null;
+        };
         /** @description Where a repository is. Exactly one field must be set. */
         Location: {
             /** @description A disk with a file system, which Hearth mounts only while it uses it. */
@@ -456,6 +492,12 @@ export interface components {
         VersionRequest: {
             path: string;
             version: string;
+        };
+        /** @description `POST /hearth/v1/visits`, which needs no account. */
+        VisitRequest: {
+            password?: string | null;
+            /** @description What follows `#` in the link. */
+            secret: string;
         };
     };
     responses: never;

@@ -428,14 +428,25 @@ export interface components {
              */
             modified: number;
             path: string;
-            /** @description How a browser may show it. Without one, it is only downloaded. */
+            /**
+             * @description How a browser may show it. Without one, it is only downloaded. Not every browser shows a picture in HEIC, HEIF,
+             *     AVIF or TIFF, so `GET preview` sends those as JPEG.
+             */
             preview: components["schemas"]["FilePreview"] | null;
-            /** @description It changes with the content. In the query of `thumbnail`, it lets a browser keep the picture. */
+            /**
+             * Format: int64
+             * @description When the photo or the film was taken, in seconds since 1970. Only a listing with `order=taken` has it, for the
+             *     files that record it. The others are sorted by `modified`.
+             */
+            takenAt?: number;
+            /** @description It changes with the content. In the query of `thumbnail` and `preview`, it lets a browser keep the picture. */
             version: string;
         };
         /** @description `GET /hearth/v1/files/SHARE/entries`: a part of a folder's entries. Folders come first. */
         FilePage: {
             items: components["schemas"]["FileEntry"][];
+            /** @description The Debian packages without which some of these files have no thumbnail or preview. */
+            missingPrograms?: string[];
             /**
              * Format: uint
              * @description The number of links, special files and names that are not UTF-8. They are not listed.
@@ -463,8 +474,8 @@ export interface components {
         FileShares: {
             items: components["schemas"]["FileShare"][];
             /**
-             * @description Only for a browser session. In the query of a link to `content`, `thumbnail` or `archive`, it replaces the header
-             *     with the session's key. It is valid only together with the session's cookie, and until the server restarts.
+             * @description Only for a browser session. In the query of a link to `content`, `thumbnail`, `preview` or `archive`, it replaces the
+             *     header with the session's key. It is valid only together with the session's cookie, and until the server restarts.
              */
             ticket: string | null;
         };
@@ -645,6 +656,8 @@ export interface components {
             displayName?: string;
             /** @description Not so for root and for tokens. */
             hasAccount: boolean;
+            /** @description Whether the server has an agent, so that far-reaching grants wait for an approval. */
+            hasAgent?: boolean;
             /** @description The language that the person has chosen, such as `de`. */
             language?: string;
             name: string;
@@ -830,6 +843,30 @@ export interface components {
             /** @description When it last became ready or not ready. */
             since?: string;
             summary: components["schemas"]["Summary"] | null;
+        };
+        /** @description What the visitors of a link may do. */
+        LinkAccess: "Download" | "Upload";
+        /** @description `GET /hearth/v1/files/SHARE/links`: which links the caller may create in this Share. */
+        LinkOptions: {
+            allowed: components["schemas"]["LinkAccess"][];
+            /** @description Otherwise, links work only at home. */
+            isOnInternet: boolean;
+        };
+        /** @description What an opened link offers. The answer also sets the cookie for the requests below `path`. */
+        LinkVisit: {
+            access: components["schemas"]["LinkAccess"];
+            /** Format: date-time */
+            expiresAt: string | null;
+            /** @description `None` for a folder. */
+            file: components["schemas"]["FileEntry"] | null;
+            /** Format: uint64 */
+            maxBytes: number | null;
+            /** @description Such as `/hearth/v1/visits/ID`. */
+            path: string;
+            /** @description The display name of the link's person. */
+            sender: string;
+            /** @description The name of the file or the folder. */
+            title: string;
         };
         /** @description The machine `main` is the first of the list. A figure that cannot be read now is absent. */
         ListedMachine: {
@@ -1035,6 +1072,18 @@ export interface components {
         };
         /** @description How much an app needs a permission. This is also the answer if nobody is asked. */
         Need: "Required" | "Recommended" | "Optional";
+        /** @description The answer has the only copy of the secret. */
+        NewLink: {
+            /** Format: date-time */
+            expiresAt: string | null;
+            /** @description Otherwise, `url` may begin with any address of the dashboard. */
+            isOnInternet: boolean;
+            /** @description The name of the ShareLink. */
+            name: string;
+            namespace: string;
+            /** @description The secret follows `#`, so browsers send it in no address and no `Referer`. */
+            url: string;
+        };
         /** @description A reference to an object by kind, namespace and name. */
         ObjectRef: {
             /** @description Kind of the object, such as `Container`. */
@@ -1085,6 +1134,15 @@ export interface components {
             tileOrder?: string[];
             /** @description What Hearth is setting up or removing. */
             work: components["schemas"]["Subject"][];
+        };
+        /** @description `GET /hearth/v1/package-translations/LANGUAGE`: the texts of the catalogue in one language. */
+        PackageTranslations: {
+            /** @description By the name of the package, and by the English text with single spaces between its words. */
+            packages: {
+                [key: string]: {
+                    [key: string]: string;
+                };
+            };
         };
         /** @description A partition, an array on the drive, or a file system that covers the whole drive. */
         Partition: {
@@ -1208,6 +1266,24 @@ export interface components {
             /** @description `message` as codes with parameters, for translation. */
             messageCoded?: Record<string, unknown>;
             position?: components["schemas"]["Position"];
+        };
+        ProblemHistory: {
+            /** @description The one that began last is first. */
+            items: components["schemas"]["ProblemPeriod"][];
+        };
+        /** @description One time for which a HealthIssue lasted, or for which the server did not run. */
+        ProblemPeriod: {
+            /** @description Those of the affected objects that the caller may read. */
+            affects: components["schemas"]["ObjectRef"][];
+            /** @description The name of the HealthIssue, or `outage`. */
+            name: string;
+            /** @description Absent while it lasts. */
+            resolvedAt?: string;
+            since: string;
+            /** @description What was wrong, in one sentence. */
+            title: string;
+            /** @description `title` as codes with parameters, for translation. */
+            titleCoded?: Record<string, unknown>;
         };
         /** @description Progress of a running operation. */
         Progress: {
@@ -1806,10 +1882,11 @@ export interface components {
             state: components["schemas"]["WayInState"];
         };
         /**
-         * @description What lets a person in. An `AppSignIn` is a grant of OpenID Connect, and a `Device` is one of remote access.
+         * @description What lets a person in. An `AppSignIn` is a grant of OpenID Connect, a `Device` is one of remote access, and a
+         *     `ShareLink` lets somebody else use files with the person's rights.
          * @enum {string}
          */
-        WayInKind: "Password" | "Invitation" | "RecoveryCode" | "Passkey" | "Session" | "AppSignIn" | "Shares" | "Ssh" | "SshKey" | "Device" | "Token";
+        WayInKind: "Password" | "Invitation" | "RecoveryCode" | "Passkey" | "Session" | "AppSignIn" | "Shares" | "Ssh" | "SshKey" | "Device" | "Token" | "ShareLink";
         /**
          * @description Whether it lets the person in. It is `Closing` if it should not, until the machine has confirmed that.
          * @enum {string}

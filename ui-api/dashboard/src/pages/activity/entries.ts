@@ -7,6 +7,7 @@ import { authorName, describeChange, type Names } from '../../kinds/app/changes'
 import { describeEvent, isNotable } from '../../kinds/app/events';
 import { appName } from '../../kinds/app/status';
 import { capitalise } from '../../lib/field-name';
+import { folderName } from '../../lib/folder-name';
 import { duration } from '../../lib/format';
 import { displayName } from '../../lib/known-apps';
 import { canVisit, paths } from '../../paths';
@@ -51,6 +52,7 @@ function nameOf(object: Reference, apps: App[], names: Names): string {
   const { kind, name } = object;
   if (kind === 'App') return appName(findApp(object, apps) ?? { metadata: { name } });
   if (kind === 'User' || kind === 'Namespace') return names.get(name) ?? displayName(name);
+  if (kind === 'Folder' || kind === 'Share') return folderName(name);
   return kind === 'Token' ? name : displayName(name.replace(GENERATED, ''));
 }
 

@@ -2,14 +2,23 @@
 import { useDomain } from '../../api/domain';
 import { DASHBOARD_HOST, exposeDashboard, withdrawDashboard } from '../../api/exposures';
 import { useHomeNetwork } from '../../api/home-network';
+import { LINKS_HOST } from '../../api/links';
 import { useObjects } from '../../api/live';
 import type { Exposure, Route } from '../../api/resources';
-import { ExposeButton, ExposureState, WithdrawButton } from '../../components/exposure';
+import { ExposeButton, ExposureState } from '../../components/exposure';
+import { LinksExposure } from '../../components/links-exposure';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Fact, Facts } from '../../ui/facts';
 
 const texts = t.exposure;
+/** Both states of the row have this button in the same place, so that its sheet stays open for the approval. */
+const DASHBOARD = {
+  name: texts.theDashboard,
+  warnings: [texts.warnings.dashboard],
+  expose: exposeDashboard,
+  metadata: { namespace: 'system', name: 'dashboard' },
+};
 
 export function Exposures({ routes }: { routes: Route[] }) {
   const { items } = useObjects<Exposure>('exposures');
@@ -27,7 +36,7 @@ export function Exposures({ routes }: { routes: Route[] }) {
       <p className="soft lead">{texts.lead}</p>
       <Facts>
         {items
-          .filter((exposure) => exposure !== dashboard)
+          .filter((exposure) => exposure !== dashboard && exposure.spec.host !== LINKS_HOST)
           .map((exposure) => (
             <Fact
               key={exposure.metadata.uid}
@@ -37,17 +46,13 @@ export function Exposures({ routes }: { routes: Route[] }) {
               <ExposureState exposure={exposure} url={urlOf(exposure)} />
             </Fact>
           ))}
+        <LinksExposure />
         {dashboard ? (
-          <Fact label={texts.dashboard} action={<WithdrawButton withdraw={withdrawDashboard} />}>
+          <Fact label={texts.dashboard} action={<ExposeButton {...DASHBOARD} withdraw={withdrawDashboard} />}>
             <ExposureState exposure={dashboard} url={isServed ? `https://hearth.${domain.spec.name}` : undefined} />
           </Fact>
         ) : (
-          <Fact
-            label={texts.dashboard}
-            action={
-              <ExposeButton name={texts.theDashboard} warnings={[texts.warnings.dashboard]} expose={exposeDashboard} />
-            }
-          >
+          <Fact label={texts.dashboard} action={<ExposeButton {...DASHBOARD} />}>
             {texts.no}
           </Fact>
         )}

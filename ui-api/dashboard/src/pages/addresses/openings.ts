@@ -1,5 +1,6 @@
 /** What answers visitors from the internet, as far as Hearth has observed it. */
 import { DASHBOARD_HOST } from '../../api/exposures';
+import { LINKS_HOST } from '../../api/links';
 import { MAIN, machineOf } from '../../api/machines';
 import type { Container, Exposure, HomeNetwork, Machine, Route } from '../../api/resources';
 
@@ -17,6 +18,7 @@ export interface Openings {
   /** Only `none` and `some` claim that all that is not listed here refuses strangers. */
   extent: 'none' | 'some' | 'everybody' | 'unknown';
   hasDashboard: boolean;
+  hasLinks: boolean;
   routes: Perimeter['routes'];
   /** Those with a port that no rule keeps for the home. */
   containers: Perimeter['containers'];
@@ -48,10 +50,12 @@ function isConfirmed({ home, routes, containers, machines }: Perimeter): boolean
 export function findOpenings(perimeter: Perimeter): Openings {
   const open = {
     hasDashboard: perimeter.exposures.some(({ status }) => status?.approved?.host === DASHBOARD_HOST),
+    hasLinks: perimeter.exposures.some(({ status }) => status?.approved?.host === LINKS_HOST),
     routes: perimeter.routes.filter(({ status }) => status?.exposed),
     containers: perimeter.containers.filter((container) => hasOpenPort(container) && !isProxy(container)),
   };
   if ((perimeter.home.spec.reach ?? 'Home') !== 'Home') return { ...open, extent: 'everybody' };
   if (!isConfirmed(perimeter)) return { ...open, extent: 'unknown' };
-  return { ...open, extent: open.hasDashboard || open.routes.length + open.containers.length > 0 ? 'some' : 'none' };
+  const isAnyOpen = open.hasDashboard || open.hasLinks || open.routes.length + open.containers.length > 0;
+  return { ...open, extent: isAnyOpen ? 'some' : 'none' };
 }

@@ -31,12 +31,11 @@ export function EntryMenu({ anchor, subject, actions, onClose }: EntryMenuProps)
       position="bottom-start"
       width={230}
       offset={2}
-      withRoles={false}
       returnFocus={false}
       hideDetached={false}
     >
       <Menu.Target>
-        <span style={{ position: 'fixed', left: anchor.x, top: anchor.y }} />
+        <span aria-hidden="true" style={{ position: 'fixed', left: anchor.x, top: anchor.y }} />
       </Menu.Target>
       {/* Windows asks for the browser's menu when the menu key is released, and by then the focus is here. */}
       <Menu.Dropdown aria-label={t.files.moreFor(subject)} onContextMenu={(event) => event.preventDefault()}>

@@ -46,9 +46,6 @@ function Folders() {
     <div className="files">
       <header className="files-head">
         <h1>{texts.sentence}</h1>
-        <a className="btn plain" href={paths.shares}>
-          {t.shares.title}
-        </a>
       </header>
       {error && <FileFailure title={t.shell.loadFailed(texts.title)} error={error} onRetry={() => void refetch()} />}
       {!folders && !error && <Loading lines={4} />}

@@ -59,12 +59,14 @@ export default function HealthPage() {
   const problems = checks.filter(({ status }) => status !== 'Ok');
   const fine = checks.filter(({ status }) => status === 'Ok');
   const fullDisk = issues.find(({ reason }) => reason === 'DiskFull');
-  const needed = awake.length + problems.length;
+  // The number is that of Home. What the checks have found besides is counted only if there is no issue.
+  const quiet = snoozed.length > 0 ? texts.nothingNew : texts.fine;
+  const withoutIssues = problems.length > 0 ? t.places.findings(problems.length) : quiet;
   return (
     <>
       <header className="health-head">
         <div>
-          <h1>{needed > 0 ? texts.needed(needed) : snoozed.length > 0 ? texts.nothingNew : texts.fine}</h1>
+          <h1>{awake.length > 0 ? texts.needed(awake.length) : withoutIssues}</h1>
           <p className="soft lead">
             {isFetching || !dataUpdatedAt
               ? texts.checking

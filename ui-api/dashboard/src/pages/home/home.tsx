@@ -18,7 +18,7 @@ import { DiskSpace } from '../health/disk-space';
 import { Glance } from '../usage/glance';
 import { AppRequests } from './app-requests';
 import { BackupLine } from './backup-line';
-import { ISSUES_ID, Pointers } from './pointers';
+import { BackupPointer, ISSUES_ID, Pointers } from './pointers';
 import { SetupReminders } from './setup-reminders';
 import { FilesLine, InviteLine } from './suggestions';
 import { UpdateNews } from './update-news';
@@ -61,6 +61,7 @@ export default function HomePage() {
           requests={isMember() || openedBundle() ? 0 : appRequests.length}
           updates={home.apps.filter(hasOffer).length}
         />
+        {total > 0 && canVisit(paths.backups) && <BackupPointer />}
       </div>
       {total === 0 && !isHosted() && !openedBundle() && <FilesLine />}
       <Wall apps={home.apps} overview={overview} now={now} onInstall={setWanted} />

@@ -1,3 +1,4 @@
+import { useTargets } from '../../api/backup-targets';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
@@ -12,6 +13,12 @@ function show(id: string): void {
   const part = document.getElementById(id);
   part?.focus({ preventScroll: true });
   part?.scrollIntoView();
+}
+
+/** For admins. Having no place for backups is no issue, and the line that says so is below all tiles. */
+export function BackupPointer() {
+  const { items, isComplete, denial } = useTargets();
+  return isComplete && !denial && items.length === 0 && <a href={paths.backups}>{texts.noBackup}</a>;
 }
 
 /** The ways from the line above the tiles to what waits for the person. */

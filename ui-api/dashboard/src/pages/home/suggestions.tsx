@@ -8,7 +8,7 @@ import { HOUSEHOLD } from '../../api/resources';
 import { Picture } from '../../kinds/app/picture';
 import { namedPurpose } from '../../kinds/app/status';
 import { Row } from '../../kinds/app/updates/rows';
-import { readableName } from '../../lib/known-apps';
+import { folderName } from '../../lib/folder-name';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
@@ -52,7 +52,7 @@ export function FilesLine() {
               {t.home.sharedFolders}
               {shared.map(({ name }) => (
                 <a key={name} href={paths.folder({ share: name, path: '' })}>
-                  {readableName(name)}
+                  {folderName(name)}
                 </a>
               ))}
             </p>

@@ -31,7 +31,7 @@ const PATHS: Record<Id, string> = {
   certificate: paths.addresses,
   domain: paths.addresses,
   reach: paths.reach,
-  updateHearth: paths.settings,
+  updateHearth: paths.updates,
   power: paths.settings,
   name: paths.settings,
   network: paths.settings,

@@ -6,6 +6,7 @@ import { Search } from 'lucide-react';
 import { lazy, Suspense, useEffect, useRef } from 'react';
 import { useHasUploads } from '../../api/files/uploads';
 import { isAwake, useOverview } from '../../api/overview';
+import { ContinuedSheet } from '../../components/continued-sheet';
 import { useHome } from '../../kinds/app/use-home';
 import { canVisit } from '../../paths';
 import { t } from '../../texts/texts';
@@ -73,6 +74,7 @@ export function Shell({ person }: { person: string }) {
         </main>
       </div>
       {overview && <Announcer overview={overview} />}
+      <ContinuedSheet />
       <Tray work={work} />
       <Suspense>{hasUploads && <UploadPanel />}</Suspense>
       <PhoneBar current={place} needed={needed} person={person} />

@@ -1,4 +1,5 @@
 /** The apps that run on this machine without Hearth, each with the next step of its move. */
+
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import {
@@ -15,6 +16,7 @@ import {
 } from '../../api/imports';
 import { useOverview } from '../../api/overview';
 import type { Import } from '../../api/resources';
+import { ApprovalSheet } from '../../components/approval-step';
 import { FixButton } from '../../components/fix-button';
 import { SheetButton } from '../../components/sheet-button';
 import { useAction } from '../../components/use-action';
@@ -77,7 +79,10 @@ function Row({ original, move }: { original: Original; move?: Import }) {
   const [wantsPlan, setWantsPlan] = useState(false);
   const [isRepeating, setIsRepeating] = useState(false);
   const action = useAction((request: () => Promise<unknown>) => request());
-  const approval = useApproval(move);
+  const issue = useApproval(move);
+  const approval = issue?.fixes.find(({ id }) => id === 'Approve');
+  // A move that was begun here asks for each of its approvals by itself, until the person closes one.
+  const [isAsking, setAsking] = useState(false);
   const { phase, reason, progress, failure } = move?.status ?? {};
   const isUnplanned = move?.status && !move.spec.plan;
   const canPlan = isUnplanned && reason === 'DependencyNotReady';
@@ -89,12 +94,14 @@ function Row({ original, move }: { original: Original; move?: Import }) {
     </Button>
   );
   const begin = () => {
+    setAsking(true);
     setWantsPlan(true);
     if (!move) action.run(() => createImport(original));
   };
   const repeat = (failed: Import, source = failed.spec.source) => {
     setWantsPlan(true);
     setIsRepeating(true);
+    setAsking(true);
     action.run(() => repeatAttempt({ ...original, source }, failed).finally(() => setIsRepeating(false)));
   };
   return (
@@ -110,7 +117,7 @@ function Row({ original, move }: { original: Original; move?: Import }) {
         {action.error && <Failure title={texts.failed} error={action.error} />}
       </div>
       <div className="acts">
-        {approval && <FixButton fix={approval} title={texts.approve(original.name)} />}
+        {approval && !isAsking && <FixButton fix={approval} title={texts.approve(original.name)} />}
         {(!move || canPlan) && button(texts.moveIn, begin)}
         {move && canRepeat && button(texts.repeat, () => repeat(move))}
         {move?.spec.plan && !move.spec.undo && phase !== 'Returned' && (
@@ -126,6 +133,7 @@ function Row({ original, move }: { original: Original; move?: Import }) {
           (isUnplanned || phase === 'Returned' || (move.spec.undo && phase === 'Preparing')) &&
           button(texts.forget, () => action.run(() => deleteImport(move)), 'plain')}
       </div>
+      {isAsking && <ApprovalSheet issue={issue} onClose={() => setAsking(false)} />}
       {wantsPlan && canPlan && !isRepeating && (
         <PlanSheet
           key={move.metadata.uid}
@@ -175,7 +183,7 @@ function useApproval(move?: Import) {
       (it) => it && ['Import', 'App'].includes(it.object.kind) && names.includes(it.object.name),
     ),
   );
-  return own.flatMap(({ fixes }) => fixes).find(({ id }) => id === 'Approve');
+  return own.find(({ fixes }) => fixes.some(({ id }) => id === 'Approve'));
 }
 
 function stateOf({ description }: Original, move?: Import): string {

@@ -8,6 +8,8 @@ import { type FieldProblem, RequestError } from '../../api/errors';
 import { usePackages, type Verdict, verdictOf } from '../../api/packages';
 import { type InstallPlan, install, loadPlan, type PlanRequest } from '../../api/plan';
 import { isMember } from '../../api/role';
+import { useApprovalStep, useTakesApprovals } from '../../components/approval-step';
+import { mayNeedApproval } from '../../components/approval-words';
 import { useAction } from '../../components/use-action';
 import { AskAdmin } from '../../kinds/app/ask-admin';
 import { ConversionNotes, sortNotes } from '../../kinds/app/conversion-notes';
@@ -63,14 +65,28 @@ export function PlanSheet({ wanted, onTogether, onClose }: PlanSheetProps) {
     enabled: !installed,
   });
   const goHome = () => void navigate({ to: paths.home }).then(onClose);
+  const [isApproving, setApproving] = useState(false);
+  const approval = useApprovalStep(() => (installed?.firstSignIn ? setApproving(false) : goHome()));
+  const takesApprovals = useTakesApprovals();
   const action = useAction(async (shown: InstallPlan) => {
     // Free memory changes, and with it the proposal.
     const node = shown.machines?.length ? plannedMachine(shown) : changes.node;
     const result = await install({ ...wanted, ...changes, node }, shown);
     if (wanted.import) onClose();
-    else if (result.firstSignIn) setInstalled(result);
+    else if (takesApprovals && mayNeedApproval(result.app.spec.permissions)) {
+      const { namespace, name } = result.app.metadata;
+      setInstalled(result);
+      setApproving(true);
+      approval.begin({ kind: 'App', plural: 'apps', namespace, name });
+    } else if (result.firstSignIn) setInstalled(result);
     else goHome();
   });
+  if (installed && isApproving)
+    return (
+      <Sheet isOpen onClose={approval.end} title={t.add.installNamed(appName(installed.app))}>
+        {approval.step}
+      </Sheet>
+    );
   if (installed) return <FirstSignIn plan={installed} onClose={goHome} />;
   const problems = error instanceof RequestError ? error.causes : plan ? otherProblems(plan) : [];
   const name = plan ? appName(plan.app) : '';

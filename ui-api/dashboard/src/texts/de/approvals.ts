@@ -11,9 +11,9 @@ export const approvals: Translation['approvals'] = {
   erasingAsks: 'Zum Löschen ist es immer nötig.',
   preparing:
     'Hearth bereitet das vor und bittet dich hier um deine Genehmigung. Wenn du das schließt, wartet sie auf der Startseite.',
-  unseenDisk: 'Apps und Freigaben können alles auf einem Laufwerk erhalten, das Hearth gerade nicht sieht.',
+  unseenDisk: 'Apps und Freigaben können alles auf einer Festplatte erhalten, die Hearth gerade nicht sieht.',
   unseenBackups:
-    'Alle Daten werden mit allen Konten und Passwörtern auf ein Laufwerk gesichert, das Hearth gerade nicht sieht.',
+    'Alle Daten werden mit allen Konten und Passwörtern auf eine Festplatte gesichert, die Hearth gerade nicht sieht.',
   titles: {
     Container: (name) => `${name} besondere Rechte auf dem Server geben`,
     Folder: (name) => `Apps und Freigaben den vorhandenen Ordner ${name} nutzen lassen`,

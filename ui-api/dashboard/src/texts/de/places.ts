@@ -12,6 +12,7 @@ export const places: Translation['places'] = {
     issues: 'Ansehen, was dich braucht',
     requests: (count) => (count === 1 ? 'Eine Anfrage nach einer App' : `${count} Anfragen nach Apps`),
     updates: 'Updates ansehen',
+    noBackup: 'Deine Daten sind nicht gesichert',
   },
   addresses: { ofApps: 'Adressen der Apps', certificateSteps: 'So installierst du es auf jedem Gerät' },
   findings: (count) => (count === 1 ? 'Eine Prüfung hat etwas gefunden.' : `${count} Prüfungen haben etwas gefunden.`),

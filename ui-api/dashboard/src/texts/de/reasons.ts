@@ -40,22 +40,22 @@ export const reasons: Translation['reasons'] = {
     advice: 'Drucke und bestätige ihn auf der Seite „Festplatten“, bevor der Server neu startet.',
   },
   MirrorDegraded: {
-    state: 'hat ein Laufwerk verloren',
-    title: (name) => `Der Spiegel ${name} hat ein Laufwerk verloren`,
+    state: 'hat eine Festplatte verloren',
+    title: (name) => `Der Spiegel ${name} hat eine Festplatte verloren`,
     advice:
-      'Seine Dateien haben keine zweite Kopie. Schließe das Laufwerk wieder an oder ersetze es auf der Seite „Festplatten“.',
+      'Seine Dateien haben keine zweite Kopie. Schließe die Festplatte wieder an oder ersetze sie auf der Seite „Festplatten“.',
   },
   MirrorFailing: {
-    state: 'hat ein Laufwerk mit Fehlern',
-    title: (name) => `Ein Laufwerk des Spiegels ${name} hat Fehler`,
+    state: 'hat eine Festplatte mit Fehlern',
+    title: (name) => `Eine Festplatte des Spiegels ${name} hat Fehler`,
     advice:
-      'Von manchen Dateien gibt es vielleicht nur eine Kopie. Mache eine Sicherung und prüfe die Kabel. Hearth repariert den Spiegel einmal am Tag; bleibt es dabei, ersetze das Laufwerk.',
+      'Von manchen Dateien gibt es vielleicht nur eine Kopie. Mache eine Sicherung und prüfe die Kabel. Hearth repariert den Spiegel einmal am Tag; bleibt es dabei, ersetze die Festplatte.',
   },
   MirrorDamaged: {
     state: 'hat beschädigte Dateien',
     title: (name) => `Der Spiegel ${name} hat beschädigte Dateien`,
     advice:
-      'Einige Dateien sind auf beiden Laufwerken beschädigt. Stelle sie aus einer Sicherung wieder her und prüfe die Laufwerke.',
+      'Einige Dateien sind auf beiden Festplatten beschädigt. Stelle sie aus einer Sicherung wieder her und prüfe die Festplatten.',
   },
   DnsRecordWrong: {
     state: 'führt nicht zu diesem Server',
@@ -102,9 +102,9 @@ export const reasons: Translation['reasons'] = {
   },
   EraseFailed: {
     state: 'konnte nicht gelöscht werden',
-    title: (name) => `Das Löschen des Laufwerks für ${name} ist fehlgeschlagen`,
+    title: (name) => `Das Löschen der Festplatte für ${name} ist fehlgeschlagen`,
     advice:
-      'Hearth versucht es nicht von selbst wieder. Sieh dir das Laufwerk auf der Seite „Festplatten“ an und beginne von vorn.',
+      'Hearth versucht es nicht von selbst wieder. Sieh dir die Festplatte auf der Seite „Festplatten“ an und beginne von vorn.',
   },
   FolderMissing: {
     state: 'wartet auf einen freigegebenen Ordner',
@@ -276,7 +276,7 @@ export const reasons: Translation['reasons'] = {
     state: 'hat beschädigte Sicherungen',
     title: (name) => `Sicherungen auf ${name} sind beschädigt`,
     advice:
-      'Repariere sie unter „Sicherungen“ und prüfe das Laufwerk. Bis dahin lassen sich manche Dateien nicht wiederherstellen.',
+      'Repariere sie unter „Sicherungen“ und prüfe die Festplatte. Bis dahin lassen sich manche Dateien nicht wiederherstellen.',
   },
   BackupsVanished: {
     state: 'hat Sicherungen verloren',
@@ -408,12 +408,12 @@ export const reasons: Translation['reasons'] = {
   },
   NetworkUnconfirmed: {
     state: 'wartet auf deine Bestätigung',
-    title: () => 'Bestätige die neue Adresse des Rechners',
+    title: () => 'Bestätige die neue Adresse des Servers',
     advice: 'Öffne die Einstellungen unter der neuen Adresse und behalte sie, sonst kommt die alte zurück.',
   },
   NetworkReverted: {
     state: 'wurde rückgängig gemacht',
-    title: () => 'Der Rechner hat wieder seine alte Adresse',
+    title: () => 'Der Server hat wieder seine alte Adresse',
     advice:
       'Die neue Adresse hat nicht funktioniert oder wurde nicht rechtzeitig bestätigt. Versuche es in den Einstellungen erneut oder blende dies dort aus.',
   },

@@ -7,11 +7,11 @@ export const safety: Translation['safety'] = {
   itemUnknown: 'Sicherung gerade nicht bekannt',
   sentences: {
     Safe: 'Alles ist gesichert.',
-    UnknownHardware: 'Hearth kann nicht erkennen, ob die Sicherung auf einem anderen Laufwerk liegt.',
+    UnknownHardware: 'Hearth kann nicht erkennen, ob die Sicherung auf einer anderen Festplatte liegt.',
     Overdue: 'Eine Sicherung ist überfällig.',
     Changed: 'Ungewöhnlich viele Dateien sind geändert oder verschwunden.',
     Pending: 'Noch hat nicht alles seine erste Sicherung.',
-    SameHardware: 'Daten und ihre Sicherung liegen auf demselben Laufwerk.',
+    SameHardware: 'Daten und ihre Sicherung liegen auf derselben Festplatte.',
     TestFailed: 'Eine Sicherung ließ sich im Test nicht wiederherstellen.',
     Unusable: 'Ein Ort für Sicherungen funktioniert nicht.',
     Missing: 'Eine Sicherung fehlt.',
@@ -20,11 +20,11 @@ export const safety: Translation['safety'] = {
   },
   ratings: {
     Safe: 'Gesichert',
-    UnknownHardware: 'Sicherung vielleicht auf demselben Laufwerk',
+    UnknownHardware: 'Sicherung vielleicht auf derselben Festplatte',
     Overdue: 'Sicherung überfällig',
     Changed: 'Die meisten Dateien geändert oder verschwunden',
     Pending: 'Wartet auf die erste Sicherung',
-    SameHardware: 'Sicherung auf demselben Laufwerk',
+    SameHardware: 'Sicherung auf derselben Festplatte',
     TestFailed: 'Test der Wiederherstellung fehlgeschlagen',
     Unusable: 'Ort der Sicherung funktioniert nicht',
     Missing: 'Sicherung fehlt',
@@ -36,28 +36,29 @@ export const safety: Translation['safety'] = {
   pair: (label, value) => `${label}: ${value}`,
   listTitle: 'Was sich wiederherstellen ließe',
   dataOn: (drives) => `Daten auf: ${drives}`,
-  noDrive: 'Das Laufwerk ist nicht zu finden',
-  drive: 'Laufwerk',
+  noDrive: 'Die Festplatte ist nicht zu finden',
+  drive: 'Festplatte',
   unplugged: 'Nicht angeschlossen. Schließe es vor der nächsten Sicherung an.',
   size: 'Größe',
   hardware: {
-    Unknown: (name) => `Unbekanntes Laufwerk (${name})`,
-    Virtual: (name) => `Virtuelles Laufwerk (${name})`,
+    Unknown: (name) => `Unbekannte Festplatte (${name})`,
+    Virtual: (name) => `Virtuelle Festplatte (${name})`,
   },
   see: 'Sieh nach, was wo gesichert ist.',
   checks: {
     'backup-drive': {
-      title: 'Daten und ihre einzige Sicherung liegen auf demselben Laufwerk',
+      title: 'Daten und ihre einzige Sicherung liegen auf derselben Festplatte',
       advice:
-        'Fällt es aus, ist beides verloren. Verschiebe die Daten, oder füge einen Sicherungsort auf einem anderen Laufwerk hinzu.',
+        'Fällt sie aus, ist beides verloren. Verschiebe die Daten, oder füge einen Sicherungsort auf einer anderen Festplatte hinzu.',
     },
     'backup-hardware': {
-      title: 'Hearth kann nicht erkennen, ob die Sicherung auf einem anderen Laufwerk liegt',
+      title: 'Hearth kann nicht erkennen, ob die Sicherung auf einer anderen Festplatte liegt',
       advice: 'Prüfe das selbst, oder füge eine USB-Festplatte oder einen anderen Computer als Sicherungsort hinzu.',
     },
     'backup-missing': {
       title: 'Eine Sicherung fehlt',
-      advice: 'Schließe das Laufwerk mit den Sicherungen an. Ist es verloren, füge einen weiteren Sicherungsort hinzu.',
+      advice:
+        'Schließe die Festplatte mit den Sicherungen an. Ist sie verloren, füge einen weiteren Sicherungsort hinzu.',
     },
     'backup-overdue': {
       title: 'Eine Sicherung ist überfällig',
@@ -67,11 +68,11 @@ export const safety: Translation['safety'] = {
   disks: {
     choose: 'Wähle eine Festplatte',
     withBackups: (disk) => `${disk} (enthält Sicherungen)`,
-    holds: (places) => `Auf ihrem Laufwerk liegen deine Sicherungen: ${places}`,
-    partHint: 'Auf ihrem Laufwerk liegen Sicherungen. Sie schützen die Dateien nicht, die dort landen.',
-    warning: 'Die einzige Sicherung dieser Daten läge auf demselben Laufwerk',
+    holds: (places) => `Auf dieser Festplatte liegen deine Sicherungen: ${places}`,
+    partHint: 'Auf dieser Festplatte liegen Sicherungen. Sie schützen die Dateien nicht, die dort landen.',
+    warning: 'Die einzige Sicherung dieser Daten läge auf derselben Festplatte',
     warningHint:
-      'Fällt es aus, verlierst du die Daten samt ihrer Sicherung. Wähle eine andere Festplatte, oder füge zuerst einen Sicherungsort auf einem anderen Laufwerk hinzu.',
+      'Fällt sie aus, verlierst du die Daten samt ihrer Sicherung. Wähle eine andere Festplatte, oder füge zuerst einen Sicherungsort auf einer anderen Festplatte hinzu.',
     unknown: 'Hearth weiß gerade nicht, welche Festplatten Sicherungen enthalten.',
     moveAnyway: 'Trotzdem verschieben',
   },

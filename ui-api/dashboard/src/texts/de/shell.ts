@@ -6,31 +6,8 @@ export const shell: Translation['shell'] = {
   navigation: 'Hauptmenü',
   manual: 'Handbuch',
   search: 'Suchen',
-  searchHint: 'Apps, Seiten und Aufgaben',
+  searchHint: 'Apps, Dateien, Seiten und Aufgaben',
   searchEmpty: 'Nichts hat diesen Namen.',
-  tasks: {
-    store: { label: 'App installieren', keywords: 'hinzufügen neu hochladen compose datei link' },
-    shares: { label: 'Ordner freigeben', keywords: 'teilen freigabe netzlaufwerk smb samba time machine verbinden' },
-    people: {
-      label: 'Person einladen',
-      keywords: 'hinzufügen benutzer familie mitglied passwort vergessen sperren entfernen',
-    },
-    backups: {
-      label: 'Sicherung erstellen',
-      keywords: 'sichern sicherungen backup wiederherstellen kopie usb festplatte schlüssel',
-    },
-    activity: { label: 'Sehen, wer was geändert hat', keywords: 'verlauf änderungen' },
-    account: {
-      label: 'Browser abmelden',
-      keywords: 'ausloggen logout konto sitzungen geräte passwort passkey notfallcode',
-    },
-    machines: {
-      label: 'Rechner hinzufügen',
-      keywords: 'zweiter computer server verbinden',
-    },
-    support: { label: 'Hilfe holen', keywords: 'support diagnosepaket' },
-    tokens: { label: 'Token erstellen', keywords: 'tokens skript befehlszeile kommandozeile' },
-  },
   close: 'Schließen',
   home: 'Startseite',
   store: 'Store',

@@ -165,7 +165,6 @@ export const update: Translation['update'] = {
     sections: { running: 'Jetzt', available: 'Verfügbar', unknown: 'Nicht geprüft', recent: 'Was passiert ist' },
   },
   home: {
-    available: (names) => `Du kannst ${names} aktualisieren`,
     overnight: (names) => `Hearth hat ${names} von selbst aktualisiert`,
     see: 'Mehr ansehen',
   },

@@ -11,6 +11,7 @@ export const places = {
     issues: 'See what needs you',
     requests: (count: number) => (count === 1 ? 'One request for an app' : `${count} requests for apps`),
     updates: 'See the updates',
+    noBackup: 'Your data has no backup',
   },
   addresses: { ofApps: 'Addresses of apps', certificateSteps: 'How to install it on each device' },
   findings: (count: number) =>

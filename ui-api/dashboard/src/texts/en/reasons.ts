@@ -47,20 +47,20 @@ export const reasons: Record<string, ReasonWords> = {
     advice: 'Print and confirm it on the page Disks, before the server restarts.',
   },
   MirrorDegraded: {
-    state: 'has lost a drive',
-    title: (name) => `The mirror ${name} has lost a drive`,
-    advice: 'Its files have no second copy. Plug the drive in again, or replace it on the page Disks.',
+    state: 'has lost a disk',
+    title: (name) => `The mirror ${name} has lost a disk`,
+    advice: 'Its files have no second copy. Plug the disk in again, or replace it on the page Disks.',
   },
   MirrorFailing: {
-    state: 'has a drive with errors',
-    title: (name) => `A drive of the mirror ${name} has errors`,
+    state: 'has a disk with errors',
+    title: (name) => `A disk of the mirror ${name} has errors`,
     advice:
-      'Some files may have only one copy. Make a backup and check the cables. Hearth repairs the mirror once a day; if this lasts, replace the drive.',
+      'Some files may have only one copy. Make a backup and check the cables. Hearth repairs the mirror once a day; if this lasts, replace the disk.',
   },
   MirrorDamaged: {
     state: 'has damaged files',
     title: (name) => `The mirror ${name} has damaged files`,
-    advice: 'Some files are damaged on both drives. Restore them from a backup, and check the drives.',
+    advice: 'Some files are damaged on both disks. Restore them from a backup, and check the disks.',
   },
   DnsRecordWrong: {
     state: 'does not lead to this server',
@@ -104,8 +104,8 @@ export const reasons: Record<string, ReasonWords> = {
   },
   EraseFailed: {
     state: 'could not be erased',
-    title: (name) => `Erasing the drive for ${name} has failed`,
-    advice: 'Hearth does not try again by itself. Look at the drive on the page Disks, and start again.',
+    title: (name) => `Erasing the disk for ${name} has failed`,
+    advice: 'Hearth does not try again by itself. Look at the disk on the page Disks, and start again.',
   },
   FolderMissing: {
     state: 'waits for a shared folder',
@@ -262,7 +262,7 @@ export const reasons: Record<string, ReasonWords> = {
   BackupDamaged: {
     state: 'has damaged backups',
     title: (name) => `Backups on ${name} are damaged`,
-    advice: 'Repair them under Backups, and check the drive. Until then, some files cannot be restored.',
+    advice: 'Repair them under Backups, and check the disk. Until then, some files cannot be restored.',
   },
   BackupsVanished: {
     state: 'has lost backups',
@@ -385,12 +385,12 @@ export const reasons: Record<string, ReasonWords> = {
   },
   NetworkUnconfirmed: {
     state: 'waits for your confirmation',
-    title: () => 'Confirm the new address of the machine',
+    title: () => 'Confirm the new address of the server',
     advice: 'Open the page Settings at the new address and keep it, or else the old address returns.',
   },
   NetworkReverted: {
     state: 'was undone',
-    title: () => 'The machine has its old address again',
+    title: () => 'The server has its old address again',
     advice:
       'The new address did not work or was not confirmed in time. Try again or dismiss this on the page Settings.',
   },

@@ -7,11 +7,11 @@ export const safety = {
   /** About the whole home, or one place for backups. */
   sentences: {
     Safe: 'Everything is backed up.',
-    UnknownHardware: 'Hearth cannot tell whether the backup is on another drive.',
+    UnknownHardware: 'Hearth cannot tell whether the backup is on another disk.',
     Overdue: 'A backup is overdue.',
     Changed: 'Unusually many files have changed or vanished.',
     Pending: 'Not everything has its first backup yet.',
-    SameHardware: 'Data and its backup are on the same drive.',
+    SameHardware: 'Data and its backup are on the same disk.',
     TestFailed: 'A backup could not be restored in a test.',
     Unusable: 'A place for backups does not work.',
     Missing: 'A backup is missing.',
@@ -21,11 +21,11 @@ export const safety = {
   /** About one app or folder. */
   ratings: {
     Safe: 'Backed up',
-    UnknownHardware: 'Backup perhaps on the same drive',
+    UnknownHardware: 'Backup perhaps on the same disk',
     Overdue: 'Backup overdue',
     Changed: 'Most files changed or vanished',
     Pending: 'Waiting for the first backup',
-    SameHardware: 'Backup on the same drive',
+    SameHardware: 'Backup on the same disk',
     TestFailed: 'Restore test failed',
     Unusable: 'Place for backups does not work',
     Missing: 'Backup missing',
@@ -37,29 +37,29 @@ export const safety = {
   pair: (label: string, value: string) => `${label}: ${value}`,
   listTitle: 'What would come back',
   dataOn: (drives: string) => `Data on: ${drives}`,
-  noDrive: 'Its drive is not found',
-  drive: 'Drive',
+  noDrive: 'Its disk is not found',
+  drive: 'Disk',
   unplugged: 'Not plugged in. Plug it in before the next backup.',
   size: 'Size',
   /** Labels by hardware class. Other hardware is shown with its own name. */
   hardware: {
-    Unknown: (name: string) => `Unknown drive (${name})`,
-    Virtual: (name: string) => `Virtual drive (${name})`,
+    Unknown: (name: string) => `Unknown disk (${name})`,
+    Virtual: (name: string) => `Virtual disk (${name})`,
   } as Record<string, (name: string) => string>,
   see: 'See what is backed up, and where.',
   /** By the name of the check that has found the issue. */
   checks: {
     'backup-drive': {
-      title: 'Data and its only backup are on the same drive',
-      advice: 'If that drive fails, both are lost. Move the data, or add a place for backups on another drive.',
+      title: 'Data and its only backup are on the same disk',
+      advice: 'If that disk fails, both are lost. Move the data, or add a place for backups on another disk.',
     },
     'backup-hardware': {
-      title: 'Hearth cannot tell whether the backup is on another drive',
+      title: 'Hearth cannot tell whether the backup is on another disk',
       advice: 'Check that yourself, or add a USB disk or another computer as a place for backups.',
     },
     'backup-missing': {
       title: 'A backup is missing',
-      advice: 'Connect the drive that holds the backups. If it is lost, add another place for backups.',
+      advice: 'Connect the disk that holds the backups. If it is lost, add another place for backups.',
     },
     'backup-overdue': {
       title: 'A backup is overdue',
@@ -69,11 +69,11 @@ export const safety = {
   disks: {
     choose: 'Choose a disk',
     withBackups: (disk: string) => `${disk} (holds backups)`,
-    holds: (places: string) => `Its drive holds your backups: ${places}`,
-    partHint: 'Its drive holds backups. They do not protect the files that end up on it.',
-    warning: 'The only backup of this data would be on the same drive',
+    holds: (places: string) => `This disk holds your backups: ${places}`,
+    partHint: 'This disk holds backups. They do not protect the files that end up on it.',
+    warning: 'The only backup of this data would be on the same disk',
     warningHint:
-      'If that drive fails, you lose the data and its backup together. Choose another disk, or first add a place for backups on another drive.',
+      'If that disk fails, you lose the data and its backup together. Choose another disk, or first add a place for backups on another disk.',
     unknown: 'Hearth does not know right now which disks hold backups.',
     moveAnyway: 'Move it anyway',
   },

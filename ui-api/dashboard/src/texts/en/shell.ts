@@ -4,26 +4,8 @@ export const shell = {
   navigation: 'Main',
   manual: 'Manual',
   search: 'Search',
-  searchHint: 'Apps, pages and things to do',
+  searchHint: 'Apps, files, pages and things to do',
   searchEmpty: 'Nothing has this name.',
-  /** Things to do, by the page where they are done, with other words that people search for. */
-  tasks: {
-    store: { label: 'Install an app', keywords: 'add new upload compose file link' },
-    shares: { label: 'Share a folder', keywords: 'folders network drive smb samba time machine connect' },
-    people: { label: 'Invite a person', keywords: 'add user family member forgot password disable remove' },
-    backups: { label: 'Make a backup', keywords: 'back up backups restore safety copy usb disk key' },
-    activity: { label: 'See who changed what', keywords: 'history changes' },
-    account: {
-      label: 'Sign out a browser',
-      keywords: 'log out logout account sessions devices password passkey recovery',
-    },
-    machines: {
-      label: 'Add a machine',
-      keywords: 'machines second computer join node',
-    },
-    support: { label: 'Get help', keywords: 'support bundle' },
-    tokens: { label: 'Create a token', keywords: 'tokens script command line' },
-  },
   close: 'Close',
   home: 'Home',
   store: 'Store',

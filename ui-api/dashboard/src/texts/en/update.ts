@@ -165,7 +165,6 @@ export const update = {
     sections: { running: 'Now', available: 'Available', unknown: 'Not checked', recent: 'What happened' },
   },
   home: {
-    available: (names: string) => `${names} can be updated`,
     overnight: (names: string) => `Hearth updated ${names} by itself`,
     see: 'See more',
   },

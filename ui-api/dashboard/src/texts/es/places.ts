@@ -12,6 +12,7 @@ export const places: Translation['places'] = {
     issues: 'Ver qué te necesita',
     requests: (count) => (count === 1 ? 'Una solicitud de app' : `${count} solicitudes de apps`),
     updates: 'Ver las actualizaciones',
+    noBackup: 'Tus datos no tienen copia de seguridad',
   },
   addresses: { ofApps: 'Direcciones de las apps', certificateSteps: 'Cómo instalarlo en cada dispositivo' },
   findings: (count) =>

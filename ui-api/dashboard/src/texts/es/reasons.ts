@@ -46,21 +46,21 @@ export const reasons: Translation['reasons'] = {
     advice: 'Imprímela y confírmala en la página Discos antes de que se reinicie el servidor.',
   },
   MirrorDegraded: {
-    state: 'perdió una unidad',
-    title: (name) => `El espejo ${name} perdió una unidad`,
-    advice: 'Sus archivos no tienen segunda copia. Vuelve a conectar la unidad o reemplázala en la página Discos.',
+    state: 'perdió un disco',
+    title: (name) => `El espejo ${name} perdió un disco`,
+    advice: 'Sus archivos no tienen segunda copia. Vuelve a conectar el disco o reemplázalo en la página Discos.',
   },
   MirrorFailing: {
-    state: 'tiene una unidad con errores',
-    title: (name) => `Una unidad del espejo ${name} tiene errores`,
+    state: 'tiene un disco con errores',
+    title: (name) => `Un disco del espejo ${name} tiene errores`,
     advice:
-      'Puede que de algunos archivos solo haya una copia. Haz una copia de seguridad y revisa los cables. Hearth repara el espejo una vez al día; si sigue así, reemplaza la unidad.',
+      'Puede que de algunos archivos solo haya una copia. Haz una copia de seguridad y revisa los cables. Hearth repara el espejo una vez al día; si sigue así, reemplaza el disco.',
   },
   MirrorDamaged: {
     state: 'tiene archivos dañados',
     title: (name) => `El espejo ${name} tiene archivos dañados`,
     advice:
-      'Algunos archivos están dañados en las dos unidades. Restáuralos de una copia de seguridad y revisa las unidades.',
+      'Algunos archivos están dañados en los dos discos. Restáuralos de una copia de seguridad y revisa los discos.',
   },
   DnsRecordWrong: {
     state: 'no lleva a este servidor',
@@ -105,8 +105,8 @@ export const reasons: Translation['reasons'] = {
   },
   EraseFailed: {
     state: 'no se pudo borrar',
-    title: (name) => `No se pudo borrar la unidad para ${name}`,
-    advice: 'Hearth no lo reintenta por su cuenta. Revisa la unidad en la página Discos y empieza de nuevo.',
+    title: (name) => `No se pudo borrar el disco para ${name}`,
+    advice: 'Hearth no lo reintenta por su cuenta. Revisa el disco en la página Discos y empieza de nuevo.',
   },
   FolderMissing: {
     state: 'espera una carpeta compartida',
@@ -269,7 +269,7 @@ export const reasons: Translation['reasons'] = {
     state: 'tiene copias dañadas',
     title: (name) => `Hay copias dañadas en ${name}`,
     advice:
-      'Repáralas en Copias de seguridad y revisa la unidad. Hasta entonces, algunos archivos no se pueden restaurar.',
+      'Repáralas en Copias de seguridad y revisa el disco. Hasta entonces, algunos archivos no se pueden restaurar.',
   },
   BackupsVanished: {
     state: 'ha perdido copias',
@@ -396,12 +396,12 @@ export const reasons: Translation['reasons'] = {
   },
   NetworkUnconfirmed: {
     state: 'espera tu confirmación',
-    title: () => 'Confirma la nueva dirección de la máquina',
+    title: () => 'Confirma la nueva dirección del servidor',
     advice: 'Abre los ajustes en la nueva dirección y consérvala; si no, vuelve la anterior.',
   },
   NetworkReverted: {
     state: 'se ha deshecho',
-    title: () => 'La máquina vuelve a tener su dirección anterior',
+    title: () => 'El servidor vuelve a tener su dirección anterior',
     advice:
       'La nueva dirección no funcionó o no se confirmó a tiempo. Reinténtalo o descarta este aviso en los ajustes.',
   },

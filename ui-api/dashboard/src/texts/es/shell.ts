@@ -6,31 +6,8 @@ export const shell: Translation['shell'] = {
   navigation: 'Principal',
   manual: 'Manual',
   search: 'Buscar',
-  searchHint: 'Apps, páginas y acciones',
+  searchHint: 'Apps, archivos, páginas y acciones',
   searchEmpty: 'No hay nada con este nombre.',
-  tasks: {
-    store: { label: 'Instalar una app', keywords: 'añadir agregar nueva aplicación subir compose archivo enlace' },
-    shares: { label: 'Compartir una carpeta', keywords: 'carpetas red unidad smb samba time machine conectar' },
-    people: {
-      label: 'Invitar a una persona',
-      keywords: 'añadir agregar usuario familia miembro olvidé contraseña desactivar quitar',
-    },
-    backups: {
-      label: 'Hacer una copia de seguridad',
-      keywords: 'copias respaldo respaldar backup restaurar recuperar usb disco clave',
-    },
-    activity: { label: 'Ver quién cambió qué', keywords: 'historial cambios' },
-    account: {
-      label: 'Cerrar sesión en un navegador',
-      keywords: 'salir cuenta sesiones dispositivos contraseña llave de acceso passkey recuperación',
-    },
-    machines: {
-      label: 'Añadir una máquina',
-      keywords: 'máquinas segundo equipo ordenador servidor',
-    },
-    support: { label: 'Pedir ayuda', keywords: 'paquete de soporte asistencia' },
-    tokens: { label: 'Crear un token', keywords: 'tokens script línea de comandos' },
-  },
   close: 'Cerrar',
   home: 'Inicio',
   store: 'Tienda',

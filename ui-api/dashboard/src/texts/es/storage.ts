@@ -1,19 +1,19 @@
 import type { Translation } from '../translation';
 
-/** A drive, the thing that is plugged in, is "unidad"; a disk, which Hearth keeps folders on, is "disco". */
+/** The page for disks. */
 export const storage: Translation['storage'] = {
   title: 'Discos',
   none: 'Todo está en el disco propio del servidor.',
   some: (count) => (count === 1 ? 'Tu servidor tiene un disco más.' : `Tu servidor tiene ${count} discos más.`),
-  lead: 'Conecta una unidad para tener más espacio o para usar las películas y fotos que contiene.',
-  seeDisk: 'Mira el disco y sus unidades.',
+  lead: 'Conecta un disco para tener más espacio o para usar las películas y fotos que contiene.',
+  seeDisk: 'Mira el disco y su estado.',
   manual: 'Cómo funcionan los discos',
   failed: 'No funcionó',
   ownDisk: 'El disco propio del servidor',
   name: 'Nombre del disco',
   nameHint: 'Por ejemplo, Datos o Disco de fotos.',
   disk: {
-    layouts: { Single: 'Una unidad', Mirrored: 'En espejo en dos unidades', Combined: 'Combinado' },
+    layouts: { Single: 'Un disco', Mirrored: 'En espejo en dos discos', Combined: 'Combinado' },
     parts: (names) => `Combinación de ${names}`,
     encrypted: 'cifrado',
     unlocksItself: 'cifrado, se desbloquea solo',
@@ -22,7 +22,7 @@ export const storage: Translation['storage'] = {
     ejected: 'Expulsado. Puedes desconectarlo.',
     ejectedCombined: 'Expulsado. Expulsa cada una de sus partes antes de desconectarla.',
     upkeep: {
-      Replace: 'Copiando todo a la unidad nueva',
+      Replace: 'Copiando todo al disco nuevo',
       Convert: 'Haciendo una segunda copia de los archivos más recientes',
       Scrub: 'Comprobando las dos copias de todos los archivos',
     },
@@ -34,12 +34,12 @@ export const storage: Translation['storage'] = {
     removeTitle: (name) => `¿Quitar el disco ${name}?`,
     removeLead:
       'Sus archivos se quedan en él. Sus carpetas, y las apps que las usan, esperan hasta que lo añadas de nuevo con este nombre.',
-    replace: 'Reemplazar la unidad que falta',
+    replace: 'Reemplazar el disco que falta',
     saveKey: 'Guardar la clave de recuperación',
   },
   drives: {
-    title: 'Unidades',
-    unnamed: 'Unidad',
+    title: 'Discos conectados',
+    unnamed: 'Disco',
     serial: (serial) => `número de serie ${serial}`,
     backups: 'Destino de tus copias de seguridad.',
     system: 'contiene el sistema',
@@ -52,20 +52,20 @@ export const storage: Translation['storage'] = {
     ofDisk: (name) => `el disco ${name}`,
     mounted: (path) => `montada en ${path}`,
     add: 'Usar con sus archivos',
-    addTitle: 'Usar una unidad con sus archivos',
+    addTitle: 'Usar un disco con sus archivos',
     addLead: 'No se cambia nada en ella. Después eliges cuáles de sus directorios pasan a ser carpetas.',
     addButton: 'Añadir el disco',
     erase: 'Borrar y usar',
   },
   erase: {
-    title: 'Borrar una unidad',
+    title: 'Borrar un disco',
     lead: 'Se perderá todo lo que contiene, y no se puede deshacer.',
-    drive: 'Unidad nueva',
-    noDrive: 'Conecta una unidad al menos tan grande como la que falta. Aparecerá aquí en unos segundos.',
+    drive: 'Disco nuevo',
+    noDrive: 'Conecta un disco al menos tan grande como el que falta. Aparecerá aquí en unos segundos.',
     mirror: 'En espejo con',
-    noMirror: 'Sin segunda unidad',
+    noMirror: 'Sin segundo disco',
     mirrorHint:
-      'Un espejo guarda cada archivo en las dos unidades, así que resiste la pérdida de una. No es una copia de seguridad.',
+      'Un espejo guarda cada archivo en los dos discos, así que resiste la pérdida de uno. No es una copia de seguridad.',
     encrypt: 'Cifrarla',
     encryptHint: 'Si el servidor no tiene TPM, escribirás una frase secreta después de cada reinicio.',
     serialEnd: (device) => `Últimos cuatro caracteres del número de serie de ${device}`,

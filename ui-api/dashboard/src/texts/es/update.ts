@@ -165,7 +165,6 @@ export const update: Translation['update'] = {
     sections: { running: 'Ahora', available: 'Disponibles', unknown: 'Sin comprobar', recent: 'Qué pasó' },
   },
   home: {
-    available: (names) => `Puedes actualizar ${names}`,
     overnight: (names) => `Hearth actualizó ${names} por su cuenta`,
     see: 'Ver más',
   },

@@ -15,6 +15,7 @@ export const places: Translation['places'] = {
     issues: 'Voir ce qui vous attend',
     requests: (count) => (count === 1 ? 'Une demande d’appli' : `${count} demandes d’applis`),
     updates: 'Voir les mises à jour',
+    noBackup: 'Vos données n’ont pas de sauvegarde',
   },
   addresses: { ofApps: 'Adresses des applis', certificateSteps: 'Comment l’installer sur chaque appareil' },
   findings: (count) =>

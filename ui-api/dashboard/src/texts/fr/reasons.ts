@@ -404,12 +404,12 @@ export const reasons: Translation['reasons'] = {
   },
   NetworkUnconfirmed: {
     state: 'attend votre confirmation',
-    title: () => 'Confirmez la nouvelle adresse de la machine',
+    title: () => 'Confirmez la nouvelle adresse du serveur',
     advice: 'Ouvrez les réglages à la nouvelle adresse et gardez-la, sinon l’ancienne revient.',
   },
   NetworkReverted: {
     state: 'a été annulée',
-    title: () => 'La machine a retrouvé son ancienne adresse',
+    title: () => 'Le serveur a retrouvé son ancienne adresse',
     advice:
       'La nouvelle adresse n’a pas fonctionné ou n’a pas été confirmée à temps. Réessayez ou masquez cet avis dans les réglages.',
   },

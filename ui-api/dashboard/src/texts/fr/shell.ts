@@ -7,34 +7,8 @@ export const shell: Translation['shell'] = {
   navigation: 'Menu principal',
   manual: 'Manuel',
   search: 'Rechercher',
-  searchHint: 'Applis, pages et actions',
+  searchHint: 'Applis, fichiers, pages et actions',
   searchEmpty: 'Rien ne porte ce nom.',
-  tasks: {
-    store: { label: 'Installer une appli', keywords: 'ajouter nouvelle application envoyer fichier compose lien' },
-    shares: {
-      label: 'Partager un dossier',
-      keywords: 'dossiers lecteur réseau reseau smb samba time machine connecter',
-    },
-    people: {
-      label: 'Inviter une personne',
-      keywords: 'ajouter utilisateur famille membre mot de passe oublié désactiver retirer supprimer',
-    },
-    backups: {
-      label: 'Faire une sauvegarde',
-      keywords: 'sauvegarder sauvegardes restaurer copie de secours disque usb clé cle backup',
-    },
-    activity: { label: 'Voir qui a modifié quoi', keywords: 'historique modifications changements' },
-    account: {
-      label: 'Déconnecter un navigateur',
-      keywords: 'déconnexion deconnexion compte sessions appareils mot de passe clé d’accès récupération',
-    },
-    machines: {
-      label: 'Ajouter une machine',
-      keywords: 'machines deuxième ordinateur serveur',
-    },
-    support: { label: 'Obtenir de l’aide', keywords: 'rapport assistance support' },
-    tokens: { label: 'Créer un jeton', keywords: 'jetons token script ligne de commande' },
-  },
   close: 'Fermer',
   home: 'Accueil',
   store: 'Boutique',

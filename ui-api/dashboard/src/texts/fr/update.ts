@@ -165,7 +165,6 @@ export const update: Translation['update'] = {
     sections: { running: 'En cours', available: 'Disponibles', unknown: 'Non vérifiées', recent: 'Ce qui s’est passé' },
   },
   home: {
-    available: (names) => `Vous pouvez mettre à jour ${names}`,
     overnight: (names) => `Hearth a mis à jour ${names} automatiquement`,
     see: 'En voir plus',
   },

@@ -112,7 +112,7 @@ pub(super) async fn copy(
     share: OpenShare,
     body: Bytes,
 ) -> Changed {
-    transfer(&authorizer, share, parse(&body)?, false).await
+    Box::pin(transfer(&authorizer, share, parse(&body)?, false)).await
 }
 
 /// `POST /hearth/v1/files/SHARE/move`. It goes on if the client leaves, so that no original stays beside its copy.
@@ -123,7 +123,7 @@ pub(super) async fn move_file(
 ) -> Changed {
     share.check_writable()?;
     let request = parse(&body)?;
-    let moved = tokio::spawn(async move { transfer(&authorizer, share, request, true).await });
+    let moved = tokio::spawn(async move { Box::pin(transfer(&authorizer, share, request, true)).await });
     moved.await.map_err(|error| ApiError::internal(error.to_string()))?
 }
 

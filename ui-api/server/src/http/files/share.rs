@@ -193,6 +193,10 @@ impl OpenShare {
         })
     }
 
+    pub(super) fn is_for_visitor(&self) -> bool {
+        self.visit.is_some()
+    }
+
     /// Leaves only what the link offers.
     pub(super) fn narrow(self, visit: Visit) -> Self {
         Self { visit: Some(visit), has_trash: false, ..self }

@@ -15,7 +15,7 @@ use hearth_api::files::FilePreview;
 use hearth_backends::BackendError;
 use hearth_backends::files::{FileInfo, FileRef, PictureRequest, Rendition};
 use hearth_wire::ApiError;
-use tokio::sync::Semaphore;
+use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use super::cache::Cache;
 use super::content::{self, FileQuery};
@@ -43,8 +43,30 @@ pub(super) struct Thumbnails {
     /// It also has the failures.
     thumbnails: Cache,
     previews: Cache,
-    decoders: Arc<Semaphore>,
-    programs: Arc<Semaphore>,
+    decoders: Turns,
+    programs: Turns,
+}
+
+/// Limits how many pictures are made at once.
+#[derive(Clone)]
+struct Turns {
+    all: Arc<Semaphore>,
+    /// The visitors of links wait here first, so that the household never waits behind their queue.
+    of_visitors: Arc<Semaphore>,
+}
+
+impl Turns {
+    fn new(count: usize) -> Self {
+        Self {
+            all: Arc::new(Semaphore::new(count)),
+            of_visitors: Arc::new(Semaphore::new(count.div_ceil(2))),
+        }
+    }
+
+    async fn take(self, is_visitor: bool) -> [Option<OwnedSemaphorePermit>; 2] {
+        let first = if is_visitor { self.of_visitors.acquire_owned().await.ok() } else { None };
+        [first, self.all.acquire_owned().await.ok()]
+    }
 }
 
 impl Thumbnails {
@@ -53,8 +75,8 @@ impl Thumbnails {
         Self {
             thumbnails: Cache::new(data_dir.join("thumbnails"), THUMBNAIL_SLOTS),
             previews: Cache::new(data_dir.join("thumbnails/previews"), PREVIEW_SLOTS),
-            decoders: Arc::new(Semaphore::new(processors.min(MAX_DECODERS))),
-            programs: Arc::new(Semaphore::new(MAX_PROGRAMS)),
+            decoders: Turns::new(processors.min(MAX_DECODERS)),
+            programs: Turns::new(MAX_PROGRAMS),
         }
     }
 
@@ -70,7 +92,7 @@ impl Thumbnails {
             find_decoder(&file).ok_or_else(|| unreadable("it is too large, or has another format"))?;
         let caching =
             if query.version == file.version { "private, max-age=604800" } else { "private, no-cache" };
-        let picture = self.ensure(share, at, file, decoder).await?.map_err(unreadable)?;
+        let picture = Box::pin(self.ensure(share, at, file, decoder)).await?.map_err(unreadable)?;
         let headers = content::headers("picture.jpg", Some((FilePreview::Picture, "image/jpeg")));
         Ok((headers, [(CACHE_CONTROL, caching)], picture).into_response())
     }
@@ -93,7 +115,7 @@ impl Thumbnails {
         if let Some(picture) = entry.find().await {
             return Ok(picture);
         }
-        let turn = turns.acquire_owned().await;
+        let turn = turns.take(share.is_for_visitor()).await;
         // Another request may have made it meanwhile.
         if let Some(picture) = entry.find().await {
             return Ok(picture);
@@ -185,4 +207,17 @@ pub(super) async fn list_missing_programs(share: &OpenShare, files: &[FileInfo])
     let mut missing = share.backends.files.missing_programs().await.unwrap_or_default();
     missing.retain(|package| files.iter().any(|file| formats::needs_package(file, package)));
     missing
+}
+
+#[cfg(test)]
+mod tests {
+    use futures::FutureExt as _;
+
+    #[test]
+    fn visitors_leave_a_turn_to_the_household() {
+        let turns = super::Turns::new(2);
+        let _running = turns.clone().take(true).now_or_never().unwrap();
+        assert!(turns.clone().take(true).now_or_never().is_none());
+        assert!(turns.take(false).now_or_never().is_some());
+    }
 }

@@ -1,7 +1,10 @@
 /** The plan of an update, to the newest version or to a new compose file, and the button that starts it. */
+
 import { useState } from 'react';
 import type { PlanRequest } from '../../../api/plan';
 import type { App } from '../../../api/resources';
+import { mayNeedApproval } from '../../../components/approval-words';
+import { continueWithApproval } from '../../../components/continued-sheet';
 import { PreviewList } from '../../../components/preview-list';
 import { useAction } from '../../../components/use-action';
 import { fieldName } from '../../../lib/field-name';
@@ -46,7 +49,15 @@ export function UpdateSheet({ app, onClose }: UpdateSheetProps) {
 
 function Plan({ app, file, onClose }: UpdateSheetProps & { file?: PlanRequest }) {
   const { proposal, error, refetch, isStale, decisions, decide } = usePlan(app, file);
-  const action = useAction(async () => proposal?.apply?.(), onClose);
+  const action = useAction(async () => {
+    await proposal?.apply?.();
+    if (!proposal?.plan?.grants.some(({ isGranted, permissions }) => isGranted && mayNeedApproval(permissions))) return;
+    const { namespace, name } = app.metadata;
+    continueWithApproval({
+      title: texts.title(appName(app)),
+      object: { kind: 'App', plural: 'apps', namespace, name },
+    });
+  }, onClose);
   const planAgain = () => void refetch().then(action.reset);
   if (error) return <Failure title={texts.cannot} error={error} onRetry={planAgain} />;
   if (!proposal) return <Loading lines={4} />;

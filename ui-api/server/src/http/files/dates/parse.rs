@@ -1,6 +1,6 @@
 //! Finds the time at which a photo or a film was taken, in seconds since 1970.
 
-use std::io::{BufReader, Read, Seek};
+use std::io::{BufRead as _, BufReader, Cursor, Read, Seek, SeekFrom};
 
 use exif::{In, Tag, Value};
 use k8s_openapi::jiff::tz::{Offset, TimeZone};
@@ -8,11 +8,17 @@ use k8s_openapi::jiff::{Timestamp, civil};
 
 /// QuickTime and MP4 count from 1904.
 const SECONDS_BEFORE_1970: i64 = 2_082_844_800;
+/// Of a photo's Exif data, and of the index of a HEIF file.
+const MAX_PART_BYTES: u64 = 128 << 10;
+/// A camera writes three. The parser keeps every entry of each directory, and directories can overlap, so with thousands
+/// a small file would take gigabytes.
+const MAX_DIRECTORIES: usize = 32;
 
 /// `zone` is for a photo that records none.
 pub(super) fn date_of_photo(file: &mut BufReader<impl Read + Seek>, zone: &TimeZone) -> Option<i64> {
+    let data = find_exif(file).filter(|data| count_directories(data) <= MAX_DIRECTORIES)?;
     // Many cameras and editors write some field wrongly.
-    let read = exif::Reader::new().continue_on_error(true).read_from_container(file);
+    let read = exif::Reader::new().continue_on_error(true).read_raw(data);
     let fields = read.or_else(|error| error.distill_partial_result(drop)).ok()?;
     let text = |tag| match &fields.get_field(tag, In::PRIMARY)?.value {
         Value::Ascii(lines) => lines.first(),
@@ -30,6 +36,78 @@ pub(super) fn date_of_photo(file: &mut BufReader<impl Read + Seek>, zone: &TimeZ
     Some(zone.to_timestamp(time).ok()?.as_second())
 }
 
+fn find_exif(file: &mut BufReader<impl Read + Seek>) -> Option<Vec<u8>> {
+    let start = *file.fill_buf().ok()?.first_chunk::<2>()?;
+    match &start {
+        [0xff, 0xd8] => exif::get_exif_attr_from_jpeg(file).ok(),
+        b"II" | b"MM" => read_part(file, MAX_PART_BYTES),
+        _ => find_exif_of_heif(file),
+    }
+}
+
+/// Counts whatever looks like an entry that points to a directory: one of three tags, and a type of number.
+fn count_directories(exif: &[u8]) -> usize {
+    let number = if exif.starts_with(b"II") { u16::from_le_bytes } else { u16::from_be_bytes };
+    let is_pointer = |it: &&[u8]| {
+        matches!((number([it[0], it[1]]), number([it[2], it[3]])), (0x8769 | 0x8825 | 0xa005, 1..=13))
+    };
+    exif.windows(4).filter(is_pointer).count()
+}
+
+fn find_exif_of_heif(file: &mut BufReader<impl Read + Seek>) -> Option<Vec<u8>> {
+    let bytes = enter_box(file, *b"meta")?;
+    let meta = read_part(file, bytes)?;
+    let boxes = meta.get(4..)?;
+    let open = |kind: [u8; 4]| {
+        let mut content = BufReader::new(Cursor::new(boxes));
+        enter_box(&mut content, kind).map(|_| content)
+    };
+    let id = find_exif_item(&mut open(*b"iinf")?)?;
+    let (offset, bytes) = locate_item(&mut open(*b"iloc")?, id)?;
+    file.seek(SeekFrom::Start(offset)).ok()?;
+    let item = read_part(file, bytes)?;
+    let (header_bytes, rest) = item.split_first_chunk::<4>()?;
+    rest.get(usize::try_from(u32::from_be_bytes(*header_bytes)).ok()?..).map(<[u8]>::to_vec)
+}
+
+/// Returns its number, from the content of the box `iinf`.
+fn find_exif_item(list: &mut BufReader<impl Read + Seek>) -> Option<u64> {
+    let [version, ..] = read_array::<4>(list)?;
+    for _ in 0..read_number(list, if version == 0 { 2 } else { 4 })? {
+        let bytes = enter_box(list, *b"infe")?;
+        match read_part(list, bytes)?[..] {
+            [2, _, _, _, high, low, _, _, b'E', b'x', b'i', b'f', ..]
+            | [3, _, _, _, 0, 0, high, low, _, _, b'E', b'x', b'i', b'f', ..] => {
+                return Some(u64::from(u16::from_be_bytes([high, low])));
+            }
+            _ => {}
+        }
+    }
+    None
+}
+
+/// Returns the offset and the length of an item's first piece, from the content of the box `iloc`.
+fn locate_item(list: &mut impl Read, wanted: u64) -> Option<(u64, u64)> {
+    let [version, _, _, _, sizes, more_sizes] = read_array::<6>(list)?;
+    let id_bytes = if version < 2 { 2 } else { 4 };
+    let (source_bytes, index_bytes) = if version == 0 { (2, 0) } else { (4, more_sizes % 16) };
+    // Otherwise a few bytes could list billions of pieces.
+    let length_bytes = Some(sizes % 16).filter(|bytes| *bytes > 0)?;
+    for _ in 0..read_number(list, id_bytes)? {
+        let id = read_number(list, id_bytes)?;
+        read_number(list, source_bytes)?;
+        let base = read_number(list, more_sizes / 16)?;
+        for _ in 0..read_number(list, 2)? {
+            read_number(list, index_bytes)?;
+            let (offset, length) = (read_number(list, sizes / 16)?, read_number(list, length_bytes)?);
+            if id == wanted {
+                return Some((base.checked_add(offset)?, length));
+            }
+        }
+    }
+    None
+}
+
 /// The creation time in the movie header, `moov/mvhd`.
 pub(super) fn date_of_film(file: &mut BufReader<impl Read + Seek>) -> Option<i64> {
     enter_box(file, *b"moov")?;
@@ -44,8 +122,8 @@ pub(super) fn date_of_film(file: &mut BufReader<impl Read + Seek>) -> Option<i64
     Timestamp::from_second(seconds).ok().map(Timestamp::as_second)
 }
 
-/// Skips boxes up to the content of the next one of this type.
-fn enter_box(file: &mut BufReader<impl Read + Seek>, wanted: [u8; 4]) -> Option<()> {
+/// Skips boxes up to the content of the next one of this type, and returns its length.
+fn enter_box(file: &mut BufReader<impl Read + Seek>, wanted: [u8; 4]) -> Option<u64> {
     loop {
         let (size, kind) = (u32::from_be_bytes(read_array(file)?), read_array::<4>(file)?);
         let content_bytes = match size {
@@ -53,10 +131,22 @@ fn enter_box(file: &mut BufReader<impl Read + Seek>, wanted: [u8; 4]) -> Option<
             _ => u64::from(size).checked_sub(8),
         };
         if kind == wanted {
-            return Some(());
+            return Some(content_bytes.unwrap_or(u64::MAX));
         }
         file.seek_relative(i64::try_from(content_bytes?).ok()?).ok()?;
     }
+}
+
+fn read_part(file: &mut impl Read, bytes: u64) -> Option<Vec<u8>> {
+    let mut part = Vec::new();
+    file.take(bytes.min(MAX_PART_BYTES)).read_to_end(&mut part).ok()?;
+    Some(part)
+}
+
+fn read_number(file: &mut impl Read, bytes: u8) -> Option<u64> {
+    let mut number = [0; 8];
+    file.read_exact(&mut number[8_usize.checked_sub(usize::from(bytes))?..]).ok()?;
+    Some(u64::from_be_bytes(number))
 }
 
 fn read_array<const N: usize>(file: &mut impl Read) -> Option<[u8; N]> {
@@ -93,6 +183,24 @@ mod tests {
         assert_eq!(date_of_photo("2024:07:01 07:00:00", "-05:00"), Some(NOON));
         assert_eq!(date_of_photo("2024:07:01 14:00:00", "   :  "), Some(NOON));
         assert_eq!(date_of_photo("0000:00:00 00:00:00", ""), None);
+    }
+
+    #[test]
+    fn heic_has_a_date_unless_exif_has_too_many_directories() {
+        let date = |count: usize| {
+            let pointer = b"\x87\x69\0\x04\0\0\0\x01\0\0\0\x1a";
+            let parts: [&[u8]; 7] = [
+                b"\0\0\0\x4cmeta\0\0\0\0\0\0\0\x22iinf\0\0\0\0\0\x01\0\0\0\x14infe\x02\0\0\0\0\x07\0\0Exif",
+                b"\0\0\0\x1eiloc\0\0\0\0\x44\0\0\x01\0\x07\0\0\0\x01\0\0\0\x4c\0\0\x10\0",
+                b"\0\0\0\x06Exif\0\0MM\0*\0\0\0\x08\0\x01",
+                pointer,
+                b"\0\0\0\0\0\x01\x90\x03\0\x02\0\0\0\x14\0\0\0\x2c\0\0\0\0",
+                b"2024:07:01 12:00:00\0",
+                &pointer.repeat(count),
+            ];
+            super::date_of_photo(&mut BufReader::new(Cursor::new(parts.concat())), &TimeZone::UTC)
+        };
+        assert_eq!((date(2), date(super::MAX_DIRECTORIES)), (Some(NOON), None));
     }
 
     #[test]

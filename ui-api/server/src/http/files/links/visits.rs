@@ -42,6 +42,8 @@ const VISIT_SECONDS: i64 = 24 * 3600;
 /// Visits cause at most one write in this time.
 const VISIT_PRECISION: SignedDuration = SignedDuration::from_mins(10);
 const MAX_REQUEST_BYTES: usize = 2048;
+/// An answer of this size fits into the connection, even if the visitor does not read it.
+const SMALL_ANSWER_BYTES: u64 = 64 << 10;
 const BODY_TIMEOUT: Duration = Duration::from_secs(10);
 /// Files has further ones, such as the recycle bin and orders that read every file.
 const PARAMETERS: [&str; 7] = ["path", "offset", "version", "download", "name", "bytes", "modified"];
@@ -264,7 +266,11 @@ pub(super) async fn admit(
 ) -> Result<Response, ApiError> {
     let visit = identify(&links, &request)?;
     let (uid, is_upload) = (visit.link.uid().to_owned(), visit.spec.access == LinkAccess::Upload);
-    let _slot = links.limits.begin_request(&uid).map_err(|wait| rate_limited("this link is busy", wait))?;
+    let slot = links.limits.begin_request(&uid).map_err(|wait| rate_limited("this link is busy", wait))?;
+    let open_stream =
+        || links.limits.open_stream(&uid).map_err(|wait| rate_limited("this link is busy", wait));
+    // A zip file lists all its entries in memory before it answers.
+    let mut stream = if request.uri().path().ends_with("/archive") { Some(open_stream()?) } else { None };
     request.extensions_mut().insert(visit);
     let mut answer = next.run(request).await;
     let status = answer.status();
@@ -275,14 +281,15 @@ pub(super) async fn admit(
         return Err(conceal(status));
     }
     answer.headers_mut().insert(CONTENT_SECURITY_POLICY, HeaderValue::from_static(FILE_POLICY));
-    if answer.body().size_hint().exact().is_some() {
-        return Ok(answer);
+    match answer.body().size_hint().exact() {
+        Some(0..=SMALL_ANSWER_BYTES) => return Ok(answer),
+        None if stream.is_none() => stream = Some(open_stream()?),
+        _ => {}
     }
-    let stream = links.limits.open_stream(&uid).map_err(|wait| rate_limited("this link is busy", wait))?;
     Ok(answer.map(|body| {
         Body::from_stream(body.into_data_stream().inspect(move |_| {
             // Moved into the body, so that the download counts until it ends.
-            let _slot = &stream;
+            let _slots = (&slot, &stream);
         }))
     }))
 }
