@@ -60,5 +60,23 @@ test('a relative uploads and downloads through links', async ({ browser, ownHome
   await expect(row).toBeHidden();
   await phone.reload();
   await expect(heading(phone)).toHaveText('Dieser Link wurde widerrufen');
+
+  // Several files are sent as copies in a new folder, and never in one that exists.
+  await page.goto('/files/ben');
+  const [picker] = await Promise.all([page.waitForEvent('filechooser'), button(page, 'Upload files').click()]);
+  await picker.setFiles(['a.png', 'b.png', 'c.png'].map((name) => ({ name, mimeType: 'image/png', buffer: PICTURE })));
+  await expect(page.getByText('Uploaded 3 of 3.')).toBeVisible();
+  for (const name of ['a.png', 'b.png']) await page.getByRole('checkbox', { name }).check();
+  await button(page, 'Send a link').click();
+  const sheet = page.getByRole('dialog');
+  await sheet.getByRole('textbox', { name: 'Name' }).fill('Trip');
+  await button(page, 'Copy and continue').click();
+  await expect(sheet.getByRole('textbox', { name: 'Name' })).toHaveAttribute('aria-invalid', 'true');
+  await sheet.getByRole('textbox', { name: 'Name' }).fill('For Oma');
+  await button(page, 'Copy and continue').click();
+  await button(page, 'Create the link').click();
+  await phone.goto((await sheet.locator('code').textContent()) ?? '');
+  await expect(phone.getByRole('button', { name: 'a.png' })).toBeVisible();
+  await expect(phone.getByRole('button', { name: /\.png/ })).toHaveCount(2);
   await phone.context().close();
 });

@@ -72,7 +72,7 @@ export function actionsFor({ folder, place, tasks }: Workplace, entries: FileEnt
   }
   return [
     download,
-    ...ifOne(asking('link', texts.sendLink, Link, tasks.unavailable)),
+    asking('link', texts.sendLink, Link, tasks.unavailable),
     ...ifOne(asking('rename', texts.rename, Pencil)),
     asking('move', texts.move, FolderInput),
     asking('copy', texts.copy, Copy, tasks.unavailable),

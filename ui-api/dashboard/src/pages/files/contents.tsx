@@ -72,7 +72,7 @@ export function Contents({ folder, place, title }: { folder: OpenFolder; place: 
             className="input"
             type="search"
             aria-label={texts.search}
-            placeholder={texts.search}
+            placeholder={texts.searchShort}
             value={typed}
             onChange={({ target }) => setTyped(target.value)}
           />

@@ -6,14 +6,17 @@ import { Button } from '../../ui/button';
 import { Select } from '../../ui/field';
 import { Sheet } from '../../ui/sheet';
 import { Loading } from '../../ui/states';
+import { NameSheet } from './name-sheet';
 import { FileFailure } from './problems';
 import { useFolders } from './use-folders';
+import type { Tasks } from './use-tasks';
 
 const texts = t.files;
 
 interface FolderPickerProps {
   verb: 'move' | 'copy';
   start: FilePlace;
+  tasks: Tasks;
   paths: string[];
   what: string;
   onChoose: (goal: FilePlace) => void;
@@ -21,13 +24,15 @@ interface FolderPickerProps {
 }
 
 /** Asks where entries are moved or copied to, in any folder that the person may change. */
-export function FolderPicker({ verb, start, paths, what, onChoose, onClose }: FolderPickerProps) {
+export function FolderPicker({ verb, start, tasks, paths, what, onChoose, onClose }: FolderPickerProps) {
   const writable = useFolders().folders?.filter(({ right }) => right === 'write') ?? [];
   const [chosen, choose] = useState(start);
+  const [isNaming, setNaming] = useState(false);
   const heading = useRef<HTMLHeadingElement>(null);
   const top = writable.find(({ name }) => name === chosen.share) ?? writable[0];
   const goal = !top || top.name === chosen.share ? chosen : { share: top.name, path: '' };
   const listing = useFolderEntries(goal, { order: 'name', descending: false });
+  if (isNaming) return <NameSheet place={goal} tasks={tasks} onCreated={choose} onClose={() => setNaming(false)} />;
   const entries = listing.data?.pages.flatMap(({ items }) => items);
   const isSameShare = goal.share === start.share;
   const folders = entries?.filter(({ isFolder, path }) => isFolder && !(isSameShare && paths.includes(path)));
@@ -72,6 +77,13 @@ export function FolderPicker({ verb, start, paths, what, onChoose, onClose }: Fo
       <h3 className="file-words" tabIndex={-1} ref={heading}>
         {[top?.title ?? texts.readOnly, ...goal.path.split('/')].filter(Boolean).join(' › ')}
       </h3>
+      {top && (
+        <div className="acts">
+          <Button unavailable={tasks.unavailable} onClick={() => setNaming(true)}>
+            {texts.newFolder}
+          </Button>
+        </div>
+      )}
       {listing.error && <FileFailure title={t.shell.loadFailed(texts.folder)} error={listing.error} />}
       <ul className="file-picker">
         {goal.path && step(parentOf(goal.path), texts.up, CornerLeftUp)}

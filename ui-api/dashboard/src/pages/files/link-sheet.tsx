@@ -70,7 +70,7 @@ function LinkForm({ share, path, isFolder, options, onCreated }: FormProps) {
   const inDays = new Intl.NumberFormat(t.language, { style: 'unit', unit: 'day', unitDisplay: 'long' });
   const aboutDownload = isFolder ? texts.aboutFolder : texts.aboutFile;
   return (
-    <form onSubmit={submit}>
+    <form className="link-form" onSubmit={submit}>
       {isFolder && options.allowed.length > 1 && (
         <Choice
           label={texts.purpose}
@@ -121,7 +121,7 @@ function Reach({ isOnInternet }: { isOnInternet: boolean }) {
   if (isOnInternet) return <p className="small soft">{texts.onInternet}</p>;
   return (
     <p>
-      {texts.atHome} {isMember() ? texts.askAdmin : <a href={paths.links}>{texts.allowInternet}</a>}
+      <b>{texts.atHome}</b> {isMember() ? texts.askAdmin : <a href={paths.links}>{texts.allowInternet}</a>}
     </p>
   );
 }

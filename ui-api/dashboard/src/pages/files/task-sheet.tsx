@@ -1,15 +1,13 @@
 /** The sheet of a task: a name, a folder, a link, earlier versions, or the confirmation of a final deletion. */
-import { lazy, Suspense, useId, useState } from 'react';
-import { createDirectory, type FilePlace, joinPath, nameOf, parentOf, transferFile } from '../../api/files';
-import { useAction } from '../../components/use-action';
+import { lazy, Suspense } from 'react';
+import { type FilePlace, nameOf } from '../../api/files';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
-import { Field } from '../../ui/field';
 import { Sheet } from '../../ui/sheet';
 import type { Workplace } from './actions';
 import { FolderPicker } from './folder-picker';
-import { problemOf } from './problems';
-import type { Tasks } from './use-tasks';
+import { GatherSheet } from './gather-sheet';
+import { NameSheet } from './name-sheet';
 import { VersionsSheet } from './versions-sheet';
 
 const texts = t.files;
@@ -22,6 +20,7 @@ export function TaskSheet({ folder, place, tasks }: Workplace) {
   const what = paths.length === 1 ? texts.quoted(nameOf(paths.join())) : texts.items(paths.length);
   if (kind === 'newFolder' || kind === 'rename') return <NameSheet {...{ place, tasks, onClose }} renamed={paths[0]} />;
   if (kind === 'versions') return <VersionsSheet {...{ folder, onClose }} path={paths.join()} />;
+  if (kind === 'link' && paths.length > 1) return <GatherSheet {...{ folder, place, tasks, paths, onClose }} />;
   if (kind === 'link')
     return (
       <Suspense>
@@ -30,7 +29,7 @@ export function TaskSheet({ folder, place, tasks }: Workplace) {
     );
   if (kind !== 'erase') {
     const onChoose = (goal: FilePlace) => void tasks.transfer(kind, paths, goal);
-    return <FolderPicker verb={kind} start={place} {...{ paths, what, onChoose, onClose }} />;
+    return <FolderPicker verb={kind} start={place} {...{ tasks, paths, what, onChoose, onClose }} />;
   }
   const isWholeTrash = paths[0] === '';
   const foot = (
@@ -52,59 +51,6 @@ export function TaskSheet({ folder, place, tasks }: Workplace) {
     >
       <p>{texts.eraseHint}</p>
       {paths.length > 1 && <p className="small soft file-words">{paths.map(nameOf).join(', ')}</p>}
-    </Sheet>
-  );
-}
-
-interface NameSheetProps {
-  place: FilePlace;
-  tasks: Tasks;
-  /** Without it, the name is that of a new folder. */
-  renamed?: string;
-  onClose: () => void;
-}
-
-function NameSheet({ place, tasks, renamed, onClose }: NameSheetProps) {
-  const form = useId();
-  const oldName = nameOf(renamed ?? '');
-  const [typed, setTyped] = useState(oldName);
-  const name = typed.trim();
-  const save = useAction(async () => {
-    if (!renamed) await createDirectory(place.share, joinPath(place.path, name));
-    else if (name !== oldName)
-      await transferFile(place.share, 'move', {
-        path: renamed,
-        to: joinPath(parentOf(renamed), name),
-        ifExists: 'Refuse',
-      });
-    await tasks.refresh();
-  }, onClose);
-  const slash = name.includes('/') && texts.noSlash;
-  const unavailable = save.unavailable || slash || (!name && texts.enterName) || (save.isAsked && texts.working);
-  const foot = (
-    <Button look="main" type="submit" form={form} unavailable={unavailable}>
-      {renamed ? texts.rename : texts.createFolder}
-    </Button>
-  );
-  return (
-    <Sheet isOpen onClose={onClose} title={renamed ? texts.rename : texts.newFolder} foot={foot}>
-      <form
-        id={form}
-        onSubmit={(event) => {
-          event.preventDefault();
-          if (!unavailable) save.run();
-        }}
-      >
-        <Field
-          label={texts.name}
-          data-autofocus
-          value={typed}
-          problem={slash || (save.error ? problemOf(save.error) : undefined)}
-          // Typing replaces the name and keeps an ending such as `.jpg`.
-          onFocus={({ target }) => target.setSelectionRange(0, typed.replace(/(?!^)\.\w+$/, '').length)}
-          onChange={({ target }) => setTyped(target.value)}
-        />
-      </form>
     </Sheet>
   );
 }

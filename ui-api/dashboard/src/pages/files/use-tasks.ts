@@ -55,13 +55,13 @@ export function useTasks(place: FilePlace, onChanged: () => void) {
   const [outcome, setOutcome] = useState<Outcome>();
   const refresh = () => queries.invalidateQueries({ queryKey: LISTINGS });
 
-  /** One failure stops no other file. */
+  /** One failure stops no other file. Returns whether all succeeded, with nothing left out. */
   async function runEach(
     paths: string[],
     change: (path: string) => Promise<FileChange>,
     message: (count: number) => string,
     offers: (result: Result) => Outcome['offers'] = () => [],
-  ) {
+  ): Promise<boolean> {
     const result: Result = { changes: [], failures: [] };
     ask(undefined);
     setOutcome(undefined);
@@ -80,6 +80,7 @@ export function useTasks(place: FilePlace, onChanged: () => void) {
       message: result.changes.length ? message(result.changes.length) : '',
       offers: offers(result),
     });
+    return result.failures.length === 0 && result.changes.every(({ skipped }) => !skipped);
   }
 
   const restore = (paths: string[]) => runEach(paths, (path) => restoreFile(place.share, path), texts.done.restore);
@@ -117,7 +118,7 @@ export function useTasks(place: FilePlace, onChanged: () => void) {
     paths: string[],
     goal: FilePlace,
     options: TransferOptions = {},
-  ): Promise<void> {
+  ): Promise<boolean> {
     const { from = place.share, ifExists = 'Refuse' } = options;
     // Moving back would bring no replaced file back, and would copy everything again between two Shares.
     const canUndo = verb === 'move' && goal.share === from && ifExists !== 'Replace';

@@ -137,7 +137,7 @@ export const backups: Translation['backups'] = {
     sentence: 'Drucke diesen Schlüssel aus und bewahre ihn gut auf.',
     lead: 'Deine Sicherungen sind verschlüsselt. Geht dieser Server verloren, kann sie ohne den Schlüssel niemand öffnen. Er ist nicht dein Wiederherstellungscode, der nur ein vergessenes Passwort ersetzt.',
     key: 'Schlüssel',
-    printed: 'Gedruckt',
+    printed: 'Datum',
     howTo:
       'So stellst du alles auf einem neuen Server wieder her: Installiere Hearth, öffne es im Browser und wähle „Aus einer Sicherung wiederherstellen“. Gib den Ort und den Schlüssel von diesem Blatt ein. Ohne Hearth öffnet auch das freie Sicherungsprogramm restic die Sicherungen, mit dem Schlüssel als Passwort.',
     alsoCredentials:

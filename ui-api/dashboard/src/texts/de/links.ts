@@ -2,6 +2,14 @@ import type { Translation } from '../translation';
 
 export const links: Translation['links'] = {
   title: (name: string) => `Link zu ${name} senden`,
+  gather: {
+    about:
+      'Die Auswahl wird hier in einen neuen Ordner kopiert, und der Link führt zu diesem Ordner. Die Originale bleiben, wo sie sind.',
+    name: 'Gesendet',
+    button: 'Kopieren und weiter',
+  },
+  cannotGather:
+    'Um mehrere Einträge zu senden, kopiert Hearth sie in einen neuen Ordner, aber du darfst hier nur lesen. Sende sie einzeln oder sende ihren Ordner.',
   purpose: 'Wofür der Link ist',
   Download: 'Ansehen und herunterladen',
   Upload: 'Hochladen',

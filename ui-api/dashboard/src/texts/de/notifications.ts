@@ -42,7 +42,7 @@ export const notifications: Translation['notifications'] = {
     urls: {
       ntfy: {
         label: 'Adresse des Themas',
-        hint: 'Zum Beispiel https://ntfy.sh/ und dahinter der Name. Dieser Server ist öffentlich: Wer den Namen kennt, kann mitlesen.',
+        hint: 'Sie hat die Form https://ntfy.sh/dein-geheimer-name, mit einem eigenen Namen. Dieser Server ist öffentlich: Wer den Namen kennt, kann mitlesen.',
       },
       webhook: { label: 'Adresse', hint: 'Hearth schickt jede Nachricht als JSON dorthin.' },
       heartbeat: {

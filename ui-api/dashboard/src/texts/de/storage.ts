@@ -44,7 +44,7 @@ export const storage: Translation['storage'] = {
     system: 'enthält das System',
     conditions: { Good: 'meldet kein Problem', Worn: 'zeigt Anzeichen von Schäden', Failing: 'fällt bald aus' },
     temperature: (degrees) => `${degrees} °C`,
-    empty: 'Hearth erkennt nichts darauf.',
+    empty: 'Hearth hat darauf keine Partitionen oder Dateisysteme gefunden. Möglicherweise ist nichts darauf.',
     unknown: 'Unbekannter Inhalt',
     encrypted: 'Verschlüsselte Dateien',
     files: (type) => `Dateien (${type})`,

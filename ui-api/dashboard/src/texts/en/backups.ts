@@ -136,7 +136,7 @@ export const backups = {
     sentence: 'Print this key and keep it safe.',
     lead: 'Your backups are encrypted. If this server is lost, nobody can open them without the key. It is not your recovery code, which only replaces a forgotten password.',
     key: 'Key',
-    printed: 'Printed',
+    printed: 'Date',
     howTo:
       'To restore on a new server: install Hearth, open it in a browser and choose “Restore from a backup”. Enter the place and the key from this page. Without Hearth, the free backup program restic opens them too, with the key as its password.',
     alsoCredentials: 'You also need the user name and the password of that place. Write them on this page.',

@@ -1,5 +1,13 @@
 export const links = {
   title: (name: string) => `Send a link to ${name}`,
+  gather: {
+    about:
+      'The selection is copied into a new folder here, and the link leads to that folder. The originals stay where they are.',
+    name: 'Sent',
+    button: 'Copy and continue',
+  },
+  cannotGather:
+    'To send several items, Hearth copies them into a new folder, but you may only read here. Send them one by one, or send their folder.',
   purpose: 'What the link is for',
   Download: 'See and download',
   Upload: 'Upload to it',

@@ -40,7 +40,7 @@ export const notifications = {
     urls: {
       ntfy: {
         label: 'Address of the topic',
-        hint: 'For example https://ntfy.sh/ followed by the name. That server is public: anybody who knows the name can read along.',
+        hint: 'It has the form https://ntfy.sh/your-secret-name, with a name of your own. That server is public: anybody who knows the name can read along.',
       },
       webhook: { label: 'Address', hint: 'Hearth posts each message there as JSON.' },
       heartbeat: {

@@ -42,7 +42,7 @@ export const storage = {
     system: 'holds the system',
     conditions: { Good: 'reports no problem', Worn: 'shows signs of damage', Failing: 'is about to fail' },
     temperature: (degrees: number) => `${degrees} °C`,
-    empty: 'Hearth recognises nothing on it.',
+    empty: 'Hearth found no partitions or file systems on it. It may be empty.',
     unknown: 'Unknown contents',
     encrypted: 'Encrypted files',
     files: (type: string) => `Files (${type})`,

@@ -141,7 +141,7 @@ export const backups: Translation['backups'] = {
     sentence: 'Imprime esta clave y guárdala bien.',
     lead: 'Tus copias están cifradas. Si se pierde este servidor, nadie puede abrirlas sin la clave. No es tu código de recuperación, que solo sustituye una contraseña olvidada.',
     key: 'Clave',
-    printed: 'Impresa',
+    printed: 'Fecha',
     howTo:
       'Para restaurar en un servidor nuevo: instala Hearth, ábrelo en un navegador y elige «Restaurar una copia de seguridad». Escribe el destino y la clave de esta hoja. Sin Hearth, el programa de copias gratuito restic también las abre, con la clave como contraseña.',
     alsoCredentials: 'También necesitas el usuario y la contraseña de ese destino. Anótalos en esta hoja.',

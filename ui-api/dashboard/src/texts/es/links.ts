@@ -2,6 +2,14 @@ import type { Translation } from '../translation';
 
 export const links: Translation['links'] = {
   title: (name: string) => `Enviar un enlace a ${name}`,
+  gather: {
+    about:
+      'La selección se copia aquí en una carpeta nueva, y el enlace lleva a esa carpeta. Los originales se quedan donde están.',
+    name: 'Enviado',
+    button: 'Copiar y continuar',
+  },
+  cannotGather:
+    'Para enviar varios elementos, Hearth los copia en una carpeta nueva, pero aquí solo puedes leer. Envíalos uno a uno o envía su carpeta.',
   purpose: 'Para qué es el enlace',
   Download: 'Ver y descargar',
   Upload: 'Subir archivos',

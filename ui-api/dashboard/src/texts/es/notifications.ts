@@ -41,7 +41,7 @@ export const notifications: Translation['notifications'] = {
     urls: {
       ntfy: {
         label: 'Dirección del tema',
-        hint: 'Por ejemplo, https://ntfy.sh/ seguido del nombre. Ese servidor es público: quien sepa el nombre puede leer los mensajes.',
+        hint: 'Tiene la forma https://ntfy.sh/tu-nombre-secreto, con un nombre que elijas tú. Ese servidor es público: quien sepa el nombre puede leer los mensajes.',
       },
       webhook: { label: 'Dirección', hint: 'Hearth envía allí cada mensaje como JSON.' },
       heartbeat: {

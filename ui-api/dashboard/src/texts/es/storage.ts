@@ -45,7 +45,7 @@ export const storage: Translation['storage'] = {
     system: 'contiene el sistema',
     conditions: { Good: 'no indica problemas', Worn: 'muestra señales de daño', Failing: 'está a punto de fallar' },
     temperature: (degrees) => `${degrees} °C`,
-    empty: 'Hearth no reconoce nada en ella.',
+    empty: 'Hearth no ha encontrado particiones ni sistemas de archivos en ella. Puede que esté vacía.',
     unknown: 'Contenido desconocido',
     encrypted: 'Archivos cifrados',
     files: (type) => `Archivos (${type})`,

@@ -142,7 +142,7 @@ export const backups: Translation['backups'] = {
     sentence: 'Imprimez cette clé et mettez-la à l’abri.',
     lead: 'Vos sauvegardes sont chiffrées. Si ce serveur est perdu, personne ne peut les ouvrir sans la clé. Ce n’est pas votre code de récupération, qui ne remplace qu’un mot de passe oublié.',
     key: 'Clé',
-    printed: 'Date d’impression',
+    printed: 'Date',
     howTo:
       'Pour restaurer sur un nouveau serveur : installez Hearth, ouvrez-le dans un navigateur et choisissez « Restaurer une sauvegarde ». Saisissez l’emplacement et la clé indiqués sur cette page. Sans Hearth, le programme de sauvegarde libre restic les ouvre aussi, avec la clé comme mot de passe.',
     alsoCredentials:

@@ -22,6 +22,7 @@ export const files: Translation['files'] = {
     'Seules les personnes qui peuvent modifier ce dossier peuvent voir et restaurer ses versions précédentes. Demandez à l’une d’elles ou à un admin.',
   breadcrumbs: 'Dossiers parents',
   search: 'Chercher dans ce dossier',
+  searchShort: 'Chercher',
   nothingFound: (text) => `Aucun nom ne contient « ${text} ».`,
   moreFound: 'Il peut y en avoir d’autres. Précisez le nom ou cherchez dans un dossier plus petit.',
   sort: 'Trier par',
@@ -41,7 +42,8 @@ export const files: Translation['files'] = {
     grid: 'Grille',
   },
   empty: 'Ce dossier est vide.',
-  emptyHint: 'Glissez ici des fichiers ou des dossiers, ou choisissez « Envoyer des fichiers ».',
+  emptyHint:
+    'Choisissez « Envoyer des fichiers ». Sur un ordinateur, vous pouvez aussi glisser ici des fichiers ou des dossiers.',
   showMore: 'Afficher plus',
   notListed: (count) => `Les liens, fichiers spéciaux et noms illisibles ne sont pas affichés (${count}).`,
   notCopied: (count) => `Les liens et fichiers spéciaux ont été ignorés (${count}).`,

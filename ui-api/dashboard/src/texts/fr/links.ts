@@ -2,6 +2,14 @@ import type { Translation } from '../translation';
 
 export const links: Translation['links'] = {
   title: (name: string) => `Envoyer un lien vers ${name}`,
+  gather: {
+    about:
+      'La sélection est copiée ici dans un nouveau dossier, et le lien mène à ce dossier. Les originaux restent à leur place.',
+    name: 'Envoi',
+    button: 'Copier et continuer',
+  },
+  cannotGather:
+    'Pour envoyer plusieurs éléments, Hearth les copie dans un nouveau dossier, mais vous ne pouvez que lire ici. Envoyez-les un par un, ou envoyez leur dossier.',
   purpose: 'À quoi sert le lien',
   Download: 'Voir et télécharger',
   Upload: 'Déposer des fichiers',

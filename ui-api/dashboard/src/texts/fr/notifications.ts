@@ -43,7 +43,7 @@ export const notifications: Translation['notifications'] = {
     urls: {
       ntfy: {
         label: 'Adresse du sujet',
-        hint: 'Par exemple https://ntfy.sh/ suivi du nom. Ce serveur est public : quiconque connaît le nom peut lire les messages.',
+        hint: 'Elle a la forme https://ntfy.sh/votre-nom-secret, avec un nom de votre choix. Ce serveur est public : quiconque connaît le nom peut lire les messages.',
       },
       webhook: { label: 'Adresse', hint: 'Hearth y envoie chaque message au format JSON.' },
       heartbeat: {

@@ -49,7 +49,7 @@ export const storage: Translation['storage'] = {
       Failing: 'va bientôt tomber en panne',
     },
     temperature: (degrees) => `${degrees} °C`,
-    empty: 'Hearth n’y reconnaît rien.',
+    empty: 'Hearth n’y a trouvé ni partition ni système de fichiers. Il n’y a peut-être rien dessus.',
     unknown: 'Contenu inconnu',
     encrypted: 'Fichiers chiffrés',
     files: (type) => `Fichiers (${type})`,
