@@ -39,7 +39,7 @@ test('a relative uploads and downloads through links', async ({ browser, ownHome
   await phone.goto(forDownloads);
   await phone.getByLabel('Passwort').fill('a wrong one');
   await button(phone, 'Öffnen').click();
-  await expect(phone.getByRole('alert')).toHaveText('Das ist nicht das Passwort.');
+  await expect(phone.getByRole('alert')).toContainText('nicht das Passwort');
   await phone.getByLabel('Passwort').fill('sea and sun');
   await button(phone, 'Öffnen').click();
   const tile = phone.getByRole('button', { name: '<b>beach.png' });

@@ -76,7 +76,10 @@ async fn check_app(server: &TestServer, name: &str, services: usize, random: &mu
             [&Value::Null; 2],
             "{context}"
         );
-        let inspected = server.machine.real().unwrap().inspect(&server.docker_name(&container)).await;
+        let mut inspected = server.machine.real().unwrap().inspect(&server.docker_name(&container)).await;
+        // Hearth adds the app's own name to those of the file.
+        let hosts = inspected["HostConfig"]["ExtraHosts"].as_array_mut().unwrap();
+        hosts.retain(|host| !host.as_str().unwrap().starts_with(&format!("{name}.local:")));
         for (pointer, value) in groups.iter().flat_map(|group| &group.expected) {
             assert_eq!(inspected.pointer(pointer), Some(value), "{pointer} in {context}");
         }

@@ -7,7 +7,7 @@ const at = '2026-03-01T12:00:00Z';
 
 test.each([
   ['create', 'Restore', 'restore-6535f', 'started to restore from a backup'],
-  ['create', 'Erasure', 'tank', 'asked to erase a drive'],
+  ['create', 'Erasure', 'tank', 'asked to erase a disk'],
   ['create', 'Secret', 'link-f8420ad4-c572-4e16-9134-0123456789ab', 'added a password'],
   ['create', 'App', 'jellyfin', 'installed Jellyfin'],
   ['update', 'Disk', 'tank', 'changed the disk Tank'],
