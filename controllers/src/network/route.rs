@@ -28,25 +28,28 @@ use hearth_engine::controller::{
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::network::{Pool, Subnet};
 use hearth_kinds::route::{Device, OwnAddresses, RouteMode, Upstream};
-use hearth_kinds::{App, Container, Domain, Exposure, HomeNetwork, Network, Route, RouteStatus, SYSTEM};
+use hearth_kinds::{App, Container, Domain, Exposure, HomeNetwork, Network, Route, SYSTEM};
 use hearth_meta::node::MAIN;
-use hearth_meta::{FieldDiff, ObjectRef, Reason, Text, Time, text};
+use hearth_meta::{Text, text};
 
 use crate::network::home::load;
 use crate::network::own_addresses;
 use crate::network::public_names::{PublicNames, uses_issuer};
 use crate::support::errors::{step_error, unavailable};
-use crate::support::ready::ready_condition;
 
 mod aliases;
 pub(crate) mod app_access;
 mod describe;
 mod listeners;
+mod plan;
 mod proxy_start;
 pub mod remote;
 mod splash;
+mod status;
 
-use describe::{describe, describe_change};
+use describe::describe;
+use plan::{compare, plan};
+use status::report;
 
 /// The id of the dashboard's route.
 const DASHBOARD: &str = "hearth-dashboard";
@@ -339,113 +342,8 @@ impl Controller for RouteController {
     }
 }
 
-fn plan(desired: &[Desired<Route>], observed: &RouteObservation) -> Plan<RouteStep> {
-    let mut routes: Vec<ProxyRoute> =
-        desired.iter().filter_map(|desired| planned_route(desired, observed)).collect();
-    routes.sort();
-    routes.splice(0..0, observed.system_routes.iter().cloned());
-    let (proxy, listeners) = (&observed.proxy, listeners::plan(desired, observed));
-    if let Some(problem) = &proxy.base_problem {
-        return Plan::steps(vec![RouteStep::Reset { problem: problem.clone(), routes, listeners }]);
-    }
-    let written = routes.iter().map(|route| match &route.action {
-        RouteAction::Unchanged { .. } => find_route(proxy, &route.id).cloned(),
-        _ => Some(ObservedRoute::Managed(route.clone())),
-    });
-    let complete: Vec<ObservedRoute> = written.flatten().chain([ObservedRoute::CatchAll]).collect();
-    if proxy.routes == complete && proxy.listeners == listeners {
-        return Plan::nothing();
-    }
-    let change = describe_change(&complete, &proxy.routes);
-    Plan::steps(vec![RouteStep::Update { routes, listeners, etag: proxy.etag.clone(), change }])
-}
-
-/// The route to write, if any. One that is held stays as it is in the proxy, or absent, unless the proxy lost all
-/// routes in a restart.
-fn planned_route(desired: &Desired<Route>, observed: &RouteObservation) -> Option<ProxyRoute> {
-    let declared = || (!desired.deleting).then(|| proxy_route(desired, observed));
-    if !desired.is_held {
-        return declared();
-    }
-    match find_route(&observed.proxy, &route_id(desired)) {
-        Some(ObservedRoute::Managed(route)) if observed.is_refused(&route.action) => declared(),
-        Some(ObservedRoute::Managed(route)) => Some(route.clone()),
-        Some(ObservedRoute::Other { config, .. }) => Some(ProxyRoute {
-            id: route_id(desired),
-            hosts: Vec::new(),
-            action: RouteAction::Unchanged { config: config.clone() },
-        }),
-        _ => declared().filter(|_| observed.proxy.base_problem.is_some()),
-    }
-}
-
-fn report(
-    desired: &Desired<Route>,
-    observed: Result<&RouteObservation, &Unavailable>,
-    outcome: &Outcome<RouteStep>,
-) -> StatusReport<Route> {
-    let before = desired.object.status.clone().unwrap_or_default();
-    let is_applied = match observed {
-        Ok(observed) => {
-            let comparison = compare(&proxy_route(desired, observed), &observed.proxy);
-            observed.proxy.base_problem.is_none() && comparison == Comparison::Owned(Vec::new())
-        }
-        Err(_) => before.applied,
-    };
-    // A route that is served is ready, even if updating the other routes of the set fails.
-    let is_paused = matches!(outcome, Outcome::Paused { .. });
-    let is_in_sync = is_applied && observed.is_ok() && !desired.deleting && !is_paused;
-    let outcome = if is_in_sync { &Outcome::InSync } else { outcome };
-    let mut common = outcome.common_status(desired.deleting, observed.map(|_| ()), Reason::InSync);
-    if observed.is_err() {
-        // Its own status says why the proxy does not answer.
-        common.blocked_by = vec![ObjectRef::namespaced("Container", SYSTEM, PROXY)];
-    }
-    let since = before.served_since.clone().filter(|_| before.applied).or(Some(Time(desired.now)));
-    let is_ready = observed.map(|_| is_applied && !desired.deleting);
-    let conditions = vec![ready_condition(is_ready, &common)];
-    let mut status =
-        RouteStatus { common, applied: is_applied, served_since: since.filter(|_| is_applied), ..before };
-    if let Ok(observed) = observed {
-        listeners::report(&mut status, &desired.object, observed);
-    }
-    StatusReport { status, conditions }
-}
-
 fn route_id(desired: &Desired<Route>) -> String {
     format!("route-{}", desired.uid())
-}
-
-fn find_route<'a>(observed: &'a ObservedProxy, id: &str) -> Option<&'a ObservedRoute> {
-    observed.routes.iter().find(|route| match route {
-        ObservedRoute::Managed(route) => route.id == id,
-        ObservedRoute::Other { id: other, .. } => other.as_deref() == Some(id),
-        ObservedRoute::CatchAll => false,
-    })
-}
-
-fn compare(desired: &ProxyRoute, observed: &ObservedProxy) -> Comparison {
-    match find_route(observed, &desired.id) {
-        None | Some(ObservedRoute::CatchAll) => Comparison::Absent,
-        Some(ObservedRoute::Other { description, .. }) => {
-            let action = describe(&desired.action);
-            Comparison::Owned(vec![FieldDiff::new("spec", Some(action), Some(description.clone()))])
-        }
-        Some(ObservedRoute::Managed(route)) => {
-            let mut differences = Vec::new();
-            if !precedes_catch_all(observed, &desired.id) {
-                // The catch-all answers every request, so the route is never reached.
-                let (desired, observed) = ("before the catch-all", "after the catch-all");
-                differences.push(FieldDiff::new("order", Some(desired.into()), Some(observed.into())));
-            }
-            FieldDiff::compare_json(&mut differences, "spec.hosts", &desired.hosts, &route.hosts);
-            if desired.action != route.action {
-                let (desired, observed) = (describe(&desired.action), describe(&route.action));
-                differences.push(FieldDiff::new("spec.mode", Some(desired), Some(observed)));
-            }
-            Comparison::Owned(differences)
-        }
-    }
 }
 
 impl Step for RouteStep {
@@ -467,15 +365,6 @@ impl Step for RouteStep {
             }
         }
     }
-}
-
-fn precedes_catch_all(observed: &ObservedProxy, id: &str) -> bool {
-    let first = observed.routes.iter().find(|route| match route {
-        ObservedRoute::CatchAll => true,
-        ObservedRoute::Managed(route) => route.id == id,
-        ObservedRoute::Other { .. } => false,
-    });
-    !matches!(first, Some(ObservedRoute::CatchAll))
 }
 
 /// Routes are written as one set, so any key triggers all of them.

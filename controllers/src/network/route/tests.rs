@@ -13,8 +13,9 @@ use hearth_kinds::{Route, RouteSpec};
 use hearth_meta::condition::ConditionStatus;
 use hearth_meta::{Reason, Summary, Text, Timestamp};
 
+use super::describe::describe_change;
 use super::splash::page;
-use super::{RouteObservation, RouteStep, describe_change, plan, proxy_route, report};
+use super::{RouteObservation, RouteStep, plan, proxy_route, report};
 
 fn desired(spec: RouteSpec) -> Desired<Route> {
     let mut route = Route::new("photos", RouteSpec { hosts: vec!["photos.local".into()], ..spec });
@@ -186,7 +187,8 @@ fn route_leads_to_a_device_only_if_that_is_another_one() {
     for addresses in [&[][..], &["192.168.1.30/32"]] {
         let observed = with_addresses(addresses, vec![ObservedRoute::Managed(served.clone())]);
         for is_held in [false, true] {
-            let planned = super::planned_route(&Desired { is_held, ..route.clone() }, &observed).unwrap();
+            let planned =
+                super::plan::planned_route(&Desired { is_held, ..route.clone() }, &observed).unwrap();
             assert!(matches!(planned.action, RouteAction::StaticPage { status: 503, .. }), "{addresses:?}");
         }
     }

@@ -1,0 +1,42 @@
+//! The status of a Route: whether the proxy serves it as declared, and since when.
+
+use hearth_engine::controller::{Comparison, Desired, Outcome, StatusReport, Unavailable};
+use hearth_kinds::{Route, RouteStatus, SYSTEM};
+use hearth_meta::{ObjectRef, Reason, Time};
+
+use super::plan::compare;
+use super::{PROXY, RouteObservation, RouteStep, listeners, proxy_route};
+use crate::support::ready::ready_condition;
+
+pub(super) fn report(
+    desired: &Desired<Route>,
+    observed: Result<&RouteObservation, &Unavailable>,
+    outcome: &Outcome<RouteStep>,
+) -> StatusReport<Route> {
+    let before = desired.object.status.clone().unwrap_or_default();
+    let is_applied = match observed {
+        Ok(observed) => {
+            let comparison = compare(&proxy_route(desired, observed), &observed.proxy);
+            observed.proxy.base_problem.is_none() && comparison == Comparison::Owned(Vec::new())
+        }
+        Err(_) => before.applied,
+    };
+    // A route that is served is ready, even if updating the other routes of the set fails.
+    let is_paused = matches!(outcome, Outcome::Paused { .. });
+    let is_in_sync = is_applied && observed.is_ok() && !desired.deleting && !is_paused;
+    let outcome = if is_in_sync { &Outcome::InSync } else { outcome };
+    let mut common = outcome.common_status(desired.deleting, observed.map(|_| ()), Reason::InSync);
+    if observed.is_err() {
+        // Its own status says why the proxy does not answer.
+        common.blocked_by = vec![ObjectRef::namespaced("Container", SYSTEM, PROXY)];
+    }
+    let since = before.served_since.clone().filter(|_| before.applied).or(Some(Time(desired.now)));
+    let is_ready = observed.map(|_| is_applied && !desired.deleting);
+    let conditions = vec![ready_condition(is_ready, &common)];
+    let mut status =
+        RouteStatus { common, applied: is_applied, served_since: since.filter(|_| is_applied), ..before };
+    if let Ok(observed) = observed {
+        listeners::report(&mut status, &desired.object, observed);
+    }
+    StatusReport { status, conditions }
+}
