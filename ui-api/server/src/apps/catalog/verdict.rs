@@ -15,7 +15,7 @@ mod tests;
 #[derive(Clone, Default)]
 pub(crate) struct Assessment {
     pub(crate) verdict: Verdict,
-    /// Each reason for that verdict once.
+    /// Each reason for that verdict once, and after them a published password, since people may install it anyway.
     pub(crate) reasons: Vec<Text>,
     /// Why it cannot even be installed on this machine, in the words of the conversion.
     pub(crate) obstacle: Option<String>,
@@ -25,11 +25,12 @@ pub(super) fn assess(checked: &CheckedPackage) -> Assessment {
     if let Some((obstacle, reason)) = find_obstacle(checked) {
         return Assessment { verdict: Verdict::WillNotWork, reasons: vec![reason], obstacle: Some(obstacle) };
     }
-    let judged: Vec<(Verdict, Text)> = checked.warnings.iter().map(judge).collect();
+    let mut judged: Vec<(Verdict, Text)> = checked.warnings.iter().map(judge).collect();
+    judged.sort_by_key(|(verdict, _)| std::cmp::Reverse(*verdict));
     let verdict = judged.iter().map(|(verdict, _)| *verdict).max().unwrap_or_default();
     let mut reasons = Vec::new();
     for (own, reason) in judged {
-        if own == verdict && !reasons.contains(&reason) {
+        if (own == verdict || reason.code() == Some("LimitPublicPassword")) && !reasons.contains(&reason) {
             reasons.push(reason);
         }
     }

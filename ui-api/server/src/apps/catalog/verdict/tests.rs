@@ -42,3 +42,12 @@ fn worst_warning_decides_and_gives_the_reason() {
         assert_eq!(found.obstacle, None, "a person may still try it");
     }
 }
+
+#[test]
+fn published_password_is_named_beside_a_worse_reason() {
+    let services = "web: {image: 'example/notes:1', expose: [80], environment: [API_PASSWORD=Open4all]}, \
+        docker: {image: 'docker:27-dind', privileged: true}";
+    let found = assessed(services, "");
+    let codes: Vec<&str> = found.reasons.iter().filter_map(|reason| reason.code()).collect();
+    assert_eq!(codes, ["VerdictManagesServer", "LimitPublicPassword"]);
+}
