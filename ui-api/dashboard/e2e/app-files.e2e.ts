@@ -56,7 +56,7 @@ test('a text file is edited, is not overwritten unseen, and gets its former vers
   await expect(page.getByText('edited one of its files')).toHaveCount(2);
 });
 
-test('a mounted file is edited as text, and is no password', async ({ ownHome }) => {
+test('a mounted file is edited as text, and is no password', { tag: '@long' }, async ({ ownHome }) => {
   const { page, server } = await ownHome({ manifests: withMountedFile('site'), ready: ['site'] });
   await page.goto('/apps/household/site');
   await expect(heading(page)).toContainText('is working');

@@ -111,7 +111,7 @@ test('the viewer zooms, swipes, deletes, and closes with Back', async ({ ownHome
   await expect(button(page, 'b.png')).toBeFocused();
 });
 
-test('files are tidied by menu, dragging and keys', async ({ ownHome, newPerson }) => {
+test('files are tidied by menu, dragging and keys', { tag: '@long' }, async ({ ownHome, newPerson }) => {
   const page = await newPerson((await ownHome()).server, 'ben');
   const { keyboard } = page;
   const rows = page.getByRole('list', { name: 'Files' }).getByRole('listitem');

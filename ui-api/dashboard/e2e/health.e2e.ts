@@ -90,7 +90,7 @@ test('Activity tells the beginning of a problem, and its end after a restart', {
   await expectAccessible(page);
 });
 
-test('Activity has sentences, and an open tab names the cause of an outage', async ({ ownHome }) => {
+test('Activity has sentences, and an open tab names the cause of an outage', { tag: '@long' }, async ({ ownHome }) => {
   const { page, server } = await ownHome({ manifests: webApp('notes') });
   await page.goto('/activity');
   await expect(page.getByRole('link', { name: /^\w+ installed Notes$/ })).toBeVisible();

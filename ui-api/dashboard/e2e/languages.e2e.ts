@@ -54,7 +54,7 @@ test('a chosen language follows the person', async ({ browser, ownHome }) => {
   await Promise.all([phone.close(), laptop.close()]);
 });
 
-test("an app's texts follow each reader's language", async ({ browser, ownHome }) => {
+test("an app's texts follow each reader's language", { tag: '@long' }, async ({ browser, ownHome }) => {
   const { page: english, server } = await ownHome();
   const device = await newDevice(browser, server.url, 'de');
   const page = await device.newPage();

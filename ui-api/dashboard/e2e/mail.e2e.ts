@@ -2,7 +2,7 @@
 import { expectAccessible } from './accessibility';
 import { expect, test } from './browser';
 
-test('an admin enters the mail server, allows it to an app, and removes it', async ({ ownHome }) => {
+test('an admin enters the mail server, allows it to an app, and removes it', { tag: '@long' }, async ({ ownHome }) => {
   const { page, server } = await ownHome();
   const sheet = page.getByRole('dialog');
   const press = (name: string) => page.getByRole('button', { name, exact: true }).click();

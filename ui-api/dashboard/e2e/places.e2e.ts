@@ -5,7 +5,7 @@ import { webApp } from './server';
 
 const startsWith = (names: string[]) => names.map((name) => new RegExp(`^${name}`));
 
-test('every page is in its place, at its address', async ({ page }) => {
+test('every page is in its place, at its address', { tag: '@long' }, async ({ page }) => {
   await page.goto('/');
   const rail = mainNavigation(page);
   await expect(rail.getByRole('link')).toHaveText([/Hearth/, ...startsWith(Object.keys(PLACES)), /Admin/]);

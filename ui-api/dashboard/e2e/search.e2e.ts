@@ -8,7 +8,10 @@ async function search(page: Page, words: string): Promise<void> {
   await page.getByRole('dialog').getByRole('textbox').fill(words);
 }
 
-test('a member finds their files, and only the pages that they may visit', async ({ ownHome, newPerson }) => {
+test('a member finds their files, and only the pages that they may visit', { tag: '@long' }, async ({
+  ownHome,
+  newPerson,
+}) => {
   const { server } = await ownHome();
   const page = await newPerson(server, 'ben');
   await page.goto('/files');

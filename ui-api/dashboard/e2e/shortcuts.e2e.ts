@@ -13,7 +13,7 @@ const MEDIA = JSON.stringify({
   },
 });
 
-test('an admin adds a page and a shortcut, and removes both', async ({ ownHome }) => {
+test('an admin adds a page and a shortcut, and removes both', { tag: '@long' }, async ({ ownHome }) => {
   const { page } = await ownHome({ manifests: MEDIA, ready: ['media'] });
   const sheet = page.getByRole('dialog');
   const press = (name: string) => page.getByRole('button', { name, exact: true }).last().click();

@@ -150,7 +150,7 @@ test('an app moves in, and back', async ({ ownHome }) => {
   await expect(page.getByText('This is the container films.')).toBeVisible();
 });
 
-test('two projects move in as one app, with a page and a host name', async ({ ownHome }) => {
+test('two projects move in as one app, with a page and a host name', { tag: '@long' }, async ({ ownHome }) => {
   const original = (name: string, port: string, Env: string[]) => {
     const container = {
       Id: '0123456789ab',
