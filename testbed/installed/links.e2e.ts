@@ -153,7 +153,7 @@ async function visitFromInternet(home: Home): Promise<void> {
   await server.run('hearth set homenetwork/home publicAddress=203.0.113.5');
   const [curl, origin] = [
     `${CURL} --cacert /root/root.crt --connect-to ::203.0.113.5:`,
-    `https://hearth-links.${DOMAIN}`,
+    `https://hearth--links.${DOMAIN}`,
   ];
   const expectAnswer = (url: string, status: number) =>
     eventually(async () => expect(await laptop.run(`${curl} ${STATUS} '${url}'`), url).toBe(`${status}`));
@@ -162,13 +162,13 @@ async function visitFromInternet(home: Home): Promise<void> {
   await expectAnswer(`${origin}/link`, 403);
   await server.run('hearth agent approve exposure/links --yes');
   await expectAnswer(`${origin}/link`, 200);
-  await eventually(() => laptop.run(`getent hosts hearth-links.${DOMAIN} | grep 203.0.113.5`));
+  await eventually(() => laptop.run(`getent hosts hearth--links.${DOMAIN} | grep 203.0.113.5`));
   const { url, base } = await visit(home, 'ben/trip', curl, origin);
   expect(url).toContain(`${origin}/link#`);
   expect(await laptop.run(`${curl} '${base}/content?path=day/photo.txt'`)).toBe('beach');
   for (const path of ['/', '/healthz', '/link/../', '/hearth/v1/whoami', '/hearth/v1/visits/../sign-in'])
     await expectAnswer(`${origin}${path}`, 403);
-  for (const other of [`http://hearth-links.${DOMAIN}`, `https://hearth.${DOMAIN}`])
+  for (const other of [`http://hearth--links.${DOMAIN}`, `https://hearth.${DOMAIN}`])
     await expectAnswer(`${other}/link`, 403);
   await server.run('hearth expose --links --off');
   await expectAnswer(`${base}/entries`, 403);

@@ -15,8 +15,9 @@ use crate::kind::{AppPart, Kind, Placement, Rights};
 pub const DASHBOARD_HOST: &str = "hearth.local";
 /// The name of the dashboard's Exposure, in the namespace `system`.
 pub const DASHBOARD: &str = "dashboard";
-/// Stands for the links to files. Only its alias in the Domain exists, and serves nothing else.
-pub const LINKS_HOST: &str = "hearth-links.local";
+/// The host of links to files. Only its alias in the Domain exists, and serves nothing else. No app can have this name:
+/// a slug has no `--`, and the part before that of a personal app is never a reserved one.
+pub const LINKS_HOST: &str = "hearth--links.local";
 /// The name of the Exposure of links, in the namespace `system`.
 pub const LINKS: &str = "links";
 const ALL_PATHS: &str = "/";
@@ -39,7 +40,7 @@ const ALL_PATHS: &str = "/";
 )]
 #[serde(rename_all = "camelCase")]
 pub struct ExposureSpec {
-    /// The `.local` name of a Route in this namespace, `hearth.local` for the dashboard, or `hearth-links.local` for
+    /// The `.local` name of a Route in this namespace, `hearth.local` for the dashboard, or `hearth--links.local` for
     /// links to files. Only its alias in the home's Domain answers the internet, and only over HTTPS.
     #[schemars(length(min = 1))]
     pub host: String,
@@ -162,7 +163,7 @@ impl Kind for Exposure {
             problems.push(Problem::new("spec.host", message));
         }
         if host == LINKS_HOST && place != (Some(SYSTEM), Some(LINKS)) {
-            let message = "stands for links, whose Exposure must be named links, in the namespace system";
+            let message = "is the host of links, whose Exposure must be named links, in the namespace system";
             problems.push(Problem::new("spec.host", message));
         }
         if !open_paths.iter().all(|path| path == ALL_PATHS || is_plain_path(path)) {

@@ -5,7 +5,7 @@ use hearth_meta::quantity::{parse_bytes, parse_millicpus};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// In the place of a Secret's name, it stands for the Secret of the MailServer. No Secret can have this name.
+/// Refers to the Secret of the MailServer, in the place of a Secret's name. No Secret can have this name.
 pub const MAIL_REFERENCE: &str = "mailserver/home";
 
 /// A key of a Secret in the same namespace.

@@ -9,8 +9,7 @@ const MAX_LENGTH: usize = 63;
 const MAX_SUBDOMAIN_LENGTH: usize = 253;
 
 /// Slugs that apps cannot use.
-pub const RESERVED_SLUGS: [&str; 8] =
-    ["api", "admin", "dashboard", "hearth", "hearth-links", "brand", "host", "setup"];
+pub const RESERVED_SLUGS: [&str; 7] = ["api", "admin", "dashboard", "hearth", "brand", "host", "setup"];
 
 /// Checks that an object name is a DNS-1123 label.
 ///

@@ -14,7 +14,7 @@ export type LinkAccess = LinkOptions['allowed'][number];
 export type NewLink = Responses['NewLink'];
 
 /** The Exposure with this host puts all links on the internet. */
-export const LINKS_HOST = 'hearth-links.local';
+export const LINKS_HOST = 'hearth--links.local';
 export const LINKS_EXPOSURE = { namespace: 'system', name: 'links' };
 
 const pathOf = (share: string) => `/hearth/v1/files/${encodeURIComponent(share)}/links`;

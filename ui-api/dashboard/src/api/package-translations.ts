@@ -14,7 +14,7 @@ const PARTS = ['questions', 'grants', 'permissions', 'firstSignIn'];
 let kept: { catalogue: string; translations: Promise<Translations> } | undefined;
 
 /**
- * Loads them once, and again when `catalogue`, which stands for the packages that exist, has changed. After a failure
+ * Loads them once, and again when `catalogue`, which identifies the list of packages, has changed. After a failure
  * the texts are English, and the next call tries again.
  */
 export function loadTranslations(catalogue = kept?.catalogue ?? ''): Promise<Translations> {

@@ -3558,7 +3558,7 @@ export interface components {
             /** @description Desired state of an Exposure. */
             spec: {
                 /**
-                 * @description The `.local` name of a Route in this namespace, `hearth.local` for the dashboard, or `hearth-links.local` for
+                 * @description The `.local` name of a Route in this namespace, `hearth.local` for the dashboard, or `hearth--links.local` for
                  *     links to files. Only its alias in the home's Domain answers the internet, and only over HTTPS.
                  */
                 host: string;
@@ -3574,7 +3574,7 @@ export interface components {
                 /** @description The spec as it was approved. The proxy follows only this. */
                 approved?: {
                     /**
-                     * @description The `.local` name of a Route in this namespace, `hearth.local` for the dashboard, or `hearth-links.local` for
+                     * @description The `.local` name of a Route in this namespace, `hearth.local` for the dashboard, or `hearth--links.local` for
                      *     links to files. Only its alias in the home's Domain answers the internet, and only over HTTPS.
                      */
                     host: string;

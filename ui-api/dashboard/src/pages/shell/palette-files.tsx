@@ -14,7 +14,7 @@ const PAUSE_MILLISECONDS = 400;
 const MIN_LETTERS = 2;
 const texts = t.search.files;
 
-/** `null` stands for folders that could not be listed. */
+/** It is `null` if the folders could not be listed. */
 export type OpenFolders = OpenFolder[] | null | undefined;
 
 /** Mounted only while the search is open, so that other pages do not ask for the folders. */

@@ -173,9 +173,9 @@ async fn stranger_gets_sign_in_pages_until_dashboard_is_exposed() {
     assert_eq!(status(&server, STRANGER, "https://192.168.1.5", APPS).await, 403);
 
     // Links need an Exposure of their own, and its name serves nothing else, not even at home.
-    let links = "https://hearth-links.home.example.org";
+    let links = "https://hearth--links.home.example.org";
     assert_eq!(status(&server, STRANGER, links, "/link").await, 403);
-    let exposure = object("Exposure", "links", &json!({ "host": "hearth-links.local" }));
+    let exposure = object("Exposure", "links", &json!({ "host": "hearth--links.local" }));
     ok(home.root.post("/apis/hearth.dev/v1/namespaces/system/exposures", &exposure).await);
     until(|| PublicNames::load(store).links_host().is_some()).await;
     assert_eq!(status(&server, STRANGER, links, "/link").await, 200);
