@@ -70,6 +70,7 @@ function sentenceOf(change: HomeChange, apps: App[], names: Names): string {
   const { object, verb, source } = change;
   const [person, name] = [authorName(change.actor, names), nameOf(object, apps, names)];
   const isBack = source === 'adopt' || verb === 'restore';
+  if (verb === 'update' && object.kind === 'User' && person === name) return describeChange(change, names);
   if (verb === 'update' && ['App', 'User'].includes(object.kind))
     return texts.about(name, describeChange(change, names));
   const started = verb === 'create' && !isBack && texts.started[object.kind];

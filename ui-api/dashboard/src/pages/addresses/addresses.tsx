@@ -53,15 +53,13 @@ export default function AddressesPage() {
       <h2 className="address-list">{t.places.addresses.ofApps}</h2>
       {rows.length === 0 ? (
         <Empty
-          title={texts.title}
+          title={texts.empty}
           action={
             <a className="btn" href={paths.store}>
               {t.home.addApp}
             </a>
           }
-        >
-          {texts.empty}
-        </Empty>
+        />
       ) : (
         <table className="table">
           <thead>

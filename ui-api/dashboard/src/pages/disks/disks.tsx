@@ -69,6 +69,7 @@ function Disks() {
       <section>
         <h2>{texts.drives.title}</h2>
         {isLoading && <Loading />}
+        {data && drives.length === 0 && <p className="soft">{texts.drives.none}</p>}
         {error && (
           <Failure title={t.shell.loadFailed(texts.drives.title)} error={error} onRetry={() => void refetch()} />
         )}

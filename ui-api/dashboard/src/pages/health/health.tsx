@@ -147,7 +147,7 @@ function CheckRow({
         {next && (
           <>
             <br />
-            {next}
+            {name === 'backups' ? <a href={paths.backups}>{t.backups.open}</a> : next}
           </>
         )}
       </span>

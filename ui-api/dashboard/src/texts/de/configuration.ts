@@ -2,6 +2,11 @@ import type { Translation } from '../translation';
 
 export const configuration: Translation['configuration'] = {
   fields: {
+    displayName: 'Name',
+    email: 'Mailadresse',
+    language: 'Sprache',
+    role: 'Rolle',
+    sshKeys: 'Schlüssel für SSH',
     compose: 'Was die App ausführt',
     memoryLimit: 'Grenze für Arbeitsspeicher',
     cpuLimit: 'Grenze für den Prozessor',

@@ -95,6 +95,12 @@ export const pages: Translation['pages'] = {
     allFine: (count) => `${count} ${count === 1 ? 'Prüfung hat' : 'Prüfungen haben'} kein Problem gefunden`,
     what: 'Die Prüfungen',
     names: {
+      backups: 'Sicherungen',
+      firewall: 'Firewall',
+      https: 'Sichere Adressen',
+      keys: 'Geheime Schlüssel',
+      'member-setting': 'Einstellungen von Mitgliedern',
+      ports: 'Ports',
       server: 'Hearth selbst',
       docker: 'Wo Apps laufen',
       proxy: 'Wer unter den Adressen antwortet',

@@ -38,6 +38,7 @@ export const storage: Translation['storage'] = {
   },
   drives: {
     title: 'Angeschlossene Festplatten',
+    none: 'Hearth findet keine.',
     unnamed: 'Festplatte',
     serial: (serial) => `Seriennummer ${serial}`,
     backups: 'Für deine Sicherungen ausgewählt.',

@@ -1,6 +1,11 @@
 export const configuration = {
   /** The last word of a field's path, as people say it. */
   fields: {
+    displayName: 'Name',
+    email: 'Mail address',
+    language: 'Language',
+    role: 'Role',
+    sshKeys: 'Keys for SSH',
     compose: 'What it runs',
     memoryLimit: 'Memory limit',
     cpuLimit: 'Processor limit',

@@ -104,6 +104,12 @@ export const pages = {
     } as Record<string, string>,
     exact: 'Show the exact results',
     names: {
+      backups: 'Backups',
+      firewall: 'Firewall',
+      https: 'Secure addresses',
+      keys: 'Secret keys',
+      'member-setting': 'Settings of members',
+      ports: 'Ports',
       agent: 'Access to the machine',
       server: 'Hearth itself',
       docker: 'Where apps run',

@@ -36,6 +36,7 @@ export const storage = {
   },
   drives: {
     title: 'Connected disks',
+    none: 'Hearth finds none.',
     unnamed: 'Disk',
     serial: (serial: string) => `serial number ${serial}`,
     backups: 'Chosen for your backups.',

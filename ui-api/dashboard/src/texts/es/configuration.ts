@@ -2,6 +2,11 @@ import type { Translation } from '../translation';
 
 export const configuration: Translation['configuration'] = {
   fields: {
+    displayName: 'Nombre',
+    email: 'Dirección de correo',
+    language: 'Idioma',
+    role: 'Rol',
+    sshKeys: 'Claves de SSH',
     compose: 'Qué ejecuta',
     memoryLimit: 'Límite de memoria',
     cpuLimit: 'Límite de procesador',

@@ -94,6 +94,12 @@ export const pages: Translation['pages'] = {
     allFine: (count) => (count === 1 ? '1 comprobación sin problemas' : `${count} comprobaciones sin problemas`),
     what: 'Comprobaciones',
     names: {
+      backups: 'Copias de seguridad',
+      firewall: 'Cortafuegos',
+      https: 'Direcciones seguras',
+      keys: 'Claves secretas',
+      'member-setting': 'Ajustes de los miembros',
+      ports: 'Puertos',
       server: 'El propio Hearth',
       docker: 'Dónde funcionan las apps',
       proxy: 'Quién responde en las direcciones',

@@ -39,6 +39,7 @@ export const storage: Translation['storage'] = {
   },
   drives: {
     title: 'Discos conectados',
+    none: 'Hearth no encuentra ninguno.',
     unnamed: 'Disco',
     serial: (serial) => `número de serie ${serial}`,
     backups: 'Destino de tus copias de seguridad.',

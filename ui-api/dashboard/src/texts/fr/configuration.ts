@@ -2,6 +2,11 @@ import type { Translation } from '../translation';
 
 export const configuration: Translation['configuration'] = {
   fields: {
+    displayName: 'Nom',
+    email: 'Adresse e-mail',
+    language: 'Langue',
+    role: 'Rôle',
+    sshKeys: 'Clés SSH',
     compose: 'Ce qu’elle exécute',
     memoryLimit: 'Limite de mémoire',
     cpuLimit: 'Limite de processeur',

@@ -96,6 +96,12 @@ export const pages: Translation['pages'] = {
     allFine: (count) => `${counted(count, 'vérification')} sans aucun problème`,
     what: 'Vérifications',
     names: {
+      backups: 'Sauvegardes',
+      firewall: 'Pare-feu',
+      https: 'Adresses sécurisées',
+      keys: 'Clés secrètes',
+      'member-setting': 'Réglages des membres',
+      ports: 'Ports',
       server: 'Hearth lui-même',
       docker: 'Ce qui fait tourner les applis',
       proxy: 'Ce qui répond aux adresses',

@@ -39,6 +39,7 @@ export const storage: Translation['storage'] = {
   },
   drives: {
     title: 'Disques physiques',
+    none: 'Hearth n’en trouve aucun.',
     unnamed: 'Disque physique',
     serial: (serial) => `numéro de série ${serial}`,
     backups: 'Choisi pour vos sauvegardes.',
