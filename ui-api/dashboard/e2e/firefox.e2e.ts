@@ -1,11 +1,10 @@
-/** The most important tasks in Debian's Firefox, which Playwright drives through WebDriver BiDi. */
+/** The most important tasks in Debian's Firefox, which Puppeteer drives. Playwright needs a build of its own. */
 import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
-import { type Browser, firefox } from '@playwright/test';
-import { expect, newDevice, PASSWORD, test } from './browser';
-import { passwordField, press } from './household';
+import { type Browser, type ElementHandle, launch } from 'puppeteer-core';
+import { expect, PASSWORD, test } from './browser';
 
 const PICTURE = join(import.meta.dirname, '../public/icon-192.png');
 
@@ -16,13 +15,13 @@ async function withFirefox(use: (browser: Browser) => Promise<void>): Promise<vo
   const { port } = proxy.address() as AddressInfo;
   let browser: Browser | undefined;
   try {
-    browser = await firefox.launch({
-      channel: 'moz-firefox',
+    browser = await launch({
+      browser: 'firefox',
       executablePath: process.env.HEARTH_FIREFOX ?? '/usr/bin/firefox-esr',
-      // In place of those that the configuration has for Chromium.
-      args: [],
-      env: process.env,
-      firefoxUserPrefs: {
+      acceptInsecureCerts: true,
+      defaultViewport: { width: 1280, height: 800 },
+      extraPrefsFirefox: {
+        'intl.accept_languages': 'en-US',
         'network.proxy.type': 1,
         'network.proxy.http': '127.0.0.1',
         'network.proxy.http_port': port,
@@ -48,23 +47,28 @@ test('a member signs in, uploads and views a photo in Firefox', { tag: '@long' }
   const { server } = await ownHome();
   await newPerson(server, 'ben');
   await withFirefox(async (browser) => {
-    const page = await (await newDevice(browser, server.url)).newPage();
+    const page = await browser.newPage();
+    const errors: unknown[] = [];
+    page.on('pageerror', (error) => errors.push(error));
+    const named = (role: string, name: string) => page.locator(`::-p-aria([name="${name}"][role="${role}"])`);
     await page.goto(server.url);
     expect(await page.evaluate(() => navigator.userAgent)).toContain('Firefox');
-    await page.getByLabel('Name', { exact: true }).fill('ben');
-    await passwordField(page).fill(PASSWORD);
-    await press(page, 'Sign in');
-    await page.getByRole('navigation', { name: 'Main' }).getByRole('link', { name: 'Files' }).click();
-    await page.getByRole('link', { name: /’s files/ }).click();
-    await expect(page.getByText('This folder is empty.')).toBeVisible();
+    await named('textbox', 'Name').fill('ben');
+    await page.locator('input[type=password]').fill(PASSWORD);
+    await named('button', 'Sign in').click();
+    await named('link', 'Files').click();
+    await page.locator('a ::-p-text(’s files), a::-p-text(’s files)').click();
+    await page.locator('::-p-text(This folder is empty.)').wait();
 
-    await page.locator('input[type=file][multiple]').setInputFiles(PICTURE);
-    await expect(page.getByRole('region', { name: 'Uploads' })).toContainText('Uploaded 1 of 1.');
-    await press(page, 'icon-192.png');
-    const viewer = page.getByRole('dialog');
-    await expect(viewer.getByRole('img', { name: 'icon-192.png' })).toHaveJSProperty('naturalWidth', 192);
+    const chooser = (await page.$('input[type=file][multiple]')) as ElementHandle<HTMLInputElement>;
+    await chooser.uploadFile(PICTURE);
+    await page.locator('::-p-text(Uploaded 1 of 1.)').wait();
+    await named('button', 'icon-192.png').click();
+    const picture = '[role=dialog] img[alt="icon-192.png"]';
+    await expect.poll(() => page.$$eval(picture, (all) => all.map((it) => it.naturalWidth))).toEqual([192]);
     await page.keyboard.press('Escape');
-    await expect(viewer).toBeHidden();
+    await page.waitForSelector(picture, { hidden: true });
+    expect(errors).toEqual([]);
   });
   const copy = join(server.dataDir, 'copy.png');
   await server.cli('files', 'download', 'ben/icon-192.png', copy);
