@@ -38,6 +38,14 @@ export function ChannelSheet({ namespace, channel, onClose }: ChannelSheetProps)
   );
 }
 
+/** The name of a topic is its only protection, and people choose names that others guess. */
+function inventTopic(): string {
+  const letters = Array.from(crypto.getRandomValues(new Uint8Array(16)), (byte) =>
+    'abcdefghjkmnpqrs'.charAt(byte % 16),
+  );
+  return `https://ntfy.sh/hearth-${letters.join('')}`;
+}
+
 interface ChannelFormProps extends Omit<ChannelSheetProps, 'onClose'> {
   button: string;
   onSaved: (saved: { namespace: string; name: string }) => void;
@@ -47,6 +55,7 @@ export function ChannelForm({ namespace, channel, button, onSaved }: ChannelForm
   const spec = channel?.spec;
   const [transport, setTransport] = useState(transportOf(spec ?? {}));
   const [isQuiet, setQuiet] = useState(!!spec?.quietHours);
+  const [topic] = useState(inventTopic);
   const taken = useChannels().items.map(({ metadata }) => metadata.name);
   const isHeartbeat = transport === 'heartbeat';
   const send = async (value: (name: string) => string) => {
@@ -85,7 +94,7 @@ export function ChannelForm({ namespace, channel, button, onSaved }: ChannelForm
               type="url"
               {...VERBATIM}
               {...texts.urls[transport]}
-              defaultValue={spec?.[transport]?.url}
+              defaultValue={spec?.[transport]?.url ?? (transport === 'ntfy' ? topic : undefined)}
               problem={problem(`spec.${transport}`)}
             />
           )}

@@ -2,7 +2,7 @@ import type { Translation } from '../translation';
 
 export const approvals: Translation['approvals'] = {
   keeps: (minutes, count) =>
-    `Dieser Tab behält es dann ${minutes} Minuten lang für bis zu ${count} weitere Genehmigungen.`,
+    `${minutes} Minuten lang brauchst du es für bis zu ${count} weitere Genehmigungen nicht neu einzugeben.`,
   kept: (count) =>
     count === 1
       ? 'Das eingegebene Passwort gilt für diese Genehmigung und für keine weitere.'

@@ -35,14 +35,14 @@ export const notifications: Translation['notifications'] = {
     },
     ntfySteps: [
       'Installiere ntfy aus dem App-Store deines Handys.',
-      'Abonniere in der App ein Thema: Denk dir einen langen Namen aus, den niemand errät.',
-      'Trage seine Adresse hier ein, speichere und sende einen Test.',
+      'Abonniere in der App den Namen am Ende der Adresse unten.',
+      'Speichere und sende einen Test.',
     ],
     ntfyAccount: 'Konto beim ntfy-Server (optional)',
     urls: {
       ntfy: {
         label: 'Adresse des Themas',
-        hint: 'Sie hat die Form https://ntfy.sh/dein-geheimer-name, mit einem eigenen Namen. Dieser Server ist öffentlich: Wer den Namen kennt, kann mitlesen.',
+        hint: 'Hearth hat den Namen erfunden, damit ihn niemand errät. Halte ihn geheim, denn er öffnet die Nachrichten. Hast du einen eigenen ntfy-Server, ersetze damit https://ntfy.sh.',
       },
       webhook: { label: 'Adresse', hint: 'Hearth schickt jede Nachricht als JSON dorthin.' },
       heartbeat: {

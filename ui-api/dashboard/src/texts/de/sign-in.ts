@@ -30,7 +30,7 @@ export const signIn: Translation['signIn'] = {
   setup: {
     text: 'Erstelle dein Konto. Du wirst Admin dieses Zuhauses.',
     code: 'Einrichtungscode',
-    codeHint: 'Der Server zeigt ihn beim Start. Um ihn noch einmal zu sehen, führe dort dies aus:',
+    codeHint: 'Der Server zeigt ihn beim Start. Falls du ihn verloren hast, tippe auf dem Server diesen Befehl:',
     displayName: 'Dein Name',
     name: 'Du meldest dich an als',
     nameHint: 'Kleinbuchstaben, Ziffern und Bindestriche. Das lässt sich später nicht ändern.',

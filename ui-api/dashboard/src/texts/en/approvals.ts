@@ -1,7 +1,7 @@
 /** The step of a sheet that takes an approval. */
 export const approvals = {
   keeps: (minutes: number, count: number) =>
-    `For ${minutes} minutes, this tab then keeps it for up to ${count} more approvals.`,
+    `For ${minutes} minutes, you need not type it again for up to ${count} more approvals.`,
   kept: (count: number) =>
     count === 1
       ? 'The password that you typed counts for this approval, and no further one.'

@@ -33,14 +33,14 @@ export const notifications = {
     },
     ntfySteps: [
       'Install ntfy from your phone’s app store.',
-      'In the app, subscribe to a topic: make up a long name that nobody can guess.',
-      'Enter its address here, save, and send a test.',
+      'In the app, subscribe to the name at the end of the address below.',
+      'Save, and send a test.',
     ],
     ntfyAccount: 'Account at the ntfy server (optional)',
     urls: {
       ntfy: {
         label: 'Address of the topic',
-        hint: 'It has the form https://ntfy.sh/your-secret-name, with a name of your own. That server is public: anybody who knows the name can read along.',
+        hint: 'Hearth made up this name, so that nobody guesses it. Keep it secret, since it opens the messages. If you have an ntfy server of your own, put it in the place of https://ntfy.sh.',
       },
       webhook: { label: 'Address', hint: 'Hearth posts each message there as JSON.' },
       heartbeat: {

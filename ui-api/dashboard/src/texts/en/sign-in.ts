@@ -26,7 +26,7 @@ export const signIn = {
   setup: {
     text: 'Create your account. You will be the admin of this home.',
     code: 'Setup code',
-    codeHint: 'The server shows it when it starts. To see it again, run this there:',
+    codeHint: 'The server shows it when it starts. If you have lost it, type this command on the server:',
     displayName: 'Your name',
     name: 'You sign in as',
     nameHint: 'Small letters, digits and hyphens. It cannot be changed later.',

@@ -1,8 +1,7 @@
 import type { Translation } from '../translation';
 
 export const approvals: Translation['approvals'] = {
-  keeps: (minutes, count) =>
-    `Después, esta pestaña la guarda ${minutes} minutos para un máximo de ${count} aprobaciones más.`,
+  keeps: (minutes, count) => `Durante ${minutes} minutos no tendrás que repetirla, hasta ${count} aprobaciones más.`,
   kept: (count) =>
     count === 1
       ? 'La contraseña que escribiste vale para esta aprobación y ninguna más.'

@@ -34,14 +34,14 @@ export const notifications: Translation['notifications'] = {
     },
     ntfySteps: [
       'Instala ntfy desde la tienda de tu teléfono.',
-      'En la app, suscríbete a un tema: inventa un nombre largo que nadie pueda adivinar.',
-      'Escribe aquí su dirección, guarda y envía una prueba.',
+      'En la app, suscríbete al nombre que cierra la dirección de abajo.',
+      'Guarda y envía una prueba.',
     ],
     ntfyAccount: 'Cuenta en el servidor ntfy (opcional)',
     urls: {
       ntfy: {
         label: 'Dirección del tema',
-        hint: 'Tiene la forma https://ntfy.sh/tu-nombre-secreto, con un nombre que elijas tú. Ese servidor es público: quien sepa el nombre puede leer los mensajes.',
+        hint: 'Hearth ha inventado este nombre para que nadie lo adivine. Mantenlo en secreto, porque abre los mensajes. Si tienes tu propio servidor ntfy, ponlo en lugar de https://ntfy.sh.',
       },
       webhook: { label: 'Dirección', hint: 'Hearth envía allí cada mensaje como JSON.' },
       heartbeat: {

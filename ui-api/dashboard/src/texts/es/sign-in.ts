@@ -30,7 +30,7 @@ export const signIn: Translation['signIn'] = {
   setup: {
     text: 'Crea tu cuenta. Tú administrarás este hogar.',
     code: 'Código de instalación',
-    codeHint: 'El servidor lo muestra al iniciarse. Para volver a verlo, ejecuta esto en él:',
+    codeHint: 'El servidor lo muestra al iniciarse. Si lo has perdido, escribe este comando en el servidor:',
     displayName: 'Tu nombre',
     name: 'Inicias sesión como',
     nameHint: 'Minúsculas, números y guiones. No se puede cambiar después.',

@@ -2,7 +2,7 @@ import type { Translation } from '../translation';
 
 export const approvals: Translation['approvals'] = {
   keeps: (minutes, count) =>
-    `Cet onglet le garde ensuite ${minutes} minutes, pour ${count} autres approbations au plus.`,
+    `Pendant ${minutes} minutes, inutile de le retaper pour ${count} autres approbations au plus.`,
   kept: (count) =>
     count === 1
       ? 'Le mot de passe saisi vaut pour cette approbation, et pour aucune autre.'

@@ -36,14 +36,14 @@ export const notifications: Translation['notifications'] = {
     },
     ntfySteps: [
       'Installez ntfy depuis la boutique de votre téléphone.',
-      'Dans l’appli, abonnez-vous à un sujet : inventez un nom long, impossible à deviner.',
-      'Saisissez son adresse ici, enregistrez et envoyez un test.',
+      'Dans l’appli, abonnez-vous au nom qui termine l’adresse ci-dessous.',
+      'Enregistrez et envoyez un test.',
     ],
     ntfyAccount: 'Compte sur le serveur ntfy (facultatif)',
     urls: {
       ntfy: {
         label: 'Adresse du sujet',
-        hint: 'Elle a la forme https://ntfy.sh/votre-nom-secret, avec un nom de votre choix. Ce serveur est public : quiconque connaît le nom peut lire les messages.',
+        hint: 'Hearth a inventé ce nom pour que personne ne le devine. Gardez-le secret, car il ouvre les messages. Si vous avez votre propre serveur ntfy, mettez-le à la place de https://ntfy.sh.',
       },
       webhook: { label: 'Adresse', hint: 'Hearth y envoie chaque message au format JSON.' },
       heartbeat: {

@@ -30,7 +30,7 @@ export const signIn: Translation['signIn'] = {
   setup: {
     text: 'Créez votre compte. Vous serez l’admin de cette maison.',
     code: 'Code d’installation',
-    codeHint: 'Le serveur l’affiche au démarrage. Pour le revoir, exécutez-y ceci :',
+    codeHint: 'Le serveur l’affiche au démarrage. Si vous l’avez perdu, tapez cette commande sur le serveur :',
     displayName: 'Votre nom',
     name: 'Nom de connexion',
     nameHint: 'Minuscules sans accent, chiffres et tirets. Il ne pourra plus être modifié.',
