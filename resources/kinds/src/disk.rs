@@ -1,7 +1,7 @@
-//! `Disk`: a file system that Hearth mounts for Folders. It is on one drive, mirrored on two, or combined from other
-//! Disks. So a pool is a Disk too, and a Folder names either in the same way.
+//! `Disk`: a file system that Hearth mounts for Folders. It is on one drive, mirrored on two, combined from other
+//! Disks, or served by another NAS. So a pool is a Disk too, and a Folder names each in the same way.
 
-use hearth_meta::name::check_dns_label;
+use hearth_meta::name::{check_dns_label, check_dns_subdomain};
 use hearth_meta::resource::{Claim, Gate};
 use hearth_meta::{CommonStatus, HasCommonStatus, KindInfo, Problem, Time};
 use kube::CustomResource;
@@ -13,8 +13,15 @@ use crate::Settings;
 use crate::kind::{Kind, Locality, Placement, Rights};
 
 pub(crate) mod gates;
+mod network;
+
+pub use network::{
+    NfsSource, PASSWORD_KEY, SmbSource, USERNAME_KEY, check_export, check_server, check_share,
+};
 
 const MAX_COMBINED: usize = 16;
+/// The longest time after which a Disk may go to sleep.
+pub const MAX_SLEEP_AFTER_MINUTES: u32 = 24 * 60;
 
 /// Desired state of a Disk. Neither creating nor deleting it changes the files on it.
 #[derive(CustomResource, Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -40,12 +47,38 @@ pub struct DiskSpec {
     /// Names of other Disks, which appear as one. Each file is on one of them, so they do not protect each other.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub combine: Vec<String>,
+    /// The SMB share of another NAS. Its server and its share are immutable.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub smb: Option<SmbSource>,
+    /// The NFS export of another NAS. It is immutable.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub nfs: Option<NfsSource>,
+    /// Minutes without use after which its hard disks spin down; 0 is never. A disk of another NAS cannot have it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sleep_after_minutes: Option<u32>,
     /// Whether it is unmounted, so that it can be unplugged. Its Folders and their apps wait meanwhile.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub ejected: bool,
     /// Name of the Machine that it is attached to; `main` without it. It is immutable.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub node: Option<String>,
+}
+
+impl DiskSpec {
+    /// Whether another NAS serves it.
+    pub fn is_network(&self) -> bool {
+        self.smb.is_some() || self.nfs.is_some()
+    }
+
+    /// The name or address of the NAS that serves it.
+    pub fn server(&self) -> Option<&str> {
+        self.smb.as_ref().map(|smb| smb.server.as_str()).or(self.nfs.as_ref().map(|nfs| nfs.server.as_str()))
+    }
+
+    /// Where it is on the network, such as `//nas.local/Films` or `nas.local:/volume1/films`.
+    pub fn network_source(&self) -> Option<String> {
+        self.smb.as_ref().map(ToString::to_string).or_else(|| self.nfs.as_ref().map(ToString::to_string))
+    }
 }
 
 /// Observed state of a Disk.
@@ -145,13 +178,29 @@ impl Kind for Disk {
         };
         let require = |is_met: bool, message: &str| is_met.then_some(()).ok_or_else(|| message.to_owned());
         check("metadata.name", check_dns_label(name));
-        check(
-            "spec",
-            require(spec.uuid.is_some() == spec.combine.is_empty(), "needs either uuid or combine"),
-        );
+        let sources = [spec.uuid.is_some(), !spec.combine.is_empty(), spec.smb.is_some(), spec.nfs.is_some()];
+        let has_one_source = sources.into_iter().filter(|is_set| *is_set).count() == 1;
+        check("spec", require(has_one_source, "needs either uuid or combine, or smb or nfs for another NAS"));
         check("spec.uuid", spec.uuid.as_deref().map_or(Ok(()), check_uuid));
         let is_same = old.is_none_or(|old| old.spec.uuid == spec.uuid);
-        check("spec.uuid", require(is_same, "is immutable; add another Disk, and move the Folders to it"));
+        let immutable = "is immutable; add another Disk, and move the Folders to it";
+        check("spec.uuid", require(is_same, immutable));
+        if let Some(smb) = &spec.smb {
+            check("spec.smb.server", check_server(&smb.server));
+            check("spec.smb.share", check_share(&smb.share));
+            check("spec.smb.credentials", smb.credentials.as_deref().map_or(Ok(()), check_dns_subdomain));
+        }
+        if let Some(nfs) = &spec.nfs {
+            check("spec.nfs.server", check_server(&nfs.server));
+            check("spec.nfs.path", check_export(&nfs.path));
+        }
+        let is_same = old.is_none_or(|old| old.spec.network_source() == spec.network_source());
+        check(if spec.nfs.is_some() { "spec.nfs" } else { "spec.smb" }, require(is_same, immutable));
+        if let Some(minutes) = spec.sleep_after_minutes {
+            let limit = format!("may be at most {MAX_SLEEP_AFTER_MINUTES}");
+            let result = require(!spec.is_network(), "cannot be set for another NAS; set it on that NAS");
+            check("spec.sleepAfterMinutes", result.and(require(minutes <= MAX_SLEEP_AFTER_MINUTES, &limit)));
+        }
         let limit = format!("may have at most {MAX_COMBINED} entries");
         check("spec.combine", require(spec.combine.len() <= MAX_COMBINED, &limit));
         for (index, member) in spec.combine.iter().enumerate().take(MAX_COMBINED) {
