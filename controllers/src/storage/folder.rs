@@ -5,6 +5,7 @@
 //! - **Triggered by** changes of the Folder, of Disks, and of its users. The machine is checked once a minute.
 //! - **Never** deletes a file that it has not copied and verified, changes owners at a `spec.path`, or replaces a missing directory by an empty one.
 //! - **When the directory or its disk is missing** the Folder is `Waiting`, and its apps are stopped until it is back.
+//! - **When its NAS does not answer** it is `Waiting` too, but its apps are left running.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;

@@ -222,7 +222,48 @@ pub fn has_files(directory: &Directory) -> Result<bool, BackendError> {
 /// Makes all writes to the file system of a directory durable. mergerfs does not pass that on to its parts.
 pub fn flush(directory: &Directory) -> Result<(), BackendError> {
     if file_system_type(directory)? == FUSE {
-        rustix::fs::sync();
+        flush_drives()?;
     }
     rustix::fs::syncfs(directory.fd()).map_write_error("sync", directory.path())
+}
+
+/// Like sync(2), but that would also wait for a NAS that hangs. An error may be that of an unrelated drive.
+fn flush_drives() -> Result<(), BackendError> {
+    let table = std::fs::read("/proc/self/mountinfo")
+        .map_err(|error| BackendError::Unavailable(format!("cannot read the mounts: {error}")))?;
+    let (table, mut flushed) = (String::from_utf8_lossy(&table), Vec::new());
+    for (device, point) in table.lines().filter_map(parse_mount_of_drive) {
+        if !flushed.contains(&device)
+            && let Ok(top) = Directory::open_root(&point)
+        {
+            let _ = rustix::fs::syncfs(top.fd());
+            flushed.push(device);
+        }
+    }
+    Ok(())
+}
+
+/// The device and the mount point in a line of `mountinfo`.
+fn parse_mount_of_drive(line: &str) -> Option<(&str, PathBuf)> {
+    let (mount, file_system) = line.split_once(" - ")?;
+    let (kind, source) = file_system.split_once(' ')?;
+    let mut fields = mount.split(' ');
+    let (device, point) = (fields.nth(2)?, fields.nth(1)?);
+    let is_on_drive = kind == "zfs" || source.starts_with("/dev/") && kind != "fuse";
+    is_on_drive.then(|| (device, point.replace("\\040", " ").replace("\\134", "\\").into()))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn flushes_drives_and_no_network_mount() {
+        let table = "2 1 8:17 / /mnt/big\\040disk rw shared:1 - ext4 /dev/sdb1 rw\n\
+                     3 1 0:41 / /mnt/smb rw - cifs //nas/films rw\n\
+                     4 1 0:42 / /mnt/nfs rw - nfs4 nas:/films rw\n\
+                     5 1 0:43 / /tank rw - zfs tank rw";
+        let found = Vec::from_iter(table.lines().filter_map(parse_mount_of_drive));
+        assert_eq!(found, [("8:17", PathBuf::from("/mnt/big disk")), ("0:43", PathBuf::from("/tank"))]);
+    }
 }

@@ -111,6 +111,10 @@ pub(super) async fn check_folder(agent: &Agent, folder: &FolderRef) -> Result<()
         FolderState::Unapproved(refusal) | FolderState::Unsafe(refusal) => {
             Err(BackendError::Rejected(refusal))
         }
+        // Whether it is safe is not known.
+        FolderState::Unreachable => {
+            Err(BackendError::Unavailable(format!("the NAS of the folder {} does not answer", folder.name)))
+        }
         FolderState::Absent | FolderState::Present { .. } => Ok(()),
     }
 }

@@ -5,7 +5,7 @@ use std::net::IpAddr;
 
 use hearth_backends::BackendError;
 use hearth_backends::containers::{BindMount, ObservedContainer};
-use hearth_backends::folders::{FolderRef, FolderState};
+use hearth_backends::folders::{FolderRef, FolderState, ObservedFolder};
 use hearth_engine::controller::{Desired, Unavailable, Wait};
 use hearth_kinds::container::{PublishedPort, RuntimeOptions};
 use hearth_kinds::paths::split_reference;
@@ -121,67 +121,38 @@ impl ContainerController {
         for mount in &desired.object.spec.folders {
             let (name, subfolder) = split_reference(&mount.folder);
             let stored = find_folder(&self.store, desired.namespace(), name);
-            let (folder, problem) =
-                match stored.map(|folder| folder.typed::<Folder>()).transpose().map_err(Unavailable)? {
-                    Some(folder) => {
-                        (folder_ref(&folder), self.check_folder(&folder, subfolder, desired.now).await?)
-                    }
-                    None => (
-                        FolderRef { namespace: HOUSEHOLD.into(), name: name.into(), path: None },
-                        Some(Wait::new(
-                            Reason::FolderMissing,
-                            crate::storage::folder::describe_absence(&self.store, desired.namespace(), name),
-                        )),
-                    ),
-                };
+            let mut is_unreachable = false;
+            let (folder, problem) = match stored
+                .map(|folder| folder.typed::<Folder>())
+                .transpose()
+                .map_err(Unavailable)?
+            {
+                Some(folder) => {
+                    // The machine is read, because the status of the Folder may be from before a reboot.
+                    let (reference, subfolders) =
+                        (folder_ref(&folder), BTreeSet::from([subfolder.to_owned()]));
+                    let observed =
+                        self.backends.folders.inspect(&reference, &subfolders).await.map_err(unavailable)?;
+                    is_unreachable = observed.state == FolderState::Unreachable;
+                    (reference, check_folder(&folder, &observed, subfolder, desired.now))
+                }
+                None => (
+                    FolderRef { namespace: HOUSEHOLD.into(), name: name.into(), path: None },
+                    Some(Wait::new(
+                        Reason::FolderMissing,
+                        crate::storage::folder::describe_absence(&self.store, desired.namespace(), name),
+                    )),
+                ),
+            };
             let host_path = self.backends.folders.mount_path(&folder, subfolder);
             let mut mounted = container.iter().flat_map(|container| &container.mounts);
-            grants.is_lost |= problem.is_some() && mounted.any(|mounted| mounted.host_path == host_path);
+            // An app that waits for its NAS cannot be stopped, and continues by itself.
+            grants.is_lost |=
+                problem.is_some() && !is_unreachable && mounted.any(|mounted| mounted.host_path == host_path);
             grants.problems.extend(problem);
             grants.mounts.push(BindMount { host_path, path: mount.path.clone(), read_only: mount.read_only });
         }
         Ok(())
-    }
-
-    /// Reads the machine, because the status of the Folder may be from before a reboot.
-    async fn check_folder(
-        &self,
-        folder: &Folder,
-        subfolder: &str,
-        now: Timestamp,
-    ) -> Result<Option<Wait>, Unavailable> {
-        let subfolders = BTreeSet::from([subfolder.to_owned()]);
-        let observed =
-            self.backends.folders.inspect(&folder_ref(folder), &subfolders).await.map_err(unavailable)?;
-        // Until the status has the path, a lost directory would be created again.
-        let is_recorded =
-            folder.status.as_ref().is_some_and(|status| status.path.as_ref() == Some(&observed.path));
-        let problem = find_problem(folder, &observed).map(|problem| problem.reason);
-        let reason = if problem == Some(Reason::DependencyNotReady) {
-            Reason::DependencyNotReady
-        } else if problem.is_some() || folder.is_terminating() {
-            Reason::FolderMissing
-        } else if is_recorded && observed.mounts.get(subfolder) == Some(&true) {
-            return Ok(None);
-        } else if observed.state != FolderState::Absent && observed.subfolders.is_empty() {
-            let message = text!(
-                SubfolderAwaited,
-                "Waiting for the directory {path}/{subfolder}, which is absent or a link",
-                path = observed.path
-            );
-            return Ok(Some(wait_for_machine(Reason::FolderMissing, message, now)));
-        } else if folder.summary() == Some(Summary::Failed) {
-            Reason::FolderMissing
-        } else {
-            Reason::DependencyNotReady
-        };
-        let message = text!(
-            FolderAwaitedAt,
-            "Waiting for folder {name} at {path}",
-            name = folder.name(),
-            path = observed.path
-        );
-        Ok(Some(wait_for_machine(reason, message, now).on(vec![folder.reference()])))
     }
 
     async fn add_devices(
@@ -268,6 +239,38 @@ impl ContainerController {
         }
         Ok(None)
     }
+}
+
+fn check_folder(folder: &Folder, observed: &ObservedFolder, subfolder: &str, now: Timestamp) -> Option<Wait> {
+    // Until the status has the path, a lost directory would be created again.
+    let is_recorded =
+        folder.status.as_ref().is_some_and(|status| status.path.as_ref() == Some(&observed.path));
+    let problem = find_problem(folder, observed).map(|problem| problem.reason);
+    let reason = if problem == Some(Reason::DependencyNotReady) {
+        Reason::DependencyNotReady
+    } else if problem.is_some() || folder.is_terminating() {
+        Reason::FolderMissing
+    } else if is_recorded && observed.mounts.get(subfolder) == Some(&true) {
+        return None;
+    } else if observed.state != FolderState::Absent && observed.subfolders.is_empty() {
+        let message = text!(
+            SubfolderAwaited,
+            "Waiting for the directory {path}/{subfolder}, which is absent or a link",
+            path = observed.path
+        );
+        return Some(wait_for_machine(Reason::FolderMissing, message, now));
+    } else if folder.summary() == Some(Summary::Failed) {
+        Reason::FolderMissing
+    } else {
+        Reason::DependencyNotReady
+    };
+    let message = text!(
+        FolderAwaitedAt,
+        "Waiting for folder {name} at {path}",
+        name = folder.name(),
+        path = observed.path
+    );
+    Some(wait_for_machine(reason, message, now).on(vec![folder.reference()]))
 }
 
 /// The schema allows only ports that fit.

@@ -42,7 +42,8 @@ pub(super) fn plan(desired: &Desired<Folder>, observation: &FolderObservation) -
         |subfolder: &String| format!("{}/{subfolder}", desired.name()).trim_end_matches('/').to_owned();
     let problem = find_problem(&desired.object, observed);
     let is_needed = |subfolder: &String| {
-        !desired.deleting && problem.is_none() && observed.subfolders.contains(subfolder)
+        let is_usable = problem.is_none() && observed.subfolders.contains(subfolder);
+        !desired.deleting && (is_usable || observed.state == FolderState::Unreachable)
     };
     let obsolete =
         observed.mounts.iter().filter(|(subfolder, is_current)| !(**is_current && is_needed(subfolder)));
@@ -66,7 +67,10 @@ pub(super) fn plan(desired: &Desired<Folder>, observation: &FolderObservation) -
         FolderState::Present { is_protected: false, .. } => {
             steps.push(FolderStep::Protect(observed.path.clone()))
         }
-        FolderState::Present { .. } | FolderState::Unsafe(_) | FolderState::Unapproved(_) => {}
+        FolderState::Present { .. }
+        | FolderState::Unsafe(_)
+        | FolderState::Unapproved(_)
+        | FolderState::Unreachable => {}
     }
     let unmounted = observed.subfolders.iter().filter(|subfolder| !observed.mounts.contains_key(*subfolder));
     steps.extend(unmounted.chain(&observed.incomplete_mounts).map(reference).map(FolderStep::Mount));
@@ -102,6 +106,14 @@ pub(crate) fn find_problem(folder: &Folder, observed: &ObservedFolder) -> Option
         }
         FolderState::Unapproved(message) => {
             return Some(Blocked { reason: Reason::ApprovalRequired, message: approval::awaited(message) });
+        }
+        FolderState::Unreachable => {
+            let message = text!(
+                FolderServerAwaited,
+                "Waiting for the NAS that holds {path} to answer",
+                path = observed.path
+            );
+            return Some(Blocked { reason: Reason::FolderMissing, message });
         }
         FolderState::Absent if is_new(folder, observed) => return None,
         FolderState::Absent => match find_disk(observed) {
@@ -183,5 +195,41 @@ impl Step for FolderStep {
                 (reason, message)
             }
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::sync::Arc;
+
+    use hearth_backends::folders::FileSystem;
+    use hearth_backends::placement::Placement;
+    use hearth_kinds::FolderSpec;
+    use hearth_meta::Timestamp;
+
+    use super::*;
+
+    /// It has never been found, so an absent directory would be created.
+    fn plan_while_unreachable(is_current: bool) -> Plan<FolderStep> {
+        let object = Arc::new(Folder::new("films", FolderSpec::default()));
+        let desired = Desired { object, deleting: false, now: Timestamp::UNIX_EPOCH, is_held: false };
+        let folder = ObservedFolder {
+            path: "/var/lib/hearth/folders/household/films".into(),
+            state: FolderState::Unreachable,
+            subfolders: [].into(),
+            mounts: [(String::new(), is_current)].into(),
+            incomplete_mounts: [].into(),
+            needs_hand_over: false,
+            file_system: FileSystem::Full,
+            placement: Placement::default(),
+        };
+        plan(&desired, &FolderObservation { folder, used_by: [].into(), usable_disks: [].into() })
+    }
+
+    #[test]
+    fn silent_nas_is_awaited_and_unmounted_only_later() {
+        let short = plan_while_unreachable(true);
+        assert_eq!((short.steps, short.wait.map(|wait| wait.reason)), (vec![], Some(Reason::FolderMissing)));
+        assert_eq!(plan_while_unreachable(false).steps, [FolderStep::Unmount("films".into())]);
     }
 }

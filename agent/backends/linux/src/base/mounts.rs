@@ -20,6 +20,7 @@ use rustix::fs::{Mode, OFlags, StatVfsMountFlags};
 use rustix::io::Errno;
 
 use crate::base::kernel::unreadable;
+use crate::base::remote;
 use crate::base::transient::{MOUNTS, host_mount_table, host_path};
 
 pub(crate) const PROTECTED: &str = "remount,bind,nosuid,nodev";
@@ -55,6 +56,9 @@ impl Mounts {
     /// Whether a mount is complete and shows this directory. That of a disconnected disk cannot be read.
     pub(crate) fn shows(&self, name: &str, source: &Directory) -> bool {
         let path = self.path(name);
+        if remote::check(&path).is_err() {
+            return false;
+        }
         let (Ok(mounted), Ok(source)) = (rustix::fs::stat(host_path(&path)), source.stat()) else {
             return false;
         };
@@ -148,7 +152,8 @@ fn remove_mounts(paths: &[&PathBuf]) -> Result<(), BackendError> {
     let mounted = mount_points()?;
     paths.iter().try_for_each(|path| {
         if mounted.contains(path) {
-            run("umount", &["--no-canonicalize", "--lazy"], path)?;
+            // The helper for NFS would wait for the server.
+            run("umount", &["--no-canonicalize", "--internal-only", "--lazy"], path)?;
         }
         match rustix::fs::rmdir(host_path(path)) {
             Err(Errno::NOENT) => Ok(()),

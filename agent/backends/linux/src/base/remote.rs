@@ -24,7 +24,7 @@ const NETWORK_FILE_SYSTEMS: [&str; 7] = ["nfs", "nfs4", "cifs", "smb3", "ceph", 
 const PATIENCE: Duration = Duration::from_secs(3);
 /// Work that has begun is awaited for longer, since the server may be starting its disks.
 const PATIENCE_WITH_WORK: Duration = Duration::from_secs(15);
-/// The most threads that [`run_at`] can lose to one file system.
+/// The most threads that [`Remote::run`] can lose to one file system.
 const MAX_THREADS: usize = 8;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -74,32 +74,75 @@ pub(crate) fn is_network(mount: &Entry) -> bool {
         || mount.file_system.starts_with("fuse") && mount.source.starts_with("//")
 }
 
-/// Like [`run_blocking`], for work at a path that may be on a network mount. There it takes none of the shared threads,
-/// and is given up if the server falls silent. It then still continues when the server returns.
+/// Like [`run_blocking`], for work at a path that may be on a network mount.
 pub(crate) async fn run_at<T: Send + 'static>(
     path: PathBuf,
     work: impl FnOnce() -> Result<T, BackendError> + Send + 'static,
 ) -> Result<T, BackendError> {
-    let asked = path.clone();
-    let find_server = move || {
-        let table = MountTable::load()?;
-        let Some(mount) = table.find(&asked).filter(|mount| is_network(mount)) else { return Ok(None) };
-        if ask_mount(mount) == Answer::Given { Ok(Some(Server::of(mount))) } else { Err(no_answer(&asked)) }
-    };
-    let Some(server) = run_blocking(find_server).await? else { return run_blocking(work).await };
-    tokio::select! {
-        result = server.run(work) => result,
-        error = await_silence(path) => Err(error),
+    match Remote::find(path).await? {
+        Some(remote) => remote.unless_silent(remote.run(work)).await,
+        None => run_blocking(work).await,
     }
 }
 
-async fn await_silence(path: PathBuf) -> BackendError {
-    loop {
-        tokio::time::sleep(PATIENCE).await;
-        let asked = path.clone();
-        if matches!(run_blocking(move || ask(&asked)).await, Ok(Answer::Overdue(time)) if time > PATIENCE_WITH_WORK)
-        {
-            return no_answer(&path);
+/// A network mount whose server has just answered.
+pub(crate) struct Remote {
+    server: Arc<Server>,
+    point: PathBuf,
+}
+
+impl Remote {
+    /// `None` if the path is on no network mount. Fails like [`check`].
+    pub(crate) async fn find(path: PathBuf) -> Result<Option<Self>, BackendError> {
+        run_blocking(move || {
+            let table = MountTable::load()?;
+            let Some(mount) = table.find(&path).filter(|mount| is_network(mount)) else { return Ok(None) };
+            if ask_mount(mount) != Answer::Given {
+                return Err(no_answer(&path));
+            }
+            Ok(Some(Self { server: Server::of(mount), point: mount.point.clone() }))
+        })
+        .await
+    }
+
+    /// Takes none of the shared threads.
+    pub(crate) async fn run<T: Send + 'static>(
+        &self,
+        work: impl FnOnce() -> Result<T, BackendError> + Send + 'static,
+    ) -> Result<T, BackendError> {
+        let (permit, (sender, result)) =
+            (self.server.threads.clone().acquire_owned().await, oneshot::channel());
+        let runtime = tokio::runtime::Handle::current();
+        let run = move || {
+            let _held = (permit, runtime.enter());
+            let _ = sender.send(work());
+        };
+        std::thread::Builder::new()
+            .name("network-mount".into())
+            .spawn(run)
+            .map_err(|error| BackendError::Unavailable(format!("cannot start a thread: {error}")))?;
+        result.await.unwrap_or_else(|_| Err(BackendError::Unavailable("a disk operation panicked".into())))
+    }
+
+    /// Stops waiting if the server falls silent. What runs on a thread still continues when the server returns.
+    pub(crate) async fn unless_silent<T>(
+        &self,
+        work: impl Future<Output = Result<T, BackendError>>,
+    ) -> Result<T, BackendError> {
+        tokio::select! {
+            result = work => result,
+            () = self.await_silence() => Err(BackendError::Unavailable("the server of the disk has stopped answering".into())),
+        }
+    }
+
+    async fn await_silence(&self) {
+        loop {
+            tokio::time::sleep(PATIENCE).await;
+            let point = host_path(&self.point);
+            let answer = self.server.ask(Duration::ZERO, move || rustix::fs::statvfs(point).map(drop));
+            if matches!(answer, Answer::Overdue(time) if time > PATIENCE_WITH_WORK) {
+                return;
+            }
         }
     }
 }
@@ -149,23 +192,6 @@ impl Server {
             self.answered.wait_timeout_while(question, patience.saturating_sub(since.elapsed()), is_open);
         let (mut question, _) = waited.unwrap_or_else(PoisonError::into_inner);
         if is_open(&mut question) { Answer::Overdue(since.elapsed()) } else { question.last_answer }
-    }
-
-    async fn run<T: Send + 'static>(
-        &self,
-        work: impl FnOnce() -> Result<T, BackendError> + Send + 'static,
-    ) -> Result<T, BackendError> {
-        let (permit, (sender, result)) = (self.threads.clone().acquire_owned().await, oneshot::channel());
-        let runtime = tokio::runtime::Handle::current();
-        let run = move || {
-            let _held = (permit, runtime.enter());
-            let _ = sender.send(work());
-        };
-        std::thread::Builder::new()
-            .name("network-mount".into())
-            .spawn(run)
-            .map_err(|error| BackendError::Unavailable(format!("cannot start a thread: {error}")))?;
-        result.await.unwrap_or_else(|_| Err(BackendError::Unavailable("a disk operation panicked".into())))
     }
 }
 

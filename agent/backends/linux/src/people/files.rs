@@ -8,13 +8,14 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use hearth_backends::file_systems::Space;
 use hearth_backends::files::{
-    Block, FileInfo, FilePath, FileRef, FileTop, Listing, Page, PictureRequest, SearchResult,
+    Block, FileInfo, FilePath, FileRef, FileTop, Listing, Page, PictureRequest, SearchResult, not_available,
 };
 use hearth_backends::text_files::{TextReplacement, TextVersions};
 use hearth_backends::{BackendError, FileChanges, Files, TextFiles};
 use tokio::sync::Semaphore;
 
 use crate::base::blocking::run_blocking;
+use crate::base::remote::Remote;
 use crate::storage::folders::LinuxFolders;
 use crate::storage::volumes::{Disk, LinuxVolumes};
 
@@ -37,19 +38,31 @@ pub struct LinuxFiles {
     folders: LinuxFolders,
     /// It has the data directories of apps.
     disk: Option<Arc<Disk>>,
-    calls: Arc<Semaphore>,
+    calls: Slots,
     /// For those that walk through a tree.
-    slow_calls: Arc<Semaphore>,
-    searches: Arc<Semaphore>,
+    slow_calls: Slots,
+    searches: Slots,
     /// An edit can wait long for the lock of the data directories.
-    edits: Arc<Semaphore>,
-    pictures: Arc<Semaphore>,
+    edits: Slots,
+    pictures: Slots,
+}
+
+/// Calls that hang on a NAS keep their slots, so they have their own.
+struct Slots {
+    local: Arc<Semaphore>,
+    remote: Arc<Semaphore>,
+}
+
+impl Slots {
+    fn new(count: usize) -> Self {
+        Self { local: Arc::new(Semaphore::new(count)), remote: Arc::new(Semaphore::new(count)) }
+    }
 }
 
 impl LinuxFiles {
     pub fn new(folders: LinuxFolders) -> Self {
         let [calls, slow_calls, searches, edits, pictures] =
-            [MAX_CALLS, MAX_SLOW_CALLS, 1, 1, MAX_PICTURES].map(|count| Arc::new(Semaphore::new(count)));
+            [MAX_CALLS, MAX_SLOW_CALLS, 1, 1, MAX_PICTURES].map(Slots::new);
         Self { folders, disk: None, calls, slow_calls, searches, edits, pictures }
     }
 
@@ -60,11 +73,11 @@ impl LinuxFiles {
 
     async fn run_on_disk<T: Send + 'static>(
         &self,
-        slots: &Arc<Semaphore>,
+        slots: &Slots,
         work: impl FnOnce(&Disk) -> Result<T, BackendError> + Send + 'static,
     ) -> Result<T, BackendError> {
         let unable = || BackendError::Rejected("this process opens no data directories".into());
-        let (disk, slot) = (self.disk.clone().ok_or_else(unable)?, slots.clone().acquire_owned().await);
+        let (disk, slot) = (self.disk.clone().ok_or_else(unable)?, slots.local.clone().acquire_owned().await);
         run_blocking(move || {
             let _slot = slot;
             work(&disk)
@@ -75,7 +88,7 @@ impl LinuxFiles {
     /// Like [`LinuxFiles::run`], also in a data directory.
     async fn run_read<T: Send + 'static>(
         &self,
-        slots: &Arc<Semaphore>,
+        slots: &Slots,
         at: &FileRef,
         work: impl FnOnce(&Top, &FilePath) -> Result<T, BackendError> + Send + 'static,
     ) -> Result<T, BackendError> {
@@ -88,16 +101,40 @@ impl LinuxFiles {
 
     async fn run<T: Send + 'static>(
         &self,
-        slots: &Arc<Semaphore>,
+        slots: &Slots,
         at: &FileRef,
         work: impl FnOnce(&Top, &FilePath) -> Result<T, BackendError> + Send + 'static,
     ) -> Result<T, BackendError> {
-        let (folders, at, slot) = (self.folders.clone(), at.clone(), slots.clone().acquire_owned().await);
-        run_blocking(move || {
-            let _slot = slot;
-            work(&Top::open(&folders, &at)?, &at.path)
-        })
-        .await
+        self.run_on(self.find_remote(at).await?, slots, at, work).await
+    }
+
+    async fn run_on<T: Send + 'static>(
+        &self,
+        remote: Option<Remote>,
+        slots: &Slots,
+        at: &FileRef,
+        work: impl FnOnce(&Top, &FilePath) -> Result<T, BackendError> + Send + 'static,
+    ) -> Result<T, BackendError> {
+        let (folders, at) = (self.folders.clone(), at.clone());
+        let holding = move |slot| {
+            move || {
+                let _slot = slot;
+                work(&Top::open(&folders, &at)?, &at.path)
+            }
+        };
+        let Some(remote) = remote else {
+            return run_blocking(holding(slots.local.clone().acquire_owned().await)).await;
+        };
+        remote
+            .unless_silent(async { remote.run(holding(slots.remote.clone().acquire_owned().await)).await })
+            .await
+    }
+
+    async fn find_remote(&self, at: &FileRef) -> Result<Option<Remote>, BackendError> {
+        let (folder, subfolder) = at.shared()?;
+        Remote::find(self.folders.mounts.path(&folder.mount_name(subfolder)))
+            .await
+            .map_err(|_| not_available())
     }
 }
 
@@ -131,7 +168,7 @@ impl Files for LinuxFiles {
     }
 
     async fn missing_programs(&self) -> Result<Vec<String>, BackendError> {
-        let slot = self.calls.clone().acquire_owned().await;
+        let slot = self.calls.local.clone().acquire_owned().await;
         run_blocking(move || {
             let _slot = slot;
             Ok(pictures::list_missing_packages())
@@ -165,10 +202,11 @@ impl FileChanges for LinuxFiles {
     }
 
     async fn copy(&self, from: &FileRef, to: &FileRef) -> Result<u64, BackendError> {
+        let (source, destination) = (self.find_remote(from).await?, self.find_remote(to).await?);
         let (folders, to) = (self.folders.clone(), to.clone());
         let copy =
             move |top: &Top, path: &FilePath| copy::copy((top, path), (&Top::open(&folders, &to)?, &to.path));
-        self.run(&self.slow_calls, from, copy).await
+        self.run_on(source.or(destination), &self.slow_calls, from, copy).await
     }
 
     async fn remove(&self, at: &FileRef) -> Result<(), BackendError> {

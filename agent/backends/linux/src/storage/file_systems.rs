@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 use std::os::fd::OwnedFd;
+use std::path::Path;
 use std::sync::{Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
@@ -16,6 +17,8 @@ use rustix::fs::{Mode, OFlags, ResolveFlags, StatVfs};
 use rustix::io::Errno;
 
 use crate::base::blocking::run_blocking;
+use crate::base::hardware::table::MountTable;
+use crate::base::remote::{self, Answer};
 use crate::storage::remapping::bindfs;
 use crate::storage::remapping::devices::is_lost;
 
@@ -26,7 +29,7 @@ pub struct LinuxFileSystems;
 impl FileSystems for LinuxFileSystems {
     async fn space(&self, host_path: &str) -> Result<Space, BackendError> {
         let path = host_path.to_owned();
-        run_blocking(move || {
+        remote::run_at(host_path.into(), move || {
             let found = statvfs_unless_hanging(&path)
                 .map_err(|errno| unavailable("read the free space of", &path, errno))?;
             Ok(space_of(&found))
@@ -40,7 +43,11 @@ impl FileSystems for LinuxFileSystems {
             (container.id.clone(), container.mounts.clone(), container.devices.clone());
         run_blocking(move || {
             let root = open_root(pid, &id)?;
-            let replaced = mounts.into_iter().filter(|mount| is_replaced(&root, mount));
+            let inside = std::fs::read(format!("/proc/{pid}/mountinfo")).unwrap_or_default();
+            let (host, inside) = (MountTable::load()?, MountTable::parse(&String::from_utf8_lossy(&inside)));
+            let replaced = mounts.into_iter().filter(|mount| {
+                judge_by_tables(&host, &inside, mount).unwrap_or_else(|| is_replaced(&root, mount))
+            });
             let lost = devices.into_iter().filter(|device| is_lost(&root, device.as_ref()));
             let paths = replaced.map(|mount| mount.path).chain(lost).collect();
             // A container that has exited meanwhile has lost all its mounts.
@@ -60,7 +67,7 @@ pub(crate) fn space_of(found: &StatVfs) -> Space {
     }
 }
 
-/// A dead network share never answers. Each further question about it would take another thread for ever.
+/// A dead disk never answers. Each further question about it would take another thread for ever.
 fn statvfs_unless_hanging(path: &str) -> Result<StatVfs, Errno> {
     static ASKED_AT: Mutex<BTreeMap<String, Instant>> = Mutex::new(BTreeMap::new());
     let asked_at = || ASKED_AT.lock().unwrap_or_else(PoisonError::into_inner);
@@ -87,6 +94,16 @@ fn open_root(pid: i32, container_id: &str) -> Result<OwnedFd, BackendError> {
         )));
     }
     Ok(root)
+}
+
+/// Stands in for [`is_replaced`] if that could hang in a network mount. One that the host has given up cannot be asked.
+fn judge_by_tables(host: &MountTable, inside: &MountTable, mount: &BindMount) -> Option<bool> {
+    let current = host.find(Path::new(&mount.host_path))?;
+    if remote::ask_mount(current) != Answer::Given {
+        return Some(false);
+    }
+    let mounted = inside.find(Path::new(&mount.path)).filter(|it| remote::is_network(it))?;
+    (mounted.device != current.device).then(|| current.point == Path::new(&mount.host_path))
 }
 
 /// Whether the container has something else mounted than what exists at the host path. Unknown counts as no.
@@ -117,7 +134,7 @@ mod tests {
 
     use super::*;
 
-    fn mount(host_path: &std::path::Path, path: &str) -> BindMount {
+    fn mount(host_path: &Path, path: &str) -> BindMount {
         BindMount { host_path: host_path.display().to_string(), path: path.to_owned(), read_only: false }
     }
 
@@ -146,6 +163,20 @@ mod tests {
         assert!(!is_replaced(&root, &mount(&host.join("file"), "/absent")));
         fs::remove_file(host.join("file")).unwrap();
         assert!(!is_replaced(&root, &file));
+    }
+
+    #[test]
+    fn network_mount_that_the_host_gave_up_is_not_touched() {
+        let host = MountTable::parse(
+            "1 1 8:1 / / rw - ext4 /dev/sda1 rw\n2 1 8:17 / /run/new rw - ext4 /dev/sdb1 rw",
+        );
+        let inside = MountTable::parse(
+            "7 7 0:30 / / rw - overlay overlay rw\n8 7 0:41 / /films rw - cifs //nas/films rw",
+        );
+        let judge = |source: &str, path| judge_by_tables(&host, &inside, &mount(source.as_ref(), path));
+        assert_eq!(judge("/run/new", "/films"), Some(true));
+        assert_eq!(judge("/run/removed", "/films"), Some(false));
+        assert_eq!(judge("/run/new", "/data"), None);
     }
 
     #[test]

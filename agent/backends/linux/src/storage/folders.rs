@@ -8,6 +8,7 @@ use std::collections::BTreeSet;
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
+use std::time::Duration;
 
 use async_trait::async_trait;
 use hearth_backends::folders::{FileSystem, FolderRef, FolderState, ObservedFolder};
@@ -21,9 +22,11 @@ use rustix::fs::{FlockOperation, Mode, XattrFlags};
 use rustix::io::Errno;
 
 use crate::base::blocking::run_blocking;
+use crate::base::hardware::table::{Entry, MountTable, format_device};
 use crate::base::kernel::unreadable;
 use crate::base::mounts;
 use crate::base::mounts::Mounts;
+use crate::base::remote::{self, Answer};
 use crate::storage::disks;
 use crate::storage::place::{Closed, Movable};
 
@@ -33,6 +36,10 @@ pub(crate) mod system_directories;
 /// The ACL `u::rwx,g::rwx,o::rwx` as the kernel stores it: a version, then tag, permissions and ID of each entry.
 const OPEN_ACL: &[u8] =
     b"\x02\0\0\0\x01\0\x07\0\xff\xff\xff\xff\x04\0\x07\0\xff\xff\xff\xff\x20\0\x07\0\xff\xff\xff\xff";
+
+/// A NAS may be silent for this long while it starts its disks. After that the mounts of its folders are removed, since
+/// Docker and Samba would hang in them. A running app keeps its own.
+const SHORT_SILENCE: Duration = Duration::from_secs(30);
 
 #[derive(Clone)]
 pub struct LinuxFolders {
@@ -62,7 +69,18 @@ impl LinuxFolders {
         Self { allows_system_directories: false, ..self }
     }
 
+    /// For work that touches the directory of the folder.
     async fn run<T: Send + 'static>(
+        &self,
+        folder: &FolderRef,
+        work: impl FnOnce(&Self, &FolderRef) -> Result<T, BackendError> + Send + 'static,
+    ) -> Result<T, BackendError> {
+        let path = self.run_locally(folder, Self::locate).await?;
+        let (folders, folder) = (self.clone(), folder.clone());
+        remote::run_at(path, move || work(&folders, &folder)).await
+    }
+
+    async fn run_locally<T: Send + 'static>(
         &self,
         folder: &FolderRef,
         work: impl FnOnce(&Self, &FolderRef) -> Result<T, BackendError> + Send + 'static,
@@ -70,6 +88,15 @@ impl LinuxFolders {
         check_names(folder)?;
         let (folders, folder) = (self.clone(), folder.clone());
         run_blocking(move || work(&folders, &folder)).await
+    }
+
+    /// A path on the mount of the folder, found without touching that.
+    fn locate(&self, folder: &FolderRef) -> Result<PathBuf, BackendError> {
+        let movable = self.movable(folder);
+        match &folder.path {
+            Some(path) => Ok(path.into()),
+            None => Ok(movable.path_in(&movable.find_place()?)),
+        }
     }
 
     fn parent(&self, folder: &FolderRef) -> PathBuf {
@@ -98,6 +125,7 @@ impl LinuxFolders {
             let message = format!("{path} overlaps Hearth's data directory; choose another spec.path");
             return Ok(Err(FolderState::Unsafe(message)));
         }
+        remote::check(Path::new(path))?;
         // First, because opening may mount the disk.
         let opened = match split_path(path) {
             // All of a Disk is approved, and no account can reach it, so it does not matter who owns its directories.
@@ -120,17 +148,22 @@ impl LinuxFolders {
     pub(crate) fn open_for_backup(&self, folder: &FolderRef) -> Result<Directory, BackendError> {
         check_names(folder)?;
         let movable = self.movable(folder);
+        // Before the lock, which all folders share, because a disk may hang.
+        let (place, opened) = (movable.find_place()?, self.open_existing(folder, ""));
         let closed = movable.all_closed();
-        if closed.contains_key(&movable.key()) {
+        if closed.contains_key(&movable.key()) || movable.find_place()? != place {
             return Err(BackendError::Unavailable(format!("the folder {} is being moved", folder.name)));
         }
-        let directory = self.open_existing(folder, "")?;
+        let directory = opened?;
         match folder.path {
             None => rustix::fs::flock(directory.fd(), FlockOperation::NonBlockingLockShared)
                 .map_read_error("lock", directory.path())
                 .map(|()| directory),
             // In the agent's own mount namespace, only its data directory is writable.
-            Some(_) => mounts::open_on_host(&directory),
+            Some(_) => {
+                drop(closed);
+                mounts::open_on_host(&directory)
+            }
         }
     }
 
@@ -185,6 +218,27 @@ impl LinuxFolders {
         Ok(observed)
     }
 
+    /// `None` if the server of the folder answers, or if it has none.
+    fn observe_unreachable(&self, folder: &FolderRef) -> Result<Option<ObservedFolder>, BackendError> {
+        let path = self.locate(folder)?;
+        let is_short = match remote::ask(&path)? {
+            Answer::Given => return Ok(None),
+            Answer::Overdue(time) => time < SHORT_SILENCE,
+            Answer::Failed(_) => false,
+        };
+        let mounts = self.mounts.list(&folder.mount_name(""))?;
+        Ok(Some(ObservedFolder {
+            path: path.display().to_string(),
+            state: FolderState::Unreachable,
+            subfolders: [].into(),
+            mounts: mounts.into_iter().map(|subfolder| (subfolder, is_short)).collect(),
+            incomplete_mounts: [].into(),
+            needs_hand_over: false,
+            file_system: FileSystem::default(),
+            placement: Placement { is_empty: false, ..self.movable(folder).placement()? },
+        }))
+    }
+
     fn create_directory(&self, folder: &FolderRef, subfolders: &[String]) -> Result<(), BackendError> {
         let path = self.parent(folder);
         create_root(&path)?;
@@ -211,12 +265,15 @@ impl Folders for LinuxFolders {
         subfolders: &BTreeSet<String>,
     ) -> Result<ObservedFolder, BackendError> {
         let subfolders = subfolders.clone();
-        self.run(folder, |folders, folder| folders.observe(folder, subfolders)).await
+        match self.run(folder, |folders, folder| folders.observe(folder, subfolders)).await {
+            Err(error) => self.run_locally(folder, Self::observe_unreachable).await?.ok_or(error),
+            observed => observed,
+        }
     }
 
     async fn create(&self, folder: &FolderRef, subfolders: &[String]) -> Result<(), BackendError> {
         let subfolders = subfolders.to_vec();
-        self.run(folder, move |folders, folder| folders.create_directory(folder, &subfolders)).await
+        self.run_locally(folder, move |folders, folder| folders.create_directory(folder, &subfolders)).await
     }
 
     async fn hand_over(&self, folder: &FolderRef) -> Result<(), BackendError> {
@@ -243,7 +300,7 @@ impl Folders for LinuxFolders {
 
     async fn unmount(&self, folder: &FolderRef, subfolder: &str) -> Result<(), BackendError> {
         let name = folder.mount_name(subfolder);
-        self.run(folder, move |folders, _| folders.mounts.remove(&name)).await
+        self.run_locally(folder, move |folders, _| folders.mounts.remove(&name)).await
     }
 
     fn mount_path(&self, folder: &FolderRef, subfolder: &str) -> String {
@@ -322,12 +379,18 @@ fn find_subfolder(folder: &Opened, subfolder: &str) -> Result<Option<Directory>,
 fn state_of(directory: &Directory, folder: &FolderRef) -> Result<FolderState, BackendError> {
     let (path, device) = (canonical(directory.path())?, directory.stat()?.st_dev);
     let is_other_disk = |path: &Path| path.metadata().is_ok_and(|metadata| metadata.dev() != device);
-    if let Some(inner) =
-        mounts::mount_points()?.iter().find(|inner| inner.starts_with(&path) && is_other_disk(inner))
+    let is_other_mount = |mount: &&Entry| {
+        if remote::is_network(mount) && mount.point != path {
+            return mount.device != format_device(device);
+        }
+        is_other_disk(&mount.point)
+    };
+    let table = MountTable::load()?;
+    if let Some(inner) = table.entries().iter().filter(|it| it.point.starts_with(&path)).find(is_other_mount)
     {
         return Ok(FolderState::Unsafe(format!(
             "Another file system is mounted at {}, which apps would see as empty; use one Folder for each file system",
-            inner.display()
+            inner.point.display()
         )));
     }
     let disk = path.ancestors().take_while(|parent| !is_other_disk(parent)).last().unwrap_or(&path);

@@ -23,6 +23,7 @@ use hearth_trees::lanes::{Lanes, Polled};
 use hearth_trees::walk;
 
 use crate::base::blocking::run_blocking;
+use crate::base::remote;
 use crate::storage::folders::LinuxFolders;
 use crate::storage::volumes::LinuxVolumes;
 
@@ -70,6 +71,9 @@ impl LinuxOriginals {
         };
         let is_foreign = |path: &Path| found.as_ref().is_some_and(|found| !found.contains(path));
         let outside = || OtherPath::Unusable("is outside of the installation".into());
+        if !is_foreign(Path::new(path)) {
+            remote::check(Path::new(path))?;
+        }
         let real = match Path::new(path).canonicalize() {
             // Whether it exists is none of the server's concern either.
             _ if is_foreign(Path::new(path)) || path.split('/').any(|name| name == "..") => {

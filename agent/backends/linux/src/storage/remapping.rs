@@ -23,6 +23,7 @@ pub use mount::run_map_mount;
 
 use crate::base::blocking::run_blocking;
 use crate::base::mounts::{Mounts, mount_points};
+use crate::base::remote;
 use crate::base::transient::host_path;
 use crate::storage::id_map::IdMap;
 use crate::storage::volumes::LinuxVolumes;
@@ -71,6 +72,8 @@ fn ensure_source(
     source: &Path,
     ids: IdMap,
 ) -> Result<String, BackendError> {
+    // Before the lock, which all apps share.
+    remote::check(source)?;
     let _mapping = mounts.lock_mapped();
     let absent =
         || BackendError::NotFound(format!("the source of a mount does not exist: {}", source.display()));

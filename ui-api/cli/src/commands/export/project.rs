@@ -136,8 +136,18 @@ async fn write(
         written.map_err(|error| unwritable(&path, &error))?;
     }
     // A person may delete the app's data next.
-    rustix::fs::sync();
+    flush(folder).map_err(|error| unwritable(folder, &error))?;
     Ok(project.notes)
+}
+
+/// Flushing everything would wait for a NAS that hangs, but mergerfs passes nothing else on to its parts.
+fn flush(folder: &Path) -> std::io::Result<()> {
+    const FUSE: u32 = 0x6573_5546;
+    let directory = fs::File::open(folder)?;
+    if u32::try_from(rustix::fs::fstatfs(&directory)?.f_type) == Ok(FUSE) {
+        rustix::fs::sync();
+    }
+    Ok(rustix::fs::syncfs(&directory)?)
 }
 
 /// Whether apps on this machine run on a Docker with `userns-remap`.

@@ -20,7 +20,7 @@ pub(crate) struct Entry {
     pub(crate) is_mounted_for_writing: bool,
     pub(crate) file_system: String,
     /// Such as `/dev/sda1` or `nas:/photos`.
-    pub(super) source: String,
+    pub(crate) source: String,
     /// Those of the file system, which all its mounts share.
     pub(crate) options: Vec<String>,
 }

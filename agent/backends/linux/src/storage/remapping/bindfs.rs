@@ -10,7 +10,7 @@ use hearth_backends::containers::remapping::MAPPED_DIR;
 use hearth_backends::folders::SHARE_MOUNT_PREFIX;
 use hearth_trees::directory::{Directory, FUSE};
 use hearth_trees::live;
-use rustix::fs::{AtFlags, Stat};
+use rustix::fs::{AtFlags, CWD, Stat, StatxFlags};
 
 use super::is_same;
 use crate::base::mounts::mount_points;
@@ -48,9 +48,13 @@ pub(crate) fn serves(process: &Path, folder: &Directory) -> bool {
     if !std::fs::read(process.join("comm")).is_ok_and(|name| name == b"bindfs\n") {
         return false;
     }
-    let Ok(source) = rustix::fs::stat(process.join("cwd")) else { return false };
+    // From the kernel's memory, since it may serve a NAS that hangs.
+    let found = rustix::fs::statx(CWD, process.join("cwd"), AtFlags::STATX_DONT_SYNC, StatxFlags::INO);
+    let Ok(found) = found else { return false };
+    let source = (rustix::fs::makedev(found.stx_dev_major, found.stx_dev_minor), found.stx_ino);
     let entries = live::list(folder.fd()).unwrap_or_default();
     entries.iter().map(live::Entry::name).chain([c"."]).any(|name| {
-        rustix::fs::statat(folder.fd(), name, AtFlags::SYMLINK_NOFOLLOW).is_ok_and(|it| is_same(&it, &source))
+        rustix::fs::statat(folder.fd(), name, AtFlags::SYMLINK_NOFOLLOW)
+            .is_ok_and(|it| (it.st_dev, it.st_ino) == source)
     })
 }
