@@ -24,6 +24,8 @@ pub(super) const FILE: &str = "high-water";
 pub(super) struct HighWaterMark {
     file: File,
     lineage: String,
+    /// What this process last wrote.
+    written: Option<(u64, u64)>,
 }
 
 /// The newest versions of a store, from its high-water mark or its database.
@@ -40,14 +42,19 @@ impl HighWaterMark {
         let open = OpenOptions::new().create(true).truncate(false).write(true).mode(0o600).open(path);
         let file =
             open.map_err(|source| OpenError::File { action: format!("opening {}", path.display()), source })?;
-        Ok(Self { file, lineage: lineage.to_owned() })
+        Ok(Self { file, lineage: lineage.to_owned(), written: None })
     }
 
     /// A failure is only logged: it costs no more than the chance to notice an older copy.
-    pub(super) fn move_to(&self, resource_version: u64, intent_commits: u64) {
+    pub(super) fn move_to(&mut self, resource_version: u64, intent_commits: u64) {
+        // Each resync sends writes that change nothing, and they must not reach the disk.
+        if self.written == Some((resource_version, intent_commits)) {
+            return;
+        }
         let line = format!("{} {resource_version:0DIGITS$} {intent_commits:0DIGITS$}\n", self.lineage);
-        if let Err(error) = self.file.write_all_at(line.as_bytes(), 0) {
-            tracing::warn!(%error, "writing the store's high-water mark");
+        match self.file.write_all_at(line.as_bytes(), 0) {
+            Ok(()) => self.written = Some((resource_version, intent_commits)),
+            Err(error) => tracing::warn!(%error, "writing the store's high-water mark"),
         }
     }
 }
@@ -106,12 +113,14 @@ mod tests {
         let folder = tempfile::tempdir().unwrap();
         let path = folder.path().join("high-water");
         assert_eq!(read(&path).unwrap(), None);
-        let mark = HighWaterMark::open(&path, "ours").unwrap();
+        let mut mark = HighWaterMark::open(&path, "ours").unwrap();
         mark.move_to(123, 4);
         mark.move_to(7, 5);
         assert_eq!(read(&path).unwrap(), Some(position("ours", 7, 5)));
         std::fs::write(&path, "ours 000").unwrap();
         assert_eq!(read(&path).unwrap(), None);
+        mark.move_to(7, 5);
+        assert_eq!(read(&path).unwrap(), None, "a mark that has not moved is not written");
         assert_eq!(parse("ours 00000000000000000009\n"), Some(position("ours", 9, 0)), "an older format");
     }
 

@@ -58,6 +58,8 @@ pub fn base(listen: &Listen) -> Value {
             // Hearth writes the whole configuration after a restart, so an old file would only conflict with it.
             "config": { "persist": false },
         },
+        // Caddy would log each of Hearth's periodic reads, and Docker would write that to the disk.
+        "logging": { "logs": { "default": { "exclude": ["admin.api"] } } },
         "apps": { "http": { "servers": { SERVER: {
             "listen": [listen.address(listen.http_port)],
             "automatic_https": { "disable": true },

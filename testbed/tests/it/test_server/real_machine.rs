@@ -360,7 +360,7 @@ impl TestMachine for RealMachine {
         let lines: Vec<_> = self.docker.logs(&caddy, Some(options)).try_collect().await.unwrap();
         let lines = lines.iter().map(ToString::to_string);
         let is_reload =
-            |line: &String| line.contains("received request") && !line.contains("\"method\":\"GET\"");
+            |line: &String| line.contains("admin endpoint started") || line.contains("config is unchanged");
         lines.filter(is_reload).count()
     }
 
