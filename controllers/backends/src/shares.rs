@@ -39,6 +39,9 @@ pub struct ShareConfig {
     pub read: BTreeSet<String>,
     pub write: BTreeSet<String>,
     pub time_machine: bool,
+    /// The size of the disk as Macs see it. `None` also if only an admin has set one in Samba, which then stays.
+    #[serde(default)]
+    pub time_machine_bytes: Option<u64>,
     /// Needs `extensions`.
     #[serde(default)]
     pub recycle_bin: bool,

@@ -48,6 +48,7 @@ pub fn config(fixture: &dyn ShareFixture, read: &[&str], write: &[&str]) -> Shar
         read,
         write,
         time_machine: false,
+        time_machine_bytes: None,
         recycle_bin: true,
         extensions: Some(FileSystem::Full),
     }
@@ -141,7 +142,13 @@ async fn reports_new_guest_share_until_next_write(fixture: &dyn ShareFixture) {
 async fn writes_while_samba_is_stopped(fixture: &dyn ShareFixture) {
     fixture.set_running(false);
     assert_eq!(read(fixture).await.samba, SambaState::Stopped);
-    write(fixture, "backups", ShareConfig { time_machine: true, ..config(fixture, &[], &["ben"]) }).await;
+    let backups = ShareConfig {
+        time_machine: true,
+        time_machine_bytes: Some(500_000_000_000),
+        ..config(fixture, &[], &["ben"])
+    };
+    write(fixture, "backups", backups).await;
+    assert_eq!(read(fixture).await.shares["backups"].config.time_machine_bytes, Some(500_000_000_000));
     fixture.set_running(true);
     assert_eq!(fixture.connect("backups", "ben"), Some(true));
 }

@@ -36,9 +36,15 @@ use crate::support::ready::ready_condition;
 
 mod machine;
 
-/// SMB, and NetBIOS, over which Samba also answers.
-const SAMBA_PORTS: [(u16, Protocol); 4] =
-    [(445, Protocol::Tcp), (139, Protocol::Tcp), (137, Protocol::Udp), (138, Protocol::Udp)];
+/// SMB; NetBIOS, over which Samba also answers; and WS-Discovery, by which Windows finds it.
+const SAMBA_PORTS: [(u16, Protocol); 6] = [
+    (445, Protocol::Tcp),
+    (139, Protocol::Tcp),
+    (137, Protocol::Udp),
+    (138, Protocol::Udp),
+    (3702, Protocol::Tcp),
+    (3702, Protocol::Udp),
+];
 
 pub struct HomeNetworkController {
     store: Store,

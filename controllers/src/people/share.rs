@@ -197,6 +197,7 @@ impl Controller for ShareController {
             read: &read - &write,
             write,
             time_machine: spec.time_machine && machine.has_time_machine,
+            time_machine_bytes: spec.time_machine_bytes().filter(|_| machine.has_time_machine),
             recycle_bin: spec.has_recycle_bin() && machine.has_time_machine && !stays,
             extensions: machine.has_time_machine.then_some(file_system),
         };
@@ -211,7 +212,12 @@ impl Controller for ShareController {
     /// Disabling a person changes the desired state, so it does not wait for a decision about drift.
     fn desired_hash(&self, _desired: &Desired<Share>, observed: &ShareObservation) -> Option<String> {
         let ShareConfig { path, read, write, time_machine, recycle_bin, extensions, .. } = &observed.config;
-        Some(spec_hash(&(path, read, write, time_machine, recycle_bin, extensions)))
+        let settings = (path, read, write, time_machine, recycle_bin, extensions);
+        // A share without a limit has the hash that earlier versions recorded, so its drift still waits for a decision.
+        Some(match observed.config.time_machine_bytes {
+            Some(bytes) => spec_hash(&(settings, bytes)),
+            None => spec_hash(&settings),
+        })
     }
 
     fn is_diff_complete(&self, _desired: &Desired<Share>, observed: &ShareObservation) -> bool {

@@ -2,6 +2,7 @@
 
 use hearth_meta::members::{Decision, MemberRules, Right};
 use hearth_meta::name::check_dns_label;
+use hearth_meta::quantity::parse_bytes;
 use hearth_meta::resource::{Gate, ListObjects};
 use hearth_meta::{Claim, CommonStatus, HasCommonStatus, KindInfo, Problem, Text, text};
 use kube::CustomResource;
@@ -14,6 +15,10 @@ use crate::kind::{Kind, Placement, Rights};
 use crate::members::{COMMON, PAUSE_AND_OWNERS};
 use crate::user::{SAMBA_SECTIONS, check_people};
 use crate::{DriftPolicy, HOUSEHOLD, Settings};
+
+/// A smaller number is most likely one without its unit.
+const MIN_TIME_MACHINE_BYTES: u64 = GIGABYTE;
+const GIGABYTE: u64 = 1_000_000_000;
 
 /// Desired state of a Share.
 #[derive(CustomResource, Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -49,6 +54,10 @@ pub struct ShareSpec {
     /// Whether Macs may keep their Time Machine backups in it.
     #[serde(default)]
     pub time_machine: bool,
+    /// How much the Time Machine backups of all Macs may take up together, such as `500G`. Without it they grow until the
+    /// disk is full. It counts only with `timeMachine`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub time_machine_size: Option<String>,
     /// Whether files that people delete are kept for 30 days, or until the disk is short of space. Defaults to true,
     /// except for Time Machine.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -66,6 +75,7 @@ impl Default for ShareSpec {
             write: Vec::new(),
             link: Vec::new(),
             time_machine: false,
+            time_machine_size: None,
             recycle_bin: None,
             drift_policy: DriftPolicy::Report,
         }
@@ -77,6 +87,25 @@ impl ShareSpec {
     pub fn has_recycle_bin(&self) -> bool {
         self.recycle_bin.unwrap_or(!self.time_machine)
     }
+
+    /// The limit that is in effect.
+    pub fn time_machine_bytes(&self) -> Option<u64> {
+        parse_time_machine_size(self.time_machine_size.as_deref().filter(|_| self.time_machine)?).ok()
+    }
+}
+
+/// # Errors
+/// Why the text is no limit for Time Machine.
+pub fn parse_time_machine_size(text: &str) -> Result<u64, String> {
+    match parse_bytes(text).map(i64::unsigned_abs) {
+        Ok(bytes) if bytes >= MIN_TIME_MACHINE_BYTES => Ok(bytes),
+        _ => Err(format!("{text:?} is not a size of at least 1G; write it as 500G or 2T")),
+    }
+}
+
+/// The limit that Hearth proposes for Time Machine. It leaves half of the free space to everything else on the disk.
+pub fn propose_time_machine_size(free_bytes: u64) -> String {
+    format!("{}G", (free_bytes / 2).max(MIN_TIME_MACHINE_BYTES) / GIGABYTE)
 }
 
 /// Observed state of a Share.
@@ -125,6 +154,7 @@ const MEMBER_RULES: MemberRules = MemberRules::new(&[
             "spec.read",
             "spec.recycleBin",
             "spec.timeMachine",
+            "spec.timeMachineSize",
             "spec.write",
         ],
     ),
@@ -159,6 +189,8 @@ impl Kind for Share {
                 "must not contain %, \", \\, ; or two spaces, or end with a space; rename the directory",
             ));
         }
+        let size = new.spec.time_machine_size.as_deref().and_then(|size| parse_time_machine_size(size).err());
+        problems.extend(size.map(|message| Problem::new("spec.timeMachineSize", message)));
         problems.extend(check_people("spec.read", &new.spec.read));
         problems.extend(check_people("spec.write", &new.spec.write));
         problems.extend(check_people("spec.link", &new.spec.link));

@@ -177,6 +177,19 @@ fn share_has_a_bin_unless_it_is_for_time_machine() {
 }
 
 #[test]
+fn size_limit_counts_only_for_time_machine() {
+    let mut simulation = sharing();
+    for (spec, expected) in [
+        (json!({ "timeMachine": true, "timeMachineSize": "500G" }), Some(500_000_000_000)),
+        (json!({ "timeMachine": false, "timeMachineSize": "500G" }), None),
+    ] {
+        simulation.apply(&with(films(), &spec));
+        expect(&mut simulation, "Ready InSync", [WRITES, READS]);
+        assert_eq!(section(&simulation).time_machine_bytes, expected, "{spec}");
+    }
+}
+
+#[test]
 fn share_follows_file_system_without_a_decision() {
     let mut simulation = sharing();
     assert_eq!(section(&simulation).extensions, Some(FileSystem::Full));

@@ -36,3 +36,13 @@ pub enum ShareRight {
     Read,
     Write,
 }
+
+/// `GET /hearth/v1/time-machine-size`: the limit that Hearth proposes for Time Machine backups in a Folder.
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct TimeMachineProposal {
+    /// A value for `spec.timeMachineSize` of a Share, such as `500G`.
+    pub size: String,
+    /// The free space of the Folder's disk.
+    pub free_bytes: u64,
+}

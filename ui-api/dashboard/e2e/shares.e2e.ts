@@ -80,6 +80,27 @@ test('a share that was edited by hand is put back or kept', { tag: '@long' }, as
   expect(await (await connections).json()).toEqual({ items: [] });
 });
 
+test('Time Machine gets a proposed limit, which an admin changes', { tag: '@long' }, async ({ ownHome }) => {
+  const { page, server } = await ownHome({ manifests: user('Anna') });
+  await server.cli('wait', 'user/anna');
+  await server.cli('share', 'media', '--write', 'anna');
+  await server.cli('wait', 'share/media');
+  await page.goto('/shares');
+  await page.getByRole('link', { name: 'Media', exact: true }).click();
+  await page.getByRole('checkbox', { name: 'Let Macs back up here' }).click();
+  const limit = page.getByLabel('Size limit for Time Machine');
+  await expect(limit).toHaveValue(/^\d+$/);
+  await expectAccessible(page);
+  const saved = () => server.cli('get', 'share/media', '-o', 'yaml');
+  await limit.fill('75');
+  await page.getByRole('button', { name: 'Save the limit' }).click();
+  await expect.poll(saved).toMatch(/timeMachineSize: \W?75G/);
+  await expect(page.getByRole('button', { name: 'Save the limit' })).toHaveCount(0);
+  await limit.fill('');
+  await limit.press('Enter');
+  await expect.poll(saved).not.toMatch(/^ {2}timeMachineSize:/m);
+});
+
 test('an existing directory is checked, and waits for its disk', { tag: '@long' }, async ({ ownHome }) => {
   const { page } = await ownHome();
   await goTo(page, 'Folders & sharing');

@@ -32,6 +32,7 @@ struct Section {
     read: BTreeSet<String>,
     write: BTreeSet<String>,
     time_machine: bool,
+    time_machine_bytes: Option<u64>,
     recycle_bin: bool,
     extensions: Option<FileSystem>,
     admits_guests: bool,
@@ -46,7 +47,17 @@ impl Section {
         let guests =
             || ChangedSetting { name: "guest ok".into(), desired: "no".into(), observed: Some("yes".into()) };
         ObservedShare {
-            config: ShareConfig { uid, lineage, path, read, write, time_machine, recycle_bin, extensions },
+            config: ShareConfig {
+                uid,
+                lineage,
+                path,
+                read,
+                write,
+                time_machine,
+                time_machine_bytes: self.time_machine_bytes,
+                recycle_bin,
+                extensions,
+            },
             changed_settings: self.admits_guests.then(guests).into_iter().collect(),
             is_in_effect: true,
         }
@@ -83,8 +94,9 @@ impl Shares for Machine {
             let section = state.samba.sections.entry(name.to_owned()).or_default();
             let (old, mut connected) = (section.observed(), section.connected.clone());
             connected.retain(|user, _| old.keeps_connection(share, user));
-            let ShareConfig { uid, lineage, path, read, write, time_machine, recycle_bin, extensions } =
-                share.clone();
+            let ShareConfig {
+                uid, lineage, path, read, write, time_machine, recycle_bin, extensions, ..
+            } = share.clone();
             *section = Section {
                 uid,
                 lineage,
@@ -92,6 +104,7 @@ impl Shares for Machine {
                 read,
                 write,
                 time_machine,
+                time_machine_bytes: share.time_machine_bytes,
                 recycle_bin,
                 extensions,
                 admits_guests: false,

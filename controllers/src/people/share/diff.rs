@@ -6,6 +6,7 @@ use hearth_backends::shares::SambaState;
 use hearth_engine::accept_change::accept_field;
 use hearth_engine::controller::{Comparison, Desired};
 use hearth_kinds::Share;
+use hearth_kinds::share::parse_time_machine_size;
 use hearth_meta::{FieldDiff, text};
 use serde_json::Value;
 
@@ -36,6 +37,12 @@ pub(super) fn compare(desired: &Desired<Share>, observed: &ShareObservation) -> 
         &config.time_machine,
         &share.config.time_machine,
     );
+    FieldDiff::compare_json(
+        &mut differences,
+        "spec.timeMachineSize",
+        &config.time_machine_bytes.map(describe_size),
+        &share.config.time_machine_bytes.map(describe_size),
+    );
     FieldDiff::compare(&mut differences, "spec.recycleBin", &config.recycle_bin, &share.config.recycle_bin);
     FieldDiff::compare_json(
         &mut differences,
@@ -48,6 +55,13 @@ pub(super) fn compare(desired: &Desired<Share>, observed: &ShareObservation) -> 
         FieldDiff::new(format!("samba[{}]", setting.name), Some(setting.desired), setting.observed)
     }));
     Comparison::Owned(differences)
+}
+
+/// Writes a size exactly, and as a spec would have it.
+fn describe_size(bytes: u64) -> String {
+    let mut units = [("T", 1_000_000_000_000), ("G", 1_000_000_000), ("Gi", 1 << 30)].into_iter();
+    let exact = units.find(|(_, unit)| bytes.is_multiple_of(*unit));
+    exact.map_or_else(|| bytes.to_string(), |(suffix, unit)| format!("{}{suffix}", bytes / unit))
 }
 
 pub(super) fn join(people: &BTreeSet<String>) -> Option<String> {
@@ -63,6 +77,12 @@ pub(super) fn accept(
         "spec.read" => "read",
         "spec.write" => "write",
         "spec.timeMachine" => return accept_field(spec, difference),
+        "spec.timeMachineSize" => {
+            let Some(size) = &difference.observed else { return accept_field(spec, difference) };
+            parse_time_machine_size(size)?;
+            spec["timeMachineSize"] = size.as_str().into();
+            return Ok(());
+        }
         "spec.recycleBin" => {
             spec["recycleBin"] = (difference.observed.as_deref() == Some("true")).into();
             return Ok(());

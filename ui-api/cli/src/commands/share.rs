@@ -3,19 +3,23 @@
 use std::collections::BTreeSet;
 
 use clap::Args;
+use hearth_api::shares::TimeMachineProposal;
 use hearth_charts::yaml;
 use hearth_kinds::HOUSEHOLD;
 use hearth_kinds::paths::split_reference;
+use hearth_kinds::share::parse_time_machine_size;
 use hearth_kinds::user::OWN_FOLDER;
 use hearth_server::resource::collection;
 use http::Method;
 use serde_json::{Value, json};
 
 use super::power::patch_as_manifest;
-use crate::client::{Client, as_kind};
+use crate::client::{Client, as_kind, parse_answer};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
 use crate::resource::parse_one;
+
+const NO_LIMIT: &str = "none";
 
 /// Let people open a folder from their devices. Those who are not named keep their rights.
 #[derive(Debug, Args)]
@@ -46,6 +50,9 @@ pub(super) struct Share {
     /// Let Macs keep their backups in it.
     #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "true", value_name = "BOOL")]
     time_machine: Option<bool>,
+    /// How much those backups may take up, such as 500G, or none [default: half of the free space when they are turned on].
+    #[arg(long, value_name = "SIZE", value_parser = check_size)]
+    time_machine_size: Option<String>,
     /// Keep deleted files for 30 days, or until the disk is short of space [default: true, except for Time Machine].
     #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "true", value_name = "BOOL")]
     recycle_bin: Option<bool>,
@@ -90,8 +97,58 @@ impl Share {
         if let Some(recycle_bin) = self.recycle_bin.or(before["recycleBin"].as_bool()) {
             spec["recycleBin"] = recycle_bin.into();
         }
+        match self.time_machine_size.as_deref().or(before["timeMachineSize"].as_str()) {
+            Some(NO_LIMIT) if before["timeMachineSize"].is_string() => spec["timeMachineSize"] = Value::Null,
+            Some(NO_LIMIT) | None => {}
+            Some(size) => spec["timeMachineSize"] = size.into(),
+        }
         spec
     }
+
+    /// Adds the server's proposal to a share that becomes one for Time Machine. One that already is stays as it is.
+    async fn complete_size(
+        &self,
+        spec: &mut Value,
+        before: &Value,
+        client: &Client,
+        out: &Output,
+    ) -> Result<(), Failure> {
+        if spec["timeMachine"] != true {
+            return match self.time_machine_size.as_deref() {
+                Some(NO_LIMIT) | None => Ok(()),
+                Some(_) => {
+                    Err(Failure::usage("--time-machine-size limits only Time Machine; add --time-machine"))
+                }
+            };
+        }
+        if before["timeMachine"] == true
+            || self.time_machine_size.is_some()
+            || spec["timeMachineSize"].is_string()
+        {
+            return Ok(());
+        }
+        let (namespace, folder) = (client.namespace(), split_reference(&self.folder).0);
+        match client.get(&format!("/hearth/v1/time-machine-size?namespace={namespace}&folder={folder}")).await {
+            Ok(answer) => {
+                let TimeMachineProposal { size, .. } = parse_answer(&answer)?;
+                out.note(&format!(
+                    "Time Machine may use {size}, half of the disk's free space; change that with --time-machine-size"
+                ));
+                spec["timeMachineSize"] = size.into();
+            }
+            Err(_) => out.note(
+                "Time Machine gets no size limit, because the disk's free space is unknown; set one with --time-machine-size",
+            ),
+        }
+        Ok(())
+    }
+}
+
+fn check_size(text: &str) -> Result<String, String> {
+    if text != NO_LIMIT {
+        parse_time_machine_size(text)?;
+    }
+    Ok(text.to_owned())
 }
 
 pub(super) async fn run(args: Share, client: &Client, out: &Output) -> Outcome {
@@ -117,7 +174,8 @@ pub(super) async fn run(args: Share, client: &Client, out: &Output) -> Outcome {
     {
         return Err(Failure::usage(format!("{target} already shares {other}; choose another --name")));
     }
-    let spec = args.spec(&before["spec"]);
+    let mut spec = args.spec(&before["spec"]);
+    args.complete_size(&mut spec, &before["spec"], client, out).await?;
     let manifest = patch_as_manifest(&target, &json!({ "spec": spec }));
     if args.show || (args.dry_run && !out.is_json()) {
         out.data(&yaml::to_string(&manifest));

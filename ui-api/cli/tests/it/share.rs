@@ -30,6 +30,24 @@ async fn share_changes_rights_of_named_people_only() {
     server.until(&["get", "share/movies", "-o", "yaml"], "recycleBin: false").await;
     server.until(&["get", "share/movies"], "smb://hearth.local/movies").await;
 
+    server.until(&["get", "folder/media"], "Ready").await;
+    for (flags, exit, size) in [
+        ("--time-machine-size 5G", Exit::Usage, ""),
+        ("--time-machine --time-machine-size 500", Exit::Usage, ""),
+        ("--time-machine", Exit::Done, "274G"),
+        ("--time-machine-size 2T", Exit::Done, "2T"),
+        ("--read carl", Exit::Done, "2T"),
+        ("--time-machine-size none", Exit::Done, ""),
+        ("--time-machine", Exit::Done, ""),
+    ] {
+        let output =
+            server.run(&Vec::from_iter(["share", "media/movies"].into_iter().chain(flags.split(' ')))).await;
+        assert_eq!(output.exit, exit, "{flags}: {output:?}");
+        let saved = server.run(&["get", "share/movies", "-o", "yaml"]).await.stdout;
+        let saved = saved.lines().find_map(|line| line.strip_prefix("  timeMachineSize: "));
+        assert_eq!(saved.unwrap_or_default().trim_matches(['"', '\'']), size, "{flags}");
+    }
+
     server.until(&["get", "shares", "-n", "ben"], "smb://hearth.local/ben").await;
     let squatted = server.run(&["share", "files", "-n", "ben", "--name", "photos", "--read", "anna"]).await;
     assert!(squatted.stderr.contains("such as ben-photos"), "{squatted:?}");

@@ -58,6 +58,16 @@ export function setMayLink(target: ShareTarget, person: string, mayLink: boolean
   }));
 }
 
+/** A share that has no limit yet gets the one that the server proposes, or none if the disk does not answer. */
+export async function setTimeMachine(target: ShareTarget, timeMachine: boolean): Promise<void> {
+  if (!timeMachine) return changeShare(target, () => ({ timeMachine }));
+  const query = new URLSearchParams({ namespace: target.namespace, folder: target.folder });
+  const proposal = await request<Responses['TimeMachineProposal']>(`/hearth/v1/time-machine-size?${query}`).catch(
+    () => undefined,
+  );
+  return changeShare(target, (spec) => ({ timeMachine, timeMachineSize: spec.timeMachineSize ?? proposal?.size }));
+}
+
 /** Creates the Share if needed. It starts from the newest version, so that a right taken away meanwhile stays away. */
 export async function changeShare(
   target: ShareTarget,

@@ -2,6 +2,7 @@
 //!
 //! `section` has the settings of a share, and `config_file` makes Samba load them.
 //! `extensions` has the settings for Apple's devices and the recycle bin, and [`Upkeep`] does what they need besides.
+//! `size_limit` has the limit of Time Machine, and `discovery` makes Windows list the server.
 
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
@@ -16,10 +17,12 @@ use crate::base::{program, samba};
 
 mod announcement;
 mod config_file;
+mod discovery;
 mod extensions;
 mod names;
 mod recycle_bin;
 mod section;
+mod size_limit;
 mod upkeep;
 
 use section::Sections;

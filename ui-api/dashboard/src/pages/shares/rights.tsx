@@ -10,6 +10,7 @@ import { t } from '../../texts/texts';
 import { Choice, Tick } from '../../ui/field';
 import { Failure } from '../../ui/states';
 import { type Entry, peopleOf } from './entries';
+import { TimeMachine } from './time-machine';
 
 const texts = t.shares;
 export const RIGHT_OPTIONS = (['none', 'read', 'write'] as const).map((value) => ({
@@ -21,7 +22,6 @@ export function Rights({ entry }: { entry: Entry }) {
   const names = usePeopleNames();
   const people = [...new Set([...names.keys(), ...peopleOf(entry)])].sort();
   const unavailable = useConnectionReason();
-  const backups = useAction((timeMachine: boolean) => changeShare(entry, () => ({ timeMachine })));
   const bin = useAction((recycleBin: boolean) => changeShare(entry, () => ({ recycleBin })));
   return (
     <section>
@@ -45,15 +45,7 @@ export function Rights({ entry }: { entry: Entry }) {
             onChange={bin.run}
           />
         )}
-        {backups.error && <Failure title={texts.changeFailed} error={backups.error} />}
-        {entry.share && (
-          <Tick
-            label={texts.timeMachine}
-            hint={texts.timeMachineHint}
-            checked={!!entry.share.spec.timeMachine}
-            onChange={backups.run}
-          />
-        )}
+        {entry.share && <TimeMachine entry={entry} share={entry.share} />}
       </fieldset>
     </section>
   );

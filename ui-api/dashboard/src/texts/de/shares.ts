@@ -56,8 +56,11 @@ export const shares: Translation['shares'] = {
   recycleBinHint:
     'Dateien, die vom Computer oder Handy aus gelöscht werden, bleiben 30 Tage in „#recycle“, oder bis die Festplatte fast voll ist. Alle, die diesen Ordner lesen dürfen, können sie sehen.',
   timeMachine: 'Macs dürfen hier mit Time Machine sichern',
-  timeMachineHint:
-    'Am besten in einem eigenen Ordner. Die Sicherungen wachsen, bis die Festplatte voll ist, wenn du am Mac keine Grenze festlegst.',
+  timeMachineHint: 'Am besten in einem eigenen Ordner.',
+  timeMachineSize: 'Größenlimit für Time Machine, in GB',
+  timeMachineSizeHint:
+    'Hearth schlägt die Hälfte des freien Platzes vor. Ist das Limit erreicht, löschen Macs ihre ältesten Sicherungen. Ohne Angabe dürfen sie die Festplatte füllen.',
+  saveTimeMachineSize: 'Limit speichern',
   apps: 'Apps, die ihn nutzen',
   noApps: 'Keine App nutzt ihn. Eine App bittet bei der Installation um einen Ordner.',
   appMay: { Read: (folder) => `Liest ${folder}`, Write: (folder) => `Liest und ändert ${folder}` },

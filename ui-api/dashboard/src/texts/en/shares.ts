@@ -56,8 +56,11 @@ export const shares = {
   recycleBinHint:
     'Files deleted from a computer or a phone stay in “#recycle” for 30 days, or until the disk is nearly full. Everybody who may read this folder can see them.',
   timeMachine: 'Let Macs back up here with Time Machine',
-  timeMachineHint:
-    'Best in a folder of its own. Backups grow until the disk is full, unless you set a limit on the Mac.',
+  timeMachineHint: 'Best in a folder of its own.',
+  timeMachineSize: 'Size limit for Time Machine, in GB',
+  timeMachineSizeHint:
+    'Hearth proposes half of the free space. At the limit, Macs delete their oldest backups. Leave it empty to let them fill the disk.',
+  saveTimeMachineSize: 'Save the limit',
   apps: 'Apps that use it',
   noApps: 'No app uses it. An app asks for a folder when it is installed.',
   appMay: { Read: (folder: string) => `Reads ${folder}`, Write: (folder: string) => `Reads and changes ${folder}` },

@@ -57,8 +57,11 @@ export const shares: Translation['shares'] = {
   recycleBinHint:
     'Los archivos eliminados desde un equipo o un teléfono se quedan en «#recycle» 30 días, o hasta que el disco esté casi lleno. Los ve cualquiera que pueda leer esta carpeta.',
   timeMachine: 'Permitir copias de seguridad de Mac con Time Machine',
-  timeMachineHint:
-    'Mejor en una carpeta aparte. Las copias crecen hasta llenar el disco, salvo que pongas un límite en tu Mac.',
+  timeMachineHint: 'Mejor en una carpeta aparte.',
+  timeMachineSize: 'Límite de tamaño para Time Machine, en GB',
+  timeMachineSizeHint:
+    'Hearth propone la mitad del espacio libre. Al llegar al límite, los Mac borran sus copias más antiguas. Déjalo vacío para que puedan llenar el disco.',
+  saveTimeMachineSize: 'Guardar el límite',
   apps: 'Apps que la usan',
   noApps: 'Ninguna app la usa. Las apps piden una carpeta al instalarse.',
   appMay: { Read: (folder) => `Lee ${folder}`, Write: (folder) => `Lee y cambia ${folder}` },

@@ -57,8 +57,11 @@ export const shares: Translation['shares'] = {
   recycleBinHint:
     'Les fichiers supprimés depuis un ordinateur ou un téléphone restent 30 jours dans « #recycle », ou jusqu’à ce que le disque soit presque plein. Tous ceux qui peuvent lire ce dossier peuvent les voir.',
   timeMachine: 'Accepter ici les sauvegardes Time Machine des Mac',
-  timeMachineHint:
-    'De préférence dans un dossier à part. Les sauvegardes grossissent jusqu’à remplir le disque, sauf si vous fixez une limite sur le Mac.',
+  timeMachineHint: 'De préférence dans un dossier à part.',
+  timeMachineSize: 'Limite de taille pour Time Machine, en Go',
+  timeMachineSizeHint:
+    'Hearth propose la moitié de l’espace libre. Une fois la limite atteinte, les Mac suppriment leurs plus anciennes sauvegardes. Laissez le champ vide pour qu’ils puissent remplir le disque.',
+  saveTimeMachineSize: 'Enregistrer la limite',
   apps: 'Applis qui l’utilisent',
   noApps: 'Aucune appli ne l’utilise. Une appli demande un dossier lors de son installation.',
   appMay: { Read: (folder) => `Lit ${folder}`, Write: (folder) => `Lit et modifie ${folder}` },

@@ -12,6 +12,7 @@ use crate::machine::MachineAccess;
 
 const SMB_PORT: u16 = 445;
 const MDNS_PORT: u16 = 5353;
+const WS_DISCOVERY_PORT: u16 = 3702;
 
 /// `None` if nothing is blocked. An admin may want a port closed, so this is only a warning.
 pub(super) async fn check_firewall(machine: &MachineAccess, store: &Store) -> Option<Check> {
@@ -21,6 +22,10 @@ pub(super) async fn check_firewall(machine: &MachineAccess, store: &Store) -> Op
         (SMB_PORT, Tcp, text!(PortOfShares, "shared folders")),
         (MDNS_PORT, Udp, text!(PortOfNames, ".local names")),
     ];
+    if is_discovery_blocked(machine).await {
+        let purpose = || text!(PortOfDiscovery, "Network in Windows");
+        needed.extend([Udp, Tcp].map(|protocol| (WS_DISCOVERY_PORT, protocol, purpose())));
+    }
     for route in store.list(&Query::of::<Route>()).items {
         let port = route.spec_of::<Route>().and_then(|spec| u16::try_from(spec.port?).ok());
         needed.extend(
@@ -59,4 +64,16 @@ pub(super) async fn check_firewall(machine: &MachineAccess, store: &Store) -> Op
     );
     let next = text!(AllowInUfw, "to let them in, run `{commands}`", commands = commands.join(" && "));
     (!blocked.is_empty()).then(|| Check::warning("firewall", message, next))
+}
+
+/// Its ports matter only while wsdd2 runs. The firewall is asked first, since finding a program reads all processes.
+async fn is_discovery_blocked(machine: &MachineAccess) -> bool {
+    let host = &machine.backends.host;
+    let is_closed = host.is_firewalled(WS_DISCOVERY_PORT, Udp).await == Ok(true)
+        || host.is_firewalled(WS_DISCOVERY_PORT, Tcp).await == Ok(true);
+    is_closed
+        && host
+            .find_program(WS_DISCOVERY_PORT, Tcp)
+            .await
+            .is_ok_and(|it| it.is_some_and(|it| it.starts_with("wsdd2")))
 }

@@ -21,8 +21,17 @@ pub(super) fn is_placeholder(settings: &Settings) -> bool {
 
 /// Whether the file turns away the guests of all shares.
 pub(super) fn refuses_guests() -> Result<bool, BackendError> {
+    contains(NO_GUESTS)
+}
+
+/// Whether Hearth has written a share. It asks none of Samba's programs.
+pub(super) fn has_shares() -> Result<bool, BackendError> {
+    contains(PLACEHOLDER)
+}
+
+fn contains(part: &str) -> Result<bool, BackendError> {
     match fs::read_to_string(OWN_FILE) {
-        Ok(text) => Ok(text.contains(NO_GUESTS)),
+        Ok(text) => Ok(text.contains(part)),
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(false),
         Err(error) => Err(BackendError::Unavailable(format!("cannot read {OWN_FILE}: {error}"))),
     }

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use hearth_backends::shares::{ChangedSetting, ObservedShare, ShareConfig};
 
-use super::extensions;
+use super::{extensions, size_limit};
 
 pub(super) type Settings = BTreeMap<String, String>;
 /// By name in lower case, since Samba ignores case.
@@ -64,6 +64,7 @@ pub(super) fn merge(share: &ShareConfig, existing: Option<&Settings>, global: Op
     let existing = existing.filter(|settings| settings.get(UID) == Some(&share.uid)).into_iter().flatten();
     let mut settings: Settings = existing.map(|(name, value)| (name.clone(), value.clone())).collect();
     extensions::apply(&mut settings, share, global);
+    size_limit::apply(&mut settings, share.time_machine_bytes);
     let own = FIXED.into_iter().chain([
         (UID, share.uid.as_str()),
         (LINEAGE, &share.lineage),
@@ -118,6 +119,7 @@ pub(super) fn observe(settings: &Settings, is_loaded: bool) -> Option<ObservedSh
             .filter(|name| is_open || valid.contains(name) || name.contains(['@', '+', '&', '%', '\\', '"']))
             .collect(),
         time_machine: is_enabled(settings, TIME_MACHINE) && extensions::has_module(settings, "fruit"),
+        time_machine_bytes: size_limit::observe(settings),
         recycle_bin: extensions::has_recycle_bin(settings),
         extensions: extensions::file_system(settings),
     };

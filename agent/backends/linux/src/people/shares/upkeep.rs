@@ -10,6 +10,7 @@ use hearth_backends::folders::SHARE_MOUNT_PREFIX;
 use hearth_trees::directory::Directory;
 
 use super::announcement;
+use super::discovery::Discovery;
 use super::names::Conversions;
 use super::recycle_bin::{self, Bin};
 use crate::base::program;
@@ -36,8 +37,10 @@ impl Upkeep {
     pub fn start(mut self) {
         std::thread::spawn(move || {
             let mut reported = Vec::new();
+            let mut discovery = Discovery::default();
             loop {
                 std::thread::sleep(INTERVAL);
+                discovery.run_once();
                 let errors = self.run_once(SystemTime::now());
                 for error in errors.iter().filter(|error| !reported.contains(*error)) {
                     tracing::warn!(%error, "cannot look after a share");

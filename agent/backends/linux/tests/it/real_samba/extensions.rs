@@ -152,3 +152,18 @@ async fn long_time_machine_is_announced_without_disconnecting() {
     }
     expect_connected(&fixture, "media", &["anna"]).await;
 }
+
+#[tokio::test]
+async fn long_time_machine_sees_a_disk_of_its_limit() {
+    if !private_host::enter(&["--smbd"]) {
+        return;
+    }
+    let fixture = Fixture::new().await;
+    let share = ShareConfig { time_machine: true, recycle_bin: false, ..config(&fixture, &[], &["anna"]) };
+    write(&fixture, "media", ShareConfig { time_machine_bytes: Some(2 << 30), ..share.clone() }).await;
+    let limited = "2097152 blocks of size 1024";
+    let listing = anna("ls");
+    assert!(listing.contains(limited), "{listing}");
+    write(&fixture, "media", share).await;
+    assert!(!anna("ls").contains(limited));
+}
