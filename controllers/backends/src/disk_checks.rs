@@ -1,0 +1,108 @@
+//! Damage of file systems, and the checks that repair it.
+//!
+//! The machine records how far each check has come, so that it continues after a restart. A repair runs without its
+//! caller, and only on a device that nothing has mounted, in any namespace.
+
+use hearth_backend_macros::backend;
+use hearth_kinds::DiskCheckSpec;
+use hearth_kinds::disk_check::CheckResult;
+use hearth_meta::Time;
+use serde::{Deserialize, Serialize};
+
+use crate::BackendError;
+use crate::layer::Observation;
+
+#[backend(Disk)]
+pub trait DiskChecks: Send + Sync {
+    /// The file systems that are plugged in, were seen damaged, and have not been shown repaired. It wakes no drive.
+    #[read(ListDamagedFileSystems, remote = DamagedFileSystems)]
+    async fn list_damaged(&self) -> Result<Vec<DamagedFileSystem>, BackendError>;
+
+    /// What has become of the request with this UID for this file system.
+    #[read(InspectDiskCheck, target = uuid)]
+    async fn inspect_check(&self, uid: &str, uuid: &str) -> Result<CheckState, BackendError>;
+
+    /// Does nothing unless the request is in a state that the step applies to.
+    #[write(AdvanceDiskCheck, target = spec.disk)]
+    async fn advance_check(
+        &self,
+        uid: &str,
+        spec: &DiskCheckSpec,
+        step: CheckStep,
+        now: &Time,
+    ) -> Result<(), BackendError>;
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DamagedFileSystem {
+    /// The one that a Disk would name, in lower case.
+    pub uuid: String,
+    /// Such as `/dev/sdb1`.
+    pub device: String,
+    /// Whether it holds the system or Hearth's data, and so cannot be unmounted.
+    pub is_system: bool,
+    pub damage: Damage,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Damage {
+    /// ext4 has counted errors. Only a check resets the count.
+    Errors,
+    /// The kernel has refused to mount it because of what it found on it.
+    Unmountable,
+    /// XFS has stopped after an error. It keeps no record of that itself.
+    Shutdown,
+    /// Its last check has ended without a repair.
+    Unrepaired,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum CheckStep {
+    /// From [`CheckState::New`]. The Disk stays unmounted from now on.
+    Accept,
+    /// From [`CheckState::Ready`], also after an interruption.
+    Start,
+    /// From [`CheckState::Ending`]. From [`CheckState::InUse`], it gives up.
+    End,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum CheckState {
+    New,
+    /// It is new, and cannot be done. The text says why, and what to do instead.
+    Unsupported(String),
+    /// It is accepted, and the file system is unplugged or locked.
+    Unreachable,
+    /// It is accepted, and something has the file system. The time is that of the acceptance, until a first attempt.
+    InUse(Option<Time>),
+    Ready,
+    Running,
+    /// It has a result that is not recorded yet.
+    Ending,
+    Ended(CheckReport),
+}
+
+impl Observation for CheckState {}
+
+impl CheckState {
+    /// Whether the file system must not be mounted.
+    pub fn holds_disk(&self) -> bool {
+        !matches!(self, Self::New | Self::Unsupported(_) | Self::Ended(_))
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct CheckReport {
+    pub result: CheckResult,
+    /// The number of entries in `lost+found`.
+    pub lost_files: u32,
+    /// The cause, if it has failed or is not supported.
+    pub detail: String,
+}
+
+impl CheckReport {
+    pub fn new(result: CheckResult, detail: &str) -> Self {
+        Self { result, lost_files: 0, detail: detail.to_owned() }
+    }
+}

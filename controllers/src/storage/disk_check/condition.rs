@@ -1,0 +1,95 @@
+//! What the Disk controller needs to know of a file system: whether it is damaged, and whether a check holds it.
+
+use hearth_backends::DiskChecks;
+use hearth_backends::disk_checks::Damage;
+use hearth_backends::disks::{DiskState, ObservedDisk};
+use hearth_engine::controller::{Desired, Outcome, Plan, Unavailable, Wait};
+use hearth_engine::{Query, Store};
+use hearth_kinds::{Disk, DiskCheck};
+use hearth_meta::{ObjectRef, Reason, Text, text};
+
+use crate::support::errors::unavailable;
+use crate::support::triggers::wait_for_machine;
+
+#[derive(Debug, Default)]
+pub(crate) struct FileSystemCondition {
+    damage: Option<Text>,
+    /// The DiskCheck for which it must stay unmounted.
+    check: Option<ObjectRef>,
+}
+
+impl FileSystemCondition {
+    /// It asks the machine and not the statuses of the checks, so that no restart mounts a half-repaired file system.
+    pub(crate) async fn observe(
+        store: &Store,
+        checks: &dyn DiskChecks,
+        disk: &Disk,
+    ) -> Result<Self, Unavailable> {
+        let Some(uuid) = &disk.spec.uuid else { return Ok(Self::default()) };
+        let mut check = None;
+        for object in store.list(&Query::of::<DiskCheck>()).items {
+            let is_own =
+                object.spec_of::<DiskCheck>().is_some_and(|spec| spec.uuid.eq_ignore_ascii_case(uuid));
+            if is_own && checks.inspect_check(object.uid(), uuid).await.map_err(unavailable)?.holds_disk() {
+                check = Some(object.key().reference());
+            }
+        }
+        let damage = match checks.list_damaged().await {
+            Ok(all) => all.iter().find(|it| it.uuid.eq_ignore_ascii_case(uuid)).map(|it| describe(it.damage)),
+            // Without an answer it is as it was, and the Disk stays in use.
+            Err(_) => {
+                let earlier = disk.status.as_ref().map(|status| &status.common);
+                earlier
+                    .filter(|it| it.reason == Some(Reason::FileSystemDamaged))
+                    .and_then(|it| it.message.clone())
+            }
+        };
+        Ok(Self { damage, check })
+    }
+
+    /// The plan while a check holds the Disk. One that is unplugged or locked says that itself.
+    pub(crate) fn plan<S>(
+        &self,
+        desired: &Desired<Disk>,
+        disk: &ObservedDisk,
+        unmount: S,
+    ) -> Option<Plan<S>> {
+        let check = self.check.clone().filter(|_| !desired.deleting && !disk.has_stale_mount)?;
+        let message = text!(
+            DiskBeingChecked,
+            "Its file system is being checked; its apps and shares return afterwards"
+        );
+        match disk.state {
+            DiskState::Mounted => Some(Plan::steps(vec![unmount])),
+            DiskState::Busy | DiskState::Unmounted => {
+                Some(Plan::wait(wait_for_machine(Reason::Applying, message, desired.now).on(vec![check])))
+            }
+            _ => None,
+        }
+    }
+
+    /// The damage, in place of an outcome that says less: that all is well, or that the mount is tried once more.
+    pub(crate) fn explain<S>(&self, desired: &Desired<Disk>, outcome: &Outcome<S>) -> Option<Outcome<S>> {
+        let says_less =
+            matches!(outcome, Outcome::InSync | Outcome::InProgress { .. } | Outcome::Failed { .. });
+        let message =
+            self.damage.clone().filter(|_| says_less && !desired.deleting && !desired.object.spec.ejected)?;
+        Some(Outcome::Waiting(Wait::new(Reason::FileSystemDamaged, message)))
+    }
+}
+
+fn describe(damage: Damage) -> Text {
+    match damage {
+        Damage::Errors => text!(FileSystemHasErrors, "Its file system has recorded errors"),
+        Damage::Unmountable => {
+            text!(FileSystemUnmountable, "It cannot be mounted, probably because its file system is damaged")
+        }
+        Damage::Shutdown => {
+            text!(
+                FileSystemShutDown,
+                "Its file system has stopped after an error, and has not been checked since"
+            )
+        }
+        Damage::Unrepaired => text!(FileSystemUnrepaired, "The last check has not repaired its file system"),
+    }
+}

@@ -1,0 +1,128 @@
+//! `DiskCheck`: one request to check the file system of a Disk, and to repair it.
+//!
+//! It is no field of the Disk, since a desired state is restored and applied again, and a check stops apps.
+
+use hearth_meta::name::check_dns_label;
+use hearth_meta::resource::Gate;
+use hearth_meta::{CommonStatus, HasCommonStatus, Problem, Text, text};
+use kube::CustomResource;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::disk::check_uuid;
+use crate::kind::{Kind, Locality, Placement, Rights};
+
+/// A request to check and repair the ext3, ext4 or XFS of a Disk, which is unmounted meanwhile. Deleting it cancels a check
+/// that has not begun, and waits for one that runs.
+#[derive(CustomResource, Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[kube(
+    group = "hearth.dev",
+    version = "v1",
+    kind = "DiskCheck",
+    plural = "diskchecks",
+    singular = "diskcheck",
+    status = "DiskCheckStatus",
+    derive = "PartialEq",
+    printcolumn = r#"{"name":"Status","type":"string","jsonPath":".status.summary","description":"Summary of the state"}"#,
+    printcolumn = r#"{"name":"Disk","type":"string","jsonPath":".spec.disk","description":"Disk that is checked"}"#,
+    printcolumn = r#"{"name":"Result","type":"string","jsonPath":".status.result","description":"How it has ended"}"#,
+    printcolumn = r#"{"name":"Why","type":"string","jsonPath":".status.message","description":"What it does, or has found"}"#,
+    printcolumn = r#"{"name":"Age","type":"date","jsonPath":".metadata.creationTimestamp","description":"Time since creation"}"#
+)]
+#[serde(rename_all = "camelCase")]
+pub struct DiskCheckSpec {
+    /// Name of the Disk.
+    pub disk: String,
+    /// The `spec.uuid` of that Disk. It decides which file system is checked.
+    pub uuid: String,
+    /// Whether a journal that cannot be replayed is discarded, which loses the changes in it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub discard_journal: bool,
+    /// Whether it is checked although a drive reports damage or expects to fail.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub despite_failing_drive: bool,
+    /// Name of the Machine that has the Disk; `main` without it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub node: Option<String>,
+}
+
+/// Observed state of a DiskCheck.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct DiskCheckStatus {
+    /// Fields that every status has.
+    #[serde(flatten)]
+    pub common: CommonStatus,
+    /// How it has ended; absent until then.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub result: Option<CheckResult>,
+    /// How many files and directories without a name are in `lost+found` afterwards, including those of earlier repairs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lost_files: Option<u32>,
+}
+
+/// How a DiskCheck has ended.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum CheckResult {
+    /// The file system has no damage.
+    Clean,
+    /// It was damaged, and a further pass after the repair has found nothing.
+    Repaired,
+    /// Nothing was repaired, since that needs `discardJournal`.
+    JournalDamaged,
+    /// Nothing was checked, since that needs `despiteFailingDrive`.
+    DriveFailing,
+    /// Nothing was checked, since something kept using the file system.
+    InUse,
+    /// Hearth cannot check this file system.
+    Unsupported,
+    /// The program has failed, was interrupted too often, or has left damage.
+    Failed,
+}
+
+impl CheckResult {
+    pub fn is_success(self) -> bool {
+        matches!(self, Self::Clean | Self::Repaired)
+    }
+}
+
+impl HasCommonStatus for DiskCheckStatus {
+    fn common(&self) -> &CommonStatus {
+        &self.common
+    }
+    fn common_mut(&mut self) -> &mut CommonStatus {
+        &mut self.common
+    }
+}
+
+/// What an approval allows.
+pub fn sentence(uuid: &str, discards_journal: bool, ignores_drive: bool) -> Text {
+    let check = text!(
+        GrantDiskCheck,
+        "The file system {uuid} is checked and repaired, which may lose damaged files. Its apps and shares stop meanwhile."
+    );
+    let journal = discards_journal.then(|| {
+        text!(GrantDiscardJournal, "A damaged journal is discarded, with the latest changes in it.")
+    });
+    let drive = ignores_drive
+        .then(|| text!(GrantDespiteDrive, "This is done even on a failing drive, which may not survive it."));
+    Text::join(Vec::from_iter([Some(check), journal, drive].into_iter().flatten()), " ")
+}
+
+impl Kind for DiskCheck {
+    const RIGHTS: Rights = Rights::AdminsOnly;
+    const PLACEMENT: Placement = Placement::Agent { status_fields: &[] };
+    const LOCALITY: Locality = Locality::Placed;
+    const GATE: Option<Gate> = Some(crate::placement::check_storage);
+    const NOT_EXPORTED: Option<&'static str> = Some("applying one again would stop the apps of its disk");
+
+    fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {
+        let mut problems = Vec::new();
+        problems.extend(check_dns_label(&new.spec.disk).err().map(|it| Problem::new("spec.disk", it)));
+        problems.extend(check_uuid(&new.spec.uuid).err().map(|it| Problem::new("spec.uuid", it)));
+        if old.is_some_and(|old| old.spec != new.spec) {
+            problems.push(Problem::new("spec", "is immutable; create another DiskCheck".to_owned()));
+        }
+        problems
+    }
+}
