@@ -46,6 +46,8 @@ struct Server {
 
 struct Question {
     open_since: Option<Instant>,
+    /// The start of the first question that has had no good answer. A soft mount fails each one after a while.
+    silent_since: Option<Instant>,
     last_answer: Answer,
 }
 
@@ -154,7 +156,11 @@ fn no_answer(path: &Path) -> BackendError {
 impl Server {
     fn new() -> Arc<Self> {
         Arc::new(Self {
-            question: Mutex::new(Question { open_since: None, last_answer: Answer::Given }),
+            question: Mutex::new(Question {
+                open_since: None,
+                silent_since: None,
+                last_answer: Answer::Given,
+            }),
             answered: Condvar::new(),
             threads: Arc::new(Semaphore::new(MAX_THREADS)),
         })
@@ -178,8 +184,9 @@ impl Server {
             let server = self.clone();
             let run = move || {
                 let last_answer = call().map_or_else(Answer::Failed, |()| Answer::Given);
-                *server.question.lock().unwrap_or_else(PoisonError::into_inner) =
-                    Question { open_since: None, last_answer };
+                let mut question = server.question.lock().unwrap_or_else(PoisonError::into_inner);
+                let silent_since = question.silent_since.filter(|_| last_answer != Answer::Given);
+                *question = Question { open_since: None, silent_since, last_answer };
                 server.answered.notify_all();
             };
             if std::thread::Builder::new().name("question".into()).spawn(run).is_err() {
@@ -187,11 +194,14 @@ impl Server {
             }
             question.open_since = Some(since);
         }
+        let silent_since = *question.silent_since.get_or_insert(since);
+        // Otherwise callers would wait again and again while a NAS is off.
+        let patience = if silent_since == since { patience } else { patience / 10 };
         let is_open = |question: &mut Question| question.open_since == Some(since);
         let waited =
             self.answered.wait_timeout_while(question, patience.saturating_sub(since.elapsed()), is_open);
         let (mut question, _) = waited.unwrap_or_else(PoisonError::into_inner);
-        if is_open(&mut question) { Answer::Overdue(since.elapsed()) } else { question.last_answer }
+        if is_open(&mut question) { Answer::Overdue(silent_since.elapsed()) } else { question.last_answer }
     }
 }
 
@@ -216,6 +226,7 @@ mod tests {
         release.send(()).unwrap();
         assert_eq!(server.ask(FOR_EVER, || Ok(())), Answer::Given);
         assert_eq!(server.ask(FOR_EVER, || Err(Errno::STALE)), Answer::Failed(Errno::STALE));
+        assert_eq!(server.ask(FOR_EVER, || Ok(())), Answer::Given);
     }
 
     #[test]
