@@ -96,12 +96,12 @@ RUN mkdir -p /tmp/newest/lists/partial && cd /tmp/newest && \\
 DOCKERFILE
 }
 
-# Replaces BOX_IMAGE by one with the programs for photos, and builds that if it is missing.
-choose_photo_image() {
+# choose_image_with NAME PACKAGES: replaces BOX_IMAGE by one that also has these, and builds that if it is missing.
+choose_image_with() {
     local recipe="FROM $BOX_IMAGE
-RUN apt-get update && apt-get install --yes --no-install-recommends $PHOTO_PACKAGES && rm /var/cache/apt/archives/*.deb"
+RUN apt-get update && apt-get install --yes --no-install-recommends $2 && rm /var/cache/apt/archives/*.deb"
     BOX_IMAGE=hearth/box:$(tag_of <<<"$recipe")
-    has_image "$BOX_IMAGE" || quietly "box-image-$PLATFORM-photos" build_image "$BOX_IMAGE" <<<"$recipe"
+    has_image "$BOX_IMAGE" || quietly "box-image-$PLATFORM-$1" build_image "$BOX_IMAGE" <<<"$recipe"
 }
 
 # Replaces BOX_IMAGE by one whose Docker has userns-remap, and builds that if it is missing.
