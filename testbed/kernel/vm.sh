@@ -5,7 +5,7 @@
 VM=kernel-vm SLOWDOWN=3 PATIENCE_SECONDS=900
 
 SYSTEM_PACKAGES="linux-image-amd64 initramfs-tools apparmor udev kmod mount openssh-server ${BARE_PACKAGES//,/ }"
-GUEST_PACKAGES="$SYSTEM_PACKAGES $BOX_PACKAGES docker-cli ntfs-3g exfatprogs fdisk smartmontools busybox"
+GUEST_PACKAGES="$SYSTEM_PACKAGES $BOX_PACKAGES docker-cli ntfs-3g exfatprogs fdisk smartmontools busybox cifs-utils nfs-kernel-server"
 # Slow enough that the power can be cut in the middle of a backup.
 USB_BYTES_PER_SECOND=400000
 
@@ -50,6 +50,8 @@ configure_system() {
     printf '%s\n' '127.0.0.1 localhost attic' >/etc/hosts
     echo nameserver 127.0.0.1 >/etc/resolv.conf
     printf '%s\n' 'AuthorizedKeysFile /mnt/shared/key.pub' 'StrictModes no' >/etc/ssh/sshd_config.d/test.conf
+    # Only the story of a NAS starts them.
+    rm -f /etc/systemd/system/*.wants/{nfs,rpcbind}*
     # Nobody else is there to use the processor or the console.
     systemctl mask user@0.service serial-getty@ttyS0.service apt-daily.timer apt-daily-upgrade.timer
 }

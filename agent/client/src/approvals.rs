@@ -2,6 +2,7 @@
 
 use hearth_engine::Object;
 use hearth_kinds::backup_target::{Location, Retention};
+use hearth_kinds::disk::{NfsSource, SmbSource};
 use hearth_kinds::paths::split_path;
 use hearth_kinds::permissions::{CapabilityGrant, DeviceGrant, host_network_sentence};
 use hearth_kinds::remote_access::RemoteAccessSpec;
@@ -50,6 +51,8 @@ pub enum Privilege {
     RestoreHome(String),
     /// With its UUID. It covers the Folders on it.
     Disk(String),
+    /// With the server and the share of another NAS. It covers the Folders on it.
+    NetworkShare(String),
     /// `drives` describes what the fingerprints identify, and `uuid` is the file system that they get.
     Erase {
         drives: String,
@@ -161,6 +164,12 @@ impl Grant {
                     "The file system {uuid} is mounted, and apps and shares can be given everything on it."
                 )
             }
+            Privilege::NetworkShare(source) => {
+                text!(
+                    GrantNetworkShare,
+                    "The share {source} is mounted from the network, and apps and shares can be given everything in it."
+                )
+            }
             Privilege::Erase { drives, .. } => {
                 text!(GrantErase, "Everything on {drives} is erased, which cannot be undone.")
             }
@@ -202,6 +211,13 @@ fn remote_privileges(RemoteAccessSpec { wireguard, tailscale }: RemoteAccessSpec
     [tunnel, router, tailnet].into_iter().flatten().collect()
 }
 
+fn disk_privileges(spec: &Value) -> Vec<Privilege> {
+    let smb = SmbSource::deserialize(&spec["smb"]).map(|smb| smb.to_string());
+    let nfs = NfsSource::deserialize(&spec["nfs"]).map(|nfs| nfs.to_string());
+    let shares = [smb, nfs].into_iter().flatten().map(Privilege::NetworkShare);
+    spec["uuid"].as_str().map(|uuid| Privilege::Disk(uuid.into())).into_iter().chain(shares).collect()
+}
+
 fn privileges(kind: &str, spec: &Value) -> Vec<Privilege> {
     let list = |field: &str| spec[field].as_array().into_iter().flatten().filter_map(Value::as_str);
     match kind {
@@ -218,7 +234,7 @@ fn privileges(kind: &str, spec: &Value) -> Vec<Privilege> {
             let path = spec["path"].as_str().filter(|path| split_path(path).is_none());
             Vec::from_iter(path.map(|path| Privilege::HostPath(path.into())))
         }
-        "Disk" => Vec::from_iter(spec["uuid"].as_str().map(|uuid| Privilege::Disk(uuid.into()))),
+        "Disk" => disk_privileges(spec),
         "Erasure" => {
             let erasure = ErasureSpec::deserialize(spec).unwrap_or_default();
             let fingerprints = Vec::from_iter(erasure.drives.iter().map(|drive| drive.fingerprint.clone()));

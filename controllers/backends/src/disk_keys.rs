@@ -1,8 +1,11 @@
 //! The keys of encrypted disks, each by the UUID of its Disk. None is ever written to a drive outside of its LUKS header.
+//!
+//! The credentials for the share of another NAS are written to the machine, since it must mount that without its server.
 
 use hearth_backend_macros::backend;
 
 use crate::BackendError;
+use crate::disks::Credentials;
 
 pub const MIN_PASSPHRASE_CHARS: usize = 12;
 pub const MAX_PASSPHRASE_BYTES: usize = 256;
@@ -26,6 +29,14 @@ pub trait DiskKeys: Send + Sync {
         text: &str,
         passphrase: Option<&str>,
     ) -> Result<bool, BackendError>;
+
+    /// The version of the credentials that the machine has for the Disk with this UID.
+    #[read(InspectDiskCredentials, target = uid, remote = DiskCredentialsVersion)]
+    async fn find_credentials_version(&self, uid: &str) -> Result<Option<String>, BackendError>;
+
+    /// Keeps them for root alone, until their Disk is ejected or deleted. No call returns them.
+    #[write(SaveDiskCredentials, target = credentials.disk, remote = SaveDiskCredentials)]
+    async fn save_credentials(&self, credentials: &Credentials) -> Result<(), BackendError>;
 }
 
 /// A disk that the TPM unlocks needs no passphrase.

@@ -16,6 +16,13 @@ use crate::BackendError;
 use crate::file_systems::Space;
 use crate::layer::Observation;
 
+mod network;
+
+pub use network::{
+    Account, Credentials, FailedAttempts, MAX_PASSWORD_BYTES, MountFault, NetworkShare, NetworkSource,
+    NetworkState,
+};
+
 const SERIAL_END_LENGTH: usize = 4;
 
 #[backend(Disk)]
@@ -32,11 +39,13 @@ pub trait Disks: Send + Sync {
     async fn survey(&self, name: &str) -> Result<Option<DiskContents>, BackendError>;
 
     /// Mounts it without setuid programs and device files, and records which drives a mirror works with. A disk that
-    /// neither a known key nor the TPM unlocks is [`DiskState::Locked`] afterwards.
+    /// neither a known key nor the TPM unlocks is [`DiskState::Locked`] afterwards, and one that its NAS refuses is
+    /// [`NetworkState::Failed`].
     #[write(MountDisk, target = disk.name)]
     async fn mount(&self, disk: &DiskRef) -> Result<(), BackendError>;
 
-    /// The drive is released once nothing uses it. `forgets_key` locks an encrypted disk.
+    /// The drive is released once nothing uses it. `forgets_key` locks an encrypted disk, and removes the credentials
+    /// of a share.
     #[write(UnmountDisk, target = disk.name)]
     async fn unmount(&self, disk: &DiskRef, forgets_key: bool) -> Result<(), BackendError>;
 
@@ -66,6 +75,7 @@ pub enum DiskSource {
     Uuid(String),
     /// The names of other Disks.
     Combined(Vec<String>),
+    Network(NetworkSource),
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -73,6 +83,8 @@ pub struct ObservedDisk {
     pub state: DiskState,
     /// Whether something is at its mount point that is no longer this disk, or no longer works.
     pub has_stale_mount: bool,
+    /// Whether the machine has credentials for the share of a NAS, or is trying to mount it.
+    pub is_remembered: bool,
     pub devices: Vec<String>,
     pub is_encrypted: bool,
     /// Whether the TPM of this machine was given its key.
@@ -99,6 +111,14 @@ pub enum DiskState {
     Busy,
     Unmounted,
     Mounted,
+    Network(NetworkState),
+}
+
+impl DiskState {
+    /// Whether it is at its mount point, even if its NAS does not answer.
+    pub fn has_mount(&self) -> bool {
+        matches!(self, Self::Mounted | Self::Network(NetworkState::Slow | NetworkState::Silent))
+    }
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -3,13 +3,17 @@
 use std::collections::BTreeSet;
 use std::hash::BuildHasher as _;
 
-use hearth_backends::disks::{DiskRef, DiskSource, DiskState, ErasureState, ObservedDisk};
+use hearth_backends::disks::{
+    Account, Credentials, DiskRef, DiskSource, DiskState, ErasureState, NetworkShare, NetworkSource,
+    NetworkState, ObservedDisk,
+};
 use hearth_backends::folders::{FolderRef, FolderState, ObservedFolder};
 use hearth_backends::moves::{MoveWork, Moved};
 use hearth_backends::placement::{Place, Placement};
 use hearth_backends::volumes::{DataDir, DataDirState};
-use hearth_backends::{BackendError, Backends};
+use hearth_backends::{BackendError, Backends, DiskKeys, Disks};
 use hearth_kinds::ErasureSpec;
+use hearth_kinds::disk::SmbSource;
 use hearth_kinds::erasure::ErasedDrive;
 use hearth_kinds::paths::mount_point;
 
@@ -329,4 +333,36 @@ pub async fn app_data_moves_and_waits_for_its_disk(fixture: &dyn DiskFixture) {
     assert_eq!(find().await.marker, after.marker);
     move_app(backends, &Place::DataDirectory).await;
     assert_eq!(find().await.host_path, before.host_path);
+}
+
+/// It mounts nothing, so it needs no NAS.
+pub async fn share_waits_for_its_own_credentials(disks: &dyn Disks, keys: &dyn DiskKeys) {
+    let smb =
+        SmbSource { server: "nas.invalid".into(), share: "Films".into(), credentials: Some("nas".into()) };
+    let source = NetworkSource { share: NetworkShare::Smb(smb.clone()), request: String::new() };
+    let films = DiskRef { source: DiskSource::Network(source), ..disk("contract-of-credentials") };
+    let state = async || disks.inspect(&films).await.expect("the disk is readable").state;
+    let save = async |source: &SmbSource, account: Option<(&str, &str)>| {
+        let account =
+            account.map(|(name, password)| Account { username: name.into(), password: password.into() });
+        let (disk, version) = (films.uid.clone(), "first".to_owned());
+        keys.save_credentials(&Credentials { disk, source: source.clone(), version, account }).await
+    };
+    let other = SmbSource { server: "other.invalid".into(), ..smb.clone() };
+    assert_eq!(save(&other, Some(("anna", "sesame"))).await, Ok(()));
+    assert_eq!(state().await, DiskState::Network(NetworkState::CredentialsAwaited));
+    assert_eq!(save(&smb, None).await, Ok(()));
+    assert_eq!(state().await, DiskState::Network(NetworkState::CredentialsMissing));
+    let long = "ä".repeat(65);
+    for account in [("anna,suid", "sesame"), ("", "sesame"), ("anna", "a\0b"), ("anna", long.as_str())] {
+        assert!(matches!(save(&smb, Some(account)).await, Err(BackendError::Rejected(_))), "{account:?}");
+    }
+    assert_eq!(save(&smb, Some(("anna", ", \"süß\"\n"))).await, Ok(()));
+
+    assert_eq!(disks.unmount(&films, false).await, Ok(()));
+    assert_eq!(state().await, DiskState::Unmounted);
+    assert_eq!(keys.find_credentials_version(&films.uid).await, Ok(Some("first".into())));
+    assert_eq!(disks.unmount(&films, true).await, Ok(()));
+    assert_eq!(keys.find_credentials_version(&films.uid).await, Ok(None));
+    assert_eq!(disks.inspect(&films).await.map(|observed| observed.is_remembered), Ok(false));
 }

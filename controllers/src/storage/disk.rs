@@ -6,11 +6,14 @@
 //! - **Never** writes a file system. Only an Erasure does.
 //! - **When it is full** the Disk is `NeedsYou`, and stays in use.
 //! - **When it is missing** the Disk is `Waiting`, and so are its Folders and their apps.
+//! - **When another NAS refuses it or does not answer** the status names the cause, and stays so during further attempts.
 
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use hearth_backends::disks::{DiskRef, DiskSource, DiskState, ObservedDisk};
+use hearth_backends::disks::{
+    DiskRef, DiskSource, DiskState, NetworkShare, NetworkSource, NetworkState, ObservedDisk,
+};
 use hearth_backends::file_systems::Space;
 use hearth_backends::{Disks, FileSystems};
 use hearth_engine::controller::{
@@ -22,6 +25,7 @@ use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::disk::{DiskLayout, Upkeep};
 use hearth_kinds::paths::mount_point;
 use hearth_kinds::{Disk, DiskStatus, Erasure};
+use hearth_meta::labels::RECONCILE_REQUESTED_AT;
 use hearth_meta::{ObjectRef, Reason, Summary, Text, Time, text};
 
 use crate::support::approval::CheckApproval;
@@ -30,6 +34,7 @@ use crate::support::ready::ready_condition;
 use crate::support::triggers::all_keys;
 use crate::support::typed::ResourceExt;
 
+mod network;
 mod plan;
 
 use plan::DiskStep;
@@ -42,9 +47,12 @@ pub(crate) struct DiskController {
 }
 
 impl DiskController {
-    async fn is_full(&self, disk: &Disk) -> bool {
+    async fn is_full(&self, disk: &Disk, observed: Option<&ObservedDisk>) -> bool {
         let was_full = disk.status.as_ref().is_some_and(|it| it.common.reason == Some(Reason::DiskFull));
         // Without an answer it is as it was.
+        if disk.spec.is_network() && observed.is_none_or(|it| it.state != DiskState::Mounted) {
+            return was_full;
+        }
         self.file_systems.space(&mount_point(disk.name())).await.map_or(was_full, |it| is_low(it, was_full))
     }
 }
@@ -73,8 +81,14 @@ pub(crate) fn is_usable(store: &Store, name: &str) -> bool {
 }
 
 fn disk_ref(disk: &Disk) -> DiskRef {
-    let combined = || DiskSource::Combined(disk.spec.combine.clone());
-    let source = disk.spec.uuid.clone().map_or_else(combined, DiskSource::Uuid);
+    let source = match (disk.spec.uuid.clone(), NetworkShare::of(&disk.spec)) {
+        (Some(uuid), _) => DiskSource::Uuid(uuid),
+        (None, Some(share)) => {
+            let request = disk.metadata.annotations.as_ref().and_then(|it| it.get(RECONCILE_REQUESTED_AT));
+            DiskSource::Network(NetworkSource { share, request: request.cloned().unwrap_or_default() })
+        }
+        (None, None) => DiskSource::Combined(disk.spec.combine.clone()),
+    };
     DiskRef { uid: disk.uid().to_owned(), name: disk.name().to_owned(), source }
 }
 
@@ -98,9 +112,11 @@ impl Controller for DiskController {
         let mut resources = Vec::new();
         for object in self.store.list(&Query::of::<Disk>()).items {
             let object = object.typed().map_err(Unavailable)?;
-            let (disk, is_full) = (disk_ref(&object), self.is_full(&object).await);
+            let disk = disk_ref(&object);
             // One unreadable disk does not make the others unavailable.
-            let fingerprint = format!("{:?} {is_full}", self.disks.inspect(&disk).await);
+            let observed = self.disks.inspect(&disk).await;
+            let is_full = self.is_full(&object, observed.as_ref().ok()).await;
+            let fingerprint = format!("{observed:?} {is_full}");
             // Without a lineage it is never an orphan.
             let (DiskRef { uid, name, .. }, lineage) = (disk, String::new());
             resources.push(ExternalResource {
@@ -126,8 +142,13 @@ impl Controller for DiskController {
         let combines_it = |it: &&Arc<Object>| {
             it.spec_of::<Disk>().is_some_and(|other| other.combine.iter().any(|part| part == name))
         };
+        let mut disk = self.disks.inspect(&disk_ref(&desired.object)).await.map_err(unavailable)?;
+        // A machine whose agent has restarted no longer knows for how long the NAS has been silent.
+        let reason = desired.object.status.as_ref().and_then(|status| status.common.reason);
+        if reason == Some(Reason::NasUnreachable) && disk.state == DiskState::Network(NetworkState::Slow) {
+            disk.state = DiskState::Network(NetworkState::Silent);
+        }
         Ok(DiskObservation {
-            disk: self.disks.inspect(&disk_ref(&desired.object)).await.map_err(unavailable)?,
             missing_approval: self.check_approval.find_missing(&*desired.object)?,
             erasure: erasures.iter().find(is_pending).map(|it| it.key().reference()),
             missing_parts: spec
@@ -137,7 +158,8 @@ impl Controller for DiskController {
                 .cloned()
                 .collect(),
             whole: disks.iter().find(combines_it).map(|it| it.name().to_owned()),
-            is_full: self.is_full(&desired.object).await,
+            is_full: self.is_full(&desired.object, Some(&disk)).await,
+            disk,
         })
     }
 
@@ -154,7 +176,7 @@ impl Controller for DiskController {
     async fn act(&self, step: &DiskStep, desired: &Desired<Disk>, _: &StepContext) -> Result<(), StepError> {
         let disk = disk_ref(&desired.object);
         match step {
-            DiskStep::Mount | DiskStep::RecordLoss => self.disks.mount(&disk).await,
+            DiskStep::Mount | DiskStep::Connect | DiskStep::RecordLoss => self.disks.mount(&disk).await,
             DiskStep::Unmount => {
                 self.disks.unmount(&disk, desired.deleting || desired.object.spec.ejected).await
             }
@@ -173,6 +195,14 @@ impl Controller for DiskController {
         if let Ok(DiskObservation { disk, .. }) = observed {
             describe(&mut status, desired, disk);
         }
+        // Otherwise a NAS that is off would seem to make progress with each attempt.
+        let repeated = match (outcome, observed.map(|it| &it.disk.state), NetworkShare::of(spec)) {
+            (Outcome::InProgress { .. }, Ok(DiskState::Network(state)), Some(share)) => {
+                Some(Outcome::Waiting(network::wait(desired, &share, state)))
+            }
+            _ => None,
+        };
+        let outcome = repeated.as_ref().unwrap_or(outcome);
         // These plans only look again from time to time.
         let is_fine = matches!(outcome, Outcome::Waiting(wait) if wait.reason == Reason::InSync);
         let outcome = if is_fine { &Outcome::InSync } else { outcome };
@@ -192,7 +222,7 @@ impl Controller for DiskController {
 }
 
 fn describe(status: &mut DiskStatus, desired: &Desired<Disk>, disk: &ObservedDisk) {
-    let is_mounted = disk.state == DiskState::Mounted;
+    let is_mounted = matches!(disk.state, DiskState::Mounted | DiskState::Network(NetworkState::Slow));
     status.mount_point = is_mounted.then(|| mount_point(desired.name()));
     status.devices.clone_from(&disk.devices);
     status.upkeep = disk.mirror.as_ref().and_then(|mirror| mirror.running);
@@ -205,7 +235,7 @@ fn describe(status: &mut DiskStatus, desired: &Desired<Disk>, disk: &ObservedDis
         status.scrubbed_at.clone_from(&mirror.scrubbed_at);
     }
     status.layout = match disk.mirror {
-        _ if desired.object.spec.uuid.is_none() => Some(DiskLayout::Combined),
+        _ if !desired.object.spec.combine.is_empty() => Some(DiskLayout::Combined),
         Some(_) => Some(DiskLayout::Mirrored),
         None if is_mounted => Some(DiskLayout::Single),
         None => status.layout,

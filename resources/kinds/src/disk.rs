@@ -168,7 +168,7 @@ impl Kind for Disk {
     const RIGHTS: Rights = Rights::AdminsOnly;
     const PLACEMENT: Placement = Placement::Agent { status_fields: &["layout"] };
     const LOCALITY: Locality = Locality::Placed;
-    const GATE: Option<Gate> = Some(crate::placement::check_storage);
+    const GATE: Option<Gate> = Some(gates::check_disk);
 
     fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {
         let (spec, name) = (&new.spec, new.metadata.name.as_deref().unwrap_or_default());
@@ -229,5 +229,45 @@ fn claims(disk: &Value) -> Vec<Claim> {
     });
     let members = disk["spec"]["combine"].as_array().into_iter().flatten().filter_map(Value::as_str);
     let member = |name: &str| Claim { space: "combined disk", name: name.to_owned(), field: "spec.combine" };
-    uuid.into_iter().chain(members.map(member)).collect()
+    let share = DiskSpec::deserialize(&disk["spec"]).ok().and_then(|spec| spec.network_source());
+    let share = share.map(|source| Claim {
+        space: "share of a NAS",
+        name: source.trim_end_matches('/').to_lowercase() + &place,
+        field: if disk["spec"]["nfs"].is_null() { "spec.smb" } else { "spec.nfs" },
+    });
+    uuid.into_iter().chain(share).chain(members.map(member)).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::Disk;
+    use crate::kind::Kind;
+
+    #[test]
+    fn share_of_a_nas_is_validated() {
+        let disk = |spec: Value| Disk::new("films", serde_json::from_value(spec).unwrap());
+        let smb = |server: &str, share: &str| json!({ "smb": { "server": server, "share": share } });
+        let nfs = |server: &str, path: &str| json!({ "nfs": { "server": server, "path": path } });
+        let fields = |spec: Value, old: Option<&Disk>| {
+            Vec::from_iter(Disk::validate(&disk(spec), old).into_iter().map(|it| it.field)).join(" ")
+        };
+        for (spec, expected) in [
+            (smb("DiskStation.local", "Filme für alle$"), ""),
+            (nfs("fd00::2", "/volume1/my films"), ""),
+            (smb("nas,suid", "Films,suid"), "spec.smb.server spec.smb.share"),
+            (smb("-o", "Films/2026"), "spec.smb.server spec.smb.share"),
+            (nfs("fe80::1", "films"), "spec.nfs.server spec.nfs.path"),
+            (nfs("nas:2049", "/films/../etc"), "spec.nfs.server spec.nfs.path"),
+            (json!({ "nfs": { "server": "nas", "path": "/" }, "combine": ["left"] }), "spec"),
+            (
+                json!({ "nfs": { "server": "nas", "path": "/" }, "sleepAfterMinutes": 9 }),
+                "spec.sleepAfterMinutes",
+            ),
+        ] {
+            assert_eq!(fields(spec.clone(), None), expected, "{spec}");
+        }
+        assert_eq!(fields(smb("other", "Films"), Some(&disk(smb("nas", "Films")))), "spec.smb");
+    }
 }

@@ -6,8 +6,8 @@ use std::time::Duration;
 use async_trait::async_trait;
 use hearth_backends::disk_keys::check_passphrase;
 use hearth_backends::disks::{
-    AttachedDrive, DiskContents, DiskRef, DiskSource, DiskState, ErasureState, ObservedDisk, ObservedMirror,
-    Partition, find_confirmed,
+    AttachedDrive, Credentials, DiskContents, DiskRef, DiskSource, DiskState, ErasureState, ObservedDisk,
+    ObservedMirror, Partition, find_confirmed,
 };
 use hearth_backends::file_systems::Space;
 use hearth_backends::repositories::{format_key, proves_key, tidy_key};
@@ -23,6 +23,9 @@ use crate::machine::Machine;
 use crate::state::{State, fingerprint};
 
 mod hardware;
+mod network;
+
+pub use network::WRONG_NAS_PASSWORD;
 
 /// The UUID of the file system on the drive with files.
 pub const FILMS_UUID: &str = "9b2e61d4-30c7-4f58-a1e9-6d04c8b7f253";
@@ -34,10 +37,11 @@ pub(crate) struct Storage {
     drives: BTreeMap<String, Drive>,
     /// By UUID.
     file_systems: BTreeMap<String, FileSystem>,
-    /// By the name of the Disk: the UUID, or the names of its parts.
+    /// By the name of the Disk: the UUID, the names of its parts, or the share of a NAS.
     mounted: BTreeMap<String, Vec<String>>,
     /// By UID: the failure, if any.
     erasures: BTreeMap<String, Option<String>>,
+    network: network::Network,
 }
 
 #[derive(Clone, Default, Serialize, Deserialize)]
@@ -89,6 +93,7 @@ impl Default for Storage {
             file_systems,
             mounted: BTreeMap::new(),
             erasures: BTreeMap::new(),
+            network: network::Network::default(),
         }
     }
 }
@@ -140,7 +145,12 @@ impl Storage {
         let mounted = self.mounted.get(&disk.name);
         let mut observed = match &disk.source {
             DiskSource::Uuid(uuid) => self.observe_file_system(uuid, now),
-            DiskSource::Combined(parts) if parts.iter().all(|part| self.mounted.contains_key(part)) => {
+            DiskSource::Network(source) => return self.network.observe(disk, source, now),
+            DiskSource::Combined(parts)
+                if parts
+                    .iter()
+                    .all(|part| self.mounted.contains_key(part) && !self.network.has_mount(part)) =>
+            {
                 let state = if mounted == Some(parts) { DiskState::Mounted } else { DiskState::Unmounted };
                 ObservedDisk { state, ..ObservedDisk::default() }
             }
@@ -300,7 +310,13 @@ impl Disks for Machine {
 
     async fn survey(&self, name: &str) -> Result<Option<DiskContents>, BackendError> {
         self.read_storage(|State { storage, .. }| {
-            let found = storage.file_systems.get(storage.mounted.get(name)?.first()?);
+            let source = storage.mounted.get(name)?.first()?;
+            // The share of a NAS has the same directories as the drive with films.
+            let found = storage.file_systems.get(if storage.network.has_mount(name) {
+                FILMS_UUID
+            } else {
+                source.as_str()
+            });
             let directories = found.map(|it| it.directories.clone()).unwrap_or_default();
             Some(DiskContents {
                 space: Space { free_bytes: DISK_BYTES / 2, total_bytes: DISK_BYTES },
@@ -310,12 +326,19 @@ impl Disks for Machine {
     }
 
     async fn mount(&self, disk: &DiskRef) -> Result<(), BackendError> {
+        let now = self.clock().elapsed();
         self.update_storage(|State { storage, disk: files, .. }| {
             let state = storage.observe(disk, Duration::ZERO).state;
             let (source, directories) = match (&disk.source, &state) {
                 (_, DiskState::Locked | DiskState::KeyUnconfirmed) => return Ok(()),
                 (_, DiskState::Unusable(problem)) => return Err(BackendError::Rejected(problem.clone())),
                 (_, DiskState::Absent) => return Err(BackendError::NotFound("it is not plugged in".into())),
+                (DiskSource::Network(source), _) => {
+                    if !storage.network.mount(disk, source, now) {
+                        return Ok(());
+                    }
+                    (vec![source.share.to_string()], storage.find(FILMS_UUID)?.directories.clone())
+                }
                 (DiskSource::Combined(parts), _) => (parts.clone(), Vec::new()),
                 (DiskSource::Uuid(uuid), _) => {
                     let (serials, found) = (storage.members(uuid).0, storage.find(uuid)?);
@@ -335,6 +358,7 @@ impl Disks for Machine {
     async fn unmount(&self, disk: &DiskRef, forgets_key: bool) -> Result<(), BackendError> {
         self.update_storage(|State { storage, disk: files, now, .. }| {
             files.shared.disks.remove(&mount_point(&disk.name));
+            storage.network.unmount(disk, forgets_key);
             let source = storage.mounted.remove(&disk.name).unwrap_or_default();
             if let Some(found) = source.first().and_then(|uuid| storage.file_systems.get_mut(uuid)) {
                 (found.used_drives, found.incomplete_since) = (Vec::new(), Some(now.elapsed));
@@ -404,6 +428,18 @@ impl DiskKeys for Machine {
             found.keys.extend(passphrase.map(str::to_owned));
             (found.is_key_unconfirmed, found.is_unlocked) = (false, true);
             Ok(true)
+        })
+    }
+
+    async fn find_credentials_version(&self, uid: &str) -> Result<Option<String>, BackendError> {
+        self.read_storage(|state| state.storage.network.credentials.get(uid).map(|it| it.version.clone()))
+    }
+
+    async fn save_credentials(&self, credentials: &Credentials) -> Result<(), BackendError> {
+        credentials.check().map_err(BackendError::Rejected)?;
+        self.update_storage(|state| {
+            state.storage.network.credentials.insert(credentials.disk.clone(), credentials.clone());
+            Ok(())
         })
     }
 }

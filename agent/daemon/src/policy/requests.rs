@@ -11,7 +11,7 @@ use hearth_backends::snapshots::{NewSnapshot, SnapshotId, SnapshotsRequest};
 use hearth_backends::text_files::{TextFilesRequest, TextReplacement};
 use hearth_backends::{BackendError, Request};
 
-use super::{backups, originals, paths};
+use super::{backups, network_disks, originals, paths};
 use crate::Agent;
 use crate::gate::proxy;
 
@@ -53,6 +53,9 @@ pub(crate) async fn check(agent: &Agent, request: &Request) -> Result<(), Backen
         }
         Request::Moves(MovesRequest::TakeOverDataDir { folder, .. }) => {
             backups::check_folder(agent, folder).await
+        }
+        Request::DiskKeys(DiskKeysRequest::SaveDiskCredentials(credentials)) => {
+            network_disks::check_credentials(agent, credentials)
         }
         Request::DiskKeys(
             DiskKeysRequest::UnlockDisk { uuid, .. }

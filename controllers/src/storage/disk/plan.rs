@@ -2,13 +2,13 @@
 
 use std::time::Duration;
 
-use hearth_backends::disks::{DiskState, ObservedMirror};
+use hearth_backends::disks::{DiskState, NetworkShare, ObservedMirror};
 use hearth_engine::controller::{Desired, Plan, Step, Wait};
 use hearth_kinds::Disk;
 use hearth_kinds::disk::Upkeep;
 use hearth_meta::{ObjectRef, Reason, SignedDuration, Text, text};
 
-use super::DiskObservation;
+use super::{DiskObservation, network};
 use crate::support::triggers::wait_for_machine;
 
 /// Drives in one enclosure start one after the other. A mirror that is mounted too early has to be repaired.
@@ -29,6 +29,8 @@ const MOUNT_TIMEOUT: Duration = Duration::from_mins(15);
 #[derive(Clone, Debug, PartialEq)]
 pub(crate) enum DiskStep {
     Mount,
+    /// Tries to mount the share of another NAS.
+    Connect,
     Unmount,
     /// Remembers which drive of a mirror has the newest data.
     RecordLoss,
@@ -41,7 +43,10 @@ pub(super) fn plan(desired: &Desired<Disk>, observed: &DiskObservation) -> Plan<
     let is_released = desired.deleting || desired.object.spec.ejected;
     // Half of a combined disk would look as if files had been deleted.
     let must_not_be_mounted = is_released || missing_approval.is_some() || !missing_parts.is_empty();
-    if disk.has_stale_mount || disk.state == DiskState::Mounted && must_not_be_mounted {
+    if disk.has_stale_mount
+        || disk.state.has_mount() && must_not_be_mounted
+        || disk.is_remembered && is_released
+    {
         return Plan::steps(vec![DiskStep::Unmount]);
     }
     if is_released {
@@ -86,6 +91,14 @@ pub(super) fn plan(desired: &Desired<Disk>, observed: &DiskObservation) -> Plan<
             .on(parts),
         );
     }
+    match NetworkShare::of(&desired.object.spec) {
+        Some(share) => network::plan(desired, &share, &disk.state),
+        None => plan_drives(desired, observed),
+    }
+}
+
+fn plan_drives(desired: &Desired<Disk>, observed: &DiskObservation) -> Plan<DiskStep> {
+    let disk = &observed.disk;
     let (reason, message) = match &disk.state {
         DiskState::Mounted => {
             return disk.mirror.as_ref().map_or_else(Plan::nothing, |it| plan_mirror(desired, it, observed));
@@ -93,7 +106,7 @@ pub(super) fn plan(desired: &Desired<Disk>, observed: &DiskObservation) -> Plan<
         DiskState::Incomplete(time) if *time < SPIN_UP_TIME => {
             (Reason::Applying, text!(OtherDriveAwaited, "Waiting for its other drive"))
         }
-        DiskState::Incomplete(_) | DiskState::Busy | DiskState::Unmounted => {
+        DiskState::Incomplete(_) | DiskState::Busy | DiskState::Unmounted | DiskState::Network(_) => {
             return Plan::steps(vec![DiskStep::Mount]);
         }
         DiskState::Absent if desired.object.spec.uuid.is_none() => (
@@ -117,7 +130,7 @@ pub(super) fn plan(desired: &Desired<Disk>, observed: &DiskObservation) -> Plan<
             text!(DiskKeyUnconfirmed, "It is not used until its recovery key is kept elsewhere"),
         ),
     };
-    Plan::wait(wait(reason, message))
+    Plan::wait(wait_for_machine(reason, message, desired.now))
 }
 
 fn is_new(desired: &Desired<Disk>) -> bool {
@@ -175,7 +188,7 @@ fn plan_mirror(
 impl Step for DiskStep {
     fn description(&self) -> Text {
         match self {
-            Self::Mount => text!(MountDisk, "Mount the disk"),
+            Self::Mount | Self::Connect => text!(MountDisk, "Mount the disk"),
             Self::Unmount => text!(UnmountDisk, "Unmount the disk"),
             Self::RecordLoss => text!(RecordDriveLoss, "Record that a drive is missing"),
             Self::Start(Upkeep::Scrub) => text!(StartScrub, "Start to check both copies of all data"),
@@ -186,6 +199,7 @@ impl Step for DiskStep {
     fn event(&self) -> (&'static str, Text) {
         let (reason, message) = match self {
             Self::Mount => ("Mounted", text!(DiskMounted, "Mounted the disk, unless it is locked")),
+            Self::Connect => ("MountTried", text!(NasMountTried, "Tried to mount the share")),
             Self::Unmount => ("Unmounted", text!(DiskUnmounted, "Unmounted the disk")),
             Self::RecordLoss => ("DriveLost", text!(DriveLossRecorded, "Recorded that a drive is missing")),
             Self::Start(Upkeep::Scrub) => {
@@ -200,7 +214,7 @@ impl Step for DiskStep {
     }
 
     fn is_slow(&self) -> bool {
-        *self == Self::Mount
+        matches!(self, Self::Mount | Self::Connect)
     }
 
     fn timeout(&self) -> Duration {

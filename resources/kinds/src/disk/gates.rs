@@ -5,6 +5,25 @@ use serde_json::Value;
 
 use crate::paths::split_path;
 
+/// A combined disk would hang with a NAS that does, and its other parts with it. Either may be created first.
+pub(crate) fn check_disk(new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option<String> {
+    let is_served = |disk: &Value| disk["spec"]["smb"].is_object() || disk["spec"]["nfs"].is_object();
+    let combines = |whole: &Value, part: &Value| {
+        whole["spec"]["combine"].as_array().is_some_and(|parts| parts.contains(&part["metadata"]["name"]))
+    };
+    let refusal = list("Disk").iter().find_map(|other| {
+        let pairs = [(new, other), (other, new)];
+        let (whole, part) =
+            pairs.into_iter().find(|&(whole, part)| is_served(part) && combines(whole, part))?;
+        Some(format!(
+            "the disk {} is on another NAS, so it cannot be a part of the combined disk {}",
+            name(part),
+            name(whole)
+        ))
+    });
+    refusal.or_else(|| crate::placement::check_storage(new, old, list))
+}
+
 pub(crate) fn check_folder(new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option<String> {
     if old.is_some_and(|old| old["spec"] == new["spec"]) {
         return None;
@@ -62,6 +81,16 @@ mod tests {
 
     fn object(name: &str, spec: Value) -> Value {
         json!({ "metadata": { "name": name }, "spec": spec })
+    }
+
+    #[test]
+    fn share_of_a_nas_is_never_combined() {
+        let share = |name: &str| object(name, json!({ "nfs": { "server": "nas", "path": "/films" } }));
+        let list = |_: &str| vec![share("films"), object("both", json!({ "combine": ["left", "right"] }))];
+        for new in [object("big", json!({ "combine": ["tank", "films"] })), share("left")] {
+            assert!(super::check_disk(&new, None, &list).unwrap().contains("cannot be a part"));
+        }
+        assert_eq!(super::check_disk(&share("music"), None, &list), None);
     }
 
     #[test]

@@ -19,6 +19,13 @@ impl Storage {
 
     /// `None` unless a Disk of this name is mounted.
     pub(crate) fn find_hardware(&self, disk: &str) -> Option<Vec<Hardware>> {
+        if let Some(server) = self.network.find_server(disk) {
+            return Some(vec![Hardware {
+                class: HardwareClass::Server,
+                name: server.into(),
+                ids: vec![server.into()],
+            }]);
+        }
         let detached = || vec![Hardware::unknown("a drive that is no longer attached")];
         let of_source = |source: &String| {
             let drives = match self.file_systems.contains_key(source) {

@@ -66,6 +66,8 @@ async fn disks_and_moves_keep_their_contracts() {
     disks::mirror_survives_a_drive_and_gets_a_new_one(&fixture()).await;
     disks::app_data_moves_and_waits_for_its_disk(&fixture()).await;
     disks::data_directory_becomes_a_folder(&fixture()).await;
+    let machine = fixture().machine;
+    disks::share_waits_for_its_own_credentials(&machine, &machine).await;
 }
 
 #[tokio::test]

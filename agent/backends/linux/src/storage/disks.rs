@@ -7,11 +7,13 @@
 //!                   .NAME.PART/  a part of a combined Disk
 //! STATE/UUID.json                a [`record`] of what cannot be read from the drives
 //! STATE/erasures/UID             how far a request has come
+//! STATE/credentials/HASH         the account for the share of another NAS
 //! ```
 //!
 //! `devices` lists what is plugged in. `mounting` mounts one file system, with `encryption` below it and the
 //! upkeep of a `mirror` above it. `combined` joins several, `parts` finds what one of those hides, and `erase` creates
 //! them. `fuse` mounts what the kernel cannot, and `layout` names Hearth's directories on a disk.
+//! `network` mounts the share of another NAS.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
@@ -19,16 +21,19 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Instant;
 
 use async_trait::async_trait;
-use hearth_backends::disks::{AttachedDrive, DiskContents, DiskRef, DiskSource, ErasureState, ObservedDisk};
+use hearth_backends::disks::{
+    AttachedDrive, Credentials, DiskContents, DiskRef, DiskSource, ErasureState, FailedAttempts, ObservedDisk,
+};
 use hearth_backends::{BackendError, DiskKeys, Disks};
 use hearth_kinds::ErasureSpec;
 use hearth_kinds::disk::{Upkeep, check_uuid};
-use hearth_kinds::paths::MOUNT_ROOT;
+use hearth_kinds::paths::{MOUNT_ROOT, mount_point};
 use hearth_meta::Time;
 use hearth_meta::name::check_dns_label;
 
 use crate::base::blocking::run_blocking;
 use crate::base::mounts::Mounts;
+use crate::base::remote;
 
 mod combined;
 pub(crate) mod devices;
@@ -39,6 +44,7 @@ pub(crate) mod fuse;
 pub(crate) mod layout;
 mod mirror;
 mod mounting;
+mod network;
 pub(crate) mod parts;
 mod record;
 
@@ -64,6 +70,10 @@ struct Memory {
     incomplete_since: BTreeMap<String, Instant>,
     /// The fingerprints of the devices that the TPM could not unlock.
     refused_by_tpm: BTreeSet<String>,
+    /// By the name of the Disk: since when its NAS has not answered.
+    silent_since: BTreeMap<String, Instant>,
+    /// By the name of the Disk.
+    failed_mounts: BTreeMap<String, FailedAttempts>,
 }
 
 /// An entry of [`Memory::in_progress`].
@@ -109,6 +119,7 @@ fn check(disk: &DiskRef) -> Result<(), BackendError> {
     let source = match &disk.source {
         DiskSource::Uuid(uuid) => check_uuid(uuid),
         DiskSource::Combined(parts) => parts.iter().try_for_each(|part| check_dns_label(part)),
+        DiskSource::Network(source) => source.share.check(),
     };
     check_dns_label(&disk.name).and(source).map_err(BackendError::Rejected)
 }
@@ -124,12 +135,15 @@ impl Disks for LinuxDisks {
         self.call(disk, |machine, disk| match &disk.source {
             DiskSource::Uuid(uuid) => machine.observe(disk, uuid),
             DiskSource::Combined(parts) => machine.observe_combined(&disk.name, parts),
+            DiskSource::Network(source) => machine.observe_network(disk, source),
         })
         .await
     }
 
     async fn survey(&self, name: &str) -> Result<Option<DiskContents>, BackendError> {
-        self.call(&name.to_owned(), |_, name| mounting::survey(name)).await
+        check_dns_label(name).map_err(BackendError::Rejected)?;
+        let name = name.to_owned();
+        remote::run_at(mount_point(&name).into(), move || mounting::survey(&name)).await
     }
 
     async fn mount(&self, disk: &DiskRef) -> Result<(), BackendError> {
@@ -139,6 +153,7 @@ impl Disks for LinuxDisks {
             match &disk.source {
                 DiskSource::Uuid(uuid) => machine.mount(disk, uuid),
                 DiskSource::Combined(parts) => machine.mount_combined(&disk.name, parts),
+                DiskSource::Network(source) => machine.mount_network(disk, source),
             }
         })
         .await
@@ -151,6 +166,7 @@ impl Disks for LinuxDisks {
             match &disk.source {
                 DiskSource::Uuid(uuid) => machine.unmount(&disk.name, uuid, forgets_key),
                 DiskSource::Combined(_) => machine.unmount_combined(&disk.name),
+                DiskSource::Network(_) => machine.unmount_network(disk, forgets_key),
             }
         })
         .await
@@ -194,5 +210,14 @@ impl DiskKeys for LinuxDisks {
             machine.confirm_key(uuid, text, passphrase.as_deref())
         })
         .await
+    }
+
+    async fn find_credentials_version(&self, uid: &str) -> Result<Option<String>, BackendError> {
+        self.call(&uid.to_owned(), |machine, uid| Ok(machine.load_credentials(uid)?.map(|it| it.version)))
+            .await
+    }
+
+    async fn save_credentials(&self, credentials: &Credentials) -> Result<(), BackendError> {
+        self.call(credentials, Machine::save_credentials).await
     }
 }

@@ -1,6 +1,7 @@
 //! The faults of disks.
 
 use hearth_backends::Backends;
+use hearth_backends::disks::MountFault;
 use hearth_contracts::disks::{disk, erasure};
 use hearth_fake::FILMS_UUID;
 use hearth_kinds::ErasureSpec;
@@ -33,6 +34,31 @@ async fn create_mirror(server: &TestServer) -> ErasureSpec {
 async fn look_again(server: &TestServer) -> RootCause {
     server.try_cli(&["reconcile", "disk/tank"]).await;
     ("disk/tank", "disk/tank")
+}
+
+async fn add_share(server: &TestServer, fault: MountFault) -> RootCause {
+    machine(server).set_nas_fault("nas.local", Some(fault));
+    apply(server, "Disk", json!({ "smb": { "server": "nas.local", "share": "Films" } })).await
+}
+
+pub(super) async fn nas_is_off(server: &TestServer) -> RootCause {
+    add_share(server, MountFault::NoAnswer).await
+}
+
+pub(super) async fn nas_refuses_guests(server: &TestServer) -> RootCause {
+    add_share(server, MountFault::SignInRefused).await
+}
+
+pub(super) async fn nas_lacks_the_share(server: &TestServer) -> RootCause {
+    add_share(server, MountFault::ShareMissing).await
+}
+
+pub(super) async fn nas_has_only_smb1(server: &TestServer) -> RootCause {
+    add_share(server, MountFault::OldProtocol).await
+}
+
+pub(super) async fn mount_helper_is_missing(server: &TestServer) -> RootCause {
+    add_share(server, MountFault::HelperMissing).await
 }
 
 pub(super) async fn disk_is_ejected(server: &TestServer) -> RootCause {

@@ -9,6 +9,7 @@ use hearth_backends::BackendError;
 use hearth_backends::disks::{DiskState, ObservedDisk};
 use hearth_kinds::paths::mount_point;
 
+use super::network::NETWORK;
 use super::{Machine, open_top};
 use crate::base::transient::DISKS;
 use crate::base::{private_files, program};
@@ -26,7 +27,9 @@ impl Machine {
         for part in parts {
             match private_files::load(&self.note_path(part))? {
                 Some(note)
-                    if !note.starts_with(COMBINED) && open_top(part).is_ok_and(|top| top.is_some()) =>
+                    if !note.starts_with(COMBINED)
+                        && !note.starts_with(NETWORK)
+                        && open_top(part).is_ok_and(|top| top.is_some()) =>
                 {
                     notes.push(note)
                 }

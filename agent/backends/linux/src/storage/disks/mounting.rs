@@ -27,6 +27,8 @@ const OPTIONS: &str = "nosuid,nodev,noatime";
 const MAX_DIRECTORIES: usize = 200;
 const NOT_OF_PEOPLE: [&str; 6] =
     [DATA, FORMER_DATA, BACKUPS_BESIDE_DATA, "lost+found", "System Volume Information", "$RECYCLE.BIN"];
+/// What Synology and QNAP keep in a share.
+const OF_A_NAS: [&str; 5] = ["#recycle", "#snapshot", "@eaDir", "@Recycle", "@Recently-Snapshot"];
 
 /// The top of a mounted Disk, as the host has it.
 pub(crate) fn open_top(name: &str) -> Result<Option<Directory>, BackendError> {
@@ -48,7 +50,11 @@ pub(super) fn survey(name: &str) -> Result<Option<DiskContents>, BackendError> {
     let space =
         Space { free_bytes: found.f_bavail * found.f_frsize, total_bytes: found.f_blocks * found.f_frsize };
     let directories = top.entries()?.into_iter().filter(|entry| entry.kind == FileType::Directory);
-    let is_shown = |name: &String| !name.starts_with('.') && !NOT_OF_PEOPLE.contains(&name.as_str());
+    let is_shown = |name: &String| {
+        !name.starts_with('.')
+            && !OF_A_NAS.contains(&name.as_str())
+            && !NOT_OF_PEOPLE.contains(&name.as_str())
+    };
     let names = directories.filter_map(|entry| entry.name.into_string().ok()).filter(is_shown);
     Ok(Some(DiskContents { space, directories: names.take(MAX_DIRECTORIES).collect() }))
 }
@@ -94,6 +100,7 @@ impl Machine {
         }
         Ok(ObservedDisk {
             has_stale_mount: has_mount && !is_mounted && !is_changing,
+            is_remembered: false,
             devices: members.iter().map(|member| member.device.path.clone()).collect(),
             is_encrypted: members.iter().any(|member| member.device.is_encrypted()),
             has_tpm_key: record.has_tpm_key,

@@ -1,0 +1,81 @@
+//! Hands the Secret of each SMB share to the machine that mounts it.
+//!
+//! An agent gets no Secrets with its copies, and has to mount a Disk after a reboot while the server is away. So it keeps
+//! this one account. The Disk controller removes it again, and its status says if it has not arrived.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::future::join_all;
+use hearth_backends::BackendError;
+use hearth_backends::disks::{Account, Credentials};
+use hearth_engine::{Key, Object, Query, Store};
+use hearth_kinds::core::Secret;
+use hearth_kinds::disk::{PASSWORD_KEY, USERNAME_KEY};
+use hearth_kinds::{Disk, SYSTEM};
+use k8s_openapi::ByteString;
+use serde::Deserialize;
+
+use crate::support::machines::Machines;
+
+/// A machine may have lost what it was given.
+const CHECK_INTERVAL: Duration = Duration::from_mins(1);
+const RETRY_INTERVAL: Duration = Duration::from_secs(10);
+
+/// Runs until the store is closed.
+pub async fn keep_delivered(store: Store, machines: Arc<dyn Machines>) {
+    let mut commits = store.watch_commits();
+    while !store.is_closed() {
+        let desired = list_desired(&store);
+        let results = join_all(desired.iter().map(|(node, it)| deliver(&*machines, node, it))).await;
+        let interval = if results.iter().all(Result::is_ok) { CHECK_INTERVAL } else { RETRY_INTERVAL };
+        let has_changed = async {
+            while commits.changed().await.is_ok() {
+                if list_desired(&store) != desired {
+                    return true;
+                }
+            }
+            false
+        };
+        let is_open = if desired.is_empty() && store.observe_only().is_none() {
+            has_changed.await
+        } else {
+            store.clock().timeout(interval, has_changed).await.unwrap_or(true)
+        };
+        if !is_open {
+            return;
+        }
+    }
+}
+
+/// Each with the name of its machine.
+fn list_desired(store: &Store) -> Vec<(String, Credentials)> {
+    let describe = |disk: &Arc<Object>| {
+        let spec = disk.spec_of::<Disk>().filter(|spec| !spec.ejected && !disk.is_terminating())?;
+        let source = spec.smb.clone()?;
+        let account = read_account(store, source.credentials.as_deref()?);
+        let version = store.keyed_hash(serde_json::json!([source, account]).to_string().as_bytes());
+        Some((disk.node().to_owned(), Credentials { disk: disk.uid().to_owned(), source, version, account }))
+    };
+    let disks = store.list(&Query::of::<Disk>()).items;
+    disks.iter().filter(|_| store.observe_only().is_none()).filter_map(describe).collect()
+}
+
+/// The password is taken as it is, also with a line break at its end.
+fn read_account(store: &Store, name: &str) -> Option<Account> {
+    let secret = store.get(&Key::of::<Secret>(SYSTEM, name))?;
+    let data = BTreeMap::<String, ByteString>::deserialize(secret.body.get("data")?).ok()?;
+    let value = |key: &str| String::from_utf8(data.get(key)?.0.clone()).ok();
+    let account =
+        Account { username: value(USERNAME_KEY)?.trim().to_owned(), password: value(PASSWORD_KEY)? };
+    account.is_usable().then_some(account)
+}
+
+async fn deliver(machines: &dyn Machines, node: &str, credentials: &Credentials) -> Result<(), BackendError> {
+    let keys = machines.backends(node)?.disk_keys;
+    if keys.find_credentials_version(&credentials.disk).await?.as_ref() == Some(&credentials.version) {
+        return Ok(());
+    }
+    keys.save_credentials(credentials).await
+}

@@ -1,0 +1,114 @@
+//! Plans the mount of a Disk that another NAS serves, and says why it waits.
+
+use hearth_backends::disks::{DiskState, MAX_PASSWORD_BYTES, MountFault, NetworkShare, NetworkState};
+use hearth_engine::controller::{Desired, Plan, Wait};
+use hearth_kinds::Disk;
+use hearth_meta::{Reason, SignedDuration, Text, text};
+
+use super::DiskStep;
+use crate::support::triggers::wait_for_machine;
+
+/// The server hands over a Secret at once, and a person is waiting for the result.
+const DELIVERY_TIME: SignedDuration = SignedDuration::from_secs(2);
+
+pub(super) fn plan(desired: &Desired<Disk>, share: &NetworkShare, state: &DiskState) -> Plan<DiskStep> {
+    match state {
+        DiskState::Mounted => Plan::nothing(),
+        DiskState::Network(NetworkState::Failed { is_due: true, .. }) => Plan::steps(vec![DiskStep::Connect]),
+        DiskState::Network(state) => Plan::wait(wait(desired, share, state)),
+        _ => Plan::steps(vec![DiskStep::Connect]),
+    }
+}
+
+pub(super) fn wait(desired: &Desired<Disk>, share: &NetworkShare, state: &NetworkState) -> Wait {
+    let (reason, message) = match state {
+        NetworkState::CredentialsAwaited => {
+            let message = text!(NasPasswordAwaited, "Waiting for its password to reach the machine");
+            let until = desired.now.checked_add(DELIVERY_TIME).unwrap_or(desired.now);
+            return Wait::new(Reason::Applying, message).until(until);
+        }
+        NetworkState::CredentialsMissing => {
+            let smb = desired.object.spec.smb.as_ref();
+            let name = smb.and_then(|smb| smb.credentials.as_deref()).unwrap_or_default();
+            let message = text!(
+                NasSecretUnusable,
+                "It needs the Secret system/{name}, with a username without commas and a password of at most {limit} bytes",
+                limit = MAX_PASSWORD_BYTES
+            );
+            (Reason::SecretNotFound, message)
+        }
+        NetworkState::Slow => (Reason::InSync, Text::default()),
+        NetworkState::Silent => explain(share, &MountFault::NoAnswer),
+        NetworkState::Failed { fault, .. } => explain(share, fault),
+    };
+    wait_for_machine(reason, message, desired.now)
+}
+
+fn explain(share: &NetworkShare, fault: &MountFault) -> (Reason, Text) {
+    let server = share.server();
+    let (protocol, oldest, package) = match share {
+        NetworkShare::Smb(_) => ("SMB", "2.1", "cifs-utils"),
+        NetworkShare::Nfs(_) => ("NFS", "3", "nfs-common"),
+    };
+    match (fault, share) {
+        (MountFault::NoAnswer, _) => (
+            Reason::NasUnreachable,
+            text!(NasSilent, "{server} does not answer; the disk returns by itself when it does"),
+        ),
+        (MountFault::UnknownName, _) => (
+            Reason::NasUnreachable,
+            text!(
+                NasNotFoundByName,
+                "Nothing on the network has the name {server}; the NAS is off, or has another name"
+            ),
+        ),
+        (MountFault::SignInRefused, NetworkShare::Smb(smb)) if smb.credentials.is_none() => (
+            Reason::NasSignInRefused,
+            text!(
+                NasGuestRefused,
+                "{server} does not let guests use this share; give it a name and a password"
+            ),
+        ),
+        (MountFault::SignInRefused, _) => (
+            Reason::NasSignInRefused,
+            text!(
+                NasPasswordRefused,
+                "{server} refuses the name or the password, or that account may not use this share"
+            ),
+        ),
+        (MountFault::ShareMissing, NetworkShare::Smb(smb)) => (
+            Reason::NasShareMissing,
+            text!(NasHasNoShare, "{server} has no share named {name}", name = smb.share),
+        ),
+        (MountFault::ShareMissing, NetworkShare::Nfs(nfs)) => (
+            Reason::NasShareMissing,
+            text!(NasHasNoExport, "{server} does not export {path}, or not to this machine", path = nfs.path),
+        ),
+        (MountFault::OldProtocol, _) => (
+            Reason::NasProtocolTooOld,
+            text!(
+                NasProtocolOld,
+                "{server} does not offer {protocol} {oldest} or newer; switch that on in its settings"
+            ),
+        ),
+        (MountFault::HelperMissing, _) => (
+            Reason::NasClientMissing,
+            text!(
+                NasHelperMissing,
+                "This machine cannot mount {protocol} yet; run `apt-get install {package}` on it"
+            ),
+        ),
+        (MountFault::DriverMissing, _) => (
+            Reason::NasClientMissing,
+            text!(NasDriverMissing, "The kernel of this machine has no driver for {protocol}"),
+        ),
+        (MountFault::Other(message), _) => (
+            Reason::StepFailed,
+            text!(
+                NasMountFailed,
+                "The share of {server} cannot be mounted: {cause}",
+                cause = Text::detail(message)
+            ),
+        ),
+    }
+}
