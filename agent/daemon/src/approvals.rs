@@ -82,10 +82,12 @@ impl Approvals {
         }
         // On a new machine nobody could approve the restore of a home, and the server could as well name an approver.
         // Only one place is needed for that. Further ones come from the backup.
+        let is_for_backups =
+            missing.iter().all(Grant::is_for_backups) || self.is_nas_of_first_restore(object);
         let record = self.record.read();
         let is_place = |grant: &Grant| matches!(grant.privilege, Privilege::BackupLocation(_));
         let is_further_place = missing.iter().any(is_place) && record.approved.iter().any(is_place);
-        if record.awaits_first_approver && missing.iter().all(Grant::is_for_backups) && !is_further_place {
+        if record.awaits_first_approver && is_for_backups && !is_further_place {
             return self.record.update(|record| {
                 record.approved.extend(missing);
                 record.follow_targets(&self.store);
@@ -98,6 +100,22 @@ impl Approvals {
             self.how_to_approve()
         };
         Err(BackendError::ApprovalRequired(format!("{} {how}", Text::join(sentences, " "))))
+    }
+
+    /// Whether it is the Disk of another NAS that holds the one place from which a new machine restores its home.
+    fn is_nas_of_first_restore(&self, object: &Object) -> bool {
+        let is_nas = object.spec_of::<hearth_kinds::Disk>().is_some_and(|spec| spec.is_network());
+        if !is_nas || !self.record.read().awaits_first_approver {
+            return false;
+        }
+        let is_on_it = |spec: &hearth_kinds::BackupTargetSpec| {
+            let path = spec.location.folder.as_deref().and_then(hearth_kinds::paths::split_path);
+            spec.existing && path.is_some_and(|(disk, _)| disk == object.name())
+        };
+        let targets = self.store.list(&hearth_engine::Query::of::<hearth_kinds::BackupTarget>()).items;
+        targets.iter().any(|it| {
+            it.spec_of::<hearth_kinds::BackupTarget>().is_some_and(is_on_it) && self.check(it).is_ok()
+        })
     }
 
     /// The only Machine that an agent gets is its own.

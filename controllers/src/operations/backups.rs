@@ -4,7 +4,7 @@
 //! - `backup` and `restore` are procedures: series of phases whose items `procedure` takes in turn.
 //! - `description` is what an item holds besides its data, and `home` which objects belong to the item `home`.
 //! - `choice` says which backup a restore takes, and `missing_files` keeps what still waits for one out of backups.
-//! - `joined`, `relay`, `lost` and `recovery` are for items on other machines than the first.
+//! - `joined`, `relay`, `lost` and `recovery` are for items on other machines than the first, and `network` for another NAS.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
@@ -30,6 +30,7 @@ mod home;
 mod joined;
 mod lost;
 mod missing_files;
+mod network;
 pub mod personal;
 mod procedure;
 pub mod recovery;
@@ -41,6 +42,7 @@ mod waits;
 pub use home::request_reconcile;
 pub use joined::find_outage;
 pub use lost::{LostItem, list_lost};
+pub use network::{Inclusion, find_inclusion};
 use procedure::RunOperation;
 pub use target::describe_findings;
 

@@ -67,6 +67,10 @@ pub struct FolderSpec {
     /// moves the files.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub storage: Option<String>,
+    /// Whether it is backed up although its `path` is on a Disk of another NAS. Every other Folder is backed up without
+    /// this.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub back_up: bool,
     /// Name of the Machine that has the files; `main` without it. It is immutable, and only apps there can use the Folder.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub node: Option<String>,

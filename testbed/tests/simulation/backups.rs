@@ -23,6 +23,7 @@ mod findings;
 mod hooks;
 mod lost_disks;
 mod machines;
+mod network;
 mod new_machine;
 mod retention;
 mod unreported;

@@ -139,6 +139,12 @@ pub struct SetupCode {
 pub struct SetupTarget {
     pub code: String,
     pub location: Location,
+    /// The share of another NAS, which is mounted as the Disk `restored`. `location.folder` is then a path on that Disk.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub smb: Option<hearth_kinds::disk::SmbSource>,
+    /// The same for an NFS export.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub nfs: Option<hearth_kinds::disk::NfsSource>,
     pub username: Option<String>,
     pub password: Option<String>,
     pub key: String,

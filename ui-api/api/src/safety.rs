@@ -54,7 +54,7 @@ pub enum Rating {
     Damaged,
     /// It has no complete backup.
     NoBackup,
-    /// An admin has left it out.
+    /// An admin has left it out, or it was on another NAS already and nobody has asked for its backup.
     Excluded,
 }
 
@@ -69,6 +69,9 @@ pub struct ItemSafety {
     pub hardware: Vec<Hardware>,
     /// One for each target, the best first.
     pub backups: Vec<ItemBackup>,
+    /// Only for a Folder with a path on another NAS, which is backed up on request: whether somebody has asked for that.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub is_requested: Option<bool>,
 }
 
 /// What one target has of an item.

@@ -8,6 +8,7 @@ use std::collections::BTreeMap;
 use hearth_api::safety::{DiskSafety, ItemBackup, ItemSafety, PlaceSafety, Rating, Safety, TargetSafety};
 use hearth_backends::repositories;
 use hearth_backends::sensors::Mount;
+use hearth_controllers::operations::backups::Inclusion;
 use hearth_kinds::backup::Item;
 use hearth_kinds::backup_target::LatestBackup;
 use hearth_kinds::hardware::Hardware;
@@ -46,6 +47,7 @@ struct Data {
     site: Site,
     /// The items of the Folders that an app's data directories have become.
     folders: Vec<String>,
+    inclusion: Inclusion,
 }
 
 pub(crate) enum Place {
@@ -84,6 +86,11 @@ impl Situation {
             rating,
             message: match rating {
                 _ if targets.is_empty() => text!(NothingIsBackedUp, "nothing is backed up"),
+                Rating::Safe if items.iter().any(|item| item.is_requested == Some(false)) => text!(
+                    AllSafeExceptLeftOut,
+                    "everything is backed up on other hardware, except {names}",
+                    names = name_items(&excluded)
+                ),
                 Rating::Safe => describe(rating, &excluded),
                 _ => describe(rating, &names),
             },
@@ -107,7 +114,8 @@ impl Situation {
             MAIN,
             hardware.unwrap_or_else(|| vec![Hardware::unknown("a disk that is not plugged in")]),
         );
-        let shared = self.items.iter().filter(|data| data.site.separation(&site) == Separation::Shared);
+        let included = self.items.iter().filter(|data| data.inclusion != Inclusion::NotRequested);
+        let shared = included.filter(|data| data.site.separation(&site) == Separation::Shared);
         PlaceSafety { holds: shared.map(|data| data.item.clone()).collect(), hardware: site.hardware }
     }
 
@@ -146,7 +154,9 @@ impl Situation {
     fn assess_item(&self, data: &Data, targets: &[Located<'_>]) -> ItemSafety {
         let mut backups = Vec::from_iter(targets.iter().map(|target| self.assess_backup(data, target)));
         backups.sort_by_key(|backup| (backup.rating, std::cmp::Reverse(backup.time.clone())));
-        let best = backups.first().map_or(Rating::NoBackup, |backup| backup.rating);
+        let without_target =
+            if data.inclusion == Inclusion::NotRequested { Rating::Excluded } else { Rating::NoBackup };
+        let best = backups.first().map_or(without_target, |backup| backup.rating);
         // A target that has not seen the change yet must not hide it.
         let has_changed = targets.iter().any(|target| target.has_mass_change(&data.item));
         ItemSafety {
@@ -154,6 +164,8 @@ impl Situation {
             rating: if has_changed { best.max(Rating::Changed) } else { best },
             hardware: data.site.hardware.clone(),
             backups,
+            is_requested: (data.inclusion != Inclusion::Always)
+                .then_some(data.inclusion == Inclusion::Requested),
         }
     }
 
@@ -163,7 +175,7 @@ impl Situation {
         let latest = status.latest.iter().find(|latest| latest.item == data.item && latest.uid == data.uid);
         let separation = data.site.separation(&target.site);
         let rating = match latest {
-            _ if target.excludes(&data.item) => Rating::Excluded,
+            _ if target.excludes(data) => Rating::Excluded,
             Some(_) if target.presence == Presence::Missing => Rating::Missing,
             Some(_) if status.unusable.is_some() => Rating::Unusable,
             Some(_) if target.has_failed_test(&data.item) => Rating::TestFailed,
@@ -209,7 +221,7 @@ impl Situation {
     fn assess_disk(&self, disk: Option<String>, site: &Site, targets: &[Located<'_>]) -> DiskSafety {
         let shares = |target: &&Located<'_>| site.separation(&target.site) == Separation::Shared;
         let is_endangered = |data: &&Data| {
-            let including = Vec::from_iter(targets.iter().filter(|target| !target.excludes(&data.item)));
+            let including = Vec::from_iter(targets.iter().filter(|target| !target.excludes(data)));
             data.uid.is_some() && !including.is_empty() && including.iter().all(shares)
         };
         DiskSafety {
@@ -222,8 +234,9 @@ impl Situation {
 }
 
 impl Located<'_> {
-    fn excludes(&self, item: &str) -> bool {
-        self.target.spec.exclude.iter().any(|excluded| excluded.parse::<Item>() == item.parse())
+    fn excludes(&self, data: &Data) -> bool {
+        data.inclusion == Inclusion::NotRequested
+            || self.target.spec.exclude.iter().any(|excluded| excluded.parse::<Item>() == data.item.parse())
     }
 
     fn has_failed_test(&self, item: &str) -> bool {
@@ -256,12 +269,17 @@ fn find_worst<'a>(items: impl Iterator<Item = (&'a str, Rating)> + Clone) -> (Ra
     (worst, items.filter(|(_, rating)| *rating == worst).map(|(item, _)| item).collect())
 }
 
-/// A sentence about some items, which for `Safe` are the excluded ones.
-pub(crate) fn describe(rating: Rating, items: &[&str]) -> Text {
+fn name_items(items: &[&str]) -> Text {
     let mut names = Text::verbatim(items[..items.len().min(MAX_NAMED)].join(", "));
     if items.len() > MAX_NAMED {
         names = text!(NamesAndMore, "{names} and {count} more", count = items.len() - MAX_NAMED);
     }
+    names
+}
+
+/// A sentence about some items, which for `Safe` are the excluded ones.
+pub(crate) fn describe(rating: Rating, items: &[&str]) -> Text {
+    let names = name_items(items);
     match rating {
         Rating::Safe if items.is_empty() => text!(AllSafe, "everything is backed up on other hardware"),
         Rating::Safe => {

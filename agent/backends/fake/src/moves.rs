@@ -65,6 +65,13 @@ fn is_mounted(state: &State, prefix: &str) -> bool {
 
 /// Returns whether it is done.
 fn move_app_data(state: &mut State, instance: &str, work: &MoveWork) -> Result<bool, BackendError> {
+    if let MoveWork::Copy(to) = work
+        && to.disk().is_some_and(|disk| state.storage.is_on_nas(disk))
+    {
+        return Err(BackendError::Rejected(format!(
+            "{to} is on another NAS, which databases do not work on"
+        )));
+    }
     let (is_used, disk) = (is_mounted(state, &format!("{ROOT}/{instance}/data/")), &mut state.disk);
     let mut placement = disk.instances.get(instance).map(|it| it.placement.clone()).unwrap_or_default();
     let is_reachable =

@@ -151,6 +151,10 @@ fn move_up(
             Err(Errno::EXIST) => {}
             // The top would need another block for the name.
             Err(Errno::NOSPC | Errno::DQUOT) => return delete_in_place(child, inner, MAX_OPEN_DEPTH, parent),
+            // NFS lacks the flag, and SMB moves no directory in which something is open.
+            Err(Errno::INVAL | Errno::ACCESS) => {
+                return delete_in_place(child, inner, MAX_OPEN_DEPTH, parent);
+            }
             Err(errno) => return Err(errno).map_write_error("delete files in", parent.path()),
         }
     }

@@ -3,9 +3,9 @@
 use std::ffi::CStr;
 use std::fs::File;
 use std::io::{self, Read as _, Seek as _, SeekFrom};
-use std::os::fd::BorrowedFd;
+use std::os::fd::{AsFd as _, BorrowedFd};
 
-use rustix::fs::{FileType, Statx};
+use rustix::fs::{FileType, Mode, Statx, XattrFlags};
 use rustix::io::Errno;
 
 use super::job::Job;
@@ -15,6 +15,8 @@ use crate::write::{create_file, create_pipe, create_symlink, set_metadata};
 
 /// How much is copied between two checks for a cancellation.
 const CHUNK_BYTES: u64 = 16 << 20;
+/// Samba's own notes on a file: its flags for Windows, and that it was downloaded. Another Samba refuses them.
+const SAMBA_ATTRIBUTES: [&[u8]; 2] = [b"user.DOSATTRIB", b"user.DosStream.Zone.Identifier"];
 
 /// Creates a copy of a file, a link or a pipe, and returns it if it is a file. Its time is set last.
 pub fn copy(
@@ -69,10 +71,39 @@ pub fn set_exact_metadata(file: &File, node: &Node) -> io::Result<()> {
         set_metadata(file, node)
     };
     match set() {
+        // A NAS gets as much as it takes.
+        Err(error) if is_refusal(&error) && walk::is_network(file.as_fd()) => {
+            set_portable_metadata(file, node)
+                .or_else(|_| set_portable_metadata(file, &Node { attributes: Vec::new(), ..node.clone() }))
+        }
         // A file system such as exFAT has neither owners nor attributes.
         Err(error) if [Some(Errno::NOTSUP), Some(Errno::PERM)].contains(&Errno::from_io_error(&error)) => {
             Ok(rustix::fs::futimens(file, &write::times(node))?)
         }
         result => result,
     }
+}
+
+/// Whether an attribute is a part of its file, and not of the machine that holds it, as an access control list is.
+pub fn is_portable(attribute: &[u8]) -> bool {
+    attribute.starts_with(b"user.") && !SAMBA_ATTRIBUTES.iter().any(|own| attribute.starts_with(own))
+}
+
+/// Sets the time and the portable attributes, and the owner and the mode if the file system has those.
+pub fn set_portable_metadata(file: &File, node: &Node) -> io::Result<()> {
+    let unless_refused = |result: io::Result<()>| match result {
+        Err(error) if is_refusal(&error) => Ok(()),
+        other => other,
+    };
+    unless_refused(std::os::unix::fs::fchown(file, Some(node.owner.0), Some(node.owner.1)))?;
+    for (name, value) in node.attributes.iter().filter(|(name, _)| is_portable(name)) {
+        rustix::fs::fsetxattr(file, name.as_slice(), value, XattrFlags::empty())?;
+    }
+    unless_refused(rustix::fs::fchmod(file, Mode::from_raw_mode(node.mode)).map_err(io::Error::from))?;
+    Ok(rustix::fs::futimens(file, &write::times(node))?)
+}
+
+fn is_refusal(error: &io::Error) -> bool {
+    let refusals = [Errno::NOTSUP, Errno::PERM, Errno::ACCESS, Errno::INVAL];
+    Errno::from_io_error(error).is_some_and(|errno| refusals.contains(&errno))
 }

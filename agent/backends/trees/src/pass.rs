@@ -33,6 +33,11 @@ pub trait Copier {
 
     /// Whether the pass continues without an entry. `has_changed` says whether it was changed or deleted meanwhile.
     fn may_skip(&self, error: &io::Error, has_changed: bool) -> bool;
+
+    /// Whether the copy is on another NAS, which may keep no owners and modes, coarser times, and no case in names.
+    fn is_to_network(&self) -> bool {
+        false
+    }
 }
 
 pub fn run(original: &Directory, copy: &Directory, copier: &mut impl Copier, job: &Job) -> io::Result<()> {
@@ -77,7 +82,17 @@ impl<C: Copier> Pass<'_, C> {
         walk::check_depth(level.depth)?;
         let (from, stat) = (level.original.as_fd(), walk::stat(level.original.as_fd(), c"")?);
         let mut removed: HashSet<CString> = walk::names(level.copy.as_fd())?.into_iter().collect();
-        for name in walk::names(from)? {
+        let names = walk::names(from)?;
+        if self.copier.is_to_network() {
+            // First, or the former name of a file would be in the way of one that differs only in case.
+            let present: HashSet<&CString> = names.iter().collect();
+            removed
+                .iter()
+                .filter(|name| !present.contains(name))
+                .try_for_each(|name| delete(level.copy, name))?;
+            removed.retain(|name| present.contains(name));
+        }
+        for name in names {
             self.job.advance(0)?;
             let (is_copied, found) = (removed.remove(&name), walk::stat(from, &name));
             let before = found.as_ref().ok().map(changed_at);
@@ -94,7 +109,12 @@ impl<C: Copier> Pass<'_, C> {
         if self.is_current(&stat, &walk::stat(level.copy.as_fd(), c"")?) {
             return Ok(());
         }
-        entry::set_exact_metadata(level.copy, &walk::read_top(from)?)
+        let set = if self.copier.is_to_network() {
+            entry::set_portable_metadata
+        } else {
+            entry::set_exact_metadata
+        };
+        set(level.copy, &walk::read_top(from)?)
     }
 
     fn update_entry(
@@ -153,7 +173,13 @@ impl<C: Copier> Pass<'_, C> {
     fn is_current(&self, original: &Statx, copy: &Statx) -> bool {
         let summary = |stat: &Statx| {
             let length = if file_type(stat) == FileType::Directory { 0 } else { stat.stx_size };
-            (stat.stx_mode, stat.stx_uid, stat.stx_gid, length, stat.stx_mtime.tv_sec, stat.stx_mtime.tv_nsec)
+            let details = (stat.stx_mode, stat.stx_uid, stat.stx_gid, stat.stx_mtime.tv_nsec);
+            (
+                file_type(stat),
+                length,
+                stat.stx_mtime.tv_sec,
+                (!self.copier.is_to_network()).then_some(details),
+            )
         };
         self.copier.is_unchanged(original, copy) && summary(original) == summary(copy)
     }

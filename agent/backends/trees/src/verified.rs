@@ -33,12 +33,41 @@ pub enum Use {
 }
 
 pub fn copy(original: &Directory, copy: &Directory, r#use: Use, job: &Job) -> io::Result<()> {
+    run(original, copy, r#use, None, job)
+}
+
+/// Like [`copy`], to another NAS. All that `copy` holds must be newer than `begun_at`, a result of [`changed_at`] on this
+/// machine. What has changed since then is copied in every pass, because a NAS does not say when it got a file.
+pub fn copy_to_network(
+    original: &Directory,
+    copy: &Directory,
+    r#use: Use,
+    begun_at: (i64, u32),
+    job: &Job,
+) -> io::Result<()> {
+    run(original, copy, r#use, Some(begun_at), job)?;
+    let count = |tree: &Directory| walk::survey(tree.fd()).map(|(size, _)| (size.entries, size.length));
+    // A server may accept a file and then hide it.
+    if r#use == Use::Ended && count(original)? != count(copy)? {
+        return Err(io::Error::other("the NAS does not show exactly the files that it was given"));
+    }
+    Ok(())
+}
+
+fn run(
+    original: &Directory,
+    copy: &Directory,
+    r#use: Use,
+    begun_at: Option<(i64, u32)>,
+    job: &Job,
+) -> io::Result<()> {
     // A write to a mapped page changes the file's times only if the page was clean.
     rustix::fs::syncfs(original.fd())?;
     let mut copier = Verified {
         original,
         copy,
         r#use,
+        begun_at,
         job,
         buffer: vec![0; BUFFER_BYTES],
         batch: Vec::new(),
@@ -52,6 +81,8 @@ struct Verified<'a> {
     original: &'a Directory,
     copy: &'a Directory,
     r#use: Use,
+    /// Only a copy on another NAS has it.
+    begun_at: Option<(i64, u32)>,
     job: &'a Job,
     buffer: Vec<u8>,
     batch: Vec<Unverified>,
@@ -69,7 +100,11 @@ struct Unverified {
 
 impl Copier for Verified<'_> {
     fn is_unchanged(&self, original: &Statx, copy: &Statx) -> bool {
-        changed_at(original) < changed_at(copy)
+        changed_at(original) < self.begun_at.unwrap_or_else(|| changed_at(copy))
+    }
+
+    fn is_to_network(&self) -> bool {
+        self.begun_at.is_some()
     }
 
     fn copy(
@@ -122,7 +157,8 @@ impl Verified<'_> {
         let mut node = walk::describe(b"", Kind::Pipe, stat, Some(&original))?;
         let modified = node.modified;
         node.modified = unverified(modified);
-        entry::set_exact_metadata(&copy, &node)?;
+        let set = if self.is_to_network() { entry::set_portable_metadata } else { entry::set_exact_metadata };
+        set(&copy, &node)?;
         Ok(Unverified { path, extents, checksum, modified, changed_at: changed_at(stat) })
     }
 

@@ -21,6 +21,9 @@ const MAX_DEPTH: usize = 200;
 /// Linux's limit for the value of an extended attribute, and for the list of their names.
 const MAX_ATTRIBUTE_BYTES: usize = 64 << 10;
 
+/// The types of NFS, and of SMB in its two versions.
+const NETWORK_FILE_SYSTEMS: [u32; 3] = [0x6969, 0xff53_4d42, 0xfe53_4d42];
+
 /// The unit of `stx_blocks`.
 const BLOCK_BYTES: u64 = 512;
 
@@ -193,6 +196,11 @@ pub fn is_same_mount(one: BorrowedFd<'_>, other: BorrowedFd<'_>) -> io::Result<b
     Ok(mount(one)? == mount(other)?)
 }
 
+/// Whether it is on NFS or SMB.
+pub fn is_network(fd: BorrowedFd<'_>) -> bool {
+    rustix::fs::fstatfs(fd).is_ok_and(|found| NETWORK_FILE_SYSTEMS.contains(&(found.f_type as u32)))
+}
+
 pub fn stat(parent: BorrowedFd<'_>, name: &CStr) -> io::Result<Statx> {
     let flags = AtFlags::SYMLINK_NOFOLLOW | AtFlags::EMPTY_PATH;
     Ok(rustix::fs::statx(parent, name, flags, StatxFlags::BASIC_STATS | StatxFlags::MNT_ID)?)
@@ -224,13 +232,18 @@ pub fn changed() -> io::Error {
 
 pub fn attributes(file: &File) -> io::Result<Vec<(Vec<u8>, Vec<u8>)>> {
     let mut buffer = Box::<[u8]>::new_uninit_slice(MAX_ATTRIBUTE_BYTES);
-    let names = rustix::fs::flistxattr(file, &mut *buffer)?.0.to_vec();
+    let names = match rustix::fs::flistxattr(file, &mut *buffer) {
+        Err(Errno::NOTSUP) => Vec::new(),
+        names => names?.0.to_vec(),
+    };
     let read = |name: &[u8]| match rustix::fs::fgetxattr(file, name, &mut *buffer) {
         // It was removed meanwhile. From any other call, this error means a bad sector.
         Err(Errno::NODATA) => None,
         value => Some(value.map(|value| (name.to_vec(), value.0.to_vec())).map_err(io::Error::from)),
     };
-    names.split(|byte| *byte == 0).filter(|name| !name.is_empty()).filter_map(read).collect()
+    // NFS shows the permissions of its server in this way. No other file system takes them.
+    let is_own = |name: &&[u8]| !name.is_empty() && !name.starts_with(b"system.nfs4_");
+    names.split(|byte| *byte == 0).filter(is_own).filter_map(read).collect()
 }
 
 pub fn extents(file: &File, stat: &Statx) -> io::Result<Vec<Range<u64>>> {

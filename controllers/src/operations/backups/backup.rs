@@ -30,7 +30,7 @@ use hearth_meta::{CommonStatus, ObjectRef, Reason, Text, text};
 use super::description::Description;
 use super::procedure::{Halt, Phase, Procedure};
 use super::waits::{check_not_moving_in, is_stopped, not_stopped, wait_for_stop, wait_for_target};
-use super::{Home, find_target, home, joined, missing_files, relay};
+use super::{Home, Inclusion, find_inclusion, find_target, home, joined, missing_files, network, relay};
 use crate::apps::app::databases::find_unsaved;
 use crate::hold::Holder;
 use crate::storage::folder::{find_problem, folder_ref};
@@ -116,6 +116,7 @@ impl Procedure for BackupProcedure {
             find_target(&self.0.store, &backup.spec.target).map_err(Halt::TargetFailed)?;
         match phase.run.phase {
             RunPhase::Pending => {
+                network::await_target(&settings, phase).await?;
                 finish::begin(backup, &settings, target, phase).await?;
                 (phase.run.items, phase.run.left_out) = self.choose_items(backup, &settings).await?;
                 phase.run.phase = RunPhase::Running;
@@ -169,6 +170,15 @@ impl BackupProcedure {
             left_out.extend(
                 (&all & &excluded).iter().map(|item| text!(LeftOutAsExcluded, "{item}: it is excluded")),
             );
+            let is_included =
+                |item: &Item| find_inclusion(store, &item.to_string()) != Inclusion::NotRequested;
+            left_out.extend(items.iter().filter(|item| !is_included(item)).map(|item| {
+                text!(
+                    LeftOutOnNas,
+                    "{item}: it was on another NAS already, and nobody has asked for its backup"
+                )
+            }));
+            items.retain(is_included);
             let volumes = store.list(&Query::of::<Volume>()).items;
             let loose =
                 volumes.iter().filter(|it| it.owners().next().is_none() && it.key().namespace != SYSTEM);
@@ -213,9 +223,17 @@ impl BackupProcedure {
         }
     }
 
+    fn describe_running(&self, item: &ItemStatus) -> Halt {
+        network::find_away_of_app(&self.0.store, item).map_or_else(not_stopped, |disk| {
+            text!(AppHangsOnNas, "The app did not stop; it uses the disk {disk}, whose NAS is not connected")
+                .into()
+        })
+    }
+
     async fn back_up_item(&self, backup: &Backup, upload: Upload, phase: &mut Phase<'_>) -> Result<(), Halt> {
         let absent = || text!(ItemDoesNotExist, "It does not exist");
         let machine = self.find_machine(&mut phase.item)?;
+        network::check_folder(&self.0.store, &phase.item.item)?;
         missing_files::check(&self.0, &upload.target, &phase.item.item).await?;
         let source = match phase.item.item.parse().map_err(Text::detail)? {
             Item::Home => {
@@ -248,7 +266,7 @@ impl BackupProcedure {
                 if phase.item.phase.stops_app()
                     && !is_stopped(&self.0.store, &phase.item, &Holder::Backup(backup.name().into()))
                 {
-                    return Err(not_stopped());
+                    return Err(self.describe_running(&phase.item));
                 }
                 if let Some(failure) =
                     find_unsaved(&self.0.store, app.uid()).filter(|_| phase.item.phase.stops_app())

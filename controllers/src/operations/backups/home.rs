@@ -23,7 +23,7 @@ use super::backup::item_of;
 use super::description::{Description, portable};
 use super::procedure::{Halt, Phase, write_options};
 use super::restore::relocate;
-use super::{Home, missing_files};
+use super::{Home, missing_files, network};
 use crate::support::naming::dns_label;
 use crate::support::typed::ResourceExt;
 
@@ -154,6 +154,7 @@ fn select_objects(store: &Store, description: &Description, item: &ItemStatus) -
     }
     // Its first app creates it again, once it is known which data it has on that machine.
     objects.retain(|object| !object.is::<DatabaseServer>() || object.node() == hearth_meta::node::MAIN);
+    network::use_present_disks(store, &mut objects);
     // A Disk that this installation has had and has no more was removed on purpose.
     let (is_own, restored) = (item.source.as_ref().is_some_and(|it| it.is_own), list_restored_disks(store));
     objects.retain(|it| !it.is::<Disk>() || !is_own && !restored.contains(it.uid()));

@@ -6,13 +6,15 @@ use hearth_kinds::BackupTarget;
 use hearth_kinds::backup::{ItemStatus, Run};
 use hearth_meta::{Reason, Resource, SignedDuration, Summary, Timestamp, text};
 
-use super::Home;
 use super::procedure::Halt;
+use super::{Home, network};
 use crate::apps::app::hold::is_stopped_for;
 use crate::hold::{Holder, Requests};
 
 /// How long an app may take to stop, including an update or a job that it completes first.
 const STOP_DEADLINE: SignedDuration = SignedDuration::from_mins(30);
+/// The same for the backup of an app that may hang on a NAS, which must not hold up the other items.
+const STOP_DEADLINE_WITHOUT_NAS: SignedDuration = SignedDuration::from_mins(3);
 /// An installation that hangs must not end the backups.
 const INSTALLATION_DEADLINE: SignedDuration = SignedDuration::from_hours(1);
 /// The end of an installation changes no object.
@@ -28,8 +30,9 @@ pub(super) fn is_stopped(store: &Store, item: &ItemStatus, holder: &Holder) -> b
 pub(super) fn wait_for_stop(store: &Store, run: &Run, holder: &Holder, now: Timestamp) -> Option<Wait> {
     let (_, item) =
         run.current().filter(|(_, item)| item.phase.stops_app() && !is_stopped(store, item, holder))?;
-    let deadline =
-        item.since.as_ref()?.0.checked_add(STOP_DEADLINE).ok().filter(|deadline| now < *deadline)?;
+    let may_hang = matches!(holder, Holder::Backup(_)) && network::find_away_of_app(store, item).is_some();
+    let limit = if may_hang { STOP_DEADLINE_WITHOUT_NAS } else { STOP_DEADLINE };
+    let deadline = item.since.as_ref()?.0.checked_add(limit).ok().filter(|deadline| now < *deadline)?;
     Some(
         Wait::new(Reason::Applying, text!(StopAwaited, "Waiting for {item} to stop", item = item.item))
             .until(deadline),

@@ -13,6 +13,7 @@ use crate::wait::progress;
 mod accept;
 mod add;
 mod drive;
+mod include;
 mod key;
 mod lost_disk;
 mod restore;
@@ -51,6 +52,7 @@ enum BackupCommand {
     Now(run::Now),
     /// Show whether each app and folder would come back if its drive were lost.
     Status,
+    Include(include::Include),
     Accept(accept::Accept),
     Show(show::Show),
     Restore(restore::Restore),
@@ -82,6 +84,7 @@ where
         BackupCommand::Code(args) => space::code(args, &connect().await?, out).await,
         BackupCommand::Now(args) => run::back_up(args, &connect().await?, out).await,
         BackupCommand::Status => status::run(&connect().await?, out).await,
+        BackupCommand::Include(args) => include::run(args, &connect().await?, out).await,
         BackupCommand::Accept(args) => accept::run(args, &connect().await?, out).await,
         BackupCommand::Show(args) => show::run(args, &patient(connect().await?), out).await,
         BackupCommand::Restore(args) => restore::run(args, &patient(connect().await?), out).await,

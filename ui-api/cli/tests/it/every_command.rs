@@ -49,6 +49,7 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("backup key", "/key"),
     ("backup now photos", "/status/items/0/item"),
     ("backup status", "/items/0/rating"),
+    ("backup include photos", "/item"),
     ("backup accept", "/items"),
     ("backup show latest photos", "/entries"),
     ("backup restore photos --dry-run", "/backup"),

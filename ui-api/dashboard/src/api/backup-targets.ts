@@ -54,6 +54,17 @@ export function itemOf(kind: 'app' | 'folder', { namespace = HOUSEHOLD, name }: 
   return namespace === HOUSEHOLD ? `${kind}/${name}` : `${kind}/${namespace}/${name}`;
 }
 
+/** Asks for backups of a folder whose files were on another NAS already, or withdraws that. */
+export function requestFolderBackup(item: string, isRequested: boolean): Promise<unknown> {
+  const [name = '', namespace = HOUSEHOLD] = item.split('/').slice(1).toReversed();
+  const [body, contentType] = [{ spec: { backUp: isRequested || null } }, 'application/merge-patch+json'];
+  return request(`${collectionPath('folders', namespace)}/${encodeURIComponent(name)}`, {
+    method: 'PATCH',
+    body,
+    contentType,
+  });
+}
+
 export const loadDisks = async () => (await request<{ items: BackupDisk[] }>('/hearth/v1/disks')).items;
 
 /** The items on the drive of a directory. The test of the target explains a path that is refused. */

@@ -96,9 +96,9 @@ export const moveFolder = (folder: Folder, disk: string) => patchSpec('folders',
 
 export const moveApp = (app: App, disk: string) => patchSpec('apps', app, { storage: disk || null });
 
-/** The names of the mounted disks. The data of apps cannot be on a combined one. */
+/** The names of the mounted disks. The data of apps can be neither on a combined one nor on another NAS. */
 export function listMounted(disks: Disk[], purpose: 'folders' | 'apps'): string[] {
-  const usable = disks.filter(({ spec, status }) => status?.mountPoint && (purpose === 'folders' || !spec.combine));
+  const usable = disks.filter(({ spec, status }) => status?.mountPoint && (purpose === 'folders' || spec.uuid));
   return usable.map(({ metadata }) => metadata.name);
 }
 

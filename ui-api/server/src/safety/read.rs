@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use hearth_backends::sensors::Mount;
 use hearth_backends::{BackendError, repositories};
-use hearth_controllers::operations::backups::{find_series, list_items};
+use hearth_controllers::operations::backups::{find_inclusion, find_series, list_items};
 use hearth_controllers::storage::folder::find_folder;
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::backup::Item;
@@ -74,7 +74,8 @@ impl Reader<'_> {
             Some(folder) => (self.locate_folder(&folder)?, Vec::new()),
             None => (self.locate_path(MAIN, None), Vec::new()),
         };
-        Some(Data { item, uid: series.uid, created_at: series.since.map(|time| time.0), site, folders })
+        let (created_at, inclusion) = (series.since.map(|time| time.0), find_inclusion(self.store, &item));
+        Some(Data { item, uid: series.uid, created_at, site, folders, inclusion })
     }
 
     /// All data of an app is on one disk.
@@ -112,6 +113,9 @@ impl Reader<'_> {
     fn locate_disk(&self, node: &str, name: &str) -> Site {
         let (layout, point) = (self.layouts.get(node), mount_point(name));
         let disk = self.store.get(&Key::of::<Disk>("", name)).and_then(|disk| disk.typed::<Disk>().ok());
+        if let Some(server) = disk.as_ref().and_then(|disk| disk.spec.server()) {
+            return self.locate_path(node, Some(&point)).served_by(server);
+        }
         let is_absent = disk
             .as_ref()
             .is_none_or(|it| it.status.as_ref().and_then(|it| it.common.reason) == Some(Reason::DiskMissing));

@@ -1,5 +1,6 @@
 //! Where data or a repository is, and whether two of them would be lost together.
 
+use std::net::IpAddr;
 use std::path::Path;
 
 use hearth_backends::repositories;
@@ -15,7 +16,7 @@ pub(super) struct Site {
     pub(super) hardware: Vec<Hardware>,
     /// Whether its drive is not attached, which then is not the drive of anything that is.
     pub(super) is_missing: bool,
-    /// Whether it is a missing directory that a person has mounted, perhaps from a server.
+    /// Whether it may be on any server: a missing directory that a person has mounted, or a NAS whose address is not known.
     pub(super) may_be_remote: bool,
 }
 
@@ -42,6 +43,22 @@ impl Site {
         Self { node: node.to_owned(), address: None, hardware, is_missing: false, may_be_remote: false }
     }
 
+    /// The site of a Disk of another NAS, from that of its mount point. A NAS that is off is still no drive of this machine.
+    pub(super) fn served_by(self, server: &str) -> Self {
+        let address = server.parse::<IpAddr>().ok();
+        let name =
+            address.map_or_else(|| server.to_lowercase(), |address| address.to_canonical().to_string());
+        let mounted = self.hardware.iter().find(|it| it.class == HardwareClass::Server);
+        let mut ids = mounted.map(|it| it.ids.clone()).unwrap_or_default();
+        let may_be_remote = mounted.is_none() && address.is_none();
+        ids.extend((!ids.contains(&name)).then(|| name.clone()));
+        let nas = Hardware { class: HardwareClass::Server, name, ids };
+        // A mount of unknown hardware may be served by this very machine.
+        let unknown = self.hardware.iter().filter(|it| it.class == HardwareClass::Unknown).cloned();
+        let hardware = [nas].into_iter().chain(unknown).collect();
+        Self { hardware, may_be_remote, ..self }
+    }
+
     pub(super) fn separation(&self, target: &Self) -> Separation {
         let is_own_server =
             |it: &Hardware| self.address.as_ref().is_some_and(|address| it.ids.contains(address));
@@ -54,11 +71,12 @@ impl Site {
         // A server counts as being there, although it may be the one that has just gone.
         let is_in_doubt =
             self.may_be_remote && target.hardware.iter().any(|it| it.class == HardwareClass::Server);
-        separations.max().unwrap_or(if self.is_missing && !is_in_doubt {
+        let found = separations.max().unwrap_or(if self.is_missing {
             Separation::Apart
         } else {
             Separation::Unknown
-        })
+        });
+        if is_in_doubt { found.max(Separation::Unknown) } else { found }
     }
 }
 

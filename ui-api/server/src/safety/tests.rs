@@ -5,7 +5,7 @@ use hearth_kinds::hardware::{Hardware, HardwareClass};
 use serde_json::{Value, json};
 
 use super::site::Site;
-use super::{Data, Place, Situation};
+use super::{Data, Inclusion, Place, Situation};
 
 fn drive(class: HardwareClass, id: &str) -> Hardware {
     Hardware { class, name: id.into(), ids: vec![id.into()] }
@@ -43,6 +43,7 @@ fn home(change: impl FnOnce(&mut Value)) -> Situation {
         created_at: "2026-01-01T00:00:00Z".parse().ok(),
         site: Site::on("main", system.clone()),
         folders: Vec::new(),
+        inclusion: Inclusion::Always,
     };
     Situation {
         now: "2026-03-02T12:00:00Z".parse().unwrap(),
@@ -164,4 +165,47 @@ fn names_what_a_move_or_a_new_target_would_endanger() {
     assert_eq!((disk.targets, disk.endangers), (vec!["usb".into()], vec!["folder/photos".into()]));
     assert_eq!(home.assess_place(&Place::Folder("/srv/backups".into())).holds, ["folder/photos"]);
     assert!(home.assess_place(&Place::Disk("1".into())).holds.is_empty());
+}
+
+#[test]
+fn folder_and_backup_on_one_nas_share_their_hardware() {
+    let server = |ids: &[&str]| Hardware {
+        class: HardwareClass::Server,
+        name: ids[0].into(),
+        ids: ids.iter().map(|id| (*id).to_owned()).collect(),
+    };
+    let (mounted, bare) = (server(&["192.0.2.5"]), drive(HardwareClass::Internal, "system"));
+    for (name, at_mount_point, of_target, expected) in [
+        ("NAS.local", &mounted, server(&["192.0.2.5"]), SameHardware),
+        ("NAS.local", &bare, server(&["nas.local", "192.0.2.5"]), SameHardware),
+        ("192.0.2.5", &bare, server(&["nas.local", "192.0.2.5"]), SameHardware),
+        ("nas.local", &bare, server(&["192.0.2.5"]), UnknownHardware),
+        ("nas.local", &mounted, server(&["192.0.2.6"]), Safe),
+    ] {
+        let on_server = home(|target| {
+            target["spec"] = json!({ "sftp": { "host": of_target.name, "user": "anna" } });
+            target["status"]["hardware"] = json!([of_target]);
+        });
+        let site = || Site::on("main", vec![at_mount_point.clone()]).served_by(name);
+        assert_eq!(rating(on_server, |it| it.items[0].site = site()), expected, "{name} and {of_target:?}");
+        assert_eq!(rating(home(|_| {}), |it| it.items[0].site = site()), Safe, "{name} and a USB disk");
+    }
+}
+
+#[test]
+fn files_that_were_on_a_nas_are_named_but_no_alarm() {
+    let mut home = home(|_| {});
+    home.items.push(Data {
+        item: "folder/films".into(),
+        uid: Some("films".into()),
+        created_at: None,
+        site: Site::on("main", vec![usb()]),
+        folders: Vec::new(),
+        inclusion: Inclusion::NotRequested,
+    });
+    let safety = home.assess();
+    assert_eq!((safety.rating, safety.items[1].rating), (Safe, Excluded));
+    assert!(safety.message.ends_with("except folder/films"), "{}", safety.message);
+    assert!(home.assess_place(&Place::Disk("1".into())).holds.is_empty());
+    assert_eq!(rating(home, |it| it.items[1].inclusion = Inclusion::Requested), NoBackup);
 }

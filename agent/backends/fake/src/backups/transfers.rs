@@ -18,6 +18,9 @@ use crate::volumes::Node;
 impl Transfers for Machine {
     async fn run(&self, _lane: Lane, work: &Work) -> Result<Transfer, BackendError> {
         self.call(Op::RunTransfer, work.name(), |state| {
+            if let Some(failure) = find_silent_nas(state, work) {
+                return Ok(failure);
+            }
             Ok(match work.target().map(|target| state.backups.open(target).map(drop)) {
                 Some(Err(error)) => {
                     work.target()
@@ -33,6 +36,23 @@ impl Transfers for Machine {
 
     async fn cancel(&self, _lane: Lane) -> Result<(), BackendError> {
         self.call(Op::CancelTransfer, "", |_| Ok(())).await
+    }
+}
+
+/// The real backend gives up after a minute, and says whether the target or only the item has failed.
+fn find_silent_nas(state: &State, work: &Work) -> Option<Transfer> {
+    let silence = |path: &str| {
+        state.storage.is_nas_silent(path).then(|| format!("The NAS that holds {path} does not answer"))
+    };
+    if let Some(message) = work.target().and_then(|target| silence(target.location.folder.as_deref()?)) {
+        return Some(Transfer::TargetFailed(Text::detail(message).into()));
+    }
+    match work {
+        Work::Upload { source: Source::Folder { folder, .. }, .. }
+        | Work::RestoreFiles { into: Destination::Folder(folder), .. } => {
+            silence(&state.disk.shared.path_of(folder, "")).map(Transfer::Failed)
+        }
+        _ => None,
     }
 }
 

@@ -10,7 +10,7 @@
 //! - `catalog` reads a repository, `upload` adds to it, and `download` and `merge` restore from it.
 //! - `record` is what the machine knows about the backups. `survey` keeps it current with an `inventory`, and prunes.
 //! - `changes` compares an upload with the one before. `damage` checks the `samples`, and `repair` heals what it finds.
-//! - `relay` holds the data of joined machines on its way.
+//! - `relay` holds the data of joined machines on its way, and `supervision` gives up work on a NAS that hangs.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -48,6 +48,7 @@ pub(crate) mod relay;
 mod repair;
 mod restic;
 mod samples;
+mod supervision;
 mod survey;
 mod target;
 mod upload;
@@ -58,6 +59,7 @@ use diagnosis::Failure;
 use keys::TargetFiles;
 use record::RecordFile;
 use restic::Restic;
+use supervision::NetworkPath;
 use view::Views;
 
 #[derive(Clone)]
@@ -91,6 +93,21 @@ impl LinuxBackups {
         let machine = self.machine.clone();
         run_blocking(move || work(&machine).map_err(Failure::into_error)).await
     }
+
+    /// Like [`Self::call`], for work that reaches a target.
+    async fn call_target<T: Send + 'static>(
+        &self,
+        target: &Target,
+        work: impl FnOnce(&Machine, &Target, &Job) -> Result<T, Failure> + Send + 'static,
+    ) -> Result<T, BackendError> {
+        let (machine, target) = (self.machine.clone(), target.clone());
+        run_blocking(move || {
+            let paths = Vec::from_iter(NetworkPath::of_target(&target)?);
+            supervision::run(&paths, &Job::default(), move |job| work(&machine, &target, job))
+                .map_err(Failure::into_error)
+        })
+        .await
+    }
 }
 
 #[async_trait]
@@ -113,8 +130,9 @@ impl Repositories for LinuxBackups {
     }
 
     async fn connect(&self, target: &Target, key: Option<&str>) -> Result<Connection, BackendError> {
-        let (target, key) = (target.clone(), key.map(str::to_owned));
-        self.call(move |machine| machine.connect(&target, key.as_deref())).await
+        let key = key.map(str::to_owned);
+        self.call_target(target, move |machine, target, job| machine.connect(target, key.as_deref(), job))
+            .await
     }
 
     async fn show_key(&self, uid: &str, _password: Option<&str>) -> Result<String, BackendError> {
@@ -129,9 +147,9 @@ impl Repositories for LinuxBackups {
     }
 
     async fn list(&self, target: &Target) -> Result<Vec<SavedItem>, BackendError> {
-        let target = target.clone();
         let file = RecordFile::new(&self.machine.state_dir, &target.uid)?;
-        self.call(move |machine| survey::list(&machine.open(&target, &Job::default())?, &file)).await
+        self.call_target(target, move |machine, target, job| survey::list(&machine.open(target, job)?, &file))
+            .await
     }
 
     async fn browse(
@@ -140,9 +158,11 @@ impl Repositories for LinuxBackups {
         snapshot: &str,
         path: &str,
     ) -> Result<Vec<SavedFile>, BackendError> {
-        let (target, snapshot, path) = (target.clone(), snapshot.to_owned(), path.to_owned());
-        self.call(move |machine| catalog::browse(&machine.open(&target, &Job::default())?, &snapshot, &path))
-            .await
+        let (snapshot, path) = (snapshot.to_owned(), path.to_owned());
+        self.call_target(target, move |machine, target, job| {
+            catalog::browse(&machine.open(target, job)?, &snapshot, &path)
+        })
+        .await
     }
 
     async fn find(
@@ -151,9 +171,11 @@ impl Repositories for LinuxBackups {
         snapshots: &[String],
         path: &str,
     ) -> Result<Vec<Option<SavedFile>>, BackendError> {
-        let (target, snapshots, path) = (target.clone(), snapshots.to_vec(), path.to_owned());
-        self.call(move |machine| versions::find(&machine.open(&target, &Job::default())?, &snapshots, &path))
-            .await
+        let (snapshots, path) = (snapshots.to_vec(), path.to_owned());
+        self.call_target(target, move |machine, target, job| {
+            versions::find(&machine.open(target, job)?, &snapshots, &path)
+        })
+        .await
     }
 }
 
@@ -162,7 +184,7 @@ impl Transfers for LinuxBackups {
     async fn run(&self, lane: Lane, work: &Work) -> Result<Transfer, BackendError> {
         let machine = self.machine.clone();
         let execute =
-            move |work: &Work, job: &Job| machine.execute(work, job).unwrap_or_else(Failure::into_transfer);
+            move |work: &Work, job: &Job| machine.supervise(work, job).unwrap_or_else(Failure::into_transfer);
         Ok(match self.lanes.poll(&lane, work, execute).await? {
             Polled::Running(progress) => Transfer::Running(progress),
             Polled::Ended(result) => result,
@@ -176,12 +198,22 @@ impl Transfers for LinuxBackups {
 }
 
 impl Machine {
+    fn supervise(self: Arc<Self>, work: &Work, job: &Job) -> Result<Transfer, Failure> {
+        let paths = self.list_network_paths(work)?;
+        if paths.is_empty() {
+            return self.execute(work, job);
+        }
+        let work = work.clone();
+        supervision::run(&paths, job, move |job| self.execute(&work, job))
+    }
+
     fn execute(&self, work: &Work, job: &Job) -> Result<Transfer, Failure> {
         let Some(target) = work.target() else { return self.execute_locally(work, job) };
         let (restic, file) = match work {
             Work::Survey { .. } | Work::Check { .. } => self.open_recorded(target, job)?,
             _ => (self.open(target, job)?, RecordFile::new(&self.state_dir, &target.uid)?),
         };
+        job.advance(0)?;
         let done = |()| Transfer::Done(Report::default());
         match work {
             Work::Survey { home, backup, .. } => survey::survey(&restic, &file, home, backup).map(done),

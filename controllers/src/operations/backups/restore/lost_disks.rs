@@ -11,11 +11,17 @@ use hearth_meta::node::MAIN;
 use hearth_meta::{Reason, Summary, text};
 
 use crate::operations::backups::missing_files::find_disk_of;
+use crate::operations::backups::network::is_network;
 use crate::operations::backups::procedure::{Halt, write_options};
 use crate::storage::disk::is_usable;
 
 pub(in crate::operations::backups) fn exists(store: &Store, name: &str) -> bool {
     store.get(&Key::of::<Disk>("", name)).is_some_and(|disk| !disk.is_terminating())
+}
+
+/// A Disk of another NAS may have got the name of one that held apps, and holds none itself.
+pub(super) fn exists_for_apps(store: &Store, name: &str) -> bool {
+    exists(store, name) && !is_network(store, name)
 }
 
 /// Where data goes that was on this Disk; `None` for the disk of Hearth's data.
@@ -25,7 +31,7 @@ pub(super) fn find_place(store: &Store, restore: &Restore, disk: Option<&str>) -
     if exists(store, disk) { Some(disk.to_owned()) } else { answer().filter(|to| exists(store, to)) }
 }
 
-/// Databases do not work on a combined disk.
+/// Databases work neither on a combined disk nor on another NAS.
 pub(super) fn find_place_of_app(store: &Store, restore: &Restore, disk: Option<&str>) -> Option<String> {
     let is_single = |name: &String| store.find::<Disk>("", name).is_some_and(|it| it.spec.uuid.is_some());
     find_place(store, restore, disk).filter(is_single)
@@ -92,6 +98,13 @@ pub(super) async fn apply_answers(store: &Store, restore: &Restore) -> Result<()
 /// For a single item, which waits for no disk.
 pub(super) async fn apply_answers_now(store: &Store, restore: &Restore) -> Result<(), Halt> {
     let mut places = restore.spec.lost_disks.iter().filter_map(|it| it.to.as_ref());
+    if let Some(to) = places.clone().find(|to| restore.spec.item.starts_with("app/") && is_network(store, to))
+    {
+        return Err(text!(
+            AppNotOnNas,
+            "The disk {to} is on another NAS, which databases do not work on; name a disk of this machine, or none"
+        ).into());
+    }
     match places.find(|to| !is_usable(store, to)) {
         Some(to) => {
             Err(text!(NoMountedDisk, "There is no mounted disk {to}; `hearth disk list` shows the disks")

@@ -28,7 +28,7 @@ pub(super) async fn leave_lost_disk(
 ) -> Result<(), Halt> {
     let (store, placement) = (&home.store, home.backends.moves.find_placement(app.uid()).await?);
     let (desired, is_removed) =
-        (app.read::<App>()?.spec.storage.as_deref(), |disk: &str| !lost_disks::exists(store, disk));
+        (app.read::<App>()?.spec.storage.as_deref(), |disk: &str| !lost_disks::exists_for_apps(store, disk));
     match placement.place.disk() {
         Some(disk) if is_removed(disk) => missing_files::mark(store, &phase.item.item).await?,
         Some(disk) if !crate::storage::disk::is_usable(store, disk) => return Err(not_mounted(disk)),
@@ -52,7 +52,7 @@ pub(super) async fn place(
 ) -> Result<(), Halt> {
     let (moves, moved) = (&home.backends.moves, Moved::AppData(instance.to_owned()));
     let store = home.store.on_node(node_of_item(&phase.item));
-    let exists = |disk: &&str| lost_disks::exists(&store, disk);
+    let exists = |disk: &&str| lost_disks::exists_for_apps(&store, disk);
     // The app was removed before its disk was.
     if moves.find_placement(instance).await?.place.disk().is_some_and(|disk| !exists(&disk)) {
         while moves.run(&moved, &MoveWork::Forget).await?.is_some() {}

@@ -6,7 +6,8 @@ use std::time::Duration;
 use clap::Args;
 use hearth_kinds::backup_space::{SpaceCode, USERNAME};
 use hearth_kinds::backup_target::{DiskLocation, Location, S3Location, SftpLocation, UrlLocation};
-use hearth_kinds::{BackupTarget, BackupTargetSpec, SYSTEM};
+use hearth_kinds::paths::{mount_point, split_path};
+use hearth_kinds::{BackupTarget, BackupTargetSpec, Disk, SYSTEM};
 use hearth_meta::labels::RECONCILE_REQUESTED_AT;
 use hearth_meta::{Reason, Summary};
 use hearth_patience::Stopwatch;
@@ -25,7 +26,7 @@ const TEST_TIME: Duration = Duration::from_secs(180);
 /// Add a place for backups. Hearth tests it, makes the first backup at once, and then one every night.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Examples:\n  hearth backup add usb --erase /dev/sdb\n  hearth backup add usb --disk 3f1c9a52-7b0e-4d6a-9c41-58e2d07a6b13\n  hearth backup add nas --sftp anna@nas.example.org:backups/hearth\n  hearth backup add cloud --s3 https://s3.example.org/family --username KEY_ID\n  hearth backup add parents --friend"
+    after_help = "Examples:\n  hearth backup add usb --erase /dev/sdb\n  hearth backup add usb --disk 3f1c9a52-7b0e-4d6a-9c41-58e2d07a6b13\n  hearth backup add attic --nas attic\n  hearth backup add nas --sftp anna@nas.example.org:backups/hearth\n  hearth backup add cloud --s3 https://s3.example.org/family --username KEY_ID\n  hearth backup add parents --friend"
 )]
 pub(super) struct Add {
     /// Name of the target.
@@ -40,7 +41,7 @@ pub(super) struct Add {
     #[arg(long, value_name = "DEVICE", group = "location", conflicts_with_all = ["username", "append_only", "upload_limit"])]
     erase: Option<String>,
     /// Only show what would be erased; change nothing.
-    #[arg(long, requires = "erase", conflicts_with_all = ["disk", "folder", "sftp", "s3", "rest", "friend"])]
+    #[arg(long, requires = "erase", conflicts_with_all = ["disk", "nas", "folder", "sftp", "s3", "rest", "friend"])]
     dry_run: bool,
 }
 
@@ -49,6 +50,9 @@ pub(super) struct PlaceOptions {
     /// A disk that `hearth backup disks` lists, optionally with a directory on it [default: hearth].
     #[arg(long, value_name = "UUID[/PATH]", group = "location")]
     disk: Option<String>,
+    /// A disk of another NAS that `hearth disk list` shows, optionally with a directory on it [default: hearth].
+    #[arg(long, value_name = "DISK[/PATH]", group = "location", conflicts_with = "username")]
+    nas: Option<String>,
     /// A directory of the server.
     #[arg(long, value_name = "PATH", group = "location")]
     folder: Option<String>,
@@ -99,9 +103,15 @@ impl PlaceOptions {
             Failure::usage("--sftp needs a user, a host and a path")
                 .hint("write it like anna@nas.example.org:backups/hearth")
         };
+        let on_nas = self.nas.as_deref().map(|text| {
+            let text = text.trim_end_matches('/');
+            let (disk, path) = text.split_once('/').unwrap_or((text, "hearth"));
+            format!("{}/{path}", mount_point(disk))
+        });
         let location = Location {
             disk: self.disk.as_deref().map(disk),
-            folder: self.folder.as_deref().map(|path| path.trim_end_matches('/').to_owned()),
+            folder: on_nas
+                .or_else(|| self.folder.as_deref().map(|path| path.trim_end_matches('/').to_owned())),
             sftp: self.sftp.as_deref().map(|text| parse_sftp(text).ok_or_else(invalid)).transpose()?,
             s3: self.s3.clone().map(|url| S3Location { url, region: self.region.clone() }),
             rest: self.rest.clone().map(|url| UrlLocation { url, certificate: None }),
@@ -122,6 +132,9 @@ impl PlaceOptions {
         client: &Client,
         out: &Output,
     ) -> Result<(), Failure> {
+        if self.nas.is_some() {
+            check_nas(&spec.location, client).await?;
+        }
         let path = format!("{KINDS_PATH}/backuptargets/{name}");
         let has_password = self.password || self.username.is_some() || self.friend;
         let is_same = |target: &BackupTarget| target.spec.location == spec.location;
@@ -197,6 +210,21 @@ impl PlaceOptions {
     }
 }
 
+async fn check_nas(location: &Location, client: &Client) -> Result<(), Failure> {
+    let name = location.folder.as_deref().and_then(split_path).map(|(disk, _)| disk);
+    let disks: Vec<Disk> = parse_answer(&client.get(&format!("{KINDS_PATH}/disks")).await?["items"])?;
+    let found = disks.iter().find(|disk| disk.metadata.name.as_deref() == name && disk.spec.is_network());
+    let (Some(disk), Some(name)) = (found, name) else {
+        return Err(Failure::new(Exit::NotFound, "--nas names no disk of another NAS")
+            .hint("`hearth disk list` shows the disks, and `hearth disk --help` how to add a NAS"));
+    };
+    match disk.status.as_ref().and_then(|status| status.mount_point.as_ref()) {
+        Some(_) => Ok(()),
+        None => Err(Failure::new(Exit::Unhealthy, format!("the disk {name} is not connected"))
+            .hint(format!("see `hearth why disk/{name}`"))),
+    }
+}
+
 fn parse_sftp(text: &str) -> Option<SftpLocation> {
     let (address, path) = text.split_once(':')?;
     let (user, host) = address.rsplit_once('@')?;
@@ -225,7 +253,7 @@ pub(super) async fn run(
 ) -> Outcome {
     let missing = || {
         Failure::usage("the target needs a place")
-            .hint("add --disk, --erase, --folder, --sftp, --s3, --rest or --friend")
+            .hint("add --disk, --erase, --nas, --folder, --sftp, --s3, --rest or --friend")
     };
     match erase {
         Some(device) if dry_run => {

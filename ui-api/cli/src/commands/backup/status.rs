@@ -24,7 +24,7 @@ pub(super) async fn run(client: &Client, out: &Output) -> Outcome {
     out.line(&summary(&safety, client.now(), out));
     out.line("");
     let mut table = Table::new(&["ITEM", "RATING", "DATA ON", "NEWEST GOOD BACKUPS"]);
-    for ItemSafety { item, rating, hardware, backups } in &safety.items {
+    for ItemSafety { item, rating, hardware, backups, .. } in &safety.items {
         let backups = Vec::from_iter(backups.iter().map(|backup| describe_backup(backup, client.now())));
         table.push(vec![
             item.clone(),
@@ -34,6 +34,11 @@ pub(super) async fn run(client: &Client, out: &Output) -> Outcome {
         ]);
     }
     table.lines(out).iter().for_each(|line| out.line(line));
+    for ItemSafety { item, .. } in safety.items.iter().filter(|item| item.is_requested == Some(false)) {
+        out.line(&format!(
+            "\n{item} was on another NAS already, and is not backed up; `hearth backup include {item}` changes that"
+        ));
+    }
     let objects = list_targets(client).await?;
     for target in &safety.targets {
         let unplugged = if target.is_unplugged { " (not plugged in)" } else { "" };

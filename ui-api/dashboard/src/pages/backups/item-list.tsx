@@ -6,6 +6,7 @@ import { ItemRating } from '../../components/item-rating';
 import { describeHardware } from '../../components/safety-words';
 import { dayAndTime } from '../../lib/format';
 import { t } from '../../texts/texts';
+import { OptionalItem } from './optional-item';
 import { nameOfTarget } from './status';
 import { useItems } from './use-items';
 
@@ -39,6 +40,9 @@ export function ItemList({ items, targets }: { items: ItemSafety[]; targets: Bac
                   {describeBackup(backup)}
                 </p>
               ))}
+              {typeof item.isRequested === 'boolean' && (
+                <OptionalItem item={item.item} name={nameOf(item.item)} isRequested={item.isRequested} />
+              )}
             </div>
           </li>
         ))}

@@ -9,6 +9,7 @@ import { PasswordField } from '../../ui/password-field';
 import { Empty, Failure, Loading } from '../../ui/states';
 import { VERBATIM } from '../sign-in/credential-form';
 import { DEFAULT_PATH, diskName, PLACE_KINDS, type PlaceKind } from './location';
+import { NasFields, NewNasFields } from './nas-fields';
 import './backups.css';
 
 const texts = t.backups.place;
@@ -54,6 +55,7 @@ export function LocationFields(props: LocationFieldsProps) {
   const options = PLACE_KINDS.map((value) => ({ value, label: texts.kinds[value] }));
   const Fields = {
     disk: DiskFields,
+    nas: ShareFields,
     friend: FriendFields,
     folder: FolderFields,
     sftp: SftpFields,
@@ -94,6 +96,14 @@ function DiskFields({ disks: { data, error }, initial, problems }: LocationField
         problem={problems?.['disk.path']}
       />
     </>
+  );
+}
+
+function ShareFields({ initial, problems, credentials }: LocationFieldsProps) {
+  return credentials === 'passwordOnly' ? (
+    <NewNasFields />
+  ) : (
+    <NasFields folder={initial?.folder} problem={problems?.folder} />
   );
 }
 

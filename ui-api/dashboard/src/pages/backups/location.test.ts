@@ -6,6 +6,8 @@ const read = (kind: PlaceKind, fields: Record<string, string>) => readPlace(kind
 test.each<[PlaceKind, Record<string, string>, string]>([
   ['disk', { uuid: '3F1C', path: 'hearth/' }, 'Folder “hearth” on the disk with the ID 3F1C'],
   ['folder', { path: ' /mnt/nas/hearth/ ' }, '/mnt/nas/hearth'],
+  ['nas', { nas: 'attic', path: '/backups/hearth/' }, '/mnt/hearth-disks/attic/backups/hearth'],
+  ['nas', { host: 'nas.local', share: 'Backups', path: 'hearth' }, '/mnt/hearth-disks/restored/hearth'],
   ['sftp', { host: 'nas', username: 'anna', path: '/srv/b' }, 'sftp://anna@nas:22//srv/b'],
   ['s3', { url: 'https://s3.example.org/family/', region: 'eu' }, 's3:https://s3.example.org/family (eu)'],
   [

@@ -1,15 +1,45 @@
 /** Between the fields of a form and the location of a target. Pure. */
 import type { BackupDisk, Credentials, Location, Place } from '../../api/backup-targets';
+import type { Disk } from '../../api/resources';
 import { t } from '../../texts/texts';
 
-export const PLACE_KINDS = ['disk', 'friend', 'folder', 'sftp', 's3', 'rest'] as const;
+export const PLACE_KINDS = ['disk', 'nas', 'friend', 'folder', 'sftp', 's3', 'rest'] as const;
 export type PlaceKind = (typeof PLACE_KINDS)[number];
 export const DEFAULT_PATH = 'hearth';
+const MOUNT_ROOT = '/mnt/hearth-disks/';
+/** The Disk as which the first run mounts a NAS. */
+const FIRST_RUN_DISK = 'restored';
 
 const texts = t.backups.place;
 
-export const kindOf = (location: Location): PlaceKind =>
-  location.rest?.certificate ? 'friend' : (PLACE_KINDS.find((kind) => kind !== 'friend' && location[kind]) ?? 'disk');
+/** A place on a NAS is a folder on its Disk, which only `disks` can tell. */
+export function kindOf(location: Location, disks: Disk[] = []): PlaceKind {
+  if (location.rest?.certificate) return 'friend';
+  if (findShare(location.folder, disks)) return 'nas';
+  return (['folder', 'sftp', 's3', 'rest'] as const).find((kind) => location[kind]) ?? 'disk';
+}
+
+/** Such as `//nas.local/Backups`. Only a Disk of another NAS has one. */
+export const shareOf = ({ smb, nfs }: Disk['spec']) =>
+  smb ? `//${smb.server}/${smb.share}` : nfs ? `${nfs.server}:${nfs.path}` : undefined;
+
+export function splitDiskPath(folder?: string | null): { disk: string; path: string } | undefined {
+  if (!folder?.startsWith(MOUNT_ROOT)) return undefined;
+  const [disk = '', ...rest] = folder.slice(MOUNT_ROOT.length).split('/');
+  return { disk, path: rest.join('/') };
+}
+
+/** The share of the NAS that holds this folder. */
+export function findShare(folder: string | null | undefined, disks: Disk[]): string | undefined {
+  const disk = disks.find(({ metadata }) => metadata.name === splitDiskPath(folder)?.disk);
+  return disk && shareOf(disk.spec);
+}
+
+/** `value` reads a field of `NewNasFields` by its name. */
+export function readShare(value: (name: string) => string): Pick<Disk['spec'], 'smb' | 'nfs'> {
+  const [server, share, path] = [value('host').trim(), value('share').trim(), value('export').trim()];
+  return path ? { nfs: { server, path } } : { smb: { server, share } };
+}
 
 export const diskName = ({ label, model }: BackupDisk) => label || model || texts.unnamedDisk;
 
@@ -38,6 +68,12 @@ export function readPlace(kind: PlaceKind, value: (name: string) => string, disk
         title: disk?.label || disk?.model ? texts.diskTitle(diskName(disk)) : texts.kinds.disk,
         location: { disk: { uuid, path: path('path') } },
       };
+    }
+    case 'nas': {
+      const disk = text('host') ? FIRST_RUN_DISK : text('nas');
+      if (!disk) throw new Error(texts.nas.noneHint);
+      const folder = `${MOUNT_ROOT}${disk}/${path('path').replace(/^\/+/, '')}`;
+      return { title: disk, location: { folder }, credentials };
     }
     case 'friend':
       return readCode(value('friendCode'));

@@ -5,7 +5,7 @@ import { createTarget, loadDisks, loadHeldItems, moveTarget, useTargets } from '
 import { RequestError } from '../../api/errors';
 import { MAIN } from '../../api/machines';
 import type { BackupTarget } from '../../api/resources';
-import { type Drive, erase, removeErasure, usePendingErasure, useStorage } from '../../api/storage';
+import { type Drive, erase, removeErasure, useDisks, usePendingErasure, useStorage } from '../../api/storage';
 import { ApprovalPassword } from '../../components/approval-form';
 import { list } from '../../components/issue-words';
 import { t } from '../../texts/texts';
@@ -15,7 +15,7 @@ import { Empty, Failure, Loading } from '../../ui/states';
 import { EraseProof, isBlank, readProof } from '../disks/erase-proof';
 import { CredentialForm, VERBATIM } from '../sign-in/credential-form';
 import { DiskChoice, findDefault, listOptions } from './disk-choice';
-import { DEFAULT_PATH, freeName, kindOf, readPlace } from './location';
+import { DEFAULT_PATH, findShare, freeName, kindOf, type PlaceKind, readPlace } from './location';
 import { DISK_POLLING, LocationFields, locationProblems } from './location-fields';
 import { useItems } from './use-items';
 
@@ -33,7 +33,9 @@ interface PlaceFormProps {
 }
 
 export function PlaceForm({ target, onSaved }: PlaceFormProps) {
-  const [kind, setKind] = useState(kindOf(target?.spec ?? {}));
+  const mounted = useDisks(MAIN).items;
+  const [chosenKind, setKind] = useState<PlaceKind>();
+  const kind = chosenKind ?? kindOf(target?.spec ?? {}, mounted);
   const [wantsToKeep, setWantsToKeep] = useState(true);
   const [folder, setFolder] = useState<{ path: string; holds: string[] }>();
   const [accepted, setAccepted] = useState<string>();
@@ -42,13 +44,15 @@ export function PlaceForm({ target, onSaved }: PlaceFormProps) {
   const erasure = usePendingErasure(target?.spec.disk?.uuid);
   const canKeep = !!target?.spec.credentials && kindOf(target.spec) === kind && kind !== 'friend';
   const keeps = canKeep && wantsToKeep;
-  const risk = kind === 'folder' && folder ? { id: folder.path, holds: folder.holds } : chosen;
+  const risk = (kind === 'folder' || kind === 'nas') && folder ? { id: folder.path, holds: folder.holds } : chosen;
   const send = async (value: Value) => {
     if (kind === 'disk' && !chosen) throw new Error(texts.chooseDisk);
     const name = target?.metadata.name ?? freeName(kind === 'disk' ? 'usb' : kind, taken);
     if (drive) return onSaved(name, await eraseForBackups(name, drive, value));
     const place = readPlace(kind, value, disks.data ?? []);
     const path = place.location.folder;
+    // The page with the key prints the title, and a new machine needs the share.
+    if (kind === 'nas') place.title = findShare(path, mounted) ?? place.title;
     const holds = path ? await loadHeldItems(path) : (chosen?.holds ?? []);
     if (path) setFolder({ path, holds });
     if (holds.length > 0 && accepted !== (path ?? chosen?.id))

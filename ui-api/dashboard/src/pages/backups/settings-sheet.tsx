@@ -3,6 +3,7 @@
 import { type FormEvent, useId, useState } from 'react';
 import { patchTarget, removeTarget } from '../../api/backup-targets';
 import type { BackupTarget } from '../../api/resources';
+import { findItem, useSafety } from '../../api/safety';
 import { useApprovalStep } from '../../components/approval-step';
 import { useAction } from '../../components/use-action';
 import { t } from '../../texts/texts';
@@ -166,7 +167,10 @@ interface IncludedItemsProps {
 }
 
 function IncludedItems({ saved, exclude, onChange }: IncludedItemsProps) {
-  const { items, nameOf } = useItems();
+  const { items: all, nameOf } = useItems();
+  const { safety } = useSafety();
+  // A tick would claim that it is backed up.
+  const items = all.filter((item) => findItem(safety, item)?.isRequested !== false);
   return (
     <fieldset>
       <legend>{texts.included}</legend>

@@ -11,7 +11,7 @@ import { Button } from '../../ui/button';
 import { Field, Select } from '../../ui/field';
 import { Mark } from '../../ui/mark';
 import { Failure } from '../../ui/states';
-import { type PlaceKind, readPlace } from '../backups/location';
+import { type PlaceKind, readPlace, readShare } from '../backups/location';
 import { DISK_POLLING, LocationFields } from '../backups/location-fields';
 import { flawsOf, makerOf } from '../backups/source';
 import { SetupCodeField } from './admin-form';
@@ -83,7 +83,8 @@ function PlaceStep({ code, onFound }: { code: string; onFound: (backups: SavedBa
   const send = async (value: (name: string) => string) => {
     const { location, credentials } = readPlace(kind, value, disks.data ?? []);
     if (location.disk?.uuid === '') throw new Error(t.backups.place.chooseDisk);
-    const backups = await firstRun.loadBackups({ code, location, ...credentials, key: value('key').trim() });
+    const share = kind === 'nas' ? readShare(value) : {};
+    const backups = await firstRun.loadBackups({ code, location, ...share, ...credentials, key: value('key').trim() });
     if (backups.length === 0) throw new Error(texts.none);
     onFound(backups);
   };

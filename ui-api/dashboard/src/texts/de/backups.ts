@@ -83,6 +83,7 @@ export const backups: Translation['backups'] = {
     kind: 'Wohin',
     kinds: {
       disk: 'USB-Platte',
+      nas: 'Netzlaufwerk',
       friend: 'Freunde',
       folder: 'Ordner',
       sftp: 'Anderer Computer',
@@ -91,6 +92,7 @@ export const backups: Translation['backups'] = {
     },
     about: {
       disk: 'Eine Festplatte, die am Server angeschlossen ist. Zwischen den Sicherungen darfst du sie abziehen.',
+      nas: 'Eine Freigabe eines anderen NAS. Es muss zur Zeit der Sicherung eingeschaltet sein.',
       friend: 'Das Hearth von Freunden, die dir Platz anbieten. Sie können deine Sicherungen nicht lesen.',
       folder: 'Ein Ordner des Servers, etwa von einem Netzlaufwerk.',
       sftp: 'Ein Computer oder ein Netzwerkspeicher (NAS), zu Hause oder anderswo. Schalte in seinen Einstellungen SFTP ein, einen sicheren Weg, Dateien zu übertragen.',
@@ -107,6 +109,15 @@ export const backups: Translation['backups'] = {
     code: 'Code deiner Freunde',
     codeHint: 'Sie bekommen ihn auf ihrer Seite „Sicherungen“ unter „Platz für Freunde“.',
     incompleteCode: 'Füge den ganzen Code ein, von „hearth1“ bis „end“.',
+    nas: {
+      share: 'Freigabe',
+      export: 'Exportierter Pfad',
+      protocol: 'Protokoll',
+      path: 'Ordner in der Freigabe',
+      none: 'Kein NAS ist verbunden',
+      noneHint: 'Füge seine Freigabe zuerst unter Festplatten hinzu.',
+      open: 'Festplatten öffnen',
+    },
     diskPath: 'Ordner auf der Festplatte',
     folder: 'Ordner auf dem Server',
     folderHint: 'Zum Beispiel /mnt/nas/hearth',

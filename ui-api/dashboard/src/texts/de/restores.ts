@@ -38,7 +38,7 @@ export const restores: Translation['restores'] = {
     title: (disk) => `Wohin sollen die Daten von ${disk}?`,
     effect: (items) => `Hearth vergisst diese Festplatte und stellt ${items} am neuen Ort wieder her.`,
     place: 'Neuer Ort',
-    hint: 'Eine neue Festplatte fügst du zuerst unter Festplatten hinzu.',
+    hint: 'Eine neue Festplatte fügst du zuerst unter Festplatten hinzu. Wählst du ein NAS, kommen Apps auf die eigene Festplatte des Servers.',
     otherParts: 'Die anderen Teile der kombinierten Festplatte',
     confirm: 'Dort wiederherstellen',
   },

@@ -36,6 +36,12 @@ export const safety: Translation['safety'] = {
   pair: (label, value) => `${label}: ${value}`,
   listTitle: 'Was sich wiederherstellen ließe',
   dataOn: (drives) => `Daten auf: ${drives}`,
+  onNas: {
+    notRequested: 'Diese Dateien lagen schon auf dem NAS. Hearth sichert sie nur, wenn du das möchtest.',
+    requested: 'Diese Dateien lagen schon auf dem NAS, und du hast ihre Sicherung gewählt.',
+    include: 'Auch sichern',
+    leaveOut: 'Ausnehmen',
+  },
   noDrive: 'Die Festplatte ist nicht zu finden',
   drive: 'Festplatte',
   unplugged: 'Nicht angeschlossen. Schließe es vor der nächsten Sicherung an.',

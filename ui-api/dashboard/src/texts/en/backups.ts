@@ -82,6 +82,7 @@ export const backups = {
     kind: 'Where',
     kinds: {
       disk: 'USB disk',
+      nas: 'Network drive',
       friend: 'Friend',
       folder: 'Folder',
       sftp: 'Other computer',
@@ -90,6 +91,7 @@ export const backups = {
     },
     about: {
       disk: 'A disk that is plugged into the server. You may unplug it between backups.',
+      nas: 'A share of another NAS. It must be switched on at the time of the backup.',
       friend: 'The Hearth of somebody who offers you space. They cannot read your backups.',
       folder: 'A folder of the server, such as one from a network drive.',
       sftp: 'A computer or a network drive (NAS), at home or elsewhere. In its settings, switch on SFTP, a secure way to send files.',
@@ -106,6 +108,15 @@ export const backups = {
     code: 'Code from your friend',
     codeHint: 'They get it on their page Backups, under Space for friends.',
     incompleteCode: 'Paste the whole code, from “hearth1” to “end”.',
+    nas: {
+      share: 'Share',
+      export: 'Exported path',
+      protocol: 'Protocol',
+      path: 'Folder in the share',
+      none: 'No NAS is connected',
+      noneHint: 'First add its share under Disks.',
+      open: 'Open Disks',
+    },
     diskPath: 'Folder on the disk',
     folder: 'Folder on the server',
     folderHint: 'Such as /mnt/nas/hearth',

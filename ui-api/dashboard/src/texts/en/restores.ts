@@ -32,7 +32,7 @@ export const restores = {
     title: (disk: string) => `Where should the data of ${disk} go?`,
     effect: (items: string) => `Hearth forgets this disk, and restores ${items} in the new place.`,
     place: 'New place',
-    hint: 'To use a new disk, first add it under Disks.',
+    hint: 'To use a new disk, first add it under Disks. Apps go to the server’s own disk if you choose a NAS.',
     otherParts: 'The other parts of the combined disk',
     confirm: 'Restore it there',
   },

@@ -37,6 +37,12 @@ export const safety = {
   pair: (label: string, value: string) => `${label}: ${value}`,
   listTitle: 'What would come back',
   dataOn: (drives: string) => `Data on: ${drives}`,
+  onNas: {
+    notRequested: 'These files were on the NAS already. Hearth backs them up only if you ask.',
+    requested: 'These files were on the NAS already, and you have asked for their backup.',
+    include: 'Back it up too',
+    leaveOut: 'Leave it out',
+  },
   noDrive: 'Its disk is not found',
   drive: 'Disk',
   unplugged: 'Not plugged in. Plug it in before the next backup.',

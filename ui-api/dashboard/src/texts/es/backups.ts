@@ -87,6 +87,7 @@ export const backups: Translation['backups'] = {
     kind: 'Dónde',
     kinds: {
       disk: 'Disco USB',
+      nas: 'Unidad de red',
       friend: 'Amigo',
       folder: 'Carpeta',
       sftp: 'Otro equipo',
@@ -95,6 +96,7 @@ export const backups: Translation['backups'] = {
     },
     about: {
       disk: 'Un disco conectado al servidor. Puedes desconectarlo entre una copia y otra.',
+      nas: 'Un recurso compartido de otro NAS. Debe estar encendido a la hora de la copia.',
       friend: 'El Hearth de alguien que te ofrece espacio. Esa persona no puede leer tus copias.',
       folder: 'Una carpeta del servidor, por ejemplo de una unidad de red.',
       sftp: 'Un equipo o un disco de red (NAS), en casa o en otro lugar. En sus ajustes, activa SFTP, una forma segura de enviar archivos.',
@@ -111,6 +113,15 @@ export const backups: Translation['backups'] = {
     code: 'Código de tu amigo',
     codeHint: 'Lo obtiene en su página Copias de seguridad, en Espacio para amigos.',
     incompleteCode: 'Pega el código entero, desde «hearth1» hasta «end».',
+    nas: {
+      share: 'Recurso compartido',
+      export: 'Ruta exportada',
+      protocol: 'Protocolo',
+      path: 'Carpeta en el recurso compartido',
+      none: 'No hay ningún NAS conectado',
+      noneHint: 'Añade primero su recurso compartido en Discos.',
+      open: 'Abrir Discos',
+    },
     diskPath: 'Carpeta en el disco',
     folder: 'Carpeta en el servidor',
     folderHint: 'Por ejemplo, /mnt/nas/hearth',

@@ -38,7 +38,7 @@ export const restores: Translation['restores'] = {
     title: (disk) => `¿Adónde deben ir los datos de ${disk}?`,
     effect: (items) => `Hearth olvida este disco y restaura ${items} en el nuevo lugar.`,
     place: 'Nuevo lugar',
-    hint: 'Para usar un disco nuevo, añádelo primero en Discos.',
+    hint: 'Para usar un disco nuevo, añádelo primero en Discos. Si eliges un NAS, las apps van al disco propio del servidor.',
     otherParts: 'Las demás partes del disco combinado',
     confirm: 'Restaurar allí',
   },

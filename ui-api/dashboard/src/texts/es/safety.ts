@@ -36,6 +36,12 @@ export const safety: Translation['safety'] = {
   pair: (label, value) => `${label}: ${value}`,
   listTitle: 'Qué se podría recuperar',
   dataOn: (drives) => `Datos en: ${drives}`,
+  onNas: {
+    notRequested: 'Estos archivos ya estaban en el NAS. Hearth solo los copia si lo pides.',
+    requested: 'Estos archivos ya estaban en el NAS, y has pedido que se copien.',
+    include: 'Copiarla también',
+    leaveOut: 'Dejarla fuera',
+  },
   noDrive: 'No se encuentra su disco',
   drive: 'Disco',
   unplugged: 'No está conectada. Conéctala antes de la próxima copia.',

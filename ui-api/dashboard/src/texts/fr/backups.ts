@@ -88,6 +88,7 @@ export const backups: Translation['backups'] = {
     kind: 'Où',
     kinds: {
       disk: 'Disque USB',
+      nas: 'Lecteur réseau',
       friend: 'Ami',
       folder: 'Dossier',
       sftp: 'Autre ordinateur',
@@ -96,6 +97,7 @@ export const backups: Translation['backups'] = {
     },
     about: {
       disk: 'Un disque branché sur le serveur. Vous pouvez le débrancher entre deux sauvegardes.',
+      nas: 'Un partage d’un autre NAS. Il doit être allumé à l’heure de la sauvegarde.',
       friend: 'Le Hearth d’une personne qui vous offre de l’espace. Elle ne peut pas lire vos sauvegardes.',
       folder: 'Un dossier du serveur, par exemple celui d’un lecteur réseau.',
       sftp: 'Un ordinateur ou un disque réseau (NAS), chez vous ou ailleurs. Dans ses réglages, activez SFTP, un moyen sûr d’envoyer des fichiers.',
@@ -112,6 +114,15 @@ export const backups: Translation['backups'] = {
     code: 'Code de votre ami',
     codeHint: 'Il le trouve sur sa page Sauvegardes, sous Espace pour les amis.',
     incompleteCode: 'Collez le code en entier, de « hearth1 » à « end ».',
+    nas: {
+      share: 'Partage',
+      export: 'Chemin exporté',
+      protocol: 'Protocole',
+      path: 'Dossier dans le partage',
+      none: 'Aucun NAS n’est connecté',
+      noneHint: 'Ajoutez d’abord son partage dans Disques.',
+      open: 'Ouvrir Disques',
+    },
     diskPath: 'Dossier sur le disque',
     folder: 'Dossier sur le serveur',
     folderHint: 'Par exemple /mnt/nas/hearth',

@@ -37,7 +37,7 @@ export const restores: Translation['restores'] = {
     title: (disk) => `Où mettre les données ${de(disk)} ?`,
     effect: (items) => `Hearth oublie ce disque et restaure ${items} au nouvel emplacement.`,
     place: 'Nouvel emplacement',
-    hint: 'Pour utiliser un nouveau lecteur, ajoutez-le d’abord dans Disques.',
+    hint: 'Pour utiliser un nouveau lecteur, ajoutez-le d’abord dans Disques. Si vous choisissez un NAS, les applications vont sur le disque du serveur.',
     otherParts: 'Les autres parties du disque combiné',
     confirm: 'Restaurer à cet endroit',
   },

@@ -36,6 +36,12 @@ export const safety: Translation['safety'] = {
   pair: (label, value) => `${label} : ${value}`,
   listTitle: 'Ce qui pourrait être restauré',
   dataOn: (drives) => `Données sur : ${drives}`,
+  onNas: {
+    notRequested: 'Ces fichiers étaient déjà sur le NAS. Hearth ne les sauvegarde que si vous le demandez.',
+    requested: 'Ces fichiers étaient déjà sur le NAS, et vous avez demandé leur sauvegarde.',
+    include: 'Le sauvegarder aussi',
+    leaveOut: 'L’exclure',
+  },
   noDrive: 'Son disque physique est introuvable',
   drive: 'Disque physique',
   unplugged: 'Débranché. Branchez-le avant la prochaine sauvegarde.',

@@ -1,6 +1,7 @@
 //! The first run on a new machine: restores a home for a visitor who has the setup code and the key of its backups.
 //!
-//! It only creates a BackupTarget and a Restore, as an admin could. The code works until people have their passwords back.
+//! It only creates a BackupTarget, the Disk of its NAS and a Restore, as an admin could. The code works until people have
+//! their passwords back.
 
 use std::sync::Arc;
 
@@ -11,8 +12,10 @@ use hearth_api::backups::{BackupDisk, SavedBackup, SetupCode, SetupProgress, Set
 use hearth_backends::{BackendError, Repositories};
 use hearth_engine::{Key, Object, Store, WriteError, WriteOptions};
 use hearth_kinds::backup::RunPhase;
-use hearth_kinds::{BackupTarget, BackupTargetSpec, Restore, RestoreSpec, SYSTEM};
-use hearth_meta::{Summary, text};
+use hearth_kinds::disk::SmbSource;
+use hearth_kinds::paths::split_path;
+use hearth_kinds::{BackupTarget, BackupTargetSpec, Disk, DiskSpec, Restore, RestoreSpec, SYSTEM};
+use hearth_meta::{Reason, Summary, text};
 use hearth_wire::ApiError;
 use serde_json::json;
 
@@ -20,8 +23,10 @@ use super::{Form, SignInState, Visitor, internal, invalid, setup, unavailable};
 use crate::auth::sessions;
 use crate::backups::{self, OpenTarget, api_error};
 
-/// The name of the BackupTarget and of its Secret.
+/// The name of the BackupTarget, of its Secret, and of the Disk of its NAS.
 const TARGET: &str = "restored";
+/// A NAS that sleeps answers within this time.
+const MOUNTING_TIME: std::time::Duration = std::time::Duration::from_secs(60);
 
 fn admit(state: &SignInState, visitor: &Visitor, code: &str) -> Result<Arc<dyn Repositories>, ApiError> {
     visitor.check_origin()?;
@@ -56,7 +61,11 @@ pub(crate) async fn list_backups(
             "a home is being restored; wait until that has ended".into(),
         )));
     }
+    let nas = describe_nas(&form)?;
     replace_target(&state.store, &form).await?;
+    if let Some(spec) = nas {
+        mount_nas(&state.store, spec).await?;
+    }
     let target = OpenTarget::find(&state.store, repositories, TARGET)?;
     let explain = |error| match error {
         BackendError::Failed(message) => invalid("location", &message),
@@ -67,6 +76,44 @@ pub(crate) async fn list_backups(
     }
     let has_home = |backup: &SavedBackup| backup.items.iter().any(|item| item.item == "home");
     Ok(Json(target.list_backups().await.map_err(explain)?.into_iter().filter(has_home).collect()))
+}
+
+fn describe_nas(form: &SetupTarget) -> Result<Option<DiskSpec>, ApiError> {
+    let credentials = form.username.as_ref().filter(|name| !name.is_empty()).map(|_| TARGET.to_owned());
+    let smb = form.smb.clone().map(|smb| SmbSource { credentials, ..smb });
+    let spec = DiskSpec { smb, nfs: form.nfs.clone(), ..DiskSpec::default() };
+    let disk = form.location.folder.as_deref().and_then(split_path).map(|(disk, _)| disk);
+    if spec.is_network() && disk != Some(TARGET) {
+        let message = text!(
+            SetupFolderNotOnNas,
+            "must be a folder in /mnt/hearth-disks/restored, where the NAS is mounted"
+        );
+        return Err(invalid("location", message));
+    }
+    Ok(spec.is_network().then_some(spec))
+}
+
+/// The target must exist, since the agent needs no approval only for the NAS that holds it.
+async fn mount_nas(store: &Store, spec: DiskSpec) -> Result<(), ApiError> {
+    let disk = Object::from_typed(&Disk::new(TARGET, spec));
+    remove(store, &disk.key()).await?;
+    let mut commits = store.watch_commits();
+    store.create(disk, &options()).await.map_err(write_error)?;
+    let read_status =
+        || store.find::<Disk>("", TARGET).and_then(|disk| disk.status.clone()).unwrap_or_default();
+    let is_settled = || {
+        let status = read_status();
+        let has_failed = matches!(status.common.summary, Some(Summary::NeedsYou | Summary::Failed));
+        status.mount_point.is_some() || has_failed && status.common.reason != Some(Reason::ApprovalRequired)
+    };
+    let settled = async { while !is_settled() && commits.changed().await.is_ok() {} };
+    store.clock().timeout(MOUNTING_TIME, settled).await;
+    let status = read_status();
+    match (status.mount_point, status.common.message) {
+        (Some(_), _) => Ok(()),
+        (None, Some(message)) => Err(invalid("location", message)),
+        (None, None) => Err(unavailable("the NAS is not mounted yet; try again")),
+    }
 }
 
 /// A target keeps the repository that it has opened once, so each attempt gets a new one.

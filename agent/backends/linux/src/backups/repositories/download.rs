@@ -192,6 +192,8 @@ impl Machine {
             true => batch.restore(),
             false => batch.restore_differences(selected),
         };
+        // Work that a NAS has held up must not remove what a later restore has fetched. That one removes it first.
+        restic.job.advance(0)?;
         self.remove_staging()?;
         restored.map(|()| batch.report)
     }
@@ -327,6 +329,7 @@ impl Batch<'_> {
     }
 
     fn restore(&mut self) -> Result<(), Failure> {
+        self.restic.job.advance(0)?;
         self.machine.remove_staging()?;
         let staging = self.machine.open_root()?.ensure_own(STAGING_DIR)?;
         self.machine.fetch(

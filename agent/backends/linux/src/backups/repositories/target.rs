@@ -1,15 +1,17 @@
 //! Reaches the repository of a target, and creates it. A repository is created only once, so nothing is ever written to
 //! the bare mount point of a missing disk.
 
+use std::collections::BTreeMap;
 use std::ffi::OsString;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::Path;
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
 use hearth_backends::BackendError;
 use hearth_backends::repositories::{Connection, Target, tidy_key};
 use hearth_kinds::backup_target::{DiskLocation, Place, SftpLocation, UrlLocation};
+use hearth_kinds::paths::split_path;
 use hearth_meta::{Text, text};
 use hearth_trees::directory::{Directory, Lookup};
 use hearth_trees::error::ReadResultExt;
@@ -30,15 +32,20 @@ use crate::storage::disks::layout;
 const PROBE_TIME: Duration = Duration::from_secs(25);
 
 impl Machine {
-    pub(super) fn connect(&self, target: &Target, entered: Option<&str>) -> Result<Connection, Failure> {
-        // Two calls must not create the repository with two keys.
-        static CONNECTING: Mutex<()> = Mutex::new(());
-        let _lock = CONNECTING.lock().unwrap_or_else(PoisonError::into_inner);
+    pub(super) fn connect(
+        &self,
+        target: &Target,
+        entered: Option<&str>,
+        job: &Job,
+    ) -> Result<Connection, Failure> {
+        let connecting = find_connection_lock(target);
+        let _lock = connecting.lock().unwrap_or_else(PoisonError::into_inner);
         restic::check_version()?;
-        let (files, job) = (TargetFiles::new(&self.state_dir, &target.uid)?, Job::default());
+        let files = TargetFiles::new(&self.state_dir, &target.uid)?;
         let known_id = files.load_state()?.id;
         let may_create = target.may_create && known_id.is_none() && entered.is_none();
-        let mut restic = self.reach(target, &files, may_create, &job)?;
+        let mut restic = self.reach(target, &files, may_create, job)?;
+        job.advance(0)?;
         if may_create {
             creation::remove_unfinished(&restic)?;
         }
@@ -190,6 +197,13 @@ impl Machine {
             ))
         })
     }
+}
+
+/// Two calls must not create a repository with two keys. Each Disk has a lock of its own, since its NAS may hang.
+fn find_connection_lock(target: &Target) -> Arc<Mutex<()>> {
+    static LOCKS: Mutex<BTreeMap<Option<String>, Arc<Mutex<()>>>> = Mutex::new(BTreeMap::new());
+    let disk = target.location.folder.as_deref().and_then(split_path).map(|(disk, _)| disk.to_owned());
+    LOCKS.lock().unwrap_or_else(PoisonError::into_inner).entry(disk).or_default().clone()
 }
 
 /// Changes with the ID and with the keys of a local repository.

@@ -61,6 +61,10 @@ impl Machine {
             .and(check_dns_subdomain(&label.backup))
             .map_err(BackendError::Rejected)?;
         check_item(&label.item)?;
+        let nas = match source {
+            Source::Folder { folder, .. } => self.find_network_folder(folder)?,
+            _ => None,
+        };
         let Some((description, directories)) = self.open_source(source, &label.backup)? else {
             return Ok(Transfer::CopyLost);
         };
@@ -70,6 +74,8 @@ impl Machine {
                 MAX_DESCRIPTION_BYTES >> 20
             )));
         }
+        // A NAS may have held this work up for so long that a later upload has the view and the record.
+        restic.job.advance(0)?;
         let view = self.views.of_item(&label.item)?;
         let top = view.path();
         fs::create_dir(top.join("hearth")).and(fs::create_dir(top.join("data")))?;
@@ -79,9 +85,11 @@ impl Machine {
         }
         for (directory, path) in &directories {
             check_source(directory, restic)?;
+            restic.job.advance(0)?;
             view.add(format!("data/{path}").trim_end_matches('/'), directory)?;
         }
         let (tags, uploader) = (format_tags(label)?, Some(name_uploader(&label.backup)));
+        restic.job.advance(0)?;
         let before = file.load()?;
         file.update(|record| {
             record.known.begin_upload(label);
@@ -92,6 +100,10 @@ impl Machine {
         let (mut item, summary, mut report) = save(restic, label, &tags, &top)?;
         if let Source::Kept { unreadable, .. } = source {
             report.unreadable.extend_from_slice(unreadable);
+        }
+        // What a NAS did not show while it went away looks deleted.
+        if nas.is_some_and(|nas| !nas.is_answering(restic.job)) {
+            add_unreadable(&mut report, "all files", "the NAS stopped answering during the backup");
         }
         // The description is no file of the item.
         let reading = Reading { started_at, files: summary.total_files_processed.saturating_sub(1) };
@@ -107,15 +119,7 @@ impl Machine {
         file.update(|record| {
             // The new snapshot may use a directory that restic could not read from the earlier one.
             record.is_unverified |= restic.has_suspects();
-            // The files may have been restored just before the answer, so it lasts for one more backup.
-            let is_answered = !item.is_incomplete && !record.known.has_mass_change(&label.item);
-            if is_undone || is_answered {
-                record.before_change.remove(&label.item);
-            }
-            if let Some(change) = &change {
-                record.before_change.insert(change.item.clone(), change.kept_snapshot.clone());
-            }
-            record.known.finish_upload(item.clone(), change);
+            note_saved(record, &item, change, is_undone);
         })?;
         if !report.unreadable.is_empty() {
             catalog::mark_incomplete(restic, &file.0, &item)?;
@@ -151,6 +155,18 @@ impl Machine {
             }
         }))
     }
+}
+
+fn note_saved(record: &mut Record, item: &SavedItem, change: Option<MassChange>, is_undone: bool) {
+    // The files may have been restored just before the answer, so it lasts for one more backup.
+    let is_answered = !item.is_incomplete && !record.known.has_mass_change(&item.label.item);
+    if is_undone || is_answered {
+        record.before_change.remove(&item.label.item);
+    }
+    if let Some(change) = &change {
+        record.before_change.insert(change.item.clone(), change.kept_snapshot.clone());
+    }
+    record.known.finish_upload(item.clone(), change);
 }
 
 /// Runs restic on the view of an item.

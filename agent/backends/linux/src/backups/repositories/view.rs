@@ -1,5 +1,6 @@
 //! Temporary mounts through which restic reaches directories that others can change.
 
+use std::collections::BTreeMap;
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::sync::{Mutex, PoisonError};
@@ -24,12 +25,15 @@ pub(super) struct Views {
     created: AtomicU64,
     /// Whether the mounts of an earlier process were removed.
     is_clean: Mutex<bool>,
+    /// The number of the latest view of each name. Work that a NAS has held up may still have an earlier one.
+    latest: Mutex<BTreeMap<String, u64>>,
 }
 
 /// It is unmounted when it is dropped, with all that is mounted in it.
 pub(super) struct View<'a> {
     views: &'a Views,
     name: String,
+    number: u64,
     /// Whether it is NTFS that can only be read.
     pub(super) needs_chkdsk: bool,
 }
@@ -42,7 +46,12 @@ pub(super) enum Access {
 
 impl Views {
     pub(super) fn new(root: PathBuf) -> Self {
-        Self { mounts: Mounts::new(root), created: AtomicU64::default(), is_clean: Mutex::default() }
+        Self {
+            mounts: Mounts::new(root),
+            created: AtomicU64::default(),
+            is_clean: Mutex::default(),
+            latest: Mutex::default(),
+        }
     }
 
     pub(super) fn of_directory(
@@ -109,8 +118,10 @@ impl Views {
             self.mounts.list("")?.iter().try_for_each(|name| self.mounts.unbind(name))?;
             *is_clean = true;
         }
-        let name = name.unwrap_or_else(|| self.created.fetch_add(1, Relaxed).to_string());
-        Ok(View { views: self, name, needs_chkdsk: false })
+        let number = self.created.fetch_add(1, Relaxed);
+        let name = name.unwrap_or_else(|| number.to_string());
+        self.latest.lock().unwrap_or_else(PoisonError::into_inner).insert(name.clone(), number);
+        Ok(View { views: self, name, number, needs_chkdsk: false })
     }
 
     fn bind(&self, name: &str, directory: &Directory, access: Access) -> Result<(), BackendError> {
@@ -138,6 +149,11 @@ impl View<'_> {
 
 impl Drop for View<'_> {
     fn drop(&mut self) {
+        let mut latest = self.views.latest.lock().unwrap_or_else(PoisonError::into_inner);
+        if latest.get(&self.name) != Some(&self.number) {
+            return;
+        }
+        latest.remove(&self.name);
         if let Err(error) = self.views.mounts.unbind(&self.name) {
             tracing::warn!(%error, "cannot remove a mount of a backup");
         }

@@ -24,9 +24,17 @@ pub(super) fn of_mount(mount: &Entry) -> Hardware {
     let start = mount.source.trim_start_matches(['/', '\\']).split(['/', '\\']).next().unwrap_or_default();
     let authority = start.rsplit('@').next().unwrap_or(start);
     // The kernel states the address that it is connected to.
-    let connected =
-        mount.options.iter().find_map(|it| it.strip_prefix("addr=")?.split('%').next()?.parse().ok());
-    let found = connected.map(|address| describe(parse_host(authority), &[address]));
+    let connected = mount
+        .options
+        .iter()
+        .find_map(|it| it.strip_prefix("addr=")?.split('%').next()?.parse::<IpAddr>().ok());
+    let found = connected.map(|address| {
+        let host = parse_host(authority);
+        // A name often leads to IPv6 first, while people type the IPv4 address of the same server elsewhere.
+        let has_others = address.is_ipv6() && host.parse::<IpAddr>().is_err();
+        let others = if has_others { look_up(&host) } else { Vec::new() };
+        describe(host, &[vec![address], others].concat())
+    });
     found.or_else(|| find_server(authority)).unwrap_or_else(|| describe_unknown(authority))
 }
 

@@ -1,5 +1,6 @@
 //! The steps of a move. Each can be repeated, and interrupted at any moment.
 
+use std::ffi::CString;
 use std::io::ErrorKind;
 use std::time::{Duration, Instant};
 
@@ -13,7 +14,7 @@ use hearth_trees::verified::{self, Use};
 use hearth_trees::{pass, walk};
 use rustix::fs::FlockOperation;
 
-use super::users;
+use super::{network, users};
 use crate::base::samba::disconnect;
 use crate::storage::disks;
 use crate::storage::disks::parts;
@@ -70,6 +71,15 @@ impl Move<'_> {
     }
 
     fn check_file_system(&self, to: &Place) -> Result<(), BackendError> {
+        if network::is_network(to)? {
+            let problem = "is on another NAS, which databases do not work on; choose a disk of this machine, or move \
+                           only the app's files";
+            return if self.movable.is_app() {
+                Err(BackendError::Rejected(format!("{to} {problem}")))
+            } else {
+                Ok(())
+            };
+        }
         let top = to.disk().map(disks::open_top).transpose()?.flatten();
         let Some(top) = top else { return Ok(()) };
         // Unlike mergerfs, the programs that mount NTFS and exFAT have a device.
@@ -84,6 +94,30 @@ impl Move<'_> {
             _ => return Ok(()),
         };
         Err(BackendError::Rejected(format!("{to} {problem}")))
+    }
+
+    /// Refuses a folder of which another NAS would lose something.
+    fn check_network(&self, original: &Directory, to: &Place) -> Result<(), BackendError> {
+        if self.movable.is_app() || !network::is_network(to)? {
+            return Ok(());
+        }
+        let (parent, name) = (self.movable.ensure_parent(to)?, format!(".probe.{}", self.movable.name));
+        parent.delete(&name)?;
+        let loss = network::find_loss(original, &parent.ensure_own(&name)?, self.job);
+        parent.delete(&name)?;
+        match loss.map_err(|error| failed(&error, to))? {
+            Some(loss) => Err(BackendError::Rejected(format!("{to} {loss}. The files stay where they are"))),
+            None => Ok(()),
+        }
+    }
+
+    /// When the copy in this place was begun, by the clock that the files of this machine have.
+    fn find_beginning(&self, to: &Place) -> Result<(i64, u32), BackendError> {
+        let records = self.movable.ensure_parent(&Place::DataDirectory)?;
+        let stat = CString::new(self.movable.copy_name(to))
+            .map_err(std::io::Error::from)
+            .and_then(|name| walk::stat(records.fd(), &name));
+        stat.map(|stat| pass::changed_at(&stat)).map_err(|error| failed(&error, to))
     }
 
     /// What is to be copied; nothing if the directory of an earlier installation is used as it is.
@@ -131,12 +165,19 @@ impl Move<'_> {
     }
 
     fn catch_up(&self, pairs: &[Pair], r#use: Use, to: &Place) -> Result<(), BackendError> {
-        let copy = |(original, copy): &Pair| verified::copy(original, copy, r#use, self.job);
+        let is_to_network = !pairs.is_empty() && network::is_network(to)?;
+        let begun_at = is_to_network.then(|| self.find_beginning(to)).transpose()?;
+        let copy = |(original, copy): &Pair| match begun_at {
+            Some(begun_at) => verified::copy_to_network(original, copy, r#use, begun_at, self.job),
+            None => verified::copy(original, copy, r#use, self.job),
+        };
         pairs.iter().try_for_each(copy).map_err(|error| failed(&error, to))
     }
 
     fn copy(&self, to: &Place) -> Result<(), BackendError> {
-        let (original, pairs) = (self.open_original()?, self.prepare_copy(to)?);
+        let original = self.open_original()?;
+        self.check_network(&original, to)?;
+        let pairs = self.prepare_copy(to)?;
         self.check_room(&pairs, to)?;
         // The first pass takes long, so the apps should not be stopped for all that they have changed meanwhile.
         self.catch_up(&pairs, Use::Continues, to)?;

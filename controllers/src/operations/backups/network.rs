@@ -1,0 +1,121 @@
+//! What backups have to know about the Disks that another NAS serves.
+//!
+//! The files that were on such a NAS already may be many terabytes, and may have a backup of their own. So a Folder with
+//! a path there is backed up only on request. What Hearth has put there is backed up like everything else.
+
+use std::time::Duration;
+
+use hearth_engine::{Object, Query, Store};
+use hearth_kinds::backup::ItemStatus;
+use hearth_kinds::paths::{mount_point, split_path};
+use hearth_kinds::{App, BackupSpace, BackupTarget, Disk, Folder};
+use hearth_meta::{Text, text};
+
+use super::joined::find_object;
+use super::lost::list_folders;
+use super::procedure::{Halt, Phase};
+use crate::storage::disk::is_usable;
+
+/// A backup that was missed begins right after a boot, before the NAS is mounted.
+const MOUNTING_TIME: Duration = Duration::from_secs(45);
+
+/// Whether an item is backed up only on request.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Inclusion {
+    Always,
+    Requested,
+    NotRequested,
+}
+
+pub fn find_inclusion(store: &Store, item: &str) -> Inclusion {
+    let object = find_object(store, item);
+    let Some(spec) = object.as_ref().and_then(|object| object.spec_of::<Folder>()) else {
+        return Inclusion::Always;
+    };
+    match spec.path.as_deref().and_then(split_path) {
+        Some((disk, _)) if is_network(store, disk) && spec.back_up => Inclusion::Requested,
+        Some((disk, _)) if is_network(store, disk) => Inclusion::NotRequested,
+        _ => Inclusion::Always,
+    }
+}
+
+pub(super) fn is_network(store: &Store, disk: &str) -> bool {
+    store.find::<Disk>("", disk).is_some_and(|disk| disk.spec.is_network())
+}
+
+fn is_away(store: &Store, disk: &str) -> bool {
+    is_network(store, disk) && !is_usable(store, disk)
+}
+
+fn describe_away(disk: &str) -> Text {
+    text!(NasIsAway, "The NAS of the disk {disk} is not connected; see `hearth why disk/{disk}`")
+}
+
+/// The Disk that has the files of a Folder, if its NAS is away.
+fn find_away<'a>(store: &Store, folder: &'a Object) -> Option<&'a str> {
+    let disk = match &folder.spec_of::<Folder>()?.path {
+        Some(path) => split_path(path)?.0,
+        None => folder.status_of::<Folder>()?.storage.as_deref()?,
+    };
+    is_away(store, disk).then_some(disk)
+}
+
+/// Fails the item of a Folder whose NAS is away, which would otherwise keep the other items waiting.
+pub(super) fn check_folder(store: &Store, item: &str) -> Result<(), Halt> {
+    let folder = find_object(store, item);
+    folder.as_ref().and_then(|it| find_away(store, it)).map_or(Ok(()), |disk| Err(describe_away(disk).into()))
+}
+
+/// The Disk of a NAS that is away, if the app of this item uses it. Such an app may hang, and then cannot be stopped.
+pub(super) fn find_away_of_app(store: &Store, item: &ItemStatus) -> Option<String> {
+    let app: App = store.by_uid(item.instance.as_ref()?)?.typed().ok()?;
+    list_folders(store, &app).iter().find_map(|folder| find_away(store, folder).map(str::to_owned))
+}
+
+/// Fails the run if the NAS of its target is away, and does not come soon.
+pub(super) async fn await_target(target: &BackupTarget, phase: &Phase<'_>) -> Result<(), Halt> {
+    let store = &phase.home.store;
+    let disk = target.spec.location.folder.as_deref().and_then(split_path).map(|(disk, _)| disk);
+    let Some(disk) = disk.filter(|disk| is_away(store, disk)) else { return Ok(()) };
+    let mounted = phase.wait_for(MOUNTING_TIME, || is_usable(store, disk).then_some(())).await;
+    mounted.ok_or_else(|| Halt::TargetFailed(describe_away(disk)))
+}
+
+/// A share can be only one Disk, and a new machine has added that of its backups under a name of its own. So the saved
+/// Disk of the same share is dropped, and what was on it gets the present one.
+pub(super) fn use_present_disks(store: &Store, saved: &mut Vec<Object>) {
+    let identify = |disk: &Object| {
+        let source = disk.spec_of::<Disk>()?.network_source()?;
+        Some((disk.node().to_owned(), source.trim_end_matches('/').to_lowercase()))
+    };
+    for present in store.list(&Query::of::<Disk>()).items {
+        let Some(share) = identify(&present) else { continue };
+        let is_former = |it: &Object| it.name() != present.name() && identify(it).as_ref() == Some(&share);
+        let Some(index) = saved.iter().position(is_former) else { continue };
+        let former = saved.remove(index);
+        saved.iter_mut().for_each(|object| replace_disk(object, former.name(), present.name()));
+    }
+}
+
+fn replace_disk(object: &mut Object, former: &str, present: &str) {
+    let rename = |name: &mut Option<String>| {
+        if name.as_deref() == Some(former) {
+            *name = Some(present.to_owned());
+        }
+    };
+    let repoint = |path: &mut Option<String>| {
+        if let Some((_, rest)) = path.as_deref().and_then(split_path).filter(|(disk, _)| *disk == former) {
+            *path = Some(format!("{}/{rest}", mount_point(present)).trim_end_matches('/').to_owned());
+        }
+    };
+    let changed = object
+        .with_spec::<Folder>(|spec| {
+            rename(&mut spec.storage);
+            repoint(&mut spec.path);
+        })
+        .or_else(|_| object.with_spec::<BackupTarget>(|spec| repoint(&mut spec.location.folder)))
+        .or_else(|_| object.with_spec::<BackupSpace>(|spec| rename(&mut spec.disk)));
+    if let Ok(changed) = changed {
+        *object = changed;
+    }
+}
