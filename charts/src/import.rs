@@ -64,6 +64,7 @@ pub mod running;
 
 pub use main_service::most_likely_port;
 pub use report::{ImportReport, ReportEntry, UnsupportedReason};
+pub use shares::{ShareAccount, ShareRequest, ShareSource};
 pub use siblings::{LocalFiles, ReadError, read_from_disk, sibling_files};
 
 #[derive(Clone, Copy, Debug)]

@@ -8,6 +8,7 @@ use hearth_meta::{Problem, Text, text};
 use serde::{Deserialize, Serialize};
 
 use super::SOURCE_FOLDER;
+use super::shares::ShareRequest;
 use crate::secret;
 
 #[derive(Clone, Debug, Default, Serialize)]
@@ -46,6 +47,9 @@ pub struct ImportReport {
     /// Example env files with names such as `sample.env`, if one of them is used. An installed app may lack its values.
     #[serde(skip)]
     pub optional_examples: Vec<String>,
+    /// The mounted volumes on another NAS that Hearth can mount as the file describes them. The package has only their Folders.
+    #[serde(skip)]
+    pub shares: Vec<ShareRequest>,
 }
 
 impl ImportReport {

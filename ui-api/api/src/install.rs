@@ -128,6 +128,21 @@ pub struct InstallPlan {
     /// The machines to choose from, if there is a choice. The plan is for `spec.node` of its app, or else for `main`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub machines: Vec<MachineChoice>,
+    /// The Disks and Folders that are created for volumes on another NAS. Their passwords are in no plan.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub shares: Vec<PlannedShare>,
+}
+
+/// A new Folder for a volume on an NFS or SMB server.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct PlannedShare {
+    /// Such as `//nas.local/Films` or `nas.local:/volume1/films`.
+    pub source: String,
+    pub folder: String,
+    pub disk: String,
+    /// Whether the Disk is created too, and so needs its approval.
+    pub is_new_disk: bool,
 }
 
 #[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]

@@ -1,5 +1,6 @@
-//! The drives of the machine, the request to erase some, and the keys of encrypted Disks.
+//! The drives of the machine, the request to erase some, the keys of encrypted Disks, and the shares of another NAS.
 
+use hearth_kinds::disk::{NfsSource, SmbSource};
 use hearth_kinds::erasure::ErasedDrive;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -117,4 +118,65 @@ pub struct DiskKey {
     /// To confirm: the new passphrase. A disk that the TPM unlocks needs none.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub passphrase: Option<String>,
+}
+
+/// `GET /hearth/v1/storage/servers`: the SMB servers that announce themselves on the local network.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct FoundServers {
+    pub items: Vec<FoundServer>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct FoundServer {
+    /// What it calls itself. Any device can choose any name.
+    pub name: String,
+    /// For `spec.smb.server` of a Disk, such as `nas.local`.
+    pub host: String,
+    pub address: String,
+}
+
+/// An account on an SMB server, and the body of `POST /hearth/v1/storage/disks/NAME/account`.
+#[derive(Clone, Default, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ServerAccount {
+    /// For a Disk that has an account, it stays as it is by default.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub username: Option<String>,
+    pub password: String,
+}
+
+/// The body of `POST /hearth/v1/storage/shares`, which stores nothing.
+#[derive(Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ServerSharesRequest {
+    /// Name or address of an SMB server in a private network.
+    pub server: String,
+    /// Without it, Hearth asks as a guest.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub account: Option<ServerAccount>,
+}
+
+/// The answer to that.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct ServerShares {
+    /// Up to 200 names, without hidden ones.
+    pub shares: Vec<String>,
+}
+
+/// The body of `POST /hearth/v1/storage/disks`, which creates the Disk for a share of another NAS, and its Secret.
+#[derive(Default, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct NetworkDiskRequest {
+    /// The name of the Disk.
+    pub name: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub smb: Option<SmbSource>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub nfs: Option<NfsSource>,
+    /// For SMB; without it, Hearth is a guest.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub account: Option<ServerAccount>,
+    /// Name of the Machine that mounts it; by default `main`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub node: Option<String>,
 }

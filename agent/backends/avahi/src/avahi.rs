@@ -14,6 +14,7 @@ use crate::lan::LanAddress;
 const SERVICE: &str = "org.freedesktop.Avahi";
 const SERVER: &str = "org.freedesktop.Avahi.Server";
 const ENTRY_GROUP: &str = "org.freedesktop.Avahi.EntryGroup";
+const SERVICE_BROWSER: &str = "org.freedesktop.Avahi.ServiceBrowser";
 
 const CALL_TIMEOUT: Duration = Duration::from_secs(10);
 
@@ -22,6 +23,8 @@ const ANY_PROTOCOL: i32 = -1;
 const IPV4: i32 = 0;
 /// Several names lead to the same address, and only one of them could be its reverse.
 const NO_REVERSE: u32 = 16;
+/// Marks a result that this machine has published itself.
+const RESULT_LOCAL: u32 = 8;
 
 /// The state of an entry group.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -49,6 +52,20 @@ pub(crate) enum Signal {
     /// Avahi was started or stopped.
     ServiceChanged,
 }
+
+/// A service that a device offers.
+pub(crate) struct Announcement {
+    pub(crate) name: String,
+    /// Whether that device is this machine.
+    pub(crate) is_own: bool,
+    interface: i32,
+    protocol: i32,
+    service_type: String,
+    domain: String,
+}
+
+/// Interface, protocol, name, type, domain, host, protocol of the address, address, port, TXT records and flags.
+type ResolvedService = (i32, i32, String, String, String, String, i32, String, u16, Vec<Vec<u8>>, u32);
 
 /// A connection to Avahi.
 pub(crate) struct Client {
@@ -120,6 +137,29 @@ impl Client {
         Ok(reply.4)
     }
 
+    /// The services of a type that are announced over IPv4. The search ends with the connection.
+    pub(crate) async fn browse(&self, service_type: &str) -> zbus::Result<BoxStream<'static, Announcement>> {
+        // Avahi may send the first ones before it has named the browser.
+        let rule = MatchRule::builder().msg_type(zbus::message::Type::Signal);
+        let rule = rule.interface(SERVICE_BROWSER).member("ItemNew").build()?;
+        let signals = MessageStream::for_match_rule(rule, &self.connection, None).await?;
+        let query = (ANY_INTERFACE, IPV4, service_type, "local", 0_u32);
+        self.call_raw("/", SERVER, "ServiceBrowserNew", &query).await?;
+        Ok(signals.filter_map(async |message| announcement(&message.ok()?)).boxed())
+    }
+
+    /// The host name, the IPv4 address and the port of a service.
+    pub(crate) async fn resolve_service(
+        &self,
+        service: &Announcement,
+    ) -> zbus::Result<(String, String, u16)> {
+        let Announcement { interface, protocol, name, service_type, domain, .. } = service;
+        let query =
+            (*interface, *protocol, name.as_str(), service_type.as_str(), domain.as_str(), IPV4, 0_u32);
+        let reply: ResolvedService = self.call("/", SERVER, "ResolveService", &query).await?;
+        Ok((reply.5, reply.7, reply.8))
+    }
+
     async fn call<R: DeserializeOwned + Type>(
         &self,
         path: &str,
@@ -145,6 +185,12 @@ fn group_change(message: &Message) -> Option<Signal> {
     let path = message.header().path()?.to_string();
     let (state, _error): (i32, String) = message.body().deserialize().ok()?;
     Some(Signal::GroupChanged(path, state.into()))
+}
+
+fn announcement(message: &Message) -> Option<Announcement> {
+    let (interface, protocol, name, service_type, domain, flags): (i32, i32, String, String, String, u32) =
+        message.body().deserialize().ok()?;
+    Some(Announcement { name, is_own: flags & RESULT_LOCAL != 0, interface, protocol, service_type, domain })
 }
 
 /// Whether the error means that Avahi or the bus does not run. Any other one leaves that open.

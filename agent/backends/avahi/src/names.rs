@@ -19,7 +19,7 @@ use tokio::task::JoinSet;
 use crate::avahi::{Client, GroupState, Signal, is_not_running};
 use crate::lan::{self, AddressChanges, LanAddress};
 
-const NOT_RUNNING: &str = "Avahi does not run on this machine; install it with `apt-get install avahi-daemon`, or start it \
+pub(crate) const NOT_RUNNING: &str = "Avahi does not run on this machine; install it with `apt-get install avahi-daemon`, or start it \
                            with `systemctl start avahi-daemon`";
 
 /// Avahi needs about a second to find out whether a name is free.

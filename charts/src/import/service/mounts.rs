@@ -151,7 +151,8 @@ impl ServiceConverter<'_, '_> {
     /// Requests the Folder that replaces a volume on another server. Returns false for other volumes.
     fn request_share(&mut self, Mount { source, target, read_only }: Mount<'_>, inner: &str) -> bool {
         let Some(share) = self.conversion.shares.get(source) else { return false };
-        self.conversion.report.change(format!("volumes.{source}"), share.advice());
+        share.report(source, &mut self.conversion.report);
+        let read_only = read_only || share.is_read_only;
         let folder = share.folder.clone() + path::clean(&format!("/{inner}")).trim_end_matches('/');
         self.conversion.folders.reserve_name(source);
         let request = self.folder_request(&folder, target, read_only);

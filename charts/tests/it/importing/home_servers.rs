@@ -61,8 +61,38 @@ fn share_becomes_required_folder_of_its_own() {
         assert!(!folders.contains(&request.folder), "{options}");
         folders.push(request.folder.clone());
         let notes = imported(&file("a"), &[]).report.notes_text();
-        assert!(notes.contains(&format!("mount {share} on")) && !notes.contains("tulip7"), "{notes}");
-        assert!(imported(&file("redis"), &[]).report.warnings[0].reason.contains("empty folder"));
+        assert!(notes.contains(&format!("add {share} as a disk")) && !notes.contains("tulip7"), "{notes}");
+        assert!(imported(&file("redis"), &[]).report.rejected[0].reason.contains("remove `driver_opts`"));
+    }
+}
+
+#[test]
+fn share_keeps_its_password_out_and_stays_read_only() {
+    use hearth_charts::import::{ShareAccount, ShareSource};
+    let import = |options: &str| {
+        let services = service("image: a, volumes: ['media:/films']");
+        let volume = format!("{{type: cifs, device: //nas/media/Films, o: '{options}'}}");
+        imported(
+            &format!("{services}\nvolumes: {{media: {{driver_opts: {volume}}}}}"),
+            &[(".env", "PW=tulip7")],
+        )
+    };
+    let result = import("addr=192.168.1.9,user=anna,password=${PW},,x,rose8,ro,vers=3.0,uid=1000");
+    let (request, package) = (&result.report.shares[0], result.package.unwrap());
+    let account = Some(ShareAccount { username: "anna".into(), password: "tulip7,x".into() });
+    assert_eq!(
+        request.source,
+        ShareSource::Smb { share: "media".into(), directory: "Films".into(), account }
+    );
+    assert_eq!(request.server, "192.168.1.9");
+    assert_eq!(package.file.spec.permissions.folders[0].access, FolderAccess::Read);
+    let shown = format!("{:?} {package:?} {}", result.report, result.report.notes_text());
+    assert!(shown.contains("without vers, uid, …"), "{shown}");
+    assert!(!shown.contains("tulip7") && !shown.contains("rose8"), "{shown}");
+    for option in ["seal", "sec=krb5p", "port=4450"] {
+        let report = import(option).report;
+        assert!(report.shares.is_empty(), "{option}");
+        assert!(report.warnings.iter().any(|it| it.reason.contains("adds no disk")), "{option}");
     }
 }
 

@@ -18,8 +18,10 @@ mod add;
 mod folders;
 mod follow;
 mod list;
+mod network;
 
 pub(super) use add::erase_for_backups;
+pub(super) use network::approve_new_disks;
 
 const KINDS_PATH: &str = "/apis/hearth.dev/v1";
 
@@ -49,6 +51,8 @@ enum DiskCommand {
     /// List the disks, and the drives with what is on them.
     List(OnMachine),
     Add(add::Add),
+    Find(network::Find),
+    Password(network::Password),
     Erase(add::Erase),
     Combine(add::Combine),
     Replace(add::Replace),
@@ -114,6 +118,8 @@ pub(crate) async fn run(args: Disk, client: &Client, out: &Output) -> Outcome {
         None => show_usage(args.output, &args.machine, client, out).await,
         Some(DiskCommand::List(machine)) => list::run(&machine, client, out).await,
         Some(DiskCommand::Add(args)) => add::add(args, client, out).await,
+        Some(DiskCommand::Find(args)) => network::find(args, client, out).await,
+        Some(DiskCommand::Password(args)) => network::change_password(args, client, out).await,
         Some(DiskCommand::Erase(args)) => add::erase(args, client, out).await,
         Some(DiskCommand::Combine(args)) => add::combine(args, client, out).await,
         Some(DiskCommand::Replace(args)) => add::replace(args, client, out).await,

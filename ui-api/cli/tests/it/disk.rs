@@ -35,3 +35,17 @@ async fn backups_beside_the_data_warn_and_scripts_go_on() {
         assert_eq!(server.run(&["backup", "add", name, "--erase", device]).await.exit, exit, "{device}");
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn export_of_a_nas_becomes_a_disk() {
+    let server = FullServer::start().await;
+    assert!(server.run(&["disk", "find"]).await.stdout.contains("attic.local"));
+    assert!(server.run(&["disk", "find", "attic.local"]).await.stderr.contains("admits no guests"));
+    for _ in 0..2 {
+        let added = server.run(&["disk", "add", "music", "nfs://attic.local/volume1/music"]).await;
+        assert_eq!(added.exit, Exit::Done, "{added:?}");
+    }
+    assert!(server.run(&["disk", "list"]).await.stdout.contains("attic.local:/volume1/music"));
+    let refused = server.run(&["disk", "add", "films", "smb://anna:tulip7@attic.local/Films"]).await;
+    assert!(refused.exit == Exit::Usage && !refused.stderr.contains("tulip7"), "{refused:?}");
+}

@@ -5,6 +5,7 @@
 //! 3. `plan` is pure. It makes the App and its Secret from both, with `values` and `grants`.
 //!
 //! `http/install.rs` checks the plan with a dry run, and writes it. `upgrade` reduces it for an installed app.
+//! `shares` adds the Disks and Folders for volumes on another NAS.
 //!
 //! The server writes the App and its Secret, because only it can give them the UIDs to which kept data belongs. The App
 //! holds the text of its compose file, so it can be edited, exported and rolled back, and no change of a catalogue
@@ -28,6 +29,7 @@ pub(crate) mod upgrade;
 pub(crate) mod origin;
 pub(crate) mod versions;
 pub(crate) mod moving_in;
+pub(crate) mod shares;
 mod values;
 mod grants;
 mod first_visit;

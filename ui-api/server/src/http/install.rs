@@ -19,6 +19,7 @@ use super::{effects, originals, placed};
 use crate::apps::install::machines::Candidates;
 use crate::apps::install::moving_in::{self, Move};
 use crate::apps::install::observe::{Observed, Observer};
+use crate::apps::install::shares::NewShares;
 use crate::apps::install::source::{self, Source, SourceError};
 use crate::apps::install::{plan, save_secret, upgrade};
 use crate::auth::person;
@@ -44,7 +45,7 @@ pub(super) async fn create(
     if request.upgrade {
         return Err(ApiError::bad_request("upgrade: only for a plan; write its Secret and App instead"));
     }
-    let (plan, observed, moving) = prepare(&request, &access).await?;
+    let (plan, observed, moving, shares) = prepare(&request, &access).await?;
     // The same request must not install the app a second time.
     if let Some(taken) = plan.conflicts.iter().find(|conflict| conflict.kind == ConflictKind::Name) {
         let message = format!("{} is already installed; choose another name", taken.holder);
@@ -57,6 +58,10 @@ pub(super) async fn create(
         let saved =
             save_secret(access.store(), secret, observed.has_secret, &access.write_options(false)).await;
         saved.map_err(|error| write_error(error, "Secret", &observed.secret_name, &access))?;
+    }
+    for share in shares.iter() {
+        let saved = share.save(access.store(), &access.write_options(false)).await;
+        saved.map_err(|(key, error)| write_error(error, &key.kind, &key.name, &access))?;
     }
     let failed = |error| write_error(error, "App", &observed.name, &access);
     if let Some(moving) = moving {
@@ -127,6 +132,16 @@ pub(super) fn check_right_to_secrets(caller: &Caller, namespace: &str) -> Result
     Ok(())
 }
 
+/// A token may install apps with their permissions, and still lack these rights.
+fn may_add_disks(caller: &Caller, namespace: &str) -> bool {
+    let may_create = |plural: &str, namespace: &str| {
+        caller.is_allowed(&AccessRequest::resource("create", (labels::GROUP, plural, ""), namespace, ""))
+    };
+    may_create("disks", "")
+        && may_create("folders", namespace)
+        && check_right_to_secrets(caller, labels::SYSTEM).is_ok()
+}
+
 pub(super) fn observer<'a>(access: &'a ServerAccess, namespace: &'a str) -> Observer<'a> {
     Observer {
         store: access.store(),
@@ -166,7 +181,7 @@ async fn load_source(
 async fn prepare(
     request: &PlanRequest,
     access: &ServerAccess,
-) -> Result<(InstallPlan, Observed, Option<Move>), ApiError> {
+) -> Result<(InstallPlan, Observed, Option<Move>, NewShares), ApiError> {
     let (store, (source, moving)) = (access.store(), load_source(request, access).await?);
     let observer = observer(access, request.namespace());
     let candidates = Candidates::read(&observer, &source, request).await;
@@ -176,7 +191,10 @@ async fn prepare(
     let mut observed = observed.map_err(|error| unavailable(&error))?;
     observed.installer = person::uid_of_caller(access.caller()).map(|_| access.caller().name.clone());
     moving.iter().for_each(|moving| moving.adjust(&mut observed));
+    let mut shares = NewShares::find(&source, request, &mut observed, store);
     let mut plan = plan::plan(&source, request, &observed);
+    shares.add_to(&mut plan, may_add_disks(access.caller(), request.namespace()));
+    shares.dry_run(&mut plan, store, &access.write_options(true)).await;
     candidates.add_to(&mut plan, proposal.is_some());
     moving.iter().for_each(|moving| moving.complete(&mut plan, &observed));
     let is_new_file = source.catalog_name.is_none() && moving.is_none() && observed.earlier_spec().is_none();
@@ -202,7 +220,7 @@ async fn prepare(
     } else if plan.problems.is_empty() {
         dry_run(&mut plan, &observed, access).await?;
     }
-    Ok((plan, observed, moving))
+    Ok((plan, observed, moving, shares))
 }
 
 /// Adds what only the store and the controllers know: the app's address and effects, or why it would be rejected.

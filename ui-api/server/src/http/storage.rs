@@ -25,6 +25,7 @@ use crate::auth::sign_in::{invalid, uncached};
 use crate::backups::api_error;
 
 pub(super) mod erase;
+pub(super) mod network;
 
 /// A dying drive must not hide the others.
 const DETAIL_TIMEOUT: Duration = Duration::from_secs(5);

@@ -115,6 +115,20 @@ impl Device {
         let group = (group.as_str(), "EntryGroup");
         let record = (-1, -1, 16_u32, host, self.address);
         self.call::<()>(group, "AddAddress", &record).await.unwrap();
+        self.commit(group).await;
+    }
+
+    /// Announces an SMB server.
+    #[allow(dead_code, reason = "the stories announce none")]
+    pub(crate) async fn announce_smb(&self, name: &str) {
+        let group: OwnedObjectPath = self.call(("/", "Server"), "EntryGroupNew", &()).await.unwrap();
+        let group = (group.as_str(), "EntryGroup");
+        let service = (-1, -1, 0_u32, name, "_smb._tcp", "", "", 445_u16, Vec::<Vec<u8>>::new());
+        self.call::<()>(group, "AddService", &service).await.unwrap();
+        self.commit(group).await;
+    }
+
+    async fn commit(&self, group: (&str, &str)) {
         self.call::<()>(group, "Commit", &()).await.unwrap();
         while self.call::<i32>(group, "GetState", &()).await.unwrap() != ESTABLISHED {
             tokio::time::sleep(Duration::from_millis(20)).await;

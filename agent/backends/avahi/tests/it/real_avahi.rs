@@ -112,3 +112,12 @@ async fn name_gets_an_ipv6_address_when_the_machine_does() {
     assert_eq!(phone.resolve_with(&hosts[0], 1).await.as_deref(), Some("fd78::11"));
     assert_eq!(phone.resolve(&hosts[0]).await.as_deref(), Some(machine.address));
 }
+
+#[tokio::test]
+async fn finds_smb_server_of_another_device_but_not_its_own() {
+    let Some(Fixture { machine, phone, _folder, .. }) = fixture().await else { return };
+    tokio::join!(machine.announce_smb("Hearth"), phone.announce_smb("Attic NAS"));
+    let found = hearth_avahi::find_smb_servers(Some(&machine.bus)).await.unwrap();
+    let found = Vec::from_iter(found.into_iter().map(|server| (server.name, server.address.to_string())));
+    assert_eq!(found, [("Attic NAS".to_owned(), phone.address.to_owned())]);
+}

@@ -8,23 +8,29 @@ use hearth_kinds::{Disk, DiskSpec};
 use http::Method;
 use serde_json::json;
 
-use super::follow::until_mounted;
+use super::follow::{until_mounted, until_mounted_after};
+use super::network::{self, Account};
 use super::{DiskName, KINDS_PATH, OnMachine, list};
 use crate::client::{Client, JSON, parse_object};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, prompt};
 
-/// Use a drive with the files that are on it. Nothing on it is changed.
+/// Use a drive, or a share of another NAS, with the files that are on it.
+///
+/// Nothing on it is changed.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Examples:\n  hearth disk add tank /dev/sdb1\n  hearth disk add tank 9b2e61d4-30c7-4f58-a1e9-6d04c8b7f253"
+    after_help = "Examples:\n  hearth disk add tank /dev/sdb1\n  hearth disk add tank 9b2e61d4-30c7-4f58-a1e9-6d04c8b7f253\n  hearth disk add films smb://nas.local/Films --user anna\n  hearth disk add music nfs://nas.local/volume1/music"
 )]
 pub(super) struct Add {
     #[command(flatten)]
     disk: DiskName,
-    /// A device or a UUID that `hearth disk list` shows. For a mirror, name either drive.
+    /// A device or a UUID that `hearth disk list` shows. For a mirror, name either drive. For another NAS,
+    /// smb://SERVER/SHARE or nfs://SERVER/PATH.
     #[arg(value_name = "DEVICE")]
     device: String,
+    #[command(flatten)]
+    account: Account,
     #[command(flatten)]
     machine: OnMachine,
 }
@@ -88,8 +94,39 @@ fn not_listed(what: &str, machine: &OnMachine) -> Failure {
         .hint(format!("see `hearth disk list{}`", machine.flag()))
 }
 
-pub(super) async fn add(Add { disk, device, machine }: Add, client: &Client, out: &Output) -> Outcome {
-    let (name, drives) = (disk.name()?, list::load(&machine, client).await?.drives);
+pub(super) async fn add(
+    Add { disk, device, account, machine }: Add,
+    client: &Client,
+    out: &Output,
+) -> Outcome {
+    let name = disk.name()?;
+    let repaired = if network::is_address(&device) || account.is_given() {
+        network::create(&disk, &device, &account, &machine, client, out).await?
+    } else {
+        create_for_drive(name, device, &machine, client).await?;
+        None
+    };
+    until_mounted_after(repaired, &disk, client, out).await?;
+    let mounted = list::load(&machine, client).await?.disks.into_iter().find(|it| it.name == name);
+    // A quote in a name would end that of the command below.
+    let first = mounted
+        .and_then(|it| it.directories.into_iter().find(|name| !name.contains('\'')))
+        .map(|it| format!("/{it}"))
+        .unwrap_or_default();
+    out.note(&format!(
+        "make a Folder of what is on it with `hearth disk folder NAME '{}{first}'`",
+        mount_point(name)
+    ));
+    Ok(Exit::Done)
+}
+
+async fn create_for_drive(
+    name: &str,
+    device: String,
+    machine: &OnMachine,
+    client: &Client,
+) -> Result<(), Failure> {
+    let drives = list::load(machine, client).await?.drives;
     let named = drives.iter().flat_map(|drive| {
         let is_named = |it: &&storage::Partition| {
             drive.device == device || it.device == device || it.uuid.as_ref() == Some(&device)
@@ -114,7 +151,7 @@ pub(super) async fn add(Add { disk, device, machine }: Add, client: &Client, out
             return Err(Failure::new(Exit::Conflict, format!("{device} is the disk {other} already")));
         }
         ([], None) if named.is_empty() && drives.iter().all(|it| it.device != device) => {
-            return Err(not_listed(&device, &machine));
+            return Err(not_listed(&device, machine));
         }
         ([], None) => {
             let failure =
@@ -128,17 +165,7 @@ pub(super) async fn add(Add { disk, device, machine }: Add, client: &Client, out
                 .hint("name one that `hearth disk list` shows"));
         }
     }
-    until_mounted(&disk, client, out).await?;
-    let mounted = list::load(&machine, client).await?.disks.into_iter().find(|it| it.name == name);
-    let first = mounted
-        .and_then(|it| it.directories.into_iter().next())
-        .map(|it| format!("/{it}"))
-        .unwrap_or_default();
-    out.note(&format!(
-        "make a Folder of what is on it with `hearth disk folder NAME '{}{first}'`",
-        mount_point(name)
-    ));
-    Ok(Exit::Done)
+    Ok(())
 }
 
 pub(super) async fn combine(Combine { disk, parts }: Combine, client: &Client, out: &Output) -> Outcome {

@@ -26,8 +26,18 @@ fn current(object: &Value) -> Option<CommonStatus> {
 }
 
 pub(super) async fn until_mounted(disk: &DiskName, client: &Client, out: &Output) -> Result<(), Failure> {
+    until_mounted_after(None, disk, client, out).await
+}
+
+/// `repaired` is the reason that the status had before something outside of the Disk's spec was changed.
+pub(super) async fn until_mounted_after(
+    repaired: Option<Reason>,
+    disk: &DiskName,
+    client: &Client,
+    out: &Output,
+) -> Result<(), Failure> {
     let (name, mut stopwatch) = (disk.name()?, crate::wait::start_stopwatch(client));
-    let mut answered: Option<(Option<Reason>, Duration)> = None;
+    let mut answered = repaired.map(|reason| (Some(reason), Duration::ZERO));
     while stopwatch.elapsed() < client.wait_timeout(TIMEOUT) {
         tokio::time::sleep(POLL_INTERVAL).await;
         let object = client.get_existing(&disk.target(client)?).await?;

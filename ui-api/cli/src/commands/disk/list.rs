@@ -28,7 +28,9 @@ pub(super) async fn run(machine: &OnMachine, client: &Client, out: &Output) -> O
         let space = storage.disks.iter().find(|it| it.name == name);
         let state =
             status.common.summary.map_or("-", |it| if spec.ejected { "Ejected" } else { it.as_str() });
-        let layout = status.layout.map_or("-".into(), |it| format!("{it:?}"));
+        let protocol = spec.smb.as_ref().map(|_| "SMB").or(spec.nfs.as_ref().map(|_| "NFS"));
+        let layout = protocol.map(str::to_owned).or(status.layout.map(|it| format!("{it:?}")));
+        let layout = layout.unwrap_or_else(|| "-".into());
         let upkeep = status.upkeep.map(|it| {
             format!("{:?}{}", it.task, it.percent.map(|it| format!(": {it} %")).unwrap_or_default())
         });
@@ -39,7 +41,7 @@ pub(super) async fn run(machine: &OnMachine, client: &Client, out: &Output) -> O
             state.to_owned(),
             if status.encrypted { format!("{layout}, encrypted") } else { layout },
             space.map_or("-".into(), |it| format!("{} of {}", size(it.free_bytes), size(it.total_bytes))),
-            [status.devices, spec.combine].concat().join(", "),
+            spec.network_source().unwrap_or_else(|| [status.devices, spec.combine].concat().join(", ")),
             shared.filter(|it| !it.targets.is_empty()).map_or("-".into(), |it| it.targets.join(", ")),
             upkeep.or(status.common.message.map(String::from)).unwrap_or_default(),
         ]);

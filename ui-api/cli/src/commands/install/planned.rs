@@ -72,6 +72,9 @@ pub(super) async fn install(args: &Install, client: &Client, data: &Output) -> O
     out.line(&format!("{target} created"));
     let mut outcome = Ok(Exit::Done);
     if !args.no_wait {
+        if is_interactive {
+            crate::commands::disk::approve_new_disks(&plan.shares, client, out).await;
+        }
         let first_start = Duration::from_secs(plan.app.spec.health_deadline_seconds.unsigned_abs());
         let (ready, timeout) =
             (Goal::Summary(Summary::Ready), client.wait_timeout(PULL_TIMEOUT + first_start));

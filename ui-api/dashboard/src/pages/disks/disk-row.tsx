@@ -1,7 +1,8 @@
 /** One Disk: its state, its space, and what can be done with it. */
 import { useTargets } from '../../api/backup-targets';
+import { addressOf, removeWithAccount } from '../../api/nas';
 import type { Disk, Erasure } from '../../api/resources';
-import { changeDisk, type Drive, type MountedDisk, removeDisk, unlockDisk, usePendingErasure } from '../../api/storage';
+import { changeDisk, type Drive, type MountedDisk, unlockDisk, usePendingErasure } from '../../api/storage';
 import { list } from '../../components/issue-words';
 import { SheetButton } from '../../components/sheet-button';
 import { useAction } from '../../components/use-action';
@@ -23,6 +24,7 @@ import { CredentialForm } from '../sign-in/credential-form';
 import { CombineSheet, freeParts } from './combine-sheet';
 import { EraseSheet } from './erase-sheet';
 import { FolderSheet } from './folder-sheet';
+import { AccountButton } from './nas-account';
 
 const texts = t.storage.disk;
 const MARKS: Record<string, MarkName> = {
@@ -49,7 +51,7 @@ export function DiskRow({ targets, ...props }: DiskRowProps & { targets: string[
   const { summary, reason, message } = (erasure ?? disk).status ?? {};
   const { upkeep, scrubbedAt } = disk.status ?? {};
   const mark = reason === 'Ejected' ? 'stopped' : (MARKS[summary ?? ''] ?? 'busy');
-  const ejected = disk.spec.combine ? texts.ejectedCombined : texts.ejected;
+  const ejected = addressOf(disk) ? t.nas.ejected : disk.spec.combine ? texts.ejectedCombined : texts.ejected;
   const state = reason === 'Ejected' ? ejected : reason === 'ApprovalRequired' ? t.drives.awaitsApproval : message;
   return (
     <li>
@@ -79,9 +81,12 @@ export function DiskRow({ targets, ...props }: DiskRowProps & { targets: string[
   );
 }
 
-function summarize({ spec, status }: Disk, mounted?: MountedDisk): string {
+function summarize(disk: Disk, mounted?: MountedDisk): string {
+  const { spec, status } = disk;
+  const address = addressOf(disk);
+  const layout = spec.combine ? texts.parts(spec.combine.join(', ')) : status?.layout && texts.layouts[status.layout];
   return [
-    spec.combine ? texts.parts(spec.combine.join(', ')) : status?.layout && texts.layouts[status.layout],
+    address ? t.nas.on(address) : layout,
     status?.devices?.join(', '),
     status?.encrypted && (status.unlocksItself ? texts.unlocksItself : texts.encrypted),
     mounted && texts.free(bytes(mounted.freeBytes), bytes(mounted.totalBytes)),
@@ -120,6 +125,7 @@ function Actions({ disk, disks, drives, mounted, erasure }: DiskRowProps & { era
             {t.storage.folder.button}
           </SheetButton>
         )}
+        <AccountButton disk={disk} />
         {disk.spec.combine && freeParts(disks).length > 0 && (
           <SheetButton look="plain" sheet={(onClose) => <CombineSheet {...{ disks, onClose }} whole={disk} />}>
             {t.storage.combine.add}
@@ -135,7 +141,7 @@ function Actions({ disk, disks, drives, mounted, erasure }: DiskRowProps & { era
             {texts.eject}
           </Button>
         )}
-        <SheetButton look="plain" sheet={(onClose) => <RemoveSheet {...{ disk, onClose }} />}>
+        <SheetButton look="plain" sheet={(onClose) => <RemoveSheet {...{ disk, disks, onClose }} />}>
           {texts.remove}
         </SheetButton>
       </div>
@@ -156,11 +162,11 @@ function UnlockSheet({ name, onClose }: { name: string; onClose: () => void }) {
   );
 }
 
-function RemoveSheet({ disk, onClose }: { disk: Disk; onClose: () => void }) {
+function RemoveSheet({ disk, disks, onClose }: { disk: Disk; disks: Disk[]; onClose: () => void }) {
   return (
     <Sheet isOpen onClose={onClose} title={texts.removeTitle(disk.metadata.name)}>
-      <CredentialForm button={texts.remove} send={() => removeDisk(disk).then(onClose)}>
-        {() => <p>{texts.removeLead}</p>}
+      <CredentialForm button={texts.remove} send={() => removeWithAccount(disk, disks).then(onClose)}>
+        {() => <p>{addressOf(disk) ? t.nas.removeLead : texts.removeLead}</p>}
       </CredentialForm>
     </Sheet>
   );

@@ -12,6 +12,7 @@ import { CombineSheet, freeParts } from './combine-sheet';
 import { DiskRow } from './disk-row';
 import { DriveRow } from './drive-row';
 import { FolderSheet } from './folder-sheet';
+import { NasSheet } from './nas-sheet';
 import { Places } from './places';
 import './disks.css';
 
@@ -36,7 +37,9 @@ function Disks() {
   if (denial) return <Forbidden denial={denial} />;
   if (!isComplete) return <Loading lines={4} />;
   // A disk counts only once Hearth may use it and has found its file system.
-  const count = disks.filter(({ status }) => status?.layout && status.reason !== 'ApprovalRequired').length;
+  const count = disks.filter(
+    ({ status }) => (status?.layout || status?.mountPoint) && status.reason !== 'ApprovalRequired',
+  ).length;
   const sentence = count > 0 ? texts.some(count) : disks.length > 0 ? t.drives.notReady : texts.none;
   const drives = data?.drives ?? [];
   return (
@@ -54,6 +57,9 @@ function Disks() {
         ))}
       </ul>
       <div className="acts">
+        <SheetButton sheet={(onClose) => <NasSheet {...{ disks, onClose }} mountedDisks={data?.disks ?? []} />}>
+          {t.nas.title}
+        </SheetButton>
         {!isMain && (
           <SheetButton sheet={(onClose) => <FolderSheet onClose={onClose} />}>{t.machines.newFolder}</SheetButton>
         )}

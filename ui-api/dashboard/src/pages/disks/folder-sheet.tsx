@@ -16,7 +16,26 @@ import { CredentialForm } from '../sign-in/credential-form';
 
 const texts = t.storage.folder;
 
-export function FolderSheet({ disk, mounted, onClose }: { disk?: Disk; mounted?: MountedDisk; onClose: () => void }) {
+interface FolderPlace {
+  disk?: Disk;
+  mounted?: MountedDisk;
+}
+
+export function FolderSheet({ disk, mounted, onClose }: FolderPlace & { onClose: () => void }) {
+  const machine = use(ShownMachine);
+  return (
+    <Sheet
+      isOpen
+      onClose={onClose}
+      title={texts.title(mounted?.name ?? machine)}
+      subtitle={machine !== MAIN && t.machines.folderOn(machine)}
+    >
+      <FolderForm {...{ disk, mounted }} onCreated={onClose} />
+    </Sheet>
+  );
+}
+
+export function FolderForm({ disk, mounted, onCreated }: FolderPlace & { onCreated: (title: string) => void }) {
   const machine = use(ShownMachine);
   const top = disk?.status?.mountPoint ?? '';
   const { entries } = useEntries();
@@ -26,40 +45,27 @@ export function FolderSheet({ disk, mounted, onClose }: { disk?: Disk; mounted?:
     if (!title) throw new Error(t.shares.create.nameEmpty);
     const metadata = { name: networkName(title) || unusedName(entries), annotations: { [DISPLAY_NAME]: title } };
     await createFolder(metadata, { ...(path ? { path } : { storage: mounted?.name }), node: nodeField(machine) });
-    onClose();
+    onCreated(title);
   };
   return (
-    <Sheet
-      isOpen
-      onClose={onClose}
-      title={texts.title(mounted?.name ?? machine)}
-      subtitle={machine !== MAIN && t.machines.folderOn(machine)}
-    >
-      <CredentialForm button={t.shares.create.action} send={send}>
-        {(problem) => (
-          <>
-            <Field
-              name="title"
-              required
-              maxLength={50}
-              label={t.shares.create.name}
-              problem={problem('metadata.name')}
-            />
-            {mounted && (
-              <Select name="path" label={texts.contents} problem={problem('spec.path')}>
-                <option value="">{texts.empty}</option>
-                {mounted.directories.map((directory) => (
-                  <option key={directory} value={`${top}/${directory}`}>
-                    {texts.existing(directory)}
-                  </option>
-                ))}
-                <option value={top}>{texts.whole}</option>
-              </Select>
-            )}
-            {isRisky && <SameDriveWarning />}
-          </>
-        )}
-      </CredentialForm>
-    </Sheet>
+    <CredentialForm button={t.shares.create.action} send={send}>
+      {(problem) => (
+        <>
+          <Field name="title" required maxLength={50} label={t.shares.create.name} problem={problem('metadata.name')} />
+          {mounted && (
+            <Select name="path" label={texts.contents} problem={problem('spec.path')}>
+              <option value="">{texts.empty}</option>
+              {mounted.directories.map((directory) => (
+                <option key={directory} value={`${top}/${directory}`}>
+                  {texts.existing(directory)}
+                </option>
+              ))}
+              <option value={top}>{texts.whole}</option>
+            </Select>
+          )}
+          {isRisky && <SameDriveWarning />}
+        </>
+      )}
+    </CredentialForm>
   );
 }

@@ -23,6 +23,7 @@ import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Sheet } from '../../ui/sheet';
 import { Failure, Loading } from '../../ui/states';
+import { ApprovalWait } from '../disks/approval-wait';
 import { FirstSignIn } from './first-sign-in';
 import { PlanAddresses } from './plan-addresses';
 import { shortageOf } from './plan-capacity';
@@ -68,19 +69,37 @@ export function PlanSheet({ wanted, onTogether, onClose }: PlanSheetProps) {
   const [isApproving, setApproving] = useState(false);
   const approval = useApprovalStep(() => (installed?.firstSignIn ? setApproving(false) : goHome()));
   const takesApprovals = useTakesApprovals();
-  const action = useAction(async (shown: InstallPlan) => {
-    // Free memory changes, and with it the proposal.
-    const node = shown.machines?.length ? plannedMachine(shown) : changes.node;
-    const result = await install({ ...wanted, ...changes, node }, shown);
-    if (wanted.import) onClose();
+  // The disks that it has added for volumes on another NAS are approved first, one after the other.
+  const [newDisks, setNewDisks] = useState<string[]>([]);
+  const proceed = (result: InstallPlan, disks: string[]) => {
+    setNewDisks(disks);
+    if (disks.length > 0) setInstalled(result);
     else if (takesApprovals && mayNeedApproval(result.app.spec.permissions)) {
       const { namespace, name } = result.app.metadata;
       setInstalled(result);
       setApproving(true);
       approval.begin({ kind: 'App', plural: 'apps', namespace, name });
     } else if (result.firstSignIn) setInstalled(result);
-    else goHome();
+    else {
+      setInstalled(undefined);
+      goHome();
+    }
+  };
+  const action = useAction(async (shown: InstallPlan) => {
+    // Free memory changes, and with it the proposal.
+    const node = shown.machines?.length ? plannedMachine(shown) : changes.node;
+    const result = await install({ ...wanted, ...changes, node }, shown);
+    const disks = (result.shares ?? []).filter(({ isNewDisk }) => isNewDisk && takesApprovals).map(({ disk }) => disk);
+    if (wanted.import) onClose();
+    else proceed(result, disks);
   });
+  const [newDisk, ...laterDisks] = newDisks;
+  if (installed && newDisk)
+    return (
+      <Sheet isOpen onClose={() => proceed(installed, [])} title={t.add.installNamed(appName(installed.app))}>
+        <ApprovalWait key={newDisk} plural="disks" name={newDisk} onEnd={() => proceed(installed, laterDisks)} />
+      </Sheet>
+    );
   if (installed && isApproving)
     return (
       <Sheet isOpen onClose={approval.end} title={t.add.installNamed(appName(installed.app))}>

@@ -88,6 +88,7 @@ pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) 
         directories: Vec::new(),
         losses: Vec::new(),
         machines: Vec::new(),
+        shares: Vec::new(),
         problems: [values.problems, grants.problems, kept_data].concat(),
     }
 }

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use futures::future::try_join_all;
 use hearth_api::install::PlanRequest;
 use hearth_charts::import::{
-    ImportRequest, ImportResult, ReportEntry, import, import_keeping_literals, sibling_files,
+    ImportRequest, ImportResult, ReportEntry, ShareRequest, import, import_keeping_literals, sibling_files,
 };
 use hearth_charts::package::{COMPOSE_FILE, PACKAGE_FILE};
 use hearth_charts::yaml;
@@ -37,6 +37,8 @@ pub(crate) struct Source {
     pub(crate) warnings: Vec<Text>,
     /// The capabilities that the import requests although the files do not name them.
     pub(crate) guessed_capabilities: BTreeSet<String>,
+    /// The volumes on another NAS. A catalogue's app has none, since it cannot know the NAS of a home.
+    pub(crate) shares: Vec<ShareRequest>,
     /// The same files with the passwords that they spell out, if the import has replaced any.
     pub(crate) with_literals: Option<Box<Source>>,
     /// The same files without an example env file such as `sample.env`, if the import has used one.
@@ -127,6 +129,7 @@ impl From<Package> for Source {
             notes: Vec::new(),
             warnings: Vec::new(),
             guessed_capabilities: BTreeSet::new(),
+            shares: Vec::new(),
             with_literals: None,
             without_example: None,
         }
@@ -214,6 +217,7 @@ fn source_of(ImportResult { package, report, .. }: ImportResult) -> Result<Sourc
         notes: report.notes(),
         warnings,
         guessed_capabilities: report.guessed_capabilities,
+        shares: report.shares,
         ..package.into()
     })
 }

@@ -1,0 +1,48 @@
+/** Another NAS: finding it and its shares, adding one as a Disk, and its account. */
+
+import { useQuery } from '@tanstack/react-query';
+import type { Requests, Responses } from './bodies';
+import { request } from './client';
+import { nodeField, onMachine } from './machines';
+import type { Disk } from './resources';
+import { removeSecret } from './secrets';
+import { removeDisk } from './storage';
+
+export type ServerAccount = Requests['ServerAccount'];
+
+const PATH = '/hearth/v1/storage';
+
+/** Such as `smb://nas.local/Films`; `undefined` for a disk of this machine. */
+export function addressOf({ spec: { smb, nfs } }: Disk): string | undefined {
+  if (smb) return `smb://${smb.server}/${smb.share}`;
+  return nfs ? `nfs://${nfs.server}${nfs.path}` : undefined;
+}
+
+/** Searches the network once, when a person asks for it. */
+export function useFoundServers(machine: string) {
+  return useQuery({
+    queryKey: ['file-servers', machine],
+    queryFn: () => request<Responses['FoundServers']>(onMachine(`${PATH}/servers`, machine)),
+    retry: false,
+    refetchOnWindowFocus: false,
+  });
+}
+
+export async function listShares(machine: string, body: Requests['ServerSharesRequest']): Promise<string[]> {
+  const path = onMachine(`${PATH}/shares`, machine);
+  return (await request<Responses['ServerShares']>(path, { method: 'POST', body })).shares;
+}
+
+export const createNetworkDisk = (machine: string, body: Requests['NetworkDiskRequest']) =>
+  request(`${PATH}/disks`, { method: 'POST', body: { ...body, node: nodeField(machine) } });
+
+export const changeAccount = (name: string, body: ServerAccount) =>
+  request(`${PATH}/disks/${encodeURIComponent(name)}/account`, { method: 'POST', body });
+
+/** Removes any Disk. The password that Hearth has saved for it goes too, unless another of `disks` uses that. */
+export async function removeWithAccount(disk: Disk, disks: Disk[]): Promise<void> {
+  await removeDisk(disk);
+  const name = `disk-${disk.metadata.name}`;
+  const users = disks.filter(({ spec }) => spec.smb?.credentials === name);
+  if (disk.spec.smb?.credentials === name && users.length <= 1) await removeSecret({ name, namespace: 'system' });
+}

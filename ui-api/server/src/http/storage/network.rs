@@ -1,0 +1,178 @@
+//! Finds another NAS and its shares, adds one as a Disk, and changes its account. Only admins have the right to these paths.
+
+use axum::Json;
+use axum::body::Bytes;
+use axum::extract::Path;
+use axum::http::{StatusCode, Uri};
+use hearth_api::storage::{
+    FoundServer, FoundServers, NetworkDiskRequest, ServerAccount, ServerShares, ServerSharesRequest,
+};
+use hearth_backends::BackendError;
+use hearth_backends::disks::{Account, MAX_PASSWORD_BYTES};
+use hearth_backends::file_servers::{FileServer, ShareListing, ShareQuery};
+use hearth_engine::{Key, Object};
+use hearth_kinds::{Disk, DiskSpec};
+use hearth_meta::node::MAIN;
+use hearth_meta::text;
+use hearth_wire::ApiError;
+use serde::de::DeserializeOwned;
+
+use super::mount_now;
+use crate::auth::sign_in::invalid;
+use crate::backups::api_error;
+use crate::http::install::write_error;
+use crate::http::placed;
+use crate::http::state::Authorized;
+use crate::network_disks::{save_account, secret_key, secret_name};
+
+/// `GET /hearth/v1/storage/servers?node=NAME`
+pub(in crate::http) async fn find_servers(
+    Authorized(access): Authorized,
+    uri: Uri,
+) -> Result<Json<FoundServers>, ApiError> {
+    let backends = placed::backends(&access, &placed::requested_node(&access, &uri)?)?;
+    let found = backends.file_servers.find().await.map_err(api_error)?;
+    let describe =
+        |FileServer { name, host, address }| FoundServer { name, host, address: address.to_string() };
+    Ok(Json(FoundServers { items: found.into_iter().map(describe).collect() }))
+}
+
+/// `POST /hearth/v1/storage/shares?node=NAME`
+pub(in crate::http) async fn list_shares(
+    Authorized(access): Authorized,
+    uri: Uri,
+    body: Bytes,
+) -> Result<Json<ServerShares>, ApiError> {
+    let ServerSharesRequest { server, account } = read_body(&body, "server and account")?;
+    let ServerAccount { username, password } = account.unwrap_or_default();
+    let query = ShareQuery { server, username: username.unwrap_or_default(), password };
+    query.check().map_err(|(field, problem)| invalid(field, &problem))?;
+    let backends = placed::backends(&access, &placed::requested_node(&access, &uri)?)?;
+    let (field, problem) = match backends.file_servers.list_shares(&query).await.map_err(api_error)? {
+        ShareListing::Shares(shares) => return Ok(Json(ServerShares { shares })),
+        ShareListing::UnknownName => (
+            "server",
+            text!(NasListNameUnknown, "no device has this name; check it, or enter the address of the NAS"),
+        ),
+        ShareListing::NotANeighbour => (
+            "server",
+            text!(
+                NasNotNeighbour,
+                "Hearth lists only the shares of another device in a private network; name the share yourself"
+            ),
+        ),
+        ShareListing::Unreachable => (
+            "server",
+            text!(
+                NasListUnanswered,
+                "the NAS does not answer; check that it is on, and that SMB is switched on there"
+            ),
+        ),
+        ShareListing::OldProtocol => (
+            "server",
+            text!(
+                NasListOldProtocol,
+                "the NAS does not speak SMB 2 or 3; switch one of them on there, or use NFS"
+            ),
+        ),
+        ShareListing::NotListed => {
+            ("server", text!(NasListWithheld, "the NAS does not list its shares; name the share yourself"))
+        }
+        ShareListing::Refused if query.username.is_empty() => {
+            ("username", text!(NasListNeedsAccount, "the NAS admits no guests; enter an account that it has"))
+        }
+        ShareListing::Refused => {
+            ("password", text!(NasListRefusesAccount, "the NAS refuses this user name and password"))
+        }
+    };
+    Err(invalid(field, problem))
+}
+
+/// `POST /hearth/v1/storage/disks`. The Disk is written last, so an interrupted request can be repeated.
+pub(in crate::http) async fn create(
+    Authorized(access): Authorized,
+    body: Bytes,
+) -> Result<StatusCode, ApiError> {
+    let NetworkDiskRequest { name, mut smb, nfs, account, node } =
+        read_body(&body, "name, smb or nfs, account and node")?;
+    let (store, mut secret) = (access.store(), None);
+    match (&mut smb, &account) {
+        (Some(smb), Some(account)) => {
+            check_account(account, true)?;
+            secret = Some(secret_name(store, &name));
+            smb.credentials.clone_from(&secret);
+        }
+        (None, Some(_)) => return Err(invalid("account", "is only for SMB; an NFS server admits machines")),
+        (_, None) => {}
+    }
+    let node = node.filter(|node| node != MAIN);
+    let disk = Disk::new(&name, DiskSpec { smb, nfs, node, ..DiskSpec::default() });
+    let failed = |error| write_error(error, "Disk", &name, &access);
+    // The password of a Disk that exists must not change.
+    store.create(Object::from_typed(&disk), &access.write_options(true)).await.map_err(failed)?;
+    if let Some((secret, ServerAccount { username, password })) = secret.zip(account) {
+        let saved =
+            save_account(store, &secret, (username.as_deref(), &password), &access.write_options(false))
+                .await;
+        saved.map_err(|error| write_error(error, "Secret", &secret, &access))?;
+    }
+    store.create(Object::from_typed(&disk), &access.write_options(false)).await.map_err(failed)?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// `POST /hearth/v1/storage/disks/{name}/account`
+pub(in crate::http) async fn change_account(
+    Authorized(access): Authorized,
+    Path(name): Path<String>,
+    body: Bytes,
+) -> Result<StatusCode, ApiError> {
+    let account: ServerAccount = read_body(&body, "username and password")?;
+    let (store, key) = (access.store(), Key::of::<Disk>("", &name));
+    let smb = store.get(&key).and_then(|disk| disk.spec_of::<Disk>()?.smb.clone());
+    let missing = || api_error(BackendError::NotFound(format!("there is no disk {name} on an SMB server")));
+    let known = smb.ok_or_else(missing)?.credentials;
+    let secret = known.clone().unwrap_or_else(|| secret_name(store, &name));
+    check_account(&account, known.is_none() || store.get(&secret_key(&secret)).is_none())?;
+    let options = access.write_options(false);
+    let saved =
+        save_account(store, &secret, (account.username.as_deref(), &account.password), &options).await;
+    saved.map_err(|error| write_error(error, "Secret", &secret, &access))?;
+    if known.is_none() {
+        let name_secret = move |spec: &mut DiskSpec| {
+            if let Some(smb) = &mut spec.smb {
+                smb.credentials = Some(secret.clone());
+            }
+        };
+        let changed = store.update_spec::<Disk>(&key, &options, name_secret).await;
+        changed.map_err(|error| write_error(error, "Disk", &name, &access))?;
+    }
+    Ok(mount_now(&access, &name).await)
+}
+
+fn check_account(account: &ServerAccount, needs_username: bool) -> Result<(), ApiError> {
+    if account.username.as_deref().map_or(needs_username, str::is_empty) {
+        return Err(invalid("username", text!(NasNeedsUsername, "enter the name of the account on the NAS")));
+    }
+    let is_usable = |username: &str, password: &str| {
+        Account { username: username.to_owned(), password: password.to_owned() }.is_usable()
+    };
+    if account.username.as_deref().is_some_and(|username| !is_usable(username, "")) {
+        let problem = text!(NasUsernameUnusable, "must be the name of an account, without commas or quotes");
+        return Err(invalid("username", problem));
+    }
+    if !is_usable("any", &account.password) {
+        let problem = text!(
+            NasPasswordUnusable,
+            "must have at most {limit} bytes, and no NUL character",
+            limit = MAX_PASSWORD_BYTES
+        );
+        return Err(invalid("password", problem));
+    }
+    Ok(())
+}
+
+/// The parser's message may quote the password.
+fn read_body<T: DeserializeOwned>(body: &[u8], fields: &str) -> Result<T, ApiError> {
+    serde_json::from_slice(body)
+        .map_err(|_| ApiError::bad_request(format!("expected JSON with the fields {fields}")))
+}
