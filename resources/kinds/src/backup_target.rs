@@ -75,6 +75,10 @@ pub struct BackupTargetSpec {
     /// How Hearth proves that the backups can be restored.
     #[serde(default)]
     pub restore_test: RestoreTest,
+    /// Minutes without use after which the hard disk of `disk` spins down: 5 to 1440, or 0 for never. By default it is
+    /// the time of a Disk on the same drive, or else 30.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub sleep_after_minutes: Option<u32>,
 }
 
 /// When backups are made. At most one field may be set.
@@ -303,6 +307,11 @@ impl Kind for BackupTarget {
         problems.extend(spec.location.place().err());
         problems.extend(check_items("spec.exclude", &spec.exclude));
         problems.extend(check_items("spec.expectChanges", &spec.expect_changes));
+        let sleep = spec.sleep_after_minutes.and_then(|minutes| match spec.location.disk {
+            Some(_) => crate::disk::check_sleep_minutes(minutes).err(),
+            None => Some("can only be set together with spec.disk".into()),
+        });
+        problems.extend(sleep.map(|message| Problem::new("spec.sleepAfterMinutes", message)));
         match (&spec.schedule.at, spec.schedule.every_hours) {
             (Some(_), Some(_)) => {
                 problems.push(Problem::new("spec.schedule", "has both at and everyHours; remove one of them"))

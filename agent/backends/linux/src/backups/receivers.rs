@@ -18,11 +18,13 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use async_trait::async_trait;
 use hearth_backends::receivers::{ObservedReceiver, ReceiverReport, ReceiverSettings};
 use hearth_backends::{BackendError, Receivers};
+use hearth_kinds::paths::mount_point;
 use hearth_meta::name::check_dns_label;
 use hearth_trees::directory::Directory;
 use hearth_trees::error::ReadResultExt as _;
 
 use crate::base::blocking::run_blocking;
+use crate::base::hardware::idle::remember;
 use crate::base::program::new_command;
 use crate::storage::disks;
 use crate::storage::disks::layout::{DATA, FORMER_DATA, SPACES};
@@ -158,9 +160,13 @@ impl LinuxReceivers {
                 .then(|| (receiver.settings.clone(), receiver.directory, lock(&receiver.report).clone()))
         });
         let Some((settings, directory, report)) = running else { return Ok(None) };
-        let found = match self.find(settings.disk.as_deref(), name) {
-            Err(BackendError::NotFound(_)) => None,
-            found => found?.as_ref().map(identify).transpose()?,
+        let read = || match self.find(settings.disk.as_deref(), name) {
+            Err(BackendError::NotFound(_)) => Ok(None),
+            found => found?.as_ref().map(identify).transpose(),
+        };
+        let found = match settings.disk.as_deref().map(mount_point) {
+            Some(top) => remember(top.as_ref(), &format!("space {name}"), read, Option::is_some)?,
+            None => read()?,
         };
         Ok(Some(ObservedReceiver { settings: (found == Some(directory)).then_some(settings), report }))
     }

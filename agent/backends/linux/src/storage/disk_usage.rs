@@ -2,20 +2,25 @@
 //!
 //! Apps and people own these trees, so no link is followed and no other disk is entered. The trees take turns within one
 //! time limit, so that a huge one does not hide the others.
+//!
+//! A Disk is measured only while it is in use, and an idle one has its last figures. Another NAS is not measured.
 
 use std::collections::{HashSet, VecDeque};
 use std::os::fd::{AsFd, OwnedFd};
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 use std::time::{Duration, Instant};
 
 use hearth_backends::BackendError;
 use hearth_backends::file_systems::{SpaceUse, SpaceUser};
 use hearth_backends::folders::FolderRef;
+use hearth_kinds::paths::mount_point;
 use hearth_trees::directory::Directory;
 use rustix::fs::{AtFlags, Dir, FileType, Mode, OFlags};
 
 use crate::base::blocking::run_blocking;
+use crate::base::hardware::Topology;
+use crate::base::remote;
 use crate::base::transient::host_path;
 use crate::storage::place::{self, Closed, Movable};
 use crate::storage::volumes::snapshots::COPY_DIR;
@@ -29,6 +34,24 @@ const MAX_OPEN_TREES: usize = 8;
 const MAX_DEPTH: usize = 32;
 /// Limits memory. Further files with several names count once for each.
 const MAX_LINKED_FILES: usize = 200_000;
+/// Short enough that the nightly backup finds a measurement due.
+const DISK_INTERVAL: Duration = Duration::from_hours(6);
+
+/// A tree on a Disk.
+struct Moved {
+    user: SpaceUser,
+    disk: String,
+    movable: Movable,
+    /// Its name beside the directory of `movable`.
+    name: String,
+}
+
+/// The last figures of a tree on a Disk.
+struct Figures {
+    disk: String,
+    size: SpaceUse,
+    measured_at: Instant,
+}
 
 struct Measurement {
     data_dir: PathBuf,
@@ -54,7 +77,12 @@ pub async fn measure(data_dir: &Path) -> Result<Vec<SpaceUse>, BackendError> {
         {
             return Ok(last.uses.clone());
         }
-        let uses = measure_until(&data_dir, start + TIME_LIMIT);
+        let (topology, (trees, mut moved)) = (Topology::load()?, list_trees(&data_dir));
+        moved.retain(|it| !topology.table.find(&it.top()).is_some_and(remote::is_network));
+        let (idle, in_use): (Vec<_>, Vec<_>) =
+            moved.into_iter().partition(|it| topology.is_idle(&it.top()) == Some(true));
+        let mut uses = measure_trees(trees, &in_use);
+        uses.extend(idle.iter().map(Moved::last_size).filter(|it| it.files > 0 || it.is_partial));
         let valid_until = Instant::now() + start.elapsed() * REST_FACTOR;
         *last = Some(Measurement { data_dir, valid_until, uses: uses.clone() });
         Ok(uses)
@@ -62,8 +90,64 @@ pub async fn measure(data_dir: &Path) -> Result<Vec<SpaceUse>, BackendError> {
     .await
 }
 
-fn measure_until(data_dir: &Path, deadline: Instant) -> Vec<SpaceUse> {
-    let mut waiting = VecDeque::from(list_trees(data_dir));
+/// Renews the outdated figures of the Disks that are awake anyway, as during a backup.
+pub(crate) fn measure_disks_in_use(data_dir: &Path, topology: &Topology) {
+    let (_, mut moved) = list_trees(data_dir);
+    figures().retain(|known| moved.iter().any(|it| it.has(known)));
+    moved.retain(|it| {
+        !figures().iter().any(|known| it.has(known) && known.measured_at.elapsed() < DISK_INTERVAL)
+    });
+    moved.retain(|it| topology.is_idle(&it.top()) == Some(false));
+    measure_trees(Vec::new(), &moved);
+}
+
+fn figures() -> MutexGuard<'static, Vec<Figures>> {
+    static FIGURES: Mutex<Vec<Figures>> = Mutex::new(Vec::new());
+    FIGURES.lock().unwrap_or_else(PoisonError::into_inner)
+}
+
+impl Moved {
+    fn top(&self) -> PathBuf {
+        mount_point(&self.disk).into()
+    }
+
+    fn has(&self, known: &Figures) -> bool {
+        known.disk == self.disk && known.size.user == self.user
+    }
+
+    fn empty_size(&self, is_partial: bool) -> SpaceUse {
+        SpaceUse { user: self.user.clone(), bytes: 0, files: 0, is_partial }
+    }
+
+    fn last_size(&self) -> SpaceUse {
+        let known = figures().iter().find(|known| self.has(known)).map(|known| known.size.clone());
+        known.unwrap_or_else(|| self.empty_size(true))
+    }
+
+    /// `None` if its Disk is not mounted.
+    fn find_path(&self) -> Option<PathBuf> {
+        let place = self.movable.find_place().ok()?;
+        Some(host_path(self.movable.find_parent(&place, Directory::find).ok()??.path()).join(&self.name))
+    }
+}
+
+/// Measures those that exist, and keeps the figures of those on Disks.
+fn measure_trees(mut trees: Vec<(SpaceUser, PathBuf)>, moved: &[Moved]) -> Vec<SpaceUse> {
+    let found = Vec::from_iter(moved.iter().filter_map(|it| Some((it, it.find_path()?))));
+    trees.extend(found.iter().map(|(it, path)| (it.user.clone(), path.clone())));
+    trees.retain(|(_, path)| path.is_dir());
+    let (uses, mut figures) = (measure_until(trees, Instant::now() + TIME_LIMIT), figures());
+    for (tree, _) in found {
+        let size =
+            uses.iter().find(|it| it.user == tree.user).cloned().unwrap_or_else(|| tree.empty_size(false));
+        figures.retain(|known| !tree.has(known));
+        figures.push(Figures { disk: tree.disk.clone(), size, measured_at: Instant::now() });
+    }
+    uses
+}
+
+fn measure_until(trees: Vec<(SpaceUser, PathBuf)>, deadline: Instant) -> Vec<SpaceUse> {
+    let mut waiting = VecDeque::from(trees);
     let (mut open, mut finished, mut linked) = (VecDeque::new(), Vec::new(), HashSet::new());
     while Instant::now() < deadline {
         if open.len() < MAX_OPEN_TREES
@@ -81,40 +165,41 @@ fn measure_until(data_dir: &Path, deadline: Instant) -> Vec<SpaceUse> {
     finished.into_iter().chain(unfinished).chain(unstarted).collect()
 }
 
-/// On a Disk, only what the records of this machine name is listed.
-fn list_trees(data_dir: &Path) -> Vec<(SpaceUser, PathBuf)> {
-    let mut trees = Vec::new();
+/// The trees in the data directory, and those on Disks that the records of this machine name. It touches no Disk.
+fn list_trees(data_dir: &Path) -> (Vec<(SpaceUser, PathBuf)>, Vec<Moved>) {
+    let (mut trees, mut moved) = (Vec::new(), Vec::new());
+    let find_disk = |movable: &Movable| movable.find_place().ok()?.disk().map(str::to_owned);
     for (namespace, parent) in subdirectories(&data_dir.join("folders")) {
         for (name, path) in subdirectories(&parent) {
             trees.push((SpaceUser::Folder { namespace: namespace.clone(), name }, path));
         }
         for name in place::list_moved(&parent) {
             let folder = FolderRef { namespace: namespace.clone(), name: name.clone(), path: None };
-            let path = find_on_disk(&Movable::of_folder(parent.clone(), &folder, Closed::default()));
-            trees.extend(path.map(|it| {
-                (SpaceUser::Folder { namespace: namespace.clone(), name: name.clone() }, it.join(name))
-            }));
+            let movable = Movable::of_folder(parent.clone(), &folder, Closed::default());
+            let user = SpaceUser::Folder { namespace: namespace.clone(), name: name.clone() };
+            moved.extend(find_disk(&movable).map(|disk| Moved { user, disk, movable, name }));
         }
     }
     let instances = data_dir.join("instances");
     for (instance, path) in subdirectories(&instances) {
-        let path = find_on_disk(&Movable::of_app(&instances, &instance, Closed::default())).unwrap_or(path);
-        trees.push((SpaceUser::Data { instance: instance.clone() }, path.join("data")));
-        trees.push((SpaceUser::BackupCopy { instance: instance.clone() }, path.join(COPY_DIR)));
-        trees.push((SpaceUser::Snapshots { instance }, path.join("snapshots")));
+        let movable = Movable::of_app(&instances, &instance, Closed::default());
+        let disk = find_disk(&movable);
+        for (user, name) in [
+            (SpaceUser::Data { instance: instance.clone() }, "data"),
+            (SpaceUser::BackupCopy { instance: instance.clone() }, COPY_DIR),
+            (SpaceUser::Snapshots { instance }, place::SNAPSHOTS_DIR),
+        ] {
+            match disk.clone() {
+                Some(disk) => moved.push(Moved { user, disk, movable: movable.clone(), name: name.into() }),
+                None => trees.push((user, path.join(name))),
+            }
+        }
     }
     for (owner, path) in subdirectories(&instances.join(crate::storage::disks::layout::KEPT_DIR)) {
         let instance = owner.split('@').next().unwrap_or_default().to_owned();
         trees.push((SpaceUser::BackupCopy { instance }, path));
     }
-    trees.retain(|(_, path)| path.is_dir());
-    trees
-}
-
-/// The parent of a directory that has moved to a Disk.
-fn find_on_disk(movable: &Movable) -> Option<PathBuf> {
-    let place = movable.find_place().ok().filter(|place| place.disk().is_some())?;
-    Some(host_path(movable.find_parent(&place, Directory::find).ok()??.path()))
+    (trees, moved)
 }
 
 fn subdirectories(parent: &Path) -> Vec<(String, PathBuf)> {

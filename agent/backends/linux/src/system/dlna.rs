@@ -14,6 +14,7 @@ use hearth_kinds::{HOUSEHOLD, MediaServerSpec};
 use sha2::{Digest, Sha256};
 
 use crate::base::blocking::run_blocking;
+use crate::base::hardware::idle::remember;
 use crate::base::program::{is_installed, run, run_in};
 use crate::base::transient::host_path;
 use crate::storage::folders::LinuxFolders;
@@ -73,7 +74,10 @@ impl LinuxDlna {
             // Televisions show the last name.
             let target =
                 format!("/srv/{}/{}", binds.len(), if subfolder.is_empty() { name } else { subfolder });
-            mounted.push(rustix::fs::stat(host_path(source.as_ref())).ok().map(|it| (it.st_dev, it.st_ino)));
+            // A combined disk reads its parts for the answer.
+            let identify =
+                || Ok(rustix::fs::stat(host_path(source.as_ref())).ok().map(|it| (it.st_dev, it.st_ino)));
+            mounted.push(remember(source.as_ref(), "inode", identify, Option::is_some)?);
             settings += &format!("media_dir={target}\n");
             binds.push(format!("BindReadOnlyPaths=\"{source}\":\"{target}\""));
         }

@@ -6,6 +6,7 @@
 use std::fs;
 use std::path::{Path, PathBuf};
 
+use hearth_backends::drive_sleep::DriveClass;
 use hearth_kinds::hardware::{Hardware, HardwareClass};
 
 /// In the vendor or the model of a drive that a hypervisor or a RAID controller has made up, in lower case.
@@ -50,6 +51,33 @@ impl Sysfs {
 
     /// All drives of the mounted btrfs that has this device. A mirror holds its files without a drive that has left.
     pub(super) fn of_btrfs(&self, source: &str) -> Vec<Hardware> {
+        self.list_btrfs_devices(source).iter().flat_map(|it| self.trace(it)).collect()
+    }
+
+    /// The directories of the drives below a device; `None` if one is no longer attached.
+    pub(crate) fn find_drives_of_number(&self, number: &str) -> Option<Vec<PathBuf>> {
+        find_drives(&self.0.join("sys/dev/block").join(number)).into_iter().collect()
+    }
+
+    pub(super) fn find_drives_of_btrfs(&self, source: &str) -> Option<Vec<PathBuf>> {
+        self.list_btrfs_devices(source).iter().flat_map(|it| find_drives(it)).collect()
+    }
+
+    /// The kernel takes a drive on USB for a hard disk unless its case says otherwise. udev asks the drive itself.
+    pub(crate) fn classify_for_sleep(&self, drive: &Path) -> DriveClass {
+        let is_on_sata = drive.iter().any(|name| name.to_string_lossy().starts_with("ata"));
+        let is_solid = read(&drive.join("queue/rotational")).as_deref() == Some("0")
+            || read(&drive.join("removable")).as_deref() == Some("1") && !is_on_sata
+            || self.read_udev(drive, "ID_ATA_ROTATION_RATE_RPM").as_deref() == Some("0");
+        match self.describe(drive).class {
+            _ if is_solid => DriveClass::SolidState,
+            HardwareClass::External => DriveClass::HardDisk,
+            HardwareClass::Internal if is_on_sata => DriveClass::HardDisk,
+            _ => DriveClass::Unsupported,
+        }
+    }
+
+    fn list_btrfs_devices(&self, source: &str) -> Vec<PathBuf> {
         let node = self.0.join(source.trim_start_matches('/'));
         let node = node.canonicalize().unwrap_or(node);
         let is_source = |device: &PathBuf| {
@@ -59,7 +87,7 @@ impl Sysfs {
         let mut file_systems =
             list(&self.0.join("sys/fs/btrfs")).into_iter().map(|it| list(&it.join("devices")));
         let devices = file_systems.find(|devices| devices.iter().any(is_source)).unwrap_or_default();
-        devices.iter().filter_map(|it| find_attached(it)).flat_map(|it| self.trace(&it)).collect()
+        devices.iter().filter_map(|it| find_attached(it)).collect()
     }
 
     /// The members of a pool carry its name as their label.
@@ -76,16 +104,8 @@ impl Sysfs {
     }
 
     fn trace(&self, link: &Path) -> Vec<Hardware> {
-        let Some(device) = find_attached(link) else {
-            return vec![Hardware::unknown("a drive that is no longer attached")];
-        };
-        if let Some(whole) = device.parent().filter(|_| device.join("partition").exists()) {
-            return self.trace(whole);
-        }
-        match list(&device.join("slaves")) {
-            below if below.is_empty() => vec![self.describe(&device)],
-            below => below.iter().flat_map(|it| self.trace(it)).collect(),
-        }
+        let detached = || Hardware::unknown("a drive that is no longer attached");
+        find_drives(link).into_iter().map(|it| it.map_or_else(detached, |it| self.describe(&it))).collect()
     }
 
     fn describe(&self, drive: &Path) -> Hardware {
@@ -123,6 +143,18 @@ impl Sysfs {
         let (record, prefix) = (fs::read(file).ok()?, format!("E:{key}="));
         let record = String::from_utf8_lossy(&record);
         record.lines().find_map(|line| line.strip_prefix(&prefix)).filter(|it| !it.is_empty()).map(Into::into)
+    }
+}
+
+/// The directory of each drive below a device, or `None` for one that is no longer attached.
+fn find_drives(link: &Path) -> Vec<Option<PathBuf>> {
+    let Some(device) = find_attached(link) else { return vec![None] };
+    if let Some(whole) = device.parent().filter(|_| device.join("partition").exists()) {
+        return find_drives(whole);
+    }
+    match list(&device.join("slaves")) {
+        below if below.is_empty() => vec![Some(device)],
+        below => below.iter().flat_map(|it| find_drives(it)).collect(),
     }
 }
 

@@ -11,6 +11,7 @@ use hearth_kinds::disk::check_uuid;
 use rustix::fs::{Mode, OFlags};
 use serde::Deserialize;
 
+use crate::base::hardware::idle::remember_of_device;
 use crate::base::mounts::{Mount, list_mounts};
 use crate::base::program;
 
@@ -146,10 +147,31 @@ impl Devices {
 
     pub(super) fn drives(&self, data_dir: &Path) -> Result<Vec<AttachedDrive>, BackendError> {
         let (mounts, boot) = (list_mounts()?, crate::base::kernel::boot_id()?);
-        let is_drive = |it: &&Device| {
-            ["disk", "loop"].contains(&it.r#type.as_str()) && !it.ro && !it.path.contains("ram")
+        Ok(self.whole_drives().map(|drive| self.describe(drive, &mounts, data_dir, &boot)).collect())
+    }
+
+    fn whole_drives(&self) -> impl Iterator<Item = &Device> {
+        self.iter()
+            .filter(|it| ["disk", "loop"].contains(&it.r#type.as_str()) && !it.ro && !it.path.contains("ram"))
+    }
+
+    /// Each drive with the UUIDs on it, and whether it holds the system. Unlike [`Self::drives`], it opens none.
+    pub(super) fn list_contents(
+        &self,
+        data_dir: &Path,
+    ) -> Result<Vec<(Device, Vec<String>, bool)>, BackendError> {
+        let mounts = list_mounts()?;
+        // lsblk shows the mounts of a btrfs for only one of its devices, which share its UUID.
+        let system = Vec::from_iter(self.iter().filter(|it| it.is_system(&mounts, data_dir)));
+        let is_system = |device: &&Device| {
+            system.iter().any(|it| it.path == device.path || it.uuid.is_some() && it.uuid == device.uuid)
         };
-        Ok(self.iter().filter(is_drive).map(|drive| self.describe(drive, &mounts, data_dir, &boot)).collect())
+        let describe = |drive: &Device| {
+            let all = self.descendants(drive);
+            let uuids = Vec::from_iter(all.iter().filter_map(|it| it.disk_uuid().cloned()));
+            (drive.clone(), uuids, all.iter().any(is_system))
+        };
+        Ok(self.whole_drives().map(describe).collect())
     }
 
     fn describe(&self, drive: &Device, mounts: &[Mount], data_dir: &Path, boot: &str) -> AttachedDrive {
@@ -187,9 +209,10 @@ impl Devices {
 }
 
 impl Device {
-    /// Reads the device itself. One that cannot be read has no file system.
-    pub(super) fn probe(&mut self) {
-        let text = program::run(&["blkid", "--probe", "--output=udev", &self.path], "").unwrap_or_default();
+    /// Reads the device itself, unless it is idle and unchanged. One that cannot be read has no file system.
+    fn probe(&mut self) {
+        let read = || program::run(&["blkid", "--probe", "--output=udev", &self.path], "");
+        let text = remember_of_device(&self.number, "blkid", read, |_| true).unwrap_or_default();
         let value = |name: &str| text.lines().find_map(|line| line.strip_prefix(name)).map(str::to_owned);
         (self.uuid, self.label, self.fstype) =
             (value("ID_FS_UUID="), value("ID_FS_LABEL="), value("ID_FS_TYPE="));

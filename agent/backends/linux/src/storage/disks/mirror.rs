@@ -15,6 +15,8 @@ use super::devices::{Device, Devices, Member};
 use super::mounting::describe_twins;
 use super::record::Survivors;
 use crate::base::hardware::error_counts::load_error_counts;
+use crate::base::hardware::idle::{remember, remember_of_device};
+use crate::base::kernel::name_of;
 use crate::base::program;
 use crate::base::transient::DISKS;
 
@@ -78,7 +80,8 @@ pub(super) fn observe(
     program::require("btrfs", "btrfs-progs")?;
     // First, so that the end of one scrub is not taken for that of the next.
     let record = machine.load_record(uuid)?;
-    let (point, scrub, counts) = (mount_point(name), read_scrub(name)?, read_error_counts(&found)?);
+    let (point, scrub) = (mount_point(name), read_scrub_unless_idle(name, &found)?);
+    let counts = read_error_counts(&found)?;
     let (is_scrubbed, mut errors) =
         (field(&scrub, "Status:") == Some("finished"), record.drive_errors.clone());
     if is_scrubbed {
@@ -122,6 +125,14 @@ fn read_scrub(name: &str) -> Result<String, BackendError> {
     program::run(&["btrfs", "scrub", "status", &mount_point(name)], "")
 }
 
+/// btrfs reads the drives for its answer. A scrub may begin without a write to them, but not without one to this file.
+fn read_scrub_unless_idle(name: &str, file_system: &Path) -> Result<String, BackendError> {
+    let file = std::fs::metadata(format!("/var/lib/btrfs/scrub.status.{}", name_of(file_system)));
+    let key = format!("scrub {:?}", file.and_then(|it| it.modified()).ok());
+    let has_ended = |text: &String| field(text, "Status:") == Some("finished");
+    remember(Path::new(&mount_point(name)), &key, || read_scrub(name), has_ended)
+}
+
 fn field<'a>(text: &'a str, name: &str) -> Option<&'a str> {
     text.lines().find_map(|line| line.trim_start().strip_prefix(name)).map(str::trim)
 }
@@ -134,7 +145,8 @@ fn find_percent(text: &str) -> Option<u8> {
 
 fn read_superblock(device: &Device) -> Result<Superblock, BackendError> {
     program::require("btrfs", "btrfs-progs")?;
-    let text = program::run(&["btrfs", "inspect-internal", "dump-super", &device.path], "")?;
+    let dump = || program::run(&["btrfs", "inspect-internal", "dump-super", &device.path], "");
+    let text = remember_of_device(&device.number, "superblock", dump, |_| true)?;
     let number = |name| field(&text, name)?.parse().ok();
     let parse = || {
         Some(Superblock {

@@ -30,6 +30,12 @@ pub(super) enum Location<'a> {
 
 impl Disk {
     pub(super) fn inspect(&self, data_dir: &DataDir) -> Result<DataDirState, BackendError> {
+        let subject = format!("data directory {}", data_dir.path);
+        let is_present = |state: &DataDirState| matches!(state, DataDirState::Present(_));
+        self.read_unless_idle(&data_dir.instance, &subject, || self.read_state(data_dir), is_present)
+    }
+
+    fn read_state(&self, data_dir: &DataDir) -> Result<DataDirState, BackendError> {
         if let DataRoot::Missing(disk) = self.find_data_root(&data_dir.instance)? {
             // Its mounts would keep the disk busy.
             return self.unmount(&data_dir.instance).map(|()| DataDirState::DiskMissing(disk));
@@ -302,9 +308,19 @@ impl Disk {
 
     pub(super) fn list(&self) -> Result<Vec<ListedDataDir>, BackendError> {
         let mut data_dirs = Vec::new();
-        for (instance, directory) in self.list_reachable()? {
-            let Lookup::Directory(data) = directory.find("data")? else { continue };
-            self.list_in(&data, &instance, &mut Vec::new(), &mut data_dirs)?;
+        for instance in self.list_instances()? {
+            let read = || self.list_of(&instance);
+            data_dirs.extend(self.read_unless_idle(&instance, "data directories", read, |_| true)?);
+        }
+        Ok(data_dirs)
+    }
+
+    fn list_of(&self, instance: &str) -> Result<Vec<ListedDataDir>, BackendError> {
+        let mut data_dirs = Vec::new();
+        if let Some(directory) = self.find_reachable(instance)?
+            && let Lookup::Directory(data) = directory.find("data")?
+        {
+            self.list_in(&data, instance, &mut Vec::new(), &mut data_dirs)?;
         }
         Ok(data_dirs)
     }

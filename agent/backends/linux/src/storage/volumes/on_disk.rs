@@ -4,16 +4,19 @@
 //! it has put there. So containers get a mount of the opened directory, as they do for Folders. That mount follows the
 //! directory whenever it is inspected, which precedes every start.
 
+use std::path::Path;
 use std::sync::PoisonError;
 
 use hearth_backends::BackendError;
 use hearth_backends::placement::Place;
 use hearth_backends::volumes::DataDir;
+use hearth_kinds::paths::mount_point;
 use hearth_trees::directory::Directory;
 use sha2::{Digest as _, Sha256};
 
 use super::snapshots::{COPY_DIR, DOWNLOAD_DIR, RECEIVED_DIR};
 use super::{Disk, check_instance};
+use crate::base::hardware::idle;
 use crate::base::mounts::PROTECTED;
 use crate::storage::place::{Movable, SNAPSHOTS_DIR};
 
@@ -77,14 +80,31 @@ impl Disk {
     pub(crate) fn list_reachable(&self) -> Result<Vec<(String, Directory)>, BackendError> {
         let mut reachable = Vec::new();
         for instance in self.list_instances()? {
-            match self.find_data_root(&instance)? {
-                DataRoot::Found(root) => {
-                    reachable.extend(root.find(&instance)?.into_directory().map(|it| (instance, it)));
-                }
-                DataRoot::Missing(_) => self.unmount(&instance)?,
-            }
+            reachable.extend(self.find_reachable(&instance)?.map(|it| (instance, it)));
         }
         Ok(reachable)
+    }
+
+    /// The same for one instance.
+    pub(super) fn find_reachable(&self, instance: &str) -> Result<Option<Directory>, BackendError> {
+        match self.find_data_root(instance)? {
+            DataRoot::Found(root) => Ok(root.find(instance)?.into_directory()),
+            DataRoot::Missing(_) => self.unmount(instance).map(|()| None),
+        }
+    }
+
+    /// Reads something of an instance, or answers from memory while its Disk is idle. See [`idle::remember`].
+    pub(super) fn read_unless_idle<T: Clone + Send + 'static>(
+        &self,
+        instance: &str,
+        subject: &str,
+        read: impl FnOnce() -> Result<T, BackendError>,
+        is_lasting: impl FnOnce(&T) -> bool,
+    ) -> Result<T, BackendError> {
+        let movable = self.movable(instance)?;
+        let Place::Disk(disk) = movable.find_place()? else { return read() };
+        let key = format!("{:?} {subject}", (movable.key(), movable.closed_for()));
+        idle::remember(Path::new(&mount_point(&disk)), &key, read, is_lasting)
     }
 
     /// The path from which containers mount a data directory; `None` if that is its own.

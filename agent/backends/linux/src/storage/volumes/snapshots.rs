@@ -67,7 +67,7 @@ impl Snapshots for LinuxVolumes {
 
     async fn inspect(&self, id: &SnapshotId) -> Result<Option<SnapshotState>, BackendError> {
         let (id, is_running) = (id.clone(), self.jobs.is_running(id));
-        Ok(match self.run_blocking(move |disk| disk.snapshot_state(&id)).await? {
+        Ok(match self.run_blocking(move |disk| disk.observe_snapshot(&id)).await? {
             // A job may not have created its directory or synced its manifest yet.
             None | Some(SnapshotState::Complete(_)) if is_running => Some(SnapshotState::Incomplete),
             state => state,
@@ -155,21 +155,36 @@ impl Disk {
 
     fn list_snapshots(&self) -> Result<Vec<(SnapshotId, SnapshotState)>, BackendError> {
         let mut listed = Vec::new();
-        for (instance, _) in self.list_reachable()? {
-            let Some(snapshots) = self.find_dir(&[&instance, SNAPSHOTS_DIR])? else { continue };
-            let is_in_use = snapshots
-                .find(prepared::PREPARED)?
-                .into_directory()
-                .is_some_and(|it| prepared::is_recent(&it));
-            for uid in
-                subdirectories(&snapshots)?.into_iter().filter(|uid| !is_in_use || uid != prepared::PREPARED)
-            {
+        for instance in self.list_instances()? {
+            // Whether a prepared one is in use depends on the time.
+            let is_lasting = |(_, is_in_use): &(Vec<String>, bool)| !is_in_use;
+            let (uids, _) =
+                self.read_unless_idle(&instance, "snapshots", || self.list_uids(&instance), is_lasting)?;
+            for uid in uids {
                 let id = SnapshotId { instance: instance.clone(), uid };
                 // One that cannot be read must not hide the others. Inspecting it returns the error.
-                listed.extend(self.snapshot_state(&id).ok().flatten().map(|state| (id, state)));
+                listed.extend(self.observe_snapshot(&id).ok().flatten().map(|state| (id, state)));
             }
         }
         Ok(listed)
+    }
+
+    /// The snapshots of an instance, and whether a prepared one is left out because it is in use.
+    fn list_uids(&self, instance: &str) -> Result<(Vec<String>, bool), BackendError> {
+        let found = self.find_reachable(instance)?.map(|_| self.find_dir(&[instance, SNAPSHOTS_DIR]));
+        let Some(snapshots) = found.transpose()?.flatten() else { return Ok((Vec::new(), false)) };
+        let is_in_use =
+            snapshots.find(prepared::PREPARED)?.into_directory().is_some_and(|it| prepared::is_recent(&it));
+        let mut uids = subdirectories(&snapshots)?;
+        uids.retain(|uid| !is_in_use || uid != prepared::PREPARED);
+        Ok((uids, is_in_use))
+    }
+
+    /// Only for reports. What changes a snapshot reads its state from the disk.
+    fn observe_snapshot(&self, id: &SnapshotId) -> Result<Option<SnapshotState>, BackendError> {
+        let is_complete = |state: &Option<SnapshotState>| matches!(state, Some(SnapshotState::Complete(_)));
+        let subject = format!("snapshot {}", id.uid);
+        self.read_unless_idle(&id.instance, &subject, || self.snapshot_state(id), is_complete)
     }
 
     fn snapshot_state(&self, id: &SnapshotId) -> Result<Option<SnapshotState>, BackendError> {

@@ -11,6 +11,7 @@ use serde_json::Value;
 
 use crate::base::kernel::{list, name_of, read_text};
 use crate::base::program;
+use crate::storage::disks::sleep;
 
 /// Some drives count each question as use, and would never go to sleep if they were asked more often.
 const INTERVAL: Duration = Duration::from_hours(1);
@@ -71,7 +72,10 @@ impl Drives {
         self.lock().retain(|id, _| found.iter().any(|drive| drive.id == *id));
         for drive in found {
             let (id, last) = (drive.id.clone(), self.lock().get(&drive.id).cloned());
-            if last.as_ref().is_some_and(|last| last.drive.device == drive.device && !last.is_due(now)) {
+            // Some USB cases start their drive for any question. It stays due, and is asked when it is next used.
+            let can_wait =
+                |last: &Known| !last.is_due(now) || !last.is_silent && sleep::is_asleep(&drive.device);
+            if last.as_ref().is_some_and(|last| last.drive.device == drive.device && can_wait(last)) {
                 continue;
             }
             let waiting = last.as_ref().map_or(&drive, |last| &last.drive).clone();

@@ -1,0 +1,82 @@
+//! The program that spins idle hard disks down, and what the kernel says of their use. No call sends a drive a request
+//! unless that drive is in use.
+
+use std::collections::BTreeMap;
+
+use hearth_backend_macros::backend;
+use serde::{Deserialize, Serialize};
+
+use crate::BackendError;
+use crate::layer::Observation;
+
+/// Minutes without a request after which each drive spins down, by device such as `/dev/sdb`.
+pub type SleepTimes = BTreeMap<String, u32>;
+
+#[backend(Disk)]
+pub trait DriveSleep: Send + Sync {
+    #[read(InspectSleep, remote = DriveSleep)]
+    async fn inspect_sleep(&self) -> Result<ObservedSleep, BackendError>;
+
+    /// Replaces the times, which last until one of the drives is unplugged or the machine restarts. It refuses every drive
+    /// that is no [`DriveClass::HardDisk`].
+    #[write(SetSleepTimes)]
+    async fn set_sleep_times(&self, times: &SleepTimes) -> Result<(), BackendError>;
+
+    /// Reads from the Disks that are in use what people may ask about them once they are idle.
+    #[write(NoteDiskContents)]
+    async fn note_contents(&self) -> Result<(), BackendError>;
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ObservedSleep {
+    pub program: SleepProgram,
+    /// Those that Hearth's program runs with.
+    pub times: SleepTimes,
+    pub drives: Vec<DriveActivity>,
+}
+
+impl Observation for ObservedSleep {}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum SleepProgram {
+    Available,
+    /// hd-idle or systemd is not installed.
+    Missing,
+    /// The machine runs an hd-idle that Hearth has not started.
+    Foreign,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DriveActivity {
+    pub device: String,
+    pub class: DriveClass,
+    /// Those of its file systems, as a Disk or a BackupTarget would name them.
+    pub uuids: Vec<String>,
+    /// It has had no request for at least this long.
+    pub idle_seconds: u64,
+    /// Whether the program has told it to spin down, and it has had no request since. The drive itself is not asked.
+    pub is_asleep: bool,
+    /// Those whose requests the kernel has counted, each with the seconds since its last one. The latest is first.
+    pub users: Vec<(DriveUser, u64)>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum DriveClass {
+    /// It has a motor, and is on SATA or USB.
+    HardDisk,
+    /// It holds the system or Hearth's data.
+    System,
+    SolidState,
+    /// It is virtual, or behind a controller that may not start it again, as with SAS.
+    Unsupported,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum DriveUser {
+    /// By ID.
+    Container(String),
+    Samba,
+    Hearth,
+    /// By the name of its systemd unit.
+    Unit(String),
+}

@@ -1,0 +1,25 @@
+/** Whether a hard disk sleeps, and the time after which it does. */
+export const sleep = {
+  asleep: (time: string) => `Asleep. Time since its last use: ${time}.`,
+  awake: (time: string) => `Awake. It sleeps after ${time} without use.`,
+  keptAwake: (users: string, time: string) => `Kept awake by ${users}. It sleeps after ${time} without use.`,
+  pending: (time: string) => `It will sleep after ${time} without use. That is not in effect yet.`,
+  states: {
+    Never: 'It never sleeps.',
+    SystemDrive: 'It does not sleep, since the system or Hearth’s data is on the same drive.',
+    Unsupported: 'It does not sleep, since it is neither on SATA nor on USB.',
+    ProgramMissing: 'It does not sleep, since the program hd-idle is not installed.',
+    ForeignProgram: 'Your own hd-idle decides when it sleeps.',
+  },
+  app: (name: string) => `the app ${name}`,
+  share: (name: string) => `the shared folder ${name}`,
+  someShare: 'a shared folder',
+  hearth: 'Hearth (a backup, a move or Files)',
+  minutes: (count: number) => `${count} minutes`,
+  change: 'Sleep time',
+  title: 'When should it sleep?',
+  lead: 'A sleeping hard disk is silent, and needs some seconds to wake. Starting it very often wears it.',
+  after: 'Time without use',
+  never: 'Never',
+  save: 'Set the time',
+};
