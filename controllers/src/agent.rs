@@ -15,6 +15,7 @@ use crate::network::remote_device::RemoteDeviceController;
 use crate::operations::backup_space::BackupSpaceController;
 use crate::people::share::ShareController;
 use crate::storage::disk::DiskController;
+use crate::storage::disk_check::DiskCheckController;
 use crate::storage::erasure::ErasureController;
 use crate::storage::folder::FolderController;
 use crate::storage::media_server::MediaServerController;
@@ -55,7 +56,9 @@ pub fn add_controllers(
         interfaces: backends.interfaces.clone(),
         check_approval: check_approval.clone(),
     });
+    engine.add(DiskCheckController { backends: backends.clone(), check_approval: check_approval.clone() });
     engine.add(DiskController {
+        checks: backends.disk_checks.clone(),
         store: store.clone(),
         disks: disks.clone(),
         file_systems: backends.file_systems.clone(),

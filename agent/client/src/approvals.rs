@@ -59,6 +59,12 @@ pub enum Privilege {
         fingerprints: Vec<String>,
         uuid: String,
     },
+    /// One repair of the file system with this UUID.
+    DiskCheck {
+        uuid: String,
+        discards_journal: bool,
+        ignores_drive: bool,
+    },
     /// A name on the internet, or one of its paths without the sign-in. So closing a path needs no new approval.
     Exposure {
         host: String,
@@ -194,6 +200,9 @@ impl Grant {
             Privilege::Swarm { fingerprint, subnet } => {
                 hearth_kinds::swarm_member::sentence(fingerprint.as_deref(), &subnet)
             }
+            Privilege::DiskCheck { uuid, discards_journal, ignores_drive } => {
+                hearth_kinds::disk_check::sentence(&uuid, discards_journal, ignores_drive)
+            }
             Privilege::Address(address) => text!(GrantAddress, "This machine gets {address}."),
             Privilege::Original(source) => hearth_kinds::import::sentence(&source),
             Privilege::Exposure { host, open_path } => exposure::sentence(&host, open_path.as_deref()),
@@ -235,6 +244,11 @@ fn privileges(kind: &str, spec: &Value) -> Vec<Privilege> {
             Vec::from_iter(path.map(|path| Privilege::HostPath(path.into())))
         }
         "Disk" => disk_privileges(spec),
+        "DiskCheck" => {
+            let check = hearth_kinds::DiskCheckSpec::deserialize(spec).unwrap_or_default();
+            let (discards_journal, ignores_drive) = (check.discard_journal, check.despite_failing_drive);
+            vec![Privilege::DiskCheck { uuid: check.uuid, discards_journal, ignores_drive }]
+        }
         "Erasure" => {
             let erasure = ErasureSpec::deserialize(spec).unwrap_or_default();
             let fingerprints = Vec::from_iter(erasure.drives.iter().map(|drive| drive.fingerprint.clone()));

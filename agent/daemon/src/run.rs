@@ -50,6 +50,11 @@ async fn serve(config: Config) -> anyhow::Result<()> {
     let config = &agent.config;
     finish_deletions(config);
     tokio::spawn(disk::prepare(&agent).await);
+    tokio::spawn(hearth_controllers::storage::sleep::keep_times(
+        agent.store.clone(),
+        agent.backends.drive_sleep.clone(),
+        |error| tracing::warn!(%error, "cannot set when hard disks sleep"),
+    ));
     hearth_linux::people::shares::Upkeep::new(config.folder_mounts()).start();
     if (config.launches_server || agent.link.is_joined())
         && let Err(error) = hearth_linux::LinuxAccounts::forbid_ssh_passwords().await

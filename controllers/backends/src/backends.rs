@@ -81,6 +81,8 @@ backends! {
     file_systems: FileSystems, FileSystemsRequest;
     disks: Disks, DisksRequest;
     disk_keys: DiskKeys, DiskKeysRequest;
+    disk_checks: DiskChecks, DiskChecksRequest;
+    file_servers: FileServers, FileServersRequest;
     folders: Folders, FoldersRequest;
     files: Files, FilesRequest;
     file_changes: FileChanges, FileChangesRequest;
@@ -89,6 +91,7 @@ backends! {
     releases: Releases, ReleasesRequest;
     interfaces: Interfaces, InterfacesRequest;
     dlna: Dlna, DlnaRequest;
+    drive_sleep: DriveSleep, DriveSleepRequest;
     moves: Moves, MovesRequest;
     relay: Relay, RelayRequest;
     shares: Shares, SharesRequest;

@@ -4,6 +4,7 @@
 //! - **Owns** the mount. It starts the monthly scrub of a mirror, and its repair after a drive was missing.
 //! - **Triggered by** changes of Disks and Erasures. Drives are checked once a minute, and every few seconds while it waits.
 //! - **Never** writes a file system. Only an Erasure does.
+//! - **When it is damaged** the Disk is `NeedsYou`, and stays in use. While a DiskCheck holds it, it is unmounted.
 //! - **When it is full** the Disk is `NeedsYou`, and stays in use.
 //! - **When it is missing** the Disk is `Waiting`, and so are its Folders and their apps.
 //! - **When another NAS refuses it or does not answer** the status names the cause, and stays so during further attempts.
@@ -28,6 +29,7 @@ use hearth_kinds::{Disk, DiskStatus, Erasure};
 use hearth_meta::labels::RECONCILE_REQUESTED_AT;
 use hearth_meta::{ObjectRef, Reason, Summary, Text, Time, text};
 
+use crate::storage::disk_check::condition::FileSystemCondition;
 use crate::support::approval::CheckApproval;
 use crate::support::errors::{step_error, unavailable};
 use crate::support::ready::ready_condition;
@@ -42,6 +44,7 @@ use plan::DiskStep;
 pub(crate) struct DiskController {
     pub(crate) store: Store,
     pub(crate) disks: Arc<dyn Disks>,
+    pub(crate) checks: Arc<dyn hearth_backends::DiskChecks>,
     pub(crate) file_systems: Arc<dyn FileSystems>,
     pub(crate) check_approval: CheckApproval,
 }
@@ -59,6 +62,7 @@ impl DiskController {
 
 pub(crate) struct DiskObservation {
     disk: ObservedDisk,
+    condition: FileSystemCondition,
     /// What to do, if no approver has agreed to it.
     missing_approval: Option<Text>,
     /// Its Erasure that is not complete.
@@ -105,7 +109,14 @@ impl Controller for DiskController {
         let disks = Watch::of::<Disk>(all_keys::<Disk>).if_changed(|old, new| {
             old.spec() != new.spec() || old.status_differs::<Disk, _>(new, |it| &it.mount_point)
         });
-        Watches { owned: Vec::new(), related: vec![disks, Watch::of::<Erasure>(all_keys::<Disk>)] }
+        Watches {
+            owned: Vec::new(),
+            related: vec![
+                disks,
+                Watch::of::<Erasure>(all_keys::<Disk>),
+                Watch::of::<hearth_kinds::DiskCheck>(all_keys::<Disk>),
+            ],
+        }
     }
 
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
@@ -116,7 +127,8 @@ impl Controller for DiskController {
             // One unreadable disk does not make the others unavailable.
             let observed = self.disks.inspect(&disk).await;
             let is_full = self.is_full(&object, observed.as_ref().ok()).await;
-            let fingerprint = format!("{observed:?} {is_full}");
+            let condition = FileSystemCondition::observe(&self.store, &*self.checks, &object).await.ok();
+            let fingerprint = format!("{condition:?} {observed:?} {is_full}");
             // Without a lineage it is never an orphan.
             let (DiskRef { uid, name, .. }, lineage) = (disk, String::new());
             resources.push(ExternalResource {
@@ -149,6 +161,7 @@ impl Controller for DiskController {
             disk.state = DiskState::Network(NetworkState::Silent);
         }
         Ok(DiskObservation {
+            condition: FileSystemCondition::observe(&self.store, &*self.checks, &desired.object).await?,
             missing_approval: self.check_approval.find_missing(&*desired.object)?,
             erasure: erasures.iter().find(is_pending).map(|it| it.key().reference()),
             missing_parts: spec
@@ -206,6 +219,8 @@ impl Controller for DiskController {
         // These plans only look again from time to time.
         let is_fine = matches!(outcome, Outcome::Waiting(wait) if wait.reason == Reason::InSync);
         let outcome = if is_fine { &Outcome::InSync } else { outcome };
+        let damaged = observed.ok().and_then(|it| it.condition.explain(desired, outcome));
+        let outcome = damaged.as_ref().unwrap_or(outcome);
         // New files of a combined disk go to its other parts.
         let is_full =
             observed.is_ok_and(|it| it.is_full && it.whole.is_none() && it.disk.state == DiskState::Mounted);

@@ -156,7 +156,8 @@ pub struct AppSpec {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = crate::container::MAX_REPLICAS))]
     pub replicas: Option<i32>,
-    /// Name of the Disk for all data of the app, which may not be a combined one. Defaults to the disk of Hearth's own
+    /// Name of the Disk for all data of the app, which may be neither a combined one nor another NAS.
+    /// Defaults to the disk of Hearth's own
     /// data. Changing it moves the data.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub storage: Option<String>,

@@ -22,6 +22,20 @@ pub use network::{
 const MAX_COMBINED: usize = 16;
 /// The longest time after which a Disk may go to sleep.
 pub const MAX_SLEEP_AFTER_MINUTES: u32 = 24 * 60;
+/// A shorter time would start a drive so often that it wears out.
+const MIN_SLEEP_AFTER_MINUTES: u32 = 5;
+/// The time of a drive for which none is set.
+pub const DEFAULT_SLEEP_AFTER_MINUTES: u32 = 30;
+
+/// Checks the time after which a hard disk spins down.
+pub fn check_sleep_minutes(minutes: u32) -> Result<(), String> {
+    if minutes == 0 || (MIN_SLEEP_AFTER_MINUTES..=MAX_SLEEP_AFTER_MINUTES).contains(&minutes) {
+        return Ok(());
+    }
+    Err(format!(
+        "must be at least {MIN_SLEEP_AFTER_MINUTES} and at most {MAX_SLEEP_AFTER_MINUTES}, or 0 for never"
+    ))
+}
 
 /// Desired state of a Disk. Neither creating nor deleting it changes the files on it.
 #[derive(CustomResource, Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -53,7 +67,8 @@ pub struct DiskSpec {
     /// The NFS export of another NAS. It is immutable.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub nfs: Option<NfsSource>,
-    /// Minutes without use after which its hard disks spin down; 0 is never. A disk of another NAS cannot have it.
+    /// Minutes without use after which its hard disks spin down: 5 to 1440, or 0 for never. By default it is 30.
+    /// A disk of another NAS cannot have it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub sleep_after_minutes: Option<u32>,
     /// Whether it is unmounted, so that it can be unplugged. Its Folders and their apps wait meanwhile.
@@ -197,9 +212,8 @@ impl Kind for Disk {
         let is_same = old.is_none_or(|old| old.spec.network_source() == spec.network_source());
         check(if spec.nfs.is_some() { "spec.nfs" } else { "spec.smb" }, require(is_same, immutable));
         if let Some(minutes) = spec.sleep_after_minutes {
-            let limit = format!("may be at most {MAX_SLEEP_AFTER_MINUTES}");
             let result = require(!spec.is_network(), "cannot be set for another NAS; set it on that NAS");
-            check("spec.sleepAfterMinutes", result.and(require(minutes <= MAX_SLEEP_AFTER_MINUTES, &limit)));
+            check("spec.sleepAfterMinutes", result.and(check_sleep_minutes(minutes)));
         }
         let limit = format!("may have at most {MAX_COMBINED} entries");
         check("spec.combine", require(spec.combine.len() <= MAX_COMBINED, &limit));

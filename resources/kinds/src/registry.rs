@@ -68,6 +68,7 @@ pub static KINDS: &[Entry] = &[
     Entry::of::<crate::notification_channel::NotificationChannel>(),
     Entry::of::<crate::disk::Disk>(),
     Entry::of::<crate::erasure::Erasure>(),
+    Entry::of::<crate::disk_check::DiskCheck>(),
     Entry::of::<crate::domain::Domain>(),
     Entry::of::<crate::exposure::Exposure>(),
     Entry::of::<crate::remote_access::RemoteAccess>(),

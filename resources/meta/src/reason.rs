@@ -124,6 +124,16 @@ reasons! {
     DiskFull: NeedsInput, "Delete files on the disk named in the message, or use a larger one";
     /// The disk is plugged in, but mounting it could harm its data.
     DiskUnusable: NeedsInput, "Correct what the message names; Hearth then mounts it by itself";
+    /// The NAS that serves a disk is off, does not answer, or cannot be found by its name.
+    NasUnreachable: Waiting, "Switch the NAS on, and check its cable and its name; Hearth then continues by itself";
+    /// The NAS refuses the account of a disk. Hearth tries again only once an hour, so that the NAS does not lock it.
+    NasSignInRefused: NeedsInput, "Enter the account again with `hearth disk password KIND/NAME`; after a change on the NAS, run `hearth reconcile KIND/NAME`";
+    /// The NAS has no share of that name, or does not export that path to this machine.
+    NasShareMissing: NeedsInput, "Share it on the NAS; if its name is wrong, remove the disk with `hearth delete KIND/NAME` and add it again";
+    /// The NAS offers only a protocol that is older than SMB 2.1 or NFS 3.
+    NasProtocolTooOld: NeedsInput, "Switch on a newer version in the settings of the NAS; Hearth then mounts it by itself";
+    /// This machine lacks the program or the driver that mounts the share of a NAS.
+    NasClientMissing: NeedsInput, "Install what the message names; Hearth then mounts it by itself";
     /// The disk is encrypted, and no TPM has unlocked it.
     DiskLocked: NeedsInput, "Enter its passphrase or its recovery key with `hearth disk mount KIND/NAME`";
     /// Nobody has proved that the recovery key of a new encrypted disk exists outside this machine.
@@ -134,6 +144,10 @@ reasons! {
     MirrorFailing: NeedsInput, "Make a backup, and check the cables; if it lasts, `btrfs device stats` names the drive to unplug before `hearth disk replace KIND/NAME DEVICE`";
     /// The last check of a mirror found data that is damaged on both drives.
     MirrorDamaged: NeedsInput, "`dmesg` names the files; restore them from a backup, and check the drives and the memory of the machine";
+    /// The file system of a disk has recorded errors, has stopped, or cannot be mounted. It lasts until it is shown repaired.
+    FileSystemDamaged: NeedsInput, "Back up what can still be read, then run `hearth disk check KIND/NAME`";
+    /// The check of a file system was refused, or has not repaired it.
+    DiskCheckFailed: NeedsInput, "Correct what the message names, and check the disk again";
     /// Erasing a drive was refused, has failed or was interrupted. It is never repeated by itself.
     EraseFailed: NeedsInput, "Remove this attempt with `hearth delete KIND/NAME`, and a new Disk too; then see what is on the drive with `hearth disk list`, and start again";
     /// The machine has a new address, which it gives up unless a person confirms it.

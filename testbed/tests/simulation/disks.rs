@@ -17,6 +17,8 @@ use serde_json::{Value, json};
 use crate::manifests::{app, object, page, with};
 use crate::simulation::Simulation;
 
+mod checks;
+
 type Running = hearth_simulation::Simulation;
 
 const ON_TANK: &str = "/mnt/hearth-disks/tank/hearth-data/folders/household/photos";

@@ -58,6 +58,7 @@ mod moving_in;
 #[cfg(test)]
 mod moving_apps;
 mod names;
+mod nas;
 mod nightly;
 mod overload;
 mod people;

@@ -28,6 +28,7 @@ pub mod safety;
 pub mod schema;
 mod kind_schema;
 pub mod shares;
+pub mod sleep;
 pub mod storage;
 pub mod update;
 pub mod usage;

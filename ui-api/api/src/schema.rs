@@ -45,6 +45,9 @@ fn requests() -> SchemaGenerator {
     requests.subschema_for::<machine::ReleaseRequest>();
     requests.subschema_for::<storage::DiskKey>();
     requests.subschema_for::<storage::EraseRequest>();
+    requests.subschema_for::<storage::NetworkDiskRequest>();
+    requests.subschema_for::<storage::ServerAccount>();
+    requests.subschema_for::<storage::ServerSharesRequest>();
     requests
 }
 
@@ -102,7 +105,11 @@ fn responses() -> SchemaGenerator {
     responses.subschema_for::<recover::StoreCopies>();
     responses.subschema_for::<shares::ShareConnection>();
     responses.subschema_for::<shares::SharedWithMe>();
+    responses.subschema_for::<shares::TimeMachineProposal>();
+    responses.subschema_for::<storage::FoundServers>();
+    responses.subschema_for::<storage::ServerShares>();
     responses.subschema_for::<storage::Storage>();
+    responses.subschema_for::<crate::sleep::SleepReports>();
     responses.subschema_for::<update::RollbackPlan>();
     responses.subschema_for::<update::UpdatePlan>();
     responses.subschema_for::<usage::AppUsage>();

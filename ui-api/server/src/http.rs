@@ -70,6 +70,7 @@ mod overview;
 mod recover;
 mod refusals;
 mod resync;
+mod sleep;
 mod storage;
 mod support;
 mod new_token;

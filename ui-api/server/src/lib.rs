@@ -46,6 +46,7 @@ mod download;
 pub mod duration;
 pub mod installation;
 pub mod log_query;
+mod network_disks;
 pub mod object_diff;
 mod paths;
 pub mod private_file;

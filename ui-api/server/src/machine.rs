@@ -116,6 +116,8 @@ fn backends_of_host(
         interfaces: Arc::new(hearth_linux::LinuxInterfaces::new(config.data_dir.join("network"))),
         dlna: Arc::new(hearth_linux::LinuxDlna { folders: folders.clone() }),
         disks: disks.clone(),
+        drive_sleep: disks.clone(),
+        disk_checks: disks.clone(),
         disk_keys: disks,
         relay: Arc::new(hearth_linux::LinuxRelay::new(folders.clone(), (*volumes).clone())),
         moves: Arc::new(hearth_linux::LinuxMoves::new(folders.clone(), (*volumes).clone())),
@@ -146,6 +148,9 @@ fn backends_of_host(
         )),
         tailnet: Arc::new(hearth_linux::LinuxTailnet::new("tailscale", config.data_dir.join("tailscale"))),
         receivers: Arc::new(hearth_linux::LinuxReceivers::new(config.data_dir.clone())),
+        file_servers: Arc::new(hearth_linux::LinuxFileServers::new(|| {
+            Box::pin(hearth_avahi::find_smb_servers(None))
+        })),
         uplink: Arc::new(hearth_linux::LinuxUplink::default()),
         file_systems: Arc::new(hearth_linux::LinuxFileSystems),
         sensors: Arc::new(hearth_linux::LinuxSensors::new(&config.data_dir)),

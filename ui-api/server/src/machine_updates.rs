@@ -133,8 +133,13 @@ pub(crate) fn find_work(store: &Store) -> Option<ObjectRef> {
             .find(|it| is_at_work(it) && Silence::find(store, it.node()).is_none())
             .map(|it| it.key().reference())
     };
-    let changes_data =
-        [Query::of::<Import>(), Query::of::<Folder>(), Query::of::<Disk>(), Query::of::<Erasure>()];
+    let changes_data = [
+        Query::of::<Import>(),
+        Query::of::<Folder>(),
+        Query::of::<Disk>(),
+        Query::of::<Erasure>(),
+        Query::of::<hearth_kinds::DiskCheck>(),
+    ];
     find(Query::of::<Backup>(), &is_running)
         .or_else(|| find(Query::of::<Restore>(), &is_running))
         .or_else(|| find(Query::of::<App>(), &|app| app.typed().is_ok_and(|app| is_busy(&app, now))))

@@ -133,7 +133,15 @@ impl RunningServer {
     pub async fn start(config: &Config) -> anyhow::Result<Self> {
         let clock: Arc<dyn Clock> = Arc::new(SystemClock::start());
         let backends = machine::connect_backends(config, &clock)?;
+        let drive_sleep = backends.drive_sleep.clone();
         let mut running = Self::start_with(config, clock, backends).await?;
+        if config.agent.is_none() {
+            tokio::spawn(hearth_controllers::storage::sleep::keep_times(
+                running.store.on_node(hearth_meta::node::MAIN),
+                drive_sleep,
+                |error| tracing::warn!(%error, "cannot set when hard disks sleep"),
+            ));
+        }
         running.start_observers();
         machine::start_share_upkeep(config);
         tokio::spawn(home_network::keep_existing(running.store.clone()));

@@ -2,6 +2,7 @@
 //!
 //! - [`names`]: publishes names, and reports which of them lead to this machine.
 //! - `lan`, `ipv6`: the addresses of this machine on local networks, and their changes.
+//! - `browse`: finds the SMB servers of other devices.
 //! - `avahi`: the D-Bus calls.
 //!
 //! # Behaviour of Avahi 0.8
@@ -13,12 +14,14 @@
 #![forbid(unsafe_code)]
 
 mod avahi;
+mod browse;
 mod ipv6;
 mod interfaces;
 mod lan;
 pub mod names;
 mod reachable;
 
+pub use browse::find_smb_servers;
 pub use interfaces::interface_addresses;
 pub use lan::lan_addresses;
 pub use names::Avahi;

@@ -22,6 +22,7 @@ use crate::file_systems::DISK_BYTES;
 use crate::machine::Machine;
 use crate::state::{State, fingerprint};
 
+pub(crate) mod checks;
 mod hardware;
 mod network;
 

@@ -47,6 +47,7 @@ pub(crate) struct State {
     pub(crate) swarm: crate::swarm::Cluster,
     pub(crate) disk: Disk,
     pub(crate) storage: Storage,
+    pub(crate) checks: crate::disks::checks::Checks,
     pub(crate) accounts: AccountTable,
     pub(crate) backups: BackupState,
     pub(crate) host: HostState,
@@ -54,6 +55,7 @@ pub(crate) struct State {
     pub(crate) filter_rules: Vec<String>,
     pub(crate) system: System,
     pub(crate) computer: crate::system::Computer,
+    pub(crate) sleep: crate::drive_sleep::Sleep,
     pub(crate) releases: crate::ReleasesState,
     /// How containers behave, by container name or image reference.
     pub(crate) behaviours: BTreeMap<String, Behaviour>,

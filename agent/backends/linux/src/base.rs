@@ -6,5 +6,6 @@ pub(crate) mod private_files;
 pub(crate) mod program;
 pub(crate) mod transient;
 pub(crate) mod mounts;
+pub(crate) mod remote;
 pub(crate) mod hardware;
 pub(crate) mod samba;

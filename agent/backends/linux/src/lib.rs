@@ -16,6 +16,7 @@ pub use backups::receivers::LinuxReceivers;
 pub use backups::relay::LinuxRelay;
 pub use backups::repositories::LinuxBackups;
 pub use base::program::{check_executes, run_step};
+pub use network::file_servers::LinuxFileServers;
 pub use network::perimeter::LinuxPerimeter;
 pub use network::tailnet::LinuxTailnet;
 pub use network::tunnel::LinuxTunnel;

@@ -1,5 +1,6 @@
 //! Who reaches the machine, and how: the packet filter, WireGuard, Tailscale, the router, and the lookup of names.
 
+pub(crate) mod file_servers;
 pub(crate) mod iptables;
 pub(crate) mod swarm_filter;
 pub(crate) mod perimeter;

@@ -11,6 +11,8 @@ use tempfile::TempDir;
 use super::*;
 use crate::{Config, policy};
 
+mod disk_checks;
+
 const KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f";
 
 struct Fixture {

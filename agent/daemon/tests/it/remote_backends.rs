@@ -122,6 +122,7 @@ async fn accounts_and_host_keep_their_contracts() {
     let folder = TempDir::new().unwrap();
     let served = serve(folder.path(), None).await;
     hearth_contracts::accounts::run(&served.remote).await.unwrap();
+    hearth_contracts::file_servers::refuses_hostile_queries(&served.remote).await;
     hearth_contracts::host::run_tests(&served).await;
 }
 

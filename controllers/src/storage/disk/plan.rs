@@ -40,6 +40,9 @@ pub(crate) enum DiskStep {
 pub(super) fn plan(desired: &Desired<Disk>, observed: &DiskObservation) -> Plan<DiskStep> {
     let DiskObservation { disk, missing_approval, missing_parts, .. } = observed;
     let wait = |reason, message| wait_for_machine(reason, message, desired.now);
+    if let Some(plan) = observed.condition.plan(desired, disk, DiskStep::Unmount) {
+        return plan;
+    }
     let is_released = desired.deleting || desired.object.spec.ejected;
     // Half of a combined disk would look as if files had been deleted.
     let must_not_be_mounted = is_released || missing_approval.is_some() || !missing_parts.is_empty();

@@ -40,6 +40,15 @@ pub(crate) fn check_app(new: &Value, old: Option<&Value>, list: ListObjects<'_>)
     let disk = new["spec"]["storage"]
         .as_str()
         .filter(|disk| old.is_none_or(|old| old["spec"]["storage"] != *disk))?;
+    let is_on_nas =
+        |it: &Value| name(it) == disk && (it["spec"]["smb"].is_object() || it["spec"]["nfs"].is_object());
+    if list("Disk").iter().any(is_on_nas) {
+        return Some(format!(
+            "the disk {disk} is on another NAS, which databases do not work on; choose a disk of this machine, or move \
+             only the app's files with `hearth disk move app/{} {disk} --path PATH`",
+            name(new)
+        ));
+    }
     if !list_parts(disk, list).is_empty() {
         return Some(format!(
             "the disk {disk} is combined, which databases do not work on; choose one of its parts, or move only the \

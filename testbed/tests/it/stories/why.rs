@@ -31,7 +31,9 @@ mod remote;
 
 use disks::{
     disk_has_a_twin, disk_is_ejected, disk_is_encrypted, disk_is_locked, disk_of_folder_is_pulled,
-    drive_has_changed, home_lacks_its_disk, mirror_is_damaged, mirror_loses_a_drive, mirror_refuses_writes,
+    drive_has_changed, file_system_has_errors, home_lacks_its_disk, journal_is_damaged, mirror_is_damaged,
+    mirror_loses_a_drive, mirror_refuses_writes, mount_helper_is_missing, nas_has_only_smb1, nas_is_off,
+    nas_lacks_the_share, nas_refuses_guests,
 };
 use domain::{authority_refuses, home_answers_everybody, router_drops_answers, token_is_wrong};
 use moving_apps::{app_has_left_its_data, new_machine_is_removed};
@@ -105,6 +107,11 @@ why_tests! {
     why_reports_disk_missing: DiskMissing by disk_of_folder_is_pulled;
     why_reports_disk_unusable: DiskUnusable by disk_has_a_twin;
     why_reports_disk_key_unconfirmed: DiskKeyUnconfirmed by disk_is_encrypted;
+    why_reports_nas_unreachable: NasUnreachable by nas_is_off;
+    why_reports_nas_sign_in_refused: NasSignInRefused by nas_refuses_guests;
+    why_reports_nas_share_missing: NasShareMissing by nas_lacks_the_share;
+    why_reports_nas_protocol_too_old: NasProtocolTooOld by nas_has_only_smb1;
+    why_reports_nas_client_missing: NasClientMissing by mount_helper_is_missing;
     why_reports_disk_locked: DiskLocked by disk_is_locked;
     why_reports_mirror_degraded: MirrorDegraded by mirror_loses_a_drive;
     why_reports_mirror_failing: MirrorFailing by mirror_refuses_writes;
@@ -116,6 +123,8 @@ why_tests! {
     why_reports_tailscale_needs_sign_in: TailscaleNeedsSignIn by nobody_has_signed_in;
     why_reports_device_not_paired: DeviceNotPaired by network_of_device_changes;
     why_reports_exposure_blocked: ExposureBlocked by home_answers_everybody;
+    why_reports_file_system_damaged: FileSystemDamaged by file_system_has_errors;
+    why_reports_disk_check_failed: DiskCheckFailed by journal_is_damaged;
     why_reports_erase_failed: EraseFailed by drive_has_changed;
     why_reports_network_unconfirmed: NetworkUnconfirmed by address_is_on_trial;
     why_reports_network_reverted: NetworkReverted by interface_is_unknown;
@@ -153,6 +162,7 @@ async fn assert_why_finds_root_cause(server: &TestServer, (object, root): RootCa
             | "Disk"
             | "Domain"
             | "Erasure"
+            | "DiskCheck"
             | "Import"
             | "NetworkChange"
             | "RemoteAccess"

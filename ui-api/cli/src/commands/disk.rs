@@ -15,10 +15,12 @@ use crate::resource::{Target, parse_one};
 use crate::wait::{self, Goal, progress};
 
 mod add;
+mod check;
 mod folders;
 mod follow;
 mod list;
 mod network;
+mod sleep;
 
 pub(super) use add::erase_for_backups;
 pub(super) use network::approve_new_disks;
@@ -58,6 +60,8 @@ enum DiskCommand {
     Replace(add::Replace),
     Folder(folders::NewFolder),
     Move(folders::Move),
+    Sleep(sleep::Sleep),
+    Check(check::Check),
     /// Unmount a disk, so that it can be unplugged.
     ///
     /// The apps that use it wait until it is mounted again.
@@ -125,6 +129,8 @@ pub(crate) async fn run(args: Disk, client: &Client, out: &Output) -> Outcome {
         Some(DiskCommand::Replace(args)) => add::replace(args, client, out).await,
         Some(DiskCommand::Folder(args)) => folders::create_folder(args, client, out).await,
         Some(DiskCommand::Move(args)) => folders::move_files(args, client, out).await,
+        Some(DiskCommand::Check(args)) => check::run(args, client, out).await,
+        Some(DiskCommand::Sleep(args)) => sleep::set(args, client, out).await,
         Some(DiskCommand::Eject(disk)) => eject(&disk, client, out).await,
         Some(DiskCommand::Mount(disk)) => follow::mount(&disk, client, out).await,
     }

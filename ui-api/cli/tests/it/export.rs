@@ -40,9 +40,18 @@ async fn export_of_every_kind_can_be_applied_again() {
     assert_eq!(output.exit, Exit::Done, "{output:?}");
     for name in names.iter().map(String::as_str).chain(["secret"]) {
         // Applying a run again would repeat it, and Hearth finds issues by itself.
-        let is_run =
-            ["backup", "restore", "erasure", "networkchange", "import", "move", "healthissue", "swarmmember"]
-                .contains(&name);
+        let is_run = [
+            "backup",
+            "restore",
+            "erasure",
+            "diskcheck",
+            "networkchange",
+            "import",
+            "move",
+            "healthissue",
+            "swarmmember",
+        ]
+        .contains(&name);
         assert_eq!(output.stdout.contains(&format!("out/{name}.")), !is_run, "{name} in {output:?}");
     }
     for entry in std::fs::read_dir(&folder).unwrap().map(Result::unwrap) {

@@ -32,6 +32,7 @@ export type BackupTarget = Resource<Spec<'Backuptarget'>, Status<'Backuptarget'>
 export type CatalogSource = Resource<Spec<'Catalogsource'>, Status<'Catalogsource'>>;
 export type Container = Resource<Spec<'Container'>, Status<'Container'>>;
 export type Disk = Resource<Spec<'Disk'>, Status<'Disk'>>;
+export type DiskCheck = Resource<Spec<'Diskcheck'>, Status<'Diskcheck'>>;
 export type Domain = Resource<Spec<'Domain'>, Status<'Domain'>>;
 export type Erasure = Resource<Spec<'Erasure'>, Status<'Erasure'>>;
 export type HealthIssue = Resource<Spec<'Healthissue'>, Status<'Healthissue'>>;

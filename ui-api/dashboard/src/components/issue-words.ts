@@ -78,7 +78,7 @@ export const isAboutMachines = (issue: Issue) =>
 /** The name of the Disk that causes it. */
 export function findDisk(issue: Issue): string | undefined {
   const { kind = '', name } = issue.cause?.object ?? {};
-  return ['Disk', 'Erasure'].includes(kind) && !isBackupErasure(issue) ? name : undefined;
+  return ['Disk', 'Erasure', 'DiskCheck'].includes(kind) && !isBackupErasure(issue) ? name : undefined;
 }
 
 export function issueTitle(issue: Issue): string {
@@ -100,6 +100,7 @@ function titleOf(issue: Issue): string {
   const first = cause?.object.kind === 'BackupTarget' ? { object: cause.object, chain: [cause] } : affected[0];
   const subject = first ? subjectName(first) : displayName(params.namespace ?? '');
   const name = reason === 'FilesChanged' && params.item ? itemName(params.item) : (findDisk(issue) ?? subject);
+  if (reason === 'ApprovalRequired' && cause?.object.kind === 'DiskCheck') return t.diskCheck.approve;
   if (reason === 'ApprovalRequired' && cause?.object.kind === 'Erasure') return t.drives.approveErasure;
   if (reason === 'ApprovalRequired' && findDisk(issue)) return t.drives.approveDisk(name);
   const granted = reason === 'ApprovalRequired' && approvalTitle(issue, name);

@@ -8,6 +8,7 @@ import { configuration } from './de/configuration';
 import { details } from './de/details';
 import { disk } from './de/disk';
 import { domain } from './de/domain';
+import { diskCheck } from './de/disk-check';
 import { drives } from './de/drives';
 import { exposure } from './de/exposure';
 import { files } from './de/files';
@@ -21,6 +22,7 @@ import { links } from './de/links';
 import { machine } from './de/machine';
 import { machineUpdates } from './de/machine-updates';
 import { machines } from './de/machines';
+import { nas } from './de/nas';
 import { notifications } from './de/notifications';
 import { oidc } from './de/oidc';
 import { pages } from './de/pages';
@@ -38,6 +40,7 @@ import { shares } from './de/shares';
 import { shell } from './de/shell';
 import { appPages, shortcuts } from './de/shortcuts';
 import { account, signIn } from './de/sign-in';
+import { sleep } from './de/sleep';
 import { storage } from './de/storage';
 import { update } from './de/update';
 import { ownBackup, support, tokens } from './de/upkeep';
@@ -75,6 +78,7 @@ export const de: Translation = {
   configuration,
   details,
   disk,
+  diskCheck,
   drives,
   exposure,
   files,
@@ -87,6 +91,7 @@ export const de: Translation = {
   languages,
   machine,
   machines,
+  nas,
   notifications,
   oidc,
   ownBackup,
@@ -103,6 +108,7 @@ export const de: Translation = {
   shares,
   shell,
   shortcuts,
+  sleep,
   signIn,
   account,
   storage,

@@ -8,6 +8,7 @@ import { configuration } from './en/configuration';
 import { details } from './en/details';
 import { disk } from './en/disk';
 import { domain } from './en/domain';
+import { diskCheck } from './en/disk-check';
 import { drives } from './en/drives';
 import { exposure } from './en/exposure';
 import { files } from './en/files';
@@ -21,6 +22,7 @@ import { links } from './en/links';
 import { machine } from './en/machine';
 import { machineUpdates } from './en/machine-updates';
 import { machines } from './en/machines';
+import { nas } from './en/nas';
 import { notifications } from './en/notifications';
 import { oidc } from './en/oidc';
 import { pages } from './en/pages';
@@ -38,6 +40,7 @@ import { shares } from './en/shares';
 import { shell } from './en/shell';
 import { appPages, shortcuts } from './en/shortcuts';
 import { account, signIn } from './en/sign-in';
+import { sleep } from './en/sleep';
 import { storage } from './en/storage';
 import { update } from './en/update';
 import { ownBackup, support, tokens } from './en/upkeep';
@@ -58,6 +61,7 @@ export const en = {
   configuration,
   details,
   disk,
+  diskCheck,
   drives,
   exposure,
   files,
@@ -70,6 +74,7 @@ export const en = {
   languages,
   machine,
   machines,
+  nas,
   notifications,
   oidc,
   ownBackup,
@@ -86,6 +91,7 @@ export const en = {
   shares,
   shell,
   shortcuts,
+  sleep,
   signIn,
   account,
   storage,

@@ -8,6 +8,7 @@ import { configuration } from './es/configuration';
 import { details } from './es/details';
 import { disk } from './es/disk';
 import { domain } from './es/domain';
+import { diskCheck } from './es/disk-check';
 import { drives } from './es/drives';
 import { exposure } from './es/exposure';
 import { files } from './es/files';
@@ -21,6 +22,7 @@ import { links } from './es/links';
 import { machine } from './es/machine';
 import { machineUpdates } from './es/machine-updates';
 import { machines } from './es/machines';
+import { nas } from './es/nas';
 import { notifications } from './es/notifications';
 import { oidc } from './es/oidc';
 import { pages } from './es/pages';
@@ -38,6 +40,7 @@ import { shares } from './es/shares';
 import { shell } from './es/shell';
 import { appPages, shortcuts } from './es/shortcuts';
 import { account, signIn } from './es/sign-in';
+import { sleep } from './es/sleep';
 import { storage } from './es/storage';
 import { update } from './es/update';
 import { ownBackup, support, tokens } from './es/upkeep';
@@ -75,6 +78,7 @@ export const es: Translation = {
   configuration,
   details,
   disk,
+  diskCheck,
   drives,
   exposure,
   files,
@@ -87,6 +91,7 @@ export const es: Translation = {
   languages,
   machine,
   machines,
+  nas,
   notifications,
   oidc,
   ownBackup,
@@ -103,6 +108,7 @@ export const es: Translation = {
   shares,
   shell,
   shortcuts,
+  sleep,
   signIn,
   account,
   storage,

@@ -8,6 +8,7 @@ import { configuration } from './fr/configuration';
 import { details } from './fr/details';
 import { disk } from './fr/disk';
 import { domain } from './fr/domain';
+import { diskCheck } from './fr/disk-check';
 import { drives } from './fr/drives';
 import { exposure } from './fr/exposure';
 import { files } from './fr/files';
@@ -21,6 +22,7 @@ import { links } from './fr/links';
 import { machine } from './fr/machine';
 import { machineUpdates } from './fr/machine-updates';
 import { machines } from './fr/machines';
+import { nas } from './fr/nas';
 import { notifications } from './fr/notifications';
 import { oidc } from './fr/oidc';
 import { pages } from './fr/pages';
@@ -38,6 +40,7 @@ import { shares } from './fr/shares';
 import { shell } from './fr/shell';
 import { appPages, shortcuts } from './fr/shortcuts';
 import { account, signIn } from './fr/sign-in';
+import { sleep } from './fr/sleep';
 import { storage } from './fr/storage';
 import { update } from './fr/update';
 import { ownBackup, support, tokens } from './fr/upkeep';
@@ -75,6 +78,7 @@ export const fr: Translation = {
   configuration,
   details,
   disk,
+  diskCheck,
   drives,
   exposure,
   files,
@@ -87,6 +91,7 @@ export const fr: Translation = {
   languages,
   machine,
   machines,
+  nas,
   notifications,
   oidc,
   ownBackup,
@@ -103,6 +108,7 @@ export const fr: Translation = {
   shares,
   shell,
   shortcuts,
+  sleep,
   signIn,
   account,
   storage,

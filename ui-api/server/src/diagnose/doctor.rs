@@ -6,6 +6,7 @@
 mod agent;
 mod backends;
 mod backups;
+mod damage;
 mod disk_space;
 mod disks;
 mod updates;

@@ -88,7 +88,10 @@ pub fn summarize(objects: &Objects, server: &ServerConditions, caller: &Caller) 
         if chain.is_empty() {
             continue;
         }
-        if let Some(end) = chain.iter().rposition(|object| needs_person(object)) {
+        // A disk that is being checked is not missing.
+        let is_checked =
+            chain.last().is_some_and(|it| it.is::<hearth_kinds::DiskCheck>() && !needs_person(it));
+        if let Some(end) = chain.iter().rposition(|object| !is_checked && needs_person(object)) {
             let mut issue = machines::locate(issue_of_chain(&chain[..=end], objects, caller), chain[end]);
             if let Some(pause) = find_pause(chain[0], chain[end], server) {
                 issue.id = ObjectRef::cluster("Namespace", &pause.namespace).to_string();
@@ -123,7 +126,9 @@ fn is_urgent(issue: &Issue) -> bool {
     use Reason as R;
     match issue.reason {
         Diagnosis::Status(R::DiskMissing | R::FolderMissing | R::DataMissing) => true,
-        Diagnosis::Status(R::MirrorDegraded | R::MirrorFailing | R::MirrorDamaged) => true,
+        Diagnosis::Status(R::MirrorDegraded | R::MirrorFailing | R::MirrorDamaged | R::FileSystemDamaged) => {
+            true
+        }
         Diagnosis::Status(R::DiskFull) => issue.severity != Severity::Degraded,
         _ => issue.is_machine_wide && issue.severity == Severity::Failed,
     }
@@ -140,11 +145,13 @@ fn is_unready(object: &Object) -> bool {
 
 /// Their BackupTarget reports how backups and restore tests have ended. A full Disk is reported with what it affects.
 /// A mistyped file name concerns only who typed it. An Import whose plan was only shown does nothing.
+/// A Disk reports the damage that a check has left.
 fn is_routine(object: &Object, objects: &Objects) -> bool {
     let labels = object.metadata.labels.as_ref();
     let app = labels.and_then(|labels| objects.by_uid(labels.get(OWNER_UID)?)).unwrap_or(object);
     object.is::<Backup>()
         || object.is::<hearth_kinds::Disk>() && reason_of(object) == Some(Reason::DiskFull)
+        || reason_of(object) == Some(Reason::DiskCheckFailed)
         || hearth_controllers::operations::backups::personal::is_personal(object)
         || object.spec_of::<hearth_kinds::Import>().is_some_and(|spec| spec.plan.is_none())
             && reason_of(object) == Some(Reason::DependencyNotReady)

@@ -128,7 +128,12 @@ fn severity_of(issue: &Issue) -> Severity {
         (Diagnosis::Status(R::DiskFull), overview::Severity::Degraded) => Severity::Warning,
         (
             Diagnosis::Status(
-                R::DiskFull | R::MirrorDegraded | R::MirrorFailing | R::MirrorDamaged | R::FilesChanged,
+                R::DiskFull
+                | R::MirrorDegraded
+                | R::MirrorFailing
+                | R::MirrorDamaged
+                | R::FileSystemDamaged
+                | R::FilesChanged,
             ),
             _,
         ) => Severity::Critical,
@@ -283,6 +288,9 @@ fn assess_storage(check: &Check) -> Option<Assessment> {
             text!(TitleBackupHardwareUnknown, "It is not known whether the backups are on another drive"),
             &[],
         ),
+        ("file-system", Failure) => {
+            (Critical, text!(TitleOtherFileSystemDamaged, "A file system is damaged"), &[])
+        }
         ("drive-errors", Failure) => {
             (Critical, text!(TitleDriveRefusedWrite, "A drive has refused to write"), &[])
         }

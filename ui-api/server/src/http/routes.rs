@@ -188,6 +188,8 @@ fn own_endpoints() -> Router<ServerAuthorizer> {
         .route("/hearth/v1/mail/test", post(notifications::test_mail_server))
         // What takes up the disk is measured on request.
         .route(crate::diagnose::disk_usage::PATH, get(super::disk_usage::show))
+        // It follows from the free space, and is needed before there is a Share.
+        .route("/hearth/v1/time-machine-size", get(shares::propose_size))
         // Who is connected changes too often for a status.
         .route(paths::SHARE_CONNECTIONS, get(shares::list_connections))
         // Whether the store can be trusted concerns all objects at once.
@@ -222,6 +224,11 @@ fn own_endpoints() -> Router<ServerAuthorizer> {
         // Drives are read on request, and the secrets of a Disk are in no object.
         .route(hearth_api::machines::PATH, get(super::machine_list::list))
         .route(hearth_api::storage::PATH, get(super::storage::show))
+        .route(hearth_api::sleep::PATH, get(super::sleep::show))
+        .route("/hearth/v1/storage/servers", get(super::storage::network::find_servers))
+        .route("/hearth/v1/storage/shares", post(super::storage::network::list_shares))
+        .route("/hearth/v1/storage/disks", post(super::storage::network::create))
+        .route("/hearth/v1/storage/disks/{name}/account", post(super::storage::network::change_account))
         .route("/hearth/v1/storage/erase", post(super::storage::erase::create))
         .route("/hearth/v1/storage/disks/{name}/unlock", post(super::storage::unlock))
         .route("/hearth/v1/storage/disks/{name}/key/show", post(super::storage::show_key))

@@ -161,11 +161,16 @@ pub async fn start_controllers(
             tracing::warn!(name, %error, "cannot keep a machine in the swarm");
         },
     );
+    let credentials = hearth_controllers::storage::credentials::keep_delivered(
+        store.clone(),
+        joined.with_main(backends.clone()),
+    );
     let running = [
         controllers,
         bundle,
         tokio::spawn(supervisor.run(stop.clone())),
         tokio::spawn(updater.run(stop.clone())),
+        tokio::spawn(stop.clone().run_until_cancelled_owned(credentials).map(drop)),
         tokio::spawn(stop.clone().run_until_cancelled_owned(swarm).map(drop)),
     ]
     .into_iter()

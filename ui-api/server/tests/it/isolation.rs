@@ -181,6 +181,7 @@ fn own_tries(kind: &Kind, namespace: &str, name: &str, whole: &Value) -> Vec<Try
     }
     tries.push(one(Method::POST, format!("/hearth/v1/notifications/{namespace}/{name}/test")));
     tries.push(one(Method::GET, format!("/hearth/v1/usage/apps?namespace={namespace}&name={name}")));
+    tries.push(one(Method::GET, format!("/hearth/v1/time-machine-size?namespace={namespace}&folder={name}")));
     tries.push(with(Method::POST, "/hearth/v1/diff".into(), JSON, whole));
     tries.push(one(Method::GET, format!("/hearth/v1/namespaces/{namespace}/containers/{name}/logs?tail=1")));
     tries.push(one(Method::GET, format!("/hearth/v1/namespaces/{namespace}/containers/{name}/health")));

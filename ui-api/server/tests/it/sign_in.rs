@@ -31,6 +31,7 @@ mod share_links;
 mod versions;
 mod ways_in;
 mod erase;
+mod nas;
 
 const USERS: &str = "/apis/hearth.dev/v1/users";
 const WHO_AM_I: &str = "/hearth/v1/whoami";

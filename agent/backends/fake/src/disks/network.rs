@@ -123,3 +123,20 @@ impl Machine {
         self.read_state(|state| state.storage.network.attempts.clone())
     }
 }
+
+impl super::Storage {
+    /// Whether the Disk of this name is the mounted share of a NAS.
+    pub(crate) fn is_on_nas(&self, disk: &str) -> bool {
+        self.network.has_mount(disk)
+    }
+
+    /// Whether a path is on the share of a NAS that does not answer, or that could not be mounted.
+    pub(crate) fn is_nas_silent(&self, path: &str) -> bool {
+        let Some((disk, _)) = hearth_kinds::paths::split_path(path) else { return false };
+        let Some(note) = self.network.mounts.get(disk) else {
+            return self.network.failures.contains_key(disk);
+        };
+        let server = note.trim_start_matches('/').split(['/', ':']).next().unwrap_or_default();
+        self.network.faults.contains_key(server)
+    }
+}

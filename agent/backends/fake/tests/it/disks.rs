@@ -11,6 +11,8 @@ use hearth_contracts::disks::{self, DiskFixture};
 use hearth_engine::SystemClock;
 use hearth_fake::{Latency, Machine};
 
+mod checks;
+
 struct Fixture {
     machine: Machine,
     backends: Backends,

@@ -9,6 +9,8 @@ mod disks;
 #[cfg(test)]
 mod domain;
 #[cfg(test)]
+mod file_servers;
+#[cfg(test)]
 mod tunnel;
 mod originals;
 mod receivers;

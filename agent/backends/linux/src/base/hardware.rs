@@ -13,6 +13,7 @@ use crate::base::transient::host_path;
 
 mod drives;
 pub(crate) mod error_counts;
+pub(crate) mod idle;
 mod questions;
 mod servers;
 pub(crate) mod table;

@@ -16,6 +16,7 @@ use crate::base::samba::{is_running, run};
 use crate::base::{program, samba};
 
 mod announcement;
+mod bins_in_use;
 mod config_file;
 mod discovery;
 mod extensions;

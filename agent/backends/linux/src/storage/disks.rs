@@ -14,6 +14,7 @@
 //! upkeep of a `mirror` above it. `combined` joins several, `parts` finds what one of those hides, and `erase` creates
 //! them. `fuse` mounts what the kernel cannot, and `layout` names Hearth's directories on a disk.
 //! `network` mounts the share of another NAS.
+//! `damage` finds damaged file systems, and `checks` repairs them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
@@ -35,7 +36,9 @@ use crate::base::blocking::run_blocking;
 use crate::base::mounts::Mounts;
 use crate::base::remote;
 
+pub(crate) mod checks;
 mod combined;
+pub(crate) mod damage;
 pub(crate) mod devices;
 mod drive_errors;
 mod encryption;
@@ -47,6 +50,7 @@ mod mounting;
 mod network;
 pub(crate) mod parts;
 mod record;
+pub(crate) mod sleep;
 
 pub(crate) use mounting::open_top;
 
@@ -143,7 +147,7 @@ impl Disks for LinuxDisks {
     async fn survey(&self, name: &str) -> Result<Option<DiskContents>, BackendError> {
         check_dns_label(name).map_err(BackendError::Rejected)?;
         let name = name.to_owned();
-        remote::run_at(mount_point(&name).into(), move || mounting::survey(&name)).await
+        remote::run_at(mount_point(&name).into(), move || sleep::survey(&name)).await
     }
 
     async fn mount(&self, disk: &DiskRef) -> Result<(), BackendError> {
@@ -151,7 +155,10 @@ impl Disks for LinuxDisks {
         self.call(disk, |machine, disk| {
             let _turn = machine.take_turn(&disk.name)?;
             match &disk.source {
-                DiskSource::Uuid(uuid) => machine.mount(disk, uuid),
+                DiskSource::Uuid(uuid) => {
+                    checks::ensure_not_checked(uuid)?;
+                    machine.mount(disk, uuid).inspect_err(|error| damage::note_refusal(uuid, error))
+                }
                 DiskSource::Combined(parts) => machine.mount_combined(&disk.name, parts),
                 DiskSource::Network(source) => machine.mount_network(disk, source),
             }

@@ -102,6 +102,13 @@ fn judge_by_tables(host: &MountTable, inside: &MountTable, mount: &BindMount) ->
     if remote::ask_mount(current) != Answer::Given {
         return Some(false);
     }
+    // mergerfs would read its parts for an answer, and so wake them.
+    let is_same = inside
+        .find(Path::new(&mount.path))
+        .is_some_and(|it| it.device == current.device && it.root == current.root);
+    if is_same && current.file_system == crate::base::hardware::MERGERFS {
+        return Some(false);
+    }
     let mounted = inside.find(Path::new(&mount.path)).filter(|it| remote::is_network(it))?;
     (mounted.device != current.device).then(|| current.point == Path::new(&mount.host_path))
 }

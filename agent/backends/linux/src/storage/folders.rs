@@ -30,6 +30,7 @@ use crate::base::remote::{self, Answer};
 use crate::storage::disks;
 use crate::storage::place::{Closed, Movable};
 
+mod idle;
 mod owner;
 pub(crate) mod system_directories;
 
@@ -265,7 +266,7 @@ impl Folders for LinuxFolders {
         subfolders: &BTreeSet<String>,
     ) -> Result<ObservedFolder, BackendError> {
         let subfolders = subfolders.clone();
-        match self.run(folder, |folders, folder| folders.observe(folder, subfolders)).await {
+        match self.run(folder, |folders, folder| folders.observe_unless_idle(folder, subfolders)).await {
             Err(error) => self.run_locally(folder, Self::observe_unreachable).await?.ok_or(error),
             observed => observed,
         }

@@ -142,7 +142,7 @@ impl Movable {
         Ok(Placement { place, is_empty, copies: self.list_copies()?, closed_for })
     }
 
-    fn copy_name(&self, place: &Place) -> String {
+    pub(crate) fn copy_name(&self, place: &Place) -> String {
         format!(".copy.{}.{}", self.name, place.disk().unwrap_or(DATA_DIRECTORY))
     }
 
@@ -230,7 +230,7 @@ impl Movable {
         let Some(top) = disks::open_top(disk)? else { return Ok(None) };
         // A combined disk shows what its parts hold, and a folder may move from a part to the whole.
         let area = if file_system_type(&top)? == FUSE { COMBINED } else { self.area };
-        if self.is_app() && area != APPS {
+        if self.is_app() && (area != APPS || hearth_trees::walk::is_network(top.fd())) {
             return Ok(None);
         }
         let names = [self.choose_top_directory(&top, area, place)?, area, &self.group];
@@ -240,6 +240,10 @@ impl Movable {
     /// The directory on its Disk in which an app has a subdirectory; `None` if the Disk is not mounted.
     pub(crate) fn find_apps(&self, disk: &str) -> Result<Option<Directory>, BackendError> {
         let Some(top) = disks::open_top(disk)? else { return Ok(None) };
+        // Another NAS may have got the name of the app's disk.
+        if hearth_trees::walk::is_network(top.fd()) {
+            return Ok(None);
+        }
         let find = |name| descend(top.find(name)?.into_directory(), &[APPS], Directory::find);
         match find(self.choose_top_directory(&top, APPS, &Place::Disk(disk.into()))?)? {
             // Its last directory there was removed, and the Disk is still the same.

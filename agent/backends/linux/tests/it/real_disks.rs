@@ -22,6 +22,7 @@ use tempfile::TempDir;
 use crate::private_host;
 
 mod apps;
+mod checks;
 mod encryption;
 mod hardware;
 mod layout;
@@ -55,6 +56,7 @@ fn connect(data_dir: &Path) -> Backends {
         relay: Arc::new(LinuxRelay::new(folders.clone(), volumes.clone())),
         sensors: Arc::new(LinuxSensors::new(data_dir)),
         disks: disks.clone(),
+        disk_checks: disks.clone(),
         disk_keys: disks,
         moves: Arc::new(LinuxMoves::new(folders.clone(), volumes.clone())),
         folders: Arc::new(folders),

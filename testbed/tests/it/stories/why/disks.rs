@@ -109,6 +109,17 @@ pub(super) async fn mirror_is_damaged(server: &TestServer) -> RootCause {
     look_again(server).await
 }
 
+pub(super) async fn file_system_has_errors(server: &TestServer) -> RootCause {
+    machine(server).damage_file_system(FILMS_UUID, true);
+    apply(server, "Disk", json!({ "uuid": FILMS_UUID })).await
+}
+
+pub(super) async fn journal_is_damaged(server: &TestServer) -> RootCause {
+    file_system_has_errors(server).await;
+    apply(server, "DiskCheck", json!({ "disk": "tank", "uuid": FILMS_UUID })).await;
+    ("diskcheck/tank", "diskcheck/tank")
+}
+
 pub(super) async fn drive_has_changed(server: &TestServer) -> RootCause {
     let spec = confirm(server, &["/dev/sdc"]).await;
     machine(server).clone_drive("FAKE-7F2K", "FAKE-91AA");

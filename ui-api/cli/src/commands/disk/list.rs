@@ -20,7 +20,8 @@ pub(super) async fn run(machine: &OnMachine, client: &Client, out: &Output) -> O
     let storage = load(machine, client).await?;
     let mut disks: Vec<Disk> = parse_answer(&client.get(&format!("{KINDS_PATH}/disks")).await?["items"])?;
     disks.retain(|disk| node_of(&disk.metadata) == machine.node.as_deref().unwrap_or(MAIN));
-    out.answer(json!({ "items": disks, "space": storage.disks, "drives": storage.drives }));
+    let sleep = super::sleep::load(machine, client).await;
+    out.answer(json!({ "sleep": sleep, "items": disks, "space": storage.disks, "drives": storage.drives }));
     let safety = load_safety(client).await;
     let mut table = Table::new(&["DISK", "STATUS", "LAYOUT", "FREE", "ON", "BACKUPS", "WHY"]);
     for Disk { metadata, spec, status } in disks {
@@ -50,6 +51,7 @@ pub(super) async fn run(machine: &OnMachine, client: &Client, out: &Output) -> O
         table.lines(out).iter().for_each(|line| out.line(line));
         out.line("");
     }
+    super::sleep::print(&sleep, out);
     storage.drives.iter().flat_map(describe).for_each(|line| out.line(&line));
     print_safety(&safety, client, out);
     if storage.drives.iter().any(|drive| drive.obstacle.is_none()) {

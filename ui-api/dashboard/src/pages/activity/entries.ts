@@ -33,7 +33,7 @@ export interface Entry {
 type Reference = HomeChange['object'];
 
 /** Tasks that are removed when they are done. Only their start is news. */
-const TASKS = ['Backup', 'Restore', 'Erasure', 'Move', 'Import', 'NetworkChange'];
+const TASKS = ['Backup', 'Restore', 'Erasure', 'DiskCheck', 'Move', 'Import', 'NetworkChange'];
 /** The end of a generated name: a UUID, or a hash. */
 const GENERATED = /-(?:[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}|(?=[a-f]*\d)[\da-f]{5,})$/;
 

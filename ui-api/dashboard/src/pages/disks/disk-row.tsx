@@ -23,8 +23,10 @@ import { nameOfTarget } from '../backups/status';
 import { CredentialForm } from '../sign-in/credential-form';
 import { CombineSheet, freeParts } from './combine-sheet';
 import { EraseSheet } from './erase-sheet';
+import { FileSystemCheck } from './file-system-check';
 import { FolderSheet } from './folder-sheet';
 import { AccountButton } from './nas-account';
+import { DiskSleep } from './sleep';
 
 const texts = t.storage.disk;
 const MARKS: Record<string, MarkName> = {
@@ -75,7 +77,9 @@ export function DiskRow({ targets, ...props }: DiskRowProps & { targets: string[
             {texts.checked} <Time at={scrubbedAt} />
           </p>
         )}
+        {mounted && <DiskSleep disk={disk} />}
         <Actions {...props} erasure={erasure} />
+        <FileSystemCheck disk={disk} />
       </div>
     </li>
   );

@@ -11,6 +11,7 @@ import { CredentialForm } from '../sign-in/credential-form';
 import { ApprovalWait } from './approval-wait';
 import { DriveFacts, describePartition, diskNameOf, NameField, useIsBackupTarget } from './drive-facts';
 import { EraseSheet } from './erase-sheet';
+import { BackupDriveSleep } from './sleep';
 
 const texts = t.storage.drives;
 
@@ -25,6 +26,7 @@ export function DriveRow({ drive, drives }: { drive: Drive; drives: Drive[] }) {
       <HardDrive className="i" aria-hidden="true" />
       <div>
         <DriveFacts drive={drive} />
+        <BackupDriveSleep drive={drive} />
         <div className="acts">
           {usable.map((partition) => (
             <Button key={partition.device} {...{ look, unavailable }} onClick={() => setAdded(partition)}>

@@ -23,7 +23,8 @@ export function GatherSheet({ folder, place, tasks, paths, onClose }: GatherShee
   if (mayLink && folder.right === 'write') {
     // The time makes it unlikely that the name is taken. Windows allows no colon in a name.
     const now = new Date().toLocaleString('sv', { dateStyle: 'short', timeStyle: 'short' }).replace(':', '-');
-    const purpose = { ...texts.gather, title, name: `${texts.gather.name} ${now}` };
+    const about = options?.isOnInternet ? texts.gather.about : `${texts.gather.about} ${texts.atHome}`;
+    const purpose = { ...texts.gather, about, title, name: `${texts.gather.name} ${now}` };
     const onCreated = async (goal: FilePlace) => {
       // The results of a search can have the same name.
       const isComplete = await tasks.transfer('copy', paths, goal, { ifExists: 'KeepBoth' });

@@ -102,6 +102,7 @@ export const details: Translation['details'] = {
       Backup: 'Sicherung',
       Restore: 'Wiederherstellung',
       Disk: 'Festplatte',
+      DiskCheck: 'Prüfung einer Festplatte',
       Erasure: 'Löschung',
       Database: 'Datenbank',
       DatabaseServer: 'Datenbankserver',

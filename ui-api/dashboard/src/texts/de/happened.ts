@@ -46,6 +46,7 @@ export const happened: Translation['happened'] = {
     App: (person, name) => `${person} hat ${name} installiert`,
     Backup: (person) => `${person} hat ein Backup gestartet`,
     Restore: (person) => `${person} hat eine Wiederherstellung aus einem Backup gestartet`,
+    DiskCheck: (person) => `${person} hat die Prüfung einer Festplatte angefordert`,
     Erasure: (person) => `${person} hat das Löschen einer Festplatte angefordert`,
     Move: (person) => `${person} hat den Umzug einer App auf einen anderen Rechner gestartet`,
     Import: (person) => `${person} hat die Übernahme einer App aus Docker gestartet`,

@@ -113,6 +113,7 @@ export const pages: Translation['pages'] = {
       'data-disk-writes': 'Schreiben auf andere Festplatten',
       'system-disk-writes': 'Schreiben ins System',
       drive: 'Festplatte',
+      'file-system': 'Dateisystem',
       'drive-errors': 'Fehler von Festplatten',
       pool: 'Festplattenverbund',
       memory: 'Arbeitsspeicher',

@@ -24,6 +24,31 @@ export const reasons: Translation['reasons'] = {
     title: (name) => `Schließe die Festplatte ${name} an`,
     advice: 'Schließe sie an und prüfe Kabel und Strom. Hearth bemerkt sie und macht weiter.',
   },
+  NasUnreachable: {
+    state: 'wartet auf ein NAS',
+    title: (name) => `Das NAS für ${name} antwortet nicht`,
+    advice: 'Schalte das NAS ein und prüfe sein Kabel. Hearth bemerkt es und macht weiter.',
+  },
+  NasSignInRefused: {
+    state: 'wird vom NAS abgewiesen',
+    title: (name) => `Das NAS lehnt das Konto für ${name} ab`,
+    advice: 'Gib Namen und Passwort auf der Seite „Festplatten“ neu ein. Von selbst versucht es Hearth nur einmal pro Stunde, damit das NAS das Konto nicht sperrt.',
+  },
+  NasShareMissing: {
+    state: 'wird vom NAS nicht freigegeben',
+    title: (name) => `Das NAS gibt ${name} nicht frei`,
+    advice: 'Gib den Ordner auf dem NAS frei, auch für diesen Rechner. Ist sein Name falsch, entferne die Festplatte und füge sie neu hinzu.',
+  },
+  NasProtocolTooOld: {
+    state: 'liegt auf einem NAS mit altem Protokoll',
+    title: (name) => `Das NAS für ${name} nutzt ein altes Protokoll`,
+    advice: 'Schalte in den Einstellungen des NAS SMB 2.1, NFS 3 oder neuer ein. Hearth macht dann weiter.',
+  },
+  NasClientMissing: {
+    state: 'lässt sich auf diesem Rechner nicht einbinden',
+    title: (name) => `Dieser Rechner kann ${name} noch nicht einbinden`,
+    advice: 'Auf der Seite „Festplatten“ steht, was diesem Rechner fehlt.',
+  },
   DiskUnusable: {
     state: 'wartet auf eine Festplatte, die sich nicht einbinden lässt',
     title: (name) => `Die Festplatte ${name} lässt sich nicht einbinden`,
@@ -44,6 +69,16 @@ export const reasons: Translation['reasons'] = {
     title: (name) => `Der Spiegel ${name} hat eine Festplatte verloren`,
     advice:
       'Seine Dateien haben keine zweite Kopie. Schließe die Festplatte wieder an oder ersetze sie auf der Seite „Festplatten“.',
+  },
+  FileSystemDamaged: {
+    state: 'hat ein beschädigtes Dateisystem',
+    title: (name) => `Das Dateisystem der Festplatte ${name} ist beschädigt`,
+    advice: 'Sichere, was noch lesbar ist. Wähle dann unter Festplatten „Prüfen und reparieren“.',
+  },
+  DiskCheckFailed: {
+    state: 'hat ihre Festplatte nicht repariert',
+    title: () => 'Eine Prüfung hat ihre Festplatte nicht repariert',
+    advice: 'Sieh unter Festplatten nach, was sie gefunden hat, und prüfe die Festplatte noch einmal.',
   },
   MirrorFailing: {
     state: 'hat eine Festplatte mit Fehlern',

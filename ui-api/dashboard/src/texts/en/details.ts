@@ -101,6 +101,7 @@ export const details = {
       Backup: 'Backup',
       Restore: 'Restore',
       Disk: 'Disk',
+      DiskCheck: 'Check of a disk',
       Erasure: 'Erasure',
       Database: 'Database',
       DatabaseServer: 'Database server',

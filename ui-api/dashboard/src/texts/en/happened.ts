@@ -47,6 +47,7 @@ export const happened = {
     App: (person, name) => `${person} installed ${name}`,
     Backup: (person) => `${person} started a backup`,
     Restore: (person) => `${person} started to restore from a backup`,
+    DiskCheck: (person) => `${person} asked to check a disk`,
     Erasure: (person) => `${person} asked to erase a disk`,
     Move: (person) => `${person} started to move an app to another machine`,
     Import: (person) => `${person} started to take over an app from Docker`,

@@ -123,6 +123,7 @@ export const pages = {
       'data-disk-writes': 'Writing to other disks',
       'system-disk-writes': 'Writing to the system',
       drive: 'Disk',
+      'file-system': 'File system',
       'drive-errors': 'Errors of disks',
       pool: 'Pool of disks',
       memory: 'Working memory',

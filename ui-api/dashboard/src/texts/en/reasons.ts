@@ -31,6 +31,31 @@ export const reasons: Record<string, ReasonWords> = {
     title: (name) => `Connect the disk ${name}`,
     advice: 'Plug it in, and check its cable and its power. Hearth notices it and continues.',
   },
+  NasUnreachable: {
+    state: 'waits for a NAS',
+    title: (name) => `The NAS for ${name} does not answer`,
+    advice: 'Switch the NAS on, and check its cable. Hearth notices it and continues.',
+  },
+  NasSignInRefused: {
+    state: 'is refused by its NAS',
+    title: (name) => `The NAS refuses the account for ${name}`,
+    advice: 'Enter the name and the password again on the page Disks. By itself, Hearth tries only once an hour, so that the NAS does not lock the account.',
+  },
+  NasShareMissing: {
+    state: 'is not shared by its NAS',
+    title: (name) => `The NAS does not share ${name}`,
+    advice: 'Share it on the NAS, also with this machine. If its name is wrong, remove the disk and add it again.',
+  },
+  NasProtocolTooOld: {
+    state: 'is on a NAS with an old protocol',
+    title: (name) => `The NAS for ${name} uses an old protocol`,
+    advice: 'Switch on SMB 2.1, NFS 3 or newer in the settings of the NAS. Hearth then continues.',
+  },
+  NasClientMissing: {
+    state: 'cannot be mounted by this machine',
+    title: (name) => `This machine cannot mount ${name} yet`,
+    advice: 'The page Disks says what this machine lacks.',
+  },
   DiskUnusable: {
     state: 'waits for a disk that cannot be mounted',
     title: (name) => `The disk ${name} cannot be mounted`,
@@ -50,6 +75,16 @@ export const reasons: Record<string, ReasonWords> = {
     state: 'has lost a disk',
     title: (name) => `The mirror ${name} has lost a disk`,
     advice: 'Its files have no second copy. Plug the disk in again, or replace it on the page Disks.',
+  },
+  FileSystemDamaged: {
+    state: 'has a damaged file system',
+    title: (name) => `The file system of the disk ${name} is damaged`,
+    advice: 'Back up what can still be read. Then choose Check and repair for it under Disks.',
+  },
+  DiskCheckFailed: {
+    state: 'has not repaired its disk',
+    title: () => 'A check has not repaired its disk',
+    advice: 'See under Disks what it has found, and check the disk again.',
   },
   MirrorFailing: {
     state: 'has a disk with errors',

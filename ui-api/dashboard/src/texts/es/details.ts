@@ -102,6 +102,7 @@ export const details: Translation['details'] = {
       Backup: 'Copia de seguridad',
       Restore: 'Restauración',
       Disk: 'Disco',
+      DiskCheck: 'Comprobación de un disco',
       Erasure: 'Borrado',
       Database: 'Base de datos',
       DatabaseServer: 'Servidor de bases de datos',

@@ -46,6 +46,7 @@ export const happened: Translation['happened'] = {
     App: (person, name) => `${person} instaló ${name}`,
     Backup: (person) => `${person} inició una copia de seguridad`,
     Restore: (person) => `${person} empezó a restaurar desde una copia de seguridad`,
+    DiskCheck: (person) => `${person} pidió comprobar un disco`,
     Erasure: (person) => `${person} pidió borrar un disco`,
     Move: (person) => `${person} empezó a trasladar una app a otra máquina`,
     Import: (person) => `${person} empezó a incorporar una app de Docker`,

@@ -112,6 +112,7 @@ export const pages: Translation['pages'] = {
       'data-disk-writes': 'Escritura en otros discos',
       'system-disk-writes': 'Escritura en el sistema',
       drive: 'Disco',
+      'file-system': 'Sistema de archivos',
       'drive-errors': 'Errores de los discos',
       pool: 'Grupo de discos',
       memory: 'Memoria',

@@ -30,6 +30,31 @@ export const reasons: Translation['reasons'] = {
     title: (name) => `Conecta el disco ${name}`,
     advice: 'Conéctalo y revisa su cable y su alimentación. Hearth lo detecta y continúa.',
   },
+  NasUnreachable: {
+    state: 'espera un NAS',
+    title: (name) => `El NAS de ${name} no responde`,
+    advice: 'Enciende el NAS y revisa su cable. Hearth lo detecta y continúa.',
+  },
+  NasSignInRefused: {
+    state: 'recibe un rechazo de su NAS',
+    title: (name) => `El NAS rechaza la cuenta de ${name}`,
+    advice: 'Vuelve a escribir el nombre y la contraseña en la página Discos. Por sí solo, Hearth lo intenta una vez por hora, para que el NAS no bloquee la cuenta.',
+  },
+  NasShareMissing: {
+    state: 'no se comparte en su NAS',
+    title: (name) => `El NAS no comparte ${name}`,
+    advice: 'Comparte la carpeta en el NAS, también con este equipo. Si su nombre es incorrecto, quita el disco y añádelo de nuevo.',
+  },
+  NasProtocolTooOld: {
+    state: 'está en un NAS con un protocolo antiguo',
+    title: (name) => `El NAS de ${name} usa un protocolo antiguo`,
+    advice: 'Activa SMB 2.1, NFS 3 o posterior en los ajustes del NAS. Hearth continúa entonces.',
+  },
+  NasClientMissing: {
+    state: 'no se puede montar en este equipo',
+    title: (name) => `Este equipo aún no puede montar ${name}`,
+    advice: 'La página Discos dice qué le falta a este equipo.',
+  },
   DiskUnusable: {
     state: 'espera un disco que no se puede montar',
     title: (name) => `El disco ${name} no se puede montar`,
@@ -49,6 +74,16 @@ export const reasons: Translation['reasons'] = {
     state: 'perdió un disco',
     title: (name) => `El espejo ${name} perdió un disco`,
     advice: 'Sus archivos no tienen segunda copia. Vuelve a conectar el disco o reemplázalo en la página Discos.',
+  },
+  FileSystemDamaged: {
+    state: 'tiene un sistema de archivos dañado',
+    title: (name) => `El sistema de archivos del disco ${name} está dañado`,
+    advice: 'Haz una copia de seguridad de lo que aún se pueda leer. Luego elige Comprobar y reparar en Discos.',
+  },
+  DiskCheckFailed: {
+    state: 'no reparó su disco',
+    title: () => 'Una comprobación no reparó su disco',
+    advice: 'Mira en Discos lo que encontró y vuelve a comprobar el disco.',
   },
   MirrorFailing: {
     state: 'tiene un disco con errores',

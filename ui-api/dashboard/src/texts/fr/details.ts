@@ -103,6 +103,7 @@ export const details: Translation['details'] = {
       Backup: 'Sauvegarde',
       Restore: 'Restauration',
       Disk: 'Disque',
+      DiskCheck: 'Vérification d’un disque',
       Erasure: 'Effacement',
       Database: 'Base de données',
       DatabaseServer: 'Serveur de bases de données',

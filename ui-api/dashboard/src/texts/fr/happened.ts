@@ -46,6 +46,7 @@ export const happened: Translation['happened'] = {
     App: (person, name) => `${person} a installé ${name}`,
     Backup: (person) => `${person} a lancé une sauvegarde`,
     Restore: (person) => `${person} a lancé une restauration depuis une sauvegarde`,
+    DiskCheck: (person) => `${person} a demandé la vérification d’un disque`,
     Erasure: (person) => `${person} a demandé l’effacement d’un disque`,
     Move: (person) => `${person} a lancé le déplacement d’une appli vers une autre machine`,
     Import: (person) => `${person} a lancé la reprise d’une appli de Docker`,

@@ -114,6 +114,7 @@ export const pages: Translation['pages'] = {
       'data-disk-writes': 'Écriture sur les autres disques',
       'system-disk-writes': 'Écriture sur le système',
       drive: 'Disque physique',
+      'file-system': 'Système de fichiers',
       'drive-errors': 'Erreurs des disques',
       pool: 'Groupe de disques',
       memory: 'Mémoire vive',

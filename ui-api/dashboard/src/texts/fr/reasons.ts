@@ -26,6 +26,31 @@ export const reasons: Translation['reasons'] = {
     title: (name) => `Branchez le disque ${name}`,
     advice: 'Branchez-le, et vérifiez son câble et son alimentation. Hearth le détecte et continue.',
   },
+  NasUnreachable: {
+    state: 'attend un NAS',
+    title: (name) => `Le NAS de ${name} ne répond pas`,
+    advice: 'Allumez le NAS, et vérifiez son câble. Hearth le détecte et continue.',
+  },
+  NasSignInRefused: {
+    state: 'reçoit un refus de son NAS',
+    title: (name) => `Le NAS refuse le compte de ${name}`,
+    advice: 'Saisissez à nouveau le nom et le mot de passe sur la page Disques. De lui-même, Hearth ne réessaie qu’une fois par heure, pour que le NAS ne bloque pas le compte.',
+  },
+  NasShareMissing: {
+    state: 'n’est pas partagé par son NAS',
+    title: (name) => `Le NAS ne partage pas ${name}`,
+    advice: 'Partagez le dossier sur le NAS, aussi avec cette machine. Si son nom est faux, retirez le disque et ajoutez-le à nouveau.',
+  },
+  NasProtocolTooOld: {
+    state: 'est sur un NAS au protocole ancien',
+    title: (name) => `Le NAS de ${name} utilise un protocole ancien`,
+    advice: 'Activez SMB 2.1, NFS 3 ou une version plus récente dans les réglages du NAS. Hearth continue ensuite.',
+  },
+  NasClientMissing: {
+    state: 'ne peut pas être monté par cette machine',
+    title: (name) => `Cette machine ne peut pas encore monter ${name}`,
+    advice: 'La page Disques indique ce qui manque à cette machine.',
+  },
   DiskUnusable: {
     state: 'attend un disque impossible à monter',
     title: (name) => `Le disque ${name} ne peut pas être monté`,
@@ -46,6 +71,16 @@ export const reasons: Translation['reasons'] = {
     title: (name) => `Le miroir ${name} a perdu un disque physique`,
     advice:
       'Ses fichiers n’ont plus de deuxième copie. Rebranchez le disque physique, ou remplacez-le sur la page Disques.',
+  },
+  FileSystemDamaged: {
+    state: 'a un système de fichiers endommagé',
+    title: (name) => `Le système de fichiers du disque ${name} est endommagé`,
+    advice: 'Sauvegardez ce qui est encore lisible. Choisissez ensuite Vérifier et réparer sous Disques.',
+  },
+  DiskCheckFailed: {
+    state: 'n’a pas réparé son disque',
+    title: () => 'Une vérification n’a pas réparé son disque',
+    advice: 'Regardez sous Disques ce qu’elle a trouvé, puis vérifiez de nouveau le disque.',
   },
   MirrorFailing: {
     state: 'a un disque physique en erreur',

@@ -131,7 +131,10 @@ fn has_problem(object: &Object, now: Timestamp) -> bool {
     let CommonStatus { summary, reason, .. } = object.common();
     let is_stuck = |reason: Reason| {
         reason.class() == ReasonClass::Retrying
-            || matches!(reason, Reason::DeviceMissing | Reason::FolderMissing | Reason::DiskMissing)
+            || matches!(
+                reason,
+                Reason::DeviceMissing | Reason::FolderMissing | Reason::DiskMissing | Reason::NasUnreachable
+            )
     };
     matches!(summary, Some(Summary::Failed | Summary::NeedsYou | Summary::Degraded))
         || reason.is_some_and(is_stuck)

@@ -52,6 +52,7 @@ pub async fn check_server(parts: &ServerParts<'_>) -> Vec<Check> {
     }
     checks.push(disk_space::check_disk("disk", data_dir));
     if let Some(MachineAccess { backends, .. }) = machine {
+        checks.extend(super::damage::check_file_systems(store, &*backends.disk_checks).await);
         let sensors = &*backends.sensors;
         let (disks, drives, vitals, updates) = tokio::join!(
             disks::check_disks(store, backends, parts.usage),

@@ -178,7 +178,12 @@ pub(super) fn needs_person(object: &Object) -> bool {
         Some(Summary::Waiting) => {
             matches!(
                 reason_of(object),
-                Some(Reason::DeviceMissing | Reason::DiskMissing | Reason::FolderMissing)
+                Some(
+                    Reason::DeviceMissing
+                        | Reason::DiskMissing
+                        | Reason::FolderMissing
+                        | Reason::NasUnreachable
+                )
             )
         }
         Some(Summary::Removing) => {

@@ -121,9 +121,12 @@ pub(super) fn severity(diagnosis: Diagnosis, subject: &Object, cause: &Object) -
             Diagnosis::DockerUnavailable | Diagnosis::ProxyDown | Diagnosis::Status(Reason::AgentUnavailable),
             _,
         ) => Severity::Failed,
-        (Diagnosis::Status(Reason::DeviceMissing | Reason::DiskMissing | Reason::FolderMissing), _) => {
-            Severity::NeedsYou
-        }
+        (
+            Diagnosis::Status(
+                Reason::DeviceMissing | Reason::DiskMissing | Reason::FolderMissing | Reason::NasUnreachable,
+            ),
+            _,
+        ) => Severity::NeedsYou,
         (_, Some(Summary::Failed)) => Severity::Failed,
         (_, Some(Summary::Degraded)) if is_main_service_down(subject) => Severity::Failed,
         (_, Some(Summary::NeedsYou)) => Severity::NeedsYou,

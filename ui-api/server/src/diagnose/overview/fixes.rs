@@ -67,6 +67,8 @@ impl Situation<'_> {
             R::SandboxWeakened | R::BackupTargetUnavailable | R::DeliveryFailed => vec![self.retry()],
             R::DnsRecordWrong | R::CertificateFailed | R::DomainUnreachable => vec![self.retry()],
             R::ExposureBlocked | R::RemoteAccessBlocked | R::TailscaleNeedsSignIn | R::DeviceNotPaired => Vec::new(),
+            R::NasSignInRefused | R::NasShareMissing | R::NasProtocolTooOld | R::NasClientMissing => vec![self.retry()],
+            R::NasUnreachable => Vec::new(),
             R::ImagePullFailed => vec![self.retry(), self.configure()],
             R::JobFailed => vec![self.logs(), self.retry(), self.configure()],
             R::HealthCheckFailing | R::HealthDeadlineExceeded | R::Restarting | R::CrashLoopBackOff => vec![self.logs(), self.configure()],
@@ -76,7 +78,7 @@ impl Situation<'_> {
             | R::AgentUnavailable | R::AgentRefused
             | R::BackupKeyRequired | R::BackupKeyUnconfirmed | R::BackupFailed | R::BackupOverdue | R::RestoreFailed
             | R::BackupDamaged | R::BackupsVanished | R::FilesChanged
-            | R::DiskMissing | R::DiskUnusable | R::DiskLocked | R::DiskKeyUnconfirmed | R::MirrorDegraded | R::MirrorFailing | R::MirrorDamaged | R::EraseFailed | R::ImportFailed
+            | R::DiskMissing | R::DiskUnusable | R::DiskLocked | R::DiskKeyUnconfirmed | R::MirrorDegraded | R::MirrorFailing | R::MirrorDamaged | R::EraseFailed | R::FileSystemDamaged | R::DiskCheckFailed | R::ImportFailed
             | R::RestoreNeedsDisk | R::NetworkUnconfirmed | R::NetworkReverted | R::MoveFailed | R::CopyLeftBehind
             // Nothing is wrong, or it only takes time.
             | R::InSync | R::AllServicesHealthy | R::Stopped | R::Ejected | R::Completed | R::Applying | R::Pulling | R::Starting

@@ -112,6 +112,10 @@ fn of_storage(reason: Reason, name: &Text) -> Option<Text> {
         Reason::MirrorDamaged => {
             text!(TitleMirrorDamaged, "The mirror {name} has damaged files")
         }
+        Reason::FileSystemDamaged => {
+            text!(TitleFileSystemDamaged, "The file system of the disk {name} is damaged")
+        }
+        Reason::DiskCheckFailed => text!(TitleDiskCheckFailed, "The check {name} has not repaired its disk"),
         Reason::EraseFailed => {
             text!(TitleEraseFailed, "Erasing the drive for {name} has failed")
         }

@@ -188,7 +188,13 @@ impl Machine {
         let absent =
             || Failure::Away(text!(TargetDiskDetached, "The disk {uuid} is not attached; plug it in"));
         let (device, disk) = found.ok_or_else(absent)?;
-        let mounted = self.views.of_device(&device, disks::driver(&disk.file_system).unwrap_or_default());
+        use crate::storage::disks::{checks, damage};
+        let driver = disks::driver(&disk.file_system).unwrap_or_default();
+        let mounted = checks::ensure_not_checked(uuid).and_then(|()| self.views.of_device(&device, driver));
+        match &mounted {
+            Ok(_) => damage::note_mount(uuid, &device),
+            Err(error) => damage::note_refusal(uuid, error),
+        }
         mounted.map_err(|error| {
             Failure::Target(text!(
                 TargetDiskNotMountable,

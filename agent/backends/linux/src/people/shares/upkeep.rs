@@ -25,12 +25,14 @@ pub struct Upkeep {
     mount_dir: PathBuf,
     conversions: Conversions,
     last_expiry: Option<SystemTime>,
+    /// The mounts whose disks were in use at the last pass.
+    in_use: Vec<PathBuf>,
 }
 
 impl Upkeep {
     /// For the shares of the folders that are mounted in `mount_dir`.
     pub fn new(mount_dir: PathBuf) -> Self {
-        Self { mount_dir, conversions: Conversions::default(), last_expiry: None }
+        Self { mount_dir, conversions: Conversions::default(), last_expiry: None, in_use: Vec::new() }
     }
 
     /// Runs in the background until the process ends.
@@ -53,7 +55,13 @@ impl Upkeep {
     /// Does what is due, and returns what failed.
     pub fn run_once(&mut self, now: SystemTime) -> Vec<BackendError> {
         let mounts = self.list_mounts();
-        let mut errors = self.empty_bins(&mounts, now);
+        let in_use = super::bins_in_use::select(&mounts);
+        // A disk may be awake only for the minutes of its backup.
+        if in_use.iter().any(|mount| !self.in_use.contains(mount)) {
+            self.last_expiry = None;
+        }
+        let mut errors = self.empty_bins(&in_use, now);
+        self.in_use = in_use;
         errors.extend(announcement::renew_if_requested().err());
         if !mounts.is_empty() && program::is_installed("smbd") {
             errors.extend(self.conversions.run(&mounts).err());
@@ -61,14 +69,21 @@ impl Upkeep {
         errors
     }
 
-    /// Without the mount points on which nothing is mounted yet.
+    /// Without the mount points on which nothing is mounted yet, and those of a NAS that does not answer.
     fn list_mounts(&self) -> Vec<PathBuf> {
-        let device = |path: &Path| rustix::fs::stat(path).ok().map(|stat| stat.st_dev);
+        let device = |path: &Path| {
+            // From the kernel's memory, since a combined disk would read its parts.
+            let flags = rustix::fs::AtFlags::STATX_DONT_SYNC;
+            let found = rustix::fs::statx(rustix::fs::CWD, path, flags, rustix::fs::StatxFlags::empty());
+            found.ok().map(|it| (it.stx_dev_major, it.stx_dev_minor))
+        };
         let root = host_path(&self.mount_dir);
         let paths = crate::base::kernel::list(&root).unwrap_or_default();
         let names = paths.iter().filter_map(|path| path.file_name()?.to_str());
         let names = names
-            .filter(|name| name.starts_with(SHARE_MOUNT_PREFIX) && device(&root.join(name)) != device(&root));
+            .filter(|name| name.starts_with(SHARE_MOUNT_PREFIX))
+            .filter(|name| crate::base::remote::check(&self.mount_dir.join(name)).is_ok())
+            .filter(|name| device(&root.join(name)) != device(&root));
         names.map(|name| self.mount_dir.join(name)).collect()
     }
 

@@ -34,6 +34,7 @@ const OF_A_NAS: [&str; 5] = ["#recycle", "#snapshot", "@eaDir", "@Recycle", "@Re
 pub(crate) fn open_top(name: &str) -> Result<Option<Directory>, BackendError> {
     check_dns_label(name).map_err(BackendError::Rejected)?;
     let point = PathBuf::from(mount_point(name));
+    crate::base::remote::check(&point)?;
     let top = match Directory::open_root(&host_path(&point)) {
         Err(Errno::NOENT) => return Ok(None),
         other => other.map_read_error("open", &point)?.named(point),
