@@ -155,7 +155,8 @@ async function hangAtBoot(home: Home): Promise<void> {
   await timed('the machine shuts down', async () => {
     await server.run(`${HANG}; systemd-run --on-active=1 --timer-property=AccuracySec=1ms systemctl halt`);
     const isRunning = () => docker('inspect', '--format', '{{.State.Running}}', `hearth-box-${server.name}`);
-    await eventually(async () => expect(await isRunning()).toBe('false'));
+    // A read that bindfs has taken cannot be killed, and systemd waits 90 seconds for its container.
+    await patiently(async () => expect(await isRunning()).toBe('false'));
   });
   await server.boot();
   await expectWorking(home);

@@ -28,6 +28,7 @@ story_nas() {
     start_nas
     expect_share smb
     expect_share nfs
+    move_folders
     quietly kernel-nas guest 'hearth disk eject smb && hearth disk eject nfs'
     eventually guest '! grep -E " (cifs|nfs4?) " /proc/mounts'
 }
@@ -158,4 +159,29 @@ expect_share() {
     cmp "$WORK/shared/film" "$WORK/copy" || fail "the film on $1 has changed"
     eventually in_share "$1" "put $WORK/shared/film $new"
     eventually guest cmp /mnt/shared/film "/srv/nas/$1/Films/$new"
+}
+
+# fill_folder NAME FILE...: a new Folder with copies of the film.
+fill_folder() {
+    local path file
+    apply_object Folder "$1" ''
+    eventually guest hearth wait "folder/$1"
+    path=$(guest hearth get "folder/$1" --output json | jq --raw-output .status.path)
+    for file in "${@:2}"; do guest cp /mnt/shared/film "$path/$file"; done
+    echo "$path"
+}
+
+# Samba takes two names that differ in case for one.
+move_folders() {
+    local path
+    fill_folder recipes Grüße.txt >/dev/null
+    quietly kernel-nas guest hearth disk move folder/recipes smb --yes
+    guest cmp /mnt/shared/film /srv/nas/smb/hearth-data/folders/household/recipes/Grüße.txt
+
+    fill_folder twins beach.jpg Beach.jpg >"$WORK/path"
+    path=$(<"$WORK/path")
+    apply_object Folder twins 'storage: "smb"'
+    eventually prints 'cannot tell the names' guest hearth describe folder/twins
+    guest "cmp /mnt/shared/film $path/beach.jpg && cmp /mnt/shared/film $path/Beach.jpg"
+    quietly kernel-nas guest hearth disk move folder/twins --back --yes
 }

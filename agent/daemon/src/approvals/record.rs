@@ -20,6 +20,10 @@ use super::reading::Reading;
 #[serde(rename_all = "camelCase")]
 pub(super) struct Record {
     pub(super) approved: BTreeSet<Grant>,
+    /// Only in the file: the grants that would keep an earlier version from reading `approved`, and so from starting.
+    /// A version passes over those that it does not know. Every new privilege belongs here.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) also_approved: Vec<serde_json::Value>,
     /// The UID of the app of each approved Container, by the UID of the Container.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(super) apps: BTreeMap<String, String>,
@@ -66,7 +70,20 @@ impl Record {
     }
 
     fn save(&self, path: &Path) -> io::Result<()> {
-        private_file::write(path, &serde_json::to_vec_pretty(self)?)
+        let is_newer = |grant: &Grant| {
+            matches!(grant.privilege, Privilege::NetworkShare(_) | Privilege::DiskCheck { .. })
+        };
+        let (newer, approved): (BTreeSet<_>, BTreeSet<_>) = self.approved.iter().cloned().partition(is_newer);
+        let also_approved = newer.iter().map(serde_json::to_value).collect::<Result<_, _>>()?;
+        let stored = Self { approved, also_approved, ..self.clone() };
+        private_file::write(path, &serde_json::to_vec_pretty(&stored)?)
+    }
+
+    fn parse(bytes: &[u8]) -> io::Result<Self> {
+        let mut record: Self = serde_json::from_slice(bytes)?;
+        let newer = std::mem::take(&mut record.also_approved);
+        record.approved.extend(newer.iter().filter_map(|grant| Grant::deserialize(grant).ok()));
+        Ok(record)
     }
 }
 
@@ -82,7 +99,7 @@ impl RecordFile {
                 let record = Record { awaits_first_approver: is_new_machine, ..Record::default() };
                 record.save(&path).map(|()| record)
             }
-            read => read.and_then(|bytes| Ok(serde_json::from_slice(&bytes)?)),
+            read => read.and_then(|bytes| Record::parse(&bytes)),
         };
         let is_damage =
             |error: &io::Error| matches!(error.kind(), ErrorKind::InvalidData | ErrorKind::UnexpectedEof);

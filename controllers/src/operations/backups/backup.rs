@@ -245,12 +245,7 @@ impl BackupProcedure {
                 let object = self.0.store.get(&Key::of::<Folder>(&namespace, &name)).ok_or_else(absent)?;
                 let (folder, description) =
                     (object.typed::<Folder>()?, Description::new([&*object], [].into()).render());
-                let observed = machine
-                    .backends
-                    .folders
-                    .inspect(&folder_ref(&folder), &BTreeSet::new())
-                    .await
-                    .map_err(Halt::of_item)?;
+                let observed = network::inspect_folder(&machine, &folder).await?;
                 match find_problem(&folder, &observed) {
                     Some(problem) => return Err(problem.message.into()),
                     None if observed.state == FolderState::Absent => return Err(absent().into()),

@@ -3,21 +3,28 @@
 //! The files that were on such a NAS already may be many terabytes, and may have a backup of their own. So a Folder with
 //! a path there is backed up only on request. What Hearth has put there is backed up like everything else.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
+use hearth_backends::folders::{FolderState, ObservedFolder};
 use hearth_engine::{Object, Query, Store};
 use hearth_kinds::backup::ItemStatus;
 use hearth_kinds::paths::{mount_point, split_path};
 use hearth_kinds::{App, BackupSpace, BackupTarget, Disk, Folder};
 use hearth_meta::{Text, text};
 
+use super::Home;
 use super::joined::find_object;
 use super::lost::list_folders;
 use super::procedure::{Halt, Phase};
 use crate::storage::disk::is_usable;
+use crate::storage::folder::folder_ref;
 
 /// A backup that was missed begins right after a boot, before the NAS is mounted.
 const MOUNTING_TIME: Duration = Duration::from_secs(45);
+/// A NAS that sleeps starts its disks within the minute that these make.
+const WAKING_PAUSES: usize = 12;
+const WAKING_PAUSE: Duration = Duration::from_secs(5);
 
 /// Whether an item is backed up only on request.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -66,6 +73,18 @@ pub(super) fn check_folder(store: &Store, item: &str) -> Result<(), Halt> {
     folder.as_ref().and_then(|it| find_away(store, it)).map_or(Ok(()), |disk| Err(describe_away(disk).into()))
 }
 
+/// Gives the server of the Folder time to wake, whoever has mounted it.
+pub(super) async fn inspect_folder(machine: &Home, folder: &Folder) -> Result<ObservedFolder, Halt> {
+    let (folder, subfolders, mut pauses) = (folder_ref(folder), BTreeSet::new(), 0..WAKING_PAUSES);
+    loop {
+        let observed = machine.backends.folders.inspect(&folder, &subfolders).await.map_err(Halt::of_item)?;
+        if observed.state != FolderState::Unreachable || pauses.next().is_none() {
+            return Ok(observed);
+        }
+        machine.store.clock().sleep(WAKING_PAUSE).await;
+    }
+}
+
 /// The Disk of a NAS that is away, if the app of this item uses it. Such an app may hang, and then cannot be stopped.
 pub(super) fn find_away_of_app(store: &Store, item: &ItemStatus) -> Option<String> {
     let app: App = store.by_uid(item.instance.as_ref()?)?.typed().ok()?;
@@ -85,8 +104,10 @@ pub(super) async fn await_target(target: &BackupTarget, phase: &Phase<'_>) -> Re
 /// Disk of the same share is dropped, and what was on it gets the present one.
 pub(super) fn use_present_disks(store: &Store, saved: &mut Vec<Object>) {
     let identify = |disk: &Object| {
-        let source = disk.spec_of::<Disk>()?.network_source()?;
-        Some((disk.node().to_owned(), source.trim_end_matches('/').to_lowercase()))
+        let spec = disk.spec_of::<Disk>()?;
+        // Unlike the name of a server or of an SMB share, the path of an export has a case.
+        let export = spec.nfs.as_ref().map(|nfs| nfs.path.trim_end_matches('/').to_owned());
+        Some((disk.node().to_owned(), spec.network_source()?.trim_end_matches('/').to_lowercase(), export))
     };
     for present in store.list(&Query::of::<Disk>()).items {
         let Some(share) = identify(&present) else { continue };

@@ -183,7 +183,11 @@ impl Server {
         if question.open_since.is_none() {
             let server = self.clone();
             let run = move || {
-                let last_answer = call().map_or_else(Answer::Failed, |()| Answer::Given);
+                let last_answer = match call() {
+                    // A server that cannot tell its free space has answered too.
+                    Ok(()) | Err(Errno::NOSYS | Errno::NOTSUP) => Answer::Given,
+                    Err(errno) => Answer::Failed(errno),
+                };
                 let mut question = server.question.lock().unwrap_or_else(PoisonError::into_inner);
                 let silent_since = question.silent_since.filter(|_| last_answer != Answer::Given);
                 *question = Question { open_since: None, silent_since, last_answer };

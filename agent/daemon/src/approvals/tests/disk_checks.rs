@@ -31,3 +31,21 @@ async fn approval_of_a_check_covers_nothing_else() {
     }
     assert!(approvals.check(&check("second", &json!({}))).is_err(), "it is not repeated");
 }
+
+#[tokio::test]
+async fn approval_is_kept_where_other_versions_pass_over_it() {
+    let fixture = Fixture::new(false).await;
+    let (approvals, options) = (&fixture.approvals, hearth_engine::WriteOptions::controller("test"));
+    let asked = approvals.store.mirror(check("first", &json!({})), &options).await.unwrap();
+    approvals.approve(&approvals.list().pending, "root").await.unwrap();
+
+    let path = fixture.directory.path().join("approvals.json");
+    let mut stored: Value = serde_json::from_slice(&std::fs::read(&path).unwrap()).unwrap();
+    assert_eq!(stored["approved"], json!([]));
+    stored["alsoApproved"].as_array_mut().unwrap().push(json!({ "privilege": "OfALaterVersion" }));
+    std::fs::write(&path, stored.to_string()).unwrap();
+    let (store, backends) = (approvals.store.clone(), fixture.backends.clone());
+    let reopened =
+        crate::approvals::Approvals::open(fixture.directory.path(), store, backends, false).unwrap();
+    assert_eq!(reopened.check(&asked), Ok(()));
+}

@@ -1,6 +1,5 @@
 //! Restores people's files, one by one, while apps and shares go on using them.
 
-use std::collections::BTreeSet;
 use std::path::Path;
 use std::time::Duration;
 
@@ -128,7 +127,7 @@ pub(super) async fn ensure_folder(
     let (store, item) = (&home.store, &phase.item.item);
     let folder = prepare_folder(home, restore, description, phase).await?;
     let folder = folder.ok_or_else(|| not_ready(item.rsplit('/').next().unwrap_or_default()))?;
-    let observed = home.backends.folders.inspect(&folder_ref(&folder), &BTreeSet::new()).await?;
+    let observed = crate::operations::backups::network::inspect_folder(home, &folder).await?;
     let is_whole = restore.spec.paths.is_empty() && phase.item.bytes != Some(0);
     if is_whole && observed.placement.is_empty {
         missing_files::mark(store, item).await?;

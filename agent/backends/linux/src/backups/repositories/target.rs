@@ -11,7 +11,7 @@ use std::time::Duration;
 use hearth_backends::BackendError;
 use hearth_backends::repositories::{Connection, Target, tidy_key};
 use hearth_kinds::backup_target::{DiskLocation, Place, SftpLocation, UrlLocation};
-use hearth_kinds::paths::split_path;
+use hearth_kinds::paths::{mount_point, split_path};
 use hearth_meta::{Text, text};
 use hearth_trees::directory::{Directory, Lookup};
 use hearth_trees::error::ReadResultExt;
@@ -264,7 +264,8 @@ fn identify(top: &Path, path: &str) -> Vec<(u64, u64)> {
 
 /// Follows no link, and creates only the last directory.
 fn open_folder(path: &str, may_create: bool) -> Result<Directory, Failure> {
-    if let Some(point) = MountTable::load()?.find_unmounted(Path::new(path)) {
+    let table = MountTable::load()?;
+    if let Some(point) = find_bare_disk(&table, path).or_else(|| table.find_unmounted(Path::new(path))) {
         return Err(Failure::Target(text!(TargetNotMounted, "Nothing is mounted at {point}; mount it")));
     }
     let root = host_path(Path::new("/"));
@@ -291,6 +292,12 @@ fn open_folder(path: &str, may_create: bool) -> Result<Directory, Failure> {
         };
     }
     Ok(directory)
+}
+
+/// The mount point of the Disk of this path, if nothing is mounted there. It exists during each attempt to reach a NAS.
+fn find_bare_disk(table: &MountTable, path: &str) -> Option<String> {
+    let point = mount_point(split_path(path)?.0);
+    table.find(Path::new(&point)).is_none_or(|mount| mount.point != Path::new(&point)).then_some(point)
 }
 
 /// Returns the repository. The server's host key is accepted once, and must then stay the same.
@@ -339,4 +346,21 @@ fn configure_ssh(
         restic.environment.extend(askpass.map(|(name, value)| (name, value.into())));
     }
     Ok(format!("sftp:target:{path}"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{MountTable, find_bare_disk};
+
+    #[test]
+    fn mount_point_of_a_nas_that_is_off_is_no_place_for_backups() {
+        let table = MountTable::parse(
+            "1 1 8:1 / / rw - ext4 /dev/sda1 rw\n\
+             2 1 0:40 / /mnt/hearth-disks rw - tmpfs hearth rw\n\
+             3 2 0:41 / /mnt/hearth-disks/on rw - cifs //nas/backups rw\n",
+        );
+        let find = |path| find_bare_disk(&table, path);
+        assert_eq!(find("/mnt/hearth-disks/off/hearth").as_deref(), Some("/mnt/hearth-disks/off"));
+        assert_eq!((find("/mnt/hearth-disks/on/hearth"), find("/srv/backups")), (None, None));
+    }
 }

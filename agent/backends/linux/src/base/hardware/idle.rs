@@ -3,6 +3,9 @@
 //! The kernel's caches are not enough: it drops them whenever memory is short, and the next look at a directory would then
 //! start the drive. What was read stays true until a sector is written or a mount changes. A change reaches the drive
 //! up to half a minute after it was made, so memory answers only for a drive on which nothing was written for a while.
+//!
+//! The first change after such a rest is noticed at once if it is synced, or if it changes the free blocks or inodes. So
+//! whatever renames a directory or changes its attributes must sync it before a controller looks again.
 
 use std::any::Any;
 use std::collections::BTreeMap;
@@ -16,7 +19,7 @@ use hearth_backends::BackendError;
 use super::table::MountTable;
 use super::{Branches, MAX_NESTING, MERGERFS, Sysfs, Topology};
 use crate::base::kernel::read_text;
-use crate::base::transient::host_mount_table;
+use crate::base::transient::{host_mount_table, host_path};
 
 /// Longer than the minute between two observations, so that each has seen the last write before memory answers.
 const IDLE_AFTER: Duration = Duration::from_mins(2);
@@ -86,10 +89,10 @@ fn read_counts(drive: &Path) -> Option<Counts> {
 
 impl Stamp {
     /// `None` unless the counts of every drive are known.
-    fn of(drives: &[PathBuf], mounts: &[&str]) -> Option<Self> {
+    fn of(drives: &[PathBuf], file_system: impl std::hash::Hash) -> Option<Self> {
         let samples: Vec<Sample> = drives.iter().map(|drive| Sample::take(drive)).collect::<Option<_>>()?;
         let mut hasher = DefaultHasher::new();
-        (drives, mounts).hash(&mut hasher);
+        (drives, file_system).hash(&mut hasher);
         samples.iter().for_each(|it| Counts { read: 0, ..it.counts }.hash(&mut hasher));
         let is_settled = samples.iter().all(|it| it.written_at.elapsed() >= IDLE_AFTER);
         (!samples.is_empty()).then(|| Self { hash: hasher.finish(), is_settled })
@@ -102,7 +105,12 @@ impl Stamp {
         // Only its own mounts and those in it, since every start of a container changes the table.
         let (device, point) = (format!(" {} ", mount.device), format!(" {}/", mount.point.display()));
         let mounts = Vec::from_iter(text.lines().filter(|it| it.contains(&device) || it.contains(&point)));
-        Self::of(&topology.find_data_drives(path, 0)?, &mounts)
+        let drives = topology.find_data_drives(path, 0)?;
+        // At its first mount, since the way to a later one may lead through the file system itself.
+        let first = topology.table.entries().iter().find(|it| it.device == mount.device)?;
+        let top = if topology.table.is_visible(first) { first } else { mount };
+        let free = rustix::fs::statvfs(host_path(&top.point)).ok()?;
+        Self::of(&drives, (mounts, free.f_bfree, free.f_ffree))
     }
 }
 
@@ -142,7 +150,10 @@ pub(crate) fn remember<T: Clone + Send + 'static>(
     read: impl FnOnce() -> Result<T, BackendError>,
     is_lasting: impl FnOnce(&T) -> bool,
 ) -> Result<T, BackendError> {
-    answer(Stamp::of_path(path), format!("{} {key}", path.display()), read, is_lasting)
+    let before = Stamp::of_path(path);
+    // A read may add a mount. Once that is removed, the stamp is the one from before, but the result is wrong.
+    let is_unchanged = || Stamp::of_path(path).map(|it| it.hash) == before.map(|it| it.hash);
+    answer(before, format!("{} {key}", path.display()), read, |value| is_lasting(value) && is_unchanged())
 }
 
 /// Like [`remember`], for what is read from the block device of this number, such as `8:17`.
@@ -152,7 +163,7 @@ pub(crate) fn remember_of_device<T: Clone + Send + 'static>(
     read: impl FnOnce() -> Result<T, BackendError>,
     is_lasting: impl FnOnce(&T) -> bool,
 ) -> Result<T, BackendError> {
-    let stamp = Sysfs::default().find_drives_of_number(number).and_then(|drives| Stamp::of(&drives, &[]));
+    let stamp = Sysfs::default().find_drives_of_number(number).and_then(|drives| Stamp::of(&drives, ()));
     answer(stamp, format!("{number} {key}"), read, is_lasting)
 }
 
