@@ -49,5 +49,33 @@ switch_on() {
         -drive "if=none,id=disk,format=raw,cache=unsafe,discard=unmap,file=$WORK/disk" -device 'virtio-blk-pci,drive=disk,bootindex=0'
         -smbios "type=11,value=io.systemd.stub.kernel-cmdline-extra=$(kernel_arguments | sed 's/,/,,/g')")
     add_credentials
-    start_qemu "${QEMU_OPTIONS[@]}"
+    start_tpm
+    connect_keyboard
+    start_qemu "${QEMU_OPTIONS[@]}" "${TPM_OPTIONS[@]}"
+}
+
+# QEMU reads the console's input from keyboard.in, and its output still goes to the log.
+connect_keyboard() {
+    [ -p "$WORK/keyboard.in" ] || mkfifo "$WORK/keyboard.in"
+    ln -sf /dev/null "$WORK/keyboard.out"
+    QEMU_OPTIONS+=(-chardev "pipe,id=console,path=$WORK/keyboard,logfile=$RUN_DIR/$VM.log,logappend=on")
+    # shellcheck disable=SC2034 # for machine/vm.sh
+    SERIAL=chardev:console
+    skip_console
+}
+
+skip_console() { touch "$RUN_DIR/$VM.log" && stat --format %s "$RUN_DIR/$VM.log" >"$WORK/console-read"; }
+
+# What it has printed since the start or the last answer.
+read_console() { tail --bytes "+$(($(<"$WORK/console-read") + 1))" "$RUN_DIR/$VM.log"; }
+
+is_on_console() { grep --quiet --text --fixed-strings "$1" <(read_console); }
+
+expect_on_console() { until_true 900 is_on_console "$1" || fail "the console does not show '$1'; see $RUN_DIR/$VM.log"; }
+
+# answer QUESTION LINE
+answer() {
+    expect_on_console "$1"
+    skip_console
+    echo "$2" 1<>"$WORK/keyboard.in"
 }

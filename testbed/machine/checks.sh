@@ -58,7 +58,7 @@ check_lints() { nice -n 19 cargo clippy --quiet --locked --workspace --all-targe
 check_docs() { RUSTDOCFLAGS="-D warnings" nice -n 19 cargo doc --quiet --locked --workspace --no-deps; }
 check_spelling() { typos --config .typos.toml; }
 check_parts() { python3 -B -m unittest discover --start-directory "$TESTBED/machine"; }
-check_slots() { "$TESTBED/appliance/decisions"; }
+check_slots() { "$TESTBED/appliance/decisions" && "$TESTBED/appliance/dialogues"; }
 
 check_fuzz_targets() {
     cp Cargo.lock "$TESTBED/fuzz/"

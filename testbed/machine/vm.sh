@@ -5,6 +5,7 @@
 #   WORK              the directory of its files
 #   SLOWDOWN          the guest's clock runs slower by this factor, as its processor does. So time limits stay as they are shipped
 #   PATIENCE_SECONDS  how long `eventually` tries
+#   SERIAL            optional: where QEMU connects the console instead
 
 ensure_qemu() {
     local package missing=()
@@ -48,7 +49,7 @@ start_qemu() {
         network+=",hostfwd=tcp:127.0.0.1:$(<"$WORK/port-$port")-:$port"
     done
     start_own "$VM" qemu-system-x86_64 -machine 'q35,smm=off,sata=off,smbus=off,i8042=off' -nodefaults -accel tcg -m 3072 \
-        -cpu 'qemu64,+ssse3,+sse4.1,+sse4.2,+sha-ni' -action watchdog=none -display none -serial stdio \
+        -cpu 'qemu64,+ssse3,+sse4.1,+sse4.2,+sha-ni' -action watchdog=none -display none -serial "${SERIAL:-stdio}" \
         -nic "$network" -global virtio-net-pci.romfile= -device virtio-rng-pci \
         -virtfs "local,path=$WORK/shared,mount_tag=shared,security_model=none,readonly=on" "$@"
     until_true 10 is_on || fail "QEMU did not start; see $RUN_DIR/$VM.log"
