@@ -6,6 +6,7 @@ VM=kernel-vm SLOWDOWN=3 PATIENCE_SECONDS=900
 
 SYSTEM_PACKAGES="linux-image-amd64 initramfs-tools apparmor udev kmod mount openssh-server ${BARE_PACKAGES//,/ }"
 GUEST_PACKAGES="$SYSTEM_PACKAGES $BOX_PACKAGES docker-cli ntfs-3g exfatprogs fdisk smartmontools busybox cifs-utils nfs-kernel-server"
+GUEST_PACKAGES+=" cryptsetup-bin systemd-cryptsetup tpm2-tools"
 # Slow enough that the power can be cut in the middle of a backup.
 USB_BYTES_PER_SECOND=400000
 
@@ -74,10 +75,20 @@ switch_on() {
         options+=(-drive "if=none,id=$drive,format=raw,cache=unsafe,throttling.bps-write=$USB_BYTES_PER_SECOND,file=$WORK/$drive"
             -device "usb-storage,drive=$drive,serial=$drive")
     done
+    attach_encrypted_drive
+    options+=("${ENCRYPTION_OPTIONS[@]}")
     # The last three arguments only save work for the emulator.
     start_qemu "${options[@]}" -drive "if=virtio,format=qcow2,file=$WORK/disk" -kernel "$SYSTEM/kernel" -initrd "$SYSTEM/initramfs" \
         -append "root=/dev/vda ro console=ttyS0 quiet $(clock_arguments) mitigations=off cryptomgr.notests init_on_alloc=0"
     eventually guest true
+}
+
+restart() {
+    local boot
+    boot=$(guest cat /proc/sys/kernel/random/boot_id)
+    # The restart may end the connection, for which ssh has the code 255.
+    guest systemctl reboot || [ $? = 255 ]
+    eventually guest "! grep $boot /proc/sys/kernel/random/boot_id"
 }
 
 # The bytes that were ever written to a USB drive.
