@@ -206,6 +206,17 @@ export interface components {
             /** @description Address of the recipient. */
             to: string;
         };
+        /** @description The body of `POST /hearth/v1/storage/disks`, which creates the Disk for a share of another NAS, and its Secret. */
+        NetworkDiskRequest: {
+            /** @description For SMB; without it, Hearth is a guest. */
+            account?: components["schemas"]["ServerAccount"] | null;
+            /** @description The name of the Disk. */
+            name: string;
+            nfs?: components["schemas"]["NfsSource"] | null;
+            /** @description Name of the Machine that mounts it; by default `main`. */
+            node?: string | null;
+            smb?: components["schemas"]["SmbSource"] | null;
+        };
         /** @description `POST /hearth/v1/app-requests` */
         NewAppRequest: {
             package: string;
@@ -216,6 +227,13 @@ export interface components {
             code: string;
             currentPassword: string;
             secret: string;
+        };
+        /** @description An export of an NFS server. */
+        NfsSource: {
+            /** @description Path that the server exports, such as `/volume1/films`. */
+            path: string;
+            /** @description Name or IP address of the server, such as `nas.local`. */
+            server: string;
         };
         /** @description `POST /hearth/v1/namespaces/NAMESPACE/apps/NAME/oidc`: turns the sign-in on. What is omitted stays as it is. */
         OidcChange: {
@@ -387,6 +405,19 @@ export interface components {
             /** @description URL of the service with the bucket and an optional path, such as `https://s3.example.org/family/hearth`. */
             url: string;
         };
+        /** @description An account on an SMB server, and the body of `POST /hearth/v1/storage/disks/NAME/account`. */
+        ServerAccount: {
+            password: string;
+            /** @description For a Disk that has an account, it stays as it is by default. */
+            username?: string | null;
+        };
+        /** @description The body of `POST /hearth/v1/storage/shares`, which stores nothing. */
+        ServerSharesRequest: {
+            /** @description Without it, Hearth asks as a guest. */
+            account?: components["schemas"]["ServerAccount"] | null;
+            /** @description Name or address of an SMB server in a private network. */
+            server: string;
+        };
         /** @description The first visit to an app, in which its administrator's account is created. */
         Setup: {
             /** @description Name of the only User who may open the app meanwhile. Without one, its owner and admins may. */
@@ -417,7 +448,11 @@ export interface components {
             code: string;
             key: string;
             location: components["schemas"]["Location"];
+            /** @description The same for an NFS export. */
+            nfs?: components["schemas"]["NfsSource"] | null;
             password?: string | null;
+            /** @description The share of another NAS, which is mounted as the Disk `restored`. `location.folder` is then a path on that Disk. */
+            smb?: components["schemas"]["SmbSource"] | null;
             username?: string | null;
         };
         /** @description A directory of an SFTP server. */
@@ -436,6 +471,15 @@ export interface components {
             port?: number | null;
             /** @description Name of the account. */
             user: string;
+        };
+        /** @description A share of an SMB server. */
+        SmbSource: {
+            /** @description Name of a Secret in the namespace `system` with the keys `username` and `password`. Without it, Hearth is a guest. */
+            credentials?: string | null;
+            /** @description Name or IP address of the server, such as `nas.local`. */
+            server: string;
+            /** @description Name of the share, such as `Films`. */
+            share: string;
         };
         /** @description `PUT /hearth/v1/account/tiles` */
         TileOrder: {

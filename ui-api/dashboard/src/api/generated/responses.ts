@@ -305,6 +305,12 @@ export interface components {
              */
             otherBytes: number;
         };
+        DiskUser: {
+            kind: components["schemas"]["DiskUserKind"];
+            /** @description That of the app, the share or the program. */
+            name: string | null;
+        };
+        DiskUserKind: ("App" | "Program") | "Share" | "Hearth";
         Drive: {
             /** Format: uint64 */
             bytes: number;
@@ -594,6 +600,17 @@ export interface components {
             isComplete: boolean;
             items: components["schemas"]["FileEntry"][];
         };
+        FoundServer: {
+            address: string;
+            /** @description For `spec.smb.server` of a Disk, such as `nas.local`. */
+            host: string;
+            /** @description What it calls itself. Any device can choose any name. */
+            name: string;
+        };
+        /** @description `GET /hearth/v1/storage/servers`: the SMB servers that announce themselves on the local network. */
+        FoundServers: {
+            items: components["schemas"]["FoundServer"][];
+        };
         /** @description Access outside the sandbox that the package requests. */
         Grant: {
             /** @description Kind and subject, such as `folder:media`. Requests with the same id are decided together. */
@@ -720,6 +737,8 @@ export interface components {
             questions: components["schemas"]["Question"][];
             /** @description Created before the app. Each plan generates other values, unless the Secret exists. */
             secrets: Stored.Secret[];
+            /** @description The Disks and Folders that are created for volumes on another NAS. Their passwords are in no plan. */
+            shares?: components["schemas"]["PlannedShare"][];
             title: string;
             /**
              * @description Those of the notes that say what the app loses, or why it may not work.
@@ -812,6 +831,8 @@ export interface components {
             backups: components["schemas"]["ItemBackup"][];
             /** @description What holds its data; empty while that is missing. */
             hardware: components["schemas"]["Hardware"][];
+            /** @description Only for a Folder with a path on another NAS, which is backed up on request: whether somebody has asked for that. */
+            isRequested?: boolean;
             /** @description `home`, or such as `app/immich` or `folder/photos`. */
             item: string;
             /** @description The best of its backups. An app is no better than the Folders that its data directories have become. */
@@ -1205,6 +1226,15 @@ export interface components {
             /** @description The items whose data shares hardware with it. */
             holds: string[];
         };
+        /** @description A new Folder for a volume on an NFS or SMB server. */
+        PlannedShare: {
+            disk: string;
+            folder: string;
+            /** @description Whether the Disk is created too, and so needs its approval. */
+            isNewDisk: boolean;
+            /** @description Such as `//nas.local/Films` or `nas.local:/volume1/films`. */
+            source: string;
+        };
         /** @description Addresses of the machine. */
         PortAddress: "All" | "Lan";
         /** @description A port of the machine that leads to a service. */
@@ -1345,7 +1375,7 @@ export interface components {
         /** @description The best first. Only `Safe` is green. */
         Rating: "Safe" | "UnknownHardware" | "Overdue" | "Changed" | "Pending" | "SameHardware" | "TestFailed" | "Unusable" | "Missing" | "Damaged" | "NoBackup" | "Excluded";
         /** @description A stable code for the state of an object. */
-        Reason: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorFailing" | "MirrorDamaged" | "EraseFailed" | "NetworkUnconfirmed" | "NetworkReverted" | "DnsRecordWrong" | "CertificateFailed" | "DomainUnreachable" | "ExposureBlocked" | "RemoteAccessBlocked" | "TailscaleNeedsSignIn" | "DeviceNotPaired" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "BackupDamaged" | "BackupsVanished" | "FilesChanged" | "RestoreFailed" | "RestoreNeedsDisk" | "ImportFailed" | "MoveFailed" | "CopyLeftBehind" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent";
+        Reason: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "NasUnreachable" | "NasSignInRefused" | "NasShareMissing" | "NasProtocolTooOld" | "NasClientMissing" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorFailing" | "MirrorDamaged" | "FileSystemDamaged" | "DiskCheckFailed" | "EraseFailed" | "NetworkUnconfirmed" | "NetworkReverted" | "DnsRecordWrong" | "CertificateFailed" | "DomainUnreachable" | "ExposureBlocked" | "RemoteAccessBlocked" | "TailscaleNeedsSignIn" | "DeviceNotPaired" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "BackupDamaged" | "BackupsVanished" | "FilesChanged" | "RestoreFailed" | "RestoreNeedsDisk" | "ImportFailed" | "MoveFailed" | "CopyLeftBehind" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent";
         RecoveredItem: {
             /** @description The name of that backup. */
             backup: string | null;
@@ -1631,6 +1661,11 @@ export interface components {
             count: number;
             text: string;
         };
+        /** @description The answer to that. */
+        ServerShares: {
+            /** @description Up to 200 names, without hidden ones. */
+            shares: string[];
+        };
         /** @description An item of `GET /hearth/v1/sessions`. */
         Session: {
             /** Format: date-time */
@@ -1705,6 +1740,30 @@ export interface components {
             port: number | null;
             url: string;
         };
+        SleepReport: {
+            /**
+             * Format: uint32
+             * @description The time after which all its hard disks sleep; 0 is never. Another Disk on the same drive may have made it longer.
+             */
+            afterMinutes: number;
+            /**
+             * Format: uint64
+             * @description None of its hard disks has had a request for at least this long.
+             */
+            idleSeconds: number;
+            /** @description `Disk` or `BackupTarget`. */
+            kind: string;
+            name: string;
+            state: components["schemas"]["SleepState"];
+            /** @description While it is awake: those who have used it within `afterMinutes`, as far as the kernel tells. The latest is first. */
+            users: components["schemas"]["DiskUser"][];
+        };
+        /** @description `GET /hearth/v1/storage/sleep` */
+        SleepReports: {
+            /** @description The Disks and the BackupTargets that have a drive plugged into the machine. */
+            items: components["schemas"]["SleepReport"][];
+        };
+        SleepState: ("Awake" | "SolidState") | "Asleep" | "Never" | "Pending" | "SystemDrive" | "Unsupported" | "ProgramMissing" | "ForeignProgram";
         /** @description `GET /hearth/v1/storage` */
         Storage: {
             /** @description The Disks that are mounted and can be read. */
@@ -1749,6 +1808,16 @@ export interface components {
         TestResult: {
             /** @description Why the message was not delivered; absent if the channel's server has accepted it. */
             failure: string | null;
+        };
+        /** @description `GET /hearth/v1/time-machine-size`: the limit that Hearth proposes for Time Machine backups in a Folder. */
+        TimeMachineProposal: {
+            /**
+             * Format: uint64
+             * @description The free space of the Folder's disk.
+             */
+            freeBytes: number;
+            /** @description A value for `spec.timeMachineSize` of a Share, such as `500G`. */
+            size: string;
         };
         /** @description Unit of `done` and `of`. */
         Unit: "Bytes" | "Items";

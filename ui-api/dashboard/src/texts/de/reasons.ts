@@ -32,12 +32,14 @@ export const reasons: Translation['reasons'] = {
   NasSignInRefused: {
     state: 'wird vom NAS abgewiesen',
     title: (name) => `Das NAS lehnt das Konto für ${name} ab`,
-    advice: 'Gib Namen und Passwort auf der Seite „Festplatten“ neu ein. Von selbst versucht es Hearth nur einmal pro Stunde, damit das NAS das Konto nicht sperrt.',
+    advice:
+      'Gib Namen und Passwort auf der Seite „Festplatten“ neu ein. Von selbst versucht es Hearth nur einmal pro Stunde, damit das NAS das Konto nicht sperrt.',
   },
   NasShareMissing: {
     state: 'wird vom NAS nicht freigegeben',
     title: (name) => `Das NAS gibt ${name} nicht frei`,
-    advice: 'Gib den Ordner auf dem NAS frei, auch für diesen Rechner. Ist sein Name falsch, entferne die Festplatte und füge sie neu hinzu.',
+    advice:
+      'Gib den Ordner auf dem NAS frei, auch für diesen Rechner. Ist sein Name falsch, entferne die Festplatte und füge sie neu hinzu.',
   },
   NasProtocolTooOld: {
     state: 'liegt auf einem NAS mit altem Protokoll',

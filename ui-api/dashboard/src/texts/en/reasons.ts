@@ -39,7 +39,8 @@ export const reasons: Record<string, ReasonWords> = {
   NasSignInRefused: {
     state: 'is refused by its NAS',
     title: (name) => `The NAS refuses the account for ${name}`,
-    advice: 'Enter the name and the password again on the page Disks. By itself, Hearth tries only once an hour, so that the NAS does not lock the account.',
+    advice:
+      'Enter the name and the password again on the page Disks. By itself, Hearth tries only once an hour, so that the NAS does not lock the account.',
   },
   NasShareMissing: {
     state: 'is not shared by its NAS',

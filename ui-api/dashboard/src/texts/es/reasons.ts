@@ -38,12 +38,14 @@ export const reasons: Translation['reasons'] = {
   NasSignInRefused: {
     state: 'recibe un rechazo de su NAS',
     title: (name) => `El NAS rechaza la cuenta de ${name}`,
-    advice: 'Vuelve a escribir el nombre y la contraseña en la página Discos. Por sí solo, Hearth lo intenta una vez por hora, para que el NAS no bloquee la cuenta.',
+    advice:
+      'Vuelve a escribir el nombre y la contraseña en la página Discos. Por sí solo, Hearth lo intenta una vez por hora, para que el NAS no bloquee la cuenta.',
   },
   NasShareMissing: {
     state: 'no se comparte en su NAS',
     title: (name) => `El NAS no comparte ${name}`,
-    advice: 'Comparte la carpeta en el NAS, también con este equipo. Si su nombre es incorrecto, quita el disco y añádelo de nuevo.',
+    advice:
+      'Comparte la carpeta en el NAS, también con este equipo. Si su nombre es incorrecto, quita el disco y añádelo de nuevo.',
   },
   NasProtocolTooOld: {
     state: 'está en un NAS con un protocolo antiguo',

@@ -34,12 +34,14 @@ export const reasons: Translation['reasons'] = {
   NasSignInRefused: {
     state: 'reçoit un refus de son NAS',
     title: (name) => `Le NAS refuse le compte de ${name}`,
-    advice: 'Saisissez à nouveau le nom et le mot de passe sur la page Disques. De lui-même, Hearth ne réessaie qu’une fois par heure, pour que le NAS ne bloque pas le compte.',
+    advice:
+      'Saisissez à nouveau le nom et le mot de passe sur la page Disques. De lui-même, Hearth ne réessaie qu’une fois par heure, pour que le NAS ne bloque pas le compte.',
   },
   NasShareMissing: {
     state: 'n’est pas partagé par son NAS',
     title: (name) => `Le NAS ne partage pas ${name}`,
-    advice: 'Partagez le dossier sur le NAS, aussi avec cette machine. Si son nom est faux, retirez le disque et ajoutez-le à nouveau.',
+    advice:
+      'Partagez le dossier sur le NAS, aussi avec cette machine. Si son nom est faux, retirez le disque et ajoutez-le à nouveau.',
   },
   NasProtocolTooOld: {
     state: 'est sur un NAS au protocole ancien',
