@@ -13,7 +13,7 @@ export function bytes(count: number, step = 1000): string {
   const power = count < 1 ? 0 : Math.min(Math.floor(Math.log(count * 1.0000001) / Math.log(step)), units.length - 1);
   const value = count / step ** power;
   const options = { style: 'unit', unit: units[power], unitDisplay: power === 0 ? 'long' : 'short' } as const;
-  return new Intl.NumberFormat(language, { ...options, maximumFractionDigits: value < 10 && power > 0 ? 1 : 0 })
+  return numbers({ ...options, maximumFractionDigits: value < 10 && power > 0 ? 1 : 0 })
     .format(value)
     .replace(' ', '\u00a0');
 }
@@ -24,17 +24,17 @@ export function memory(count: number): string {
 }
 
 export function percent(fraction: number): string {
-  return new Intl.NumberFormat(language, { style: 'percent', maximumFractionDigits: 0 }).format(fraction);
+  return numbers({ style: 'percent', maximumFractionDigits: 0 }).format(fraction);
 }
 
 export function clock(date: Date, withSeconds = false): string {
   const seconds = withSeconds ? ({ second: '2-digit' } as const) : {};
-  return new Intl.DateTimeFormat(language, { hour: '2-digit', minute: '2-digit', ...seconds }).format(date);
+  return dates({ hour: '2-digit', minute: '2-digit', ...seconds }).format(date);
 }
 
 /** `3 March at 09:14`. */
 export function dayAndTime(date: Date): string {
-  return new Intl.DateTimeFormat(language, {
+  return dates({
     day: 'numeric',
     month: 'long',
     hour: '2-digit',
@@ -44,9 +44,7 @@ export function dayAndTime(date: Date): string {
 
 /** `Sunday, 3 March 2026 at 09:14`. */
 export function fullDate(date: Date, withWeekday = true): string {
-  return new Intl.DateTimeFormat(language, { dateStyle: withWeekday ? 'full' : 'long', timeStyle: 'short' }).format(
-    date,
-  );
+  return dates({ dateStyle: withWeekday ? 'full' : 'long', timeStyle: 'short' }).format(date);
 }
 
 /** `3 hours ago`: for an age that matters more than its time of day. */
@@ -62,18 +60,14 @@ export function ago(date: Date, now: Date): string {
 export function day(date: Date, now: Date, named: (day: string) => string): string {
   const days = Math.max(calendarDays(date, now), 0);
   if (days < 2) return relative(-days, 'day');
-  return named(
-    days < 7
-      ? new Intl.DateTimeFormat(language, { weekday: 'long' }).format(date)
-      : new Intl.DateTimeFormat(language, { dateStyle: 'long' }).format(date),
-  );
+  return named(days < 7 ? dates({ weekday: 'long' }).format(date) : dates({ dateStyle: 'long' }).format(date));
 }
 
 /** Relative in the last hour, then the time of day, then the weekday, then the date. */
 export function moment(date: Date, now: Date): string {
   // A support bundle may be read days later, when "2 minutes ago" is no longer true.
   if (isTimeFrozen()) {
-    return `${new Intl.DateTimeFormat(language, { day: 'numeric', month: 'short' }).format(date)} ${clock(date, true)}`;
+    return `${dates({ day: 'numeric', month: 'short' }).format(date)} ${clock(date, true)}`;
   }
   const age = now.getTime() - date.getTime();
   if (Math.abs(age) < MINUTE) return relative(0, 'second');
@@ -81,10 +75,9 @@ export function moment(date: Date, now: Date): string {
   const days = calendarDays(date, now);
   if (days === 0) return clock(date);
   if (days === 1) return `${relative(-1, 'day')} ${clock(date)}`;
-  if (days > 1 && days < 7)
-    return `${new Intl.DateTimeFormat(language, { weekday: 'long' }).format(date)} ${clock(date)}`;
+  if (days > 1 && days < 7) return `${dates({ weekday: 'long' }).format(date)} ${clock(date)}`;
   const year = date.getFullYear() === now.getFullYear() ? {} : ({ year: 'numeric' } as const);
-  return new Intl.DateTimeFormat(language, { day: 'numeric', month: 'long', ...year }).format(date);
+  return dates({ day: 'numeric', month: 'long', ...year }).format(date);
 }
 
 /** `20 seconds`, `3 minutes`, `2 hours`. */
@@ -97,16 +90,16 @@ export function duration(milliseconds: number): string {
     ] as const
   ).find(([length]) => milliseconds >= length) ?? [1000, 'second'];
   const value = Math.max(1, Math.round(milliseconds / size));
-  return new Intl.NumberFormat(language, { style: 'unit', unit, unitDisplay: 'long' }).format(value);
+  return numbers({ style: 'unit', unit, unitDisplay: 'long' }).format(value);
 }
 
 /** The full date and time, for the exact second. */
 export function exact(date: Date): string {
-  return new Intl.DateTimeFormat(language, { dateStyle: 'full', timeStyle: 'medium' }).format(date);
+  return dates({ dateStyle: 'full', timeStyle: 'medium' }).format(date);
 }
 
 function relative(value: number, unit: Intl.RelativeTimeFormatUnit): string {
-  return new Intl.RelativeTimeFormat(language, { numeric: 'auto' }).format(value, unit);
+  return relativeTimes({ numeric: 'auto' }).format(value, unit);
 }
 
 function calendarDays(from: Date, to: Date): number {
@@ -148,3 +141,18 @@ export function sentenceCase(name: string): string {
       .toLowerCase()
   );
 }
+
+/** Creating a formatter takes far longer than using it, and a list uses three in each row. */
+function reused<Options, Formatter>(Format: new (language: string, options: Options) => Formatter) {
+  const made = new Map<string, Formatter>();
+  return (options: Options): Formatter => {
+    const key = JSON.stringify([language, options]);
+    const formatter = made.get(key) ?? new Format(language, options);
+    made.set(key, formatter);
+    return formatter;
+  };
+}
+
+const dates = reused<Intl.DateTimeFormatOptions, Intl.DateTimeFormat>(Intl.DateTimeFormat);
+const numbers = reused<Intl.NumberFormatOptions, Intl.NumberFormat>(Intl.NumberFormat);
+const relativeTimes = reused<Intl.RelativeTimeFormatOptions, Intl.RelativeTimeFormat>(Intl.RelativeTimeFormat);

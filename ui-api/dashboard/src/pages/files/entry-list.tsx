@@ -1,7 +1,7 @@
 /** The entries of a folder, as a list or as a grid. */
 import { useIntersection, useLongPress } from '@mantine/hooks';
 import { Ellipsis, File, FileText, Film, Folder, Image, Music, Play } from 'lucide-react';
-import { type MouseEvent, type TouchEvent, useEffect, useState } from 'react';
+import { type MouseEvent, type TouchEvent, useDeferredValue, useEffect, useState } from 'react';
 import { type FileEntry, nameOf, parentOf } from '../../api/files';
 import { bytes } from '../../lib/format';
 import { paths } from '../../paths';
@@ -15,6 +15,8 @@ import { useEntryDrag } from './use-entry-drag';
 import type { Selection } from './use-selection';
 
 const texts = t.files;
+/** So many entries fill a screen, and are painted before the others. */
+const FIRST_SCREEN = 24;
 const ICONS = { Picture: Image, Video: Film, Sound: Music, Pdf: FileText, Text: FileText };
 
 interface EntryListProps extends Workplace {
@@ -30,6 +32,7 @@ interface EntryListProps extends Workplace {
 
 export function EntryList(props: EntryListProps) {
   const { entries, view, selection, menuPath, openMenu, loadMore, place } = props;
+  const isWhole = useDeferredValue(true, entries.length <= FIRST_SCREEN);
   const end = useIntersection({ rootMargin: '600px' });
   const isAtEnd = end.entry?.isIntersecting;
   // biome-ignore lint/correctness/useExhaustiveDependencies: only reaching the end loads a page
@@ -47,7 +50,7 @@ export function EntryList(props: EntryListProps) {
   return (
     <div>
       <ul className={`file-entries as-${view}`} aria-label={texts.title} {...longPress}>
-        {entries.map((entry) => (
+        {(isWhole ? entries : entries.slice(0, FIRST_SCREEN)).map((entry) => (
           <li
             key={entry.path}
             data-path={entry.path}
@@ -64,7 +67,7 @@ export function EntryList(props: EntryListProps) {
           </li>
         ))}
       </ul>
-      <div ref={end.ref} />
+      {isWhole && <div ref={end.ref} />}
     </div>
   );
 }
