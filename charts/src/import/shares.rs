@@ -28,7 +28,7 @@ const MAX_SHARES: usize = 50;
 
 /// Records the volumes that exist without the project, and the Folder for each share among them.
 pub(super) fn read(conversion: &mut Conversion<'_>, root: &Node) {
-    let Conversion { catalogue, report, shares, existing_volumes, keeps_literals, .. } = conversion;
+    let Conversion { catalogue, report, shares, existing_volumes, keeps_literals, values, .. } = conversion;
     let value_of = |option: &Node| {
         template::substitute(&as_printed(option), &|name| catalogue.variables.get(name).cloned())
             .unwrap_or_default()
@@ -52,10 +52,9 @@ pub(super) fn read(conversion: &mut Conversion<'_>, root: &Node) {
             report.reject(format!("volumes.{name}"), advice);
         } else if is_new_share && database_mounts.is_empty() {
             let is_smb = !option("type").starts_with("nfs");
-            shares.insert(
-                name.clone(),
-                Share::new(&report.name, name, is_smb, &option("device"), &option("o")),
-            );
+            // A password from `.env` has become a question, with its value as the default.
+            let options = values.with_defaults(&option("o"));
+            shares.insert(name.clone(), Share::new(&report.name, name, is_smb, &option("device"), &options));
             report.has_replaced_literals = true;
         } else if option("o").split(',').any(|option| option.trim().ends_with("bind")) {
             existing_volumes.insert(name.clone(), Origin::Directory(option("device")));

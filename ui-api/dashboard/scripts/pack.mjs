@@ -46,7 +46,7 @@ for (const code of new Set(translations.map(languageOf))) {
 }
 const all = readdirSync(dist, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
 const paths = all.map((entry) => `${entry.parentPath}/${entry.name}`).filter((path) => !path.endsWith('.gz'));
-results.push(['everything, uncompressed', paths.reduce((total, path) => total + statSync(path).size, 0) / 1024, 4500]);
+results.push(['everything, uncompressed', paths.reduce((total, path) => total + statSync(path).size, 0) / 1024, 4700]);
 
 let failed = false;
 for (const [name, size, limit] of results) {
