@@ -45,7 +45,7 @@ fn worst_warning_decides_and_gives_the_reason() {
 
 #[test]
 fn published_password_is_named_beside_a_worse_reason() {
-    let services = "web: {image: 'example/notes:1', expose: [80], environment: [API_PASSWORD=Open4all]}, \
+    let services = "web: {image: 'example/notes:1', expose: [80], command: 'serve --password=changeme'}, \
         docker: {image: 'docker:27-dind', privileged: true}";
     let found = assessed(services, "");
     let codes: Vec<&str> = found.reasons.iter().filter_map(|reason| reason.code()).collect();
