@@ -54,7 +54,7 @@ pub struct DriveActivity {
     pub uuids: Vec<String>,
     /// It has had no request for at least this long.
     pub idle_seconds: u64,
-    /// Whether the program has told it to spin down, and it has had no request since. The drive itself is not asked.
+    /// Whether the program has sent it the command to spin down, and it has had no request since. The drive itself is not asked.
     pub is_asleep: bool,
     /// Those whose requests the kernel has counted, each with the seconds since its last one. The latest is first.
     pub users: Vec<(DriveUser, u64)>,

@@ -1,4 +1,4 @@
-//! Hands the Secret of each SMB share to the machine that mounts it.
+//! Sends the Secret of each SMB share to the machine that mounts it.
 //!
 //! An agent gets no Secrets with its copies, and has to mount a Disk after a reboot while the server is away. So it keeps
 //! this one account. The Disk controller removes it again, and its status says if it has not arrived.

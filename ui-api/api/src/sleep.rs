@@ -29,7 +29,7 @@ pub struct SleepReport {
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub enum SleepState {
-    /// Its hard disks were told to spin down, and have had no request since. They are not asked whether they did.
+    /// Its hard disks got the command to spin down, and have had no request since. They are not asked whether they did.
     Asleep,
     Awake,
     /// Its time is 0.

@@ -73,7 +73,7 @@ pub(super) fn check_folder(store: &Store, item: &str) -> Result<(), Halt> {
     folder.as_ref().and_then(|it| find_away(store, it)).map_or(Ok(()), |disk| Err(describe_away(disk).into()))
 }
 
-/// Gives the server of the Folder time to wake, whoever has mounted it.
+/// Gives the server of the Folder time to wake, also on a mount of the owner's.
 pub(super) async fn inspect_folder(machine: &Home, folder: &Folder) -> Result<ObservedFolder, Halt> {
     let (folder, subfolders, mut pauses) = (folder_ref(folder), BTreeSet::new(), 0..WAKING_PAUSES);
     loop {

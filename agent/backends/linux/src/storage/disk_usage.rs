@@ -195,7 +195,7 @@ fn list_trees(data_dir: &Path) -> (Vec<(SpaceUser, PathBuf)>, Vec<Moved>) {
             }
         }
     }
-    for (owner, path) in subdirectories(&instances.join(crate::storage::disks::layout::KEPT_DIR)) {
+    for (owner, path) in subdirectories(&instances.join(super::place::KEPT_DIR)) {
         let instance = owner.split('@').next().unwrap_or_default().to_owned();
         trees.push((SpaceUser::BackupCopy { instance }, path));
     }

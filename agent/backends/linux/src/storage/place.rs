@@ -31,6 +31,8 @@ use crate::base::private_files;
 use crate::storage::disks;
 use crate::storage::disks::layout::{APPS, COMBINED, DATA, FOLDERS, FORMER_DATA};
 
+pub(crate) const KEPT_DIR: &str = ".hearth-kept";
+
 /// Represents the data directory in a file name. No Disk can have this name.
 const DATA_DIRECTORY: &str = "-";
 

@@ -23,8 +23,8 @@ use sha2::{Digest as _, Sha256};
 use super::Machine;
 use super::diagnosis::Failure;
 use super::merge::{Merge, make_harmless};
-use crate::storage::disks::layout::KEPT_DIR;
 use crate::storage::folders::LinuxFolders;
+use crate::storage::place::KEPT_DIR;
 use crate::storage::volumes::snapshots::RECEIVED_DIR;
 use crate::storage::volumes::{LinuxVolumes, check_instance};
 

@@ -33,7 +33,7 @@ const PROBE: &str = "<wsa:Action>http://schemas.xmlsoap.org/ws/2005/04/discovery
     <wsa:MessageID>urn:hearth:probe</wsa:MessageID>";
 
 /// It parses what any device at home sends, so it has no rights.
-const PROPERTIES: [&str; 14] = [
+const PROPERTIES: [&str; 15] = [
     "DynamicUser=yes",
     "ProtectHome=yes",
     "PrivateDevices=yes",
@@ -46,6 +46,7 @@ const PROPERTIES: [&str; 14] = [
     "MemoryMax=64M",
     "TimeoutStopSec=5",
     "IPAddressDeny=any",
+    "IPAddressAllow=multicast",
     // It ends before the owner's service starts, which needs its port.
     "Conflicts=wsdd2.service",
     "After=wsdd2.service",
@@ -120,7 +121,7 @@ impl Listing {
     }
 
     fn start(&self) -> Result<(), BackendError> {
-        let allowed = format!("IPAddressAllow={} multicast", self.network.trunc());
+        let allowed = format!("IPAddressAllow={}", self.network.trunc());
         let properties = PROPERTIES.into_iter().chain([allowed.as_str()]);
         let mut options = Vec::from_iter(properties.map(|property| format!("--property={property}")));
         options.extend([format!("--unit={UNIT}"), format!("--description={}", self.description())]);

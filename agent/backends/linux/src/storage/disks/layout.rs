@@ -44,8 +44,6 @@ pub(crate) fn is_among_data(path: &Path) -> bool {
     path.starts_with(DATA) || AREAS.iter().any(|area| path.starts_with(Path::new(FORMER_DATA).join(area)))
 }
 
-pub(crate) const KEPT_DIR: &str = ".hearth-kept";
-
 #[cfg(test)]
 mod tests {
     #[test]

@@ -19,7 +19,7 @@ use crate::base::mounts::mount_points;
 use crate::base::private_files;
 use crate::base::remote::{self, Answer};
 
-mod helpers;
+mod mount_programs;
 
 /// Begins the note of such a Disk.
 pub(super) const NETWORK: &str = "network";
@@ -124,8 +124,8 @@ impl Machine {
         }
         let point = self.mounts.prepare(name)?;
         private_files::save(&self.note_path(name), &note, 0o600)?;
-        let result =
-            helpers::mount(&source.share, account.as_ref(), &point).and_then(|()| self.check_new(name));
+        let result = mount_programs::mount(&source.share, account.as_ref(), &point)
+            .and_then(|()| self.check_new(name));
         let mut memory = self.memory();
         let earlier = memory.failed_mounts.remove(name);
         let Err(fault) = result else { return Ok(()) };

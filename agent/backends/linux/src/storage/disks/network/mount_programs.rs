@@ -12,7 +12,7 @@ use crate::base::transient::{CEILING, Unit};
 /// `default` is SMB 2.1 and newer. `soft` fails a call after three missed echoes, where `hard` would hold up its caller and
 /// a shutdown for ever. `nodfs` keeps the server from referring to another one than was approved. `nosharesock` keeps a
 /// new mount from inheriting a dead connection. The NAS checks the rights of its one account, so all files are open to
-/// whoever gets a Folder; only root may enter the directory above them.
+/// all that get a Folder; only root may enter the directory above them.
 const SMB_OPTIONS: &str = "nosuid,nodev,vers=default,soft,echo_interval=15,nodfs,nosharesock,iocharset=utf8,\
                            mfsymlinks,nounix,noperm,file_mode=0666,dir_mode=0777";
 /// A call fails after a minute without an answer. That outlasts disks that start, so a write fails only if the NAS is
