@@ -9,5 +9,6 @@ pub mod volumes;
 pub mod remapping;
 pub(crate) mod file_systems;
 pub mod disk_usage;
+mod drive_sleep;
 pub(crate) mod moves;
 pub(crate) mod originals;

@@ -1,12 +1,11 @@
-//! [`DriveSleep`] on this machine: `hd_idle` spins drives down, and `users` finds who has sent them requests.
+//! The sleep of drives: `hd_idle` spins drives down, and `users` finds who has sent them requests.
 
 use std::path::Path;
 use std::time::Duration;
 
-use async_trait::async_trait;
+use hearth_backends::BackendError;
 use hearth_backends::disks::DiskContents;
 use hearth_backends::drive_sleep::{DriveActivity, DriveClass, ObservedSleep, SleepTimes};
-use hearth_backends::{BackendError, DriveSleep};
 use hearth_kinds::disk::check_sleep_minutes;
 use hearth_kinds::paths::mount_point;
 
@@ -14,7 +13,6 @@ use super::devices::Devices;
 use super::{LinuxDisks, Machine, mounting};
 use crate::base::hardware::idle::{Sample, remember};
 use crate::base::hardware::{Sysfs, Topology};
-use crate::storage::disk_usage;
 
 mod hd_idle;
 mod users;
@@ -66,7 +64,7 @@ impl Machine {
         hd_idle::replace(times)
     }
 
-    fn note_contents(&self) -> Result<(), BackendError> {
+    fn survey_disks_in_use(&self) -> Result<(), BackendError> {
         let topology = Topology::load()?;
         for name in self.mounts.list("")?.iter().filter(|name| !name.starts_with('.')) {
             if topology.is_idle(Path::new(&mount_point(name))) == Some(false) {
@@ -74,22 +72,24 @@ impl Machine {
                 drop(survey(name));
             }
         }
-        disk_usage::measure_disks_in_use(&self.data_dir, &topology);
         Ok(())
     }
 }
 
-#[async_trait]
-impl DriveSleep for LinuxDisks {
-    async fn inspect_sleep(&self) -> Result<ObservedSleep, BackendError> {
+impl LinuxDisks {
+    pub(crate) async fn observe_sleep(&self) -> Result<ObservedSleep, BackendError> {
         self.call(&(), |machine, ()| machine.observe_sleep()).await
     }
 
-    async fn set_sleep_times(&self, times: &SleepTimes) -> Result<(), BackendError> {
+    pub(crate) async fn replace_sleep_times(&self, times: &SleepTimes) -> Result<(), BackendError> {
         self.call(times, Machine::set_sleep_times).await
     }
 
-    async fn note_contents(&self) -> Result<(), BackendError> {
-        self.call(&(), |machine, ()| machine.note_contents()).await
+    pub(crate) async fn survey_disks_in_use(&self) -> Result<(), BackendError> {
+        self.call(&(), |machine, ()| machine.survey_disks_in_use()).await
+    }
+
+    pub(crate) fn data_dir(&self) -> &Path {
+        &self.0.data_dir
     }
 }
