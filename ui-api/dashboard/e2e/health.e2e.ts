@@ -27,7 +27,7 @@ test('a webhook is added, tested and removed', async ({ ownHome }) => {
   await page.goto('/health');
   await page.getByRole('link', { name: 'Set up notifications' }).click();
   await page.getByRole('button', { name: 'Add a way to reach you' }).click();
-  await expect(page.getByLabel('Address of the topic')).toHaveValue('');
+  await expect(page.getByLabel('Address of the topic')).toHaveValue(/^https:\/\/ntfy\.sh\/hearth-[a-z]{16}$/);
   await expect(page.getByLabel('User name', { exact: true })).toBeHidden();
   await page.getByText('Account at the ntfy server (optional)').click();
   await expect(page.getByLabel('User name', { exact: true })).toBeVisible();

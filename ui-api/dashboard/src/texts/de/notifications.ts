@@ -42,7 +42,7 @@ export const notifications: Translation['notifications'] = {
     urls: {
       ntfy: {
         label: 'Adresse des Themas',
-        hint: 'Hearth hat den Namen erfunden, damit ihn niemand errät. Halte ihn geheim, denn er öffnet die Nachrichten. Hast du einen eigenen ntfy-Server, ersetze damit https://ntfy.sh.',
+        hint: 'Dieser Server ist öffentlich, und der Name öffnet die Nachrichten. Hearth hat daher einen erfunden, den niemand errät; halte ihn geheim. Hast du einen eigenen ntfy-Server, ersetze damit https://ntfy.sh.',
       },
       webhook: { label: 'Adresse', hint: 'Hearth schickt jede Nachricht als JSON dorthin.' },
       heartbeat: {

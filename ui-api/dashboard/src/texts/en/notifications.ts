@@ -40,7 +40,7 @@ export const notifications = {
     urls: {
       ntfy: {
         label: 'Address of the topic',
-        hint: 'Hearth made up this name, so that nobody guesses it. Keep it secret, since it opens the messages. If you have an ntfy server of your own, put it in the place of https://ntfy.sh.',
+        hint: 'That server is public, and the name opens the messages. So Hearth made up one that nobody guesses; keep it secret. If you have an ntfy server of your own, put it in the place of https://ntfy.sh.',
       },
       webhook: { label: 'Address', hint: 'Hearth posts each message there as JSON.' },
       heartbeat: {

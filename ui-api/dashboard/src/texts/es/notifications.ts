@@ -41,7 +41,7 @@ export const notifications: Translation['notifications'] = {
     urls: {
       ntfy: {
         label: 'Dirección del tema',
-        hint: 'Hearth ha inventado este nombre para que nadie lo adivine. Mantenlo en secreto, porque abre los mensajes. Si tienes tu propio servidor ntfy, ponlo en lugar de https://ntfy.sh.',
+        hint: 'Ese servidor es público y el nombre abre los mensajes. Por eso Hearth ha inventado uno que nadie adivina; mantenlo en secreto. Si tienes tu propio servidor ntfy, ponlo en lugar de https://ntfy.sh.',
       },
       webhook: { label: 'Dirección', hint: 'Hearth envía allí cada mensaje como JSON.' },
       heartbeat: {

@@ -43,7 +43,7 @@ export const notifications: Translation['notifications'] = {
     urls: {
       ntfy: {
         label: 'Adresse du sujet',
-        hint: 'Hearth a inventé ce nom pour que personne ne le devine. Gardez-le secret, car il ouvre les messages. Si vous avez votre propre serveur ntfy, mettez-le à la place de https://ntfy.sh.',
+        hint: 'Ce serveur est public, et le nom ouvre les messages. Hearth en a donc inventé un que personne ne devine. Gardez-le secret. Si vous avez votre propre serveur ntfy, mettez-le à la place de https://ntfy.sh.',
       },
       webhook: { label: 'Adresse', hint: 'Hearth y envoie chaque message au format JSON.' },
       heartbeat: {
