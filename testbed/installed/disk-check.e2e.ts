@@ -17,8 +17,8 @@ const SLOW = { timeout: 90_000 };
 const DAMAGED = 'NeedsYou FileSystemDamaged';
 
 /** Counts the repairs that begin, and lets each take as long as the file `hold` exists. */
-const SLOW_E2FSCK = `touch /root/hold; cat >/usr/local/sbin/e2fsck <<'END'
-#!/bin/sh
+const SLOW_E2FSCK = `touch /root/hold; echo '#!/bin/sh' >/usr/local/sbin/e2fsck
+cat >>/usr/local/sbin/e2fsck <<'END'
 if [ "$1" = -f ] && [ -e /root/hold ]; then echo $$ >>/root/repairs; fi
 while [ "$1" = -f ] && [ -e /root/hold ]; do echo working; sleep 1; done
 exec /sbin/e2fsck "$@"

@@ -268,7 +268,7 @@ mod tests {
             Vec::from_iter(Disk::validate(&disk(spec), old).into_iter().map(|it| it.field)).join(" ")
         };
         for (spec, expected) in [
-            (smb("DiskStation.local", "Filme für alle$"), ""),
+            (smb("DiskStation.local", "Filme für Gäste$"), ""),
             (nfs("fd00::2", "/volume1/my films"), ""),
             (smb("nas,suid", "Films,suid"), "spec.smb.server spec.smb.share"),
             (smb("-o", "Films/2026"), "spec.smb.server spec.smb.share"),

@@ -267,7 +267,7 @@ mod tests {
 
     #[test]
     fn names_that_windows_treats_differently_are_tried() {
-        let names: [&[u8]; 6] = [b"beach.jpg", b"contract.pdf", b"aux.txt", b"COM1", b"etc.", b"caf\xe9"];
+        let names: [&[u8]; 6] = [b"beach.jpg", b"contract.pdf", b"aux.txt", b"COM1", b"etc.", b"na\xefve"];
         assert_eq!(names.map(has_unusual_form), [false, false, true, true, true, true]);
     }
 }
