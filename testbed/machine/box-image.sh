@@ -6,6 +6,7 @@ BARE_PACKAGES=systemd,systemd-sysv,dbus,procps,iproute2
 BOX_PACKAGES='docker.io avahi-daemon samba samba-vfs-modules zstd btrfs-progs mergerfs e2fsprogs acl ca-certificates libnss-mdns smbclient curl'
 BOX_PACKAGES+=' wireguard-tools wireguard-go dnsmasq-base miniupnpc natpmpc'
 # They are large, so only the boxes that need them get them. The last one makes the files of the tests.
+# shellcheck disable=SC2034 # testbed/box uses it
 PHOTO_PACKAGES='bubblewrap ffmpeg libvips-tools libimage-exiftool-perl'
 
 # Debian's testing release moves, so no version is pinned. These need no newer library than Debian 13 has.
