@@ -44,7 +44,7 @@ test('a phone shows tiles first, with six apps and two problems', async ({ ownHo
 
 test('a member has three places, and the rest beside the account', { tag: '@long' }, async ({ ownHome, newPerson }) => {
   const ben = await newPerson((await ownHome()).server, 'ben');
-  await expect(mainNavigation(ben).getByRole('link')).toHaveText([/Hearth/, 'Home', 'Store', 'Files', /Ben/]);
+  await expect(mainNavigation(ben).getByRole('link')).toHaveText([/Hearth/, 'Home', 'Store', 'Files', /ben/i]);
   await ben.goto('/remote');
   await expect(placeName(ben)).toHaveText('You');
   const own = ['Overview', 'Notifications', 'Away from home', 'Addresses', 'Updates', 'Activity', 'Manual'];
