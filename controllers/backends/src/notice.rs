@@ -16,10 +16,12 @@ document.documentElement.lang = chosen.lang;\
 document.title = document.querySelector('h1').textContent;\
 })()</script>";
 
-/// At an address with a fragment, such as an invitation, a refresh only scrolls. A reload would repeat a POST, so this is
-/// only for a page that answers nothing but GET.
-const RELOAD: &str =
-    "<script>if (location.href.includes('#')) setTimeout(() => location.reload(), 3000)</script>";
+/// At an address with a fragment, a refresh only scrolls, and a reload would repeat a POST. So this first takes another
+/// address, from which going to the real one is a new GET.
+const RELOAD: &str = "<script>if (location.href.includes('#')) setTimeout((to) => {\
+history.replaceState(null, '', '?' + Date.now());\
+location.replace(to);\
+}, 3000, location.href)</script>";
 
 const STYLE: &str = "body{font:18px/1.5 system-ui,sans-serif;display:grid;place-items:center;min-height:100vh;margin:0}\
 main{text-align:center;max-width:32rem;padding:2rem;overflow-wrap:anywhere}h1{line-height:1.2}\
@@ -67,13 +69,13 @@ impl Notice {
         let templates = translations::ALL
             .map(|(code, words)| format!("<template lang=\"{code}\">{}</template>", content(words(self))))
             .concat();
-        let refresh =
-            self.refresh_seconds().map(|it| format!("<meta http-equiv=\"refresh\" content=\"{it}\">"));
-        let reload = if self == Self::DashboardAway { RELOAD } else { "" };
+        let refresh = self
+            .refresh_seconds()
+            .map(|it| format!("<meta http-equiv=\"refresh\" content=\"{it}\">{RELOAD}"));
         format!(
             "<!doctype html><html lang=\"en\"><head><meta charset=\"utf-8\">\
 <meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\
-<meta name=\"color-scheme\" content=\"light dark\">{}{reload}<title>{}</title><style>{STYLE}</style></head>\
+<meta name=\"color-scheme\" content=\"light dark\">{}<title>{}</title><style>{STYLE}</style></head>\
 <body><main><div id=\"notice\" role=\"status\">{}</div></main>{templates}{CHOOSE_LANGUAGE}</body></html>\n",
             refresh.unwrap_or_default(),
             heading(self.english()),
