@@ -48,7 +48,7 @@ attach_encrypted_drive() {
 
 manual_block() { awk -v wanted="$1" '/^```/ { inside = /sh$/ && ++count == wanted; next } inside' "$REPO/docs/encryption.md"; }
 
-# follow_manual BLOCK: sudo stands for the person, who is root here and types the passphrase where it is asked for.
+# follow_manual BLOCK: a replacement of sudo runs the commands as root, and types the passphrase where it is asked for.
 follow_manual() {
     {
         echo 'DRIVE=/dev/disk/by-id/virtio-encrypted; udevadm settle'

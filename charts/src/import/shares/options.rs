@@ -12,7 +12,7 @@ const KNOWN: &str = "vers nfsvers minorversion proto tcp udp soft hard intr nolo
     domain dom workgroup nofail port";
 /// Without these the app would get other files, or its files would cross the network with less protection.
 const UNSUPPORTED: [&str; 5] = ["seal", "sign", "xprtsec", "snapshot", "prefixpath"];
-/// Stands for the options that are not listed.
+/// Replaces the names of the options that are not listed.
 const OTHERS: &str = "…";
 
 #[derive(Default)]

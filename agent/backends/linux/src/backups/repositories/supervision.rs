@@ -33,7 +33,7 @@ const CANCEL_CHECK_INTERVAL: Duration = Duration::from_millis(200);
 /// A path on a network mount.
 pub(super) struct NetworkPath {
     path: PathBuf,
-    /// Tells the mount from whatever is at the path after it.
+    /// Distinguishes this mount from a later one at the same path.
     device: String,
     role: Role,
 }

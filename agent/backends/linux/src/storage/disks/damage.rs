@@ -27,7 +27,7 @@ const RECORD_FILE: &str = "damage.json";
 const REFUSALS: [&str; 4] =
     ["Structure needs cleaning", "Bad message", "corrupted filesystem", "bad superblock"];
 
-/// `None` stands for a file system that is mounted and shows no damage.
+/// `None` means a file system that is mounted and shows no damage.
 type Sightings = BTreeMap<String, Option<Damage>>;
 
 /// By UUID: what mounts have shown since the last survey. A drive for backups is mounted too briefly for that to see it.

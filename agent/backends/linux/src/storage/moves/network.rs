@@ -1,6 +1,6 @@
 //! Finds out, before anything is copied, whether another NAS can keep all that a folder has.
 //!
-//! Servers differ in the names, links and attributes that they take, and none says so. So whatever is unusual in the
+//! Servers differ in the names, links and attributes that they take, and none says so. So each unusual feature of the
 //! folder is tried out once, with empty files in a scratch directory on the NAS.
 
 use std::collections::{BTreeMap, BTreeSet};
