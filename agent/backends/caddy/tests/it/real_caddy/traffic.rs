@@ -178,7 +178,8 @@ async fn only_browsers_get_a_notice_while_the_server_is_away() {
     let socket = fixture.directory.path().join("none.sock").display().to_string();
     serve_wrapped_app(&fixture, |_| RouteAction::Dashboard { socket }).await;
     let page = curl("http", fixture.port, &["-HAccept: text/html,*/*"]);
-    for part in ["Hearth is not answering", "Hearth antwortet nicht", "http-equiv=\"refresh\"", "reload()"] {
+    for part in ["Hearth is not answering", "Hearth antwortet nicht", "http-equiv=\"refresh\"", "replace(to)"]
+    {
         assert!(page.contains(part), "{page}");
     }
     assert_eq!(curl("http", fixture.port, &["-w%{http_code}"]), "502");
