@@ -49,6 +49,15 @@ pub async fn keep_delivered(store: Store, machines: Arc<dyn Machines>) {
     }
 }
 
+/// Whether the machine of a Disk has the account that its Secret holds now, or needs none.
+pub async fn is_delivered(store: &Store, machines: &dyn Machines, name: &str) -> Result<bool, BackendError> {
+    let Some(disk) = store.get(&Key::of::<Disk>("", name)) else { return Ok(true) };
+    let own = list_desired(store).into_iter().find(|(_, credentials)| credentials.disk == disk.uid());
+    let Some((node, credentials)) = own else { return Ok(true) };
+    let keys = machines.backends(&node)?.disk_keys;
+    Ok(keys.find_credentials_version(&credentials.disk).await?.as_ref() == Some(&credentials.version))
+}
+
 /// Each with the name of its machine.
 fn list_desired(store: &Store) -> Vec<(String, Credentials)> {
     let describe = |disk: &Arc<Object>| {

@@ -84,12 +84,15 @@ pub(crate) fn is_usable(store: &Store, name: &str) -> bool {
     })
 }
 
+fn find_request(disk: &Disk) -> Option<String> {
+    disk.metadata.annotations.as_ref()?.get(RECONCILE_REQUESTED_AT).cloned()
+}
+
 fn disk_ref(disk: &Disk) -> DiskRef {
     let source = match (disk.spec.uuid.clone(), NetworkShare::of(&disk.spec)) {
         (Some(uuid), _) => DiskSource::Uuid(uuid),
         (None, Some(share)) => {
-            let request = disk.metadata.annotations.as_ref().and_then(|it| it.get(RECONCILE_REQUESTED_AT));
-            DiskSource::Network(NetworkSource { share, request: request.cloned().unwrap_or_default() })
+            DiskSource::Network(NetworkSource { share, request: find_request(disk).unwrap_or_default() })
         }
         (None, None) => DiskSource::Combined(disk.spec.combine.clone()),
     };
@@ -239,6 +242,8 @@ impl Controller for DiskController {
 fn describe(status: &mut DiskStatus, desired: &Desired<Disk>, disk: &ObservedDisk) {
     let is_mounted = matches!(disk.state, DiskState::Mounted | DiskState::Network(NetworkState::Slow));
     status.mount_point = is_mounted.then(|| mount_point(desired.name()));
+    status.last_handled_reconcile_at =
+        find_request(&desired.object).filter(|_| desired.object.spec.is_network());
     status.devices.clone_from(&disk.devices);
     status.upkeep = disk.mirror.as_ref().and_then(|mirror| mirror.running);
     if disk.state != DiskState::Absent {

@@ -125,6 +125,9 @@ pub struct DiskStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
     pub scrubbed_at: Option<Time>,
+    /// For another NAS: the last request for a reconcile that this status answers, such as that after a new password.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_handled_reconcile_at: Option<String>,
 }
 
 /// How a Disk uses its drives.

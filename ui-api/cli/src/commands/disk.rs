@@ -138,14 +138,18 @@ pub(crate) async fn run(args: Disk, client: &Client, out: &Output) -> Outcome {
 
 async fn eject(disk: &DiskName, client: &Client, out: &Output) -> Outcome {
     let target = disk.target(client)?;
-    let is_combined =
-        !parse_object::<hearth_kinds::Disk>(&client.get_existing(&target).await?)?.spec.combine.is_empty();
+    let spec = parse_object::<hearth_kinds::Disk>(&client.get_existing(&target).await?)?.spec;
     client.patch(&target, &serde_json::json!({ "spec": { "ejected": true } })).await?;
     let (goal, timeout) = (Goal::Summary(Summary::Ready), client.wait_timeout(wait::DEFAULT_TIMEOUT));
     let exit = wait::wait_for_all(client, out, std::slice::from_ref(&target), &goal, timeout).await?;
     if exit == Exit::Done {
-        let next =
-            if is_combined { "eject each of its parts before you unplug it" } else { "it can be unplugged" };
+        let next = if spec.is_network() {
+            "Hearth no longer uses this share"
+        } else if spec.combine.is_empty() {
+            "it can be unplugged"
+        } else {
+            "eject each of its parts before you unplug it"
+        };
         out.record(&target, "ejected");
         out.line(&format!("{target} is ejected; {next}"));
     }

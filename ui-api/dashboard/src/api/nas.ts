@@ -4,7 +4,7 @@ import { useQuery } from '@tanstack/react-query';
 import type { Requests, Responses } from './bodies';
 import { request } from './client';
 import { nodeField, onMachine } from './machines';
-import type { Disk } from './resources';
+import { collectionPath, type Disk } from './resources';
 import { removeSecret } from './secrets';
 import { removeDisk } from './storage';
 
@@ -39,10 +39,13 @@ export const createNetworkDisk = (machine: string, body: Requests['NetworkDiskRe
 export const changeAccount = (name: string, body: ServerAccount) =>
   request(`${PATH}/disks/${encodeURIComponent(name)}/account`, { method: 'POST', body });
 
-/** Removes any Disk. The password that Hearth has saved for it goes too, unless another of `disks` uses that. */
-export async function removeWithAccount(disk: Disk, disks: Disk[]): Promise<void> {
+/** Removes any Disk. The password that Hearth has saved for it goes too, unless a Disk of any machine uses that. */
+export async function removeWithAccount(disk: Disk): Promise<void> {
   await removeDisk(disk);
-  const name = `disk-${disk.metadata.name}`;
-  const users = disks.filter(({ spec }) => spec.smb?.credentials === name);
-  if (disk.spec.smb?.credentials === name && users.length <= 1) await removeSecret({ name, namespace: 'system' });
+  const name = disk.spec.smb?.credentials;
+  // The server adds a number to a name that is taken.
+  if (!name || name.replace(/\.\d+$/, '') !== `disk-${disk.metadata.name}`) return;
+  const { items } = await request<{ items: Disk[] }>(collectionPath('disks'));
+  const others = items.filter(({ metadata }) => metadata.name !== disk.metadata.name);
+  if (others.every(({ spec }) => spec.smb?.credentials !== name)) await removeSecret({ name, namespace: 'system' });
 }

@@ -8,7 +8,7 @@ use hearth_kinds::{Disk, DiskSpec};
 use http::Method;
 use serde_json::json;
 
-use super::follow::{until_mounted, until_mounted_after};
+use super::follow::until_mounted;
 use super::network::{self, Account};
 use super::{DiskName, KINDS_PATH, OnMachine, list};
 use crate::client::{Client, JSON, parse_object};
@@ -100,13 +100,12 @@ pub(super) async fn add(
     out: &Output,
 ) -> Outcome {
     let name = disk.name()?;
-    let repaired = if network::is_address(&device) || account.is_given() {
-        network::create(&disk, &device, &account, &machine, client, out).await?
+    if network::is_address(&device) || account.is_given() {
+        network::create(&disk, &device, &account, &machine, client, out).await?;
     } else {
         create_for_drive(name, device, &machine, client).await?;
-        None
-    };
-    until_mounted_after(repaired, &disk, client, out).await?;
+    }
+    until_mounted(&disk, client, out).await?;
     let mounted = list::load(&machine, client).await?.disks.into_iter().find(|it| it.name == name);
     // A quote in a name would end that of the command below.
     let first = mounted

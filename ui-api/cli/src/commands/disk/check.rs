@@ -99,6 +99,10 @@ async fn follow(name: &str, client: &Client, out: &Output) -> Outcome {
             (Some(result), _) => {
                 return Err(Failure::new(Exit::Unhealthy, message).hint(advise(result, &check.spec)));
             }
+            (None, Some(Reason::AgentRefused | Reason::InvalidSpec)) => {
+                let hint = format!("see `hearth why {target}`, or cancel it with `hearth delete {target}`");
+                return Err(Failure::new(Exit::Unhealthy, message).hint(hint));
+            }
             (None, Some(Reason::ApprovalRequired)) if is_approved => {}
             (None, Some(Reason::ApprovalRequired)) => {
                 is_approved = approval::approve(&["DiskCheck"], name, client, out).await?;

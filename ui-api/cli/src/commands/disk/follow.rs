@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use hearth_api::storage::{self, DiskKey};
 use hearth_kinds::{Disk, Erasure};
+use hearth_meta::labels::RECONCILE_REQUESTED_AT;
 use hearth_meta::{CommonStatus, Reason, Summary};
 use http::Method;
 use serde_json::{Value, json};
@@ -16,6 +17,7 @@ use crate::output::{Output, prompt};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 const TIMEOUT: Duration = Duration::from_mins(15);
+const ANSWER_TIMEOUT: Duration = Duration::from_mins(2);
 /// A status may still show what has just been answered.
 const SETTLING_TIME: Duration = Duration::from_secs(12);
 
@@ -25,19 +27,27 @@ fn current(object: &Value) -> Option<CommonStatus> {
     (status.observed_generation == object["metadata"]["generation"].as_i64()).then_some(status)
 }
 
-pub(super) async fn until_mounted(disk: &DiskName, client: &Client, out: &Output) -> Result<(), Failure> {
-    until_mounted_after(None, disk, client, out).await
+/// A new password changes no spec, so the status says instead which request it answers.
+pub(super) async fn until_password_is_used(disk: &DiskName, client: &Client) -> Result<(), Failure> {
+    let (target, mut stopwatch) = (disk.target(client)?, crate::wait::start_stopwatch(client));
+    while stopwatch.elapsed() < client.wait_timeout(ANSWER_TIMEOUT) {
+        let object = client.get_existing(&target).await?;
+        let request = &object["metadata"]["annotations"][RECONCILE_REQUESTED_AT];
+        if object["status"]["lastHandledReconcileAt"] == *request {
+            return Ok(());
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+    Err(Failure::new(
+        Exit::TimedOut,
+        format!("the password of {target} is saved, but has not been tried yet"),
+    )
+    .hint(format!("see `hearth why {target}`")))
 }
 
-/// `repaired` is the reason that the status had before something outside of the Disk's spec was changed.
-pub(super) async fn until_mounted_after(
-    repaired: Option<Reason>,
-    disk: &DiskName,
-    client: &Client,
-    out: &Output,
-) -> Result<(), Failure> {
+pub(super) async fn until_mounted(disk: &DiskName, client: &Client, out: &Output) -> Result<(), Failure> {
     let (name, mut stopwatch) = (disk.name()?, crate::wait::start_stopwatch(client));
-    let mut answered = repaired.map(|reason| (Some(reason), Duration::ZERO));
+    let mut answered = None::<(Option<Reason>, Duration)>;
     while stopwatch.elapsed() < client.wait_timeout(TIMEOUT) {
         tokio::time::sleep(POLL_INTERVAL).await;
         let object = client.get_existing(&disk.target(client)?).await?;

@@ -51,7 +51,7 @@ pub(super) async fn run(machine: &OnMachine, client: &Client, out: &Output) -> O
         table.lines(out).iter().for_each(|line| out.line(line));
         out.line("");
     }
-    super::sleep::print(&sleep, out);
+    super::sleep::print(&sleep.unwrap_or_default(), out);
     storage.drives.iter().flat_map(describe).for_each(|line| out.line(&line));
     print_safety(&safety, client, out);
     if storage.drives.iter().any(|drive| drive.obstacle.is_none()) {

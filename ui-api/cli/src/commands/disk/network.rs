@@ -7,11 +7,11 @@ use hearth_api::storage::{
 };
 use hearth_kinds::disk::{NfsSource, SmbSource};
 use hearth_kinds::{Disk, DiskSpec};
-use hearth_meta::Reason;
+use hearth_meta::node::MAIN;
 use http::Method;
 use serde_json::json;
 
-use super::follow::{until_mounted, until_mounted_after};
+use super::follow::{until_mounted, until_password_is_used};
 use super::{DiskName, OnMachine};
 use crate::client::{Client, JSON, parse_answer, parse_object};
 use crate::exit::{Exit, Failure, Outcome};
@@ -123,7 +123,6 @@ fn parse_address(address: &str) -> Result<DiskSpec, Failure> {
 }
 
 /// For a Disk that is this share already, it only saves the account, so the command can be repeated with another password.
-/// It then returns the reason that the Disk had before.
 pub(super) async fn create(
     disk: &DiskName,
     address: &str,
@@ -131,7 +130,7 @@ pub(super) async fn create(
     machine: &OnMachine,
     client: &Client,
     out: &Output,
-) -> Result<Option<Reason>, Failure> {
+) -> Result<(), Failure> {
     let (name, spec) = (disk.name()?, parse_address(address)?);
     if spec.nfs.is_some() && account.is_given() {
         return Err(Failure::usage("NFS has no passwords; its server admits machines by their address"));
@@ -139,15 +138,19 @@ pub(super) async fn create(
     let account = account.read_unless_guest(out).await?;
     let existing = client.find(&disk.target(client)?).await?;
     let existing = existing.as_ref().map(parse_object::<Disk>).transpose()?;
-    let existing = existing.filter(|it| it.spec.network_source() == spec.network_source());
+    let existing = existing.filter(|it| {
+        let node = it.spec.node.as_deref().unwrap_or(MAIN);
+        it.spec.network_source() == spec.network_source()
+            && machine.node.as_deref().is_none_or(|named| named == node)
+    });
     match (existing, account) {
-        (Some(existing), Some(account)) => save_account(disk, existing, &account, client).await,
-        (Some(_), None) => Ok(None),
+        (Some(existing), Some(account)) => save_account(disk, &existing, &account, client).await,
+        (Some(_), None) => Ok(()),
         (None, account) => {
             let (smb, nfs, node) = (spec.smb, spec.nfs, machine.node.clone());
             let request = NetworkDiskRequest { name: name.to_owned(), smb, nfs, account, node };
             client.send(Method::POST, &format!("{}/disks", storage::PATH), JSON, &json!(request)).await?;
-            Ok(None)
+            Ok(())
         }
     }
 }
@@ -164,27 +167,25 @@ pub(super) async fn change_password(
             disk.name()?
         )));
     }
-    let is_ejected = existing.spec.ejected;
-    let repaired = save_account(&disk, existing, &account.read(out).await?, client).await?;
-    if is_ejected {
+    save_account(&disk, &existing, &account.read(out).await?, client).await?;
+    if existing.spec.ejected {
         out.record(&disk.target(client)?, "changed");
         out.line(&format!("disk/{} uses the password when it is mounted again", disk.name()?));
         return Ok(Exit::Done);
     }
-    until_mounted_after(repaired, &disk, client, out).await.map(|()| Exit::Done)
+    until_mounted(&disk, client, out).await.map(|()| Exit::Done)
 }
 
-/// Returns the reason that the Disk had with its earlier account.
+/// Returns once the status is no longer that of the earlier account, unless the Disk is ejected.
 async fn save_account(
     disk: &DiskName,
-    existing: Disk,
+    existing: &Disk,
     account: &ServerAccount,
     client: &Client,
-) -> Result<Option<Reason>, Failure> {
+) -> Result<(), Failure> {
     let path = format!("{}/disks/{}/account", storage::PATH, disk.name()?);
     client.send(Method::POST, &path, JSON, &json!(account)).await?;
-    let reason = existing.status.and_then(|status| status.common.reason);
-    Ok(reason.filter(|reason| *reason != Reason::ApprovalRequired))
+    if existing.spec.ejected { Ok(()) } else { until_password_is_used(disk, client).await }
 }
 
 pub(super) async fn find(Find { host, account, machine }: Find, client: &Client, out: &Output) -> Outcome {

@@ -49,10 +49,10 @@ pub(super) async fn set(Sleep { name, minutes }: Sleep, client: &Client, out: &O
     Ok(Exit::Done)
 }
 
-/// Empty if the server or the machine is too old to tell.
-pub(super) async fn load(machine: &OnMachine, client: &Client) -> Vec<SleepReport> {
+/// `None` if the server or the machine does not answer, or is too old to tell.
+pub(super) async fn load(machine: &OnMachine, client: &Client) -> Option<Vec<SleepReport>> {
     let answer = client.get(&machine.path(hearth_api::sleep::PATH)).await.ok();
-    answer.and_then(|it| parse_answer::<SleepReports>(&it).ok()).map(|it| it.items).unwrap_or_default()
+    answer.and_then(|it| parse_answer::<SleepReports>(&it).ok()).map(|it| it.items)
 }
 
 /// One line for each, and an empty one after them.

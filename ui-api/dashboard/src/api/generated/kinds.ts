@@ -3100,6 +3100,8 @@ export interface components {
                 } | null;
                 /** @description Whether it is encrypted with LUKS. */
                 encrypted?: boolean;
+                /** @description For another NAS: the last request for a reconcile that this status answers, such as that after a new password. */
+                lastHandledReconcileAt?: string | null;
                 /**
                  * @description How a Disk uses its drives.
                  * @enum {string|null}

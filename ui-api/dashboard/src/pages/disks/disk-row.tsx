@@ -145,7 +145,7 @@ function Actions({ disk, disks, drives, mounted, erasure }: DiskRowProps & { era
             {texts.eject}
           </Button>
         )}
-        <SheetButton look="plain" sheet={(onClose) => <RemoveSheet {...{ disk, disks, onClose }} />}>
+        <SheetButton look="plain" sheet={(onClose) => <RemoveSheet {...{ disk, onClose }} />}>
           {texts.remove}
         </SheetButton>
       </div>
@@ -166,10 +166,10 @@ function UnlockSheet({ name, onClose }: { name: string; onClose: () => void }) {
   );
 }
 
-function RemoveSheet({ disk, disks, onClose }: { disk: Disk; disks: Disk[]; onClose: () => void }) {
+function RemoveSheet({ disk, onClose }: { disk: Disk; onClose: () => void }) {
   return (
     <Sheet isOpen onClose={onClose} title={texts.removeTitle(disk.metadata.name)}>
-      <CredentialForm button={texts.remove} send={() => removeWithAccount(disk, disks).then(onClose)}>
+      <CredentialForm button={texts.remove} send={() => removeWithAccount(disk).then(onClose)}>
         {() => <p>{addressOf(disk) ? t.nas.removeLead : texts.removeLead}</p>}
       </CredentialForm>
     </Sheet>

@@ -85,11 +85,16 @@ function CheckSheet({ disk, onClose }: { disk: Disk; onClose: () => void }) {
 function Progress({ check, onClose }: { check: DiskCheck; onClose: () => void }) {
   const cancel = useAction(() => removeCheck(check).then(onClose));
   const reason = check.status?.reason;
-  const isWaiting = reason === 'ApprovalRequired' || reason === 'DependencyNotReady';
+  const isRefused = reason === 'AgentRefused' || reason === 'InvalidSpec';
+  const isWaiting = isRefused || reason === 'ApprovalRequired' || reason === 'DependencyNotReady';
   return (
     <>
       {reason === 'ApprovalRequired' ? (
         <PendingApproval object={{ kind: check.kind, name: check.metadata.name }} />
+      ) : isRefused ? (
+        <p role="alert">
+          <Message check={check} />
+        </p>
       ) : (
         <>
           <p role="status">

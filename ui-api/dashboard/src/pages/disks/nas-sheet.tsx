@@ -51,7 +51,7 @@ export function NasSheet({ disks, mountedDisks, onClose }: NasSheetProps) {
           (disk && mounted ? (
             <Folders {...{ disk, mounted, onClose }} />
           ) : (
-            <Connection {...{ disk, disks }} onRemoved={startAgain} />
+            <Connection disk={disk} onRemoved={startAgain} />
           ))}
       </div>
     </Sheet>
@@ -59,10 +59,10 @@ export function NasSheet({ disks, mountedDisks, onClose }: NasSheetProps) {
 }
 
 /** Until the disk is mounted: its approval, or what is wrong and the way out of that. */
-function Connection({ disk, disks, onRemoved }: { disk?: Disk; disks: Disk[]; onRemoved: () => void }) {
+function Connection({ disk, onRemoved }: { disk?: Disk; onRemoved: () => void }) {
   // A form that was sent stays busy, and the next password may be wrong too.
   const [attempt, setAttempt] = useState(0);
-  const remove = useAction((it: Disk) => removeWithAccount(it, disks).then(onRemoved));
+  const remove = useAction((it: Disk) => removeWithAccount(it).then(onRemoved));
   const { summary, reason, message } = disk?.status ?? {};
   if (disk && reason === 'ApprovalRequired')
     return <PendingApproval object={{ kind: 'Disk', name: disk.metadata.name }} />;

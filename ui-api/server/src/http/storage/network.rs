@@ -1,5 +1,7 @@
 //! Finds another NAS and its shares, adds one as a Disk, and changes its account. Only admins have the right to these paths.
 
+use std::time::Duration;
+
 use axum::Json;
 use axum::body::Bytes;
 use axum::extract::Path;
@@ -10,6 +12,7 @@ use hearth_api::storage::{
 use hearth_backends::BackendError;
 use hearth_backends::disks::{Account, MAX_PASSWORD_BYTES};
 use hearth_backends::file_servers::{FileServer, ShareListing, ShareQuery};
+use hearth_controllers::storage::credentials::is_delivered;
 use hearth_engine::{Key, Object};
 use hearth_kinds::{Disk, DiskSpec};
 use hearth_meta::node::MAIN;
@@ -22,8 +25,12 @@ use crate::auth::sign_in::invalid;
 use crate::backups::api_error;
 use crate::http::install::write_error;
 use crate::http::placed;
-use crate::http::state::Authorized;
+use crate::http::state::{Authorized, ServerAccess};
 use crate::network_disks::{save_account, secret_key, secret_name};
+
+/// Long enough for a second attempt to deliver an account.
+const DELIVERY_TIMEOUT: Duration = Duration::from_secs(15);
+const POLL_INTERVAL: Duration = Duration::from_millis(100);
 
 /// `GET /hearth/v1/storage/servers?node=NAME`
 pub(in crate::http) async fn find_servers(
@@ -146,7 +153,24 @@ pub(in crate::http) async fn change_account(
         let changed = store.update_spec::<Disk>(&key, &options, name_secret).await;
         changed.map_err(|error| write_error(error, "Disk", &name, &access))?;
     }
+    until_delivered(&access, &name).await?;
     Ok(mount_now(&access, &name).await)
+}
+
+/// Until then, an attempt to mount the Disk would use its earlier account.
+async fn until_delivered(access: &ServerAccess, name: &str) -> Result<(), ApiError> {
+    let Some(machine) = &access.state().machine else { return Ok(()) };
+    let machines = machine.joined.with_main(machine.backends.clone());
+    let delivery = async {
+        while !is_delivered(access.store(), &*machines, name).await.unwrap_or(false) {
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+    };
+    tokio::time::timeout(DELIVERY_TIMEOUT, delivery).await.map_err(|_| {
+        let message =
+            "the password is saved, but has not reached the machine of the disk; Hearth keeps trying";
+        ApiError::new(StatusCode::SERVICE_UNAVAILABLE, "ServiceUnavailable", message)
+    })
 }
 
 fn check_account(account: &ServerAccount, needs_username: bool) -> Result<(), ApiError> {

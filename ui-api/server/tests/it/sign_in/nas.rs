@@ -64,4 +64,13 @@ async fn taken_name_leaves_the_password_of_its_disk() {
     ok(home.root.post("/hearth/v1/storage/disks/films/account", &json!({ "password": "two" })).await);
     assert_eq!(password().unwrap()["data"]["username"], saved["data"]["username"]);
     until(|| home.machine.nas_attempts().contains(&Some("two".to_owned()))).await;
+
+    // No status that answers the request is from the mount with the earlier password.
+    let disk = || home.running.store.get(&Key::of::<Disk>("", "films")).unwrap().to_value();
+    until(|| disk()["status"]["mountPoint"].is_string()).await;
+    ok(home.root.post("/hearth/v1/storage/disks/films/account", &json!({ "password": "wrong" })).await);
+    let request = disk()["metadata"]["annotations"][hearth_meta::labels::RECONCILE_REQUESTED_AT].clone();
+    assert!(request.is_string());
+    until(|| disk()["status"]["lastHandledReconcileAt"] == request).await;
+    assert!(disk()["status"]["mountPoint"].is_null());
 }
