@@ -60,9 +60,17 @@ pub struct ExposureStatus {
     /// The spec as it was approved. The proxy follows only this.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub approved: Option<ExposureSpec>,
-    /// The address to which its DNS record should lead: the last known one of the home on the internet.
+    /// The address to which its A record should lead: that of the relay, or the last known one of the home.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub public_address: Option<String>,
+    /// Whether the home has no IPv4 address that visitors reach, so that there should be no A record. Otherwise a missing
+    /// `publicAddress` is unknown, and the record stays.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_ipv4_unreachable: bool,
+    /// The address to which its AAAA record should lead. Without one there should be no such record: IPv6 is not
+    /// approved, or the machine has no public address.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub public_ipv6_address: Option<String>,
     /// The public address that the router has now. Devices at home may come from it, so it counts as home.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub router_address: Option<String>,
