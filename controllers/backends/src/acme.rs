@@ -37,6 +37,14 @@ pub trait Acme: Send + Sync {
 
     #[write(FinalizeOrder, target = order.domain)]
     async fn finalize(&self, account: &Account, order: &Order) -> Result<Answer<()>, BackendError>;
+
+    /// When the authority wants the certificate to be renewed; `None` if it makes no such suggestions.
+    #[read(SuggestRenewal, target = authority.directory)]
+    async fn suggest_renewal(
+        &self,
+        authority: &Authority,
+        certificate: &Certificate,
+    ) -> Result<Option<Time>, BackendError>;
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -76,6 +84,8 @@ pub enum OrderState {
     Issued(Certificate),
     /// It has failed or expired, for this reason.
     Invalid(String),
+    /// The authority does not know it, in these words. It forgets old orders, and its replicas may lack new ones.
+    Unknown(String),
 }
 
 impl Observation for OrderState {}

@@ -20,6 +20,8 @@ use rcgen::{CertificateParams, DistinguishedName, KeyPair, PublicKeyData as _};
 use crate::quote;
 use crate::web::Web;
 
+mod renewal;
+
 pub struct AcmeClient;
 
 /// The requests of one call.
@@ -50,9 +52,21 @@ impl HttpClient for Connection {
             let header = response.headers().get(RETRY_AFTER).and_then(|value| value.to_str().ok());
             *own.retry_after.lock().unwrap_or_else(PoisonError::into_inner) =
                 header.and_then(parse_retry_after);
-            Ok(response.map(Full::new).into())
+            Ok(with_status(response).map(Full::new).into())
         })
     }
+}
+
+/// The library reads the status only from the body, where it is optional.
+fn with_status(mut response: http::Response<Bytes>) -> http::Response<Bytes> {
+    let status = response.status().as_u16();
+    if status >= 400
+        && let Ok(serde_json::Value::Object(mut problem)) = serde_json::from_slice(response.body())
+    {
+        problem.insert("status".into(), status.into());
+        *response.body_mut() = serde_json::Value::Object(problem).to_string().into();
+    }
+    response
 }
 
 fn parse_retry_after(text: &str) -> Option<Duration> {
@@ -155,10 +169,8 @@ impl Acme for AcmeClient {
             read_state(Connection::new(&account.authority).load(account, order).await?, order).await
         };
         match inspect.await.map_err(convert) {
-            // Authorities forget orders that have expired.
-            Err(BackendError::NotFound(message) | BackendError::Rejected(message)) => {
-                Ok(OrderState::Invalid(message))
-            }
+            Err(BackendError::NotFound(message)) => Ok(OrderState::Unknown(message)),
+            Err(BackendError::Rejected(message)) => Ok(OrderState::Invalid(message)),
             other => other,
         }
     }
@@ -196,6 +208,14 @@ impl Acme for AcmeClient {
             loaded.finalize_csr(request.der()).await
         };
         connection.answer(finalize.await)
+    }
+
+    async fn suggest_renewal(
+        &self,
+        authority: &Authority,
+        certificate: &Certificate,
+    ) -> Result<Option<Time>, BackendError> {
+        renewal::ask(authority, certificate).await
     }
 }
 

@@ -117,7 +117,7 @@ impl DomainController {
             }
             (DomainStep::Keep(certificate), Some(account), Some(order)) => {
                 let (certificate, directory) = (certificate.clone(), account.authority.directory);
-                ledger.certificate = Some(Kept { certificate, key: order.key, directory });
+                ledger.certificate = Some(Kept { certificate, key: order.key, directory, suggested: None });
                 (ledger.order, ledger.authority_pause) = (None, None);
             }
             (DomainStep::Abandon(why), ..) => {
@@ -126,7 +126,10 @@ impl DomainController {
                 return Err(Failure::Backend(BackendError::Rejected(message)));
             }
             // It was done before a restart.
-            _ => {}
+            _ => return Ok(()),
+        }
+        if matches!(step, DomainStep::CreateOrder | DomainStep::Validate | DomainStep::Finalize) {
+            ledger.advanced_at = Some(Time(now()));
         }
         Ok(())
     }

@@ -17,8 +17,8 @@ const AUTHORITY_POLL_SECONDS: i64 = 2;
 const SPREAD_SECONDS: i64 = 75;
 /// After this time without a result, the authority is asked to look again.
 const VALIDATION_SECONDS: i64 = 300;
-/// A renewal may fail for a thirtieth of the certificate's life before a person is needed: 3 of 90 days, with 27 left.
-const ALARM_THIRTIETHS: i64 = 21;
+/// So long after a step, an order that the authority does not know may still be on its way to a replica.
+const REPLICATION_SECONDS: i64 = 600;
 
 fn day(kept: &Kept) -> String {
     kept.certificate.not_after.0.strftime("%Y-%m-%d").to_string()
@@ -61,7 +61,7 @@ pub(super) fn check(desired: &Desired<Domain>, observed: &DomainObservation, has
     }
     let renewal = order(finding, desired, observed);
     let result = match renewal.check.result {
-        _ if now >= kept.at(ALARM_THIRTIETHS) && renewal.check.result != Pending => Failed,
+        _ if now >= kept.alarm_at() && renewal.check.result != Pending => Failed,
         Pending => Pending,
         _ => Unknown,
     };
@@ -88,6 +88,8 @@ fn order(finding: Finding, desired: &Desired<Domain>, observed: &DomainObservati
     let finding = finding.found(Pending, text!(AuthorityAwaited, "Waiting for the certificate authority"));
     let is_validating =
         ledger.validated_at.as_ref().is_some_and(|at| (at.0..after(at.0, VALIDATION_SECONDS)).contains(&now));
+    let is_young =
+        ledger.advanced_at.as_ref().is_some_and(|at| (at.0..after(at.0, REPLICATION_SECONDS)).contains(&now));
     match &observed.order {
         None if ledger.account.is_none() => finding.then(DomainStep::CreateAccount),
         None => finding.then(DomainStep::CreateOrder),
@@ -98,7 +100,10 @@ fn order(finding: Finding, desired: &Desired<Domain>, observed: &DomainObservati
         }
         Some(Ok(OrderState::Ready)) => finding.then(DomainStep::Finalize),
         Some(Ok(OrderState::Issued(certificate))) => finding.then(DomainStep::Keep(certificate.clone())),
-        Some(Ok(OrderState::Invalid(why))) => finding.then(DomainStep::Abandon(why.clone())),
+        Some(Ok(OrderState::Unknown(_))) if is_young => finding.again_at(after(now, POLL_SECONDS)),
+        Some(Ok(OrderState::Invalid(why) | OrderState::Unknown(why))) => {
+            finding.then(DomainStep::Abandon(why.clone()))
+        }
     }
 }
 

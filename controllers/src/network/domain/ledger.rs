@@ -28,6 +28,8 @@ pub(super) struct Ledger {
     pub(super) order: Option<Order>,
     /// When the authority was asked to look for the TXT record of that order.
     pub(super) validated_at: Option<Time>,
+    /// When that order was last created, validated or finalized.
+    pub(super) advanced_at: Option<Time>,
     pub(super) certificate: Option<Kept>,
     pub(super) written: Vec<Written>,
     pub(super) provider_pause: Option<Pause>,
@@ -41,6 +43,9 @@ pub(super) struct Kept {
     pub(super) key: String,
     /// Of its authority.
     pub(super) directory: String,
+    /// When its authority wants it to be renewed.
+    #[serde(skip)]
+    pub(super) suggested: Option<Timestamp>,
 }
 
 /// A record as the provider has last accepted it.
@@ -92,14 +97,20 @@ impl Kept {
     }
 
     /// The time at which this many thirtieths of its life have passed.
-    pub(super) fn at(&self, thirtieths: i64) -> Timestamp {
+    fn at(&self, thirtieths: i64) -> Timestamp {
         let Certificate { not_before, not_after, .. } = &self.certificate;
         after(not_before.0, (not_after.0.as_second() - not_before.0.as_second()) * thirtieths / 30)
     }
 
-    /// After two thirds, as authorities recommend.
+    /// After two thirds, or when the authority suggests it earlier. One that always says "now" gets an order a day.
     pub(super) fn renew_at(&self) -> Timestamp {
-        self.at(20)
+        let earliest = after(self.at(0), 24 * 3600);
+        self.suggested.map_or(Timestamp::MAX, |time| time.max(earliest)).min(self.at(20))
+    }
+
+    /// A renewal may fail for a thirtieth of the certificate's life before a person is needed: 3 of 90 days.
+    pub(super) fn alarm_at(&self) -> Timestamp {
+        after(self.renew_at(), self.at(1).as_second() - self.at(0).as_second())
     }
 
     pub(super) fn describe(&self) -> DomainCertificate {

@@ -1,0 +1,44 @@
+//! Remembers when the authority wants the certificate to be renewed. It brings that time forward before it revokes one.
+
+use std::sync::{Mutex, PoisonError};
+
+use hearth_backends::Acme;
+use hearth_backends::acme::Authority;
+use hearth_meta::Timestamp;
+
+use super::after;
+use super::ledger::Kept;
+
+/// Let's Encrypt asks clients to come at least twice a day.
+const ASK_SECONDS: i64 = 6 * 3600;
+
+/// It is kept in memory, so that asking causes no write.
+#[derive(Default)]
+pub(super) struct Suggestions(Mutex<Option<Suggestion>>);
+
+#[derive(Clone)]
+struct Suggestion {
+    chain: String,
+    asked_at: Timestamp,
+    renew_at: Option<Timestamp>,
+}
+
+impl Suggestions {
+    /// Sets `kept.suggested`. The earliest answer stays, since the window of a revoked certificate moves with the clock.
+    pub(super) async fn add_to(&self, kept: &mut Kept, acme: &dyn Acme, authority: &Authority, now: Timestamp) {
+        if kept.directory != authority.directory {
+            return;
+        }
+        let lock = || self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let earlier = lock().clone().filter(|it| it.chain == kept.certificate.chain);
+        kept.suggested = earlier.as_ref().and_then(|it| it.renew_at);
+        if earlier.is_some_and(|it| (it.asked_at..after(it.asked_at, ASK_SECONDS)).contains(&now)) {
+            return;
+        }
+        // Without an answer, the certificate's own dates decide.
+        let answer = acme.suggest_renewal(authority, &kept.certificate).await.unwrap_or_default();
+        kept.suggested = kept.suggested.into_iter().chain(answer.map(|time| time.0)).min();
+        let chain = kept.certificate.chain.clone();
+        *lock() = Some(Suggestion { chain, asked_at: now, renew_at: kept.suggested });
+    }
+}
