@@ -5,6 +5,7 @@
 use std::net::Ipv4Addr;
 
 use hearth_backend_macros::backend;
+use hearth_kinds::line::{Judgement, LineFacts, is_public, judge};
 use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
@@ -19,6 +20,10 @@ pub trait Uplink: Send + Sync {
     /// Replaces what is watched, until this process ends. A port that was forwarded is given up first.
     #[write(WatchUplink)]
     async fn watch(&self, purpose: Purpose, watch: Option<&UplinkWatch>) -> Result<(), BackendError>;
+
+    /// Asks once, and waits for the answers. The servers are only asked if the router has no public address.
+    #[read(AskUplink, remote = AskLine)]
+    async fn ask(&self, stun_servers: &[String]) -> Result<LineFacts, BackendError>;
 }
 
 /// Each purpose has a watch of its own, since either can be turned on without the other.
@@ -47,37 +52,25 @@ impl Observation for ObservedUplink {}
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UplinkAnswers {
-    /// What the router calls its outer address. It is 0.0.0.0 if the router is offline, or hides a private one.
-    pub router_address: Option<Ipv4Addr>,
-    /// Where a server on the internet sees the machine.
-    pub seen_address: Option<Ipv4Addr>,
+    #[serde(flatten)]
+    pub facts: LineFacts,
     pub is_forwarded: bool,
 }
 
+impl Observation for LineFacts {}
+
 impl UplinkAnswers {
+    pub fn line(self) -> Judgement {
+        judge(self.facts, None)
+    }
+
+    /// It may be shared with other homes.
     pub fn public_address(self) -> Option<Ipv4Addr> {
-        [self.router_address, self.seen_address].into_iter().flatten().find(|address| is_public(*address))
+        self.line().public_address
     }
 
-    /// Whether the router is behind another one, which may be the provider's.
-    pub fn has_second_router(self) -> bool {
-        self.router_address
-            .is_some_and(|it| it.is_private() || it.is_unspecified() && self.seen_address.is_some())
+    /// The public address, if the router itself has reported it.
+    pub fn public_router_address(self) -> Option<Ipv4Addr> {
+        self.facts.router_address.filter(|address| is_public(*address))
     }
-
-    /// Whether the provider shares one public address among its customers.
-    pub fn has_provider_nat(self) -> bool {
-        self.router_address.is_some_and(is_of_provider)
-    }
-}
-
-/// The ranges for carrier-grade NAT and for DS-Lite.
-fn is_of_provider(address: Ipv4Addr) -> bool {
-    matches!(address.octets(), [100, 64..=127, ..] | [192, 0, 0, _])
-}
-
-fn is_public(address: Ipv4Addr) -> bool {
-    !(hearth_kinds::home_network::is_private(address.into())
-        || is_of_provider(address)
-        || address.is_unspecified())
 }
