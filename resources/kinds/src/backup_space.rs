@@ -25,7 +25,7 @@ pub use code::{SpaceCode, USERNAME};
 /// How long the files stay that the sender has deleted. So long an intruder there cannot destroy the backups.
 pub const DELETION_DELAY_DAYS: i64 = 30;
 /// Those that Hearth chooses from.
-const PORTS: RangeInclusive<u16> = 8430..=8449;
+pub(crate) const PORTS: RangeInclusive<u16> = 8430..=8449;
 /// A smaller number is most likely one without its unit.
 const MIN_QUOTA_BYTES: i64 = 1_000_000;
 

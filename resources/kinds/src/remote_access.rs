@@ -16,8 +16,13 @@ use crate::home_network::is_private;
 use crate::kind::{Kind, Placement, Rights};
 use crate::permissions::{Protocol, port_claim};
 
+mod ipv6;
+pub mod relay;
+pub mod relay_code;
 mod tailscale;
 
+pub use ipv6::{Ipv6Settings, Ipv6Status};
+pub use relay::{RelaySettings, RelayStatus};
 pub use tailscale::{TailscaleSettings, TailscaleState, TailscaleStatus};
 
 /// The name of the only RemoteAccess.
@@ -47,6 +52,12 @@ pub struct RemoteAccessSpec {
     /// Signs this machine in to Tailscale or Headscale. It needs `tailscaled` on the machine.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tailscale: Option<TailscaleSettings>,
+    /// Borrows the public address of a rented machine, for a home that the internet cannot reach.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub relay: Option<RelaySettings>,
+    /// Publishes the public IPv6 address of this machine, for the tunnel and for the names on the internet.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ipv6: Option<Ipv6Settings>,
 }
 
 /// The settings of WireGuard. Devices must be added again if its port, endpoint or network changes.
@@ -110,6 +121,12 @@ pub struct RemoteAccessStatus {
     /// The state of Tailscale, if it is turned on.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tailscale: Option<TailscaleStatus>,
+    /// The state of the link to the relay, if there is one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub relay: Option<RelayStatus>,
+    /// The state of IPv6, if it is turned on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ipv6: Option<Ipv6Status>,
 }
 
 impl HasCommonStatus for RemoteAccessStatus {
@@ -118,6 +135,14 @@ impl HasCommonStatus for RemoteAccessStatus {
     }
     fn common_mut(&mut self) -> &mut CommonStatus {
         &mut self.common
+    }
+}
+
+impl RemoteAccess {
+    /// The address that the relay lends to the home, if the agent has found that relay approved.
+    pub fn relay_address(&self) -> Option<Ipv4Addr> {
+        let (relay, status) = (self.spec.relay.as_ref()?, self.status.as_ref()?.relay.as_ref()?);
+        relay.parse_address().filter(|_| status.address.as_ref() == Some(&relay.address))
     }
 }
 
@@ -191,17 +216,18 @@ impl Kind for RemoteAccess {
     const PLACEMENT: Placement = Placement::Agent { status_fields: &["publicAddress"] };
 
     fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {
-        let RemoteAccessSpec { wireguard, tailscale } = &new.spec;
+        let RemoteAccessSpec { wireguard, tailscale, relay, .. } = &new.spec;
         let mut problems = Vec::from_iter(wireguard.iter().flat_map(WireGuardSettings::validate));
         problems.extend(tailscale.as_ref().and_then(TailscaleSettings::validate));
+        problems.extend(relay.iter().flat_map(RelaySettings::validate));
         if new.metadata.name.as_deref() != Some(NAME) {
             problems
                 .push(Problem::new("metadata.name", "must be home, because there is only one RemoteAccess"));
         }
-        if wireguard.is_none() && tailscale.is_none() {
+        if new.spec == RemoteAccessSpec::default() {
             problems.push(Problem::new(
                 "spec",
-                "must have `wireguard: {}` or `tailscale: {}`; to turn both off, delete it",
+                "must have `wireguard: {}`, `tailscale: {}`, `ipv6: {}` or a `relay`; to turn all off, delete it",
             ));
         }
         problems

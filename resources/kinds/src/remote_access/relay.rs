@@ -1,0 +1,125 @@
+//! The settings and the state of a relay: a rented machine that lends the home its public IPv4 address.
+//!
+//! Both ends compile in the constants of this module, so they need no protocol besides WireGuard.
+
+use std::net::{Ipv4Addr, Ipv6Addr};
+use std::ops::RangeInclusive;
+
+use hearth_meta::Problem;
+use ipnet::Ipv4Net;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::DEFAULT_PORT;
+use crate::home_network::is_private;
+use crate::remote_device::is_key;
+
+/// The UDP port of the relay that the home dials.
+pub const LINK_PORT: u16 = 51_821;
+/// The UDP port of the relay at which devices reach the home's tunnel.
+pub const TUNNEL_PORT: u16 = DEFAULT_PORT;
+/// The TCP port of the relay at which visitors reach the apps that are on the internet.
+pub const HTTPS_PORT: u16 = 443;
+/// The TCP ports of the relay at which friends reach BackupSpaces.
+pub const BACKUP_PORTS: RangeInclusive<u16> = crate::backup_space::PORTS;
+/// The home's address in the link. It is reserved for benchmarks, so it is neither private nor on the internet.
+pub const HOME_ADDRESS: Ipv4Addr = Ipv4Addr::new(198, 18, 57, 2);
+/// It fits a line that wraps IPv4 in IPv6, and has room for the packets of a device's tunnel.
+pub const MTU: u16 = 1380;
+
+/// Besides the private networks, no visitor from the internet comes from these: "this network", the shared addresses of
+/// providers and Tailscale, the link, multicast, and the reserved rest with the broadcast address.
+pub const RESERVED_NETWORKS: [Ipv4Net; 4] = [
+    Ipv4Net::new_assert(Ipv4Addr::UNSPECIFIED, 8),
+    Ipv4Net::new_assert(Ipv4Addr::new(100, 64, 0, 0), 10),
+    Ipv4Net::new_assert(Ipv4Addr::new(198, 18, 57, 0), 24),
+    Ipv4Net::new_assert(Ipv4Addr::new(224, 0, 0, 0), 3),
+];
+
+/// The settings of a relay.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct RelaySettings {
+    /// The public IPv4 address of the relay, which visitors use.
+    pub address: String,
+    /// The public IPv6 address of the relay. If it is given, the home connects to it instead, and needs no IPv4.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ipv6_address: Option<String>,
+    /// The public key of the relay. The private key is only in the code with which the relay joins.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub public_key: Option<String>,
+}
+
+/// Observed state of the link to a relay.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct RelayStatus {
+    /// The address that the relay lends to the home. Absent until an admin has approved the relay.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub address: Option<String>,
+    /// The public key of this machine for the link, which the relay's code holds. Absent until the relay is approved.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub public_key: Option<String>,
+    /// Whether the relay has answered in the last few minutes.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_connected: bool,
+    /// The key in `spec.relay.publicKey`, once a relay has answered with it. Absent while no relay has joined.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub joined_key: Option<String>,
+}
+
+impl RelaySettings {
+    /// `None` unless it is a public address.
+    pub fn parse_address(&self) -> Option<Ipv4Addr> {
+        let is_reserved = |address: &Ipv4Addr| RESERVED_NETWORKS.iter().any(|it| it.contains(address));
+        self.address.parse().ok().filter(|it: &Ipv4Addr| !is_private((*it).into()) && !is_reserved(it))
+    }
+
+    /// `None` unless it is a public address, all of which are in `2000::/3`.
+    pub fn parse_ipv6_address(&self) -> Option<Ipv6Addr> {
+        let address: Ipv6Addr = self.ipv6_address.as_ref()?.parse().ok()?;
+        (address.segments()[0] & 0xe000 == 0x2000).then_some(address)
+    }
+
+    pub(super) fn validate(&self) -> Vec<Problem> {
+        let mut problems = Vec::new();
+        if self.parse_address().is_none() {
+            let message = "must be the public IPv4 address of the relay, such as 203.0.113.5";
+            problems.push(Problem::new("spec.relay.address", message));
+        }
+        if self.ipv6_address.is_some() && self.parse_ipv6_address().is_none() {
+            let message = "must be the public IPv6 address of the relay, such as 2001:db8::5";
+            problems.push(Problem::new("spec.relay.ipv6Address", message));
+        }
+        if !self.public_key.as_deref().is_none_or(is_key) {
+            let message = "must be a public key of WireGuard: 44 characters that end in =";
+            problems.push(Problem::new("spec.relay.publicKey", message));
+        }
+        problems
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::RelaySettings;
+
+    #[test]
+    fn relay_needs_public_addresses_and_a_real_key() {
+        let valid = RelaySettings {
+            address: "203.0.113.5".into(),
+            ipv6_address: Some("2001:db8::5".into()),
+            public_key: Some(format!("{}=", "A".repeat(43))),
+        };
+        assert_eq!(valid.validate(), []);
+        let addresses = "192.168.1.5 127.0.0.1 100.64.0.1 198.18.57.2 0.0.0.0 224.0.0.1 relay.example 203.0.113.5:1";
+        for address in addresses.split(' ') {
+            let relay = RelaySettings { address: address.into(), ..valid.clone() };
+            assert_eq!(relay.validate().len(), 1, "{address}");
+        }
+        for address in ["fd00::5", "fe80::5", "::1", "::ffff:192.168.1.5", "203.0.113.5"] {
+            let relay = RelaySettings { ipv6_address: Some(address.into()), ..valid.clone() };
+            assert_eq!(relay.validate().len(), 1, "{address}");
+        }
+        assert_eq!(RelaySettings { public_key: Some("remove".into()), ..valid }.validate().len(), 1);
+    }
+}
