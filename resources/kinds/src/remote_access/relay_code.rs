@@ -1,0 +1,167 @@
+//! [`RelayCode`]: all that a relay needs to serve a home, as one word.
+//!
+//! The word is `hearthrelay1` and 68 bytes in hexadecimal: the relay's private key, the home's public key, and the
+//! 32-bit FNV-1a hash of those 64 bytes, highest byte first. The `1` is the version of the format. Line breaks and case
+//! do not matter. The dashboard writes the same format, also on pages where the browser offers no SHA-256.
+
+use std::fmt;
+use std::str::FromStr;
+
+use base64::Engine;
+use base64::engine::general_purpose::STANDARD;
+
+const PREFIX: &str = "hearthrelay";
+const VERSION: char = '1';
+/// The start of the token with which a machine joins a home.
+const MACHINE_PREFIX: &str = "hearth1";
+
+type Key = [u8; 32];
+
+/// The keys of the link between a relay and its home. It has no `Debug`, because one of them is private.
+#[derive(Clone, PartialEq, Eq)]
+pub struct RelayCode {
+    private_key: Key,
+    home_key: Key,
+}
+
+/// Why a text is no [`RelayCode`].
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum RelayCodeError {
+    Foreign,
+    MachineToken,
+    OtherVersion,
+    Damaged,
+}
+
+impl RelayCode {
+    /// Takes the relay's private key and the home's public key in Base64. Returns `None` if one is no WireGuard key.
+    pub fn new(private_key: &str, home_key: &str) -> Option<Self> {
+        let decode = |text: &str| Key::try_from(STANDARD.decode(text).ok()?).ok();
+        Some(Self { private_key: decode(private_key)?, home_key: decode(home_key)? })
+    }
+
+    /// The relay's private key, in Base64.
+    pub fn private_key(&self) -> String {
+        STANDARD.encode(self.private_key)
+    }
+
+    /// The home's public key, in Base64.
+    pub fn home_key(&self) -> String {
+        STANDARD.encode(self.home_key)
+    }
+
+    /// Whether the text is meant as a relay's code, even if it is damaged.
+    pub fn is_meant(text: &str) -> bool {
+        to_word(text).contains(PREFIX)
+    }
+
+    fn to_hex(&self) -> String {
+        let keys = [self.private_key, self.home_key].concat();
+        let hash = |hash: u32, byte: &u8| (hash ^ u32::from(*byte)).wrapping_mul(0x0100_0193);
+        let checksum = keys.iter().fold(0x811c_9dc5, hash).to_be_bytes();
+        keys.iter().chain(&checksum).map(|byte| format!("{byte:02x}")).collect()
+    }
+
+    fn from_hex(hex: &str) -> Option<Self> {
+        let key_at = |start: usize| {
+            let byte_at = |index: usize| u8::from_str_radix(hex.get(2 * index..2 * index + 2)?, 16).ok();
+            let bytes: Option<Vec<u8>> = (start..start + size_of::<Key>()).map(byte_at).collect();
+            Key::try_from(bytes?).ok()
+        };
+        let code = Self { private_key: key_at(0)?, home_key: key_at(size_of::<Key>())? };
+        (code.to_hex() == hex).then_some(code)
+    }
+}
+
+fn to_word(text: &str) -> String {
+    String::from_iter(text.chars().filter(char::is_ascii_alphanumeric)).to_ascii_lowercase()
+}
+
+impl fmt::Display for RelayCode {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{PREFIX}{VERSION}{}", self.to_hex())
+    }
+}
+
+impl FromStr for RelayCode {
+    type Err = RelayCodeError;
+
+    fn from_str(text: &str) -> Result<Self, Self::Err> {
+        let word = to_word(text);
+        let Some((_, rest)) = word.split_once(PREFIX) else {
+            let is_token = word.contains(MACHINE_PREFIX);
+            return Err(if is_token { RelayCodeError::MachineToken } else { RelayCodeError::Foreign });
+        };
+        match rest.strip_prefix(VERSION) {
+            Some(hex) => Self::from_hex(hex).ok_or(RelayCodeError::Damaged),
+            None if rest.starts_with(|first: char| first.is_ascii_digit()) => {
+                Err(RelayCodeError::OtherVersion)
+            }
+            None => Err(RelayCodeError::Damaged),
+        }
+    }
+}
+
+impl fmt::Display for RelayCodeError {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.write_str(match self {
+            Self::Foreign => "this is no code for a relay; `hearth remote relay ADDRESS` at home shows one",
+            Self::MachineToken => {
+                "this is the token for a further machine of a home, but this machine is a relay; `hearth remote relay ADDRESS` at home shows its code"
+            }
+            Self::OtherVersion => "the code is from a newer version of Hearth; upgrade Hearth on this relay",
+            Self::Damaged => "the code is incomplete or mistyped; copy all of it again",
+        })
+    }
+}
+
+impl std::error::Error for RelayCodeError {}
+
+#[cfg(test)]
+mod tests {
+    use super::{RelayCode, RelayCodeError};
+
+    const PRIVATE_KEY: &str = "AAECAwQFBgcICQoLDA0ODxAREhMUFRYXGBkaGxwdHh8=";
+    const HOME_KEY: &str = "ICEiIyQlJicoKSorLC0uLzAxMjM0NTY3ODk6Ozw9Pj8=";
+    const CODE: &str = "hearthrelay1000102030405060708090a0b0c0d0e0f101112131415161718191a1b1c1d1e1f\
+        202122232425262728292a2b2c2d2e2f303132333435363738393a3b3c3d3e3f6d3a0905";
+
+    fn error_of(text: &str) -> Option<RelayCodeError> {
+        text.parse::<RelayCode>().err()
+    }
+
+    #[test]
+    fn writes_code_only_for_two_keys() {
+        assert_eq!(RelayCode::new(PRIVATE_KEY, HOME_KEY).unwrap().to_string(), CODE);
+        assert!(RelayCode::new(PRIVATE_KEY, "c2hvcnQ=").is_none());
+    }
+
+    #[test]
+    fn reads_wrapped_code_and_whole_command() {
+        let wrapped = format!("  {}\r\n {}\u{200b}-\n{}\n", &CODE[..7], &CODE[7..80], &CODE[80..]);
+        for text in [wrapped, CODE.to_uppercase(), format!("sudo hearth agent join '{CODE}'")] {
+            let code: RelayCode = text.parse().unwrap();
+            assert_eq!([code.private_key(), code.home_key()], [PRIVATE_KEY, HOME_KEY]);
+        }
+    }
+
+    #[test]
+    fn rejects_cut_and_mistyped_codes() {
+        for end in "hearthrelay".len()..CODE.len() {
+            assert_eq!(error_of(&CODE[..end]), Some(RelayCodeError::Damaged), "{end}");
+            assert!(RelayCode::is_meant(&CODE[..end]));
+        }
+        for text in [CODE.replace("0a0b", "0b0a"), CODE.replace("0a", "oa"), format!("{CODE}00")] {
+            assert_eq!(error_of(&text), Some(RelayCodeError::Damaged), "{text}");
+        }
+    }
+
+    #[test]
+    fn tells_foreign_codes_apart() {
+        assert_eq!(error_of(""), Some(RelayCodeError::Foreign));
+        assert_eq!(error_of(HOME_KEY), Some(RelayCodeError::Foreign));
+        assert_eq!(error_of("hearth1mfrggzdf"), Some(RelayCodeError::MachineToken));
+        assert_eq!(error_of(&CODE.replace("relay1", "relay2")), Some(RelayCodeError::OtherVersion));
+        assert!(!RelayCode::is_meant("hearth1mfrggzdf"));
+    }
+}
