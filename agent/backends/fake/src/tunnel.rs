@@ -1,4 +1,4 @@
-//! [`Tunnel`] and [`Uplink`] of the fake machine, whose router has a public address and forwards ports.
+//! [`Tunnel`] of the fake machine, and its state of remote access.
 
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
@@ -6,12 +6,13 @@ use std::net::Ipv4Addr;
 use async_trait::async_trait;
 use hearth_backends::tailnet::ObservedTailnet;
 use hearth_backends::tunnel::{ObservedTunnel, Peer, TunnelRules, TunnelSettings};
-use hearth_backends::uplink::{ObservedUplink, Purpose, UplinkAnswers, UplinkWatch};
-use hearth_backends::{BackendError, Op, Tunnel, Uplink};
+use hearth_backends::uplink::{UplinkAnswers, UplinkWatch};
+use hearth_backends::{BackendError, Op, Tunnel};
 use serde::{Deserialize, Serialize};
 
 use crate::machine::Machine;
 use crate::state::State;
+use crate::uplink::SampleLine;
 
 #[derive(Clone, Serialize, Deserialize)]
 #[serde(default)]
@@ -24,12 +25,13 @@ pub struct RemoteState {
     pub exposure_watch: Option<UplinkWatch>,
     /// The router forwards a port only if it is asked to.
     pub answers: UplinkAnswers,
+    /// Replaces the facts in `answers`.
+    pub line: Option<SampleLine>,
     pub tailnet: ObservedTailnet,
 }
 
 impl Default for RemoteState {
     fn default() -> Self {
-        let router_address = Some(Ipv4Addr::new(203, 0, 113, 7));
         Self {
             tunnel: None,
             public_key: format!("{}=", "A".repeat(43)),
@@ -37,16 +39,8 @@ impl Default for RemoteState {
             watch: None,
             tailnet: crate::tailnet::signed_out(),
             exposure_watch: None,
-            answers: UplinkAnswers { router_address, seen_address: None, is_forwarded: true },
-        }
-    }
-}
-
-impl RemoteState {
-    fn watch_for(&mut self, purpose: Purpose) -> &mut Option<UplinkWatch> {
-        match purpose {
-            Purpose::Tunnel => &mut self.watch,
-            Purpose::Exposure => &mut self.exposure_watch,
+            answers: UplinkAnswers { facts: SampleLine::PublicAddress.facts(), is_forwarded: true },
+            line: None,
         }
     }
 }
@@ -109,27 +103,6 @@ impl Tunnel for Machine {
             };
             tunnel.peers = peers.iter().map(peer).collect();
             remote.rules = Some(format!("{rules:?}"));
-            Ok(())
-        })
-        .await
-    }
-}
-
-#[async_trait]
-impl Uplink for Machine {
-    async fn latest(&self, purpose: Purpose) -> Result<Option<ObservedUplink>, BackendError> {
-        self.call(Op::ReadUplink, "", |State { remote, .. }| {
-            Ok(remote.watch_for(purpose).clone().map(|watch| {
-                let is_forwarded = remote.answers.is_forwarded && watch.forward.is_some();
-                ObservedUplink { watch, answers: Some(UplinkAnswers { is_forwarded, ..remote.answers }) }
-            }))
-        })
-        .await
-    }
-
-    async fn watch(&self, purpose: Purpose, watch: Option<&UplinkWatch>) -> Result<(), BackendError> {
-        self.call(Op::WatchUplink, "", |state| {
-            *state.remote.watch_for(purpose) = watch.cloned();
             Ok(())
         })
         .await
