@@ -1,11 +1,12 @@
 //! Where the home ends: the networks and names of the machine, and the packet filter that keeps others from some ports.
 
 use std::collections::BTreeSet;
-use std::net::IpAddr;
+use std::net::{IpAddr, Ipv6Addr};
 
 use hearth_backend_macros::backend;
 use hearth_kinds::home_network::{IpNet, ProxyLocation};
 use hearth_kinds::permissions::HostPort;
+use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
 use crate::layer::Observation;
@@ -34,6 +35,7 @@ pub trait Perimeter: Send + Sync {
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Surroundings {
+    /// Of the IPv6 addresses of one interface, the newest is the first.
     pub addresses: Vec<InterfaceAddress>,
     /// As the kernel has it, with or without a domain.
     pub host_name: String,
@@ -43,12 +45,41 @@ pub struct Surroundings {
 
 impl Observation for Surroundings {}
 
+impl Surroundings {
+    /// The IPv6 address at which the internet can reach the machine.
+    ///
+    /// It is in the newest prefix, since a router that has restarted may never withdraw the one before. Within that it
+    /// is the lowest, which does not depend on the order in which they were assigned.
+    pub fn public_ipv6_address(&self) -> Option<Ipv6Addr> {
+        let usable = self.addresses.iter().filter(|it| !it.is_virtual && it.state == AddressState::Stable);
+        let public = Vec::from_iter(usable.filter_map(|it| match it.address {
+            // All public addresses are in 2000::/3.
+            IpAddr::V6(address) if address.segments()[0] & 0xe000 == 0x2000 => Some(address),
+            _ => None,
+        }));
+        let prefix = |address: &Ipv6Addr| address.to_bits() >> 64;
+        let newest = prefix(public.first()?);
+        public.into_iter().filter(|address| prefix(address) == newest).min()
+    }
+}
+
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct InterfaceAddress {
     pub address: IpAddr,
     pub prefix_length: u8,
     /// Whether the interface leads to a VPN or to containers, so that only invited devices are in its network.
     pub is_virtual: bool,
+    pub state: AddressState,
+}
+
+/// Only IPv6 addresses are ever anything but stable.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum AddressState {
+    Stable,
+    /// It is replaced every day for privacy, or does not answer: it is new, another device has it, or its link is down.
+    Transient,
+    /// The router has withdrawn its prefix, which the provider may have given to somebody else.
+    Deprecated,
 }
 
 /// Drops packets for these ports of the machine, unless they come from these networks.

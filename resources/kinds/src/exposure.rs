@@ -63,6 +63,9 @@ pub struct ExposureStatus {
     /// The address to which its A record should lead: that of the relay, or the last known one of the home.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub public_address: Option<String>,
+    /// Whether that address is the relay's.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_relayed: bool,
     /// Whether the home has no IPv4 address that visitors reach, so that there should be no A record. Otherwise a missing
     /// `publicAddress` is unknown, and the record stays.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]

@@ -1,6 +1,6 @@
 //! Reads and plans the tunnel of WireGuard, and its port at the router.
 
-use std::net::IpAddr;
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr};
 use std::time::Duration;
 
 use hearth_backends::Backends;
@@ -8,11 +8,12 @@ use hearth_backends::tunnel::{ObservedTunnel, TunnelSettings};
 use hearth_backends::uplink::{ObservedUplink, Purpose, UplinkWatch};
 use hearth_engine::controller::{Unavailable, Wait};
 use hearth_kinds::permissions::Protocol;
-use hearth_kinds::remote_access::WireGuardSettings;
-use hearth_kinds::{RemoteAccess, RemoteAccessSpec};
+use hearth_kinds::remote_access::{WireGuardSettings, relay};
+use hearth_kinds::{RemoteAccess, RemoteAccessSpec, RemoteAccessStatus};
 use hearth_meta::{Reason, text};
 
 use super::{Need, RemoteAccessController, RemoteObservation, RemoteStep, reach};
+use crate::network::published::{Candidates, PublishedIpv4};
 use crate::support::errors::unavailable;
 
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
@@ -29,13 +30,33 @@ pub(super) struct Observed {
     pub(super) tunnel: Option<ObservedTunnel>,
     pub(super) uplink: Option<ObservedUplink>,
     pub(super) is_firewalled: bool,
-    /// As it was last known. An address that cannot be looked up has probably not changed.
-    pub(super) public_address: Option<String>,
+    /// Where devices connect over IPv4.
+    pub(super) ipv4: PublishedIpv4,
+    /// Where they connect over IPv6, if that is approved.
+    pub(super) ipv6_address: Option<Ipv6Addr>,
 }
 
 impl Observed {
     pub(super) fn is_absent(&self) -> bool {
         self.tunnel.is_none() && self.uplink.is_none()
+    }
+
+    /// Where devices connect, as `HOST:PORT`. Without a name it is the IPv4 address if that works, as more networks have
+    /// IPv4.
+    pub(super) fn endpoint(&self, spec: &WireGuardSettings) -> Option<String> {
+        let over_ipv6 = || self.ipv6_address.map(|address| address.to_string());
+        let host = spec.endpoint.clone().or_else(|| self.ipv4.address()).or_else(over_ipv6)?;
+        Some(match host.parse::<Ipv6Addr>() {
+            Ok(_) => format!("[{host}]:{}", spec.port),
+            Err(_) if self.ipv4.is_relay() => format!("{host}:{}", relay::TUNNEL_PORT),
+            Err(_) => format!("{host}:{}", spec.port),
+        })
+    }
+
+    /// Whether the published IPv4 address may be shared with other homes, for all that the router has said.
+    pub(super) fn may_share_ipv4(&self) -> bool {
+        let answers = self.uplink.as_ref().and_then(|uplink| uplink.answers);
+        matches!(self.ipv4, PublishedIpv4::Home(_)) && answers.is_some_and(|it| it.line().needs_router_address)
     }
 }
 
@@ -50,7 +71,8 @@ impl RemoteAccessController {
         let Some(spec) = &access.spec.wireguard else {
             return Ok(Observed { tunnel, uplink, ..Observed::default() });
         };
-        let addresses = perimeter.surroundings().await.map_err(unavailable)?.addresses;
+        let surroundings = perimeter.surroundings().await.map_err(unavailable)?;
+        let addresses = &surroundings.addresses;
         let is_in_network = |address| matches!(address, IpAddr::V4(it) if spec.parse_network().is_some_and(|own| own.contains(&it)));
         let conflict = addresses.iter().find(|it| !it.is_virtual && is_in_network(it.address)).map(|it| {
             let message = text!(
@@ -60,21 +82,44 @@ impl RemoteAccessController {
             );
             Wait::new(Reason::RemoteAccessBlocked, message)
         });
-        let find_unapproved = |open_port| {
-            let wireguard = Some(WireGuardSettings { open_port, ..spec.clone() });
-            self.find_unapproved(access, RemoteAccessSpec { wireguard, tailscale: None })
+        let is_ipv6_approved = self.is_ipv6_approved(access)?;
+        let ipv6_address = surroundings.public_ipv6_address().filter(|_| is_ipv6_approved);
+        let was_relayed = |it: &RemoteAccessStatus| it.relay.as_ref().is_some_and(|it| it.address.is_some());
+        let earlier = access.status.as_ref().filter(|status| !was_relayed(status));
+        let candidates = Candidates {
+            relay: self.find_approved_relay(access)?,
+            is_ipv6_only: access.spec.ipv6.as_ref().is_some_and(|ipv6| ipv6.only),
+            has_ipv6: ipv6_address.is_some(),
+            answers: uplink.as_ref().and_then(|uplink| uplink.answers),
+            earlier: earlier.and_then(|status| status.public_address.clone()),
         };
-        let answer = uplink.as_ref().and_then(|uplink| uplink.answers?.public_address());
-        let earlier = || access.status.as_ref()?.public_address.clone();
         Ok(Observed {
-            public_address: answer.map(|address| address.to_string()).or_else(earlier),
+            ipv4: PublishedIpv4::choose(candidates),
+            ipv6_address,
             public_names: crate::network::public_names::list_possible_names(&self.store),
-            refusal: conflict.or(find_unapproved(false)?),
-            port_refusal: find_unapproved(spec.open_port)?,
+            refusal: conflict.or(self.find_unapproved_tunnel(access, spec, false)?),
+            port_refusal: self.find_unapproved_tunnel(access, spec, spec.open_port)?,
             tunnel,
             uplink,
             is_firewalled: host.is_firewalled(spec.port, Protocol::Udp).await.unwrap_or_default(),
         })
+    }
+
+    pub(super) fn find_unapproved_tunnel(
+        &self,
+        access: &RemoteAccess,
+        spec: &WireGuardSettings,
+        open_port: bool,
+    ) -> Result<Option<Wait>, Unavailable> {
+        let wireguard = Some(WireGuardSettings { open_port, ..spec.clone() });
+        self.find_unapproved(access, RemoteAccessSpec { wireguard, ..RemoteAccessSpec::default() })
+    }
+
+    fn find_approved_relay(&self, access: &RemoteAccess) -> Result<Option<Ipv4Addr>, Unavailable> {
+        let Some(relay) = &access.spec.relay else { return Ok(None) };
+        let part = RemoteAccessSpec { relay: Some(relay.clone()), ..RemoteAccessSpec::default() };
+        let is_approved = self.find_unapproved(access, part)?.is_none();
+        Ok(relay.parse_address().filter(|_| is_approved))
     }
 }
 

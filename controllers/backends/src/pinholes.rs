@@ -1,0 +1,37 @@
+//! Pinholes: ports that the router's IPv6 firewall lets through to this machine.
+//!
+//! A router grants them for a limited time, and forgets them when it restarts. So the backend renews them in the background.
+
+use std::collections::BTreeSet;
+use std::net::Ipv6Addr;
+
+use hearth_backend_macros::backend;
+use hearth_kinds::permissions::HostPort;
+use serde::{Deserialize, Serialize};
+
+use crate::BackendError;
+
+#[backend(Disk)]
+pub trait Pinholes: Send + Sync {
+    /// Returns the latest answer at once; `None` while nothing is requested.
+    #[read(InspectPinholes)]
+    async fn inspect_pinholes(&self) -> Result<Option<ObservedPinholes>, BackendError>;
+
+    /// Replaces the request, until this process ends. Pinholes that it no longer names are given up.
+    #[write(RequestPinholes)]
+    async fn request_pinholes(&self, request: Option<&PinholeRequest>) -> Result<(), BackendError>;
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct PinholeRequest {
+    /// A public address of this machine.
+    pub address: Ipv6Addr,
+    pub ports: BTreeSet<HostPort>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct ObservedPinholes {
+    pub request: PinholeRequest,
+    /// The ports that the router has granted; `None` until it has been asked.
+    pub opened: Option<BTreeSet<HostPort>>,
+}

@@ -1,0 +1,64 @@
+//! Decides which IPv4 address is published for the tunnel and for the names on the internet.
+
+use std::net::Ipv4Addr;
+
+use hearth_backends::uplink::UplinkAnswers;
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) enum PublishedIpv4 {
+    Relay(Ipv4Addr),
+    Home(String),
+    /// Nobody reaches the home over IPv4. WireGuard's apps prefer such an address and try no other, so none is published.
+    Unreachable,
+    #[default]
+    Unknown,
+}
+
+/// What is known about the addresses of the home.
+#[derive(Clone, Debug, Default)]
+pub(crate) struct Candidates {
+    /// The address of an approved relay.
+    pub(crate) relay: Option<Ipv4Addr>,
+    /// Whether an admin has declared that only IPv6 reaches the home.
+    pub(crate) is_ipv6_only: bool,
+    /// Whether an IPv6 address is published.
+    pub(crate) has_ipv6: bool,
+    /// `None` while they are awaited.
+    pub(crate) answers: Option<UplinkAnswers>,
+    /// The home's own address, as it was last published.
+    pub(crate) earlier: Option<String>,
+}
+
+impl PublishedIpv4 {
+    pub(crate) fn choose(candidates: Candidates) -> Self {
+        let Candidates { relay, is_ipv6_only, has_ipv6, answers, earlier } = candidates;
+        if let Some(address) = relay {
+            return Self::Relay(address);
+        }
+        if is_ipv6_only || answers.is_some_and(|answers| answers.line().kind.is_closed_to_ipv4()) {
+            return Self::Unreachable;
+        }
+        // An address that cannot be looked up has probably not changed.
+        match answers.and_then(UplinkAnswers::public_address).map(|found| found.to_string()).or(earlier) {
+            Some(address) => Self::Home(address),
+            None if has_ipv6 && answers.is_some() => Self::Unreachable,
+            None => Self::Unknown,
+        }
+    }
+
+    pub(crate) fn address(&self) -> Option<String> {
+        match self {
+            Self::Relay(address) => Some(address.to_string()),
+            Self::Home(address) => Some(address.clone()),
+            Self::Unreachable | Self::Unknown => None,
+        }
+    }
+
+    pub(crate) fn is_relay(&self) -> bool {
+        matches!(self, Self::Relay(_))
+    }
+
+    pub(crate) fn is_unreachable(&self) -> bool {
+        *self == Self::Unreachable
+    }
+}

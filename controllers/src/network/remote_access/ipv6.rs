@@ -1,0 +1,147 @@
+//! Reads the public IPv6 address of the machine, and plans the pinholes for it at the router.
+
+use std::collections::BTreeSet;
+use std::net::Ipv6Addr;
+use std::time::Duration;
+
+use hearth_backends::pinholes::{ObservedPinholes, PinholeRequest};
+use hearth_engine::controller::{Unavailable, Wait};
+use hearth_kinds::permissions::{HostPort, Protocol};
+use hearth_kinds::remote_access::{Ipv6Settings, Ipv6Status};
+use hearth_kinds::{BackupSpace, Exposure, RemoteAccess, RemoteAccessSpec};
+use hearth_meta::{Reason, Text, text};
+
+use super::{Need, RemoteAccessController, RemoteObservation, RemoteStep};
+use crate::network::home::is_hosted;
+use crate::support::errors::unavailable;
+
+const POLL_INTERVAL: Duration = Duration::from_secs(2);
+
+#[derive(Debug, Default)]
+pub(super) struct Observed {
+    /// `None` unless IPv6 is approved, and the machine has a public address.
+    pub(super) address: Option<Ipv6Addr>,
+    /// Why no address is published, or why the router must not be asked.
+    unapproved: Option<Wait>,
+    /// The approved ports at which the internet reaches Hearth.
+    ports: BTreeSet<HostPort>,
+    pinholes: Option<ObservedPinholes>,
+    is_behind_router: bool,
+}
+
+impl Observed {
+    pub(super) fn is_absent(&self) -> bool {
+        self.pinholes.is_none()
+    }
+
+    /// An answer about an earlier address says nothing about this one.
+    fn opened(&self) -> BTreeSet<HostPort> {
+        let current = self.pinholes.as_ref().filter(|it| Some(it.request.address) == self.address);
+        current.and_then(|it| it.opened.clone()).unwrap_or_default()
+    }
+}
+
+impl RemoteAccessController {
+    pub(super) async fn read_ipv6(&self, access: &RemoteAccess) -> Result<Observed, Unavailable> {
+        let pinholes = self.backends.pinholes.inspect_pinholes().await.map_err(unavailable)?;
+        if access.spec.ipv6.is_none() {
+            return Ok(Observed { pinholes, ..Observed::default() });
+        }
+        let surroundings = self.backends.perimeter.surroundings().await.map_err(unavailable)?;
+        let is_approved = self.is_ipv6_approved(access)?;
+        let part = RemoteAccessSpec { ipv6: access.spec.ipv6.clone(), ..RemoteAccessSpec::default() };
+        Ok(Observed {
+            address: surroundings.public_ipv6_address().filter(|_| is_approved),
+            unapproved: self.find_unapproved(access, part)?,
+            ports: self.list_ipv6_ports(access)?,
+            pinholes,
+            is_behind_router: !is_hosted(&self.store),
+        })
+    }
+
+    /// Whether the address may be published. Asking the router has an approval of its own.
+    pub(super) fn is_ipv6_approved(&self, access: &RemoteAccess) -> Result<bool, Unavailable> {
+        let part = RemoteAccessSpec { ipv6: Some(Ipv6Settings::default()), ..RemoteAccessSpec::default() };
+        Ok(access.spec.ipv6.is_some() && self.find_unapproved(access, part)?.is_none())
+    }
+
+    fn list_ipv6_ports(&self, access: &RemoteAccess) -> Result<BTreeSet<HostPort>, Unavailable> {
+        let mut ports = BTreeSet::new();
+        if let Some(wireguard) = &access.spec.wireguard
+            && self.find_unapproved_tunnel(access, wireguard, false)?.is_none()
+        {
+            ports.insert(HostPort { port: wireguard.port, protocol: Protocol::Udp });
+        }
+        let is_public = |exposure: &Exposure| {
+            exposure.metadata.deletion_timestamp.is_none()
+                && exposure.status.as_ref().is_some_and(|status| status.public_ipv6_address.is_some())
+        };
+        if self.store.all_of::<Exposure>().iter().any(|exposure| is_public(exposure)) {
+            ports.insert(HostPort { port: self.https_port, protocol: Protocol::Tcp });
+        }
+        for space in self.store.all_of::<BackupSpace>() {
+            if space.metadata.deletion_timestamp.is_none()
+                && self.check_approval.find_missing(&*space)?.is_none()
+            {
+                ports.extend(space.spec.port.map(|port| HostPort { port, protocol: Protocol::Tcp }));
+            }
+        }
+        Ok(ports)
+    }
+}
+
+pub(super) fn plan(spec: Option<&Ipv6Settings>, all: &RemoteObservation) -> Need {
+    let observed = &all.ipv6;
+    let may_ask = spec.is_some_and(|spec| spec.open_ports) && observed.unapproved.is_none();
+    let address = observed.address.filter(|_| may_ask && !observed.ports.is_empty());
+    let request = address.map(|address| PinholeRequest { address, ports: observed.ports.clone() });
+    if observed.pinholes.as_ref().map(|it| &it.request) != request.as_ref() {
+        return Need::Step(RemoteStep::Pinholes(request));
+    }
+    match (&observed.unapproved, &observed.pinholes) {
+        _ if spec.is_none() => Need::Nothing,
+        (Some(wait), _) => Need::Wait(wait.clone(), None),
+        _ if observed.address.is_none() => {
+            let message = text!(
+                NoPublicIpv6Address,
+                "This machine has no public IPv6 address; turn IPv6 on in your router, or run `hearth remote ipv6 --off`"
+            );
+            Need::Wait(Wait::new(Reason::RemoteAccessBlocked, message), None)
+        }
+        (None, Some(ObservedPinholes { opened: None, .. })) => Need::Wait(
+            Wait::new(Reason::Applying, text!(AskingRouter, "Asking the router")),
+            Some(POLL_INTERVAL),
+        ),
+        (None, _) => Need::Nothing,
+    }
+}
+
+pub(super) fn status(all: &RemoteObservation) -> Ipv6Status {
+    let (observed, opened) = (&all.ipv6, all.ipv6.opened());
+    Ipv6Status {
+        address: observed.address.map(|address| address.to_string()),
+        are_ports_opened: !opened.is_empty() && opened == observed.ports,
+        opened_ports: opened.iter().map(ToString::to_string).collect(),
+        is_ipv4_unreachable: all.wireguard.ipv4.is_unreachable(),
+    }
+}
+
+/// What a person has to allow in the router.
+pub(super) fn advise(all: &RemoteObservation) -> Vec<Text> {
+    let observed = &all.ipv6;
+    let closed = Vec::from_iter(observed.ports.difference(&observed.opened()).map(ToString::to_string));
+    let Some(address) = observed.address.filter(|_| observed.is_behind_router) else { return Vec::new() };
+    let mut advice = Vec::new();
+    if !closed.is_empty() {
+        let ports = closed.join(", ");
+        advice.push(text!(AllowIpv6Ports, "In the IPv6 firewall of your router, allow {ports} to {address}"));
+    }
+    if all.wireguard.may_share_ipv4() {
+        advice.push(text!(
+            DevicesPreferIpv4,
+            "Devices use the IPv4 address, which your provider may share among many homes. If they cannot connect, run \
+             `hearth set remoteaccess/home ipv6.only=true`"
+        ));
+    }
+    advice
+}
