@@ -1,4 +1,4 @@
-/** Remote access: WireGuard with people's devices, and Tailscale. */
+/** Remote access: WireGuard with people's devices, Tailscale, a relay and IPv6. */
 import { accountName } from '../lib/account-name';
 import { confirmPassword } from './account';
 import { request } from './client';
@@ -6,17 +6,39 @@ import { useObjects } from './live';
 import { collectionPath, objectPath, type RemoteAccess, type RemoteDevice } from './resources';
 
 type Spec = RemoteAccess['spec'];
-/** `null` turns a network off. */
-type Change = { [Network in keyof Spec]?: Partial<Spec[Network]> | null };
+/** `null` turns a part off. */
+type Change = { [Part in keyof Spec]?: Partial<Spec[Part]> | null };
+export type RelayState = 'NotApproved' | 'NotJoined' | 'Connected' | 'Away';
+
+/** The only object of its kind, as an approval step names it. */
+export const REMOTE_ACCESS = { kind: 'RemoteAccess', plural: 'remoteaccesses', name: 'home' };
 
 export function useRemoteAccess(): { access?: RemoteAccess; isComplete: boolean } {
   const { items, isComplete } = useObjects<RemoteAccess>('remoteaccesses');
   return { access: items[0], isComplete };
 }
 
+/** Returns nothing if the home has no relay. */
+export function relayState(access?: RemoteAccess): RelayState | undefined {
+  const [relay, status] = [access?.spec.relay, access?.status?.relay];
+  if (!relay) return undefined;
+  if (status?.address !== relay.address) return 'NotApproved';
+  if (!relay.publicKey || status?.joinedKey !== relay.publicKey) return 'NotJoined';
+  return status?.isConnected ? 'Connected' : 'Away';
+}
+
+/** Whether WireGuard runs, and nothing is known to keep a new device from reaching it. */
+export function canAddDevice(access?: RemoteAccess): boolean {
+  const { publicKey, endpoint, relay, ipv6, reason } = access?.status ?? {};
+  if (!publicKey || !endpoint) return false;
+  if (relay?.address) return relayState(access) === 'Connected' || Boolean(ipv6?.address);
+  // With IPv6 on, the reason may be about that alone.
+  return reason !== 'RemoteAccessBlocked' || Boolean(access?.spec.ipv6);
+}
+
 export const useDevices = () => useObjects<RemoteDevice>('remotedevices');
 
-/** Creates, changes or deletes the one object, since it exists only while a network is on. */
+/** Creates, changes or deletes the one object, since it exists only while one of its parts is on. */
 export function changeRemoteAccess(spec: Change, stored?: RemoteAccess): Promise<unknown> {
   if (!stored) {
     const body = { apiVersion: 'hearth.dev/v1', kind: 'RemoteAccess', metadata: { name: 'home' }, spec };

@@ -5,7 +5,8 @@ import { CredentialForm } from '../sign-in/credential-form';
 interface RemoveButtonProps {
   label: string;
   title: string;
-  effect: string;
+  /** One paragraph, or several. */
+  effect: string | string[];
   remove: () => Promise<unknown>;
 }
 
@@ -14,7 +15,7 @@ export function RemoveButton({ label, title, effect, remove }: RemoveButtonProps
   const sheet = (onClose: () => void) => (
     <Sheet isOpen onClose={onClose} title={title}>
       <CredentialForm button={label} send={() => remove().then(onClose)}>
-        {() => <p>{effect}</p>}
+        {() => [effect].flat().map((paragraph) => <p key={paragraph}>{paragraph}</p>)}
       </CredentialForm>
     </Sheet>
   );

@@ -2,7 +2,7 @@
 
 import { useState } from 'react';
 import { httpPortSuffix } from '../../api/addresses';
-import { changeRemoteAccess } from '../../api/remote';
+import { changeRemoteAccess, REMOTE_ACCESS } from '../../api/remote';
 import type { RemoteAccess } from '../../api/resources';
 import { useApprovalStep } from '../../components/approval-step';
 import { useConnectionReason } from '../../components/use-action';
@@ -68,7 +68,7 @@ function ServerSheet({ access, onClose }: { access?: RemoteAccess; onClose: () =
   const approval = useApprovalStep(onClose);
   const send = async (value: (name: string) => string) => {
     await changeRemoteAccess({ tailscale: { loginServer: value('server').trim() || null } }, access);
-    approval.begin({ kind: 'RemoteAccess', plural: 'remoteaccesses', name: access?.metadata.name ?? 'home' });
+    approval.begin(REMOTE_ACCESS);
   };
   return (
     <Sheet isOpen onClose={onClose} title={texts.on}>

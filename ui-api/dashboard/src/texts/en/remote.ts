@@ -9,11 +9,13 @@ export const remote = {
       ? 'No device reaches your home from outside.'
       : `${count === 1 ? '1 device' : `${count} devices`} can reach your home from outside.`,
   lead: 'A device that you add gets a private, encrypted connection to this server. It opens apps and shares by the same names as at home, and nothing else in your home.',
+  guide: 'Use it on my phone',
   manual: 'How it works',
   failed: 'That did not work',
   devices: {
     add: 'Add my phone',
     off: 'Turn WireGuard on first.',
+    notReady: 'A phone cannot connect yet. This page says what is missing.',
     name: 'Name of the device',
     nameDefault: 'Phone',
     before:
@@ -43,7 +45,7 @@ export const remote = {
   },
   wireguard: {
     title: 'WireGuard',
-    lead: 'It needs no account anywhere, but one port at your router.',
+    lead: 'It needs no account anywhere, but a way in: one port at your router, IPv6 or a relay.',
     on: 'Turn WireGuard on',
     off: 'Turn off',
     offTitle: 'Turn WireGuard off?',
@@ -59,6 +61,74 @@ export const remote = {
     changeHint: 'Devices must be added again after the name or the port changes.',
     at: (endpoint: string) => `Devices connect to ${endpoint}.`,
     opened: 'The router forwards the port.',
+    withRelay: {
+      openPortHint: 'Your relay needs no port at the router.',
+      endpointHint:
+        'If you leave it empty, devices use the address of your relay, and must be added again if that changes.',
+    },
+  },
+  ipv6: {
+    title: 'IPv6',
+    lead: 'Many lines without a public IPv4 address can be reached over IPv6. It costs nothing, but works only for visitors whose own network has IPv6.',
+    on: 'Use IPv6',
+    change: 'Change',
+    save: 'Save',
+    effect:
+      'Hearth publishes this server’s IPv6 address for WireGuard and for the apps that you put on the internet, and follows it when it changes. Everything else in Hearth stays at home.',
+    openPorts: 'Ask the router to let the ports through',
+    openPortsHint: 'Many routers do not offer this. Hearth then says what to allow there.',
+    at: (address: string) => `The server’s address is ${address}.`,
+    notYet: 'It is turned on, but no address is published yet.',
+    opened: 'The router lets the ports through.',
+    off: 'Stop using IPv6',
+    offTitle: 'Stop using IPv6?',
+    offLead:
+      'Hearth stops publishing the address. Devices and visitors that have no other way in lose their connection, also the one that you may be using. Close any ports that you have opened in your router yourself.',
+  },
+  relay: {
+    title: 'Relay',
+    lead: 'A small machine that you rent lends your home its public address. It works on every line, needs no port at your router, and holds none of your data.',
+    on: 'Set up a relay',
+    change: 'New code or address',
+    before:
+      'Rent the smallest machine with Debian or Ubuntu and a public IPv4 address. The next steps say what to do there.',
+    replaces:
+      'You get a new code, and the earlier one stops working. Nobody comes in through the relay until you have entered the new one there. If you change the address, do it from home.',
+    address: 'IPv4 address of the relay',
+    addressHint: 'Its provider shows it, such as 203.0.113.5.',
+    ipv6Address: 'IPv6 address of the relay',
+    ipv6AddressHint: 'Only needed if your home has no IPv4 at all. Otherwise leave it empty.',
+    next: 'Continue',
+    preparing: 'Preparing the code…',
+    unsafe: 'The server has sent a key that is not safe to use',
+    install: 'Install Hearth on the rented machine',
+    installHint: 'Copy the two packages there, and run this command. It needs no Docker.',
+    installLink: 'Where to get them',
+    firewall: 'Open the ports in its provider’s firewall',
+    ports: 'UDP 51820 and 51821, TCP 443, and TCP 8430 to 8449. Skip this if the provider has no firewall.',
+    run: 'Run this command on the rented machine',
+    secret:
+      'The code is the relay’s key. Show it to nobody else. It is shown only now, and you can make a new one later.',
+    waiting: 'Waiting for the relay to connect.',
+    joined: 'The relay has connected.',
+    afterwards:
+      'Names in your domain follow by themselves. Devices and friends that use your home’s own address need a new code.',
+    done: 'Done',
+    states: {
+      NotApproved: 'Waits for an approval',
+      NotJoined: 'Waits for its code to be entered',
+      Connected: 'Connected',
+      Away: 'Does not answer',
+    },
+    at: (address: string) => `The relay’s address is ${address}.`,
+    check:
+      'Check that the rented machine is on, and that its provider’s firewall allows UDP port 51821. Everything keeps working at home.',
+    off: 'Remove the relay',
+    offTitle: 'Remove the relay?',
+    offLead:
+      'Unless your home has another way in, devices on the road, apps and links on the internet, and friends’ backups stop working. That includes the device that you may be using. Everything keeps working at home.',
+    keepAddress: (address: string) =>
+      `Keep the rented machine until none of your names leads to ${address} any more. Whoever rents that address next would get your visitors.`,
   },
   tailscale: {
     title: 'Tailscale',

@@ -10,11 +10,13 @@ export const remote: Translation['remote'] = {
       ? 'Ningún dispositivo llega a tu hogar desde fuera.'
       : `${count === 1 ? '1 dispositivo puede' : `${count} dispositivos pueden`} llegar a tu hogar desde fuera.`,
   lead: 'Cada dispositivo que añades recibe una conexión privada y cifrada con este servidor. Abre las apps y las carpetas compartidas con los mismos nombres que en casa, y nada más de tu hogar.',
+  guide: 'Usarlo en mi teléfono',
   manual: 'Cómo funciona',
   failed: 'No funcionó',
   devices: {
     add: 'Añadir mi teléfono',
     off: 'Activa antes WireGuard.',
+    notReady: 'Un teléfono aún no puede conectarse. Esta página dice qué falta.',
     name: 'Nombre del dispositivo',
     nameDefault: 'Teléfono',
     before:
@@ -44,7 +46,7 @@ export const remote: Translation['remote'] = {
   },
   wireguard: {
     title: 'WireGuard',
-    lead: 'No necesita ninguna cuenta, pero sí un puerto en tu router.',
+    lead: 'No necesita ninguna cuenta, pero sí una vía de entrada: un puerto en tu router, IPv6 o un relé.',
     on: 'Activar WireGuard',
     off: 'Desactivar',
     offTitle: '¿Desactivar WireGuard?',
@@ -61,6 +63,74 @@ export const remote: Translation['remote'] = {
     changeHint: 'Si cambia el nombre o el puerto, hay que volver a añadir los dispositivos.',
     at: (endpoint) => `Los dispositivos se conectan a ${endpoint}.`,
     opened: 'El router redirige el puerto.',
+    withRelay: {
+      openPortHint: 'Tu relé no necesita ningún puerto en el router.',
+      endpointHint:
+        'Si lo dejas vacío, los dispositivos usan la dirección de tu relé, y hay que volver a añadirlos si esta cambia.',
+    },
+  },
+  ipv6: {
+    title: 'IPv6',
+    lead: 'A muchas conexiones sin dirección IPv4 pública se puede llegar por IPv6. No cuesta nada, pero solo sirve a los visitantes cuya red tiene IPv6.',
+    on: 'Usar IPv6',
+    change: 'Cambiar',
+    save: 'Guardar',
+    effect:
+      'Hearth publica la dirección IPv6 de este servidor para WireGuard y para las apps que pongas en internet, y la sigue cuando cambia. Todo lo demás de Hearth se queda en casa.',
+    openPorts: 'Pedir al router que deje pasar los puertos',
+    openPortsHint: 'Muchos routers no lo ofrecen. En ese caso, Hearth te dice qué permitir en él.',
+    at: (address) => `La dirección del servidor es ${address}.`,
+    notYet: 'Está activado, pero aún no se publica ninguna dirección.',
+    opened: 'El router deja pasar los puertos.',
+    off: 'Dejar de usar IPv6',
+    offTitle: '¿Dejar de usar IPv6?',
+    offLead:
+      'Hearth deja de publicar la dirección. Los dispositivos y visitantes sin otra vía de entrada pierden la conexión, quizá también el que estás usando. Cierra los puertos que hayas abierto tú en el router.',
+  },
+  relay: {
+    title: 'Relé',
+    lead: 'Una pequeña máquina alquilada presta su dirección pública a tu hogar. Funciona con cualquier conexión, no necesita ningún puerto en tu router y no guarda tus datos.',
+    on: 'Configurar un relé',
+    change: 'Nuevo código o dirección',
+    before:
+      'Alquila la máquina más pequeña con Debian o Ubuntu y una dirección IPv4 pública. Los pasos siguientes dicen qué hacer en ella.',
+    replaces:
+      'Recibes un código nuevo y el anterior deja de valer. Nadie entra por el relé hasta que introduzcas allí el nuevo. Si cambias la dirección, hazlo desde casa.',
+    address: 'Dirección IPv4 del relé',
+    addressHint: 'La muestra su proveedor; por ejemplo, 203.0.113.5.',
+    ipv6Address: 'Dirección IPv6 del relé',
+    ipv6AddressHint: 'Solo hace falta si tu hogar no tiene IPv4 en absoluto. Si no, déjala vacía.',
+    next: 'Continuar',
+    preparing: 'Preparando el código…',
+    unsafe: 'El servidor envió una clave que no es segura',
+    install: 'Instala Hearth en la máquina alquilada',
+    installHint: 'Copia allí los dos paquetes y ejecuta este comando. No necesita Docker.',
+    installLink: 'Dónde conseguirlos',
+    firewall: 'Abre los puertos en el cortafuegos de su proveedor',
+    ports: 'UDP 51820 y 51821, TCP 443 y TCP 8430 a 8449. Omite este paso si el proveedor no tiene cortafuegos.',
+    run: 'Ejecuta este comando en la máquina alquilada',
+    secret:
+      'El código es la llave del relé. No se lo muestres a nadie. Solo se muestra ahora, y más tarde puedes crear otro.',
+    waiting: 'Esperando a que el relé se conecte.',
+    joined: 'El relé ya se conectó.',
+    afterwards:
+      'Los nombres de tu dominio se actualizan solos. Los dispositivos y los amigos que usan la dirección propia de tu hogar necesitan un código nuevo.',
+    done: 'Listo',
+    states: {
+      NotApproved: 'Espera una aprobación',
+      NotJoined: 'Espera a que se introduzca su código',
+      Connected: 'Conectado',
+      Away: 'No responde',
+    },
+    at: (address) => `La dirección del relé es ${address}.`,
+    check:
+      'Comprueba que la máquina alquilada está encendida y que el cortafuegos de su proveedor permite el puerto UDP 51821. En casa todo sigue funcionando.',
+    off: 'Quitar el relé',
+    offTitle: '¿Quitar el relé?',
+    offLead:
+      'Si tu hogar no tiene otra vía de entrada, dejan de funcionar los dispositivos fuera de casa, las apps y los enlaces en internet y las copias de tus amigos. Eso incluye quizá el dispositivo que estás usando. En casa todo sigue funcionando.',
+    keepAddress: (address) =>
+      `Conserva la máquina alquilada hasta que ninguno de tus nombres lleve a ${address}. Quien alquile después esa dirección recibiría a tus visitantes.`,
   },
   tailscale: {
     title: 'Tailscale',

@@ -1,0 +1,68 @@
+/** Whether the server's IPv6 address is published, for admins. */
+import { useState } from 'react';
+import { changeRemoteAccess, REMOTE_ACCESS, useRemoteAccess } from '../../api/remote';
+import type { RemoteAccess } from '../../api/resources';
+import { useApprovalStep } from '../../components/approval-step';
+import { SheetButton } from '../../components/sheet-button';
+import { t } from '../../texts/texts';
+import { Tick } from '../../ui/field';
+import { Sheet } from '../../ui/sheet';
+import { Loading } from '../../ui/states';
+import { CredentialForm } from '../sign-in/credential-form';
+import { RemoveButton } from './remove-button';
+
+const texts = t.remote.ipv6;
+
+export function Ipv6Section({ access }: { access?: RemoteAccess }) {
+  const isOn = Boolean(access?.spec.ipv6);
+  const { address, arePortsOpened } = access?.status?.ipv6 ?? {};
+  const state = address ? texts.at(address) : texts.notYet;
+  const sheet = (onClose: () => void) => (
+    <Sheet isOpen onClose={onClose} title={texts.title}>
+      <Ipv6Setup onDone={onClose} />
+    </Sheet>
+  );
+  return (
+    <section className="remote-section" aria-label={texts.title}>
+      <h2>{texts.title}</h2>
+      <p className="soft">
+        {isOn ? state : texts.lead} {isOn && arePortsOpened && texts.opened}
+      </p>
+      <div className="acts">
+        <SheetButton sheet={sheet}>{isOn ? texts.change : texts.on}</SheetButton>
+        {isOn && (
+          <RemoveButton
+            label={texts.off}
+            title={texts.offTitle}
+            effect={texts.offLead}
+            remove={() => changeRemoteAccess({ ipv6: null }, access)}
+          />
+        )}
+      </div>
+    </section>
+  );
+}
+
+/** The content of the sheet, for any page. `onDone` is called once the setting is stored and approved. */
+export function Ipv6Setup({ onDone }: { onDone: () => void }) {
+  const { access, isComplete } = useRemoteAccess();
+  const [choice, setChoice] = useState<boolean>();
+  const openPorts = choice ?? access?.spec.ipv6?.openPorts ?? false;
+  const approval = useApprovalStep(onDone);
+  const send = async () => {
+    await changeRemoteAccess({ ipv6: { openPorts } }, access);
+    approval.begin(REMOTE_ACCESS);
+  };
+  if (approval.step) return approval.step;
+  if (!isComplete) return <Loading />;
+  return (
+    <CredentialForm button={texts.save} send={send}>
+      {() => (
+        <>
+          <p>{texts.effect}</p>
+          <Tick label={texts.openPorts} hint={texts.openPortsHint} checked={openPorts} onChange={setChoice} />
+        </>
+      )}
+    </CredentialForm>
+  );
+}
