@@ -109,3 +109,35 @@ impl PortFilter {
         self.ports.is_empty() && !self.blocks_metadata
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use super::AddressState::{Deprecated, Stable, Transient};
+    use super::{InterfaceAddress, Surroundings};
+
+    #[test]
+    fn public_ipv6_address_is_stable_and_in_the_newest_prefix() {
+        let addresses = [
+            ("203.0.113.5", false, Stable),
+            ("fe80::1", false, Stable),
+            ("fd00::1", false, Stable),
+            ("2001:db8:7::1", true, Stable),
+            ("2001:db8:8::1", false, Deprecated),
+            ("2001:db8:9::1", false, Transient),
+            ("2001:db8:9::7", false, Stable),
+            ("2001:db8:9::5", false, Stable),
+            ("2001:db8:1::5", false, Stable),
+        ]
+        .map(|(address, is_virtual, state)| InterfaceAddress {
+            address: address.parse().unwrap(),
+            prefix_length: 24,
+            is_virtual,
+            state,
+        });
+        let select = |addresses: &[InterfaceAddress]| {
+            Surroundings { addresses: addresses.to_vec(), ..Surroundings::default() }.public_ipv6_address()
+        };
+        assert_eq!(select(&addresses), "2001:db8:9::5".parse().ok());
+        assert_eq!(select(&addresses[..6]), None);
+    }
+}

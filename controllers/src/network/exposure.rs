@@ -1,10 +1,11 @@
 //! The Exposure controller records which names are approved for the internet, and finds out how visitors reach them.
 //!
-//! - **Reads** the approvals, the HomeNetwork, and what the router and the internet have last answered.
+//! - **Reads** the approvals, the HomeNetwork, the relay and the IPv6 address in the status of RemoteAccess, and what
+//!   the router and the internet have last answered.
 //! - **Owns** only the questions for the public address. The proxy, the Domain's records and the server follow its statuses,
 //!   as [`PublicNames`](super::public_names::PublicNames) reads them.
-//! - **Triggered by** Exposures, their approval and the HomeNetwork. The rest is checked once a minute.
-//! - **Never** asks the router for the port: many refuse those below 1024, and another server at home may have it.
+//! - **Triggered by** Exposures, their approval, the HomeNetwork and RemoteAccess. The rest is checked once a minute.
+//! - **Never** asks the router to forward the port: many refuse those below 1024, and another server at home may have it.
 //! - **When visitors cannot come**, the status says why, as far as that can be known from inside.
 
 use std::collections::BTreeMap;
@@ -20,11 +21,14 @@ use hearth_engine::controller::{
 };
 use hearth_engine::{Query, Store};
 use hearth_kinds::home_network::Reach;
-use hearth_kinds::permissions::Protocol;
-use hearth_kinds::{Exposure, ExposureStatus, HomeNetwork, HomeNetworkSpec};
+use hearth_kinds::line::LineKind;
+use hearth_kinds::permissions::{HostPort, Protocol};
+use hearth_kinds::remote_access::relay::HTTPS_PORT;
+use hearth_kinds::{Exposure, ExposureStatus, HomeNetwork, HomeNetworkSpec, RemoteAccess};
 use hearth_meta::{Reason, Summary, Text, text};
 
 use crate::network::home::load;
+use crate::network::published::{Candidates, PublishedIpv4};
 use crate::network::tunnel::find;
 use crate::support::approval::CheckApproval;
 use crate::support::errors::{step_error, unavailable};
@@ -52,6 +56,35 @@ pub struct ExposureObservation {
     lan_address: Option<Ipv4Addr>,
     https_port: u16,
     is_firewalled: bool,
+    ways: Ways,
+}
+
+/// What RemoteAccess adds to the home's own IPv4 address, as far as it is approved and applies to these names.
+#[derive(Debug, Default)]
+struct Ways {
+    relay: Option<Ipv4Addr>,
+    is_relay_connected: bool,
+    ipv6_address: Option<String>,
+    is_ipv6_only: bool,
+    /// Whether the router has agreed to let the HTTPS port through over IPv6.
+    has_pinhole: bool,
+}
+
+impl Ways {
+    fn of(access: &RemoteAccess, home: &HomeNetworkSpec, https_port: u16) -> Self {
+        let (status, has_fixed_address) = (access.status.as_ref(), home.public_address.is_some());
+        let ipv6 = status.and_then(|it| it.ipv6.as_ref()).filter(|_| access.spec.ipv6.is_some());
+        // The records of a tunnel are its provider's. On a rented server an AAAA record would hide the wildcard.
+        let allows_ipv6 = home.proxies.is_empty() && (home.profile.is_appliance() || has_fixed_address);
+        let port = HostPort { port: https_port, protocol: Protocol::Tcp }.to_string();
+        Self {
+            relay: access.relay_address().filter(|_| home.proxies.is_empty() || has_fixed_address),
+            is_relay_connected: status.and_then(|it| it.relay.as_ref()).is_some_and(|it| it.is_connected),
+            ipv6_address: ipv6.filter(|_| allows_ipv6).and_then(|it| it.address.clone()),
+            is_ipv6_only: access.spec.ipv6.as_ref().is_some_and(|it| it.only),
+            has_pinhole: ipv6.is_some_and(|it| it.opened_ports.contains(&port)),
+        }
+    }
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -79,8 +112,13 @@ impl ExposureController {
             refusals.extend(exposure.metadata.uid.clone().zip(refusal));
         }
         let is_behind_router = home.profile.is_appliance() && home.proxies.is_empty();
-        let needs_address = is_any_approved && is_behind_router && home.public_address.is_none();
-        let wireguard = find(&self.store).and_then(|access| access.spec.wireguard);
+        let access = find(&self.store).filter(|access| access.metadata.deletion_timestamp.is_none());
+        let ways = access.as_ref().map(|it| Ways::of(it, &home, self.https_port)).unwrap_or_default();
+        let needs_address =
+            is_any_approved && is_behind_router && home.public_address.is_none() && ways.relay.is_none();
+        let statuses = exposures.iter().filter_map(|it| it.status.as_ref());
+        let earlier_address = statuses.filter(|it| !it.is_relayed).find_map(|it| it.public_address.clone());
+        let wireguard = access.and_then(|access| access.spec.wireguard);
         let stun_servers = wireguard.unwrap_or_default().stun_servers;
         let (mut lan_address, mut is_firewalled) = (None, false);
         if !exposures.is_empty() {
@@ -92,10 +130,11 @@ impl ExposureController {
             home,
             needed_watch: needs_address.then_some(UplinkWatch { forward: None, stun_servers }),
             uplink: uplink.latest(Purpose::Exposure).await.map_err(unavailable)?,
-            earlier_address: exposures.iter().find_map(|it| it.status.as_ref()?.public_address.clone()),
+            earlier_address,
             lan_address,
             https_port: self.https_port,
             is_firewalled,
+            ways,
         })
     }
 }
@@ -110,20 +149,32 @@ impl ExposureObservation {
         self.uplink.as_ref().filter(|_| self.is_watch_current())?.answers
     }
 
-    fn public_address(&self) -> Option<String> {
-        let found = self.answers().and_then(UplinkAnswers::public_address).map(|it| it.to_string());
-        // An address that cannot be looked up has probably not changed.
-        let found = found.or_else(|| self.earlier_address.clone()).filter(|_| self.needed_watch.is_some());
-        self.home.public_address.clone().or(found)
+    fn ipv4(&self) -> PublishedIpv4 {
+        match (self.ways.relay, &self.home.public_address) {
+            (Some(relay), _) => PublishedIpv4::Relay(relay),
+            (None, Some(fixed)) => PublishedIpv4::Home(fixed.clone()),
+            (None, None) if self.needed_watch.is_none() => PublishedIpv4::Unknown,
+            (None, None) => PublishedIpv4::choose(Candidates {
+                relay: None,
+                is_ipv6_only: self.ways.is_ipv6_only,
+                has_ipv6: self.ways.ipv6_address.is_some(),
+                answers: self.answers(),
+                earlier: self.earlier_address.clone(),
+            }),
+        }
     }
 
     /// What is known to keep visitors out.
     fn find_obstacle(&self) -> Option<Wait> {
-        let port = self.https_port;
+        let (port, ipv4) = (self.https_port, self.ipv4());
         let message = match self.answers() {
             _ if self.is_firewalled => {
                 text!(FirewallBlocksTcp, "The firewall blocks port {port}; run `ufw allow {port}/tcp`")
             }
+            _ if ipv4.is_relay() && !self.ways.is_relay_connected => text!(
+                RelayAwayForExposure,
+                "The relay does not answer, so visitors cannot come through it; see `hearth remote`"
+            ),
             _ if self.needed_watch.is_none() => return None,
             None => {
                 return Some(Wait::new(
@@ -131,14 +182,12 @@ impl ExposureObservation {
                     text!(AskingPublicAddress, "Asking for the public address"),
                 ));
             }
-            Some(answers) if answers.has_provider_nat() => {
-                text!(
-                    ProviderNatBlocksExposure,
-                    "Your provider shares one address among many homes, so nobody reaches yours. Ask it for a public IPv4 \
-                 address, or use a tunnel"
-                )
-            }
-            Some(_) if self.public_address().is_some() => return None,
+            Some(_) if ipv4.address().is_some() || self.ways.ipv6_address.is_some() => return None,
+            Some(_) if ipv4.is_unreachable() => text!(
+                NoIpv4ForExposure,
+                "Your home has no IPv4 address of its own, so nobody reaches it. Use IPv6 or a relay; see `hearth \
+                 remote line`"
+            ),
             Some(_) => text!(
                 PublicAddressUnknownForExposure,
                 "The public address cannot be looked up; check the connection, or set spec.publicAddress of \
@@ -148,10 +197,13 @@ impl ExposureObservation {
         Some(Wait::new(Reason::ExposureBlocked, message))
     }
 
-    fn advice(&self) -> Vec<Text> {
+    fn advise_on_ipv4(&self, ipv4: &PublishedIpv4) -> Vec<Text> {
+        if ipv4.is_relay() || ipv4.is_unreachable() {
+            return Vec::new();
+        }
         let (port, own) = (self.https_port, self.lan_address.map(|address| address.to_string()));
         let machine = own.as_ref().map(Text::verbatim).unwrap_or(text!(ThisMachine, "this machine"));
-        let way = match self.public_address() {
+        let way = match ipv4.address() {
             _ if !self.home.proxies.is_empty() => {
                 Some(text!(LeadTunnel, "Lead your tunnel or proxy to https://{machine}:{port}"))
             }
@@ -161,28 +213,58 @@ impl ExposureObservation {
                 "In your router, forward TCP port {port} to {machine}, and no other port"
             )),
         };
-        let second_router = self.answers().filter(|it| it.has_second_router());
-        let second_router = second_router.map(|_| {
-            text!(
+        let doubt = self.answers().map(UplinkAnswers::line).and_then(|line| match line.kind {
+            LineKind::TwoRouters => Some(text!(
                 ForwardTcpInSecondRouter,
                 "Another router is in front of yours. Forward TCP port {port} there too"
-            )
+            )),
+            _ => line.public_address.filter(|_| line.needs_router_address).map(|address| {
+                text!(
+                    CompareAddressForExposure,
+                    "Check that your router shows {address} as its public address. If it does not, your provider shares \
+                     that address, and nobody reaches you at it"
+                )
+            }),
         });
-        way.into_iter().chain(second_router).collect()
+        way.into_iter().chain(doubt).collect()
+    }
+
+    fn advise_on_ipv6(&self, ipv4: &PublishedIpv4) -> Vec<Text> {
+        let Some(address) = &self.ways.ipv6_address else { return Vec::new() };
+        let (mut advice, port) = (Vec::new(), self.https_port);
+        if port != HTTPS_PORT {
+            advice.push(text!(
+                Ipv6NeedsPort443,
+                "Over IPv6, visitors arrive at port 443 of this machine, but Hearth answers at port {port}"
+            ));
+        } else if !self.ways.has_pinhole && self.home.profile.is_appliance() {
+            let ports = HostPort { port, protocol: Protocol::Tcp }.to_string();
+            advice.push(text!(
+                AllowIpv6Ports,
+                "In the IPv6 firewall of your router, allow {ports} to {address}"
+            ));
+        }
+        if ipv4.is_unreachable() {
+            advice.push(text!(OnlyIpv6Visitors, "Only visitors whose network has IPv6 can come"));
+        }
+        advice
     }
 
     fn status_of(&self, exposure: &Desired<Exposure>) -> ExposureStatus {
         if exposure.deleting || self.refusals.contains_key(exposure.uid()) {
             return ExposureStatus::default();
         }
-        // A server on the internet must not decide who is at home.
-        let of_router =
-            self.answers().and_then(|it| UplinkAnswers { seen_address: None, ..it }.public_address());
+        // A server on the internet must not decide who is at home. With a relay, which could forge the router's address,
+        // nobody is asked.
+        let (of_router, ipv4) = (self.answers().and_then(UplinkAnswers::public_router_address), self.ipv4());
         ExposureStatus {
             approved: Some(exposure.object.spec.clone()),
-            public_address: self.public_address(),
+            public_address: ipv4.address(),
+            is_relayed: ipv4.is_relay(),
+            is_ipv4_unreachable: ipv4.is_unreachable(),
+            public_ipv6_address: self.ways.ipv6_address.clone(),
             router_address: of_router.map(|address| address.to_string()),
-            advice: self.advice(),
+            advice: [self.advise_on_ipv4(&ipv4), self.advise_on_ipv6(&ipv4)].concat(),
             ..ExposureStatus::default()
         }
     }
@@ -200,7 +282,10 @@ impl Controller for ExposureController {
     fn watches(&self) -> Watches {
         let home =
             Watch::of::<HomeNetwork>(all_keys::<Exposure>).if_changed(|old, new| old.spec() != new.spec());
-        Watches { owned: Vec::new(), related: vec![home] }
+        let remote = Watch::of::<RemoteAccess>(all_keys::<Exposure>).if_changed(|old, new| {
+            old.spec() != new.spec() || old.status_differs::<RemoteAccess, _>(new, |it| (&it.relay, &it.ipv6))
+        });
+        Watches { owned: Vec::new(), related: vec![home, remote] }
     }
 
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {

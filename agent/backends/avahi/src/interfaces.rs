@@ -3,12 +3,15 @@
 use std::path::Path;
 use std::{fs, io};
 
-use hearth_backends::perimeter::InterfaceAddress;
+use hearth_backends::perimeter::{AddressState, InterfaceAddress};
 use if_addrs::IfAddr;
+
+use crate::ipv6;
 
 /// # Errors
 /// If the network interfaces cannot be read.
 pub fn interface_addresses() -> io::Result<Vec<InterfaceAddress>> {
+    let table = ipv6::read_table()?;
     let convert = |interface: if_addrs::Interface| InterfaceAddress {
         address: interface.ip(),
         prefix_length: match &interface.addr {
@@ -16,6 +19,13 @@ pub fn interface_addresses() -> io::Result<Vec<InterfaceAddress>> {
             IfAddr::V6(address) => address.prefixlen,
         },
         is_virtual: is_virtual(&interface.name),
+        state: match &interface.addr {
+            IfAddr::V4(_) => AddressState::Stable,
+            IfAddr::V6(address) => match ipv6::find_state(&table, address.ip) {
+                AddressState::Stable if !interface.is_oper_up() => AddressState::Transient,
+                state => state,
+            },
+        },
     };
     Ok(if_addrs::get_if_addrs()?.into_iter().map(convert).collect())
 }

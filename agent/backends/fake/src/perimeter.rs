@@ -1,9 +1,10 @@
 //! [`Perimeter`] of the fake machine, which is named `attic` and is in one private network.
 
 use std::collections::BTreeSet;
+use std::net::IpAddr;
 
 use async_trait::async_trait;
-use hearth_backends::perimeter::{FilterState, InterfaceAddress, PortFilter, Surroundings};
+use hearth_backends::perimeter::{AddressState, FilterState, InterfaceAddress, PortFilter, Surroundings};
 use hearth_backends::{BackendError, Perimeter};
 
 use crate::machine::Machine;
@@ -31,7 +32,15 @@ impl Machine {
 impl Perimeter for Machine {
     async fn surroundings(&self) -> Result<Surroundings, BackendError> {
         let address = self.read_state(|state| state.local_network.address).into();
-        let addresses = vec![InterfaceAddress { address, prefix_length: 24, is_virtual: false }];
+        let own = |address: IpAddr, prefix_length, state| InterfaceAddress {
+            address,
+            prefix_length,
+            is_virtual: false,
+            state,
+        };
+        let mut addresses = vec![own(address, 24, AddressState::Stable)];
+        let ipv6 = self.read_state(|state| state.ipv6.addresses.clone());
+        addresses.extend(ipv6.into_iter().map(|(address, state)| own(address.into(), 64, state)));
         Ok(Surroundings { addresses, host_name: "attic".into(), search_domains: Vec::new() })
     }
 

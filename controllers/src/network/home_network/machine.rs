@@ -3,7 +3,7 @@
 use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr};
 
-use hearth_backends::perimeter::{InterfaceAddress, Surroundings};
+use hearth_backends::perimeter::{AddressState, InterfaceAddress, Surroundings};
 use hearth_kinds::home_network::{IpNet, Profile, is_private};
 use hearth_meta::name::check_host_name;
 
@@ -17,7 +17,7 @@ const ROUTER_DOMAINS: [&str; 7] =
 
 /// Sorted, and without the private networks of a home, which count anyway.
 pub(super) fn networks(addresses: &[InterfaceAddress], profile: Profile) -> Vec<String> {
-    let network = |&InterfaceAddress { address, prefix_length, is_virtual }: &InterfaceAddress| {
+    let network = |&InterfaceAddress { address, prefix_length, is_virtual, state }: &InterfaceAddress| {
         let length = match address {
             // Providers also put several customers into one IPv6 prefix, and link-local addresses are on every link.
             _ if profile.is_hosted() && (!is_virtual || is_link_local(address)) => return None,
@@ -26,6 +26,8 @@ pub(super) fn networks(addresses: &[InterfaceAddress], profile: Profile) -> Vec<
             IpAddr::V4(_) if is_virtual => prefix_length.max(8),
             // The neighbours of a public address are other customers of the provider.
             IpAddr::V4(_) => 32,
+            // The machine keeps an address for hours after the provider has given its prefix to somebody else.
+            IpAddr::V6(_) if state == AddressState::Deprecated => 128,
             // DHCPv6 gives addresses without their prefix.
             IpAddr::V6(_) => 64,
         };
@@ -65,8 +67,17 @@ pub(super) fn names(surroundings: &Surroundings) -> Vec<String> {
 
 #[cfg(test)]
 mod tests {
-    use hearth_backends::perimeter::{InterfaceAddress, Surroundings};
+    use hearth_backends::perimeter::{AddressState, InterfaceAddress, Surroundings};
     use hearth_kinds::home_network::Profile;
+
+    fn stable(address: &str, prefix_length: u8, is_virtual: bool) -> InterfaceAddress {
+        InterfaceAddress {
+            address: address.parse().unwrap(),
+            prefix_length,
+            is_virtual,
+            state: AddressState::Stable,
+        }
+    }
 
     #[test]
     fn home_has_own_prefix_and_vpns_but_no_neighbours() {
@@ -80,20 +91,15 @@ mod tests {
             ("2001:db8:1:2::5", 128, false, "2001:db8:1:2::/64"),
             ("2001:db8:1:2::5", 48, false, "2001:db8:1:2::/64"),
         ] {
-            let address = InterfaceAddress { address: address.parse().unwrap(), prefix_length, is_virtual };
+            let address = stable(address, prefix_length, is_virtual);
             assert_eq!(super::networks(&[address], Profile::Appliance).concat(), expected);
         }
     }
 
     #[test]
     fn own_addresses_include_containers_but_no_neighbours() {
-        let addresses = [("192.168.1.5", 24, false), ("172.17.0.1", 16, true), ("fd00::5", 64, false)].map(
-            |(address, prefix_length, is_virtual)| InterfaceAddress {
-                address: address.parse().unwrap(),
-                prefix_length,
-                is_virtual,
-            },
-        );
+        let addresses = [("192.168.1.5", 24, false), ("172.17.0.1", 16, true), ("fd00::5", 64, false)]
+            .map(|(address, prefix_length, is_virtual)| stable(address, prefix_length, is_virtual));
         assert_eq!(super::addresses(&addresses), ["172.17.0.0/16", "192.168.1.5/32"]);
     }
 
@@ -106,7 +112,7 @@ mod tests {
             ("10.213.57.1", 24, true, "10.213.57.0/24"),
             ("100.70.1.2", 32, true, "100.64.0.0/10"),
         ] {
-            let address = InterfaceAddress { address: address.parse().unwrap(), prefix_length, is_virtual };
+            let address = stable(address, prefix_length, is_virtual);
             assert_eq!(super::networks(&[address], Profile::Hosted).concat(), expected);
         }
     }

@@ -133,7 +133,7 @@ pub(super) fn advise(all: &RemoteObservation) -> Vec<Text> {
     let Some(address) = observed.address.filter(|_| observed.is_behind_router) else { return Vec::new() };
     let mut advice = Vec::new();
     if !closed.is_empty() {
-        let ports = closed.join(", ");
+        let (ports, address) = (closed.join(", "), address.to_string());
         advice.push(text!(AllowIpv6Ports, "In the IPv6 firewall of your router, allow {ports} to {address}"));
     }
     if all.wireguard.may_share_ipv4() {

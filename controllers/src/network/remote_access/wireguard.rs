@@ -56,7 +56,8 @@ impl Observed {
     /// Whether the published IPv4 address may be shared with other homes, for all that the router has said.
     pub(super) fn may_share_ipv4(&self) -> bool {
         let answers = self.uplink.as_ref().and_then(|uplink| uplink.answers);
-        matches!(self.ipv4, PublishedIpv4::Home(_)) && answers.is_some_and(|it| it.line().needs_router_address)
+        matches!(self.ipv4, PublishedIpv4::Home(_))
+            && answers.is_some_and(|it| it.line().needs_router_address)
     }
 }
 
