@@ -78,10 +78,10 @@ pub fn judge(facts: LineFacts, entered: Option<Ipv4Addr>) -> Judgement {
     let LineFacts { own_address, router_address, seen_address, ipv6_address, is_seen_over_ipv6 } = facts;
     // Some homes use public addresses inside, so the machine's own counts only if no router or server has another.
     let own = own_address.filter(|_| router_address.is_none());
-    let found =
-        [router_address, seen_address, own].into_iter().flatten().find(|address| is_public(*address));
+    let found = [router_address, seen_address, own].into_iter().flatten().find(|address| is_public(*address));
     let is_own_address = found.is_some() && found == own_address;
-    let lacks_ipv4 = found.is_none() && ipv6_address.is_some() && (own_address.is_none() || is_seen_over_ipv6);
+    let lacks_ipv4 =
+        found.is_none() && ipv6_address.is_some() && (own_address.is_none() || is_seen_over_ipv6);
     let answered = match router_address {
         _ if is_own_address || router_address.is_some_and(is_public) => LineKind::PublicAddress,
         _ if lacks_ipv4 => LineKind::Ipv6Only,
@@ -113,8 +113,8 @@ fn compare(
     answered: LineKind,
     of_router: Option<Ipv4Addr>,
 ) -> LineKind {
-    // The same private address again was read from the inner router, and says nothing about the outer one.
-    let is_of_inner_router = of_router.is_none_or(|address| address == entered);
+    // A private address shows that the outer router lacks a public one only if it cannot be that of the inner router.
+    let is_of_inner_router = of_router.is_none_or(|address| address == entered || address.is_unspecified());
     match public {
         _ if is_of_provider(entered) => LineKind::SharedAddress,
         _ if entered.is_private() && is_of_inner_router => LineKind::TwoRouters,

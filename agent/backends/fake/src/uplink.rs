@@ -32,7 +32,8 @@ pub enum SampleLine {
 
 impl SampleLine {
     pub(crate) fn facts(self) -> LineFacts {
-        let silent = LineFacts { own_address: Some(AT_HOME), seen_address: Some(PUBLIC), ..LineFacts::default() };
+        let silent =
+            LineFacts { own_address: Some(AT_HOME), seen_address: Some(PUBLIC), ..LineFacts::default() };
         let behind = |router: [u8; 4]| LineFacts { router_address: Some(router.into()), ..silent };
         match self {
             Self::PublicAddress => LineFacts { seen_address: None, ..behind(PUBLIC.octets()) },

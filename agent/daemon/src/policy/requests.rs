@@ -9,6 +9,7 @@ use hearth_backends::instance_files::InstanceFilesRequest;
 use hearth_backends::moves::{MoveWork, Moved, MovesRequest};
 use hearth_backends::snapshots::{NewSnapshot, SnapshotId, SnapshotsRequest};
 use hearth_backends::text_files::{TextFilesRequest, TextReplacement};
+use hearth_backends::uplink::UplinkRequest;
 use hearth_backends::{BackendError, Request};
 
 use super::{backups, network_disks, originals, paths};
@@ -42,6 +43,9 @@ pub(crate) async fn check(agent: &Agent, request: &Request) -> Result<(), Backen
         ) => check_file(at),
         Request::OtherContainers(request) => originals::check_containers(agent, request).await,
         Request::Relay(request) => super::relay::check(agent, request).await,
+        Request::Uplink(UplinkRequest::AskLine { stun_servers }) => {
+            super::line::check(agent, stun_servers).await
+        }
         Request::Repositories(request) => backups::check_repositories(agent, request).await,
         Request::Transfers(request) => backups::check_transfers(agent, request).await,
         Request::Moves(MovesRequest::MoveFiles { moved, work }) => check_move(moved, Some(work)),

@@ -1,13 +1,17 @@
-//! Decides where devices connect with WireGuard, and what keeps them from it.
-
-use std::net::Ipv6Addr;
+//! Says where devices connect with WireGuard, and what keeps them from it.
 
 use hearth_backends::uplink::UplinkAnswers;
+use hearth_kinds::line::LineKind;
 use hearth_kinds::remote_access::{WireGuardSettings, endpoint_in};
 use hearth_kinds::{RemoteAccess, RemoteAccessStatus};
 use hearth_meta::{Text, text};
 
 use super::{RemoteObservation, wireguard};
+
+/// A name of the admin's choice may lead anywhere, also to an IPv6 address.
+fn has_own_name(spec: &WireGuardSettings) -> bool {
+    spec.endpoint.as_ref().is_some_and(|name| !name.starts_with(&endpoint_in("")))
+}
 
 /// Returns what is known to keep devices out.
 pub(super) fn find_problem(
@@ -15,42 +19,90 @@ pub(super) fn find_problem(
     observed: &wireguard::Observed,
     answers: UplinkAnswers,
 ) -> Option<Text> {
-    // A name of the admin's choice may lead to an IPv6 address.
-    let needs_ipv4 = spec.endpoint.as_ref().is_none_or(|name| name.starts_with(&endpoint_in("")));
     if observed.is_firewalled {
-        Some(text!(
+        return Some(text!(
             FirewallBlocksUdp,
             "The firewall blocks port {port}; run `ufw allow {port}/udp`",
             port = spec.port
-        ))
-    } else if answers.has_provider_nat() && needs_ipv4 {
-        let message = text!(
-            ProviderNatBlocksTunnel,
+        ));
+    }
+    if has_own_name(spec) || observed.ipv4.address().is_some() || observed.ipv6_address.is_some() {
+        return None;
+    }
+    let line = answers.line();
+    match line.kind {
+        LineKind::SharedAddress if line.has_ipv6 => Some(text!(
+            SharedAddressNeedsIpv6,
+            "Your provider shares one address among many homes, so nobody reaches yours. Turn on IPv6, or use a relay"
+        )),
+        LineKind::SharedAddress => Some(text!(
+            SharedAddressNeedsRelay,
             "Your provider shares one address among many homes, so nobody reaches yours. Ask it for a public \
-            IPv4 address, or use Tailscale"
-        );
-        Some(message)
-    } else {
-        let message = text!(
+            IPv4 address, or use a relay"
+        )),
+        LineKind::Ipv6Only => Some(text!(
+            LineLacksIpv4,
+            "Your home has no IPv4 address on the internet. Turn on IPv6, or use a relay"
+        )),
+        // An admin has chosen IPv6 alone, and that part says what it lacks.
+        _ if observed.ipv4.is_unreachable() => None,
+        _ => Some(text!(
             PublicAddressUnknownForTunnel,
             "The public address cannot be looked up; check the connection, or name an endpoint"
-        );
-        (needs_ipv4 && observed.public_address.is_none()).then_some(message)
+        )),
     }
 }
 
-fn advise(spec: &WireGuardSettings, answers: UplinkAnswers, status: &RemoteAccessStatus) -> Vec<Text> {
-    let (mut advice, port) = (Vec::new(), spec.port);
-    if !answers.is_forwarded && status.lan_address != status.public_address {
+/// What a person has to do so that devices reach the home's own IPv4 address.
+fn advise_on_routers(
+    spec: &WireGuardSettings,
+    answers: UplinkAnswers,
+    status: &RemoteAccessStatus,
+) -> Vec<Text> {
+    let (mut advice, port, line) = (Vec::new(), spec.port, answers.line());
+    if !answers.is_forwarded && !line.is_own_address && status.lan_address != status.public_address {
         let refused = spec.open_port.then(|| text!(RouterRefusedPort, "The router has not opened the port."));
         let machine =
             status.lan_address.as_ref().map(Text::verbatim).unwrap_or(text!(ThisMachine, "this machine"));
         let forward = text!(ForwardUdpPort, "In your router, forward UDP port {port} to {machine}");
         advice.push(refused.unwrap_or_default().followed_by(" ", forward));
     }
-    if answers.has_second_router() {
-        advice.push(text!(ForwardUdpInSecondRouter, "Another router is in front of yours. Forward UDP port {port} there too; if it is your provider's, use Tailscale"));
+    match (line.kind, line.public_address) {
+        (LineKind::TwoRouters, _) => advice.push(text!(
+            ForwardUdpInOuterRouter,
+            "Another router is in front of yours. Forward UDP port {port} there too; if it is your provider's, \
+             use IPv6 or a relay"
+        )),
+        (LineKind::Unknown, Some(address)) => advice.push(text!(
+            CompareRouterAddress,
+            "Your router does not answer. If it shows another internet address than {address}, devices cannot \
+             reach yours; then use IPv6 or a relay"
+        )),
+        _ => {}
     }
+    advice
+}
+
+fn advise(
+    spec: &WireGuardSettings,
+    observed: &wireguard::Observed,
+    answers: UplinkAnswers,
+    status: &RemoteAccessStatus,
+) -> Vec<Text> {
+    // The home dials the relay, whose address does not change.
+    if observed.ipv4.is_relay() {
+        let address =
+            observed.ipv4.address().filter(|it| has_own_name(spec) && spec.endpoint.as_ref() != Some(it));
+        let advise = |address: String| {
+            text!(
+                LeadEndpointToRelay,
+                "Devices use the relay only if the name that you have given leads to {address}"
+            )
+        };
+        return Vec::from_iter(address.map(advise));
+    }
+    let mut advice =
+        if observed.ipv4.is_unreachable() { Vec::new() } else { advise_on_routers(spec, answers, status) };
     if spec.endpoint.is_none() {
         advice.push(text!(
             DevicesLoseAddress,
@@ -64,16 +116,12 @@ pub(super) fn status(access: &RemoteAccess, all: &RemoteObservation) -> RemoteAc
     let (observed, lan_address) = (&all.wireguard, all.lan_address.map(|address| address.to_string()));
     let mut status = RemoteAccessStatus { lan_address, ..RemoteAccessStatus::default() };
     let Some(spec) = &access.spec.wireguard else { return status };
-    let with_port = |host: &String| match host.parse::<Ipv6Addr>() {
-        Ok(_) => format!("[{host}]:{}", spec.port),
-        Err(_) => format!("{host}:{}", spec.port),
-    };
-    status.public_address.clone_from(&observed.public_address);
-    status.endpoint = spec.endpoint.as_ref().or(observed.public_address.as_ref()).map(with_port);
+    (status.public_address, status.endpoint) = (observed.ipv4.address(), observed.endpoint(spec));
     status.public_key =
         observed.tunnel.as_ref().filter(|_| observed.refusal.is_none()).and_then(|it| it.public_key.clone());
     if let Some(answers) = observed.uplink.as_ref().and_then(|uplink| uplink.answers) {
-        (status.is_port_opened, status.advice) = (answers.is_forwarded, advise(spec, answers, &status));
+        status.is_port_opened = answers.is_forwarded;
+        status.advice = advise(spec, observed, answers, &status);
     }
     status
 }

@@ -30,6 +30,12 @@ fn parse_address(output: &str, label: &str) -> Option<Ipv4Addr> {
     output.lines().find_map(|line| line.strip_prefix(label)?.trim().parse().ok())
 }
 
+/// With `-i`, `upnpc` falls back to any device, such as a television, and doubts that it is a router. It also doubts
+/// some real routers, so an outer address counts whatever it says.
+fn has_found_router(status: &str) -> bool {
+    status.contains("Local LAN ip address") && !status.contains("Is it an IGD ?")
+}
+
 impl Router {
     /// With `-i`, `upnpc` also uses a router that has no public address.
     pub(super) fn find() -> Option<Self> {
@@ -38,8 +44,7 @@ impl Router {
             return Some(Self { speaks_upnp: true, address });
         }
         match parse_address(&run(&["natpmpc"]), "Public IP address :") {
-            None => status
-                .contains("Local LAN ip address")
+            None => has_found_router(&status)
                 .then_some(Self { speaks_upnp: true, address: Ipv4Addr::UNSPECIFIED }),
             Some(address) => Some(Self { speaks_upnp: false, address }),
         }
@@ -63,5 +68,21 @@ impl Router {
             true => run(&["upnpc", "-i", "-d", &port, "UDP"]),
             false => run(&["natpmpc", "-a", "0", &port, "udp", "0"]),
         };
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    /// The lines are from `upnpc` 2.2.4.
+    #[test]
+    fn television_is_no_router() {
+        for (found, is_router) in [
+            ("UPnP device found. Is it an IGD ? : http://192.168.1.30:8008/", false),
+            ("Found a (not connected?) IGD : http://192.168.1.1:43635/ctl/IPConn", true),
+        ] {
+            let status = format!("{found}\nTrying to continue anyway\nLocal LAN ip address : 192.168.1.5\n");
+            assert_eq!(super::has_found_router(&status), is_router, "{found}");
+        }
+        assert!(!super::has_found_router(""));
     }
 }

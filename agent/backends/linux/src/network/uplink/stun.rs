@@ -1,6 +1,6 @@
 //! Asks a STUN server from which address it sees this machine (RFC 8489).
 
-use std::net::{Ipv4Addr, SocketAddr, ToSocketAddrs as _, UdpSocket};
+use std::net::{IpAddr, Ipv4Addr, Ipv6Addr, ToSocketAddrs as _, UdpSocket};
 use std::time::Duration;
 
 const COOKIE: u32 = 0x2112_a442;
@@ -9,8 +9,22 @@ const BINDING_SUCCESS: [u8; 2] = [1, 1];
 const ATTEMPTS: usize = 2;
 
 pub(super) fn ask(server: &str) -> Option<Ipv4Addr> {
-    let socket = UdpSocket::bind((Ipv4Addr::UNSPECIFIED, 0)).ok()?;
-    socket.connect(server.to_socket_addrs().ok()?.find(SocketAddr::is_ipv4)?).ok()?;
+    exchange(server, Ipv4Addr::UNSPECIFIED.into(), parse)
+}
+
+pub(super) fn answers_over_ipv6(server: &str) -> bool {
+    exchange(server, Ipv6Addr::UNSPECIFIED.into(), |answer, request| {
+        find_attributes(answer, request).map(drop)
+    })
+    .is_some()
+}
+
+/// `read` gets an answer and the request.
+fn exchange<T>(server: &str, from: IpAddr, read: impl Fn(&[u8], &[u8]) -> Option<T>) -> Option<T> {
+    let socket = UdpSocket::bind((from, 0)).ok()?;
+    socket
+        .connect(server.to_socket_addrs().ok()?.find(|address| address.is_ipv4() == from.is_ipv4())?)
+        .ok()?;
     socket.set_read_timeout(Some(Duration::from_secs(1))).ok()?;
     let id = crate::base::private_files::random_id().ok()?;
     let request =
@@ -18,13 +32,18 @@ pub(super) fn ask(server: &str) -> Option<Ipv4Addr> {
     let mut answer = [0; 576];
     (0..ATTEMPTS).find_map(|_| {
         let length = socket.send(&request).and_then(|_| socket.recv(&mut answer)).ok()?;
-        parse(answer.get(..length)?, &request)
+        read(answer.get(..length)?, &request)
     })
 }
 
+/// `None` unless it is the successful answer to this request.
+fn find_attributes<'a>(answer: &'a [u8], request: &[u8]) -> Option<&'a [u8]> {
+    let (header, attributes) = answer.split_at_checked(request.len())?;
+    (header.starts_with(&BINDING_SUCCESS) && header[4..] == request[4..]).then_some(attributes)
+}
+
 fn parse(answer: &[u8], request: &[u8]) -> Option<Ipv4Addr> {
-    let (header, mut attributes) = answer.split_at_checked(request.len())?;
-    (header.starts_with(&BINDING_SUCCESS) && header[4..] == request[4..]).then_some(())?;
+    let mut attributes = find_attributes(answer, request)?;
     loop {
         // XOR-MAPPED-ADDRESS for IPv4, with a port before the address.
         if let [0, 0x20, 0, 8, _, 1, _, _, address @ ..] = attributes {

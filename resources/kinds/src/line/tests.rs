@@ -1,0 +1,81 @@
+//! Tables of answers, and the lines that they mean.
+
+use super::LineKind::{Ipv6Only, PublicAddress, SharedAddress, TwoRouters, Unknown};
+use super::{LineFacts, Way, WayVerdict, judge};
+
+const HOME: &str = "192.168.1.5";
+const PUBLIC: &str = "203.0.113.7";
+const HIDDEN: &str = "0.0.0.0";
+
+/// The addresses of the machine, of the router, and as the internet sees them. An empty one is unknown.
+fn facts(own: &str, router: &str, seen: &str) -> LineFacts {
+    let [own_address, router_address, seen_address] = [own, router, seen].map(|text| text.parse().ok());
+    LineFacts { own_address, router_address, seen_address, ..LineFacts::default() }
+}
+
+fn with_ipv6(facts: LineFacts, is_seen_over_ipv6: bool) -> LineFacts {
+    LineFacts { ipv6_address: "2001:db8::5".parse().ok(), is_seen_over_ipv6, ..facts }
+}
+
+#[test]
+fn recognises_each_line_and_proposes_a_way() {
+    let (direct, ipv6, relay) = (Some(Way::Direct), Some(Way::Ipv6), Some(Way::Relay));
+    for (facts, kind, proposed, asks) in [
+        (facts(HOME, PUBLIC, ""), PublicAddress, direct, false),
+        (with_ipv6(facts(HOME, PUBLIC, ""), false), PublicAddress, direct, false),
+        (facts(PUBLIC, "", PUBLIC), PublicAddress, direct, false),
+        (facts(PUBLIC, "", ""), PublicAddress, direct, false),
+        (facts(HOME, "192.168.0.2", PUBLIC), TwoRouters, direct, true),
+        (facts(HOME, HIDDEN, PUBLIC), TwoRouters, direct, true),
+        (facts(HOME, "100.72.0.9", PUBLIC), SharedAddress, relay, false),
+        (facts("100.72.0.9", "", PUBLIC), SharedAddress, relay, false),
+        // DS-Lite
+        (with_ipv6(facts(HOME, "192.0.0.2", PUBLIC), false), SharedAddress, ipv6, false),
+        (with_ipv6(facts("", "", ""), false), Ipv6Only, ipv6, false),
+        (with_ipv6(facts(HOME, HIDDEN, ""), true), Ipv6Only, ipv6, false),
+        (facts(HOME, "", PUBLIC), Unknown, None, true),
+        // The home uses public addresses inside.
+        (facts("198.51.100.5", "", PUBLIC), Unknown, None, true),
+        // The line is down, and the machine still has its addresses.
+        (with_ipv6(facts(HOME, HIDDEN, ""), false), Unknown, None, false),
+        (facts("", "", ""), Unknown, None, false),
+    ] {
+        let line = judge(facts, None);
+        assert_eq!(
+            (line.kind, line.propose(), line.needs_router_address),
+            (kind, proposed, asks),
+            "{facts:?}"
+        );
+    }
+}
+
+#[test]
+fn entered_address_decides_only_what_is_open() {
+    for (router, entered, kind, direct) in [
+        ("", PUBLIC, PublicAddress, WayVerdict::Yes),
+        ("", "100.72.0.9", SharedAddress, WayVerdict::No),
+        ("", "198.51.100.4", SharedAddress, WayVerdict::No),
+        ("", HIDDEN, SharedAddress, WayVerdict::No),
+        ("", "192.168.0.2", TwoRouters, WayVerdict::Unknown),
+        ("192.168.0.2", "192.168.0.2", TwoRouters, WayVerdict::Unknown),
+        ("192.168.0.2", PUBLIC, TwoRouters, WayVerdict::Yes),
+        ("192.168.0.2", "10.44.0.9", SharedAddress, WayVerdict::No),
+        (HIDDEN, PUBLIC, TwoRouters, WayVerdict::Yes),
+        (HIDDEN, "192.168.0.2", TwoRouters, WayVerdict::Unknown),
+        (HIDDEN, HIDDEN, SharedAddress, WayVerdict::No),
+        (PUBLIC, "100.72.0.9", PublicAddress, WayVerdict::Yes),
+        ("100.72.0.9", PUBLIC, SharedAddress, WayVerdict::No),
+    ] {
+        let line = judge(facts(HOME, router, PUBLIC), entered.parse().ok());
+        assert_eq!((line.kind, line.works(Way::Direct)), (kind, direct), "{router} {entered}");
+    }
+}
+
+#[test]
+fn promises_no_way_on_a_line_that_is_down() {
+    let line = judge(facts(HOME, "", ""), PUBLIC.parse().ok());
+    assert_eq!((line.kind, line.public_address), (Unknown, None));
+    for way in [Way::Direct, Way::Ipv6, Way::Relay, Way::Tailscale] {
+        assert_ne!(line.works(way), WayVerdict::Yes, "{way:?}");
+    }
+}

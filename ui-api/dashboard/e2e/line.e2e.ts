@@ -1,0 +1,32 @@
+/** The check of the home's line, with a simulated router that does not answer. */
+import { expectAccessible } from './accessibility';
+import { expect, test } from './browser';
+import { goTo } from './navigation';
+
+test('the address that a silent router shows decides the line', { tag: '@long' }, async ({ ownHome }) => {
+  const { page } = await ownHome({ machine: { remote: { line: 'SilentRouter' } } });
+  const asked: string[] = [];
+  page.on('request', (request) => asked.push(new URL(request.url()).pathname));
+  await goTo(page, 'Away from home');
+  const section = page.getByRole('region', { name: 'Your internet line' });
+  await expect(section).toContainText('Hearth can find out');
+  expect(asked).not.toContain('/hearth/v1/line');
+
+  await section.getByRole('button', { name: 'Check my line' }).click();
+  await expect(section).toContainText('The internet sees your home at 203.0.113.7');
+  await expectAccessible(page);
+  const field = section.getByLabel('Internet address that your router shows');
+  const compare = async (address: string) => {
+    await field.fill(address);
+    await section.getByRole('button', { name: 'Compare' }).click();
+  };
+  await compare('my router');
+  await expect(field).toHaveAccessibleDescription(/IPv4 address such as/);
+  await compare('192.168.0.2');
+  await expect(section).toContainText('Another router is in front of yours');
+  await expect(field).toHaveValue('');
+  await compare('100.72.0.9');
+  await expect(section).toContainText('Through a relay: the simplest way');
+  await expect(section).toContainText('Directly: not possible');
+  await expect(field).toBeHidden();
+});
