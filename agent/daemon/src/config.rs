@@ -22,6 +22,8 @@ pub struct Config {
     /// The executable of the proxy.
     pub caddy: PathBuf,
     pub launches_server: bool,
+    /// Whether the machine is a relay, on which the agent runs nothing else.
+    pub is_relay: bool,
     /// How often everything is reconciled, to find drift.
     pub resync_interval: Duration,
     pub name_prefix: String,
@@ -49,6 +51,7 @@ impl Config {
             },
             caddy: folder.join("caddy"),
             launches_server: false,
+            is_relay: false,
             resync_interval: Duration::from_secs(600),
             name_prefix: "hearth".into(),
             listen: (Ipv4Addr::LOCALHOST, 0).into(),

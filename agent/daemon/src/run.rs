@@ -13,7 +13,7 @@ use crate::disk::DataDisks;
 use crate::launch::ServerResolver;
 use crate::peer::Peer;
 use crate::systemd::Notifier;
-use crate::{Agent, Config, api, disk, gate, socket, upgrade};
+use crate::{Agent, Config, api, disk, gate, relay, socket, upgrade};
 
 /// Each costs memory, but a few that hang on a dead disk must not block a sign-in.
 const BLOCKING_THREADS: usize = 16;
@@ -36,6 +36,13 @@ pub fn run(config: Config) -> anyhow::Result<()> {
 async fn serve(config: Config) -> anyhow::Result<()> {
     let mut terminated = signal(SignalKind::terminate())?;
     let mut interrupted = signal(SignalKind::interrupt())?;
+    if config.is_relay {
+        return tokio::select! {
+            _ = terminated.recv() => Ok(()),
+            _ = interrupted.recv() => Ok(()),
+            result = Box::pin(relay::serve(&config)) => result,
+        };
+    }
     if let Some(missing) = DataDisks::default().find_missing(&config.data_dir) {
         return tokio::select! {
             _ = terminated.recv() => Ok(()),

@@ -81,7 +81,7 @@ pub(crate) async fn replaced(agent: &Agent) {
     let _ = tokio::time::timeout(WORK_TIMEOUT, idle).await;
 }
 
-async fn wait_for_other_executable(config: &Config) {
+pub(crate) async fn wait_for_other_executable(config: &Config) {
     let Ok(installed) =
         std::env::var(INSTALLED_VARIABLE).map(PathBuf::from).or_else(|_| std::env::current_exe())
     else {
@@ -138,6 +138,9 @@ impl Machine for &Config {
     }
 
     async fn remove_server(&self) -> Result<()> {
+        if self.is_relay {
+            return Ok(());
+        }
         let (docker, name) = (Docker::connect(&self.docker)?, launch::container::name(self));
         launch::directories::forbid_start(self);
         let removal = async {

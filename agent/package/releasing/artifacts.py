@@ -13,6 +13,8 @@ from .pins import Pins, describe
 from .system import PACKAGE, REPOSITORY, ReleaseError, run, save, sha256_of
 
 APPLIANCE_ARCHITECTURE = "amd64"
+# Below the folder of a version. It is the same for all architectures, and no part of the manifest.
+RELAY_PACKAGE = Path("relay/hearth-relay.deb")
 
 
 @dataclass
@@ -96,7 +98,8 @@ def pack(recipe: Recipe, architecture: str, stage: Path) -> list[File]:
     }
     words = [word for name, value in options.items() if value for word in (name, str(value))]
     run(PACKAGE / "build", *words, shows_output=True)
-    paths = [path.rename(stage / recipe.version / path.name) for path in sorted(out.iterdir())]
+    save(stage / recipe.version / RELAY_PACKAGE, (out / RELAY_PACKAGE).read_bytes())
+    paths = [path.rename(stage / recipe.version / path.name) for path in sorted(out.iterdir()) if path.is_file()]
     return [describe_file(stage, path, "deb" if path.suffix == ".deb" else "tar", architecture) for path in paths]
 
 

@@ -6,10 +6,11 @@ import shutil
 from pathlib import Path
 
 from . import apt
-from .artifacts import Recipe, build_release
+from .artifacts import RELAY_PACKAGE, Recipe, build_release
 from .keys import Keys
 from .manifest import load_manifest, save_manifest
-from .system import ReleaseError, run
+from .system import ReleaseError, run, save
+from .versions import is_preview
 
 
 class ReleaseDirectory:
@@ -71,3 +72,12 @@ class ReleaseDirectory:
         save_manifest(self.path, self.manifest, self.keys)
         apt.save_repository(self.path, entries, self.keys)
         apt.save_source(self.path, self.url, self.keys)
+        self.save_relay_package()
+
+    def save_relay_package(self) -> None:
+        """It is not in apt's index, from which apt could choose it in place of a home's Docker."""
+        for release in reversed(self.releases):
+            path = self.path / release["version"] / RELAY_PACKAGE
+            if not release["withdrawn"] and not is_preview(release["version"]) and path.is_file():
+                save(self.path / path.name, path.read_bytes())
+                return

@@ -20,6 +20,9 @@ pub use options::ServeOptions;
 /// The default settings file.
 pub const FILE: &str = "/etc/hearth/hearth.toml";
 
+/// The message of every command that needs a server on a relay.
+pub const IS_RELAY: &str = "this machine is a relay, and has no server";
+
 /// The complete and valid settings of a server.
 #[derive(Clone, Debug)]
 pub struct Config {
@@ -144,11 +147,17 @@ impl Config {
     }
 }
 
+/// Whether the settings file has the profile `relay`. That is a profile of the agent alone, so [`Config`] rejects it.
+pub fn is_relay(file: Option<&Path>) -> bool {
+    read_file(file).is_ok_and(|settings| settings.profile.as_deref() == Some("relay"))
+}
+
 fn parse_profile(name: &str) -> Result<Profile, String> {
     match name {
         "appliance" => Ok(Profile::Appliance),
         "hosted" => Ok(Profile::Hosted),
-        _ => Err(format!("{name:?} is not a profile; write appliance or hosted")),
+        "relay" => Err(format!("{IS_RELAY}; only `hearth agent` runs with that profile")),
+        _ => Err(format!("{name:?} is not a profile; write appliance, hosted or relay")),
     }
 }
 
@@ -206,6 +215,12 @@ mod tests {
         for setting in ["listen:", "network-pool:", "name-prefix:", "edge-https-port:", "profile:"] {
             assert!(problems.contains(setting), "{setting} in {problems}");
         }
+    }
+
+    #[test]
+    fn no_server_starts_on_a_relay() {
+        let problem = with_file("profile = \"relay\"\n", ServeOptions::default()).unwrap_err();
+        assert!(problem.contains(super::IS_RELAY), "{problem}");
     }
 
     #[test]

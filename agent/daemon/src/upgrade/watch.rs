@@ -47,6 +47,8 @@ pub(super) async fn observe(config: &Config) -> Health {
     match probe::status(&config.agent_socket(), READY_PATH).await {
         None => Health::AgentSilent,
         Some(200) => Health::Healthy,
+        // A relay has neither Docker nor a server, so only its agent can be at fault.
+        Some(_) if config.is_relay => Health::AgentSilent,
         Some(_) if is_server_away(config).await => Health::ServerAway,
         Some(_) if probe::status(docker, "/_ping").await == Some(200) => Health::ServerNotReady,
         Some(_) => Health::DockerUnavailable,

@@ -4,6 +4,7 @@ use std::os::unix::fs::FileTypeExt;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
+use hearth_server::config::{IS_RELAY, is_relay};
 use kube::config::{KubeConfigOptions, Kubeconfig};
 
 use crate::exit::{Exit, Failure};
@@ -97,6 +98,10 @@ pub(crate) async fn load(
             return Err(Failure::new(Exit::Unreachable, HAS_JOINED).hint(format!(
                 "run the command on the first machine, or see `sudo hearth agent status`{problem}"
             )));
+        }
+        Err(std::io::ErrorKind::NotFound) if path == Path::new(ADMIN_FILE) && is_relay(None) => {
+            return Err(Failure::new(Exit::Unreachable, IS_RELAY)
+                .hint("run the command at home, or see `sudo hearth agent status`"));
         }
         Err(std::io::ErrorKind::NotFound) => {
             let message = format!("there is no kubeconfig file {file_name}");

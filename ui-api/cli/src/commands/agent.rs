@@ -9,7 +9,7 @@ use anyhow::anyhow;
 use clap::{Args, Subcommand};
 use hearth_agent::{Account, Config};
 use hearth_agent_client::Client;
-use hearth_server::config::ServeOptions;
+use hearth_server::config::{IS_RELAY, ServeOptions};
 
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
@@ -18,6 +18,7 @@ mod approve;
 mod joining;
 mod mirror;
 mod ports;
+mod relay;
 mod upgrade;
 
 /// Run the root service that keeps the machine and launches the server.
@@ -80,13 +81,19 @@ pub(crate) enum AgentCommand {
 
 impl Agent {
     fn config(&self) -> anyhow::Result<Config> {
+        let is_relay = hearth_server::config::is_relay(self.config.as_deref());
         let options = ServeOptions {
             config: self.config.clone(),
             data_dir: self.data_dir.clone(),
+            // A relay is a rented machine, and the server's settings know no more than that.
+            profile: is_relay.then(|| "hosted".to_owned()),
             ..ServeOptions::default()
         };
         let settings = hearth_server::config::Config::resolve(options)
             .map_err(|problems| anyhow!(problems.join("; ")))?;
+        if is_relay {
+            hearth_agent::relay::check_unused(&settings.data_dir)?;
+        }
         Ok(Config {
             data_dir: settings.data_dir,
             run_dir: self.run_dir.clone(),
@@ -94,6 +101,7 @@ impl Agent {
             account: Account::find(&self.account)?,
             caddy: self.caddy.clone(),
             launches_server: !self.no_launch,
+            is_relay,
             resync_interval: self.resync_interval.max(Duration::from_secs(1)),
             name_prefix: settings.name_prefix,
             listen: settings.listen,
@@ -137,7 +145,16 @@ pub(crate) fn serve(args: &Agent) -> ExitCode {
 }
 
 pub(crate) async fn run(args: Agent, out: &Output) -> Outcome {
+    let is_relay = args.config().is_ok_and(|config| config.is_relay);
     match &args.command {
+        Some(AgentCommand::RecoveryPage) if is_relay => relay::pause_for_recovery().await,
+        Some(AgentCommand::Status) if is_relay => relay::status(&args.client()?, out).await,
+        Some(AgentCommand::Join(command)) if is_relay => relay::join(command, &args.client()?, out).await,
+        Some(AgentCommand::Leave(command)) if is_relay => relay::leave(command, &args.client()?, out).await,
+        Some(command) if is_relay && !matches!(command, AgentCommand::Upgrade(_)) => {
+            Err(Failure::new(Exit::Rejected, IS_RELAY)
+                .hint("run the command at home, or see `sudo hearth agent status`"))
+        }
         Some(AgentCommand::RecoveryPage) => recovery_page(&args).await,
         Some(AgentCommand::Status) => mirror::status(&args.client()?, out).await,
         Some(AgentCommand::Join(command)) => joining::join(command, &args.client()?, out).await,

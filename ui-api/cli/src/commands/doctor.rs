@@ -8,7 +8,7 @@ use hearth_api::doctor::{Check, CheckStatus, Report};
 use hearth_meta::former_names::{DOCTOR, with_former_names};
 use hearth_meta::text::ErrorText;
 use hearth_server::VERSION;
-use hearth_server::config::ServeOptions;
+use hearth_server::config::{IS_RELAY, ServeOptions};
 use hearth_server::diagnose::doctor::check_data_dir;
 use hearth_server::installation::Installation;
 use http::Method;
@@ -119,7 +119,7 @@ async fn check_offline(args: &Doctor) -> Result<Vec<Check>, Failure> {
 
 async fn check_server(args: &Doctor, connection: &ConnectionOptions<'_>) -> Result<Vec<Check>, Failure> {
     let suggest_offline = |failure: Failure| match failure.exit {
-        Exit::Unreachable if failure.message != HAS_JOINED => {
+        Exit::Unreachable if failure.message != HAS_JOINED && failure.message != IS_RELAY => {
             let check = Installation::of_machine().check_command();
             let hint = format!("{}; `{check}` needs no server", failure.hint);
             failure.hint(hint)

@@ -41,7 +41,7 @@ pub struct ServeOptions {
     /// Prefix of all names in Docker [default: hearth].
     #[arg(long, env = "HEARTH_NAME_PREFIX", hide_env_values = true, value_name = "NAME")]
     pub name_prefix: Option<String>,
-    /// `hosted` for a rented server, where nobody is at home [default: appliance].
+    /// `hosted` for a rented server, where nobody is at home; `relay`, in the file, for one without a server [default: appliance].
     #[arg(long, env = "HEARTH_PROFILE", hide_env_values = true, value_name = "PROFILE")]
     pub profile: Option<String>,
     /// Simulate the machine, without Docker.

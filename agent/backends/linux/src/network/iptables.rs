@@ -1,4 +1,4 @@
-//! Hearth's chains of iptables, to which `PREROUTING` of the table `mangle` or `nat` leads.
+//! Hearth's chains of iptables, to each of which one built-in chain leads: `PREROUTING` of `mangle`, unless another is chosen.
 
 use std::fmt;
 use std::path::Path;
@@ -17,20 +17,30 @@ const MAX_PREFIX_LENGTH: usize = 23;
 pub(crate) struct Chain {
     name: String,
     table: &'static str,
+    /// The built-in chain that leads to it.
+    hook: &'static str,
 }
 
 impl Chain {
     /// `purpose` has at most four letters.
     pub(crate) fn new(name_prefix: &str, purpose: &str) -> Self {
-        Self { name: format!("{name_prefix:.MAX_PREFIX_LENGTH$}-{purpose}"), table: "mangle" }
+        Self {
+            name: format!("{name_prefix:.MAX_PREFIX_LENGTH$}-{purpose}"),
+            table: "mangle",
+            hook: "PREROUTING",
+        }
     }
 
     pub(crate) fn in_nat_table(self) -> Self {
         Self { table: "nat", ..self }
     }
 
+    pub(crate) fn in_filter_table(self, hook: &'static str) -> Self {
+        Self { table: "filter", hook, ..self }
+    }
+
     pub(crate) fn jump(&self) -> String {
-        format!("-A PREROUTING -j {self}")
+        format!("-A {} -j {self}", self.hook)
     }
 
     /// The jump and the rules, each with whether a packet has matched it.

@@ -6,6 +6,7 @@ use clap::Args;
 use hearth_agent::joined::is_token;
 use hearth_agent_client::Client;
 use hearth_agent_client::joining::{JOIN_PATH, LEAVE_PATH, LinkStatus, STATUS_PATH};
+use hearth_kinds::remote_access::relay_code::RelayCode;
 use hearth_patience::Stopwatch;
 use serde_json::json;
 
@@ -16,22 +17,36 @@ use crate::output::{Output, prompt};
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 const TIMEOUT: Duration = Duration::from_mins(3);
 
-/// Make this computer a further machine of another home, in place of its own server.
+/// Make this computer a further machine of another home, in place of its own server; or let a relay serve a home.
 #[derive(Debug, Args)]
 pub(crate) struct Join {
-    /// The token that `hearth machine add` has shown. It is asked for if it is left out.
+    /// The token that `hearth machine add` has shown, or the code of `hearth remote relay`. It is asked for if it is left out.
     token: Vec<String>,
 }
 
+impl Join {
+    /// The prompt also ends after a code of the wrong kind, so that its error follows at once.
+    pub(super) async fn read_token(&self, noun: &str, out: &Output) -> Result<String, Failure> {
+        if !self.token.is_empty() {
+            return Ok(self.token.concat());
+        }
+        let is_complete = |text: &str| is_token(text) || text.parse::<RelayCode>().is_ok();
+        prompt::read_wrapped_secret(&format!("{noun} (an empty line ends the input):"), is_complete, out)
+            .await
+    }
+}
+
 /// Stop the apps of the home that this computer has joined, and start its own server again. Data is kept.
+///
+/// A relay forgets its home, and forwards nothing any more.
 #[derive(Debug, Args)]
 pub(crate) struct Leave {
     /// Do not ask for confirmation.
     #[arg(short, long)]
-    yes: bool,
+    pub(super) yes: bool,
     /// Only show what would happen.
     #[arg(long)]
-    dry_run: bool,
+    pub(super) dry_run: bool,
 }
 
 pub(super) async fn load_status(client: &Client) -> Result<Option<LinkStatus>, Failure> {
@@ -39,10 +54,14 @@ pub(super) async fn load_status(client: &Client) -> Result<Option<LinkStatus>, F
 }
 
 pub(super) async fn join(args: &Join, client: &Client, out: &Output) -> Outcome {
-    let token = match args.token.is_empty() {
-        true => prompt::read_wrapped_secret("Token (an empty line ends the input):", is_token, out).await?,
-        false => args.token.concat(),
-    };
+    let token = args.read_token("Token", out).await?;
+    if RelayCode::is_meant(&token) {
+        return Err(Failure::new(
+            Exit::Rejected,
+            "this is the code for a relay, but this machine is no relay",
+        )
+        .hint("run the command on the rented machine, with the package hearth-relay installed"));
+    }
     let () = client.post(JOIN_PATH, &token).await.map_err(failure)?;
     let name =
         wait_for(client, |status| status.filter(|it| it.problem.is_none()).map(|it| it.name.clone())).await?;
