@@ -137,7 +137,7 @@ fn admin_withdraws_ipv4_behind_a_silent_router() {
     approve(&mut simulation);
     let [remote, _] = statuses(&simulation);
     assert_eq!(remote["endpoint"], "203.0.113.7:51820");
-    assert!(remote["advice"].to_string().contains("ipv6.only=true"), "{remote}");
+    assert!(remote["advice"].to_string().contains("remote ipv6 --only"), "{remote}");
     change(&mut simulation, &access(&json!({ "wireguard": {}, "ipv6": { "only": true } })));
     assert_eq!(statuses(&simulation)[0]["endpoint"], format!("[{FIRST}]:51820"));
 }

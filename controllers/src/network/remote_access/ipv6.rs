@@ -140,7 +140,7 @@ pub(super) fn advise(all: &RemoteObservation) -> Vec<Text> {
         advice.push(text!(
             DevicesPreferIpv4,
             "Devices use the IPv4 address, which your provider may share among many homes. If they cannot connect, run \
-             `hearth set remoteaccess/home ipv6.only=true`"
+             `hearth remote ipv6 --only`"
         ));
     }
     advice
