@@ -12,10 +12,13 @@ use serde::{Deserialize, Serialize};
 use crate::BackendError;
 use crate::layer::Observation;
 
+/// The value of a CAA record that forbids every authority to issue a certificate for its name.
+pub const NO_AUTHORITY: &str = "0 issue \";\"";
+
 #[backend(Internet)]
 pub trait Dns: Send + Sync {
     /// Makes this the only record of its name and type, or with `None` removes them. It may take minutes to be published.
-    /// An address also replaces an alias.
+    /// Any record but a text also replaces an alias.
     /// Returns [`BackendError::Rejected`] for wrong credentials, and for a domain that the provider does not have.
     #[write(WriteRecord, target = record.name)]
     async fn write_record(
@@ -23,6 +26,16 @@ pub trait Dns: Send + Sync {
         zone: &Zone,
         record: &RecordKey,
         value: Option<&str>,
+    ) -> Result<(), BackendError>;
+
+    /// Writes the same address to several records of one type, so that caches keep it only briefly.
+    /// deSEC takes two such calls in two minutes, and carries out each as a whole or not at all.
+    #[write(WriteAddresses, target = zone.domain)]
+    async fn write_addresses(
+        &self,
+        zone: &Zone,
+        records: &[RecordKey],
+        address: &str,
     ) -> Result<(), BackendError>;
 
     /// Asks the name servers of the record, which `resolvers` name. So no cache and no resolver of the home changes the answer.
@@ -57,6 +70,9 @@ pub struct RecordKey {
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub enum RecordKind {
     A,
+    Aaaa,
+    /// Its value is written as in a zone file.
+    Caa,
     Txt,
 }
 
@@ -77,6 +93,8 @@ impl RecordKind {
     pub fn as_str(self) -> &'static str {
         match self {
             Self::A => "A",
+            Self::Aaaa => "AAAA",
+            Self::Caa => "CAA",
             Self::Txt => "TXT",
         }
     }

@@ -3,7 +3,7 @@
 use std::net::SocketAddr;
 
 use hearth_backends::acme::{Account, Answer, Authority, Order, OrderState};
-use hearth_backends::dns::{RecordKey, RecordKind, Zone};
+use hearth_backends::dns::{NO_AUTHORITY, RecordKey, RecordKind, Zone};
 use hearth_backends::{Acme, BackendError, Dns};
 
 pub struct DomainFixture<'a> {
@@ -59,6 +59,39 @@ impl DomainFixture<'_> {
             assert_eq!(self.dns.write_record(&self.zone, &wildcard, None).await, Ok(()));
         }
         assert_eq!(self.values(&wildcard).await, [""; 0]);
+    }
+
+    pub async fn record_of_any_type_hides_the_wildcard(&self) {
+        let write = async |record: &RecordKey, value: Option<&str>| {
+            assert_eq!(self.dns.write_record(&self.zone, record, value).await, Ok(()));
+        };
+        let (wildcard, address) = (self.record("*", RecordKind::A), self.record("photos", RecordKind::A));
+        write(&wildcard, Some("10.0.0.7")).await;
+        for (kind, value) in [(RecordKind::Aaaa, "2001:db8::5"), (RecordKind::Caa, NO_AUTHORITY)] {
+            let record = self.record("photos", kind);
+            write(&record, Some(value)).await;
+            assert_eq!(self.values(&address).await, [""; 0]);
+            write(&address, Some("203.0.113.7")).await;
+            write(&address, None).await;
+            assert_eq!(self.values(&record).await, [value]);
+            write(&record, None).await;
+            assert_eq!(self.values(&address).await, ["10.0.0.7"]);
+        }
+        write(&wildcard, None).await;
+    }
+
+    pub async fn addresses_of_the_other_type_are_kept(&self) {
+        let records = |kind| ["notes", "wiki"].map(|label| self.record(label, kind));
+        let addresses = [(RecordKind::A, "203.0.113.7"), (RecordKind::Aaaa, "2001:db8::5")];
+        for (kind, address) in addresses {
+            assert_eq!(self.dns.write_addresses(&self.zone, &records(kind), address).await, Ok(()));
+        }
+        for (kind, address) in addresses {
+            for record in records(kind) {
+                assert_eq!(self.values(&record).await, [address]);
+                assert_eq!(self.dns.write_record(&self.zone, &record, None).await, Ok(()));
+            }
+        }
     }
 
     pub async fn certificate_is_issued_only_with_its_proof(&self) {

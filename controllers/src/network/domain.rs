@@ -2,8 +2,8 @@
 //!
 //! - **Reads** the records from the domain's own name servers, what the home's resolver makes of them, the order at the
 //!   certificate authority, and what the proxy serves.
-//! - **Owns** the wildcard record, those of public names, the TXT record during an order, and its `ledger`, a Secret. The Route controller
-//!   gives the certificate in it to the proxy.
+//! - **Owns** the wildcard record, the A, AAAA and CAA records of public names, the TXT record during an order, and its
+//!   `ledger`, a Secret. The Route controller gives the certificate in it to the proxy.
 //! - **Triggered by** the Domain, its credentials and the address of the machine, and by the time of the renewal.
 //! - **Never** lets the authority look for a record that the name servers do not show yet, since it limits failures. It
 //!   changes no record while it cannot read it, and removes nothing when the Domain is deleted.
@@ -31,15 +31,18 @@ use crate::network::served_domain::ServedDomain;
 use crate::support::ready::ready_condition;
 
 mod act;
+mod caa;
 mod certificate;
+mod desec;
 mod ledger;
 mod observe;
+mod outside_names;
 mod public_records;
 mod reachability;
 mod record;
-mod remote_record;
 mod step;
 mod unused_records;
+mod written;
 
 use ledger::Ledger;
 pub use step::DomainStep;
@@ -70,8 +73,7 @@ pub struct DomainObservation {
     challenge: Option<Result<Published, String>>,
     /// Only read once record and certificate exist, since resolvers remember that a name does not.
     home: Option<reachability::Home>,
-    remote: Option<remote_record::Remote>,
-    public: public_records::PublicRecords,
+    outside: Vec<outside_names::OutsideName>,
     unused: Option<unused_records::UnusedRecord>,
 }
 
@@ -121,7 +123,6 @@ fn check_all(desired: &Desired<Domain>, observed: &DomainObservation) -> Vec<Fin
     let certificate = certificate::check(desired, observed, record.check.result == DomainCheckResult::Passed);
     [record, certificate, reachability::check(desired, observed)]
         .into_iter()
-        .chain(remote_record::check(desired, observed))
         .chain(public_records::check_all(desired, observed))
         .chain(unused_records::check(desired, observed))
         .collect()

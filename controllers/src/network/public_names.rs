@@ -12,7 +12,7 @@ use hearth_kinds::domain::alias;
 use hearth_kinds::exposure::{DASHBOARD_HOST, LINKS_HOST};
 use hearth_kinds::home_network::Reach;
 use hearth_kinds::route::host_claim;
-use hearth_kinds::{App, AppSpec, Domain, Exposure, ExposureSpec, Route};
+use hearth_kinds::{App, AppSpec, Domain, Exposure, ExposureSpec, ExposureStatus, RemoteAccess, Route};
 use hearth_meta::Summary;
 
 use crate::network::served_domain::{ServedDomain, find_served};
@@ -21,14 +21,26 @@ use crate::network::served_domain::{ServedDomain, find_served};
 pub struct PublicNames {
     /// By their name in the Domain.
     pub hosts: BTreeMap<String, Served>,
-    /// Where their records should lead; `None` if that is unknown, or not Hearth's business.
-    pub address: Option<String>,
+    /// Where their records should lead.
+    pub(crate) addresses: PublicAddresses,
     /// Some routers pass on devices at home that use a public name as if they came from here.
     pub router_address: Option<IpAddr>,
     /// On a rented server all other names in the Domain answer too, but only after Hearth's sign-in.
     pub is_hosted: bool,
     /// The UIDs of the Routes of `hosts`.
     routes: BTreeSet<String>,
+}
+
+/// The addresses of the home on the internet, as the agent has chosen them.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub(crate) struct PublicAddresses {
+    /// `None` if it is unknown or not Hearth's business, unless `is_ipv4_unreachable`.
+    pub(crate) ipv4: Option<String>,
+    pub(crate) is_ipv4_unreachable: bool,
+    /// Whether `ipv4` is the address of a relay.
+    pub(crate) is_relayed: bool,
+    /// `None` if there should be no record.
+    pub(crate) ipv6: Option<String>,
 }
 
 /// What a visitor from the internet gets at a name.
@@ -42,6 +54,31 @@ pub enum Served {
     Links,
 }
 
+impl PublicAddresses {
+    /// Returns `None` while there is no status.
+    pub(crate) fn of_tunnel(access: RemoteAccess) -> Option<Self> {
+        let status = access.status?;
+        // The status still has a relay that was just removed from the spec.
+        let relays = [access.spec.relay.map(|it| it.address), status.relay.and_then(|it| it.address)];
+        let ipv6 = status.ipv6.unwrap_or_default();
+        Some(Self {
+            is_relayed: status.public_address.is_some() && relays.contains(&status.public_address),
+            ipv4: status.public_address,
+            is_ipv4_unreachable: ipv6.is_ipv4_unreachable,
+            ipv6: ipv6.address,
+        })
+    }
+
+    /// All Exposures have the same addresses, except for the moment in which their statuses are updated.
+    fn add(&mut self, status: &ExposureStatus) {
+        if self.ipv4.is_none() {
+            self.ipv4.clone_from(&status.public_address);
+            (self.is_ipv4_unreachable, self.is_relayed) = (status.is_ipv4_unreachable, status.is_relayed);
+        }
+        self.ipv6 = self.ipv6.take().or_else(|| status.public_ipv6_address.clone());
+    }
+}
+
 impl PublicNames {
     pub fn load(store: &Store) -> Self {
         let objects = store.list(&Query::of::<Exposure>()).items;
@@ -52,7 +89,8 @@ impl PublicNames {
             Some(format!("hearth.{}", domain.name)).filter(|it| store.holder(&host_claim(it)).is_none());
         for object in objects.iter().filter(|object| !object.is_terminating()) {
             let Some(status) = object.typed::<Exposure>().ok().and_then(|it| it.status) else { continue };
-            let Some(approved) = status.approved else { continue };
+            let Some(approved) = &status.approved else { continue };
+            names.addresses.add(&status);
             if approved.host == DASHBOARD_HOST {
                 names.hosts.extend(dashboard.clone().map(|host| (host, Served::Dashboard)));
             } else if approved.host == LINKS_HOST {
@@ -60,7 +98,7 @@ impl PublicNames {
                 let is_free = |host: &str| store.holder(&host_claim(host)).is_none();
                 let host = domain.alias(LINKS_HOST, &[]).filter(|host| is_free(host) && is_free(LINKS_HOST));
                 names.hosts.extend(host.map(|host| (host, Served::Links)));
-            } else if let Some((route, host, needs_sign_in)) = find_app(store, &domain, object, &approved) {
+            } else if let Some((route, host, needs_sign_in)) = find_app(store, &domain, object, approved) {
                 names.routes.insert(route);
                 names.hosts.insert(host, Served::App);
                 if let Some(host) = dashboard.clone().filter(|_| needs_sign_in) {
@@ -70,7 +108,6 @@ impl PublicNames {
             // While the agent is silent, the address may have passed to somebody else.
             let of_router = status.router_address.filter(|_| status.common.summary == Some(Summary::Ready));
             names.router_address = names.router_address.or(of_router.and_then(|it| it.parse().ok()));
-            names.address = names.address.or(status.public_address);
         }
         names
     }

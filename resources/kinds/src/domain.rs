@@ -17,6 +17,8 @@ pub const LETS_ENCRYPT: &str = "https://acme-v02.api.letsencrypt.org/directory";
 /// Leaves room for the longest name of an app.
 const MAX_NAME_BYTES: usize = 189;
 const MAX_RESOLVERS: usize = 4;
+/// Quad9 and Cloudflare. A home may have only IPv6.
+const DEFAULT_RESOLVERS: [&str; 4] = ["2620:fe::fe", "2606:4700:4700::1111", "9.9.9.9", "1.1.1.1"];
 /// No public authority issues certificates for them.
 const PRIVATE_SUFFIXES: [&str; 6] = ["local", "localhost", "arpa", "internal", "lan", "home"];
 
@@ -61,7 +63,7 @@ pub struct DomainDns {
     /// For `rfc2136`, the name server that takes updates, as `HOST[:PORT]`. For the others, a URL instead of their API's.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub server: Option<String>,
-    /// Resolvers that show what the internet sees, as `ADDRESS[:PORT]`. Defaults to 9.9.9.9 and 1.1.1.1.
+    /// Resolvers that show what the internet sees, as `ADDRESS[:PORT]`. Defaults to 9.9.9.9 and 1.1.1.1, also over IPv6.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub resolvers: Vec<String>,
     /// Whether Hearth replaces records that lead to another server: the wildcard, and those of names on the internet.
@@ -169,7 +171,7 @@ pub enum DomainCheckName {
     Reachability,
     /// The name through which devices connect from outside leads to the public address of the home.
     RemoteRecord,
-    /// A name that is on the internet leads to the public address of the home. There is one check for each.
+    /// A name that is on the internet leads to the public address of the home. There is one check for each of its records.
     PublicRecord,
 }
 
@@ -209,7 +211,7 @@ impl DnsProvider {
 
 impl DomainDns {
     pub fn resolver_addresses(&self) -> Vec<SocketAddr> {
-        let default = ["9.9.9.9", "1.1.1.1"].into_iter().filter(|_| self.resolvers.is_empty());
+        let default = DEFAULT_RESOLVERS.into_iter().filter(|_| self.resolvers.is_empty());
         self.resolvers.iter().map(String::as_str).chain(default).filter_map(parse_server).collect()
     }
 }

@@ -26,6 +26,8 @@ fn is_answer(message: &Message) -> bool {
 fn values(message: &Message, name: &Name) -> BTreeSet<String> {
     let value = |data: &RData| match data {
         RData::A(address) => Some(address.to_string()),
+        RData::AAAA(address) => Some(address.to_string()),
+        RData::CAA(rule) => Some(crate::quote(&rule.to_string())),
         RData::CNAME(target) => Some(plain(target)),
         RData::NS(server) => Some(plain(server)),
         RData::TXT(text) => Some(crate::quote(&String::from_utf8_lossy(&text.txt_data.concat()))),
@@ -89,14 +91,19 @@ async fn ask_name_server(
     name: &Name,
     kind: RecordType,
 ) -> Option<BTreeSet<String>> {
-    let addresses = ask(resolver, &parse_name(server).ok()?, RecordType::A).await.ok()?;
-    let address = addresses.answers.iter().find_map(|record| record.data.ip_addr())?;
-    // A name server that is the resolver itself listens on the same port.
-    let server = if address == resolver.ip() { resolver } else { (address, 53).into() };
-    // A router that intercepts DNS answers without authority.
-    let answer =
-        ask(server, name, kind).await.ok().filter(|it| is_answer(it) && it.metadata.authoritative)?;
-    Some(values(&answer, name))
+    let ask_over = |family: RecordType| async move {
+        let addresses = ask(resolver, &parse_name(server).ok()?, family).await.ok()?;
+        let address = addresses.answers.iter().find_map(|record| record.data.ip_addr())?;
+        // A name server that is the resolver itself listens on the same port.
+        let server = if address == resolver.ip() { resolver } else { (address, 53).into() };
+        // A router that intercepts DNS answers without authority.
+        let answer =
+            ask(server, name, kind).await.ok().filter(|it| is_answer(it) && it.metadata.authoritative)?;
+        Some(values(&answer, name))
+    };
+    let found = ask_over(RecordType::A).await;
+    // The home may have no IPv4 at all.
+    if found.is_none() && resolver.is_ipv6() { ask_over(RecordType::AAAA).await } else { found }
 }
 
 pub(crate) async fn at_name_servers(

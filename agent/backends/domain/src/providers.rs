@@ -89,10 +89,19 @@ impl<'a> Api<'a> {
 
 /// An alias allows no other record beside it. One for the proof is a person's delegation, and stays.
 fn replaces_alias(record: &RecordKey, value: Option<&str>) -> bool {
-    record.kind == RecordKind::A && value.is_some()
+    record.kind != RecordKind::Txt && value.is_some()
 }
 
 /// As in a zone file.
 fn content(record: &RecordKey, value: &str) -> String {
     if record.kind == RecordKind::Txt { format!("\"{value}\"") } else { value.to_owned() }
+}
+
+/// Splits the value of a CAA record into its flags, its tag and the text between the quotes.
+fn parse_caa(value: &str) -> Result<(u8, &str, &str), BackendError> {
+    let mut parts = value.splitn(3, ' ');
+    match (parts.next().and_then(|flags| flags.parse().ok()), parts.next(), parts.next()) {
+        (Some(flags), Some(tag), Some(text)) => Ok((flags, tag, text.trim_matches('"'))),
+        _ => Err(BackendError::Rejected(format!("{value:?} is no value of a CAA record"))),
+    }
 }

@@ -28,6 +28,8 @@ pub(crate) fn plain(name: &Name) -> String {
 pub(crate) fn record_type(kind: RecordKind) -> RecordType {
     match kind {
         RecordKind::A => RecordType::A,
+        RecordKind::Aaaa => RecordType::AAAA,
+        RecordKind::Caa => RecordType::CAA,
         RecordKind::Txt => RecordType::TXT,
     }
 }

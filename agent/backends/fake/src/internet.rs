@@ -6,7 +6,7 @@ use std::time::Duration;
 
 use async_trait::async_trait;
 use hearth_backends::acme::{Account, Answer, Authority, Certificate, Order, OrderState};
-use hearth_backends::dns::{Published, RecordKey, Zone};
+use hearth_backends::dns::{Published, RecordKey, RecordKind, Zone};
 use hearth_backends::{Acme, BackendError, Dns, Op};
 use hearth_meta::Time;
 use serde::{Deserialize, Serialize};
@@ -21,8 +21,12 @@ const LIFETIME: Duration = Duration::from_hours(90 * 24);
 #[derive(Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub struct Internet {
-    /// What the provider has, by name.
+    /// The A and TXT records that the provider has, by name.
     pub records: BTreeMap<String, String>,
+    pub ipv6_records: BTreeMap<String, String>,
+    pub caa_records: BTreeMap<String, String>,
+    /// No token may write records of this type.
+    pub refused_kind: Option<RecordKind>,
     pub revoked_token: Option<String>,
     /// While it is set, the domain has other name servers, which have no records.
     pub has_other_name_servers: bool,
@@ -48,11 +52,36 @@ impl Internet {
         self.orders.len()
     }
 
+    /// Returns the address or the text of a name.
     fn find(&self, name: &str) -> Option<&String> {
-        let wildcard = || {
-            self.records.get(&format!("*.{}", name.split_once('.').filter(|it| !it.0.starts_with('_'))?.1))
+        self.find_in(&self.records, name)
+    }
+
+    fn find_in<'a>(&self, records: &'a BTreeMap<String, String>, name: &str) -> Option<&'a String> {
+        // The wildcard does not apply to a name that has a record of any type.
+        let exists =
+            [&self.records, &self.ipv6_records, &self.caa_records].iter().any(|it| it.contains_key(name));
+        let parent = name.split_once('.').filter(|it| !exists && !it.0.starts_with('_'));
+        let owner = parent.map_or_else(|| name.to_owned(), |(_, parent)| format!("*.{parent}"));
+        records.get(&owner).filter(|_| !self.has_other_name_servers)
+    }
+
+    fn write(&mut self, zone: &Zone, record: &RecordKey, value: Option<&str>) -> Result<(), BackendError> {
+        let is_wrong = zone.token == WRONG_TOKEN || self.revoked_token.as_ref() == Some(&zone.token);
+        if is_wrong || self.refused_kind == Some(record.kind) {
+            return Err(BackendError::Rejected(format!(
+                "The token is not accepted by {}",
+                zone.provider.title()
+            )));
+        }
+        let records = match record.kind {
+            RecordKind::A | RecordKind::Txt => &mut self.records,
+            RecordKind::Aaaa => &mut self.ipv6_records,
+            RecordKind::Caa => &mut self.caa_records,
         };
-        self.records.get(name).or_else(wildcard).filter(|_| !self.has_other_name_servers)
+        records.remove(&record.name);
+        records.extend(value.map(|value| (record.name.clone(), value.to_owned())));
+        Ok(())
     }
 
     fn order(&mut self, order: &Order) -> Option<&mut StoredOrder> {
@@ -78,18 +107,20 @@ impl Dns for Machine {
         record: &RecordKey,
         value: Option<&str>,
     ) -> Result<(), BackendError> {
-        let write = |state: &mut State| {
-            if zone.token == WRONG_TOKEN || state.internet.revoked_token.as_ref() == Some(&zone.token) {
-                return Err(BackendError::Rejected(format!(
-                    "The token is not accepted by {}",
-                    zone.provider.title()
-                )));
-            }
-            state.internet.records.remove(&record.name);
-            state.internet.records.extend(value.map(|value| (record.name.clone(), value.to_owned())));
-            Ok(())
-        };
+        let write = |state: &mut State| state.internet.write(zone, record, value);
         self.call(Op::WriteRecord, &record.name, write).await
+    }
+
+    async fn write_addresses(
+        &self,
+        zone: &Zone,
+        records: &[RecordKey],
+        address: &str,
+    ) -> Result<(), BackendError> {
+        let write = |state: &mut State| {
+            records.iter().try_for_each(|it| state.internet.write(zone, it, Some(address)))
+        };
+        self.call(Op::WriteAddresses, &zone.domain, write).await
     }
 
     async fn look_up(&self, record: &RecordKey, _: &[SocketAddr]) -> Result<Published, BackendError> {
@@ -99,7 +130,12 @@ impl Dns for Machine {
             } else {
                 "ns.provider.example"
             };
-            let values = Vec::from_iter(state.internet.find(&record.name).cloned());
+            let records = match record.kind {
+                RecordKind::A | RecordKind::Txt => &state.internet.records,
+                RecordKind::Aaaa => &state.internet.ipv6_records,
+                RecordKind::Caa => &state.internet.caa_records,
+            };
+            let values = Vec::from_iter(state.internet.find_in(records, &record.name).cloned());
             Ok(Published { name_servers: vec![server.into()], values, is_unanimous: true })
         })
         .await

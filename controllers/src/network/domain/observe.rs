@@ -6,7 +6,7 @@ use hearth_backends::dns::Zone;
 use hearth_engine::Key;
 use hearth_engine::controller::spec_hash;
 use hearth_kinds::core::Secret;
-use hearth_kinds::domain::{DnsProvider, LETS_ENCRYPT};
+use hearth_kinds::domain::LETS_ENCRYPT;
 use hearth_kinds::home_network::is_private;
 use hearth_kinds::permissions::Protocol;
 use hearth_kinds::{Domain, SYSTEM};
@@ -14,7 +14,7 @@ use hearth_meta::{Text, text};
 
 use super::ledger::{Ledger, read_secret};
 use super::reachability::Home;
-use super::{DomainController, DomainObservation, record, remote_record};
+use super::{DomainController, DomainObservation, record};
 
 pub(super) fn authority(domain: &Domain) -> Authority {
     let acme = &domain.spec.acme;
@@ -68,19 +68,6 @@ impl DomainController {
         )
     }
 
-    async fn observe_remote(&self, Domain { spec, .. }: &Domain) -> Option<remote_record::Remote> {
-        let record = remote_record::key(spec);
-        // Duck DNS has one address for all names.
-        let access = crate::network::tunnel::find(&self.store)
-            .filter(|_| spec.dns.provider != DnsProvider::Duckdns)?;
-        (access.spec.wireguard.as_ref()?.endpoint.as_ref() == Some(&record.name)).then_some(())?;
-        let published = self.backends.dns.look_up(&record, &spec.dns.resolver_addresses()).await;
-        Some(remote_record::Remote {
-            public_address: access.status.and_then(|it| it.public_address),
-            published,
-        })
-    }
-
     pub(super) async fn observe_domain(&self, domain: &Domain) -> DomainObservation {
         let (spec, backends) = (&domain.spec, &self.backends);
         let (ledger, (zone, inputs), resolvers) =
@@ -129,12 +116,10 @@ impl DomainController {
             }),
             None => None,
         };
-        let (remote, public) = (self.observe_remote(domain).await, self.observe_public(spec).await);
-        let used = public.records().chain(remote.as_ref().map(|_| remote_record::key(spec))).collect();
+        let outside = self.observe_outside(spec).await;
         DomainObservation {
-            unused: self.observe_unused(spec, &ledger, used).await,
-            remote,
-            public,
+            unused: self.observe_unused(spec, &ledger, &outside).await,
+            outside,
             ledger,
             zone,
             inputs,

@@ -1,96 +1,80 @@
-//! Keeps a record with the public address for each name that is on the internet, since the wildcard leads to the home's own.
+//! Checks the records of the names that lead to the home from outside.
 
 use std::net::IpAddr;
 
-use hearth_backends::BackendError;
-use hearth_backends::dns::{Published, RecordKey, RecordKind};
+use hearth_backends::dns::RecordKind;
 use hearth_engine::controller::Desired;
+use hearth_kinds::Domain;
 use hearth_kinds::domain::DomainCheckResult::{Failed, Passed, Unknown};
 use hearth_kinds::domain::{DnsProvider, DomainCheckName};
 use hearth_kinds::home_network::is_private;
-use hearth_kinds::{Domain, DomainSpec};
 use hearth_meta::{Text, text};
 
+use super::outside_names::{DesiredRecord, OutsideName};
 use super::record::{self, POLL_SECONDS};
-use super::{DomainController, DomainObservation, Finding, after};
-use crate::network::public_names::PublicNames;
-
-pub(super) struct PublicRecords {
-    /// `None` while it has never been found out.
-    address: Option<String>,
-    published: Vec<(RecordKey, Result<Published, BackendError>)>,
-}
-
-impl PublicRecords {
-    pub(super) fn records(&self) -> impl Iterator<Item = RecordKey> {
-        self.published.iter().map(|(record, _)| record.clone())
-    }
-}
-
-impl DomainController {
-    pub(super) async fn observe_public(&self, spec: &DomainSpec) -> PublicRecords {
-        let (home, names) = (crate::network::home::load(&self.store).spec, PublicNames::load(&self.store));
-        // The provider of a tunnel has records of its own, and the tunnel may be meant to hide the home's address.
-        let is_ours = home.proxies.is_empty() || home.public_address.is_some();
-        // On a rented server the wildcard leads to the public address.
-        let is_ours = is_ours && !names.is_hosted;
-        let resolvers = &spec.dns.resolver_addresses();
-        let look_up = |name: String| async move {
-            let record = RecordKey { name, kind: RecordKind::A };
-            let published = self.backends.dns.look_up(&record, resolvers).await;
-            (record, published)
-        };
-        let hosts = Vec::from_iter(names.hosts.keys().filter(|_| is_ours).cloned());
-        let published = futures::future::join_all(hosts.into_iter().map(look_up)).await;
-        PublicRecords { address: names.address, published }
-    }
-}
+use super::{DomainObservation, Finding, after, caa, desec};
 
 pub(super) fn check_all(desired: &Desired<Domain>, observed: &DomainObservation) -> Vec<Finding> {
-    let PublicRecords { address, published } = &observed.public;
-    let expected = address
-        .as_ref()
-        .map(Text::verbatim)
-        .unwrap_or(text!(HomePublicAddress, "the public address of the home"));
-    let find = |(record, published): &(RecordKey, Result<Published, BackendError>)| {
-        let finding = Finding::new(
-            DomainCheckName::PublicRecord,
-            text!(RecordExpected, "{name} leads to {target}", name = record.name, target = expected),
+    let mut findings = Vec::new();
+    for name in &observed.outside {
+        let check = |record: &DesiredRecord| check_address(name.check, record, desired, observed);
+        let mut ipv4 = name.ipv4.as_ref().map(check);
+        let caa = ipv4.as_mut().and_then(|ipv4| caa::check(name, ipv4, desired, observed));
+        findings.extend(
+            [ipv4.or_else(|| report_unknown(name)), caa, name.ipv6.as_ref().map(check)].into_iter().flatten(),
         );
-        match (address, published) {
-            (None, _) => finding.found(
-                Unknown,
-                text!(
-                    PublicAddressUnknownForRecord,
-                    "The public address is not known, so the record stays as it is"
-                ),
-            ),
-            (_, Err(error)) => finding
-                .found(Unknown, Text::detail(error.message()))
-                .again_at(after(desired.now, POLL_SECONDS)),
-            (Some(target), Ok(published)) => check(finding, (record, target), published, desired, observed),
-        }
-    };
-    published.iter().map(find).collect()
+    }
+    if desired.object.spec.dns.provider == DnsProvider::Desec {
+        desec::combine_writes(&mut findings);
+    }
+    findings
 }
 
-fn check(
-    finding: Finding,
-    (record, target): (&RecordKey, &str),
-    published: &Published,
+fn expect(check: DomainCheckName, name: &str, target: &Text) -> Finding {
+    Finding::new(check, text!(RecordExpected, "{name} leads to {target}"))
+}
+
+fn report_unknown(name: &OutsideName) -> Option<Finding> {
+    name.unknown.contains(&RecordKind::A).then(|| {
+        expect(name.check, &name.name, &text!(HomePublicAddress, "the public address of the home")).found(
+            Unknown,
+            text!(
+                PublicAddressUnknownForRecord,
+                "The public address is not known, so the record stays as it is"
+            ),
+        )
+    })
+}
+
+fn check_address(
+    check: DomainCheckName,
+    DesiredRecord { key: record, value: target, published }: &DesiredRecord,
     desired: &Desired<Domain>,
     observed: &DomainObservation,
 ) -> Finding {
+    let (finding, soon) =
+        (expect(check, &record.name, &Text::verbatim(target)), after(desired.now, POLL_SECONDS));
+    let published = match published {
+        Ok(published) => published,
+        Err(error) => return finding.found(Unknown, Text::detail(error.message())).again_at(soon),
+    };
     let (dns, written) = (&desired.object.spec.dns, observed.ledger.find_written(record));
-    let of_wildcard = observed.address.map(|address| address.to_string());
+    let (is_ipv4, of_wildcard) =
+        (record.kind == RecordKind::A, observed.address.map(|address| address.to_string()));
     // A record that the ledger has missed in a crash is written again, or it would never be removed.
-    let is_known = written.is_some_and(|it| it.value == target) || of_wildcard.as_deref() == Some(target);
+    let is_known = written.is_some_and(|it| it.value == *target) || of_wildcard.as_ref() == Some(target);
+    let may_be_of_wildcard = |value: &String| {
+        is_ipv4 && (Some(value) == of_wildcard.as_ref() || value.parse::<IpAddr>().is_ok_and(is_private))
+    };
     let is_foreign = |value: &&String| {
         *value != target
-            && Some(*value) != of_wildcard.as_ref()
             && written.is_none_or(|written| written.value != **value)
-            && !value.parse::<IpAddr>().is_ok_and(is_private)
+            && !may_be_of_wildcard(value)
     };
+    // The name of the tunnel is Hearth's own, but people may have added an IPv6 address to it.
+    let may_replace = dns.replace_record
+        || written.is_some_and(|it| it.is_by(&desired.object))
+        || (is_ipv4 && check == DomainCheckName::RemoteRecord);
     match published.values.iter().find(is_foreign) {
         _ if is_known && record::shows(published, target) => {
             finding.found(Passed, text!(RecordLeadsTo, "It leads to {target}"))
@@ -107,18 +91,26 @@ fn check(
                 UseOtherDnsProvider,
                 "Use a domain at another provider, such as a free one of deSEC"
             )),
-        Some(other) if !written.is_some_and(|it| it.is_by(&desired.object)) && !dns.replace_record => {
+        Some(other) if !may_replace => {
             let mut finding = finding.found(
                 Failed,
                 text!(RecordLeadsElsewhere, "{name} leads to {other} already", name = record.name),
             );
             finding.check.is_replaceable = true;
-            let advice = text!(
-                NameTunnelOrReplace,
-                "If that is a tunnel, name it in spec.proxies of homenetwork/home. Otherwise let Hearth replace the record"
-            );
-            finding.advise(advice).again_at(after(desired.now, POLL_SECONDS))
+            let advice = if check == DomainCheckName::RemoteRecord {
+                text!(ReplaceOrRemoveRecord, "Let Hearth replace the record, or remove it at your provider")
+            } else {
+                text!(
+                    NameTunnelOrReplace,
+                    "If that is a tunnel, name it in spec.proxies of homenetwork/home. Otherwise let Hearth replace the record"
+                )
+            };
+            finding.advise(advice).again_at(soon)
         }
-        _ => record::publish(finding, (record.clone(), target), published, desired, observed),
+        _ => {
+            let finding =
+                record::publish(finding, (record.clone(), target.as_str()), published, desired, observed);
+            desec::wait_for_turn(finding, desired, observed)
+        }
     }
 }

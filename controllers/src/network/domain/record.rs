@@ -126,6 +126,14 @@ pub(super) fn publish(
     if let Some(pause) = ledger.provider_pause.as_ref().filter(|pause| pause.holds(&observed.inputs, now)) {
         return finding.found(Failed, pause.message.clone()).advise(advice).again_at(pause.until.0);
     }
+    if let Some(refusal) = ledger.find_refusal(record.kind, &observed.inputs, now) {
+        let advice = text!(
+            AllowRecordType,
+            "Check that the token or key may write {kind} records",
+            kind = record.kind.as_str()
+        );
+        return finding.found(Failed, refusal.message.clone()).advise(advice).again_at(refusal.until.0);
+    }
     let written = ledger.find_written(&record).filter(|it| it.value == value && it.inputs == observed.inputs);
     let Some(written) = written.filter(|it| (it.at.0..after(it.at.0, REWRITE_SECONDS)).contains(&now)) else {
         let step = DomainStep::WriteRecord { record: record.clone(), value: Some(value.into()) };

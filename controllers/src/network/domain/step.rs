@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use hearth_backends::acme::Certificate;
-use hearth_backends::dns::RecordKey;
+use hearth_backends::dns::{RecordKey, RecordKind};
 use hearth_engine::controller::Step;
 use hearth_meta::{Text, text};
 
@@ -17,6 +17,11 @@ pub enum DomainStep {
         record: RecordKey,
         value: Option<String>,
     },
+    /// Gives several records of one type the same address in one request.
+    WriteAddresses {
+        records: Vec<RecordKey>,
+        address: String,
+    },
     /// Leaves a record to the person who has changed it.
     Forget(RecordKey),
     CreateAccount,
@@ -29,11 +34,29 @@ pub enum DomainStep {
     Abandon(String),
 }
 
+impl DomainStep {
+    /// The type of the records that it changes at the provider.
+    pub(super) fn record_kind(&self) -> Option<RecordKind> {
+        match self {
+            Self::WriteRecord { record, .. } => Some(record.kind),
+            Self::WriteAddresses { records, .. } => records.first().map(|record| record.kind),
+            _ => None,
+        }
+    }
+}
+
+fn list_names(records: &[RecordKey]) -> String {
+    Vec::from_iter(records.iter().map(|record| record.name.as_str())).join(", ")
+}
+
 impl Step for DomainStep {
     fn description(&self) -> Text {
         match self {
             Self::WriteRecord { record, value: Some(_) } => text!(WriteRecord, "Write the {record}"),
             Self::WriteRecord { record, value: None } => text!(RemoveRecord, "Remove the {record}"),
+            Self::WriteAddresses { records, address } => {
+                text!(WriteAddresses, "Lead {names} to {address}", names = list_names(records))
+            }
             Self::Forget(record) => text!(ForgetRecord, "Leave the {record} as it is"),
             Self::CreateAccount => {
                 text!(CreateAuthorityAccount, "Create an account at the certificate authority")
@@ -54,6 +77,10 @@ impl Step for DomainStep {
             Self::WriteRecord { record, value: None } => {
                 ("RecordRemoved", text!(RecordRemoved, "Removed the {record}"))
             }
+            Self::WriteAddresses { records, address } => (
+                "RecordWritten",
+                text!(AddressesWritten, "Led {names} to {address}", names = list_names(records)),
+            ),
             Self::Forget(record) => {
                 ("RecordKept", text!(RecordKept, "Kept the {record}, because it was changed at the provider"))
             }

@@ -1,18 +1,20 @@
-//! Removes the record of a name that has left the internet, or that devices no longer connect through.
+//! Removes the records of a name that has left the internet, and those of a way to the home that is no longer used.
 //!
-//! It would soon lead to the next holder of the home's address. Without it, the name follows the wildcard again.
+//! They would soon lead to the next holder of the home's address. Without any, the name follows the wildcard again.
 
 use hearth_backends::BackendError;
 use hearth_backends::dns::{Published, RecordKey, RecordKind};
 use hearth_engine::controller::Desired;
 use hearth_kinds::domain::DomainCheckName;
 use hearth_kinds::domain::DomainCheckResult::{Pending, Unknown};
+use hearth_kinds::remote_access::endpoint_in;
 use hearth_kinds::{Domain, DomainSpec};
 use hearth_meta::{Text, text};
 
 use super::ledger::{Ledger, Written};
+use super::outside_names::OutsideName;
 use super::record::{self, PATIENCE_SECONDS, POLL_SECONDS};
-use super::{DomainController, DomainObservation, DomainStep, Finding, after, remote_record};
+use super::{DomainController, DomainObservation, DomainStep, Finding, after, caa};
 
 pub(super) struct UnusedRecord {
     written: Written,
@@ -25,12 +27,21 @@ impl DomainController {
         &self,
         spec: &DomainSpec,
         ledger: &Ledger,
-        used: Vec<RecordKey>,
+        outside: &[OutsideName],
     ) -> Option<UnusedRecord> {
         let is_unused = |record: &RecordKey| {
-            record.kind == RecordKind::A && *record != record::wildcard(spec) && !used.contains(record)
+            let name = outside.iter().find(|it| it.name == record.name);
+            let is_needed = match record.kind {
+                RecordKind::A | RecordKind::Aaaa => *record == record::wildcard(spec),
+                RecordKind::Caa => caa::may_lead_to_relay(&record.name, name, ledger),
+                RecordKind::Txt => true,
+            };
+            !is_needed && !name.is_some_and(|name| name.needs(record.kind))
         };
-        let written = ledger.written.iter().find(|written| is_unused(&written.record))?.clone();
+        // A type that the provider refuses must not hold up the others. A name with only a CAA record has no address.
+        let urgency = |kind: RecordKind| (ledger.refusal(kind).is_some(), kind != RecordKind::Caa);
+        let unused = ledger.written.iter().filter(|written| is_unused(&written.record));
+        let written = unused.min_by_key(|written| urgency(written.record.kind))?.clone();
         let published = self.backends.dns.look_up(&written.record, &spec.dns.resolver_addresses()).await;
         Some(UnusedRecord { written, published })
     }
@@ -39,11 +50,16 @@ impl DomainController {
 pub(super) fn check(desired: &Desired<Domain>, observed: &DomainObservation) -> Option<Finding> {
     let (UnusedRecord { written, published }, now) = (observed.unused.as_ref()?, desired.now);
     let record = written.record.clone();
-    let is_remote = record == remote_record::key(&desired.object.spec);
+    let is_remote = record.name == endpoint_in(&desired.object.spec.name);
     let name = if is_remote { DomainCheckName::RemoteRecord } else { DomainCheckName::PublicRecord };
-    let finding =
-        Finding::new(name, text!(NoRecordExpected, "{name} has no record of its own", name = record.name));
-    let pause = observed.ledger.provider_pause.as_ref().filter(|pause| pause.holds(&observed.inputs, now));
+    let expected = if observed.outside.iter().any(|it| it.name == record.name) {
+        text!(RecordRemovalExpected, "The {record} is removed")
+    } else {
+        text!(NoRecordExpected, "{name} has no record of its own", name = record.name)
+    };
+    let (finding, ledger) = (Finding::new(name, expected), &observed.ledger);
+    let pause = ledger.provider_pause.as_ref().filter(|pause| pause.holds(&observed.inputs, now));
+    let pause = pause.or_else(|| ledger.find_refusal(record.kind, &observed.inputs, now));
     Some(match (published, &observed.wildcard, &observed.zone, pause) {
         (Err(error), ..) | (_, Err(error), ..) => {
             finding.found(Unknown, Text::detail(error.message())).again_at(after(now, POLL_SECONDS))

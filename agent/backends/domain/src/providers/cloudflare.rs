@@ -1,11 +1,11 @@
 //! Cloudflare's API, version 4. Each value of a name is a record with an ID of its own.
 
 use hearth_backends::BackendError;
-use hearth_backends::dns::{RecordKey, Zone};
+use hearth_backends::dns::{RecordKey, RecordKind, Zone};
 use http::Method;
 use serde_json::json;
 
-use super::{Api, TTL_SECONDS, content, replaces_alias};
+use super::{Api, TTL_SECONDS, content, parse_caa, replaces_alias};
 
 /// The zone is the domain itself or one above it.
 async fn find_zone_id(api: &Api<'_>) -> Result<String, BackendError> {
@@ -37,7 +37,13 @@ pub(crate) async fn write(zone: &Zone, record: &RecordKey, value: Option<&str>) 
     }
     let Some(value) = value else { return Ok(()) };
     // Cloudflare's own proxy cannot reach a private address.
-    let body = json!({ "type": kind, "name": record.name, "content": content(record, value), "ttl": TTL_SECONDS, "proxied": false });
+    let mut body = json!({ "type": kind, "name": record.name, "ttl": TTL_SECONDS, "proxied": false });
+    if record.kind == RecordKind::Caa {
+        let (flags, tag, text) = parse_caa(value)?;
+        body["data"] = json!({ "flags": flags, "tag": tag, "value": text });
+    } else {
+        body["content"] = content(record, value).into();
+    }
     let (method, path) = kept.map_or((Method::POST, path), |path| (Method::PUT, path));
     api.call(method, &path, &[], Some(body)).await.map(drop)
 }

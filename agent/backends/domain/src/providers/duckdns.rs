@@ -8,7 +8,13 @@ use super::Api;
 
 pub(crate) async fn write(zone: &Zone, record: &RecordKey, value: Option<&str>) -> Result<(), BackendError> {
     let api = Api::new(zone, "https://www.duckdns.org", None);
-    let field = if record.kind == RecordKind::Txt { "txt" } else { "ip" };
+    let field = match record.kind {
+        RecordKind::A => "ip",
+        RecordKind::Txt => "txt",
+        RecordKind::Aaaa | RecordKind::Caa => {
+            return Err(BackendError::Rejected(format!("Duck DNS cannot keep the {record}")));
+        }
+    };
     let (domain, clear) =
         (zone.domain.trim_end_matches(".duckdns.org"), if value.is_some() { "false" } else { "true" });
     // `clear` removes the text if the request names one, and else the address.

@@ -1,6 +1,6 @@
 //! Dynamic updates that are signed with a TSIG key.
 
-use std::net::{Ipv4Addr, SocketAddr};
+use std::net::{Ipv4Addr, Ipv6Addr, SocketAddr};
 use std::time::{SystemTime, UNIX_EPOCH};
 
 use base64::Engine as _;
@@ -8,15 +8,17 @@ use hearth_backends::BackendError;
 use hearth_backends::dns::{RecordKey, RecordKind, Zone};
 use hearth_kinds::domain::parse_server;
 use hickory_proto::op::{ResponseCode, update_message};
-use hickory_proto::rr::rdata::TXT;
 use hickory_proto::rr::rdata::tsig::TsigAlgorithm;
+use hickory_proto::rr::rdata::{CAA, TXT};
 use hickory_proto::rr::{DNSClass, Name, RData, Record, RecordType, TSigner};
 
-use super::{TTL_SECONDS, replaces_alias};
+use super::{TTL_SECONDS, parse_caa, replaces_alias};
 use crate::wire::{ask, parse_name, record_type, send_reliably};
 
 /// How far the clocks of both sides may differ.
 const FUDGE_SECONDS: u16 = 300;
+/// The only flag that a CAA record can have.
+const CRITICAL_FLAG: u8 = 128;
 
 fn signer(zone: &Zone) -> Result<TSigner, BackendError> {
     let rejected = |message: &str| BackendError::Rejected(message.into());
@@ -89,6 +91,15 @@ pub(crate) async fn write(zone: &Zone, record: &RecordKey, value: Option<&str>) 
     if let Some(value) = value {
         let data = match record.kind {
             RecordKind::A => RData::A(value.parse::<Ipv4Addr>().map_err(|error| invalid(&error))?.into()),
+            RecordKind::Aaaa => {
+                RData::AAAA(value.parse::<Ipv6Addr>().map_err(|error| invalid(&error))?.into())
+            }
+            RecordKind::Caa => {
+                let (flags, tag, text) = parse_caa(value)?;
+                let mut rule = CAA::new_issue(flags & CRITICAL_FLAG != 0, None, Vec::new());
+                (rule.tag, rule.value) = (tag.into(), text.into());
+                RData::CAA(rule)
+            }
             RecordKind::Txt => {
                 RData::TXT(TXT::try_new([value.as_bytes()].into_iter()).map_err(|error| invalid(&error))?)
             }

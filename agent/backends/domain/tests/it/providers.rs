@@ -6,7 +6,7 @@ use std::sync::mpsc;
 use std::time::Duration;
 
 use hearth_backends::acme::{Answer, Authority};
-use hearth_backends::dns::{RecordKey, RecordKind, Zone};
+use hearth_backends::dns::{NO_AUTHORITY, RecordKey, RecordKind, Zone};
 use hearth_backends::{Acme, BackendError, Dns};
 use hearth_domain::{AcmeClient, InternetDns};
 use hearth_kinds::domain::DnsProvider;
@@ -38,6 +38,18 @@ fn stand_in(answers: &[(u16, &str)]) -> (String, mpsc::Receiver<String>) {
     (url, requests)
 }
 
+fn zone(provider: DnsProvider, url: String) -> Zone {
+    let domain = if provider == DnsProvider::Duckdns { "family.duckdns.org" } else { "home.example.org" };
+    Zone {
+        domain: domain.into(),
+        provider,
+        server: Some(url),
+        token: "s3cret".into(),
+        key_name: None,
+        algorithm: None,
+    }
+}
+
 async fn write(
     provider: DnsProvider,
     label: &str,
@@ -45,19 +57,13 @@ async fn write(
     answers: &[(u16, &str)],
 ) -> (Result<(), BackendError>, Vec<String>) {
     let (url, requests) = stand_in(answers);
-    let domain = if provider == DnsProvider::Duckdns { "family.duckdns.org" } else { "home.example.org" };
-    let zone = Zone {
-        domain: domain.into(),
-        provider,
-        server: Some(url),
-        token: "s3cret".into(),
-        key_name: None,
-        algorithm: None,
+    let kind = match label {
+        "*" => RecordKind::A,
+        "_acme-challenge" => RecordKind::Txt,
+        _ => RecordKind::Caa,
     };
-    let record = RecordKey {
-        name: format!("{label}.{domain}"),
-        kind: if label == "*" { RecordKind::A } else { RecordKind::Txt },
-    };
+    let zone = zone(provider, url);
+    let record = RecordKey { name: format!("{label}.{}", zone.domain), kind };
     (InternetDns.write_record(&zone, &record, value).await, requests.try_iter().collect())
 }
 
@@ -85,6 +91,45 @@ async fn desec_gets_a_quoted_text_with_its_minimum_ttl() {
     let body = requests[1].strip_prefix("PATCH /domains/example.org/rrsets/ Token s3cret ").unwrap();
     let expected = serde_json::json!([{ "subname": "_acme-challenge.home", "type": "TXT", "ttl": 3600, "records": ["\"abc\""] }]);
     assert_eq!(serde_json::from_str::<serde_json::Value>(body).unwrap(), expected);
+}
+
+#[tokio::test]
+async fn desec_gets_addresses_at_once_and_keeps_the_others() {
+    let aliases = r#"[{"subname": "blog"}, {"subname": "photos.home"}]"#;
+    for (kind, address, query) in [
+        (RecordKind::A, "203.0.113.7", "myipv4=203.0.113.7&myipv6=preserve"),
+        (RecordKind::Aaaa, "2001:db8::5", "myipv4=preserve&myipv6=2001%3Adb8%3A%3A5"),
+    ] {
+        let (url, requests) =
+            stand_in(&[r#"[{"name": "example.org"}]"#, aliases, "[]", "good"].map(|body| (200, body)));
+        let records =
+            ["hearth", "photos"].map(|label| RecordKey { name: format!("{label}.home.example.org"), kind });
+        let result = InternetDns.write_addresses(&zone(DnsProvider::Desec, url), &records, address).await;
+        let requests = Vec::from_iter(requests.try_iter());
+        assert_eq!(result, Ok(()));
+        assert!(requests[2].contains("photos.home") && !requests[2].contains("blog"), "{requests:?}");
+        let names = "hearth.home.example.org%2Cphotos.home.example.org";
+        assert_eq!(requests[3], format!("GET /dyndns/update?hostname={names}&{query} Token s3cret"));
+    }
+}
+
+#[tokio::test]
+async fn cloudflare_gets_a_caa_record_in_parts() {
+    let listed = r#"{"result": [{"id": "1", "type": "A", "name": "photos.home.example.org"}]}"#;
+    let answers = [r#"{"result": [{"id": "z"}]}"#, listed, "{}"].map(|body| (200, body));
+    let (result, requests) = write(DnsProvider::Cloudflare, "photos", Some(NO_AUTHORITY), &answers).await;
+    let body = requests[2].strip_prefix("POST /zones/z/dns_records Bearer s3cret ").unwrap();
+    let body: serde_json::Value = serde_json::from_str(body).unwrap();
+    assert_eq!(
+        (result, &body["data"]),
+        (Ok(()), &serde_json::json!({ "flags": 0, "tag": "issue", "value": ";" }))
+    );
+}
+
+#[tokio::test]
+async fn duckdns_is_not_asked_for_a_caa_record() {
+    let (result, requests) = write(DnsProvider::Duckdns, "photos", None, &[(200, "OK")]).await;
+    assert!(matches!(result, Err(BackendError::Rejected(_))) && requests.is_empty(), "{requests:?}");
 }
 
 #[tokio::test]

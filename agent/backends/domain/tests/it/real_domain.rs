@@ -56,6 +56,8 @@ async fn knot_and_pebble_keep_the_contracts() {
         authority: Authority { directory: format!("https://127.0.0.1:{}/dir", ports[1]), root: Some(root) },
     };
     fixture.record_is_replaced_and_removed().await;
+    fixture.record_of_any_type_hides_the_wildcard().await;
+    fixture.addresses_of_the_other_type_are_kept().await;
     fixture.certificate_is_issued_only_with_its_proof().await;
 
     let record = |name: &str| RecordKey { name: name.into(), kind: RecordKind::A };

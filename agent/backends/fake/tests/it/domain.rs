@@ -28,5 +28,7 @@ async fn dns_and_acme_keep_their_contracts() {
         authority: Authority { directory: "https://authority.example".into(), root: None },
     };
     fixture.record_is_replaced_and_removed().await;
+    fixture.record_of_any_type_hides_the_wildcard().await;
+    fixture.addresses_of_the_other_type_are_kept().await;
     fixture.certificate_is_issued_only_with_its_proof().await;
 }

@@ -1,0 +1,113 @@
+//! Keeps the holder of a relay from ordering a certificate for a name that leads there, for which port 443 would suffice.
+//!
+//! The name gets a CAA record that allows no authority. For Hearth's own `*.DOMAIN`, an authority looks only at `DOMAIN` and
+//! above (RFC 8659, section 3), so that order is not affected.
+//!
+//! The wildcard does not apply to a name that has any record. So the CAA record is written only once the address can follow at
+//! once, and the address does not wait until the name servers show it: they publish changes in their order.
+
+use hearth_backends::BackendError;
+use hearth_backends::dns::{Published, RecordKey, RecordKind};
+use hearth_engine::controller::Desired;
+use hearth_kinds::Domain;
+use hearth_kinds::domain::DnsProvider;
+use hearth_kinds::domain::DomainCheckResult::{Failed, Passed, Unknown};
+use hearth_meta::{Text, text};
+
+use super::ledger::Ledger;
+use super::outside_names::{DesiredRecord, OutsideName};
+use super::record::{self, POLL_SECONDS};
+use super::{DomainObservation, Finding, after};
+
+/// Returns `None` unless the name leads to a relay or is about to. It holds back the step of `ipv4` until the provider has
+/// accepted or refused the CAA record.
+pub(super) fn check(
+    name: &OutsideName,
+    ipv4: &mut Finding,
+    desired: &Desired<Domain>,
+    observed: &DomainObservation,
+) -> Option<Finding> {
+    let (address, record) = (name.ipv4.as_ref()?, name.caa.as_ref()?);
+    let is_written = observed.ledger.find_written(&address.key).is_some_and(|it| it.value == address.value);
+    if !is_written && ipv4.step.is_none() && ipv4.check.result != Passed {
+        return None;
+    }
+    let expected =
+        text!(CaaExpected, "A CAA record forbids the relay a certificate for {name}", name = name.name);
+    let finding = Finding::new(name.check, expected);
+    let finding = match &record.published {
+        Ok(published) => compare(finding, record, published, desired, observed),
+        Err(error) => {
+            finding.found(Unknown, Text::detail(error.message())).again_at(after(desired.now, POLL_SECONDS))
+        }
+    };
+    if finding.step.is_some() || matches!(record.published, Err(BackendError::Unavailable(_))) {
+        ipv4.step = None;
+    }
+    Some(finding)
+}
+
+fn compare(
+    finding: Finding,
+    DesiredRecord { key, value, .. }: &DesiredRecord,
+    published: &Published,
+    desired: &Desired<Domain>,
+    observed: &DomainObservation,
+) -> Finding {
+    let (dns, ledger, soon) = (&desired.object.spec.dns, &observed.ledger, after(desired.now, POLL_SECONDS));
+    let warn = |cause: Text| {
+        text!(
+            RelayCouldGetCertificate,
+            "The holder of the relay could get a certificate for {name}.",
+            name = key.name
+        )
+        .followed_by(" ", cause)
+    };
+    let (written, refusal) =
+        (ledger.find_written(key), ledger.find_refusal(key.kind, &observed.inputs, desired.now));
+    // An alias has no quotes. Whether it may be replaced was decided for the address.
+    let other = published.values.iter().find(|it| *it != value && it.contains('"'));
+    let other = other.map(|other| text!(CaaHasOtherValue, "Its CAA record says {other}"));
+    match (other, refusal) {
+        // One that the ledger lacks is written again if that is possible, or it would never be removed.
+        _ if record::shows(published, value) && (written.is_some() || refusal.is_some()) => {
+            finding.found(Passed, text!(CaaForbidsAll, "No authority may issue one"))
+        }
+        _ if dns.provider == DnsProvider::Duckdns => {
+            finding.found(Failed, warn(text!(DuckDnsHasNoCaa, "Duck DNS has no CAA records"))).advise(text!(
+                UseOtherDnsProvider,
+                "Use a domain at another provider, such as a free one of deSEC"
+            ))
+        }
+        // Writing it again would not help, since Cloudflare adds values that its API does not list.
+        (Some(other), _) if written.is_some() && published.values.contains(value) => {
+            let advice = text!(
+                RemoveOtherCaaValues,
+                "Remove the other values at your provider. Cloudflare adds its own while Universal SSL is on"
+            );
+            finding.found(Unknown, warn(other)).advise(advice).again_at(soon)
+        }
+        (Some(other), _) if !dns.replace_record && !written.is_some_and(|it| it.is_by(&desired.object)) => {
+            let mut finding = finding.found(Failed, warn(other)).again_at(soon);
+            finding.check.is_replaceable = true;
+            finding.advise(text!(
+                ReplaceOrRemoveRecord,
+                "Let Hearth replace the record, or remove it at your provider"
+            ))
+        }
+        (_, Some(refusal)) => {
+            let advice =
+                text!(AllowOrAddCaa, "Allow Hearth to write CAA records, or add this one yourself: {value}");
+            finding.found(Failed, warn(refusal.message.clone())).advise(advice).again_at(soon)
+        }
+        _ => record::publish(finding, (key.clone(), value.as_str()), published, desired, observed),
+    }
+}
+
+/// Whether a name may still lead to the relay that its CAA record was written for.
+pub(super) fn may_lead_to_relay(name: &str, outside: Option<&OutsideName>, ledger: &Ledger) -> bool {
+    let is_shown =
+        |it: &DesiredRecord| it.published.as_ref().is_ok_and(|found| record::shows(found, &it.value));
+    let has_address = ledger.find_written(&RecordKey { name: name.into(), kind: RecordKind::A }).is_some();
+    has_address && !outside.and_then(|it| it.ipv4.as_ref()).is_some_and(is_shown)
+}
