@@ -1,4 +1,4 @@
-//! `hearth remote`: turns WireGuard and Tailscale on and off, and shows their state.
+//! `hearth remote`: turns WireGuard, Tailscale, a relay and IPv6 on and off, and shows their state.
 
 use std::time::Duration;
 
@@ -8,7 +8,7 @@ use hearth_kinds::remote_access::{NAME, TailscaleSettings, TailscaleStatus, Wire
 use hearth_kinds::{Domain, RemoteAccess, RemoteAccessSpec};
 use hearth_meta::{Reason, Summary};
 use http::Method;
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::approval::approve;
 use crate::client::{Client, JSON, MERGE_PATCH, parse_answer};
@@ -16,15 +16,18 @@ use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
 
 mod device;
+mod ipv6;
+mod line;
+mod relay;
 
 const PATH: &str = "/apis/hearth.dev/v1/remoteaccesses";
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 const TIMEOUT: Duration = Duration::from_mins(2);
 
-/// Reach your home from outside, with WireGuard or Tailscale.
+/// Reach your home from outside, with WireGuard, a relay, IPv6 or Tailscale.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Examples:\n  hearth remote on --open-port\n  hearth remote add phone -n anna\n  hearth get remotedevices -A\n  hearth delete remotedevice/phone -n anna"
+    after_help = "Examples:\n  hearth remote line\n  hearth remote on --open-port\n  hearth remote add phone -n anna\n  hearth get remotedevices -A\n  hearth delete remotedevice/phone -n anna"
 )]
 pub(super) struct RemoteArgs {
     #[command(subcommand)]
@@ -33,6 +36,7 @@ pub(super) struct RemoteArgs {
 
 #[derive(Debug, Subcommand)]
 enum RemoteCommand {
+    Line(line::LineArgs),
     On(On),
     /// Turn WireGuard off. Its devices work again once it is turned on.
     #[command(after_help = "Examples:\n  hearth remote off")]
@@ -42,6 +46,8 @@ enum RemoteCommand {
         dry_run: bool,
     },
     Add(device::Add),
+    Ipv6(ipv6::Ipv6Args),
+    Relay(relay::RelayArgs),
     Tailscale(Tailscale),
 }
 
@@ -84,8 +90,10 @@ async fn find(client: &Client) -> Result<Option<RemoteAccess>, Failure> {
 }
 
 pub(super) async fn run(args: RemoteArgs, client: &Client, out: &Output) -> Outcome {
-    if let Some(RemoteCommand::Add(args)) = &args.command {
-        return device::add(args, client, out).await;
+    match &args.command {
+        Some(RemoteCommand::Add(args)) => return device::add(args, client, out).await,
+        Some(RemoteCommand::Line(args)) => return line::run(args, client, out).await,
+        _ => {}
     }
     let stored = find(client).await?;
     let mut spec = stored.as_ref().map(|access| access.spec.clone()).unwrap_or_default();
@@ -104,19 +112,49 @@ pub(super) async fn run(args: RemoteArgs, client: &Client, out: &Output) -> Outc
             let login_server = login_server.or(spec.tailscale.and_then(|it| it.login_server));
             spec.tailscale = (!off).then_some(TailscaleSettings { login_server });
         }
-        None | Some(RemoteCommand::Add(_)) => {
+        Some(RemoteCommand::Ipv6(args)) if args.dry_run => {
+            let is_on = spec.ipv6.take().is_some();
+            return preview_off("IPv6", is_on.then_some(spec), client, out).await;
+        }
+        Some(RemoteCommand::Ipv6(args)) => spec.ipv6 = args.change(spec.ipv6),
+        Some(RemoteCommand::Relay(args)) => return Box::pin(change_relay(&args, stored, client, out)).await,
+        None | Some(RemoteCommand::Add(_) | RemoteCommand::Line(_)) => {
             let off =
                 || Failure::new(Exit::NotFound, "remote access is off").hint("see `hearth remote --help`");
             return Ok(show(&stored.ok_or_else(off)?, out));
         }
     }
     save(spec, stored.is_some(), false, client).await?;
-    if let Some(access) = follow(client, out).await? {
-        return Ok(show(&access, out));
+    Ok(show_result(follow(client, out).await?.as_ref(), out))
+}
+
+async fn change_relay(
+    args: &relay::RelayArgs,
+    stored: Option<RemoteAccess>,
+    client: &Client,
+    out: &Output,
+) -> Outcome {
+    let exists = stored.is_some();
+    let mut spec = stored.map(|access| access.spec).unwrap_or_default();
+    let former = spec.relay.as_ref().map(|relay| relay.address.clone());
+    spec.relay = args.change(spec.relay)?;
+    let address = spec.relay.as_ref().map(|relay| relay.address.clone());
+    if let (Some(former), None) = (&former, &address) {
+        relay::warn_of_loss(former, out);
     }
-    out.add_fields(json!({ "result": "off" }));
-    out.line("Remote access is off");
-    Ok(Exit::Done)
+    if args.dry_run {
+        return preview_off("The relay", former.map(|_| spec), client, out).await;
+    }
+    save(spec, exists, false, client).await?;
+    if let (Some(former), Some(address)) = (&former, &address)
+        && former != address
+    {
+        relay::advise_keeping(former, out);
+    }
+    match follow(client, out).await? {
+        Some(access) if address.is_some() => relay::finish(&access, args.new_code, client, out).await,
+        access => Ok(show_result(access.as_ref(), out)),
+    }
 }
 
 /// Keeps the settings whose flag is not given.
@@ -138,9 +176,9 @@ async fn change(
     })
 }
 
-/// `remaining` is the spec without this network, or `None` if it is off already.
+/// `remaining` is the spec without this part, or `None` if it is off already.
 async fn preview_off(
-    network: &str,
+    part: &str,
     remaining: Option<RemoteAccessSpec>,
     client: &Client,
     out: &Output,
@@ -153,7 +191,7 @@ async fn preview_off(
         None => ("unchanged", "is off already"),
     };
     out.add_fields(json!({ "result": result }));
-    out.line(&format!("{network} {effect} (dry run)"));
+    out.line(&format!("{part} {effect} (dry run)"));
     Ok(Exit::Done)
 }
 
@@ -173,12 +211,17 @@ async fn save(
             client.send(Method::POST, &format!("{PATH}{query}"), JSON, &access).await?
         }
         (true, true) => client.send(Method::DELETE, &path, JSON, &options).await?,
-        (true, false) => {
-            let change = json!({ "spec": { "wireguard": spec.wireguard, "tailscale": spec.tailscale } });
-            client.send(Method::PATCH, &path, MERGE_PATCH, &change).await?
-        }
+        (true, false) => client.send(Method::PATCH, &path, MERGE_PATCH, &to_patch(spec)).await?,
     };
     Ok(())
+}
+
+/// A merge patch keeps what it does not name, so this names every part and field that a command can remove.
+fn to_patch(spec: RemoteAccessSpec) -> Value {
+    let RemoteAccessSpec { wireguard, tailscale, relay, ipv6 } = spec;
+    let relay = relay.map(|relay| json!({ "address": relay.address, "ipv6Address": relay.ipv6_address }));
+    let ipv6 = ipv6.map(|ipv6| json!({ "openPorts": ipv6.open_ports, "only": ipv6.only.then_some(true) }));
+    json!({ "spec": { "wireguard": wireguard, "tailscale": tailscale, "relay": relay, "ipv6": ipv6 } })
 }
 
 /// Returns once it works, needs a person or is deleted.
@@ -203,6 +246,16 @@ async fn follow(client: &Client, out: &Output) -> Result<Option<RemoteAccess>, F
         .hint("see `hearth why remoteaccess/home`"))
 }
 
+/// `access` is `None` once its last part was turned off.
+fn show_result(access: Option<&RemoteAccess>, out: &Output) -> Exit {
+    if let Some(access) = access {
+        return show(access, out);
+    }
+    out.add_fields(json!({ "result": "off" }));
+    out.line("Remote access is off");
+    Exit::Done
+}
+
 fn show(access: &RemoteAccess, out: &Output) -> Exit {
     out.answer(json!(access));
     let status = access.status.clone().unwrap_or_default();
@@ -212,8 +265,10 @@ fn show(access: &RemoteAccess, out: &Output) -> Exit {
         if status.is_port_opened {
             out.line("  router:   forwards the port");
         }
-        status.advice.iter().for_each(|advice| out.line(&format!("  note:     {advice}")));
     }
+    relay::show(access, out);
+    ipv6::show(access, out);
+    status.advice.iter().for_each(|advice| out.line(&format!("  note:     {advice}")));
     if let Some(TailscaleStatus { state, sign_in_url, name, address, key_expires_at, advice }) =
         status.tailscale
     {

@@ -142,6 +142,9 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("remote off --dry-run", "/dryRun"),
     ("remote tailscale --off", "/spec/wireguard"),
     ("remote off", "/result"),
+    ("remote relay 203.0.113.5", "/code"),
+    ("remote ipv6 --off --dry-run", "/dryRun"),
+    ("remote relay --off", "/result"),
     ("dashboard", "/url"),
     ("token create laptop --role admin", "/token"),
     ("token list", "/items/0/metadata/name"),
@@ -173,7 +176,8 @@ const DELETING: [&str; 10] =
     ["delete", "remove", "erase", "revoke", "prune", "uninstall", "purge", "wipe", "forget", "clear"];
 
 /// Commands that delete something without such a word.
-const ALSO_DELETING: [&str; 5] = ["remote off", "remote tailscale", "expose", "move", "agent leave"];
+const ALSO_DELETING: [&str; 7] =
+    ["remote off", "remote tailscale", "remote relay", "remote ipv6", "expose", "move", "agent leave"];
 
 /// Every command that people can run, with its words after `hearth`.
 fn runnable(command: &Command, path: &str) -> Vec<(String, Command)> {
