@@ -36,6 +36,12 @@ export function canAddDevice(access?: RemoteAccess): boolean {
   return reason !== 'RemoteAccessBlocked' || Boolean(access?.spec.ipv6);
 }
 
+/** The name or address at which the internet reaches the home, as far as remote access knows one. */
+export function hostOutside(access?: RemoteAccess): string | undefined {
+  const { endpoint, relay, ipv6 } = access?.status ?? {};
+  return endpoint?.replace(/^\[|\]?:\d+$/g, '') ?? relay?.address ?? ipv6?.address ?? undefined;
+}
+
 export const useDevices = () => useObjects<RemoteDevice>('remotedevices');
 
 /** Creates, changes or deletes the one object, since it exists only while one of its parts is on. */

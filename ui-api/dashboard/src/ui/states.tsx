@@ -56,7 +56,7 @@ type Refusal = { reason?: string; causes?: { field: string; message: string }[] 
 /** The server refuses an object by its kind and the paths of its fields. People know the labels of those fields. */
 function messageOf({ message, reason, causes = [] }: Error & Refusal): string {
   if (causes.length === 0 || reason !== 'Invalid') return plainMessage(message);
-  return causes.map((cause) => `${fieldName(cause.field)}: ${cause.message}`).join('; ');
+  return causes.map((cause) => (cause.field ? `${fieldName(cause.field)}: ` : '') + cause.message).join('; ');
 }
 
 /** A panel that failed. It keeps its old content below. */

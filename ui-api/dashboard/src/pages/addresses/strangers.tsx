@@ -68,7 +68,9 @@ function Statement() {
     exposed.length > 0 && texts.exposed(listOf(exposed)),
     containers.length > 0 && texts.ports(listOf(namesOf(containers, apps))),
     texts.details[extent],
-    access && texts.remote,
+    (access?.spec.wireguard || access?.spec.tailscale) && texts.remote,
+    access?.spec.relay && texts.relay,
+    access?.status?.ipv6?.address && texts.ipv6,
     home.spec.networks?.length && texts.networks(listOf(home.spec.networks)),
     hasSpaces && texts.friends,
   ];

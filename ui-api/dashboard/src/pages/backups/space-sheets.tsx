@@ -3,7 +3,7 @@
 import { useState } from 'react';
 import { changeSpace, createCode, createSpace, removeSpace, spaceName, useSpaces } from '../../api/backup-spaces';
 import { MAIN } from '../../api/machines';
-import { useRemoteAccess } from '../../api/remote';
+import { hostOutside, useRemoteAccess } from '../../api/remote';
 import type { BackupSpace } from '../../api/resources';
 import { isHosted } from '../../api/sign-in';
 import { listMounted, useDisks } from '../../api/storage';
@@ -30,7 +30,7 @@ interface SpaceProps {
 export function SpaceSheet({ space, onClose }: Pick<SpaceProps, 'onClose'> & Partial<SpaceProps>) {
   const taken = useSpaces().items.map(({ metadata }) => metadata.name);
   const disks = listMounted(useDisks(MAIN).items, 'folders');
-  const endpoint = useRemoteAccess().access?.status?.endpoint?.replace(/:\d+$/, '');
+  const outsideHost = hostOutside(useRemoteAccess().access);
   const approval = useApprovalStep(onClose);
   const send = async (value: (name: string) => string) => {
     const [title, address] = [value('name').trim(), value('address').trim().replace(/\.$/, '').toLowerCase()];
@@ -59,7 +59,7 @@ export function SpaceSheet({ space, onClose }: Pick<SpaceProps, 'onClose'> & Par
                 name="address"
                 label={texts.address}
                 hint={texts.addressHint}
-                defaultValue={space?.spec.address ?? (isHosted() ? location.hostname : endpoint)}
+                defaultValue={space?.spec.address ?? (isHosted() ? location.hostname : outsideHost)}
                 problem={problem('spec.address')}
               />
               {!space && disks.length > 0 && (

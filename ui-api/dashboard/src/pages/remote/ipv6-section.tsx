@@ -1,5 +1,6 @@
 /** Whether the server's IPv6 address is published, for admins. */
 import { useState } from 'react';
+import { useLine } from '../../api/line';
 import { changeRemoteAccess, REMOTE_ACCESS, useRemoteAccess } from '../../api/remote';
 import type { RemoteAccess } from '../../api/resources';
 import { useApprovalStep } from '../../components/approval-step';
@@ -16,6 +17,8 @@ const texts = t.remote.ipv6;
 export function Ipv6Section({ access }: { access?: RemoteAccess }) {
   const isOn = Boolean(access?.spec.ipv6);
   const { address, arePortsOpened } = access?.status?.ipv6 ?? {};
+  // While WireGuard is on, its section shows all advice.
+  const advice = access?.spec.wireguard ? undefined : access?.status?.advice;
   const state = address ? texts.at(address) : texts.notYet;
   const sheet = (onClose: () => void) => (
     <Sheet isOpen onClose={onClose} title={texts.title}>
@@ -28,6 +31,9 @@ export function Ipv6Section({ access }: { access?: RemoteAccess }) {
       <p className="soft">
         {isOn ? state : texts.lead} {isOn && arePortsOpened && texts.opened}
       </p>
+      {advice?.map((line) => (
+        <p key={line}>{line}.</p>
+      ))}
       <div className="acts">
         <SheetButton sheet={sheet}>{isOn ? texts.change : texts.on}</SheetButton>
         {isOn && (
@@ -46,11 +52,16 @@ export function Ipv6Section({ access }: { access?: RemoteAccess }) {
 /** The content of the sheet, for any page. `onDone` is called once the setting is stored and approved. */
 export function Ipv6Setup({ onDone }: { onDone: () => void }) {
   const { access, isComplete } = useRemoteAccess();
-  const [choice, setChoice] = useState<boolean>();
-  const openPorts = choice ?? access?.spec.ipv6?.openPorts ?? false;
+  const { line } = useLine();
+  const [choices, setChoices] = useState<{ openPorts?: boolean; only?: boolean }>({});
+  const stored = access?.spec.ipv6;
+  const openPorts = choices.openPorts ?? stored?.openPorts ?? false;
+  // The agent does not know what a person has read from a silent router.
+  const isSharedUnseen = line?.kind === 'SharedAddress' && !line.routerAddress;
+  const only = choices.only ?? (stored ? Boolean(stored.only) : isSharedUnseen);
   const approval = useApprovalStep(onDone);
   const send = async () => {
-    await changeRemoteAccess({ ipv6: { openPorts } }, access);
+    await changeRemoteAccess({ ipv6: { openPorts, only } }, access);
     approval.begin(REMOTE_ACCESS);
   };
   if (approval.step) return approval.step;
@@ -60,7 +71,18 @@ export function Ipv6Setup({ onDone }: { onDone: () => void }) {
       {() => (
         <>
           <p>{texts.effect}</p>
-          <Tick label={texts.openPorts} hint={texts.openPortsHint} checked={openPorts} onChange={setChoice} />
+          <Tick
+            label={texts.openPorts}
+            hint={texts.openPortsHint}
+            checked={openPorts}
+            onChange={(isOn) => setChoices({ ...choices, openPorts: isOn })}
+          />
+          <Tick
+            label={texts.only}
+            hint={texts.onlyHint}
+            checked={only}
+            onChange={(isOn) => setChoices({ ...choices, only: isOn })}
+          />
         </>
       )}
     </CredentialForm>

@@ -1,9 +1,13 @@
+import { useState } from 'react';
 import { useOwnerName } from '../../api/people';
-import { removeDevice, useDevices, useRemoteAccess } from '../../api/remote';
+import { useRemoteOffer } from '../../api/phone';
+import { canAddDevice, REMOTE_ACCESS, removeDevice, useDevices, useRemoteAccess } from '../../api/remote';
 import { HOUSEHOLD, type RemoteAccess, type RemoteDevice } from '../../api/resources';
 import { isMember } from '../../api/role';
 import { usePerson } from '../../api/session';
-import { SheetButton } from '../../components/sheet-button';
+import { useApprovalIssue } from '../../components/approval-step';
+import { issueTitle } from '../../components/issue-words';
+import { useConnectionReason } from '../../components/use-action';
 import { useTitle } from '../../components/use-title';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
@@ -14,6 +18,9 @@ import { Forbidden, Loading } from '../../ui/states';
 import { Time } from '../../ui/time';
 import { ApprovalButton } from '../backups/run-row';
 import { DeviceSheet } from './device-sheet';
+import { Ipv6Section } from './ipv6-section';
+import { LineSection } from './line-section';
+import { RelaySection } from './relay-section';
 import './remote.css';
 import { RemoveButton } from './remove-button';
 import { TailscaleSection } from './tailscale-section';
@@ -22,42 +29,57 @@ import { WireGuardSection } from './wireguard-section';
 const texts = t.remote;
 const MARKS = { Pairing: 'busy', Active: 'ready', Suspended: 'stopped', Invalid: 'need' } as const;
 
-/** Members cannot read the settings, so the server tells them when they add a device while it is off. */
 export default function RemotePage() {
   useTitle(texts.title);
-  return isMember() ? <Devices isOn /> : <AdminView />;
+  return isMember() ? <MemberView /> : <AdminView />;
+}
+
+/** Members cannot read the settings. Without an answer, the server still refuses a device that cannot work. */
+function MemberView() {
+  const { data: offer } = useRemoteOffer();
+  return <Devices obstacle={offer?.isOn === false ? t.phone.askAdmin.heading : undefined} />;
 }
 
 function AdminView() {
   const { access, isComplete } = useRemoteAccess();
   if (!isComplete) return <Loading lines={4} />;
+  const obstacle = access?.spec.wireguard ? texts.devices.notReady : texts.devices.off;
   return (
     <>
-      <Devices isOn={Boolean(access?.status?.publicKey)} />
+      <Devices obstacle={canAddDevice(access) ? undefined : obstacle} />
       {access && <Problem access={access} />}
+      <LineSection />
       <WireGuardSection access={access} />
+      <Ipv6Section access={access} />
+      <RelaySection access={access} />
       <TailscaleSection access={access} />
     </>
   );
 }
 
-function Problem({ access }: { access: RemoteAccess }) {
+export function Problem({ access }: { access: RemoteAccess }) {
   const { summary, reason, message } = access.status ?? {};
+  const approval = useApprovalIssue(REMOTE_ACCESS);
   if (summary === 'Ready' || !message) return null;
+  const needsApproval = reason === 'ApprovalRequired';
   return (
     <div className="remote-section">
+      {needsApproval && approval && <h2>{issueTitle(approval)}</h2>}
       <p role="status">
         <Mark name={summary === 'Progressing' ? 'busy' : 'need'}>
-          <Sentence>{reason === 'ApprovalRequired' ? t.issues.approval.why : message}</Sentence>
+          <Sentence>{needsApproval ? t.issues.approval.why : message}</Sentence>
         </Mark>
       </p>
-      {reason === 'ApprovalRequired' && <ApprovalButton object={access} />}
+      {needsApproval && <ApprovalButton object={access} />}
     </div>
   );
 }
 
-function Devices({ isOn }: { isOn: boolean }) {
+/** `obstacle` is why no device can be added now. */
+function Devices({ obstacle }: { obstacle?: string }) {
   const person = usePerson();
+  const [isAdding, setAdding] = useState(false);
+  const unavailable = useConnectionReason() || obstacle;
   const { items, isComplete, denial } = useDevices();
   if (denial) return <Forbidden denial={denial} />;
   if (!isComplete) return <Loading lines={4} />;
@@ -72,17 +94,17 @@ function Devices({ isOn }: { isOn: boolean }) {
         ))}
       </ul>
       <div className="acts remote-acts">
-        {isOn ? (
-          <SheetButton look="main" sheet={(onClose) => <DeviceSheet namespace={namespace} onClose={onClose} />}>
-            {texts.devices.add}
-          </SheetButton>
-        ) : (
-          <Button unavailable={texts.devices.off}>{texts.devices.add}</Button>
-        )}
+        <a className="btn main" href={paths.phone}>
+          {texts.guide}
+        </a>
+        <Button unavailable={unavailable} onClick={() => setAdding(true)}>
+          {texts.devices.add}
+        </Button>
         <a className="btn plain" href={paths.manual('remote-access')} target="_blank" rel="noreferrer">
           {texts.manual}
         </a>
       </div>
+      {isAdding && <DeviceSheet namespace={namespace} onClose={() => setAdding(false)} />}
     </>
   );
 }

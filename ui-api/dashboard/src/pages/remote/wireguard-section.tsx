@@ -28,9 +28,7 @@ export function WireGuardSection({ access }: { access?: RemoteAccess }) {
       <p className="soft">
         {endpoint ? texts.at(endpoint) : texts.lead} {isPortOpened && texts.opened}
       </p>
-      {advice?.map((line) => (
-        <p key={line}>{line}.</p>
-      ))}
+      {isOn && advice?.map((line) => <p key={line}>{line}.</p>)}
       <div className="acts">
         <SheetButton sheet={sheet}>{isOn ? texts.change : texts.on}</SheetButton>
         {isOn && (

@@ -11,6 +11,8 @@ export const approvals: Translation['approvals'] = {
   erasingAsks: 'Zum Löschen ist es immer nötig.',
   preparing:
     'Hearth bereitet das vor und bittet dich hier um deine Genehmigung. Wenn du das schließt, wartet sie auf der Startseite.',
+  relay: 'Einem Relay erlauben, deinem Zuhause seine öffentliche Adresse zu leihen',
+  ipv6: 'Den Zugang zu deinem Zuhause über IPv6 erlauben',
   unseenDisk: 'Apps und Freigaben können alles auf einer Festplatte erhalten, die Hearth gerade nicht sieht.',
   unseenBackups:
     'Alle Daten werden mit allen Konten und Passwörtern auf eine Festplatte gesichert, die Hearth gerade nicht sieht.',

@@ -39,7 +39,7 @@ export const friends: Translation['friends'] = {
   remove: {
     open: 'Entfernen',
     title: (name) => `Keine Sicherungen mehr für ${name} aufbewahren?`,
-    lead: 'Es kommen keine Sicherungen mehr an, und deine Freunde können keine mehr wiederherstellen. Du kannst den Port in deinem Router schließen.',
+    lead: 'Es kommen keine Sicherungen mehr an, und deine Freunde können keine mehr wiederherstellen. Wenn du dafür einen Port in deinem Router geöffnet hast, kannst du ihn schließen.',
     alsoFiles: 'Auch die Sicherungen löschen, und zwar endgültig',
   },
 };

@@ -51,6 +51,8 @@ export const reach: Translation['reach'] = {
     exposed: (names) => `Ins Internet gestellt: ${names}.`,
     ports: (names) => `Alle, die dein Router durchlässt, erreichen die Ports von ${names}.`,
     remote: 'Geräte in deinem privaten Netzwerk für unterwegs gelten als zu Hause.',
+    relay: 'Besucher, die über dein Relay kommen, gelten nicht als zu Hause.',
+    ipv6: 'Die IPv6-Adresse des Servers ist veröffentlicht, und dort gelten dieselben Regeln.',
     networks: (networks) => `Als zu Hause gilt außerdem: ${networks}.`,
     friends: 'Freunde mit einem Code erreichen den Platz für ihre Backups.',
     limits:

@@ -36,7 +36,7 @@ export const remote: Translation['remote'] = {
     connected: (name) => `${name} hat sich verbunden.`,
     expired: 'Das Gerät hat sich nicht rechtzeitig verbunden',
     expiredHint:
-      'Schließe dieses Fenster und versuche es erneut. Wenn es wieder passiert, sollte ein Admin prüfen, ob der Router den Port weiterleitet.',
+      'Schließe dieses Fenster und versuche es erneut. Wenn es wieder passiert, sollte ein Admin den Weg hinein prüfen: den Port am Router, IPv6 oder das Relay.',
     unsafe: 'Der Server hat Einstellungen geschickt, die nicht sicher sind',
     done: 'Fertig',
     of: (name, person) => `${name}, von ${person}`,
@@ -82,6 +82,9 @@ export const remote: Translation['remote'] = {
     openPorts: 'Den Router bitten, die Ports durchzulassen',
     openPortsHint: 'Viele Router bieten das nicht an. Hearth sagt dir dann, was du dort erlauben musst.',
     at: (address) => `Der Server hat die Adresse ${address}.`,
+    only: 'Nur die IPv6-Adresse veröffentlichen',
+    onlyHint:
+      'Für einen Anschluss, der seine IPv4-Adresse mit anderen Haushalten teilt. Geräte würden sonst diese versuchen und sich nie verbinden.',
     notYet: 'Es ist eingeschaltet, aber noch ist keine Adresse veröffentlicht.',
     opened: 'Der Router lässt die Ports durch.',
     off: 'IPv6 nicht mehr verwenden',
@@ -95,7 +98,7 @@ export const remote: Translation['remote'] = {
     on: 'Relay einrichten',
     change: 'Neuer Code oder neue Adresse',
     before:
-      'Miete den kleinsten Rechner mit Debian oder Ubuntu und einer öffentlichen IPv4-Adresse. Die nächsten Schritte sagen, was dort zu tun ist.',
+      'Miete den kleinsten Rechner mit Debian 12 oder 13 und einer öffentlichen IPv4-Adresse. Die nächsten Schritte sagen, was dort zu tun ist.',
     replaces:
       'Du bekommst einen neuen Code, und der bisherige gilt nicht mehr. Niemand kommt über das Relay herein, bis du den neuen dort eingegeben hast. Ändere die Adresse nur von zu Hause aus.',
     address: 'IPv4-Adresse des Relays',
@@ -131,7 +134,7 @@ export const remote: Translation['remote'] = {
     off: 'Relay entfernen',
     offTitle: 'Das Relay entfernen?',
     offLead:
-      'Wenn es keinen anderen Weg in dein Zuhause gibt, funktionieren Geräte unterwegs, Apps und Links im Internet und die Backups von Freunden nicht mehr. Das gilt vielleicht auch für das Gerät, das du gerade nutzt. Zu Hause funktioniert alles weiter.',
+      'Wenn es keinen anderen Weg in dein Zuhause gibt, funktionieren Geräte unterwegs, Apps und Links im Internet und die Sicherungen von Freunden nicht mehr. Das gilt vielleicht auch für das Gerät, das du gerade nutzt. Zu Hause funktioniert alles weiter.',
     keepAddress: (address) =>
       `Behalte den gemieteten Rechner, bis keiner deiner Namen mehr zu ${address} führt. Wer diese Adresse als Nächstes mietet, bekäme sonst deine Besucher.`,
   },

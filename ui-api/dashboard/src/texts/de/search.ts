@@ -102,7 +102,7 @@ export const search: Translation['search'] = {
     colours: 'dunkel dunkelmodus nachtmodus design aussehen',
     language: 'englisch französisch spanisch',
     notifications: 'mitteilungen meldungen warnungen alarm handy',
-    remote: 'fernzugriff zugriff außerhalb reise handy',
+    remote: 'fernzugriff zugriff außerhalb reise handy relais dslite',
     upload: 'bilder dokumente',
     links: 'teilen senden schicken öffentlich gast widerrufen',
     share: 'teilen freigaben netzlaufwerk verbinden rechte',

@@ -9,6 +9,8 @@ export const approvals = {
   forget: 'Forget it now',
   erasingAsks: 'Erasing always needs it.',
   preparing: 'Hearth is preparing this, and asks here for your approval. If you close this, it waits for you on Home.',
+  relay: 'Let a relay lend your home its public address',
+  ipv6: 'Let the internet reach your home over IPv6',
   unseenDisk: 'Apps and shares can be given everything on a disk that Hearth does not see at the moment.',
   unseenBackups:
     'All data, with all accounts and their passwords, is backed up to a disk that Hearth does not see at the moment.',

@@ -38,7 +38,7 @@ export const friends = {
   remove: {
     open: 'Remove',
     title: (name: string) => `Stop keeping backups for ${name}?`,
-    lead: 'No more backups arrive, and your friend cannot restore any. You can close the port in your router.',
+    lead: 'No more backups arrive, and your friend cannot restore any. If you have opened a port in your router for it, you can close that.',
     alsoFiles: 'Also delete the backups, which cannot be undone',
   },
 };

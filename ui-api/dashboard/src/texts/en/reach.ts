@@ -48,6 +48,8 @@ export const reach = {
     exposed: (names: string) => `Put on the internet: ${names}.`,
     ports: (names: string) => `Everybody whom your router lets through can reach the ports of ${names}.`,
     remote: 'Devices in your private network for the road count as being at home.',
+    relay: 'Visitors who come through your relay do not count as being at home.',
+    ipv6: 'The server’s IPv6 address is published, and the same rules hold there.',
     networks: (networks: string) => `Also counted as home: ${networks}.`,
     friends: 'Friends who have a code can reach the space for their backups.',
     limits:

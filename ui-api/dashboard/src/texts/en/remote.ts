@@ -34,7 +34,7 @@ export const remote = {
     connected: (name: string) => `${name} has connected.`,
     expired: 'The device has not connected in time',
     expiredHint:
-      'Close this and try again. If it happens again, an admin should check that the router forwards the port.',
+      'Close this and try again. If it happens again, an admin should check the way in: the port at the router, IPv6 or the relay.',
     unsafe: 'The server has sent settings that are not safe to use',
     done: 'Done',
     of: (name: string, person: string) => `${name}, of ${person}`,
@@ -78,6 +78,9 @@ export const remote = {
     openPorts: 'Ask the router to let the ports through',
     openPortsHint: 'Many routers do not offer this. Hearth then says what to allow there.',
     at: (address: string) => `The server’s address is ${address}.`,
+    only: 'Publish only the IPv6 address',
+    onlyHint:
+      'For a line whose IPv4 address is shared with other homes. Devices would try that one, and never connect.',
     notYet: 'It is turned on, but no address is published yet.',
     opened: 'The router lets the ports through.',
     off: 'Stop using IPv6',
@@ -91,7 +94,7 @@ export const remote = {
     on: 'Set up a relay',
     change: 'New code or address',
     before:
-      'Rent the smallest machine with Debian or Ubuntu and a public IPv4 address. The next steps say what to do there.',
+      'Rent the smallest machine with Debian 12 or 13 and a public IPv4 address. The next steps say what to do there.',
     replaces:
       'You get a new code, and the earlier one stops working. Nobody comes in through the relay until you have entered the new one there. If you change the address, do it from home.',
     address: 'IPv4 address of the relay',

@@ -106,7 +106,7 @@ export const search = {
     colours: 'colors theme mode night appearance',
     language: 'english german french spanish deutsch français español',
     notifications: 'notify alerts warnings messages push email mail phone ntfy webhook',
-    remote: 'vpn remote access outside travel phone wireguard tailscale tunnel',
+    remote: 'vpn remote access outside travel phone wireguard tailscale tunnel relay vps ipv6 cgnat starlink',
     upload: 'pictures videos documents',
     links: 'share send public guest revoke',
     share: 'folders sharing network drive nas smb samba time machine connect permissions',

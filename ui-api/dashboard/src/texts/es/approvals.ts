@@ -9,6 +9,8 @@ export const approvals: Translation['approvals'] = {
   forget: 'Olvidarla ahora',
   erasingAsks: 'Para borrar siempre hace falta.',
   preparing: 'Hearth lo está preparando y te pedirá aquí tu aprobación. Si cierras esto, te espera en Inicio.',
+  relay: 'Permitir que un relé preste su dirección pública a tu hogar',
+  ipv6: 'Permitir que se llegue a tu hogar por IPv6',
   unseenDisk:
     'Las apps y las carpetas compartidas pueden recibir todo lo que hay en un disco que Hearth no ve en este momento.',
   unseenBackups:

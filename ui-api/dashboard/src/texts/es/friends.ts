@@ -39,7 +39,7 @@ export const friends: Translation['friends'] = {
   remove: {
     open: 'Quitar',
     title: (name) => `¿Dejar de guardar las copias de ${name}?`,
-    lead: 'No llegarán más copias y tu amigo no podrá restaurar ninguna. Puedes cerrar el puerto en tu router.',
+    lead: 'No llegarán más copias y tu amigo no podrá restaurar ninguna. Si abriste un puerto en tu router para ello, puedes cerrarlo.',
     alsoFiles: 'Eliminar también las copias; no se puede deshacer',
   },
 };

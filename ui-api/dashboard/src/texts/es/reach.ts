@@ -50,6 +50,8 @@ export const reach: Translation['reach'] = {
     exposed: (names) => `Puesto en internet: ${names}.`,
     ports: (names) => `Todos los que tu router deja pasar pueden llegar a los puertos de ${names}.`,
     remote: 'Los dispositivos de tu red privada para fuera de casa cuentan como de casa.',
+    relay: 'Los visitantes que llegan por tu relé no cuentan como de casa.',
+    ipv6: 'La dirección IPv6 del servidor está publicada, y en ella rigen las mismas reglas.',
     networks: (networks) => `También cuenta como casa: ${networks}.`,
     friends: 'Los amigos que tienen un código pueden llegar al espacio de sus copias de seguridad.',
     limits:

@@ -35,7 +35,7 @@ export const remote: Translation['remote'] = {
     connected: (name) => `${name} ya se conectó.`,
     expired: 'El dispositivo no se conectó a tiempo',
     expiredHint:
-      'Cierra esto y vuelve a intentarlo. Si se repite, un administrador debería comprobar que el router redirige el puerto.',
+      'Cierra esto y vuelve a intentarlo. Si se repite, un administrador debería comprobar la vía de entrada: el puerto del router, IPv6 o el relé.',
     unsafe: 'El servidor envió ajustes que no son seguros',
     done: 'Listo',
     of: (name, person) => `${name}, de ${person}`,
@@ -80,6 +80,9 @@ export const remote: Translation['remote'] = {
     openPorts: 'Pedir al router que deje pasar los puertos',
     openPortsHint: 'Muchos routers no lo ofrecen. En ese caso, Hearth te dice qué permitir en él.',
     at: (address) => `La dirección del servidor es ${address}.`,
+    only: 'Publicar solo la dirección IPv6',
+    onlyHint:
+      'Para una conexión que comparte su dirección IPv4 con otros hogares. Los dispositivos probarían esa y nunca se conectarían.',
     notYet: 'Está activado, pero aún no se publica ninguna dirección.',
     opened: 'El router deja pasar los puertos.',
     off: 'Dejar de usar IPv6',
@@ -93,7 +96,7 @@ export const remote: Translation['remote'] = {
     on: 'Configurar un relé',
     change: 'Nuevo código o dirección',
     before:
-      'Alquila la máquina más pequeña con Debian o Ubuntu y una dirección IPv4 pública. Los pasos siguientes dicen qué hacer en ella.',
+      'Alquila la máquina más pequeña con Debian 12 o 13 y una dirección IPv4 pública. Los pasos siguientes dicen qué hacer en ella.',
     replaces:
       'Recibes un código nuevo y el anterior deja de valer. Nadie entra por el relé hasta que introduzcas allí el nuevo. Si cambias la dirección, hazlo desde casa.',
     address: 'Dirección IPv4 del relé',

@@ -102,7 +102,7 @@ export const search: Translation['search'] = {
     colours: 'tema modo noche apariencia',
     language: 'lengua inglés alemán francés',
     notifications: 'avisos alertas mensajes correo móvil',
-    remote: 'acceso remoto viaje móvil',
+    remote: 'acceso remoto viaje móvil relé',
     upload: 'imágenes documentos',
     links: 'compartir enviar público invitado revocar',
     share: 'carpetas red unidad conectar permisos',

@@ -11,6 +11,8 @@ export const approvals: Translation['approvals'] = {
   erasingAsks: 'Un effacement le demande toujours.',
   preparing:
     'Hearth prépare cela et vous demandera ici votre approbation. Si vous fermez, elle vous attend sur l’Accueil.',
+  relay: 'Laisser un relais prêter son adresse publique à votre maison',
+  ipv6: 'Laisser Internet joindre votre maison par IPv6',
   unseenDisk:
     'Les applis et les partages peuvent recevoir tout ce qui est sur un disque que Hearth ne voit pas pour le moment.',
   unseenBackups:

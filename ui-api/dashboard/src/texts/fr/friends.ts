@@ -40,7 +40,7 @@ export const friends: Translation['friends'] = {
   remove: {
     open: 'Retirer',
     title: (name) => `Ne plus garder les sauvegardes ${de(name)} ?`,
-    lead: 'Plus aucune sauvegarde n’arrive, et votre ami ne peut plus en restaurer. Vous pouvez fermer le port sur votre routeur.',
+    lead: 'Plus aucune sauvegarde n’arrive, et votre ami ne peut plus en restaurer. Si vous avez ouvert un port pour cela sur votre routeur, vous pouvez le fermer.',
     alsoFiles: 'Supprimer aussi les sauvegardes, définitivement',
   },
 };

@@ -55,6 +55,8 @@ export const reach: Translation['reach'] = {
     exposed: (names) => `Mis sur Internet : ${names}.`,
     ports: (names) => `Tous ceux que votre routeur laisse passer peuvent accéder aux ports de ${names}.`,
     remote: 'Les appareils de votre réseau privé pour les déplacements sont considérés comme à la maison.',
+    relay: 'Les visiteurs qui passent par votre relais ne sont pas considérés comme à la maison.',
+    ipv6: 'L’adresse IPv6 du serveur est publiée, et les mêmes règles s’y appliquent.',
     networks: (networks) => `Fait aussi partie de la maison : ${networks}.`,
     friends: 'Les amis qui ont un code peuvent accéder à l’espace de leurs sauvegardes.',
     limits:

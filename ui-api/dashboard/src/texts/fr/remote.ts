@@ -37,7 +37,7 @@ export const remote: Translation['remote'] = {
     connected: (name) => `L’appareil ${name} s’est connecté.`,
     expired: 'L’appareil ne s’est pas connecté à temps',
     expiredHint:
-      'Fermez cette fenêtre et réessayez. Si cela se reproduit, un admin doit vérifier que le routeur redirige le port.',
+      'Fermez cette fenêtre et réessayez. Si cela se reproduit, un admin doit vérifier la voie d’entrée : le port du routeur, IPv6 ou le relais.',
     unsafe: 'Le serveur a envoyé des réglages qui ne sont pas sûrs',
     done: 'Terminé',
     of: (name, person) => `${name} ${de(person)}`,
@@ -82,6 +82,9 @@ export const remote: Translation['remote'] = {
     openPorts: 'Demander au routeur de laisser passer les ports',
     openPortsHint: 'Beaucoup de routeurs ne le proposent pas. Hearth indique alors ce qu’il faut y autoriser.',
     at: (address) => `L’adresse du serveur est ${address}.`,
+    only: 'Publier seulement l’adresse IPv6',
+    onlyHint:
+      'Pour une ligne dont l’adresse IPv4 est partagée avec d’autres foyers. Les appareils essaieraient celle-ci, sans jamais se connecter.',
     notYet: 'Il est activé, mais aucune adresse n’est encore publiée.',
     opened: 'Le routeur laisse passer les ports.',
     off: 'Ne plus utiliser IPv6',
@@ -95,7 +98,7 @@ export const remote: Translation['remote'] = {
     on: 'Configurer un relais',
     change: 'Nouveau code ou nouvelle adresse',
     before:
-      'Louez la plus petite machine avec Debian ou Ubuntu et une adresse IPv4 publique. Les étapes suivantes indiquent quoi y faire.',
+      'Louez la plus petite machine avec Debian 12 ou 13 et une adresse IPv4 publique. Les étapes suivantes indiquent quoi y faire.',
     replaces:
       'Vous recevez un nouveau code, et l’ancien cesse de fonctionner. Personne n’entre par le relais tant que vous n’y avez pas saisi le nouveau. Si vous changez l’adresse, faites-le depuis la maison.',
     address: 'Adresse IPv4 du relais',

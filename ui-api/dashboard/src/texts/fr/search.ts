@@ -102,7 +102,7 @@ export const search: Translation['search'] = {
     colours: 'thème nuit apparence',
     language: 'anglais allemand espagnol',
     notifications: 'alertes avertissements courriel téléphone',
-    remote: 'accès distant extérieur voyage téléphone',
+    remote: 'accès distant extérieur voyage téléphone relais',
     upload: 'images importer',
     links: 'partager envoyer invité révoquer',
     share: 'dossiers partages lecteur réseau connecter droits',
