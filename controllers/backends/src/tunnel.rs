@@ -1,7 +1,7 @@
 //! The machine's end of the private network: a WireGuard interface with a resolver, its peers, and what they may reach.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::net::Ipv4Addr;
+use std::net::{IpAddr, Ipv4Addr};
 use std::ops::RangeInclusive;
 
 use hearth_backend_macros::backend;
@@ -17,6 +17,10 @@ pub trait Tunnel: Send + Sync {
     /// `None` if there is no interface.
     #[read(InspectTunnel)]
     async fn inspect(&self) -> Result<Option<ObservedTunnel>, BackendError>;
+
+    /// Where the latest packet of the peer with this address came from. It says where a person is, so nobody stores it.
+    #[read(InspectTunnel, remote = PeerEndpoint)]
+    async fn find_endpoint(&self, peer: Ipv4Addr) -> Result<Option<IpAddr>, BackendError>;
 
     /// Creates or corrects the interface and the resolver. The key is created once, and outlasts [`Tunnel::stop`].
     #[write(StartTunnel)]

@@ -70,8 +70,10 @@ pub async fn peers_are_replaced_with_their_rules(tunnel: &dyn Tunnel) {
         let expected =
             peers.into_iter().map(|(key, it)| (key, Peer { address: Some(it), last_handshake: None }));
         assert_eq!(tunnel.inspect().await.ok().flatten().map(|it| it.peers), Some(expected.collect()));
+        assert_eq!(tunnel.find_endpoint(address(2)).await, Ok(None));
     }
     assert_eq!(tunnel.stop().await, Ok(()));
+    assert_eq!(tunnel.find_endpoint(address(2)).await, Ok(None));
     assert!(tunnel.write_peers(&[(PHONE.to_owned(), address(2))].into(), &rules()).await.is_err());
 }
 

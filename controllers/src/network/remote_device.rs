@@ -21,9 +21,9 @@ use hearth_engine::controller::{
 };
 use hearth_engine::{Object, Query, Store};
 use hearth_kinds::permissions::HostPort;
-use hearth_kinds::remote_device::DeviceState;
+use hearth_kinds::remote_device::{DeviceState, OPENED_FROM_OUTSIDE_AT};
 use hearth_kinds::{Container, Power, RemoteAccess, RemoteDevice, RemoteDeviceStatus, User};
-use hearth_meta::{Reason, Summary, Text, Timestamp, text};
+use hearth_meta::{Reason, Summary, Text, Time, Timestamp, text};
 
 use crate::support::errors::{step_error, unavailable};
 use crate::support::ready::ready_condition;
@@ -210,6 +210,9 @@ impl Controller for RemoteDeviceController {
         if let Some(Admission { state, connection, last_seen_at, .. }) = admission.cloned() {
             (status.state, status.connection, status.last_seen_at) = (Some(state), connection, last_seen_at);
         }
+        let opened =
+            desired.object.metadata.annotations.as_ref().and_then(|it| it.get(OPENED_FROM_OUTSIDE_AT));
+        status.opened_from_outside_at = opened.and_then(|time| time.parse().ok()).map(Time);
         StatusReport { status, conditions }
     }
 }

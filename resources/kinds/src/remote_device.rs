@@ -18,6 +18,8 @@ use crate::{HOUSEHOLD, Settings};
 
 /// A key that was shown as a code is worthless unless a device connects with it within this time.
 pub const PAIRING_SECONDS: i64 = 300;
+/// Annotation: when the device first opened the dashboard from outside. The server writes it, and the status repeats it.
+pub const OPENED_FROM_OUTSIDE_AT: &str = "hearth.dev/opened-from-outside-at";
 pub const MAX_PER_NAMESPACE: usize = 20;
 const NUMBERS: RangeInclusive<u8> = 2..=254;
 
@@ -75,6 +77,10 @@ pub struct RemoteDeviceStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
     pub last_seen_at: Option<Time>,
+    /// Time at which it first opened the dashboard through the tunnel while it was outside the home.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
+    pub opened_from_outside_at: Option<Time>,
 }
 
 /// Whether a device can connect.

@@ -37,6 +37,7 @@ export const paths = {
   addresses: '/names',
   reach: '/names?reach=true',
   remote: '/remote',
+  phone: '/phone',
   people: '/people',
   activity: '/activity',
   open: '/open',

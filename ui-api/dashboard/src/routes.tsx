@@ -76,6 +76,7 @@ const pages = [
   page(`${paths.disks}/$name/key`, () => import('./pages/disks/key-page')),
   page(paths.addresses, () => import('./pages/addresses/addresses')),
   page(paths.remote, () => import('./pages/remote/remote')),
+  page(paths.phone, () => import('./pages/phone/phone')),
   page(paths.people, () => import('./pages/people/people')),
   page(`${paths.people}/$name`, () => import('./pages/people/person')),
   page(paths.activity, () => import('./pages/activity/activity')),

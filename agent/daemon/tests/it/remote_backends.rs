@@ -272,6 +272,18 @@ async fn executes_only_the_calls_that_it_offers() {
 }
 
 #[tokio::test]
+async fn server_learns_an_endpoint_but_changes_no_peer() {
+    let folder = TempDir::new().unwrap();
+    let Served { remote, machine, .. } = serve(folder.path(), None).await;
+    let (peer, endpoint) = (hearth_contracts::tunnel::address(2), [198, 51, 100, 9].into());
+    machine.change_remote(|remote| remote.endpoints.insert(peer, endpoint));
+    let tunnel = Backends::of(remote).tunnel;
+    assert_eq!(tunnel.find_endpoint(peer).await, Ok(Some(endpoint)));
+    assert_eq!(tunnel.find_endpoint(hearth_contracts::tunnel::address(3)).await, Ok(None));
+    assert!(tunnel.inspect().await.is_err() && tunnel.stop().await.is_err());
+}
+
+#[tokio::test]
 async fn requests_keep_their_format() {
     let folder = TempDir::new().unwrap();
     let client = serve(folder.path(), None).await.client;

@@ -1,5 +1,6 @@
 //! The files of the dashboard, embedded by `build.rs`. They are public; all data comes from the API.
 
+use axum::Extension;
 use axum::extract::Request;
 use axum::http::header::{
     ACCEPT, ACCEPT_ENCODING, CACHE_CONTROL, CONTENT_ENCODING, CONTENT_SECURITY_POLICY, CONTENT_TYPE, ETAG,
@@ -41,6 +42,10 @@ To get the dashboard, install Hearth's package, or run this in a clone of its re
 /// An extension of requests through the proxy: its HTTP port, for the addresses that the page shows.
 #[derive(Clone, Copy)]
 pub(super) struct HttpPort(pub(super) u16);
+
+/// An extension of responses that are the dashboard's page.
+#[derive(Clone, Copy)]
+pub(super) struct DashboardPage;
 
 /// Returns how to get the dashboard, if this executable lacks it.
 pub(crate) fn missing_dashboard() -> Option<&'static str> {
@@ -103,7 +108,7 @@ fn page(extensions: &Extensions) -> Response {
     let port = extensions.get::<HttpPort>().filter(|port| port.0 != 80);
     let port = port.map(|HttpPort(port)| format!(" data-http-port=\"{port}\"")).unwrap_or_default();
     let html = html.replacen("<html", &format!("{tag}{port}"), 1);
-    (headers, html.replace(NONCE, &nonce)).into_response()
+    (headers, Extension(DashboardPage), html.replace(NONCE, &nonce)).into_response()
 }
 
 fn file(asset: &Asset, headers: &HeaderMap) -> Response {

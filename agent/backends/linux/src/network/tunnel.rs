@@ -4,7 +4,7 @@
 //! since WireGuard drops packets from addresses that it has not given to the peer.
 
 use std::collections::BTreeMap;
-use std::net::Ipv4Addr;
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -60,6 +60,14 @@ fn parse_peer(line: &str) -> Option<(String, Peer)> {
     Some((key.to_owned(), Peer { address, last_handshake }))
 }
 
+/// Reads `wg show NAME dump`. A peer that has never connected has the endpoint `(none)`.
+fn parse_endpoint(dump: &str, peer: Ipv4Addr) -> Option<IpAddr> {
+    let line =
+        dump.lines().skip(1).find(|line| parse_peer(line).is_some_and(|(_, it)| it.address == Some(peer)))?;
+    let endpoint: SocketAddr = line.split('\t').nth(2)?.parse().ok()?;
+    Some(endpoint.ip().to_canonical())
+}
+
 impl Interface {
     /// As `ip` describes it.
     fn find(&self) -> Result<Option<Value>, BackendError> {
@@ -86,6 +94,13 @@ impl Interface {
             public_key: public_key.map(str::to_owned),
             peers: dump.lines().skip(1).filter_map(parse_peer).collect(),
         }))
+    }
+
+    fn find_endpoint(&self, peer: Ipv4Addr) -> Result<Option<IpAddr>, BackendError> {
+        if self.find()?.is_none() {
+            return Ok(None);
+        }
+        Ok(parse_endpoint(&program::run(&["wg", "show", &self.name, "dump"], "")?, peer))
     }
 
     fn ensure_key(&self) -> Result<String, BackendError> {
@@ -172,6 +187,10 @@ impl Tunnel for LinuxTunnel {
         self.with(|interface| interface.inspect()).await
     }
 
+    async fn find_endpoint(&self, peer: Ipv4Addr) -> Result<Option<IpAddr>, BackendError> {
+        self.with(move |interface| interface.find_endpoint(peer)).await
+    }
+
     async fn start(&self, settings: &TunnelSettings) -> Result<(), BackendError> {
         let settings = settings.clone();
         self.with(move |interface| interface.start(&settings)).await
@@ -193,5 +212,21 @@ impl Tunnel for LinuxTunnel {
     ) -> Result<(), BackendError> {
         let (peers, rules) = (peers.clone(), rules.clone());
         self.with(move |interface| interface.write_peers(&peers, &rules)).await
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::net::Ipv4Addr;
+
+    #[test]
+    fn endpoint_is_that_of_the_peer_with_the_address() {
+        let dump = "private\tpublic\t51820\toff\n\
+            a\t(none)\t198.51.100.9:40001\t10.213.57.2/32\t1700000000\t180\t92\toff\n\
+            b\t(none)\t[2001:db8::9]:40001\t10.213.57.3/32\t1700000000\t180\t92\toff\n\
+            c\t(none)\t(none)\t10.213.57.4/32\t0\t0\t0\toff\n";
+        let found =
+            [2, 3, 4, 5].map(|number| super::parse_endpoint(dump, Ipv4Addr::new(10, 213, 57, number)));
+        assert_eq!(found, ["198.51.100.9".parse().ok(), "2001:db8::9".parse().ok(), None, None]);
     }
 }

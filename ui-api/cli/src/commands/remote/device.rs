@@ -5,6 +5,7 @@ use std::time::Duration;
 use base64::Engine as _;
 use base64::prelude::BASE64_STANDARD;
 use clap::Args;
+use hearth_api::phones::{self, RemoteOffer, ResolverNeed};
 use hearth_kinds::remote_device::{Connection, DeviceState, PAIRING_SECONDS};
 use hearth_kinds::{RemoteDevice, RemoteDeviceSpec, RemoteDeviceStatus};
 use http::Method;
@@ -36,19 +37,39 @@ pub(super) struct Add {
     /// Do not wait until it has connected.
     #[arg(long)]
     no_wait: bool,
+    /// Let the device ask the server for every name. `.local` names need that, but the device then opens no website while
+    /// the tunnel is on and the server is away [default: true, but false for a code if your domain does without it].
+    #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+    dns: Option<bool>,
+}
+
+/// Returns whether the device asks the server for names, and what its person must know before they use the code.
+fn choose_dns(flag: Option<bool>, is_code: bool, need: Option<ResolverNeed>) -> (bool, String) {
+    // Scripts rely on the line in the text.
+    let uses_dns = flag.unwrap_or(!is_code || need.is_some());
+    let outage = "while the tunnel is on and your server cannot be reached, the device opens no website at all; \
+                  turn the tunnel off then";
+    let warning = match (uses_dns, need) {
+        (true, None) => format!("{outage}, or add it with --dns=false, which your domain allows"),
+        (true, Some(_)) => format!("{outage}, or add it with --dns=false and open apps by number"),
+        (false, None) => "the names in your domain work through the tunnel; `.local` names need --dns".into(),
+        (false, Some(_)) => "without --dns, the device opens the dashboard and apps only by number".into(),
+    };
+    (uses_dns, warning)
 }
 
 /// `wg-quick` runs commands from its file as root, so nothing of the server may start a line of its own.
-fn render(connection: &Connection, private_key: &str) -> Option<String> {
+fn render(connection: &Connection, private_key: &str, uses_dns: bool) -> Option<String> {
     let Connection { address, server_address, lan_address, server_key, endpoint } = connection;
     let allowed =
         Vec::from_iter([server_address].into_iter().chain(lan_address).map(|it| format!("{it}/32")))
             .join(",");
+    let dns = if uses_dns { format!("DNS = {server_address}\n") } else { String::new() };
     let is_plain =
         |text: &&String| text.chars().all(|it| it.is_ascii_alphanumeric() || "+/=.,:-[]".contains(it));
     [address, server_address, &allowed, server_key, endpoint].iter().all(is_plain).then(|| {
         format!(
-            "[Interface]\nPrivateKey = {private_key}\nAddress = {address}/32\nDNS = {server_address}\nMTU = 1280\n\n\
+            "[Interface]\nPrivateKey = {private_key}\nAddress = {address}/32\n{dns}MTU = 1280\n\n\
              [Peer]\nPublicKey = {server_key}\nEndpoint = {endpoint}\nAllowedIPs = {allowed}\nPersistentKeepalive = 25\n"
         )
     })
@@ -92,6 +113,12 @@ async fn wait_for<T>(
 }
 
 pub(super) async fn add(args: &Add, client: &Client, out: &Output) -> Outcome {
+    // An earlier release does not say it, and names surely work with its resolver.
+    let need = match client.get(phones::PATH).await {
+        Ok(answer) => parse_answer::<RemoteOffer>(&answer)?.resolver_need,
+        Err(_) => Some(ResolverNeed::NoDomain),
+    };
+    let (uses_dns, warning) = choose_dns(args.dns, out.width().is_some() && !out.is_json(), need);
     let mut key = [0; 32];
     getrandom::fill(&mut key)
         .map_err(|error| Failure::new(Exit::Bug, format!("cannot make a key: {error}")))?;
@@ -102,7 +129,9 @@ pub(super) async fn add(args: &Add, client: &Client, out: &Output) -> Outcome {
     client.send(Method::POST, &target.list_path(), JSON, &json!(device)).await?;
     if let Some(connection) = wait_for(&target, client, |status| status.connection).await? {
         let refused = || Failure::new(Exit::Bug, "the server has sent settings that are not safe to use");
-        print(&render(&connection, &BASE64_STANDARD.encode(key)).ok_or_else(refused)?, out);
+        let settings = render(&connection, &BASE64_STANDARD.encode(key), uses_dns).ok_or_else(refused)?;
+        out.note(&warning);
+        print(&settings, out);
         if args.no_wait {
             return Ok(Exit::Done);
         }
@@ -124,7 +153,27 @@ mod tests {
     fn server_cannot_add_a_command_to_the_settings() {
         for (endpoint, is_safe) in [("[2001:db8::1]:51820", true), ("a:1\nPostUp=id", false)] {
             let connection = json!({ "address": "10.0.0.2", "serverAddress": "10.0.0.1", "serverKey": "a+/=", "endpoint": endpoint });
-            assert_eq!(super::render(&serde_json::from_value(connection).unwrap(), "key").is_some(), is_safe);
+            let connection = serde_json::from_value(connection).unwrap();
+            for uses_dns in [true, false] {
+                let has_line =
+                    super::render(&connection, "key", uses_dns).map(|it| it.contains("\nDNS = 10.0.0.1\n"));
+                assert_eq!(has_line, is_safe.then_some(uses_dns));
+            }
+        }
+    }
+
+    #[test]
+    fn only_a_code_omits_the_resolver_unasked() {
+        let needed = Some(super::ResolverNeed::NoDomain);
+        for (flag, is_code, need, expected) in [
+            (None, true, None, false),
+            (None, true, needed, true),
+            (None, false, None, true),
+            (Some(true), true, None, true),
+            (Some(false), false, needed, false),
+        ] {
+            let (uses_dns, warning) = super::choose_dns(flag, is_code, need);
+            assert_eq!((uses_dns, warning.contains("no website")), (expected, expected));
         }
     }
 }

@@ -8,6 +8,9 @@ export function RemoteLine({ className }: { className?: string }) {
       <p className="soft">
         {t.remote.line} <a href={paths.remote}>{t.remote.open}</a>
       </p>
+      <p>
+        <a href={paths.phone}>{t.remote.guide}</a>
+      </p>
     </section>
   );
 }

@@ -11,16 +11,18 @@ export function makeKeys(): { privateKey: string; publicKey: string } {
   return { privateKey: toBase64(secretKey), publicKey: toBase64(publicKey) };
 }
 
-/** `wg-quick` runs commands from this file as root, so nothing of the server may start a line of its own. */
-export function settingsFile(connection: Connection, privateKey: string): string | undefined {
+/**
+ * `wg-quick` runs commands from this file as root, so nothing of the server may start a line of its own.
+ * With `usesDns`, a phone asks the server for every name: WireGuard's apps cannot limit that to some domains.
+ */
+export function settingsFile(connection: Connection, privateKey: string, usesDns: boolean): string | undefined {
   const { address, serverAddress, lanAddress, serverKey, endpoint } = connection;
   if (!Object.values(connection).every((value) => /^[\w+/=.:[\]-]*$/.test(value ?? ''))) return undefined;
   const allowed = [serverAddress, lanAddress].filter(Boolean).map((it) => `${it}/32`);
   return `[Interface]
 PrivateKey = ${privateKey}
 Address = ${address}/32
-DNS = ${serverAddress}
-MTU = 1280
+${usesDns ? `DNS = ${serverAddress}\n` : ''}MTU = 1280
 
 [Peer]
 PublicKey = ${serverKey}

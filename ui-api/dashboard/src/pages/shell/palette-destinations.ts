@@ -17,6 +17,7 @@ const PATHS: Record<Id, string> = {
   language: paths.account,
   notifications: paths.notifications,
   remote: paths.remote,
+  phone: paths.phone,
   upload: paths.files,
   links: paths.links,
   share: paths.shares,

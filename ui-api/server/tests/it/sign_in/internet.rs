@@ -20,7 +20,7 @@ fn object(kind: &str, name: &str, spec: &Value) -> Value {
 }
 
 /// A fake machine has no proxy, so a second server offers its socket, with the same store and people.
-async fn behind_proxy(home: &Household) -> TestServer {
+pub(super) async fn behind_proxy(home: &Household) -> TestServer {
     ok(home.root.post("/apis/hearth.dev/v1/homenetworks", &object("HomeNetwork", "home", &json!({}))).await);
     let server = TestServer::start_with(|options| {
         options.store = home.running.store.clone();
@@ -57,7 +57,7 @@ async fn visit(server: &TestServer, visitor: &str, origin: &str, path: &str, bod
     send(server, (method, path), &[&headers[..], &[("accept", "text/html")]].concat(), body).await
 }
 
-async fn status(server: &TestServer, visitor: &str, origin: &str, path: &str) -> u16 {
+pub(super) async fn status(server: &TestServer, visitor: &str, origin: &str, path: &str) -> u16 {
     visit(server, visitor, origin, path, Value::Null).await.code.as_u16()
 }
 

@@ -10,23 +10,23 @@ use serde_json::{Value, json};
 use super::{Household, NEW_PASSWORD, PASSWORD, WHO_AM_I, invite, ok, until};
 use crate::test_server::{Answer, ApiClient, fields};
 
-const KEYS: [&str; 3] = [
+pub(super) const KEYS: [&str; 3] = [
     "hSDwCYkwp1R0i33ctD73Wg2/Og0mOBr066SpjqqbTmo=",
     "3p7bfXt9wbTTW2HC7OQ1Nz+DQ8hbeGdNrfx+FG+IK08=",
     "Sl2dW6TOLeFyjjv0gDUPJeB+IclH0Z4zdvCbPB4WF0I=",
 ];
 const SSH_KEY: &str =
     "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f ana@desk";
-const DEVICES: &str = "/apis/hearth.dev/v1/namespaces/ana/remotedevices";
+pub(super) const DEVICES: &str = "/apis/hearth.dev/v1/namespaces/ana/remotedevices";
 const ACCESS: &str = "/hearth/v1/users/ana/access";
 const JSON: (&str, &str) = ("content-type", "application/json");
 
-fn device(name: &str, key: &str) -> Value {
+pub(super) fn device(name: &str, key: &str) -> Value {
     json!({ "apiVersion": "hearth.dev/v1", "kind": "RemoteDevice", "metadata": { "name": name }, "spec": { "publicKey": key } })
 }
 
 /// Remote access works. Returns the admin Ana's recovery code too.
-async fn home_of_ana() -> (Household, Value) {
+pub(super) async fn home_of_ana() -> (Household, Value) {
     let home = Household::start().await;
     let spec = json!({ "wireguard": { "endpoint": "home.example.org" } });
     let access = json!({ "apiVersion": "hearth.dev/v1", "kind": "RemoteAccess", "metadata": { "name": "home" }, "spec": spec });
