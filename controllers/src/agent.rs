@@ -10,7 +10,7 @@ use crate::network::exposure::ExposureController;
 use crate::network::home_network::HomeNetworkController;
 use crate::network::mdns_name::MdnsNameController;
 use crate::network::network_change::NetworkChangeController;
-use crate::network::remote_access::RemoteAccessController;
+use crate::network::remote_access::{DialTime, RemoteAccessController};
 use crate::network::remote_device::RemoteDeviceController;
 use crate::operations::backup_space::BackupSpaceController;
 use crate::people::share::ShareController;
@@ -81,7 +81,13 @@ pub fn add_controllers(
         backends: backends.clone(),
         check_approval: check_approval.clone(),
     });
-    engine.add(RemoteAccessController { store: store.clone(), backends: backends.clone(), check_approval });
+    engine.add(RemoteAccessController {
+        store: store.clone(),
+        backends: backends.clone(),
+        check_approval,
+        https_port: ports.https,
+        dial_time: DialTime::default(),
+    });
     engine.add(RemoteDeviceController {
         store: store.clone(),
         tunnel: backends.tunnel.clone(),

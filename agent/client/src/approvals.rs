@@ -79,6 +79,15 @@ pub enum Privilege {
     RouterPort(u16),
     /// With the address of the login server.
     Tailscale(String),
+    /// It covers every key, so a new code needs no new approval.
+    Relay {
+        address: String,
+        ipv6_address: Option<String>,
+    },
+    /// The machine's public IPv6 address is published.
+    Ipv6,
+    /// The router is asked to let the ports in use through to that address.
+    Ipv6RouterPorts,
     /// With the TCP port at which another home stores its backups.
     BackupSpace(u64),
     /// With the source of an Import.
@@ -191,6 +200,9 @@ impl Grant {
                 GrantTailscale,
                 "This machine joins a network at {server}. Every device in it reaches the machine as if it were at home."
             ),
+            Privilege::Relay { address, ipv6_address } => relay_sentence(address, ipv6_address.as_deref()),
+            Privilege::Ipv6 => ipv6_sentence(),
+            Privilege::Ipv6RouterPorts => ipv6_router_sentence(),
             Privilege::BackupSpace(port) => {
                 text!(
                     GrantBackupSpace,
@@ -213,11 +225,44 @@ impl Grant {
     }
 }
 
-fn remote_privileges(RemoteAccessSpec { wireguard, tailscale }: RemoteAccessSpec) -> Vec<Privilege> {
+fn relay_sentence(address: String, ipv6_address: Option<&str>) -> Text {
+    let address = match ipv6_address {
+        Some(ipv6_address) => format!("{address} ({ipv6_address})"),
+        None => address,
+    };
+    text!(
+        GrantRelay,
+        "The relay {address} passes on visitors from the internet to the tunnel, to the apps on the internet and to the \
+         space for friends' backups, as far as those are approved."
+    )
+}
+
+fn ipv6_sentence() -> Text {
+    text!(
+        GrantIpv6,
+        "The IPv6 address of this machine is published, for the tunnel and for the apps on the internet."
+    )
+}
+
+fn ipv6_router_sentence() -> Text {
+    text!(
+        GrantIpv6RouterPorts,
+        "The router is asked to open, over IPv6, the approved ports of the tunnel, of the apps on the internet and of the \
+         space for friends' backups."
+    )
+}
+
+fn remote_privileges(spec: RemoteAccessSpec) -> Vec<Privilege> {
+    let RemoteAccessSpec { wireguard, tailscale, relay, ipv6 } = spec;
     let router = wireguard.as_ref().filter(|it| it.open_port).map(|it| Privilege::RouterPort(it.port));
     let tunnel = wireguard.map(|it| Privilege::WireGuard { port: it.port, network: it.network });
     let tailnet = tailscale.map(|it| Privilege::Tailscale(it.server().to_owned()));
-    [tunnel, router, tailnet].into_iter().flatten().collect()
+    let relay = relay.map(|it| Privilege::Relay { address: it.address, ipv6_address: it.ipv6_address });
+    let ipv6_router = ipv6.as_ref().filter(|it| it.open_ports).map(|_| Privilege::Ipv6RouterPorts);
+    [tunnel, router, tailnet, relay, ipv6.map(|_| Privilege::Ipv6), ipv6_router]
+        .into_iter()
+        .flatten()
+        .collect()
 }
 
 fn disk_privileges(spec: &Value) -> Vec<Privilege> {

@@ -125,6 +125,10 @@ pub(crate) fn connect_backends(config: &Config) -> anyhow::Result<(Backends, Arc
             &config.name_prefix,
             config.agent_dir().join("wireguard.key"),
         )),
+        relay_link: Arc::new(hearth_linux::LinuxRelayLink::new(
+            &config.name_prefix,
+            config.agent_dir().join("relay-link.key"),
+        )),
         tailnet: Arc::new(hearth_linux::LinuxTailnet::new("tailscale", config.agent_dir().join("tailscale"))),
         receivers: Arc::new(hearth_linux::LinuxReceivers::new(config.data_dir.clone())),
         file_servers: Arc::new(hearth_linux::LinuxFileServers::new(|| {

@@ -1,49 +1,61 @@
 //! The RemoteAccess controller runs the machine's end of the private networks, and finds out how devices reach it.
 //!
-//! - **Reads** the tunnel, the machine's addresses, what the router and the internet have last answered, and Tailscale.
-//! - **Owns** the interface with its resolver, the port at the router, and Tailscale unless it was set up by hand. The
-//!   RemoteDevice controller owns the peers.
-//! - **Triggered by** RemoteAccess and its approvals, and every few seconds during a sign-in. The rest is checked once a
-//!   minute.
+//! - **Reads** the tunnel, the machine's addresses, what the router and the internet have last answered, Tailscale,
+//!   the link to a relay, and the Exposures, BackupSpaces and HomeNetwork that decide what is open to the internet.
+//! - **Owns** the interface with its resolver, the link, the ports at the router, and Tailscale unless it was set up by
+//!   hand. The RemoteDevice controller owns the peers.
+//! - **Triggered by** those objects and their approvals, and every few seconds during a sign-in or while a relay joins.
+//!   The rest is checked once a minute.
 //! - **Each part needs its own approval**, so that an admin who adds one from outside is not cut off meanwhile.
-//! - **When devices cannot connect**, `reach` and `tailscale` say why, as far as that can be known from inside.
+//! - **When devices cannot connect**, `reach`, `relay`, `ipv6` and `tailscale` say why, as far as that can be known from inside.
 
 use std::net::Ipv4Addr;
 use std::time::Duration;
 
 use async_trait::async_trait;
 use hearth_backends::Backends;
+use hearth_backends::pinholes::PinholeRequest;
+use hearth_backends::relay_link::LinkSettings;
 use hearth_backends::tailnet::TailnetSettings;
 use hearth_backends::tunnel::TunnelSettings;
 use hearth_backends::uplink::{Purpose, UplinkWatch};
 use hearth_engine::Store;
 use hearth_engine::controller::{
     Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step, StepContext,
-    StepError, Unavailable, Wait,
+    StepError, Unavailable, Wait, Watch, Watches,
 };
 use hearth_kinds::remote_access::NAME;
-use hearth_kinds::{RemoteAccess, RemoteAccessSpec, RemoteAccessStatus};
+use hearth_kinds::{BackupSpace, Exposure, HomeNetwork, RemoteAccess, RemoteAccessSpec, RemoteAccessStatus};
 use hearth_meta::{Reason, Summary, Text, Timestamp, text};
 
 use crate::network::tunnel::find;
 use crate::support::approval::CheckApproval;
 use crate::support::errors::{step_error, unavailable};
 use crate::support::ready::ready_condition;
+use crate::support::triggers::all_keys;
 
+mod ipv6;
 mod reach;
+mod relay;
 mod tailscale;
 mod wireguard;
+
+pub(crate) use relay::DialTime;
 
 pub struct RemoteAccessController {
     pub(crate) store: Store,
     pub(crate) backends: Backends,
     pub(crate) check_approval: CheckApproval,
+    pub(crate) https_port: u16,
+    pub(crate) dial_time: DialTime,
 }
 
 #[derive(Debug)]
 pub struct RemoteObservation {
     wireguard: wireguard::Observed,
     tailscale: tailscale::Observed,
+    relay: relay::Observed,
+    ipv6: ipv6::Observed,
     lan_address: Option<Ipv4Addr>,
 }
 
@@ -54,9 +66,14 @@ pub enum RemoteStep {
     Watch(Option<UplinkWatch>),
     Join(TailnetSettings),
     Leave,
+    OpenLink(LinkSettings),
+    /// Takes sources, ports or the peer away from the link, or replaces settings that are unknown.
+    RestrictLink(LinkSettings),
+    RemoveLink,
+    Pinholes(Option<PinholeRequest>),
 }
 
-/// What one of the two networks needs next.
+/// What one part of the spec needs next.
 enum Need {
     Step(RemoteStep),
     /// With the time until it is read again, if the resync is too late.
@@ -82,6 +99,8 @@ impl RemoteAccessController {
         Ok(RemoteObservation {
             wireguard: self.read_wireguard(access).await?,
             tailscale: self.read_tailscale(access).await?,
+            relay: self.read_relay(access).await?,
+            ipv6: self.read_ipv6(access).await?,
             lan_address: self.backends.host.lan_addresses().await.map_err(unavailable)?.first().copied(),
         })
     }
@@ -89,9 +108,12 @@ impl RemoteAccessController {
 
 fn plan(spec: &RemoteAccessSpec, observed: &RemoteObservation, now: Timestamp) -> Plan<RemoteStep> {
     let (mut waits, mut delays) = (Vec::new(), Vec::new());
+    // The link comes first, so that no other step delays its closing.
     for need in [
+        relay::plan(spec.relay.as_ref(), &observed.relay),
         wireguard::plan(spec.wireguard.as_ref(), observed),
         tailscale::plan(spec.tailscale.as_ref(), observed, now),
+        ipv6::plan(spec.ipv6.as_ref(), observed),
     ] {
         match need {
             Need::Step(step) => return Plan::steps(vec![step]),
@@ -111,6 +133,20 @@ fn plan(spec: &RemoteAccessSpec, observed: &RemoteObservation, now: Timestamp) -
     }
 }
 
+fn describe(access: &RemoteAccess, observed: &RemoteObservation) -> RemoteAccessStatus {
+    let mut status = RemoteAccessStatus {
+        tailscale: access.spec.tailscale.as_ref().map(|_| tailscale::status(observed)),
+        relay: access.spec.relay.as_ref().map(|spec| relay::status(spec, &observed.relay)),
+        ipv6: access.spec.ipv6.as_ref().map(|_| ipv6::status(observed)),
+        ..reach::status(access, observed)
+    };
+    // A relay may stand without WireGuard.
+    let lent = status.relay.as_ref().and_then(|relay| relay.address.clone());
+    status.public_address = lent.or(status.public_address);
+    status.advice.extend(ipv6::advise(observed));
+    status
+}
+
 #[async_trait]
 impl Controller for RemoteAccessController {
     type Kind = RemoteAccess;
@@ -119,6 +155,13 @@ impl Controller for RemoteAccessController {
     type Step = RemoteStep;
 
     const NAME: &'static str = "remoteaccess";
+
+    fn watches(&self) -> Watches {
+        let all = all_keys::<RemoteAccess>;
+        let related =
+            vec![Watch::of::<HomeNetwork>(all), Watch::of::<Exposure>(all), Watch::of::<BackupSpace>(all)];
+        Watches { owned: Vec::new(), related }
+    }
 
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
         let Some(access) = find(&self.store) else { return Ok(Vec::new()) };
@@ -138,8 +181,11 @@ impl Controller for RemoteAccessController {
 
     /// A tunnel ends with each restart of the machine, which is no drift.
     fn diff(&self, desired: &Desired<RemoteAccess>, observed: &RemoteObservation) -> Comparison {
-        let is_removed =
-            desired.deleting && observed.wireguard.is_absent() && !observed.tailscale.tailnet.is_ours;
+        let is_removed = desired.deleting
+            && observed.wireguard.is_absent()
+            && observed.relay.is_absent()
+            && observed.ipv6.is_absent()
+            && !observed.tailscale.tailnet.is_ours;
         if is_removed { Comparison::Absent } else { Comparison::Owned(Vec::new()) }
     }
 
@@ -160,6 +206,12 @@ impl Controller for RemoteAccessController {
             RemoteStep::Watch(watch) => self.backends.uplink.watch(Purpose::Tunnel, watch.as_ref()).await,
             RemoteStep::Join(settings) => self.backends.tailnet.join(settings).await,
             RemoteStep::Leave => self.backends.tailnet.leave().await,
+            RemoteStep::OpenLink(settings) | RemoteStep::RestrictLink(settings) => {
+                self.dial_time.set(self.store.clock().now());
+                self.backends.relay_link.write(settings).await
+            }
+            RemoteStep::RemoveLink => self.backends.relay_link.remove().await,
+            RemoteStep::Pinholes(request) => self.backends.pinholes.request_pinholes(request.as_ref()).await,
         }
         .map_err(step_error)
     }
@@ -174,10 +226,7 @@ impl Controller for RemoteAccessController {
         let conditions =
             vec![ready_condition(observed.map(|_| common.summary == Some(Summary::Ready)), &common)];
         let status = match observed {
-            Ok(observed) => RemoteAccessStatus {
-                tailscale: desired.object.spec.tailscale.as_ref().map(|_| tailscale::status(observed)),
-                ..reach::status(&desired.object, observed)
-            },
+            Ok(observed) => describe(&desired.object, observed),
             Err(_) => desired.object.status.clone().unwrap_or_default(),
         };
         StatusReport { status: RemoteAccessStatus { common, ..status }, conditions }
@@ -193,6 +242,11 @@ impl Step for RemoteStep {
             Self::Watch(None) => text!(StopAskingRouter, "Stop asking the router"),
             Self::Join(_) => text!(SetUpTailscale, "Set up Tailscale"),
             Self::Leave => text!(LeaveTailscale, "Sign out of Tailscale"),
+            Self::OpenLink(_) => text!(OpenRelayLink, "Set up the link to the relay"),
+            Self::RestrictLink(_) => text!(RestrictRelayLink, "Restrict what the relay may pass on"),
+            Self::RemoveLink => text!(RemoveRelayLink, "Remove the link to the relay"),
+            Self::Pinholes(Some(_)) => text!(AskRouter, "Ask the router"),
+            Self::Pinholes(None) => text!(StopAskingRouter, "Stop asking the router"),
         }
     }
 
@@ -218,12 +272,35 @@ impl Step for RemoteStep {
                 ),
             ),
             Self::Leave => ("TailscaleSignedOut", text!(TailscaleLeft, "Signed out of Tailscale")),
+            Self::OpenLink(settings) | Self::RestrictLink(settings) => {
+                let ports = Vec::from_iter(settings.ports.keys().map(ToString::to_string)).join(", ");
+                let message = if ports.is_empty() {
+                    text!(RelayLinkClosed, "Updated the link to the relay, which admits no port")
+                } else {
+                    text!(RelayLinkUpdated, "Updated the link to the relay, which admits {ports}")
+                };
+                ("RelayLinkUpdated", message)
+            }
+            Self::RemoveLink => {
+                ("RelayLinkRemoved", text!(RelayLinkRemoved, "Removed the link to the relay"))
+            }
+            Self::Pinholes(Some(_)) => {
+                ("RouterAsked", text!(Ipv6PortsRequested, "Asked the router to open the ports for IPv6"))
+            }
+            Self::Pinholes(None) => (
+                "RouterReleased",
+                text!(Ipv6PortsReleased, "Stopped asking the router to open ports for IPv6"),
+            ),
         }
+    }
+
+    fn revokes_access(&self) -> bool {
+        matches!(self, Self::RestrictLink(_) | Self::RemoveLink)
     }
 
     /// These wait for a router or a login server.
     fn is_slow(&self) -> bool {
-        matches!(self, Self::Watch(_) | Self::Join(_) | Self::Leave)
+        matches!(self, Self::Watch(_) | Self::Join(_) | Self::Leave | Self::Pinholes(_))
     }
 
     fn timeout(&self) -> Duration {

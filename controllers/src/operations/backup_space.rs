@@ -1,8 +1,8 @@
 //! The BackupSpace controller runs a receiver for the backups of another home.
 //!
-//! - **Reads** the receiver with what it holds, its Disk, and the approval of its port.
+//! - **Reads** the receiver with what it holds, its Disk, the approval of its port, and whether there is a relay.
 //! - **Owns** the receiver. Its files are deleted only with the object, and only with `dataPolicy: Delete`.
-//! - **Triggered by** the BackupSpace, its approval and Disks. The receiver is checked once a minute.
+//! - **Triggered by** the BackupSpace, its approval, Disks and the relay. The receiver is checked once a minute.
 //! - **When the Disk is missing or ejected** nothing is received, and the space is `Waiting`.
 
 use std::time::Duration;
@@ -17,7 +17,8 @@ use hearth_engine::controller::{
 use hearth_engine::{Query, Store};
 use hearth_kinds::backup_space::DELETION_DELAY_DAYS;
 use hearth_kinds::permissions::Protocol;
-use hearth_kinds::{BackupSpace, BackupSpaceSpec, BackupSpaceStatus, DataPolicy, Disk};
+use hearth_kinds::remote_access::relay::BACKUP_PORTS;
+use hearth_kinds::{BackupSpace, BackupSpaceSpec, BackupSpaceStatus, DataPolicy, Disk, RemoteAccess};
 use hearth_meta::quantity::parse_bytes;
 use hearth_meta::{ObjectRef, Reason, Summary, Text, text};
 
@@ -63,6 +64,15 @@ fn settings(spec: &BackupSpaceSpec) -> ReceiverSettings {
 impl BackupSpaceController {
     /// It is only advice, so what cannot be read is left out.
     async fn advise(&self, port: u16) -> Vec<Text> {
+        if let Some(relay) = crate::network::tunnel::find(&self.store).and_then(|it| it.relay_address()) {
+            let advice = text!(
+                RelayLacksPort,
+                "The relay {relay} does not forward TCP port {port}; set spec.port to one from {first} to {last}",
+                first = BACKUP_PORTS.start(),
+                last = BACKUP_PORTS.end()
+            );
+            return Vec::from_iter((!BACKUP_PORTS.contains(&port)).then_some(advice));
+        }
         let host = &self.backends.host;
         let own = host.lan_addresses().await.unwrap_or_default().into_iter().find(|it| it.is_private());
         let own = own.filter(|_| !crate::network::home::is_hosted(&self.store));
@@ -111,7 +121,9 @@ impl Controller for BackupSpaceController {
     const NAME: &'static str = "backupspace";
 
     fn watches(&self) -> Watches {
-        Watches { owned: Vec::new(), related: vec![Watch::of::<Disk>(all_keys::<BackupSpace>)] }
+        let relay = Watch::of::<RemoteAccess>(all_keys::<BackupSpace>)
+            .if_changed(|old, new| old.status_differs::<RemoteAccess, _>(new, |it| &it.relay));
+        Watches { owned: Vec::new(), related: vec![Watch::of::<Disk>(all_keys::<BackupSpace>), relay] }
     }
 
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {

@@ -40,6 +40,10 @@ const PRIVATE: [&str; 8] = [
 
 const LOOPBACK: [&str; 2] = ["127.0.0.0/8", "::1/128"];
 
+/// No visitor from the internet comes from these either: "this network", the shared addresses of providers and of
+/// Tailscale, the link to a relay, and multicast with the reserved rest.
+const RESERVED: [&str; 4] = ["0.0.0.0/8", "100.64.0.0/10", "198.18.57.0/24", "224.0.0.0/3"];
+
 /// Each entry becomes a rule of the proxy and of the packet filter.
 const MAX_ENTRIES: usize = 64;
 /// Each splits a network of the home into dozens.
@@ -262,6 +266,17 @@ impl HomeNetwork {
         self.networks().iter().any(|network| network.contains(&visitor.to_canonical()))
     }
 
+    /// The IPv4 networks of strangers: all but these, and those that in any profile count as home, as a proxy or as this
+    /// machine. Sorted, and without overlaps.
+    pub fn outside_networks(&self, others: &[IpNet]) -> Vec<IpNet> {
+        let of_machine =
+            self.status.iter().flat_map(|it| it.machine_networks.iter().chain(&it.machine_addresses));
+        let named = self.spec.networks.iter().chain(of_machine).map(String::as_str);
+        let inside = Vec::from_iter(named.chain(PRIVATE).chain(RESERVED).filter_map(parse_network));
+        let all = IpNet::new_assert(Ipv4Addr::UNSPECIFIED.into(), 0);
+        subtract(all, &[&inside[..], &self.spec.proxy_networks()[..], others].concat())
+    }
+
     /// The names of the dashboard besides those in `.local`.
     pub fn host_names(&self) -> impl Iterator<Item = &String> {
         let of_machine = self.status.iter().flat_map(|status| &status.machine_names);
@@ -277,6 +292,12 @@ pub fn parse_network(text: &str) -> Option<IpNet> {
 
 pub fn is_private(address: IpAddr) -> bool {
     PRIVATE.into_iter().filter_map(parse_network).any(|network| network.contains(&address))
+}
+
+/// Whether a machine on the internet can have this address.
+pub(crate) fn is_on_internet(address: Ipv4Addr) -> bool {
+    let mut inside = PRIVATE.into_iter().chain(RESERVED).filter_map(parse_network);
+    !inside.any(|network| network.contains(&IpAddr::V4(address)))
 }
 
 /// For the gates of kinds that a rented server does not have.
@@ -435,6 +456,22 @@ mod tests {
         {
             for address in addresses.split(' ') {
                 assert_eq!(home.is_at_home(address.parse().unwrap()), expected, "{address}");
+            }
+        }
+    }
+
+    #[test]
+    fn outside_networks_hold_nothing_that_is_trusted() {
+        let spec = json!({ "networks": ["198.51.100.0/25"], "proxies": ["192.0.2.1"], "trustedProxies": ["192.0.2.3"] });
+        let mut home = home(&spec);
+        home.status.as_mut().unwrap().machine_networks.push("203.0.113.7/32".into());
+        let outside = home.outside_networks(&["203.0.113.9/32".parse().unwrap()]);
+        let trusted = "10.0.0.1 127.0.0.1 169.254.1.1 172.31.0.1 192.168.1.1 0.0.0.1 100.127.0.1 198.18.57.2 224.0.0.251 \
+            255.255.255.255 198.51.100.127 192.0.2.1 192.0.2.3 203.0.113.7 203.0.113.9 2001:db8::1";
+        let strangers = "1.0.0.0 100.128.0.0 172.32.0.0 198.51.100.128 192.0.2.2 203.0.113.8 223.255.255.255";
+        for (addresses, expected) in [(trusted, false), (strangers, true)] {
+            for address in addresses.split(' ').map(|it| it.parse::<std::net::IpAddr>().unwrap()) {
+                assert_eq!(outside.iter().any(|network| network.contains(&address)), expected, "{address}");
             }
         }
     }

@@ -102,6 +102,7 @@ const UNUSED_BACKENDS: &[&str] = &[
     "OtherFiles",
     "Perimeter",
     "Receivers",
+    "RelayLink",
     "Releases",
     "Repositories",
     "Sensors",

@@ -146,6 +146,10 @@ fn backends_of_host(
             &config.name_prefix,
             config.data_dir.join("wireguard.key"),
         )),
+        relay_link: Arc::new(hearth_linux::LinuxRelayLink::new(
+            &config.name_prefix,
+            config.data_dir.join("relay-link.key"),
+        )),
         tailnet: Arc::new(hearth_linux::LinuxTailnet::new("tailscale", config.data_dir.join("tailscale"))),
         receivers: Arc::new(hearth_linux::LinuxReceivers::new(config.data_dir.clone())),
         file_servers: Arc::new(hearth_linux::LinuxFileServers::new(|| {

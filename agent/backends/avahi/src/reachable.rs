@@ -3,6 +3,8 @@
 use std::io;
 use std::net::{IpAddr, Ipv4Addr, UdpSocket};
 
+use hearth_backends::relay_link::HOME_ADDRESS;
+
 /// Interfaces of containers. No other device uses them, and they change with every app.
 const CONTAINER_INTERFACES: [&str; 4] = ["docker", "br-", "veth", "podman"];
 
@@ -21,6 +23,7 @@ pub fn reachable_addresses() -> io::Result<Vec<IpAddr>> {
             local.contains(&it.ip()) || is_physical(&it.name) && !it.is_loopback() && !it.is_link_local()
         })
         .map(|interface| interface.ip())
+        .filter(|address| *address != HOME_ADDRESS)
         .collect();
     let routed = default_route_address();
     addresses.sort_by_key(|&address| (!local.contains(&address), Some(address) != routed, address));

@@ -41,6 +41,9 @@ pub(crate) struct State {
     pub(crate) local_network: LocalNetwork,
     pub(crate) internet: Internet,
     pub(crate) remote: RemoteState,
+    /// A link ends with its process.
+    #[serde(skip)]
+    pub(crate) relay_link: crate::RelayLinkState,
     pub(crate) receivers: crate::ReceiversState,
     pub(crate) originals: crate::Originals,
     pub(crate) samba: Samba,

@@ -23,7 +23,8 @@ pub(super) struct Observed {
 
 impl RemoteAccessController {
     pub(super) async fn read_tailscale(&self, access: &RemoteAccess) -> Result<Observed, Unavailable> {
-        let part = RemoteAccessSpec { wireguard: None, tailscale: access.spec.tailscale.clone() };
+        let part =
+            RemoteAccessSpec { tailscale: access.spec.tailscale.clone(), ..RemoteAccessSpec::default() };
         let tailnet = self.backends.tailnet.inspect().await.map_err(unavailable)?;
         Ok(Observed { unapproved: self.find_unapproved(access, part)?, tailnet })
     }

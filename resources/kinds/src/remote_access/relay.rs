@@ -6,12 +6,11 @@ use std::net::{Ipv4Addr, Ipv6Addr};
 use std::ops::RangeInclusive;
 
 use hearth_meta::Problem;
-use ipnet::Ipv4Net;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::DEFAULT_PORT;
-use crate::home_network::is_private;
+use crate::home_network::is_on_internet;
 use crate::remote_device::is_key;
 
 /// The UDP port of the relay that the home dials.
@@ -26,15 +25,6 @@ pub const BACKUP_PORTS: RangeInclusive<u16> = crate::backup_space::PORTS;
 pub const HOME_ADDRESS: Ipv4Addr = Ipv4Addr::new(198, 18, 57, 2);
 /// It fits a line that wraps IPv4 in IPv6, and has room for the packets of a device's tunnel.
 pub const MTU: u16 = 1380;
-
-/// Besides the private networks, no visitor from the internet comes from these: "this network", the shared addresses of
-/// providers and Tailscale, the link, multicast, and the reserved rest with the broadcast address.
-pub const RESERVED_NETWORKS: [Ipv4Net; 4] = [
-    Ipv4Net::new_assert(Ipv4Addr::UNSPECIFIED, 8),
-    Ipv4Net::new_assert(Ipv4Addr::new(100, 64, 0, 0), 10),
-    Ipv4Net::new_assert(Ipv4Addr::new(198, 18, 57, 0), 24),
-    Ipv4Net::new_assert(Ipv4Addr::new(224, 0, 0, 0), 3),
-];
 
 /// The settings of a relay.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -71,8 +61,7 @@ pub struct RelayStatus {
 impl RelaySettings {
     /// `None` unless it is a public address.
     pub fn parse_address(&self) -> Option<Ipv4Addr> {
-        let is_reserved = |address: &Ipv4Addr| RESERVED_NETWORKS.iter().any(|it| it.contains(address));
-        self.address.parse().ok().filter(|it: &Ipv4Addr| !is_private((*it).into()) && !is_reserved(it))
+        self.address.parse().ok().filter(|address| is_on_internet(*address))
     }
 
     /// `None` unless it is a public address, all of which are in `2000::/3`.
@@ -111,7 +100,8 @@ mod tests {
             public_key: Some(format!("{}=", "A".repeat(43))),
         };
         assert_eq!(valid.validate(), []);
-        let addresses = "192.168.1.5 127.0.0.1 100.64.0.1 198.18.57.2 0.0.0.0 224.0.0.1 relay.example 203.0.113.5:1";
+        let addresses =
+            "192.168.1.5 127.0.0.1 100.64.0.1 198.18.57.2 0.0.0.0 224.0.0.1 relay.example 203.0.113.5:1";
         for address in addresses.split(' ') {
             let relay = RelaySettings { address: address.into(), ..valid.clone() };
             assert_eq!(relay.validate().len(), 1, "{address}");

@@ -15,6 +15,20 @@ pub(super) async fn provider_shares_its_address(server: &TestServer) -> RootCaus
     turn_on(server, json!({ "wireguard": {} })).await
 }
 
+pub(super) async fn relay_stops_answering(server: &TestServer) -> RootCause {
+    let key = "hSDwCYkwp1R0i33ctD73Wg2/Og0mOBr066SpjqqbTmo=";
+    let relay = json!({ "address": "198.51.100.5", "publicKey": key });
+    machine(server).change_relay_link(|link| link.relay_key = Some(key.into()));
+    turn_on(server, json!({ "relay": relay })).await;
+    let is_connected =
+        async || server.find("RemoteAccess", "/home")?.status()["relay"].get("isConnected").map(drop);
+    server.wait_for("the relay has joined", is_connected).await;
+    let long_ago = hearth_meta::Time(hearth_meta::Timestamp::UNIX_EPOCH);
+    machine(server).change_relay_link(|link| (link.relay_key, link.last_handshake) = (None, Some(long_ago)));
+    // A change of the spec spares the wait for the next resync.
+    turn_on(server, json!({ "relay": relay, "wireguard": {} })).await
+}
+
 pub(super) async fn nobody_has_signed_in(server: &TestServer) -> RootCause {
     turn_on(server, json!({ "tailscale": {} })).await
 }

@@ -66,7 +66,7 @@ impl Situation<'_> {
             R::StepFailed | R::StepHadNoEffect | R::Stalled | R::BackendUnavailable | R::Interrupted => vec![self.retry()],
             R::SandboxWeakened | R::BackupTargetUnavailable | R::DeliveryFailed => vec![self.retry()],
             R::DnsRecordWrong | R::CertificateFailed | R::DomainUnreachable => vec![self.retry()],
-            R::ExposureBlocked | R::RemoteAccessBlocked | R::TailscaleNeedsSignIn | R::DeviceNotPaired => Vec::new(),
+            R::ExposureBlocked | R::RemoteAccessBlocked | R::RelayAway | R::TailscaleNeedsSignIn | R::DeviceNotPaired => Vec::new(),
             R::NasSignInRefused | R::NasShareMissing | R::NasProtocolTooOld | R::NasClientMissing => vec![self.retry()],
             R::NasUnreachable => Vec::new(),
             R::ImagePullFailed => vec![self.retry(), self.configure()],

@@ -158,6 +158,7 @@ fn of_connections(reason: Reason, name: &Text) -> Option<Text> {
         Reason::RemoteAccessBlocked => {
             text!(TitleRemoteBlocked, "Devices cannot reach your home from outside")
         }
+        Reason::RelayAway => text!(TitleRelayAway, "Your relay is away"),
         Reason::TailscaleNeedsSignIn => text!(TitleTailscale, "Tailscale needs you"),
         Reason::DeviceNotPaired => {
             text!(TitleDeviceNotPaired, "The device {name} must be added again")

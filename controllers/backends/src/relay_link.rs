@@ -1,0 +1,55 @@
+//! The home's end of the link to a relay: a WireGuard interface that dials out, and admits only visitors from the internet.
+
+use std::collections::BTreeMap;
+use std::net::SocketAddr;
+
+use hearth_backend_macros::backend;
+use hearth_kinds::home_network::IpNet;
+use hearth_kinds::permissions::HostPort;
+pub use hearth_kinds::remote_access::relay::HOME_ADDRESS;
+use hearth_meta::Time;
+
+use crate::BackendError;
+use crate::layer::Observation;
+
+#[backend(Disk)]
+pub trait RelayLink: Send + Sync {
+    /// `None` if there is no interface.
+    #[read(InspectRelayLink)]
+    async fn inspect(&self) -> Result<Option<ObservedLink>, BackendError>;
+
+    /// Creates or corrects the link, and removes it if that fails. The key is created once, and outlasts the link.
+    #[write(WriteRelayLink)]
+    async fn write(&self, settings: &LinkSettings) -> Result<(), BackendError>;
+
+    #[write(RemoveRelayLink)]
+    async fn remove(&self) -> Result<(), BackendError>;
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct LinkSettings {
+    /// `None` until the relay has a key.
+    pub peer: Option<LinkPeer>,
+    /// The IPv4 networks that visitors may come from. WireGuard drops packets from all others.
+    pub sources: Vec<IpNet>,
+    /// The only ports that are admitted, each with the port of the machine to which it leads.
+    pub ports: BTreeMap<HostPort, u16>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct LinkPeer {
+    pub public_key: String,
+    pub endpoint: SocketAddr,
+}
+
+#[derive(Clone, Debug, Default, PartialEq)]
+pub struct ObservedLink {
+    /// `None` unless everything is as this process has written it.
+    pub settings: Option<LinkSettings>,
+    /// Of the home.
+    pub public_key: Option<String>,
+    /// With the peer of `settings`. A link that works repeats it every two minutes.
+    pub last_handshake: Option<Time>,
+}
+
+impl Observation for ObservedLink {}
