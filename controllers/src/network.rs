@@ -1,10 +1,11 @@
 //! How apps and the dashboard are reached, at home and from outside.
 //!
-//! `home`, `own_addresses`, `tunnel`, `served_domain` and `public_names` read what several controllers decide by. The others
+//! `home`, `own_addresses`, `published`, `tunnel`, `served_domain` and `public_names` read what several controllers decide by. The others
 //! are controllers.
 
 pub mod home;
 mod own_addresses;
+mod published;
 pub(crate) mod tunnel;
 pub mod served_domain;
 pub mod public_names;

@@ -4,7 +4,7 @@
 BARE_PACKAGES=systemd,systemd-sysv,dbus,procps,iproute2
 # What Hearth's package depends on or recommends for disks, and the clients that tests use.
 BOX_PACKAGES='docker.io avahi-daemon samba samba-vfs-modules zstd btrfs-progs mergerfs e2fsprogs acl ca-certificates libnss-mdns smbclient curl'
-BOX_PACKAGES+=' wireguard-tools wireguard-go dnsmasq-base miniupnpc natpmpc'
+BOX_PACKAGES+=' conntrack wireguard-tools wireguard-go dnsmasq-base miniupnpc natpmpc'
 # They are large, so only the boxes that need them get them. The last one makes the files of the tests.
 # shellcheck disable=SC2034 # testbed/box uses it
 PHOTO_PACKAGES='bubblewrap ffmpeg libvips-tools libimage-exiftool-perl'

@@ -3,6 +3,7 @@
 
 ensure_router_programs() {
     local package missing=()
+    { is_installed miniupnpc && is_installed natpmpc; } || install_debian miniupnpc natpmpc
     [ ! -x "$RUN_DIR/router/usr/bin/turnserver" ] || return 0
     update_debian
     for package in nftables $(apt-cache depends miniupnpd-nftables coturn | sed -n 's/^ *Depends: \(lib.*\)/\1/p'); do

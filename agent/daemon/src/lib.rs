@@ -21,6 +21,7 @@ mod policy;
 pub mod launch;
 mod probe;
 pub mod recovery;
+pub mod relay;
 mod replicas;
 pub mod mirror;
 mod run;

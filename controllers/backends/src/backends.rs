@@ -100,12 +100,14 @@ backends! {
     sensors: Sensors, SensorsRequest;
     host_config: HostConfig, HostConfigRequest;
     perimeter: Perimeter, PerimeterRequest;
+    pinholes: Pinholes, PinholesRequest;
     repositories: Repositories, RepositoriesRequest;
     transfers: Transfers, TransfersRequest;
     receivers: Receivers, ReceiversRequest;
     dns: Dns, DnsRequest;
     acme: Acme, AcmeRequest;
     tunnel: Tunnel, TunnelRequest;
+    relay_link: RelayLink, RelayLinkRequest;
     uplink: Uplink, UplinkRequest;
     tailnet: Tailnet, TailnetRequest;
     other_containers: OtherContainers, OtherContainersRequest;

@@ -117,7 +117,10 @@ impl DomainFixture<'_> {
             panic!("no certificate")
         };
         assert!(certificate.not_before.0 < certificate.not_after.0 && !certificate.issuer.is_empty());
+        let renewal = acme.suggest_renewal(&self.authority, &certificate).await;
+        let life = certificate.not_before.0..certificate.not_after.0;
+        assert!(matches!(&renewal, Ok(Some(time)) if life.contains(&time.0)), "{renewal:?}");
         let forgotten = Order { url: format!("{}0", order.url), ..order };
-        assert!(matches!(acme.inspect_order(&account, &forgotten).await, Ok(OrderState::Invalid(_))));
+        assert!(matches!(acme.inspect_order(&account, &forgotten).await, Ok(OrderState::Unknown(_))));
     }
 }

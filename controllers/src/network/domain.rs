@@ -40,6 +40,7 @@ mod outside_names;
 mod public_records;
 mod reachability;
 mod record;
+mod renewal;
 mod step;
 mod unused_records;
 mod written;
@@ -56,6 +57,7 @@ pub struct DomainController {
     store: Store,
     backends: Backends,
     https_port: u16,
+    suggestions: renewal::Suggestions,
 }
 
 /// What could not be read has the reason as its error. That is a finding, and no fault of the machine.
@@ -153,7 +155,7 @@ fn plan(desired: &Desired<Domain>, observed: &DomainObservation) -> Plan<DomainS
 
 impl DomainController {
     pub fn new(store: Store, backends: &Backends, https_port: u16) -> Self {
-        Self { store, backends: backends.clone(), https_port }
+        Self { store, backends: backends.clone(), https_port, suggestions: renewal::Suggestions::default() }
     }
 }
 

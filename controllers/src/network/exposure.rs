@@ -168,7 +168,8 @@ impl ExposureObservation {
     fn find_obstacle(&self) -> Option<Wait> {
         let (port, ipv4) = (self.https_port, self.ipv4());
         let message = match self.answers() {
-            _ if self.is_firewalled => {
+            // The link to a relay passes the firewall by itself.
+            _ if self.is_firewalled && (!ipv4.is_relay() || self.ways.ipv6_address.is_some()) => {
                 text!(FirewallBlocksTcp, "The firewall blocks port {port}; run `ufw allow {port}/tcp`")
             }
             _ if ipv4.is_relay() && !self.ways.is_relay_connected => text!(

@@ -38,6 +38,7 @@ pub mod route;
 pub mod mdns_name;
 pub mod shortcut;
 pub mod home_network;
+pub mod line;
 pub mod user;
 pub mod share;
 pub mod share_link;

@@ -164,6 +164,8 @@ reasons! {
     ExposureBlocked: NeedsInput, "`hearth expose` shows what to do; it keeps working at home";
     /// Devices cannot reach the home from outside.
     RemoteAccessBlocked: NeedsInput, "`hearth remote` shows what to do; everything keeps working at home";
+    /// A relay that had joined does not answer, so nobody reaches the home through it.
+    RelayAway: NeedsInput, "Check that the relay runs and that the home is online; the link returns by itself, and everything keeps working at home";
     /// This machine is not signed in to Tailscale, or its key expires soon.
     TailscaleNeedsSignIn: NeedsInput, "`hearth remote` shows what to do, and the link for signing in";
     /// A device has not connected in time, or the server has other settings than when it was added.

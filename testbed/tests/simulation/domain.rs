@@ -219,6 +219,29 @@ fn failing_renewal_needs_a_person_weeks_before_the_end() {
 }
 
 #[test]
+fn revoked_certificate_is_replaced_despite_lagging_replicas() {
+    let mut simulation = with_domain(84, |_| ());
+    let first = status(&simulation)["certificate"].clone();
+    skip(&mut simulation, 2 * DAY);
+    assert_eq!(orders(&simulation), 1);
+    simulation.machine.change_internet(|internet| {
+        (internet.revoked_chain, internet.has_lagging_replicas) = (Some("certificate 0".into()), true);
+    });
+    simulation.clock.set_wall(simulation.clock.now().saturating_add(DAY / 2).unwrap());
+    for _ in 0..12 {
+        if orders(&simulation) == 1 {
+            simulation.wait(MINUTE).unwrap();
+        }
+    }
+    simulation.wait(3 * MINUTE).unwrap();
+    simulation.machine.change_internet(|internet| internet.has_lagging_replicas = false);
+    simulation.wait(2 * MINUTE).unwrap();
+    expect_working(&simulation);
+    assert_ne!(status(&simulation)["certificate"], first);
+    assert_eq!(orders(&simulation), 2);
+}
+
+#[test]
 fn router_that_changes_answers_is_named() {
     for (answer, words) in [(vec![], "DNS rebind protection"), (vec![[10, 9, 9, 9].into()], "to 10.9.9.9")] {
         let mut simulation = with_domain(75, |internet| internet.home_answer = Some(answer));

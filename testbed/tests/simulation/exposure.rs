@@ -127,14 +127,14 @@ fn record_follows_the_address_and_only_the_router_is_home() {
     };
     assert!(is_home(&simulation, ADDRESS));
     for seen_address in [Some([198, 51, 100, 4].into()), None] {
-        simulation
-            .machine
-            .change_remote(|it| (it.answers.router_address, it.answers.seen_address) = (None, seen_address));
+        simulation.machine.change_remote(|it| {
+            (it.answers.facts.router_address, it.answers.facts.seen_address) = (None, seen_address)
+        });
         simulation.wait(MINUTES).unwrap();
         assert_eq!(record(&simulation, "photos").as_deref(), Some("198.51.100.4"));
         assert!(!is_home(&simulation, ADDRESS) && !is_home(&simulation, "198.51.100.4"));
     }
-    simulation.machine.change_remote(|it| it.answers.router_address = Some([100, 72, 0, 9].into()));
+    simulation.machine.change_remote(|it| it.answers.facts.router_address = Some([100, 72, 0, 9].into()));
     simulation.wait(MINUTES).unwrap();
     assert_eq!(status(&simulation, "Exposure", "photos")["reason"], "ExposureBlocked");
 }

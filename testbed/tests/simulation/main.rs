@@ -39,6 +39,9 @@ mod disks;
 mod domain;
 #[cfg(test)]
 mod remote;
+#[cfg(test)]
+mod relay;
+mod line;
 mod edits;
 mod expectations;
 mod exposure;
@@ -49,6 +52,7 @@ mod foreign;
 mod host_calls;
 mod host_config;
 mod initial_states;
+mod ipv6;
 mod jobs;
 mod machines;
 mod mail;
@@ -63,6 +67,7 @@ mod nightly;
 mod overload;
 mod people;
 mod readiness;
+mod records;
 mod replaced_resources;
 mod replicas;
 mod restored_store;

@@ -203,7 +203,9 @@ fn opening_the_port_needs_its_own_approval() {
     simulation.approve_grants().unwrap();
     simulation.wait(2 * MINUTE).unwrap();
     assert_eq!(status(&simulation, "RemoteAccess", "/home")["isPortOpened"], true);
-    simulation.machine.change_remote(|remote| remote.answers.router_address = Some([100, 72, 0, 9].into()));
+    simulation
+        .machine
+        .change_remote(|remote| remote.answers.facts.router_address = Some([100, 72, 0, 9].into()));
     simulation.wait(MINUTE).unwrap();
     assert_eq!(status(&simulation, "RemoteAccess", "/home")["reason"], "RemoteAccessBlocked");
 }
@@ -217,7 +219,7 @@ fn record_follows_the_public_address_and_outlasts_silence() {
     let record =
         |simulation: &Simulation| simulation.machine.change_internet(|it| it.records.get(name).cloned());
     for address in [Some([198, 51, 100, 4].into()), None] {
-        simulation.machine.change_remote(|remote| remote.answers.router_address = address);
+        simulation.machine.change_remote(|remote| remote.answers.facts.router_address = address);
         simulation.wait(2 * MINUTE).unwrap();
         assert_eq!(record(&simulation).as_deref(), Some("198.51.100.4"));
     }

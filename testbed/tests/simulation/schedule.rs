@@ -101,6 +101,7 @@ const UNUSED_BACKENDS: &[&str] = &[
     "OtherContainers",
     "OtherFiles",
     "Perimeter",
+    "Pinholes",
     "Receivers",
     "RelayLink",
     "Releases",

@@ -83,6 +83,7 @@ fn responses() -> SchemaGenerator {
     responses.subschema_for::<crate::versions::FileVersions>();
     responses.subschema_for::<crate::versions::VersionRestore>();
     responses.subschema_for::<crate::joining::JoinToken>();
+    responses.subschema_for::<crate::line::Line>();
     responses.subschema_for::<machine::MachineSettings>();
     responses.subschema_for::<machine::MachineUpdates>();
     responses.subschema_for::<crate::machines::ListedMachine>();
@@ -105,6 +106,7 @@ fn responses() -> SchemaGenerator {
     responses.subschema_for::<recover::StoreCopies>();
     responses.subschema_for::<shares::ShareConnection>();
     responses.subschema_for::<shares::SharedWithMe>();
+    responses.subschema_for::<crate::phones::RemoteOffer>();
     responses.subschema_for::<shares::TimeMachineProposal>();
     responses.subschema_for::<storage::FoundServers>();
     responses.subschema_for::<storage::ServerShares>();

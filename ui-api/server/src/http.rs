@@ -57,8 +57,10 @@ mod new_grants;
 mod history;
 mod install;
 mod joining;
+mod line;
 mod packages;
 mod personal;
+mod phones;
 mod logs;
 mod manifests;
 mod monitoring;
@@ -230,6 +232,7 @@ impl Server {
         let mut sign_in = SignInState::new(&store, backends, dashboard.clone(), &data_dir)?;
         sign_in.has_agent = machine.as_ref().is_some_and(|machine| machine.mirror.is_some());
         let setup = crate::auth::sign_in::setup::ensure_code(&sign_in).map(|code| (dashboard.url(), code));
+        let phones = phones::Phones::new(&store, machine.as_ref());
         let state = ServerState {
             containers,
             engine,
@@ -251,7 +254,7 @@ impl Server {
         let authorizer = ServerAuthorizer::new(store.clone(), state);
         let router =
             routes::router(api, authorizer, store, authenticator, (sign_in, options.links), &data_dir);
-        let settings = ConnectionSettings { router, limits, write_timeout };
+        let settings = ConnectionSettings { router: phones.attach(router), limits, write_timeout };
         let serve = |listener| tokio::spawn(listen::serve(listener, settings.clone(), closing.clone()));
         let mut running: Vec<JoinHandle<()>> = listeners.into_iter().map(serve).collect();
         running.extend(

@@ -156,6 +156,7 @@ fn backends_of_host(
             Box::pin(hearth_avahi::find_smb_servers(None))
         })),
         uplink: Arc::new(hearth_linux::LinuxUplink::default()),
+        pinholes: Arc::new(hearth_linux::LinuxPinholes::default()),
         file_systems: Arc::new(hearth_linux::LinuxFileSystems),
         sensors: Arc::new(hearth_linux::LinuxSensors::new(&config.data_dir)),
         host_config: Arc::new(hearth_linux::LinuxHostConfig),

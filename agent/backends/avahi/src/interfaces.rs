@@ -4,6 +4,7 @@ use std::path::Path;
 use std::{fs, io};
 
 use hearth_backends::perimeter::{AddressState, InterfaceAddress};
+use hearth_backends::relay_link::HOME_ADDRESS;
 use if_addrs::IfAddr;
 
 use crate::ipv6;
@@ -27,7 +28,8 @@ pub fn interface_addresses() -> io::Result<Vec<InterfaceAddress>> {
             },
         },
     };
-    Ok(if_addrs::get_if_addrs()?.into_iter().map(convert).collect())
+    // The link to a relay leads to strangers, so it must not pass for a VPN.
+    Ok(if_addrs::get_if_addrs()?.into_iter().filter(|it| it.ip() != HOME_ADDRESS).map(convert).collect())
 }
 
 /// People name the interfaces of VPNs freely, so the driver counts too. A provider's PPP link is no VPN.

@@ -37,6 +37,21 @@ impl Dns for InternetDns {
         }
     }
 
+    async fn write_addresses(
+        &self,
+        zone: &Zone,
+        records: &[RecordKey],
+        address: &str,
+    ) -> Result<(), BackendError> {
+        if zone.provider == DnsProvider::Desec {
+            return providers::desec::write_addresses(zone, records, address).await;
+        }
+        for record in records {
+            self.write_record(zone, record, Some(address)).await?;
+        }
+        Ok(())
+    }
+
     async fn look_up(&self, record: &RecordKey, resolvers: &[SocketAddr]) -> Result<Published, BackendError> {
         lookup::at_name_servers(record, resolvers).await
     }

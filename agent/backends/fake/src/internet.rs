@@ -36,6 +36,10 @@ pub struct Internet {
     pub rate_limited_until: Option<Time>,
     /// Why the authority fails each validation.
     pub refusal: Option<String>,
+    /// The chain of a certificate that the authority wants to be renewed at once.
+    pub revoked_chain: Option<String>,
+    /// While it is set, the authority knows no order.
+    pub has_lagging_replicas: bool,
     orders: Vec<StoredOrder>,
 }
 
@@ -178,12 +182,13 @@ impl Acme for Machine {
 
     async fn inspect_order(&self, _: &Account, order: &Order) -> Result<OrderState, BackendError> {
         self.call(Op::InspectOrder, &order.domain, |state| {
-            Ok(match state.internet.order(order).cloned() {
+            let is_current = !state.internet.has_lagging_replicas;
+            Ok(match state.internet.order(order).cloned().filter(|_| is_current) {
                 Some(StoredOrder::Challenged) => OrderState::Challenged(challenge(order)),
                 Some(StoredOrder::Ready) => OrderState::Ready,
                 Some(StoredOrder::Issued(certificate)) => OrderState::Issued(certificate),
                 Some(StoredOrder::Invalid(why)) => OrderState::Invalid(why),
-                None => OrderState::Invalid("it does not exist".into()),
+                None => OrderState::Unknown("it does not exist".into()),
             })
         })
         .await
@@ -199,6 +204,19 @@ impl Acme for Machine {
                 *stored = refusal.map_or(StoredOrder::Ready, StoredOrder::Invalid);
             }
             Ok(Answer::Done(()))
+        })
+        .await
+    }
+
+    async fn suggest_renewal(
+        &self,
+        authority: &Authority,
+        certificate: &Certificate,
+    ) -> Result<Option<Time>, BackendError> {
+        self.call(Op::SuggestRenewal, &authority.directory, |State { internet, now, .. }| {
+            let usual = certificate.not_after.0.saturating_sub(LIFETIME / 3).unwrap_or(now.wall.0);
+            let is_revoked = internet.revoked_chain.as_ref() == Some(&certificate.chain);
+            Ok(Some(Time(if is_revoked { now.wall.0 } else { usual })))
         })
         .await
     }

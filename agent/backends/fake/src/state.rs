@@ -40,6 +40,7 @@ pub(crate) struct State {
     pub(crate) proxy: ProxyState,
     pub(crate) local_network: LocalNetwork,
     pub(crate) internet: Internet,
+    pub(crate) ipv6: crate::Ipv6State,
     pub(crate) remote: RemoteState,
     /// A link ends with its process.
     #[serde(skip)]

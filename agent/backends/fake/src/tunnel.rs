@@ -1,7 +1,7 @@
 //! [`Tunnel`] of the fake machine, and its state of remote access.
 
 use std::collections::BTreeMap;
-use std::net::Ipv4Addr;
+use std::net::{IpAddr, Ipv4Addr};
 
 use async_trait::async_trait;
 use hearth_backends::tailnet::ObservedTailnet;
@@ -19,6 +19,8 @@ use crate::uplink::SampleLine;
 pub struct RemoteState {
     pub tunnel: Option<ObservedTunnel>,
     pub public_key: String,
+    /// Where peers connect from, by their address in the tunnel.
+    pub endpoints: BTreeMap<Ipv4Addr, IpAddr>,
     /// The rules as they are printed for debugging.
     pub rules: Option<String>,
     pub watch: Option<UplinkWatch>,
@@ -35,6 +37,7 @@ impl Default for RemoteState {
         Self {
             tunnel: None,
             public_key: format!("{}=", "A".repeat(43)),
+            endpoints: BTreeMap::new(),
             rules: None,
             watch: None,
             tailnet: crate::tailnet::signed_out(),
@@ -63,6 +66,10 @@ impl Machine {
 impl Tunnel for Machine {
     async fn inspect(&self) -> Result<Option<ObservedTunnel>, BackendError> {
         self.call(Op::InspectTunnel, "", |state| Ok(state.remote.tunnel.clone())).await
+    }
+
+    async fn find_endpoint(&self, peer: Ipv4Addr) -> Result<Option<IpAddr>, BackendError> {
+        self.call(Op::InspectTunnel, "", |state| Ok(state.remote.endpoints.get(&peer).copied())).await
     }
 
     async fn start(&self, settings: &TunnelSettings) -> Result<(), BackendError> {

@@ -18,6 +18,8 @@ pub use backups::repositories::LinuxBackups;
 pub use base::program::{check_executes, run_step};
 pub use network::file_servers::LinuxFileServers;
 pub use network::perimeter::LinuxPerimeter;
+pub use network::pinholes::LinuxPinholes;
+pub use network::relay_link::LinuxRelayLink;
 pub use network::tailnet::LinuxTailnet;
 pub use network::tunnel::LinuxTunnel;
 pub use network::uplink::LinuxUplink;

@@ -460,3 +460,30 @@ async fn server_chooses_neither_package_nor_version() {
     }
     assert_eq!(client.post::<_, ()>(CHANGE_PATH, &download("2.0.0")).await, Ok(()));
 }
+
+#[tokio::test]
+async fn asks_no_host_that_a_request_for_the_line_adds() {
+    use hearth_backends::Uplink;
+    use hearth_backends::uplink::{Purpose, UplinkWatch};
+
+    let folder = TempDir::new().unwrap();
+    let Served { remote, machine, .. } = serve(folder.path(), None).await;
+    let built_in = hearth_kinds::remote_access::WireGuardSettings::default().stun_servers;
+    let own = vec!["stun.example.org:3478".to_owned()];
+    assert_eq!(remote.ask(&built_in).await, machine.ask(&built_in).await);
+    assert!(remote.ask(&[]).await.is_ok());
+
+    let watch = UplinkWatch { stun_servers: own.clone(), ..UplinkWatch::default() };
+    assert!(Uplink::watch(&remote, Purpose::Tunnel, Some(&watch)).await.is_err());
+    let reached = BackendError::Failed("the servers were asked".into());
+    machine.fail_next(Op::AskUplink, reached.clone());
+    for forged in
+        [own.clone(), [built_in.clone(), own.clone()].concat(), [built_in.clone(), built_in].concat()]
+    {
+        let refused = remote.ask(&forged).await;
+        assert!(matches!(refused, Err(BackendError::Rejected(_))), "{forged:?}: {refused:?}");
+    }
+    // The agent's own controller begins this after the approval.
+    Uplink::watch(&machine, Purpose::Tunnel, Some(&watch)).await.unwrap();
+    assert_eq!(remote.ask(&own).await, Err(reached));
+}

@@ -70,9 +70,13 @@ impl DomainController {
     pub(super) async fn execute(&self, step: &DomainStep, domain: &Domain) -> Result<(), StepError> {
         let (mut ledger, inputs) = (self.load_ledger(domain), self.load_zone(domain).1);
         let failure = self.advance(step, domain, &mut ledger).await.err();
-        let is_provider = matches!(step, DomainStep::WriteRecord { .. });
+        let is_provider = step.record_kind().is_some();
         if let Some(failure) = &failure {
-            let own = if is_provider { &mut ledger.provider_pause } else { &mut ledger.authority_pause };
+            let own = match (step.record_kind(), failure) {
+                (Some(kind), Failure::Backend(BackendError::Rejected(_))) => ledger.refusal_mut(kind),
+                (Some(_), _) => &mut ledger.provider_pause,
+                (None, _) => &mut ledger.authority_pause,
+            };
             *own = Some(pause(failure, own.as_ref(), is_provider, &inputs, self.store.clock().now()));
         }
         let failed = |message: String| StepError::new(Reason::StepFailed, Text::detail(message));
@@ -86,17 +90,27 @@ impl DomainController {
 
     async fn advance(&self, step: &DomainStep, domain: &Domain, ledger: &mut Ledger) -> Result<(), Failure> {
         let (acme, now) = (&self.backends.acme, || self.store.clock().now());
+        let load_zone = || match self.load_zone(domain) {
+            (Ok(zone), inputs) => Ok((zone, inputs)),
+            (Err(problem), _) => Err(Failure::Backend(BackendError::Rejected(problem.into()))),
+        };
         match (step, ledger.account.clone(), ledger.order.clone()) {
             (DomainStep::WriteRecord { record, value }, ..) => {
-                let (zone, inputs) = self.load_zone(domain);
-                let zone =
-                    zone.map_err(|problem| Failure::Backend(BackendError::Rejected(problem.into())))?;
+                let (zone, inputs) = load_zone()?;
                 self.backends
                     .dns
                     .write_record(&zone, record, value.as_deref())
                     .await
                     .map_err(Failure::Backend)?;
                 ledger.record_write(record, value.as_deref(), &inputs, now());
+            }
+            (DomainStep::WriteAddresses { records, address }, ..) => {
+                let (zone, inputs) = load_zone()?;
+                self.backends.dns.write_addresses(&zone, records, address).await.map_err(Failure::Backend)?;
+                let time = now();
+                for record in records {
+                    ledger.record_write(record, Some(address.as_str()), &inputs, time);
+                }
             }
             (DomainStep::Forget(record), ..) => ledger.written.retain(|written| written.record != *record),
             (DomainStep::CreateAccount, None, _) => {

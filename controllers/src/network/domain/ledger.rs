@@ -5,7 +5,7 @@
 use std::collections::BTreeMap;
 
 use hearth_backends::acme::{Account, Certificate, Order};
-use hearth_backends::dns::RecordKey;
+use hearth_backends::dns::{RecordKey, RecordKind};
 use hearth_engine::{Key, Object, Store, WriteError, WriteOptions};
 use hearth_kinds::core::Secret;
 use hearth_kinds::domain::DomainCertificate;
@@ -31,8 +31,12 @@ pub(super) struct Ledger {
     /// When that order was last created, validated or finalized.
     pub(super) advanced_at: Option<Time>,
     pub(super) certificate: Option<Kept>,
+    #[serde(flatten, with = "super::written")]
     pub(super) written: Vec<Written>,
     pub(super) provider_pause: Option<Pause>,
+    /// A token may be limited to some types. So a refused AAAA or CAA record pauses only its own type.
+    ipv6_refusal: Option<Pause>,
+    caa_refusal: Option<Pause>,
     pub(super) authority_pause: Option<Pause>,
 }
 
@@ -166,6 +170,29 @@ impl Ledger {
         self.written.iter().find(|written| written.record == *record)
     }
 
+    /// The last refusal of this type, unless the provider has accepted such a record since.
+    pub(super) fn refusal(&self, kind: RecordKind) -> Option<&Pause> {
+        match kind {
+            RecordKind::Aaaa => self.ipv6_refusal.as_ref(),
+            RecordKind::Caa => self.caa_refusal.as_ref(),
+            RecordKind::A | RecordKind::Txt => None,
+        }
+    }
+
+    /// The refusal because of which records of this type are not written now.
+    pub(super) fn find_refusal(&self, kind: RecordKind, inputs: &str, now: Timestamp) -> Option<&Pause> {
+        self.refusal(kind).filter(|pause| pause.holds(inputs, now))
+    }
+
+    /// The pause that a refusal of this type begins.
+    pub(super) fn refusal_mut(&mut self, kind: RecordKind) -> &mut Option<Pause> {
+        match kind {
+            RecordKind::Aaaa => &mut self.ipv6_refusal,
+            RecordKind::Caa => &mut self.caa_refusal,
+            RecordKind::A | RecordKind::Txt => &mut self.provider_pause,
+        }
+    }
+
     pub(super) fn record_write(
         &mut self,
         record: &RecordKey,
@@ -190,5 +217,6 @@ impl Ledger {
         };
         self.written.extend(value.map(written));
         self.provider_pause = None;
+        *self.refusal_mut(record.kind) = None;
     }
 }

@@ -70,8 +70,13 @@ impl DomainController {
 
     pub(super) async fn observe_domain(&self, domain: &Domain) -> DomainObservation {
         let (spec, backends) = (&domain.spec, &self.backends);
-        let (ledger, (zone, inputs), resolvers) =
+        let (mut ledger, (zone, inputs), resolvers) =
             (self.load_ledger(domain), self.load_zone(domain), spec.dns.resolver_addresses());
+        if let Some(kept) = &mut ledger.certificate {
+            self.suggestions
+                .add_to(kept, &*backends.acme, &authority(domain), self.store.clock().now())
+                .await;
+        }
         let own = backends.host.lan_addresses().await.unwrap_or_default();
         let is_hosted = crate::network::home::is_hosted(&self.store);
         let usable = own.iter().copied().find(|address| !(is_hosted && is_private((*address).into())));

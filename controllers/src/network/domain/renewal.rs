@@ -25,7 +25,13 @@ struct Suggestion {
 
 impl Suggestions {
     /// Sets `kept.suggested`. The earliest answer stays, since the window of a revoked certificate moves with the clock.
-    pub(super) async fn add_to(&self, kept: &mut Kept, acme: &dyn Acme, authority: &Authority, now: Timestamp) {
+    pub(super) async fn add_to(
+        &self,
+        kept: &mut Kept,
+        acme: &dyn Acme,
+        authority: &Authority,
+        now: Timestamp,
+    ) {
         if kept.directory != authority.directory {
             return;
         }

@@ -8,7 +8,7 @@ use hearth_backends::pinholes::{ObservedPinholes, PinholeRequest};
 use hearth_engine::controller::{Unavailable, Wait};
 use hearth_kinds::permissions::{HostPort, Protocol};
 use hearth_kinds::remote_access::{Ipv6Settings, Ipv6Status};
-use hearth_kinds::{BackupSpace, Exposure, RemoteAccess, RemoteAccessSpec};
+use hearth_kinds::{Exposure, RemoteAccess, RemoteAccessSpec};
 use hearth_meta::{Reason, Text, text};
 
 use super::{Need, RemoteAccessController, RemoteObservation, RemoteStep};
@@ -79,13 +79,9 @@ impl RemoteAccessController {
         if self.store.all_of::<Exposure>().iter().any(|exposure| is_public(exposure)) {
             ports.insert(HostPort { port: self.https_port, protocol: Protocol::Tcp });
         }
-        for space in self.store.all_of::<BackupSpace>() {
-            if space.metadata.deletion_timestamp.is_none()
-                && self.check_approval.find_missing(&*space)?.is_none()
-            {
-                ports.extend(space.spec.port.map(|port| HostPort { port, protocol: Protocol::Tcp }));
-            }
-        }
+        ports.extend(
+            self.list_backup_ports()?.into_iter().map(|port| HostPort { port, protocol: Protocol::Tcp }),
+        );
         Ok(ports)
     }
 }

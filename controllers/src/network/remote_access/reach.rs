@@ -19,7 +19,8 @@ pub(super) fn find_problem(
     observed: &wireguard::Observed,
     answers: UplinkAnswers,
 ) -> Option<Text> {
-    if observed.is_firewalled {
+    // The link to a relay passes the firewall by itself.
+    if observed.is_firewalled && (!observed.ipv4.is_relay() || observed.ipv6_address.is_some()) {
         return Some(text!(
             FirewallBlocksUdp,
             "The firewall blocks port {port}; run `ufw allow {port}/udp`",

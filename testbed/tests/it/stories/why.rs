@@ -120,6 +120,7 @@ why_tests! {
     why_reports_certificate_failed: CertificateFailed by authority_refuses;
     why_reports_domain_unreachable: DomainUnreachable by router_drops_answers;
     why_reports_remote_access_blocked: RemoteAccessBlocked by provider_shares_its_address;
+    why_reports_relay_away: RelayAway by relay_stops_answering;
     why_reports_tailscale_needs_sign_in: TailscaleNeedsSignIn by nobody_has_signed_in;
     why_reports_device_not_paired: DeviceNotPaired by network_of_device_changes;
     why_reports_exposure_blocked: ExposureBlocked by home_answers_everybody;

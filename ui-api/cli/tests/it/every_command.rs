@@ -138,6 +138,7 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("machine remove shed --yes", "/items/0/result"),
     ("remote on", "/status/publicKey"),
     ("remote", "/status/publicKey"),
+    ("remote line", "/kind"),
     ("remote add phone --no-wait", "/settings"),
     ("remote off --dry-run", "/dryRun"),
     ("remote tailscale --off", "/spec/wireguard"),

@@ -21,6 +21,7 @@ mod oidc;
 mod mail;
 mod share;
 mod remote;
+mod line;
 mod disk;
 mod other_machine;
 mod install;

@@ -18,6 +18,7 @@ import { happened } from './de/happened';
 import { home } from './de/home';
 import { issues } from './de/issues';
 import { languages } from './de/languages';
+import { line } from './de/line';
 import { links } from './de/links';
 import { machine } from './de/machine';
 import { machineUpdates } from './de/machine-updates';
@@ -27,6 +28,7 @@ import { notifications } from './de/notifications';
 import { oidc } from './de/oidc';
 import { pages } from './de/pages';
 import { people } from './de/people';
+import { phone } from './de/phone';
 import { places } from './de/places';
 import { purposes } from './de/purposes';
 import { reach } from './de/reach';
@@ -97,6 +99,7 @@ export const de: Translation = {
   ownBackup,
   pages,
   people,
+  phone,
   places,
   purposes,
   reach,
@@ -114,6 +117,7 @@ export const de: Translation = {
   storage,
   domain,
   remote,
+  line,
   restores,
   update,
   usage,

@@ -18,6 +18,7 @@ import { happened } from './en/happened';
 import { home } from './en/home';
 import { issues } from './en/issues';
 import { languages } from './en/languages';
+import { line } from './en/line';
 import { links } from './en/links';
 import { machine } from './en/machine';
 import { machineUpdates } from './en/machine-updates';
@@ -27,6 +28,7 @@ import { notifications } from './en/notifications';
 import { oidc } from './en/oidc';
 import { pages } from './en/pages';
 import { people } from './en/people';
+import { phone } from './en/phone';
 import { places } from './en/places';
 import { purposes } from './en/purposes';
 import { reach } from './en/reach';
@@ -80,6 +82,7 @@ export const en = {
   ownBackup,
   pages,
   people,
+  phone,
   places,
   purposes,
   reach,
@@ -97,6 +100,7 @@ export const en = {
   storage,
   domain,
   remote,
+  line,
   restores,
   update,
   usage,

@@ -18,6 +18,7 @@ import { happened } from './es/happened';
 import { home } from './es/home';
 import { issues } from './es/issues';
 import { languages } from './es/languages';
+import { line } from './es/line';
 import { links } from './es/links';
 import { machine } from './es/machine';
 import { machineUpdates } from './es/machine-updates';
@@ -27,6 +28,7 @@ import { notifications } from './es/notifications';
 import { oidc } from './es/oidc';
 import { pages } from './es/pages';
 import { people } from './es/people';
+import { phone } from './es/phone';
 import { places } from './es/places';
 import { purposes } from './es/purposes';
 import { reach } from './es/reach';
@@ -97,6 +99,7 @@ export const es: Translation = {
   ownBackup,
   pages,
   people,
+  phone,
   places,
   purposes,
   reach,
@@ -114,6 +117,7 @@ export const es: Translation = {
   storage,
   domain,
   remote,
+  line,
   restores,
   update,
   usage,

@@ -18,6 +18,7 @@ import { happened } from './fr/happened';
 import { home } from './fr/home';
 import { issues } from './fr/issues';
 import { languages } from './fr/languages';
+import { line } from './fr/line';
 import { links } from './fr/links';
 import { machine } from './fr/machine';
 import { machineUpdates } from './fr/machine-updates';
@@ -27,6 +28,7 @@ import { notifications } from './fr/notifications';
 import { oidc } from './fr/oidc';
 import { pages } from './fr/pages';
 import { people } from './fr/people';
+import { phone } from './fr/phone';
 import { places } from './fr/places';
 import { purposes } from './fr/purposes';
 import { reach } from './fr/reach';
@@ -97,6 +99,7 @@ export const fr: Translation = {
   ownBackup,
   pages,
   people,
+  phone,
   places,
   purposes,
   reach,
@@ -114,6 +117,7 @@ export const fr: Translation = {
   storage,
   domain,
   remote,
+  line,
   restores,
   update,
   usage,

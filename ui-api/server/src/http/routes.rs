@@ -91,6 +91,7 @@ pub(super) fn router(
         .with_state(authorizer.clone())
         // A part of objects that the caller may not read.
         .route(shares::SHARED_PATH, get(shares::list_shared).with_state(store.clone()))
+        .route(hearth_api::phones::PATH, get(super::phones::show_offer))
         .merge(account_endpoints().layer(Extension(authenticator.oidc.clone())).with_state(sign_in.clone()))
         .merge(probes)
         .merge(multi_watch)
@@ -241,6 +242,7 @@ fn own_endpoints() -> Router<ServerAuthorizer> {
 fn machine_endpoints() -> Router<ServerAuthorizer> {
     Router::new()
         .route(hearth_api::machine::PATH, get(super::machine::show))
+        .route(hearth_api::line::PATH, get(super::line::show))
         .route("/hearth/v1/machines/{name}/token", post(super::joining::create_token))
         .route("/hearth/v1/machine/power", post(super::machine::shut_down))
         .route("/hearth/v1/machine/network-changes/{name}/confirm", post(super::machine::confirm))

@@ -23,6 +23,7 @@ mod machine;
 mod hosted;
 mod internet;
 mod personal;
+mod phones;
 mod photos;
 mod random_member;
 mod member_settings;
@@ -32,6 +33,7 @@ mod versions;
 mod ways_in;
 mod erase;
 mod nas;
+mod line;
 
 const USERS: &str = "/apis/hearth.dev/v1/users";
 const WHO_AM_I: &str = "/hearth/v1/whoami";

@@ -12,14 +12,18 @@ use x509_parser::extensions::ParsedExtension;
 use crate::web::Web;
 
 /// The middle of the suggested window.
-pub(super) async fn ask(authority: &Authority, certificate: &Certificate) -> Result<Option<Time>, BackendError> {
+pub(super) async fn ask(
+    authority: &Authority,
+    certificate: &Certificate,
+) -> Result<Option<Time>, BackendError> {
     let web = Web::new(authority.root.as_deref());
     let directory = load(&web, &authority.directory).await?;
     let Some((url, id)) = directory["renewalInfo"].as_str().zip(identify(&certificate.chain)) else {
         return Ok(None);
     };
     let answer = load(&web, &format!("{}/{id}", url.trim_end_matches('/'))).await?;
-    let second = |end: &str| Some(answer["suggestedWindow"][end].as_str()?.parse::<Timestamp>().ok()?.as_second());
+    let second =
+        |end: &str| Some(answer["suggestedWindow"][end].as_str()?.parse::<Timestamp>().ok()?.as_second());
     let window = second("start").zip(second("end")).filter(|(start, end)| start < end);
     let middle = window.and_then(|(start, end)| Timestamp::from_second(start.midpoint(end)).ok());
     middle.map(|time| Some(Time(time))).ok_or_else(unexpected)
@@ -32,7 +36,10 @@ fn unexpected() -> BackendError {
 async fn load(web: &Web, url: &str) -> Result<Value, BackendError> {
     let request = http::Request::get(url).body(Bytes::new()).ok().ok_or_else(unexpected)?;
     let response = web.send(request).await?;
-    serde_json::from_slice(response.body()).ok().filter(|_| response.status().is_success()).ok_or_else(unexpected)
+    serde_json::from_slice(response.body())
+        .ok()
+        .filter(|_| response.status().is_success())
+        .ok_or_else(unexpected)
 }
 
 /// The identifier of the issuer's key, and the serial number.

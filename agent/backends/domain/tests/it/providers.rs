@@ -199,3 +199,12 @@ async fn rate_limit_has_its_text_and_its_time() {
             }
     );
 }
+
+#[tokio::test]
+async fn busy_authority_has_not_refused() {
+    let directory = r#"{"newNonce": "URL/nonce", "newAccount": "URL/account", "newOrder": "URL/order"}"#;
+    let busy = r#"{"type": "urn:ietf:params:acme:error:serverInternal", "detail": "Service busy"}"#;
+    let (directory, _requests) = stand_in(&[(200, directory), (200, ""), (503, busy)]);
+    let answer = AcmeClient.create_account(&Authority { directory, root: None }, None).await;
+    assert!(matches!(answer, Err(BackendError::Unavailable(why)) if why.contains("Service busy")));
+}

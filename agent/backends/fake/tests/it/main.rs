@@ -28,4 +28,6 @@ mod backups;
 #[cfg(test)]
 mod relay;
 #[cfg(test)]
+mod relay_link;
+#[cfg(test)]
 mod resolver;

@@ -11,11 +11,12 @@ use std::sync::{Arc, Mutex, PoisonError};
 use async_trait::async_trait;
 use hearth_backends::tunnel::{ObservedTunnel, Peer, TunnelRules, TunnelSettings};
 use hearth_backends::{BackendError, Tunnel};
-use hearth_meta::{Time, Timestamp};
 use serde_json::Value;
 
+use super::interface_filter::Filter;
+use super::wireguard;
 use crate::base::blocking::run_blocking;
-use crate::base::{private_files, program};
+use crate::base::program;
 
 pub mod client;
 mod resolver;
@@ -23,7 +24,6 @@ mod rules;
 
 /// Also fits mobile networks, and IPv4 inside a provider's IPv6.
 const MTU: &str = "1280";
-const MAX_NAME_LENGTH: usize = 15;
 
 /// The lock keeps the controllers of the interface and of its peers apart.
 #[derive(Clone)]
@@ -32,14 +32,14 @@ pub struct LinuxTunnel(Arc<Mutex<Interface>>);
 struct Interface {
     name: String,
     key_file: PathBuf,
-    filter: rules::Filter,
+    filter: Filter,
 }
 
 impl LinuxTunnel {
     /// `name_prefix` keeps the tunnels of several servers on one machine apart.
     pub fn new(name_prefix: &str, key_file: PathBuf) -> Self {
-        let name: String = format!("wg-{name_prefix}").chars().take(MAX_NAME_LENGTH).collect();
-        Self(Arc::new(Mutex::new(Interface { filter: rules::Filter::new(&name), name, key_file })))
+        let name = wireguard::interface_name("wg", name_prefix);
+        Self(Arc::new(Mutex::new(Interface { filter: Filter::new(&name), name, key_file })))
     }
 
     async fn with<T: Send + 'static>(
@@ -55,8 +55,7 @@ impl LinuxTunnel {
 fn parse_peer(line: &str) -> Option<(String, Peer)> {
     let [key, _, _, addresses, handshake, ..] = Vec::from_iter(line.split('\t'))[..] else { return None };
     let address = addresses.strip_suffix("/32").and_then(|address| address.parse().ok());
-    let seconds = handshake.parse().ok().filter(|seconds| *seconds > 0);
-    let last_handshake = seconds.and_then(|seconds| Timestamp::from_second(seconds).ok()).map(Time);
+    let last_handshake = wireguard::parse_handshake(handshake);
     Some((key.to_owned(), Peer { address, last_handshake }))
 }
 
@@ -69,19 +68,8 @@ fn parse_endpoint(dump: &str, peer: Ipv4Addr) -> Option<IpAddr> {
 }
 
 impl Interface {
-    /// As `ip` describes it.
-    fn find(&self) -> Result<Option<Value>, BackendError> {
-        let command = ["ip", "-json", "address", "show", "dev", &self.name];
-        let output = program::output(&command, "")?;
-        match serde_json::from_slice::<[Value; 1]>(&output.stdout) {
-            Ok([link]) => Ok(Some(link)),
-            Err(_) if String::from_utf8_lossy(&output.stderr).contains("does not exist") => Ok(None),
-            Err(_) => Err(program::failure(&command, &output)),
-        }
-    }
-
     fn inspect(&self) -> Result<Option<ObservedTunnel>, BackendError> {
-        let Some(link) = self.find()? else { return Ok(None) };
+        let Some(link) = wireguard::find(&self.name)? else { return Ok(None) };
         let dump = program::run(&["wg", "show", &self.name, "dump"], "")?;
         let mut own = dump.lines().next().unwrap_or_default().split('\t').skip(1);
         let (public_key, port) =
@@ -97,31 +85,24 @@ impl Interface {
     }
 
     fn find_endpoint(&self, peer: Ipv4Addr) -> Result<Option<IpAddr>, BackendError> {
-        if self.find()?.is_none() {
+        if wireguard::find(&self.name)?.is_none() {
             return Ok(None);
         }
         Ok(parse_endpoint(&program::run(&["wg", "show", &self.name, "dump"], "")?, peer))
-    }
-
-    fn ensure_key(&self) -> Result<String, BackendError> {
-        let key =
-            private_files::load(&self.key_file)?.map_or_else(|| program::run(&["wg", "genkey"], ""), Ok)?;
-        private_files::save(&self.key_file, &key, 0o600).map(|()| key)
     }
 
     fn start(&self, settings: &TunnelSettings) -> Result<(), BackendError> {
         program::require("wg", "wireguard-tools")?;
         program::require("dnsmasq", "dnsmasq-base")?;
         let (name, ip) = (self.name.as_str(), |words: &[&str]| program::run(&[&["ip"], words].concat(), ""));
-        let link = self.find()?;
-        if link.is_none() && ip(&["link", "add", "dev", name, "type", "wireguard"]).is_err() {
-            program::require("wireguard-go", "wireguard-go")?;
-            program::run(&["wireguard-go", name], "")?;
+        let link = wireguard::find(&self.name)?;
+        if link.is_none() {
+            wireguard::create(name)?;
         }
         let port = settings.port.to_string();
         program::run(
             &["wg", "set", name, "listen-port", &port, "private-key", "/dev/stdin"],
-            &self.ensure_key()?,
+            &wireguard::ensure_key(&self.key_file)?,
         )?;
         if !link.is_some_and(|link| has_only(&link, settings.address)) {
             ip(&["-4", "address", "flush", "dev", name])?;
@@ -134,7 +115,7 @@ impl Interface {
     /// `wireguard-go` ends with its interface.
     fn stop(&mut self) -> Result<(), BackendError> {
         resolver::stop(&self.name)?;
-        if self.find()?.is_none() {
+        if wireguard::find(&self.name)?.is_none() {
             return Ok(());
         }
         program::run(&["ip", "link", "delete", "dev", &self.name], "")?;
@@ -164,7 +145,7 @@ impl Interface {
         let observed =
             self.inspect()?.ok_or_else(|| BackendError::NotFound("there is no tunnel".into()))?.peers;
         self.set_peers(observed.keys().filter(|key| !peers.contains_key(*key)).map(|key| (key, None)))?;
-        if let Err(error) = self.filter.write(Some(rules)) {
+        if let Err(error) = self.filter.write(Some(&rules::render(rules))) {
             return self.set_peers(observed.keys().map(|key| (key, None))).and(Err(error));
         }
         // Setting the addresses of a connected peer again would lose some of its packets.
@@ -202,7 +183,7 @@ impl Tunnel for LinuxTunnel {
 
     async fn has_rules(&self, rules: &TunnelRules) -> Result<bool, BackendError> {
         let rules = rules.clone();
-        self.with(move |interface| Ok(interface.filter.has(&rules))).await
+        self.with(move |interface| Ok(interface.filter.has(&rules::render(&rules)))).await
     }
 
     async fn write_peers(

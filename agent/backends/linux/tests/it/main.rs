@@ -23,6 +23,10 @@ mod real_disks;
 #[cfg(test)]
 mod real_tunnel;
 #[cfg(test)]
+mod real_relay_link;
+#[cfg(test)]
+mod real_line;
+#[cfg(test)]
 mod tailnet;
 #[cfg(test)]
 #[path = "../../../../../testbed/released/unpack.rs"]

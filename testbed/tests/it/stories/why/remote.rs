@@ -11,7 +11,8 @@ async fn turn_on(server: &TestServer, spec: Value) -> RootCause {
 }
 
 pub(super) async fn provider_shares_its_address(server: &TestServer) -> RootCause {
-    machine(server).change_remote(|remote| remote.answers.router_address = Some([100, 72, 0, 9].into()));
+    machine(server)
+        .change_remote(|remote| remote.answers.facts.router_address = Some([100, 72, 0, 9].into()));
     turn_on(server, json!({ "wireguard": {} })).await
 }
 

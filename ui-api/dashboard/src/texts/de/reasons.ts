@@ -111,6 +111,12 @@ export const reasons: Translation['reasons'] = {
     title: () => 'Geräte erreichen dein Zuhause von außen nicht',
     advice: 'Auf der Seite „Unterwegs“ steht, was zu tun ist. Zu Hause funktioniert alles weiter.',
   },
+  RelayAway: {
+    state: 'hat sein Relay verloren',
+    title: () => 'Dein Relay ist nicht erreichbar',
+    advice:
+      'Prüfe, ob der gemietete Rechner läuft und dein Zuhause online ist. Die Verbindung kommt von selbst zurück, und zu Hause funktioniert alles weiter.',
+  },
   TailscaleNeedsSignIn: {
     state: 'braucht deine Anmeldung',
     title: () => 'Tailscale braucht dich',

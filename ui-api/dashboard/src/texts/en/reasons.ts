@@ -113,6 +113,12 @@ export const reasons: Record<string, ReasonWords> = {
     title: () => 'Devices cannot reach your home from outside',
     advice: 'The page Away from home says what to do. Everything keeps working at home.',
   },
+  RelayAway: {
+    state: 'has lost its relay',
+    title: () => 'Your relay is away',
+    advice:
+      'Check that the rented machine runs, and that your home is online. The link returns by itself, and everything keeps working at home.',
+  },
   TailscaleNeedsSignIn: {
     state: 'needs you to sign in',
     title: () => 'Tailscale needs you',

@@ -115,6 +115,12 @@ export const reasons: Translation['reasons'] = {
     title: () => 'Los dispositivos no pueden llegar a tu hogar desde fuera',
     advice: 'La página Fuera de casa dice qué hacer. En casa todo sigue funcionando.',
   },
+  RelayAway: {
+    state: 'ha perdido su relé',
+    title: () => 'Tu relé no responde',
+    advice:
+      'Comprueba que la máquina alquilada funciona y que tu hogar tiene conexión. El enlace vuelve solo, y en casa todo sigue funcionando.',
+  },
   TailscaleNeedsSignIn: {
     state: 'necesita que inicies sesión',
     title: () => 'Tailscale necesita tu atención',

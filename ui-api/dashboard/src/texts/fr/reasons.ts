@@ -112,6 +112,12 @@ export const reasons: Translation['reasons'] = {
     title: () => 'Les appareils ne peuvent pas accéder à votre maison de l’extérieur',
     advice: 'La page Accès à distance indique quoi faire. À la maison, tout fonctionne toujours.',
   },
+  RelayAway: {
+    state: 'a perdu son relais',
+    title: () => 'Votre relais ne répond pas',
+    advice:
+      'Vérifiez que la machine louée fonctionne et que votre maison est en ligne. La liaison revient d’elle-même, et à la maison, tout fonctionne toujours.',
+  },
   TailscaleNeedsSignIn: {
     state: 'attend que vous vous connectiez',
     title: () => 'Tailscale a besoin de vous',

@@ -97,7 +97,7 @@ impl DashboardAddress {
     }
 }
 
-fn https_url(host: &str, port: u16) -> String {
+pub(crate) fn https_url(host: &str, port: u16) -> String {
     if port == 443 { format!("https://{host}") } else { format!("https://{host}:{port}") }
 }
 

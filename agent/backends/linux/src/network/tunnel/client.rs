@@ -4,11 +4,9 @@ use std::net::Ipv4Addr;
 
 use hearth_backends::BackendError;
 
-use super::{MAX_NAME_LENGTH, MTU};
+use super::MTU;
 use crate::base::program;
-
-/// Routers forget a mapping after 30 seconds at the earliest.
-const KEEPALIVE_SECONDS: &str = "25";
+use crate::network::wireguard::{self, KEEPALIVE_SECONDS};
 
 pub struct ClientSettings {
     pub key: String,
@@ -19,7 +17,7 @@ pub struct ClientSettings {
 }
 
 fn interface(name_prefix: &str) -> String {
-    format!("wgc-{name_prefix}").chars().take(MAX_NAME_LENGTH).collect()
+    wireguard::interface_name("wgc", name_prefix)
 }
 
 fn ip(words: &[&str]) -> Result<(), BackendError> {
@@ -34,9 +32,8 @@ fn exists(name: &str) -> Result<bool, BackendError> {
 pub fn ensure(name_prefix: &str, settings: &ClientSettings) -> Result<(), BackendError> {
     program::require("wg", "wireguard-tools")?;
     let (name, server) = (&*interface(name_prefix), &*format!("{}/32", settings.server_address));
-    if !exists(name)? && ip(&["link", "add", "dev", name, "type", "wireguard"]).is_err() {
-        program::require("wireguard-go", "wireguard-go")?;
-        program::run(&["wireguard-go", name], "")?;
+    if !exists(name)? {
+        wireguard::create(name)?;
     }
     ip(&["address", "replace", &settings.address.to_string(), "peer", server, "dev", name])?;
     ip(&["link", "set", "dev", name, "mtu", MTU, "up"])?;

@@ -53,6 +53,8 @@ pub(super) fn start(interface: &str, settings: &TunnelSettings) -> Result<(), Ba
     ];
     own.extend(settings.lan_address.map(|lan| format!("--alias={lan},{address}")));
     own.extend(settings.public_names.iter().map(|name| format!("--host-record={name},{address}")));
+    // Otherwise a device would learn the public IPv6 address of such a name, and go past the tunnel.
+    own.extend(settings.public_names.iter().map(|name| format!("--local=/{name}/")));
     let words = fixed.into_iter().chain(["--local=/local/", LOCAL_SOA]).chain(own.iter().map(String::as_str));
     program::run(&Vec::from_iter(words), "").map(drop)
 }
