@@ -18,7 +18,7 @@ export interface DomainServers {
   /** Declares the Domain, and returns the command that reads its token. */
   declare(): Promise<string>;
   /** Calls `use` with a browser that trusts only the authority, by default on the laptop. */
-  browse(options: LaunchOptions, use: (browser: Browser) => Promise<void>, box?: Box): Promise<void>;
+  browse(options: LaunchOptions, use: (browser: Browser) => Promise<void>, box?: Pick<Box, 'visit'>): Promise<void>;
 }
 
 /** The laptop has the root of the authority in /root/root.crt. */

@@ -52,6 +52,7 @@ async function pair(person: Page, phone: Box): Promise<void> {
   await person.goto(`${DASHBOARD}/remote`);
   await press(person, 'Add my phone');
   await person.getByLabel('Current password').fill(passwordOf('ben'));
+  await person.getByLabel('Look up all names through the server').check();
   await press(person, 'Show the code');
   const [download] = await Promise.all([person.waitForEvent('download'), press(person, 'Download as a file')]);
   await person.screenshot({ path: test.info().outputPath('code.png'), animations: 'disabled' });

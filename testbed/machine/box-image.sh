@@ -8,6 +8,8 @@ BOX_PACKAGES+=' wireguard-tools wireguard-go dnsmasq-base miniupnpc natpmpc'
 # They are large, so only the boxes that need them get them. The last one makes the files of the tests.
 # shellcheck disable=SC2034 # testbed/box uses it
 PHOTO_PACKAGES='bubblewrap ffmpeg libvips-tools libimage-exiftool-perl'
+# What the packages hearth and hearth-relay depend on together.
+RELAY_PACKAGES='ca-certificates conntrack curl iptables libpam-modules-bin mount passwd wireguard-go wireguard-tools zstd'
 
 # Debian's testing release moves, so no version is pinned. These need no newer library than Debian 13 has.
 NEWEST_DOCKER_PACKAGES='docker.io docker-cli containerd runc tini tini-static'
@@ -103,6 +105,11 @@ choose_image_with() {
 RUN apt-get update && apt-get install --yes --no-install-recommends $2 && rm /var/cache/apt/archives/*.deb"
     BOX_IMAGE=hearth/box:$(tag_of <<<"$recipe")
     has_image "$BOX_IMAGE" || quietly "box-image-$PLATFORM-$1" build_image "$BOX_IMAGE" <<<"$recipe"
+}
+
+choose_relay_image() {
+    BOX_IMAGE=$BARE_IMAGE
+    choose_image_with relay "$RELAY_PACKAGES"
 }
 
 # Replaces BOX_IMAGE by one whose Docker has userns-remap, and builds that if it is missing.

@@ -1,11 +1,11 @@
 # shellcheck shell=bash
-# miniupnpd and coturn for `router`. They are only unpacked, since their packages would start services.
+# miniupnpd and coturn for `router` and `internet`. They are only unpacked, since their packages would start services.
 
 ensure_router_programs() {
     local package missing=()
-    [ ! -x "$RUN_DIR/router/usr/bin/turnserver" ] || return 0
+    [ ! -x "$RUN_DIR/router/usr/bin/turnserver" ] || ! has wg || ! has wireguard-go || return 0
     update_debian
-    for package in nftables $(apt-cache depends miniupnpd-nftables coturn | sed -n 's/^ *Depends: \(lib.*\)/\1/p'); do
+    for package in nftables wireguard-{go,tools} $(apt-cache depends miniupnpd-nftables coturn | sed -n 's/^ *Depends: \(lib.*\)/\1/p'); do
         is_installed "$package" || missing+=("$package")
     done
     install_debian "${missing[@]}"
