@@ -5,7 +5,7 @@ use hearth_kinds::backup_target::{Location, Retention};
 use hearth_kinds::disk::{NfsSource, SmbSource};
 use hearth_kinds::paths::split_path;
 use hearth_kinds::permissions::{CapabilityGrant, DeviceGrant, host_network_sentence};
-use hearth_kinds::remote_access::RemoteAccessSpec;
+use hearth_kinds::remote_access::{RemoteAccessSpec, WireGuardSettings};
 use hearth_kinds::{ErasureSpec, NetworkChangeSpec, RestoreSpec, exposure};
 use hearth_meta::{APP_CAPABILITIES, DeviceClass, ObjectRef, Text, canonical_capability, text};
 use serde::{Deserialize, Serialize};
@@ -77,6 +77,8 @@ pub enum Privilege {
     },
     /// A UDP port that the router is asked to forward.
     RouterPort(u16),
+    /// One that is not built in, as `HOST:PORT`.
+    StunServer(String),
     /// With the address of the login server.
     Tailscale(String),
     /// It covers every key, so a new code needs no new approval.
@@ -201,6 +203,7 @@ impl Grant {
                 "This machine joins a network at {server}. Every device in it reaches the machine as if it were at home."
             ),
             Privilege::Relay { address, ipv6_address } => relay_sentence(address, ipv6_address.as_deref()),
+            Privilege::StunServer(server) => stun_sentence(&server),
             Privilege::Ipv6 => ipv6_sentence(),
             Privilege::Ipv6RouterPorts => ipv6_router_sentence(),
             Privilege::BackupSpace(port) => {
@@ -237,6 +240,10 @@ fn relay_sentence(address: String, ipv6_address: Option<&str>) -> Text {
     )
 }
 
+fn stun_sentence(server: &str) -> Text {
+    text!(GrantStunServer, "This machine asks {server} for the home's public address.")
+}
+
 fn ipv6_sentence() -> Text {
     text!(
         GrantIpv6,
@@ -255,6 +262,7 @@ fn ipv6_router_sentence() -> Text {
 fn remote_privileges(spec: RemoteAccessSpec) -> Vec<Privilege> {
     let RemoteAccessSpec { wireguard, tailscale, relay, ipv6 } = spec;
     let router = wireguard.as_ref().filter(|it| it.open_port).map(|it| Privilege::RouterPort(it.port));
+    let stun_servers = wireguard.as_ref().map(WireGuardSettings::list_other_stun_servers).unwrap_or_default();
     let tunnel = wireguard.map(|it| Privilege::WireGuard { port: it.port, network: it.network });
     let tailnet = tailscale.map(|it| Privilege::Tailscale(it.server().to_owned()));
     let relay = relay.map(|it| Privilege::Relay { address: it.address, ipv6_address: it.ipv6_address });
@@ -262,6 +270,7 @@ fn remote_privileges(spec: RemoteAccessSpec) -> Vec<Privilege> {
     [tunnel, router, tailnet, relay, ipv6.map(|_| Privilege::Ipv6), ipv6_router]
         .into_iter()
         .flatten()
+        .chain(stun_servers.into_iter().map(Privilege::StunServer))
         .collect()
 }
 

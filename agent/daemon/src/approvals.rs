@@ -59,6 +59,7 @@ impl Approvals {
         // Before a server can change what an earlier version has approved.
         let adopted = record.update(|record| {
             record.remember_folders();
+            record.adopt_stun_servers(&store);
             record.follow_targets(&store);
         });
         if let Err(error) = adopted {

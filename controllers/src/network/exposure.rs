@@ -29,7 +29,7 @@ use hearth_meta::{Reason, Summary, Text, text};
 
 use crate::network::home::load;
 use crate::network::published::{Candidates, PublishedIpv4};
-use crate::network::tunnel::find;
+use crate::network::tunnel::{find, find_unapproved_stun};
 use crate::support::approval::CheckApproval;
 use crate::support::errors::{step_error, unavailable};
 use crate::support::ready::ready_condition;
@@ -75,7 +75,7 @@ impl Ways {
         let (status, has_fixed_address) = (access.status.as_ref(), home.public_address.is_some());
         let ipv6 = status.and_then(|it| it.ipv6.as_ref()).filter(|_| access.spec.ipv6.is_some());
         // The records of a tunnel are its provider's. On a rented server an AAAA record would hide the wildcard.
-        let allows_ipv6 = home.proxies.is_empty() && (home.profile.is_appliance() || has_fixed_address);
+        let allows_ipv6 = home.proxies.is_empty() && home.profile.is_appliance();
         let port = HostPort { port: https_port, protocol: Protocol::Tcp }.to_string();
         Self {
             relay: access.relay_address().filter(|_| home.proxies.is_empty() || has_fixed_address),
@@ -118,8 +118,10 @@ impl ExposureController {
             is_any_approved && is_behind_router && home.public_address.is_none() && ways.relay.is_none();
         let statuses = exposures.iter().filter_map(|it| it.status.as_ref());
         let earlier_address = statuses.filter(|it| !it.is_relayed).find_map(|it| it.public_address.clone());
-        let wireguard = access.and_then(|access| access.spec.wireguard);
-        let stun_servers = wireguard.unwrap_or_default().stun_servers;
+        let stun_servers = match access {
+            Some(access) if find_unapproved_stun(&access, &self.check_approval)?.is_some() => Vec::new(),
+            access => access.and_then(|it| it.spec.wireguard).unwrap_or_default().stun_servers,
+        };
         let (mut lan_address, mut is_firewalled) = (None, false);
         if !exposures.is_empty() {
             lan_address = host.lan_addresses().await.unwrap_or_default().first().copied();
@@ -238,7 +240,7 @@ impl ExposureObservation {
                 Ipv6NeedsPort443,
                 "Over IPv6, visitors arrive at port 443 of this machine, but Hearth answers at port {port}"
             ));
-        } else if !self.ways.has_pinhole && self.home.profile.is_appliance() {
+        } else if !self.ways.has_pinhole {
             let ports = HostPort { port, protocol: Protocol::Tcp }.to_string();
             advice.push(text!(
                 AllowIpv6Ports,

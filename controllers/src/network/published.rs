@@ -3,6 +3,7 @@
 use std::net::Ipv4Addr;
 
 use hearth_backends::uplink::UplinkAnswers;
+use hearth_kinds::line::LineKind;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub(crate) enum PublishedIpv4 {
@@ -35,7 +36,12 @@ impl PublishedIpv4 {
         if let Some(address) = relay {
             return Self::Relay(address);
         }
-        if is_ipv6_only || answers.is_some_and(|answers| answers.line().kind.is_closed_to_ipv4()) {
+        let is_closed = match answers.map(|answers| answers.line().kind) {
+            // An outage of IPv4 looks the same, so a known address stays unless IPv6 takes its place.
+            Some(LineKind::Ipv6Only) => has_ipv6 || earlier.is_none(),
+            kind => kind.is_some_and(LineKind::is_closed_to_ipv4),
+        };
+        if is_ipv6_only || is_closed {
             return Self::Unreachable;
         }
         // An address that cannot be looked up has probably not changed.

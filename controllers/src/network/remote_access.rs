@@ -137,7 +137,8 @@ fn describe(access: &RemoteAccess, observed: &RemoteObservation) -> RemoteAccess
     let mut status = RemoteAccessStatus {
         tailscale: access.spec.tailscale.as_ref().map(|_| tailscale::status(observed)),
         relay: access.spec.relay.as_ref().map(|spec| relay::status(spec, &observed.relay)),
-        ipv6: access.spec.ipv6.as_ref().map(|_| ipv6::status(observed)),
+        ipv6: (access.spec.ipv6.is_some() || observed.wireguard.ipv4.is_unreachable())
+            .then(|| ipv6::status(observed)),
         ..reach::status(access, observed)
     };
     // A relay may stand without WireGuard.

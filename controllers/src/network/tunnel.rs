@@ -1,9 +1,27 @@
 //! Reads the RemoteAccess.
 
+use hearth_engine::controller::Unavailable;
 use hearth_engine::{Key, Store};
-use hearth_kinds::RemoteAccess;
-use hearth_kinds::remote_access::NAME;
+use hearth_kinds::remote_access::{NAME, WireGuardSettings};
+use hearth_kinds::{RemoteAccess, RemoteAccessSpec};
+use hearth_meta::Text;
+
+use crate::support::approval::CheckApproval;
 
 pub(crate) fn find(store: &Store) -> Option<RemoteAccess> {
     store.get(&Key::of::<RemoteAccess>("", NAME))?.typed().ok()
+}
+
+/// What a person has to do before its STUN servers are asked, if anything.
+pub(crate) fn find_unapproved_stun(
+    access: &RemoteAccess,
+    check_approval: &CheckApproval,
+) -> Result<Option<Text>, Unavailable> {
+    let Some(spec) = access.spec.wireguard.as_ref().filter(|it| !it.list_other_stun_servers().is_empty())
+    else {
+        return Ok(None);
+    };
+    let wireguard = Some(WireGuardSettings { open_port: false, ..spec.clone() });
+    let spec = RemoteAccessSpec { wireguard, ..RemoteAccessSpec::default() };
+    check_approval.find_missing(&RemoteAccess { metadata: access.metadata.clone(), spec, status: None })
 }

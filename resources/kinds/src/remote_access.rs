@@ -124,7 +124,7 @@ pub struct RemoteAccessStatus {
     /// The state of the link to the relay, if there is one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub relay: Option<RelayStatus>,
-    /// The state of IPv6, if it is turned on.
+    /// The state of IPv6, if it is turned on or nobody reaches the home over IPv4.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub ipv6: Option<Ipv6Status>,
 }
@@ -147,6 +147,12 @@ impl RemoteAccess {
 }
 
 impl WireGuardSettings {
+    /// The STUN servers that are not built in, and so need an approval.
+    pub fn list_other_stun_servers(&self) -> Vec<String> {
+        let built_in = Self::default().stun_servers;
+        self.stun_servers.iter().filter(|server| !built_in.contains(server)).cloned().collect()
+    }
+
     fn validate(&self) -> Vec<Problem> {
         let mut problems = Vec::new();
         if let Some(Err(message)) = self.endpoint.as_deref().map(check_endpoint) {

@@ -170,3 +170,22 @@ fn desec_gets_addresses_at_most_twice_in_two_minutes() {
     expect_records(&simulation, [HOME, "2001:db8:1::5", ""]);
     assert!(!simulation.machine.writes().contains_key(&format!("write record {PHOTOS}")));
 }
+
+#[test]
+fn no_record_stays_at_a_removed_relay_on_a_shared_line() {
+    let mut simulation = home(125, &crate::domain::domain());
+    simulation.machine.change_remote(|it| it.line = Some(SampleLine::SharedAddress));
+    change(&mut simulation, &with_relay());
+    expect_records(&simulation, [RELAY, "", NO_AUTHORITY]);
+    change(&mut simulation, &access(json!({})));
+    expect_records(&simulation, ["", "", ""]);
+}
+
+#[test]
+fn address_outlasts_an_outage_of_ipv4() {
+    let mut simulation = home(126, &crate::domain::domain());
+    change(&mut simulation, &access(json!({})));
+    simulation.machine.change_remote(|it| it.line = Some(SampleLine::Ipv6Only));
+    simulation.wait(MINUTES).unwrap();
+    expect_records(&simulation, [HOME, "", ""]);
+}

@@ -9,7 +9,7 @@ use std::sync::{Arc, Mutex, PoisonError};
 use anyhow::Context as _;
 use hearth_agent_client::approvals::{Grant, Privilege};
 use hearth_backends::BackendError;
-use hearth_engine::private_file;
+use hearth_engine::{Store, private_file};
 use serde::{Deserialize, Serialize};
 
 use super::PasswordHash;
@@ -36,6 +36,9 @@ pub(super) struct Record {
     /// The path of every Folder that was ever approved, since a link in it outlasts the approval.
     #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
     pub(super) folders: BTreeSet<String>,
+    /// False in the file of a version in which the approval of WireGuard covered every STUN server.
+    #[serde(default)]
+    pub(super) has_stun_approvals: bool,
     pub(super) approvers: BTreeMap<String, PasswordHash>,
     /// Never true again, or the server would remove every approver to name a new one.
     pub(super) awaits_first_approver: bool,
@@ -64,6 +67,18 @@ impl Record {
         }
     }
 
+    /// Once, approves the STUN servers that an approved tunnel already uses.
+    pub(super) fn adopt_stun_servers(&mut self, store: &Store) {
+        if std::mem::replace(&mut self.has_stun_approvals, true) {
+            return;
+        }
+        let grants = Vec::from_iter(store.all().iter().flat_map(|object| Grant::list(object)));
+        if grants.iter().any(|it| matches!(it.privilege, Privilege::WireGuard { .. }) && self.covers(it)) {
+            let servers = grants.into_iter().filter(|it| matches!(it.privilege, Privilege::StunServer(_)));
+            self.approved.extend(servers);
+        }
+    }
+
     pub(super) fn set_approver(&mut self, name: &str, hash: PasswordHash) {
         self.approvers.insert(name.to_owned(), hash);
         self.awaits_first_approver = false;
@@ -71,7 +86,15 @@ impl Record {
 
     fn save(&self, path: &Path) -> io::Result<()> {
         let is_newer = |grant: &Grant| {
-            matches!(grant.privilege, Privilege::NetworkShare(_) | Privilege::DiskCheck { .. })
+            matches!(
+                grant.privilege,
+                Privilege::NetworkShare(_)
+                    | Privilege::DiskCheck { .. }
+                    | Privilege::StunServer(_)
+                    | Privilege::Relay { .. }
+                    | Privilege::Ipv6
+                    | Privilege::Ipv6RouterPorts
+            )
         };
         let (newer, approved): (BTreeSet<_>, BTreeSet<_>) = self.approved.iter().cloned().partition(is_newer);
         let also_approved = newer.iter().map(serde_json::to_value).collect::<Result<_, _>>()?;

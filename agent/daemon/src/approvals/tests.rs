@@ -12,6 +12,7 @@ use super::*;
 use crate::{Config, policy};
 
 mod disk_checks;
+mod remote_access;
 
 const KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f";
 

@@ -17,7 +17,7 @@ pub(super) async fn check(agent: &Agent, stun_servers: &[String]) -> Result<(), 
             return Ok(());
         }
     }
-    let message = "other STUN servers are asked only while WireGuard is approved and uses them; approve it, \
+    let message = "other STUN servers are asked only while they are approved and in use; approve them, \
                    or remove spec.wireguard.stunServers";
     Err(BackendError::Rejected(message.into()))
 }

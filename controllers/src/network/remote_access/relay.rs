@@ -82,7 +82,7 @@ impl RemoteAccessController {
         let desired = LinkSettings {
             peer: peer(spec),
             sources: self.list_sources(&home, &addresses),
-            ports: self.list_lent_ports(access, &home)?,
+            ports: self.without_containers(self.list_lent_ports(access, &home)?).await,
         };
         let is_same_peer =
             link.as_ref().and_then(|it| it.settings.as_ref()).is_some_and(|it| it.peer == desired.peer);
@@ -131,6 +131,18 @@ impl RemoteAccessController {
         let lent = self.list_backup_ports()?.into_iter().filter(|port| BACKUP_PORTS.contains(port));
         ports.extend(lent.map(|port| (tcp(port), port)));
         Ok(ports)
+    }
+
+    /// Where a container has taken a port, `docker-proxy` would pass visitors on from a private address.
+    async fn without_containers(&self, ports: BTreeMap<HostPort, u16>) -> BTreeMap<HostPort, u16> {
+        let mut kept = BTreeMap::new();
+        for (lent, own) in ports {
+            let program = self.backends.host.find_program(own, lent.protocol).await.unwrap_or_default();
+            if !program.is_some_and(|program| program.starts_with("docker")) {
+                kept.insert(lent, own);
+            }
+        }
+        kept
     }
 
     /// Those of the approved BackupSpaces.

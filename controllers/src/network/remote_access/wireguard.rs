@@ -14,6 +14,7 @@ use hearth_meta::{Reason, text};
 
 use super::{Need, RemoteAccessController, RemoteObservation, RemoteStep, reach};
 use crate::network::published::{Candidates, PublishedIpv4};
+use crate::network::tunnel::find_unapproved_stun;
 use crate::support::errors::unavailable;
 
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
@@ -26,6 +27,8 @@ pub(super) struct Observed {
     pub(super) refusal: Option<Wait>,
     /// Why the router must not be asked for the port.
     port_refusal: Option<Wait>,
+    /// Why no STUN server must be asked.
+    stun_refusal: Option<Wait>,
     /// Without its peers, which change all the time.
     pub(super) tunnel: Option<ObservedTunnel>,
     pub(super) uplink: Option<ObservedUplink>,
@@ -100,6 +103,8 @@ impl RemoteAccessController {
             public_names: crate::network::public_names::list_possible_names(&self.store),
             refusal: conflict.or(self.find_unapproved_tunnel(access, spec, false)?),
             port_refusal: self.find_unapproved_tunnel(access, spec, spec.open_port)?,
+            stun_refusal: find_unapproved_stun(access, &self.check_approval)?
+                .map(|message| Wait::new(Reason::ApprovalRequired, message)),
             tunnel,
             uplink,
             is_firewalled: host.is_firewalled(spec.port, Protocol::Udp).await.unwrap_or_default(),
@@ -112,7 +117,7 @@ impl RemoteAccessController {
         spec: &WireGuardSettings,
         open_port: bool,
     ) -> Result<Option<Wait>, Unavailable> {
-        let wireguard = Some(WireGuardSettings { open_port, ..spec.clone() });
+        let wireguard = Some(WireGuardSettings { open_port, stun_servers: Vec::new(), ..spec.clone() });
         self.find_unapproved(access, RemoteAccessSpec { wireguard, ..RemoteAccessSpec::default() })
     }
 
@@ -141,8 +146,8 @@ pub(super) fn plan(spec: Option<&WireGuardSettings>, all: &RemoteObservation) ->
         return Need::Step(RemoteStep::Start(settings));
     }
     let forward = lan_address.filter(|_| spec.open_port && observed.port_refusal.is_none());
-    let watch =
-        UplinkWatch { forward: forward.map(|to| (spec.port, to)), stun_servers: spec.stun_servers.clone() };
+    let stun_servers = if observed.stun_refusal.is_none() { spec.stun_servers.clone() } else { Vec::new() };
+    let watch = UplinkWatch { forward: forward.map(|to| (spec.port, to)), stun_servers };
     match observed.uplink.as_ref().filter(|uplink| uplink.watch == watch).map(|uplink| uplink.answers) {
         None => Need::Step(RemoteStep::Watch(Some(watch))),
         Some(None) => Need::Wait(
@@ -156,6 +161,7 @@ pub(super) fn plan(spec: Option<&WireGuardSettings>, all: &RemoteObservation) ->
             observed
                 .port_refusal
                 .clone()
+                .or_else(|| observed.stun_refusal.clone())
                 .or_else(problem)
                 .map_or(Need::Nothing, |wait| Need::Wait(wait, None))
         }

@@ -49,6 +49,26 @@ fn offer(device: &RemoteDevice, access: &RemoteAccess, tunnel: &ObservedTunnel) 
     })
 }
 
+/// The file on a device cannot be changed from here. Its earlier addresses may still work, so this is only a note.
+fn describe_move((own, new): (&Connection, &Connection)) -> Text {
+    if own.endpoint != new.endpoint {
+        text!(
+            DeviceEndpointMoved,
+            "It connects to {earlier}, but your home is now at {current}. If it no longer connects, it needs a new code",
+            earlier = own.endpoint,
+            current = new.endpoint
+        )
+    } else if new.lan_address.is_some() && own.lan_address != new.lan_address {
+        text!(
+            DeviceLanAddressMoved,
+            "The server has another address at home now. If the names in your domain no longer open on this device, it \
+             needs a new code"
+        )
+    } else {
+        Text::default()
+    }
+}
+
 pub(super) fn decide(
     device: &RemoteDevice,
     access: Option<&RemoteAccess>,
@@ -100,7 +120,10 @@ pub(super) fn decide(
     } else if last_seen_at.is_none() {
         (DeviceState::Pairing, text!(DeviceConnectionAwaited, "Waiting for the device to connect"))
     } else {
-        (DeviceState::Active, Text::default())
+        (
+            DeviceState::Active,
+            connection.as_ref().zip(offered.as_ref()).map(describe_move).unwrap_or_default(),
+        )
     };
     let may_connect = matches!(state, DeviceState::Pairing | DeviceState::Active)
         && device.metadata.deletion_timestamp.is_none();

@@ -39,7 +39,9 @@ use domain::{authority_refuses, home_answers_everybody, router_drops_answers, to
 use moving_apps::{app_has_left_its_data, new_machine_is_removed};
 use moving_in::app_starts_before_its_data_is_copied;
 use network::{address_is_on_trial, interface_is_unknown};
-use remote::{network_of_device_changes, nobody_has_signed_in, provider_shares_its_address};
+use remote::{
+    network_of_device_changes, nobody_has_signed_in, provider_shares_its_address, relay_stops_answering,
+};
 
 macro_rules! why_tests {
     ($($test:ident: $reason:ident by $story:ident;)*) => {

@@ -1,5 +1,6 @@
 /** Remote access: WireGuard with people's devices, Tailscale, a relay and IPv6. */
 import { accountName } from '../lib/account-name';
+import { codeOf } from '../texts/server';
 import { confirmPassword } from './account';
 import { request } from './client';
 import { useObjects } from './live';
@@ -12,6 +13,9 @@ export type RelayState = 'NotApproved' | 'NotJoined' | 'Connected' | 'Away';
 
 /** The only object of its kind, as an approval step names it. */
 export const REMOTE_ACCESS = { kind: 'RemoteAccess', plural: 'remoteaccesses', name: 'home' };
+
+/** The start of the name in the domain that Hearth keeps at the home's public addresses. */
+const KEPT_NAME = 'hearth-remote.';
 
 export function useRemoteAccess(): { access?: RemoteAccess; isComplete: boolean } {
   const { items, isComplete } = useObjects<RemoteAccess>('remoteaccesses');
@@ -29,17 +33,25 @@ export function relayState(access?: RemoteAccess): RelayState | undefined {
 
 /** Whether WireGuard runs, and nothing is known to keep a new device from reaching it. */
 export function canAddDevice(access?: RemoteAccess): boolean {
-  const { publicKey, endpoint, relay, ipv6, reason } = access?.status ?? {};
-  if (!publicKey || !endpoint) return false;
+  const { publicKey, endpoint, publicAddress, relay, ipv6, messageCoded } = access?.status ?? {};
+  if (!publicKey || !endpoint || codeOf(messageCoded) === 'FirewallBlocksUdp') return false;
   if (relay?.address) return relayState(access) === 'Connected' || Boolean(ipv6?.address);
-  // With IPv6 on, the reason may be about that alone.
-  return reason !== 'RemoteAccessBlocked' || Boolean(access?.spec.ipv6);
+  // A name of the admin's choice may lead anywhere.
+  return !endpoint.startsWith(KEPT_NAME) || Boolean(publicAddress ?? ipv6?.address);
 }
 
 /** The name or address at which the internet reaches the home, as far as remote access knows one. */
 export function hostOutside(access?: RemoteAccess): string | undefined {
   const { endpoint, relay, ipv6 } = access?.status ?? {};
-  return endpoint?.replace(/^\[|\]?:\d+$/g, '') ?? relay?.address ?? ipv6?.address ?? undefined;
+  // A name of the admin's choice may lead past the relay.
+  if (relay?.address && !endpoint?.startsWith(KEPT_NAME)) return relay.address;
+  return endpoint?.replace(/^\[|\]?:\d+$/g, '') ?? ipv6?.address ?? undefined;
+}
+
+/** Whether the home's addresses have changed since the device was added. Its message then says which. */
+export function isOutdated({ status }: RemoteDevice): boolean {
+  const code = codeOf(status?.messageCoded);
+  return code === 'DeviceEndpointMoved' || code === 'DeviceLanAddressMoved';
 }
 
 export const useDevices = () => useObjects<RemoteDevice>('remotedevices');

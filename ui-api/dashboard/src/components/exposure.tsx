@@ -1,7 +1,9 @@
 /** Whether an app or the dashboard is on the internet, and the button that changes it. */
 
 import { useState } from 'react';
+import { httpPortSuffix } from '../api/addresses';
 import { useDomain } from '../api/domain';
+import { useDevices } from '../api/remote';
 import type { Exposure, Metadata } from '../api/resources';
 import { isHosted } from '../api/sign-in';
 import { t } from '../texts/texts';
@@ -74,6 +76,7 @@ function ExposeSheet({ name, warnings, obstacle, expose, metadata, onClose }: Ex
       {[...warnings, isHosted() ? texts.hosted.alternative : texts.warnings.alternative].map((warning) => (
         <p key={warning}>{warning}</p>
       ))}
+      {!isHosted() && <PhonesWarning />}
       {missing && <Failure title={missing} />}
       {error && <Failure title={texts.failed} error={error} />}
       <div className="acts">
@@ -86,6 +89,13 @@ function ExposeSheet({ name, warnings, obstacle, expose, metadata, onClose }: Ex
       </div>
     </Sheet>
   );
+}
+
+/** Hearth does not know which devices have the line `DNS` in their file. */
+function PhonesWarning() {
+  const connection = useDevices().items.find(({ status }) => status?.connection)?.status?.connection;
+  if (!connection) return null;
+  return <p>{texts.phones(t.phone.names.label, `http://${connection.serverAddress}${httpPortSuffix()}`)}</p>;
 }
 
 export function WithdrawButton({ withdraw }: { withdraw: () => Promise<unknown> }) {

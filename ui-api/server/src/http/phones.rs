@@ -18,10 +18,10 @@ use hearth_controllers::network::public_names::PublicNames;
 use hearth_controllers::network::served_domain::find_served;
 use hearth_engine::{Object, Query, Store, WriteError, WriteOptions};
 use hearth_kinds::home_network::is_private;
-use hearth_kinds::remote_access::NAME;
+use hearth_kinds::remote_access::{NAME, endpoint_in};
 use hearth_kinds::remote_device::OPENED_FROM_OUTSIDE_AT;
 use hearth_kinds::route::host_claim;
-use hearth_kinds::{Domain, RemoteAccess, RemoteDevice};
+use hearth_kinds::{Domain, RemoteAccess, RemoteAccessStatus, RemoteDevice};
 
 use super::dashboard::DashboardPage;
 use crate::auth::limits::Peer;
@@ -126,13 +126,26 @@ fn find_private_name(store: &Store, lan_address: Option<&str>) -> Result<String,
     (leads_into_tunnel && !is_taken && !is_public).then_some(host).ok_or(ResolverNeed::NamesLeadElsewhere)
 }
 
+/// Whether WireGuard runs, and its endpoint is not known to lead nowhere.
+fn has_way_in(status: &RemoteAccessStatus) -> bool {
+    let Some(endpoint) = status.endpoint.as_ref().filter(|_| status.public_key.is_some()) else {
+        return false;
+    };
+    let over_ipv4 = match status.relay.as_ref().filter(|relay| relay.address.is_some()) {
+        Some(relay) => relay.is_connected,
+        // A name of the admin's choice may lead anywhere.
+        None => status.public_address.is_some() || !endpoint.starts_with(&endpoint_in("")),
+    };
+    over_ipv4 || status.ipv6.as_ref().is_some_and(|ipv6| ipv6.address.is_some())
+}
+
 /// `GET /hearth/v1/remote-offer`, for every caller.
 pub(super) async fn show_offer(Extension(phones): Extension<Phones>) -> Json<RemoteOffer> {
     let access = phones.store.find::<RemoteAccess>("", NAME).filter(|it| it.spec.wireguard.is_some());
     let status = access.and_then(|access| access.status.clone()).unwrap_or_default();
     let name = find_private_name(&phones.store, status.lan_address.as_deref());
     Json(RemoteOffer {
-        is_on: status.public_key.is_some() && status.endpoint.is_some(),
+        is_on: has_way_in(&status),
         resolver_need: name.as_ref().err().copied(),
         dashboard_url: name.ok().map(|host| https_url(&host, phones.https_port)),
     })

@@ -55,8 +55,8 @@ fn ip(arguments: &str) -> Result<String, BackendError> {
     program::run(&Vec::from_iter(["ip"].into_iter().chain(arguments.split(' '))), "")
 }
 
-/// `mangle` drops before Docker translates any address. `nat` also leads a port to itself, so that no container which
-/// publishes it gets the visitors. `filter` admits them through a firewall.
+/// `mangle` drops before Docker translates any address. `nat` also leads a port to itself, so that Docker's own
+/// translation does not apply. `filter` admits them through a firewall.
 fn render(settings: &LinkSettings) -> Rules {
     // Routers on the way to a visitor report with it that packets are too large.
     let errors = "-p icmp --icmp-type destination-unreachable -m conntrack --ctstate RELATED";

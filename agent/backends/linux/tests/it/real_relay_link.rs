@@ -54,6 +54,12 @@ async fn long_real_linux_link_admits_only_strangers_at_its_ports() {
     }
     link.write(&LinkSettings { ports: BTreeMap::new(), ..open }).await.unwrap();
     assert_eq!(play("visit 203.0.113.9 203.0.113.5 443"), None);
+
+    let program = "$(readlink -f /usr/sbin/iptables-restore)";
+    play(&format!("mount --bind /bin/false {program}")).unwrap();
+    assert!(link.write(&LinkSettings::default()).await.is_err());
+    play(&format!("umount {program}")).unwrap();
+    assert_eq!(link.inspect().await.unwrap(), None, "no link outlasts its filter");
     link.remove().await.unwrap();
     let left = play("iptables-save; ip rule").unwrap();
     assert!(!left.contains("wgl-hearth") && !left.contains("51821"), "{left}");

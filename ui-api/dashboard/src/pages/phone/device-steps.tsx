@@ -3,7 +3,7 @@ import type { ReactNode } from 'react';
 import { httpPortSuffix } from '../../api/addresses';
 import { useObjects } from '../../api/live';
 import { useRemoteOffer } from '../../api/phone';
-import { removeDevice } from '../../api/remote';
+import { isOutdated, removeDevice } from '../../api/remote';
 import type { App, RemoteDevice } from '../../api/resources';
 import { useAction, useConnectionReason } from '../../components/use-action';
 import { paths } from '../../paths';
@@ -109,9 +109,9 @@ export function DoneStep({ phone, onAnother }: StepProps) {
   const needsCertificate = apps.some(({ spec, status }) => spec.secureContext && !status?.domainUrl);
   return (
     <>
-      {state === 'Suspended' || !openedFromOutsideAt ? (
+      {state === 'Suspended' || isOutdated(phone) || !openedFromOutsideAt ? (
         <>
-          <h1>{texts.suspended(nameOf(phone))}</h1>
+          <h1>{(isOutdated(phone) ? texts.outdated : texts.suspended)(nameOf(phone))}</h1>
           {message && <p>{message}.</p>}
         </>
       ) : (

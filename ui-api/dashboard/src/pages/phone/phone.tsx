@@ -73,7 +73,7 @@ function DeviceGuide({ advice }: { advice?: ReactNode }) {
       {!phone && <AppStep advice={advice} hasCode={adding !== 'sheet'} onNext={openSheet} />}
       {phone && step === 'tunnel' && <TunnelStep phone={phone} advice={advice} onNewCode={openSheet} />}
       {phone && step === 'outside' && <OutsideStep phone={phone} advice={advice} onAnother={addAnother} />}
-      {phone && (step === 'done' || step === 'suspended') && <DoneStep phone={phone} onAnother={addAnother} />}
+      {phone && ['done', 'suspended', 'outdated'].includes(step) && <DoneStep phone={phone} onAnother={addAnother} />}
       {adding === 'sheet' && <DeviceSheet namespace={namespace} onClose={() => setAdding(undefined)} />}
     </>
   );

@@ -1,7 +1,7 @@
 import { expect, test } from 'vitest';
 import type { Line } from '../../api/line';
 import type { RemoteAccess, RemoteDevice } from '../../api/resources';
-import { findPhone, listMissing, stepOf } from './progress';
+import { findPhone, hasWayIn, listMissing, stepOf } from './progress';
 
 const RELAY = { address: '203.0.113.5', publicKey: 'key' };
 
@@ -11,6 +11,7 @@ test.each([
   [null, {}, {}, ['wireguard', 'relay']],
   ['Ipv6', { wireguard: {} }, {}, ['ipv6', 'relay']],
   ['Ipv6', { ipv6: {} }, {}, ['wireguard']],
+  ['Ipv6', { ipv6: {}, wireguard: {} }, { ipv6: { isIpv4Unreachable: true } }, ['relay']],
   ['Relay', {}, {}, ['relay']],
   ['Relay', { relay: RELAY }, { relay: { address: RELAY.address } }, ['relay']],
   ['Ipv6', { relay: RELAY }, { relay: { address: RELAY.address, joinedKey: 'key' } }, ['wireguard']],
@@ -33,4 +34,21 @@ test('the guide follows the latest usable device of its person', () => {
   ];
   expect(['ben', 'anna', 'zoe'].map((name) => stepOf(findPhone(devices, name)))).toEqual(['outside', 'tunnel', 'app']);
   expect(stepOf(findPhone(devices.slice(1), 'ben'))).toBe('done');
+});
+
+test.each([
+  [{}, false],
+  [{ ipv6: { address: '2001:db8::5' } }, true],
+  [{ publicAddress: '203.0.113.7', reason: 'ApprovalRequired' }, false],
+  // Tailscale has this reason too.
+  [{ publicAddress: '203.0.113.7', reason: 'RemoteAccessBlocked' }, true],
+])('a name in the domain with %j is a way in: %s', (more, expected) => {
+  const status = { publicKey: 'key', endpoint: 'hearth-remote.example.org:51820', ...more };
+  expect(hasWayIn({ spec: { wireguard: {} }, status } as unknown as RemoteAccess)).toBe(expected);
+});
+
+test('a visit does not count once the home has moved', () => {
+  const time = '2026-01-05T10:00:00Z';
+  const status = { lastSeenAt: time, openedFromOutsideAt: time, messageCoded: { code: 'DeviceEndpointMoved' } };
+  expect(stepOf({ status } as unknown as RemoteDevice)).toBe('outdated');
 });

@@ -1,6 +1,6 @@
 /** How far a home and a person's phone are, from what the server has. Pure, so a reload continues at the same step. */
 import type { Line } from '../../api/line';
-import { canAddDevice, relayState } from '../../api/remote';
+import { canAddDevice, isOutdated, relayState } from '../../api/remote';
 import type { RemoteAccess, RemoteDevice } from '../../api/resources';
 
 /** What an admin can set up. Each has a sheet. */
@@ -11,7 +11,8 @@ export function listMissing(access?: RemoteAccess, line?: Line): Part[] {
   const { relay, ipv6, wireguard } = access?.spec ?? {};
   const tunnel: Part[] = wireguard ? [] : ['wireguard'];
   if (relay) return relayState(access) === 'NotJoined' ? ['relay'] : tunnel;
-  if (ipv6) return tunnel;
+  const { address, isIpv4Unreachable } = access?.status?.ipv6 ?? {};
+  if (ipv6) return isIpv4Unreachable && !address && !canAddDevice(access) ? ['relay'] : tunnel;
   if (line?.proposed === 'Ipv6') return ['ipv6', 'relay'];
   if (line?.proposed === 'Relay') return ['relay'];
   // A relay works on every line, also on one that could not be judged.
@@ -19,7 +20,7 @@ export function listMissing(access?: RemoteAccess, line?: Line): Part[] {
 }
 
 export const hasWayIn = (access?: RemoteAccess, line?: Line) =>
-  canAddDevice(access) && listMissing(access, line).length === 0;
+  canAddDevice(access) && access?.status?.reason !== 'ApprovalRequired' && listMissing(access, line).length === 0;
 
 /** The device that a person has added last. Joined machines have devices too, which are nobody's phone. */
 export function findPhone(devices: RemoteDevice[], namespace: string): RemoteDevice | undefined {
@@ -31,10 +32,11 @@ export function findPhone(devices: RemoteDevice[], namespace: string): RemoteDev
     .at(-1);
 }
 
-export function stepOf(phone?: RemoteDevice): 'app' | 'suspended' | 'tunnel' | 'outside' | 'done' {
+export function stepOf(phone?: RemoteDevice): 'app' | 'suspended' | 'outdated' | 'tunnel' | 'outside' | 'done' {
   if (!phone) return 'app';
   const { state, lastSeenAt, openedFromOutsideAt } = phone.status ?? {};
   if (state === 'Suspended') return 'suspended';
+  if (isOutdated(phone)) return 'outdated';
   if (!lastSeenAt) return 'tunnel';
   return openedFromOutsideAt ? 'done' : 'outside';
 }

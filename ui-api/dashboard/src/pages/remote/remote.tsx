@@ -1,7 +1,7 @@
 import { useState } from 'react';
 import { useOwnerName } from '../../api/people';
 import { useRemoteOffer } from '../../api/phone';
-import { canAddDevice, REMOTE_ACCESS, removeDevice, useDevices, useRemoteAccess } from '../../api/remote';
+import { canAddDevice, isOutdated, REMOTE_ACCESS, removeDevice, useDevices, useRemoteAccess } from '../../api/remote';
 import { HOUSEHOLD, type RemoteAccess, type RemoteDevice } from '../../api/resources';
 import { isMember } from '../../api/role';
 import { usePerson } from '../../api/session';
@@ -113,14 +113,14 @@ function DeviceRow({ device, namespace }: { device: RemoteDevice; namespace: str
   const { metadata, spec, status } = device;
   const ownerName = useOwnerName();
   const [name, owner] = [spec.displayName || metadata.name, metadata.namespace ?? ''];
-  const mark = MARKS[status?.state ?? 'Pairing'];
+  const mark = isOutdated(device) ? 'flaw' : MARKS[status?.state ?? 'Pairing'];
   return (
     <li>
       <Mark name={mark} label={t.app.marks[mark]} />
       <div>
         <h2>{owner === namespace ? name : texts.devices.of(name, ownerName(owner))}</h2>
         <p className="soft">
-          {status?.state !== 'Active' && status?.message && `${status.message}. `}
+          {(status?.state !== 'Active' || isOutdated(device)) && status?.message && `${status.message}. `}
           {status?.lastSeenAt && texts.devices.lastSeen} {status?.lastSeenAt && <Time at={status.lastSeenAt} />}
         </p>
       </div>

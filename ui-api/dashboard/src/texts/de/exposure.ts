@@ -19,6 +19,8 @@ export const exposure: Translation['exposure'] = {
       'Die ganze Welt kann das Dashboard erreichen, das den gesamten Server steuert. Zum Anmelden braucht man einen Passkey oder einen zweiten Faktor.',
     alternative: 'Wenn nur dein Haushalt das braucht, ist der Fernzugriff über ein privates Netzwerk sicherer.',
   },
+  phones: (choice, url) =>
+    `Handys, die ohne „${choice}“ hinzugefügt wurden, kommen dort als Besucher an. Wenn es das Dashboard ist oder die Anmeldung von Hearth nutzt, gilt das auch für den Namen des Dashboards. Öffne auf ihnen ${url}, oder füge sie neu hinzu.`,
   yes: 'Ja, ins Internet stellen',
   cancel: 'Zu Hause lassen',
   needsDomain: 'Dafür brauchst du eine eigene Domain. Du richtest sie unter „Adressen“ ein.',

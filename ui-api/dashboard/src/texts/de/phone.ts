@@ -55,6 +55,7 @@ export const phone: Translation['phone'] = {
     trouble:
       'Wenn sich die Seite nicht öffnet, schalte den Tunnel aus und wieder ein. Hilft das nicht, sollte ein Admin den Weg in dein Zuhause prüfen.',
   },
+  outdated: (name) => `${name} braucht vielleicht einen neuen Code.`,
   suspended: (name) => `${name} kann sich zurzeit nicht verbinden.`,
   done: {
     heading: 'Hearth funktioniert auf deinem Handy, auch unterwegs.',

@@ -17,6 +17,8 @@ export const exposure = {
       'Everybody in the world can reach the dashboard, which controls the whole server. People need a passkey or a second factor to sign in.',
     alternative: 'If only your household needs it, remote access through a private network is safer.',
   },
+  phones: (choice: string, url: string) =>
+    `Phones that were added without “${choice}” reach it as visitors. If it is the dashboard or uses Hearth’s sign-in, that also applies to the dashboard’s name. Open ${url} on them, or add them again.`,
   yes: 'Yes, put it on the internet',
   cancel: 'Keep it at home',
   needsDomain: 'It needs your own domain, which you set up under Addresses.',

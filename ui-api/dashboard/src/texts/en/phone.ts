@@ -52,6 +52,7 @@ export const phone = {
     trouble:
       'If the page does not open, turn the tunnel off and on. If that does not help, an admin should check the way into your home.',
   },
+  outdated: (name: string) => `${name} may need a new code.`,
   suspended: (name: string) => `${name} cannot connect at the moment.`,
   done: {
     heading: 'Hearth works on your phone, also away from home.',

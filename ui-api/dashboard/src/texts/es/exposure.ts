@@ -19,6 +19,8 @@ export const exposure: Translation['exposure'] = {
       'Cualquier persona del mundo puede llegar al panel, que controla todo el servidor. Para iniciar sesión hace falta una llave de acceso o un segundo factor.',
     alternative: 'Si solo lo necesitan quienes viven contigo, el acceso remoto por una red privada es más seguro.',
   },
+  phones: (choice, url) =>
+    `Los teléfonos añadidos sin «${choice}» llegan como visitantes. Si es el panel o usa el inicio de sesión de Hearth, lo mismo vale para el nombre del panel. Abre ${url} en ellos, o añádelos de nuevo.`,
   yes: 'Sí, poner en internet',
   cancel: 'Dejar solo en casa',
   needsDomain: 'Hace falta tu propio dominio, que se configura en Direcciones.',

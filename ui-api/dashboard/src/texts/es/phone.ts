@@ -54,6 +54,7 @@ export const phone: Translation['phone'] = {
     trouble:
       'Si la página no se abre, desactiva el túnel y vuelve a activarlo. Si no basta, un administrador debería revisar la entrada a tu hogar.',
   },
+  outdated: (name) => `Puede que ${name} necesite un código nuevo.`,
   suspended: (name) => `${name} no puede conectarse por ahora.`,
   done: {
     heading: 'Hearth funciona en tu teléfono, también fuera de casa.',

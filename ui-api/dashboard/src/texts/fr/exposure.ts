@@ -19,6 +19,8 @@ export const exposure: Translation['exposure'] = {
       'N’importe qui dans le monde peut accéder au tableau de bord, qui commande tout le serveur. Pour se connecter, il faut une clé d’accès ou un second facteur.',
     alternative: 'Si seule votre famille en a besoin, l’accès à distance par un réseau privé est plus sûr.',
   },
+  phones: (choice, url) =>
+    `Les téléphones ajoutés sans « ${choice} » y accèdent en visiteurs. S’il s’agit du tableau de bord ou si la connexion à Hearth est utilisée, cela vaut aussi pour le nom du tableau de bord. Ouvrez-y ${url}, ou ajoutez-les de nouveau.`,
   yes: 'Oui, mettre sur Internet',
   cancel: 'Garder à la maison',
   needsDomain: 'Il faut votre propre domaine, à configurer dans Adresses.',

@@ -54,6 +54,7 @@ export const phone: Translation['phone'] = {
     trouble:
       'Si la page ne s’ouvre pas, désactivez puis réactivez le tunnel. Si cela ne suffit pas, un administrateur devrait vérifier l’accès à votre maison.',
   },
+  outdated: (name) => `${name} a peut-être besoin d’un nouveau code.`,
   suspended: (name) => `${name} ne peut pas se connecter pour le moment.`,
   done: {
     heading: 'Hearth fonctionne sur votre téléphone, même hors de chez vous.',

@@ -7,7 +7,7 @@ use hearth_controllers::network::home;
 use hearth_engine::Store;
 use hearth_kinds::RemoteAccess;
 use hearth_kinds::home_network::parse_network;
-use hearth_kinds::line::{is_public, judge};
+use hearth_kinds::line::{LineKind, is_public, judge};
 use hearth_kinds::remote_access::NAME;
 
 /// Providers commonly give a home this much of IPv6, and its router takes the guests' network from it too.
@@ -33,7 +33,12 @@ pub(super) async fn is_connected_from_outside(
     // The status has the relay's address or none, but a phone on the Wi-Fi comes from that of the home's line.
     if must_ask && let Some(wireguard) = &access.spec.wireguard {
         let facts = backends.uplink.ask(&wireguard.stun_servers).await?;
-        own.extend(judge(facts, None).public_address.map(IpAddr::V4));
+        let line = judge(facts, None);
+        let is_knowable = line.kind != LineKind::Ipv6Only && !wireguard.stun_servers.is_empty();
+        if is_knowable && line.public_address.is_none() {
+            return Ok(false);
+        }
+        own.extend(line.public_address.map(IpAddr::V4));
     }
     Ok(is_foreign(endpoint, &own))
 }
