@@ -1,16 +1,36 @@
-/** The package of the last release, with people, shares, an app's rows, a backup and a joined machine, is upgraded to this one. */
-import { readFileSync, writeFileSync } from 'node:fs';
+/**
+ * The package of the last release is upgraded to a release for tests, in a home with people, shares, an app's rows, a
+ * backup, a second disk and a joined machine.
+ */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '../../ui-api/dashboard/e2e/browser';
-import { DASHBOARD, eventually, smbclient } from '../../ui-api/dashboard/e2e/household';
-import { BINARY } from '../../ui-api/dashboard/e2e/server';
+import { DASHBOARD, eventually, LETTER, smbclient } from '../../ui-api/dashboard/e2e/household';
+import type { LaunchOptions } from '../../ui-api/dashboard/e2e/playwright';
+import { WEB_IMAGE } from '../../ui-api/dashboard/e2e/real-machine';
+import { BINARY, run } from '../../ui-api/dashboard/e2e/server';
 import { setUpBackups, withBackupDisk } from './backups';
-import { type Box, buildPackage } from './box';
-import { containersOf, expectStatus, type Home, heals, installHome, openTabWithoutServer } from './home';
-import { applyAppOn, expectConnection, withMachines } from './machines';
+import { Box, buildPackage } from './box';
+import {
+  apply,
+  type Boxes,
+  containersOf,
+  expectStatus,
+  type Home,
+  heals,
+  installHome,
+  openTabWithoutServer,
+} from './home';
+import { applyAppOn, expectConnection, join as joinMachine } from './machines';
 import { provideImage } from './real-apps/home';
+import { ARCHITECTURE, Releases } from './releases';
 
-const { HEARTH_TEST_RELEASED_DEB, HEARTH_TEST_REAL_APPS } = process.env;
+const { HEARTH_TEST_RELEASED_DEB = '', HEARTH_TEST_REAL_APPS, HEARTH_TEST_KEEP_BOXES } = process.env;
+/** Both follow the last release closely, since a joined machine may be only one minor version behind. */
+const [BROKEN_VERSION, NEXT_VERSION] = ['0.1.1', '0.2.0'];
+const TANK_UUID = '7b0e4d6a-9c41-48e2-907a-6b133f1c9a52';
+const PHOTOS_ON_TANK = '/mnt/hearth-disks/tank/hearth/folders/household/photos';
 const SHARES = 'net conf list';
 const COMPOSE = `services:
   db:
@@ -20,17 +40,20 @@ const COMPOSE = `services:
     healthcheck: { test: pg_isready -h 127.0.0.1, interval: 1s, retries: 120 }`;
 
 test.skip(!HEARTH_TEST_RELEASED_DEB || !HEARTH_TEST_REAL_APPS, 'needs what `testbed/test --box` or `--long` builds');
-test.describe.configure({ timeout: 25 * 60_000 });
+test.describe.configure({ timeout: 35 * 60_000 });
 
 test(
   'the last release survives a failed upgrade, and is upgraded',
   { tag: ['@real', '@box', '@long'] },
   ({ launchOptions }) =>
-    withBackupDisk(launchOptions, 'debian-12', async (boxes) => {
-      const home = await installHome({ ...boxes, deb: HEARTH_TEST_RELEASED_DEB ?? '' });
+    withDisksAndAttic(launchOptions, async (boxes, attic) => {
+      const deb = await releaseForTests(boxes);
+      const home = await installHome({ ...boxes, deb: HEARTH_TEST_RELEASED_DEB });
       const { server, laptop, anna } = home;
       await installLedger(server);
+      await movePhotosToTank(home);
       await setUpBackups(server);
+      await joinAttic(home, attic);
 
       const shares = await server.run(SHARES);
       await heals(home, 'an upgrade whose server fails', async () => {
@@ -46,16 +69,20 @@ test(
         );
       const before = await startTimes();
       await heals(home, 'upgrade from the release', async () => {
-        expect(await server.install(boxes.deb)).toContain('is running');
+        expect(await server.install(deb)).toContain(`${NEXT_VERSION} is running`);
       });
       await expectAllReady(server);
       expect(await startTimes(), 'no app was restarted').toBe(before);
+      await expectPhotos(home);
+      await upgradeAttic(home, attic, deb);
       await openTabWithoutServer(anna, server);
 
       await heals(home, 'reboot after the upgrade', server.reboot);
       await expectLedger(server);
+      await expectPhotos(home);
+      await expectAppOnAttic(home, 'before');
       await eventually(() => laptop.run(`${smbclient('ben', 'photos')} -c 'del letter.txt'`));
-      expect(await server.run('find /var/lib/hearth/folders/household/photos -name letter.txt')).toMatch(/recycle/i);
+      expect(await server.run(`find ${PHOTOS_ON_TANK} -name letter.txt`)).toMatch(/recycle/i);
       await anna.goto(DASHBOARD);
       await expect(anna.getByRole('navigation', { name: 'Main' }), 'her session has lasted').toBeVisible();
 
@@ -65,30 +92,95 @@ test(
       await server.run('hearth backup now');
       await server.run(`hearth backup restore app/ledger --backup ${released.name} --yes`);
       await expectLedger(server);
+      await server.run(`hearth backup restore folder/photos --backup ${released.name} --yes`);
+      await expectPhotos(home);
     }),
 );
 
-test(
-  'a machine of the last release stays linked to this server',
-  { tag: ['@real', '@box', '@long'] },
-  ({ launchOptions }) =>
-    withMachines(
-      launchOptions,
-      ['attic'],
-      async ({ server, machines, deb }) => {
-        await applyAppOn(server, 'before', 'attic');
-        await expectStatus(server, 'app/before', 'Ready');
-        for (const [name, box] of Object.entries({ server, attic: machines.attic })) {
-          expect(await box.install(deb)).toMatch(/running/);
-          await expectConnection(server, 'attic', 'Connected');
-          await applyAppOn(server, `after-${name}`, 'attic');
-          for (const app of ['before', `after-${name}`]) await expectStatus(server, `app/${app}`, 'Ready');
-        }
-      },
-      [],
-      HEARTH_TEST_RELEASED_DEB,
-    ),
-);
+/** The server has a disk for backups and one for data. The box `attic` is not booted yet. */
+async function withDisksAndAttic(
+  options: LaunchOptions,
+  use: (boxes: Boxes, attic: Box) => Promise<void>,
+): Promise<void> {
+  const directory = mkdtempSync(join(tmpdir(), 'hearth-tank-'));
+  const tank = join(directory, 'tank');
+  const useWithAttic = async (boxes: Boxes) => {
+    const attic = new Box(`${boxes.server.name}-attic`);
+    try {
+      // A killed test may have left it.
+      await attic.remove();
+      await use(boxes, attic);
+    } catch (error) {
+      console.log(await attic.run('journalctl --unit hearth-agent --lines 15').catch(String));
+      throw error;
+    } finally {
+      if (!HEARTH_TEST_KEEP_BOXES) await attic.remove();
+    }
+  };
+  try {
+    await run('mkfs.ext4', ['-q', '-L', 'Tank', '-U', TANK_UUID, tank, '1G']);
+    await withBackupDisk(options, 'debian-12', useWithAttic, ['--disk', tank]);
+  } finally {
+    rmSync(directory, { recursive: true });
+  }
+}
+
+/** Releases the executable of the package under test with throwaway keys, and returns the release's package. */
+async function releaseForTests({ deb, directory }: Boxes): Promise<string> {
+  const [releases, unpacked] = [new Releases(directory), join(directory, 'unpacked')];
+  await run('dpkg-deb', ['--extract', deb, unpacked]);
+  await releases.add(NEXT_VERSION, join(unpacked, 'usr/bin/hearth'));
+  rmSync(unpacked, { recursive: true });
+  return join(releases.out, NEXT_VERSION, `hearth_${NEXT_VERSION}_${ARCHITECTURE}.deb`);
+}
+
+async function movePhotosToTank(home: Home): Promise<void> {
+  const { server } = home;
+  await apply(server, 'Disk', 'tank', { uuid: TANK_UUID });
+  await eventually(() => server.run('hearth agent approve disk/tank --yes'));
+  await expectStatus(server, 'disk/tank', 'Ready');
+  await server.run('hearth disk move folder/photos tank');
+  await expectPhotos(home);
+}
+
+/** Ben's letter is on the second disk, and he reads it through the share. */
+const expectPhotos = ({ server, laptop }: Home) =>
+  eventually(async () => {
+    expect(await server.run(`cat ${PHOTOS_ON_TANK}/letter.txt`)).toContain(LETTER);
+    expect(await laptop.run(`${smbclient('ben', 'photos')} -c 'get letter.txt -'`)).toContain(LETTER);
+  });
+
+async function joinAttic(home: Home, attic: Box): Promise<void> {
+  await attic.up('--neighbour', home.server.name);
+  await attic.install(HEARTH_TEST_RELEASED_DEB);
+  await attic.load(`${WEB_IMAGE}:1`);
+  await joinMachine(home.server, attic, 'attic');
+  await startAppOnAttic(home, 'before');
+}
+
+/** It works with the new server before its own upgrade, and after it. */
+async function upgradeAttic(home: Home, attic: Box, deb: string): Promise<void> {
+  const version = () => home.server.run("hearth get machine/attic -o 'jsonpath={.status.version}'");
+  await expectAppOnAttic(home, 'before');
+  await startAppOnAttic(home, 'between');
+  expect(await attic.install(deb)).toMatch(/running/);
+  await eventually(async () => expect(await version()).toBe(NEXT_VERSION));
+  await expectAppOnAttic(home, 'before');
+  await startAppOnAttic(home, 'after');
+}
+
+async function startAppOnAttic(home: Home, name: string): Promise<void> {
+  await applyAppOn(home.server, name, 'attic', { environment: { NAME: name } });
+  await expectAppOnAttic(home, name);
+}
+
+async function expectAppOnAttic({ server, laptop }: Home, name: string): Promise<void> {
+  await expectConnection(server, 'attic', 'Connected');
+  await expectStatus(server, `app/${name}`, 'Ready');
+  await eventually(async () =>
+    expect(await laptop.run(`curl -sS --max-time 20 http://${name}.local`)).toContain(`Hello from ${name}`),
+  );
+}
 
 const sql = (server: Box, query: string) =>
   server.run(`docker exec ${containersOf('ledger')} psql --username postgres --tuples-only --command "${query}"`);
@@ -116,5 +208,5 @@ const expectAllReady = (server: Box) =>
 function packWithBrokenServer({ directory }: Home): Promise<string> {
   const binary = join(directory, 'hearth');
   writeFileSync(binary, readFileSync(BINARY, 'latin1').replaceAll('0.0.0.0:', '0.0.0.0X'), 'latin1');
-  return buildPackage(directory, '0.2.0', binary);
+  return buildPackage(directory, BROKEN_VERSION, binary);
 }
