@@ -852,6 +852,50 @@ export interface components {
             name: string;
             uid: string;
         };
+        /** @description `GET /hearth/v1/line`, optionally with `?routerAddress=A`: the outer address that the router shows, or 0.0.0.0 for none. */
+        Line: {
+            /**
+             * Format: ipv6
+             * @description The same for IPv6, if it is public.
+             */
+            ipv6Address: string | null;
+            kind: components["schemas"]["LineKind"];
+            /**
+             * Format: ipv4
+             * @description The address from which the machine sends to the internet.
+             */
+            machineAddress: string | null;
+            /** @description The same in words, with what to do if something is still open. */
+            message: string;
+            /** @description `message` as codes with parameters, for translation. */
+            messageCoded?: Record<string, unknown>;
+            /** @description Whether asking again with `routerAddress` would decide something. */
+            needsRouterAddress: boolean;
+            /** @description The simplest way for this line; `None` while its kind is `Unknown`. */
+            proposed: components["schemas"]["Way"] | null;
+            /**
+             * Format: ipv4
+             * @description The IPv4 address under which the internet sees the home, also if it is shared.
+             */
+            publicAddress: string | null;
+            /**
+             * Format: ipv4
+             * @description The outer address that the router has reported.
+             */
+            routerAddress: string | null;
+            /** @description Every way, the simplest first. */
+            ways: components["schemas"]["LineWay"][];
+        };
+        LineKind: "PublicAddress" | "TwoRouters" | "SharedAddress" | "Ipv6Only" | "Unknown";
+        LineWay: {
+            /** @description What it needs, or why it does not work. */
+            message: string;
+            /** @description `message` as codes with parameters, for translation. */
+            messageCoded?: Record<string, unknown>;
+            way: components["schemas"]["Way"];
+            /** @description Whether the line allows it. Hearth does not try it from outside. */
+            works: components["schemas"]["WayVerdict"];
+        };
         /** @description The state of one object in a chain of causes. The fields are those of its status. */
         Link: {
             differences?: components["schemas"]["FieldDiff"][];
@@ -1375,7 +1419,7 @@ export interface components {
         /** @description The best first. Only `Safe` is green. */
         Rating: "Safe" | "UnknownHardware" | "Overdue" | "Changed" | "Pending" | "SameHardware" | "TestFailed" | "Unusable" | "Missing" | "Damaged" | "NoBackup" | "Excluded";
         /** @description A stable code for the state of an object. */
-        Reason: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "NasUnreachable" | "NasSignInRefused" | "NasShareMissing" | "NasProtocolTooOld" | "NasClientMissing" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorFailing" | "MirrorDamaged" | "FileSystemDamaged" | "DiskCheckFailed" | "EraseFailed" | "NetworkUnconfirmed" | "NetworkReverted" | "DnsRecordWrong" | "CertificateFailed" | "DomainUnreachable" | "ExposureBlocked" | "RemoteAccessBlocked" | "TailscaleNeedsSignIn" | "DeviceNotPaired" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "BackupDamaged" | "BackupsVanished" | "FilesChanged" | "RestoreFailed" | "RestoreNeedsDisk" | "ImportFailed" | "MoveFailed" | "CopyLeftBehind" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent";
+        Reason: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "NasUnreachable" | "NasSignInRefused" | "NasShareMissing" | "NasProtocolTooOld" | "NasClientMissing" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorFailing" | "MirrorDamaged" | "FileSystemDamaged" | "DiskCheckFailed" | "EraseFailed" | "NetworkUnconfirmed" | "NetworkReverted" | "DnsRecordWrong" | "CertificateFailed" | "DomainUnreachable" | "ExposureBlocked" | "RemoteAccessBlocked" | "RelayAway" | "TailscaleNeedsSignIn" | "DeviceNotPaired" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "BackupDamaged" | "BackupsVanished" | "FilesChanged" | "RestoreFailed" | "RestoreNeedsDisk" | "ImportFailed" | "MoveFailed" | "CopyLeftBehind" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent";
         RecoveredItem: {
             /** @description The name of that backup. */
             backup: string | null;
@@ -1470,6 +1514,18 @@ export interface components {
             /** @description Such as `1.4.0`. */
             version: string;
         };
+        /** @description `GET /hearth/v1/remote-offer`: what a device gets that is added now. */
+        RemoteOffer: {
+            /** @description The dashboard's address in the Domain, unless there is a `resolverNeed`. */
+            dashboardUrl: string | null;
+            /** @description Whether a device can be added. */
+            isOn: boolean;
+            /**
+             * @description Why a device must ask the server for every name, and then finds none while the tunnel is down. Absent if the
+             *     names in the Domain work with the device's own resolver.
+             */
+            resolverNeed: components["schemas"]["ResolverNeed"] | null;
+        };
         Report: {
             checks: components["schemas"]["Check"][];
             /** @description Whether no check has failed. Warnings do not count. */
@@ -1477,6 +1533,7 @@ export interface components {
             /** @description That of the server, if one made the checks. */
             version?: string;
         };
+        ResolverNeed: "NoDomain" | "NamesLeadElsewhere";
         /**
          * @description `GET /hearth/v1/backup-targets/NAME/choice?item=ITEM`, optionally with `backup`, `installation` and `test`: what a
          *     Restore with these fields would take now.
@@ -1931,6 +1988,8 @@ export interface components {
          * @enum {string}
          */
         View: "logs" | "configuration";
+        /** @description A way from the internet to the home. */
+        Way: ("Ipv6" | "Relay" | "Tailscale") | "Direct";
         /** @description An item of `GET /hearth/v1/users/NAME/access`. */
         WayIn: {
             /** Format: date-time */
@@ -1961,6 +2020,8 @@ export interface components {
          * @enum {string}
          */
         WayInState: "Open" | "Closing" | "Suspended";
+        /** @enum {string} */
+        WayVerdict: "Yes" | "No" | "Unknown";
     };
     responses: never;
     parameters: never;
