@@ -22,7 +22,7 @@ ensure_runc() {
         echo "$RUNC_VERSION makers" >"$folder/.origin"
     elif ! is_native; then
         note "that failed; fetching that of Debian $DEBIAN_TESTING"
-        unpack_from_testing runc "$folder" || fail "cannot download runc for $architecture: check the network"
+        unpack_from_release runc "$folder" || fail "cannot download runc for $architecture: check the network"
     elif has micromamba; then
         copy_conda_runc "$folder"
         echo "${RUNC_CONDA_PACKAGES[0]#*=} conda-forge" >"$folder/.origin"

@@ -58,7 +58,7 @@ ensure_tool() {
     typos) unpack_wheel typos "$folder" ;;
     caddy) fetch_caddy "$sources" "$folder" ;;
     restic) fetch_restic "${sources% *}" "$folder" ;;
-    restic-rest-server) unpack_from_testing "$program" "$folder" ;;
+    restic-rest-server) unpack_from_release "$program" "$folder" ;;
     *) download_tool "$program" "${sources% *}" "$folder" || install_from_conda "${sources#* }" "$folder" ;;
     esac || fail "cannot download $program: check the network"
     chmod -R go+rX "$folder"
@@ -117,7 +117,7 @@ fetch_restic() {
         echo "$RESTIC_VERSION makers" >"$2/.origin"
     else
         note "that failed; fetching that of Debian $DEBIAN_TESTING"
-        unpack_from_testing restic "$2" || return
+        unpack_from_release restic "$2" || return
     fi
     ! is_native || "$2/restic" version >/dev/null || fail "$2/restic does not run on this machine"
     read -r version _ <"$2/.origin"
@@ -125,16 +125,16 @@ fetch_restic() {
         fail "Hearth needs restic $RESTIC_MIN_VERSION or newer, but the download is $version"
 }
 
-# unpack_from_testing PROGRAM FOLDER: from the package of that name, without its libraries. Go programs need only a libc
-# that Debian 12 has. FOLDER/.origin names its version.
-unpack_from_testing() (
+# unpack_from_release PROGRAM FOLDER [RELEASE]: from the package of that name, by default in Debian's testing, without its
+# libraries. Go programs need only a libc that Debian 12 has. FOLDER/.origin names its version.
+unpack_from_release() (
     has apt-get || return
     downloads=$(mktemp -d)
     trap 'rm -rf "$downloads"' EXIT
     chmod 755 "$downloads" # apt drops to its own user for downloads
     options=()
     is_native || options=(-o "APT::Architecture=$(go_architecture)" -o "APT::Architectures=$(go_architecture)")
-    prepare_release "$downloads" "$DEBIAN_TESTING" "${options[@]}" &&
+    prepare_release "$downloads" "${3:-$DEBIAN_TESTING}" "${options[@]}" &&
         (cd "$downloads" && quietly "apt-download-$1" apt-get "${RELEASE_OPTIONS[@]}" download "$1") &&
         dpkg-deb --extract "$downloads"/*.deb "$downloads/root" &&
         install -D "$(find "$downloads"/root/usr/*bin -type f -name "$1")" "$2/$1" &&

@@ -67,6 +67,7 @@ fn requested(simulation: &Simulation) -> String {
 #[test]
 fn ipv6_is_published_once_approved_and_follows_the_prefix() {
     let mut simulation = home(141, SampleLine::DsLite);
+    simulation.apply(&object("HomeNetwork", "home", &json!({})));
     expose_dashboard(&mut simulation);
     change(&mut simulation, &access(&json!({ "wireguard": {} })));
     approve(&mut simulation);
