@@ -97,7 +97,7 @@ impl RemoteAccessController {
         Ok(Observed { unapproved: None, desired: Some(desired), link, contact })
     }
 
-    /// The machine's addresses are read anew, since a pause may keep them out of the status of the HomeNetwork.
+    /// The machine's addresses are read again, since a pause may keep them out of the status of the HomeNetwork.
     fn list_sources(&self, home: &HomeNetwork, addresses: &[InterfaceAddress]) -> Vec<IpNet> {
         let own = addresses
             .iter()

@@ -1,4 +1,4 @@
-//! Says what kind of line the home has, and which ways to it work there. Each request asks anew, and nothing is stored.
+//! Says what kind of line the home has, and which ways to it work there. Each request asks again, and nothing is stored.
 
 use std::net::Ipv4Addr;
 

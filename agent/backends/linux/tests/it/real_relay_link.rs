@@ -28,7 +28,7 @@ async fn long_real_linux_link_admits_only_strangers_at_its_ports() {
     let link = LinuxRelayLink::new("hearth", "/run/link/key".into());
     key_outlasts_changes_and_a_removal(&link).await;
 
-    let open = settings(&play("start_world").unwrap());
+    let open = settings(&play("start_internet").unwrap());
     link.write(&LinkSettings::default()).await.unwrap();
     play(&format!("join {}", link.inspect().await.unwrap().unwrap().public_key.unwrap())).unwrap();
     link.write(&open).await.unwrap();

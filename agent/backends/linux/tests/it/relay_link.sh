@@ -4,7 +4,7 @@ on() { ip netns exec "$@"; }
 wireguard() { on "$1" ip link add "$2" type wireguard 2>/dev/null || on "$1" wireguard-go "$2" >/dev/null 2>&1; }
 
 # The home reaches only the relay by itself, so an answer that does not take the link is lost. Prints the relay's key.
-start_world() {
+start_internet() {
     ip netns add relay; ip netns add visitor; ip link set lo up
     ip link add lan type veth peer name home netns relay
     ip -n relay link add world type veth peer name eth0 netns visitor

@@ -75,7 +75,7 @@ pub(super) fn warn_of_loss(address: &str, out: &Output) {
 
 pub(super) fn advise_keeping(address: &str, out: &Output) {
     out.message(&format!(
-        "Keep {address} until none of your names leads there any more: whoever rents it next would get your visitors."
+        "Keep {address} until none of your names leads there any more: its next tenant would get your visitors."
     ));
 }
 
