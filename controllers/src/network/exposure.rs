@@ -29,7 +29,7 @@ use hearth_meta::{Reason, Summary, Text, text};
 
 use crate::network::home::load;
 use crate::network::published::{Candidates, PublishedIpv4};
-use crate::network::tunnel::{find, find_unapproved_stun};
+use crate::network::tunnel::{find, find_unapproved_stun, is_ipv6_approved};
 use crate::support::approval::CheckApproval;
 use crate::support::errors::{step_error, unavailable};
 use crate::support::ready::ready_condition;
@@ -113,7 +113,11 @@ impl ExposureController {
         }
         let is_behind_router = home.profile.is_appliance() && home.proxies.is_empty();
         let access = find(&self.store).filter(|access| access.metadata.deletion_timestamp.is_none());
-        let ways = access.as_ref().map(|it| Ways::of(it, &home, self.https_port)).unwrap_or_default();
+        let mut ways = Ways::default();
+        if let Some(access) = &access {
+            ways = Ways::of(access, &home, self.https_port);
+            ways.is_ipv6_only &= is_ipv6_approved(access, &self.check_approval)?;
+        }
         let needs_address =
             is_any_approved && is_behind_router && home.public_address.is_none() && ways.relay.is_none();
         let statuses = exposures.iter().filter_map(|it| it.status.as_ref());

@@ -2,7 +2,7 @@
 
 use hearth_engine::controller::Unavailable;
 use hearth_engine::{Key, Store};
-use hearth_kinds::remote_access::{NAME, WireGuardSettings};
+use hearth_kinds::remote_access::{Ipv6Settings, NAME, WireGuardSettings};
 use hearth_kinds::{RemoteAccess, RemoteAccessSpec};
 use hearth_meta::Text;
 
@@ -24,4 +24,14 @@ pub(crate) fn find_unapproved_stun(
     let wireguard = Some(WireGuardSettings { open_port: false, ..spec.clone() });
     let spec = RemoteAccessSpec { wireguard, ..RemoteAccessSpec::default() };
     check_approval.find_missing(&RemoteAccess { metadata: access.metadata.clone(), spec, status: None })
+}
+
+/// Whether the IPv6 address may be published. Asking the router has an approval of its own.
+pub(crate) fn is_ipv6_approved(
+    access: &RemoteAccess,
+    check_approval: &CheckApproval,
+) -> Result<bool, Unavailable> {
+    let spec = RemoteAccessSpec { ipv6: Some(Ipv6Settings::default()), ..RemoteAccessSpec::default() };
+    let part = RemoteAccess { metadata: access.metadata.clone(), spec, status: None };
+    Ok(access.spec.ipv6.is_some() && check_approval.find_missing(&part)?.is_none())
 }

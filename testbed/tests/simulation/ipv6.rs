@@ -134,6 +134,10 @@ fn router_opens_only_approved_ports_despite_failing_calls() {
 #[test]
 fn admin_withdraws_ipv4_behind_a_silent_router() {
     let mut simulation = home(143, SampleLine::SilentRouter);
+    change(&mut simulation, &access(&json!({ "wireguard": {} })));
+    approve(&mut simulation);
+    change(&mut simulation, &access(&json!({ "wireguard": {}, "ipv6": { "only": true } })));
+    assert_eq!(statuses(&simulation)[0]["endpoint"], "203.0.113.7:51820", "IPv4 stays until the approval");
     change(&mut simulation, &access(&json!({ "wireguard": {}, "ipv6": {} })));
     approve(&mut simulation);
     let [remote, _] = statuses(&simulation);

@@ -13,6 +13,7 @@ use hearth_meta::{Reason, Text, text};
 
 use super::{Need, RemoteAccessController, RemoteObservation, RemoteStep};
 use crate::network::home::is_hosted;
+use crate::network::tunnel::is_ipv6_approved;
 use crate::support::errors::unavailable;
 
 const POLL_INTERVAL: Duration = Duration::from_secs(2);
@@ -48,7 +49,7 @@ impl RemoteAccessController {
             return Ok(Observed { pinholes, ..Observed::default() });
         }
         let surroundings = self.backends.perimeter.surroundings().await.map_err(unavailable)?;
-        let is_approved = self.is_ipv6_approved(access)?;
+        let is_approved = is_ipv6_approved(access, &self.check_approval)?;
         let part = RemoteAccessSpec { ipv6: access.spec.ipv6.clone(), ..RemoteAccessSpec::default() };
         Ok(Observed {
             address: surroundings.public_ipv6_address().filter(|_| is_approved),
@@ -57,12 +58,6 @@ impl RemoteAccessController {
             pinholes,
             is_behind_router: !is_hosted(&self.store),
         })
-    }
-
-    /// Whether the address may be published. Asking the router has an approval of its own.
-    pub(super) fn is_ipv6_approved(&self, access: &RemoteAccess) -> Result<bool, Unavailable> {
-        let part = RemoteAccessSpec { ipv6: Some(Ipv6Settings::default()), ..RemoteAccessSpec::default() };
-        Ok(access.spec.ipv6.is_some() && self.find_unapproved(access, part)?.is_none())
     }
 
     fn list_ipv6_ports(&self, access: &RemoteAccess) -> Result<BTreeSet<HostPort>, Unavailable> {

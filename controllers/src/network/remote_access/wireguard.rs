@@ -86,13 +86,13 @@ impl RemoteAccessController {
             );
             Wait::new(Reason::RemoteAccessBlocked, message)
         });
-        let is_ipv6_approved = self.is_ipv6_approved(access)?;
+        let is_ipv6_approved = crate::network::tunnel::is_ipv6_approved(access, &self.check_approval)?;
         let ipv6_address = surroundings.public_ipv6_address().filter(|_| is_ipv6_approved);
         let was_relayed = |it: &RemoteAccessStatus| it.relay.as_ref().is_some_and(|it| it.address.is_some());
         let earlier = access.status.as_ref().filter(|status| !was_relayed(status));
         let candidates = Candidates {
             relay: self.find_approved_relay(access)?,
-            is_ipv6_only: access.spec.ipv6.as_ref().is_some_and(|ipv6| ipv6.only),
+            is_ipv6_only: is_ipv6_approved && access.spec.ipv6.as_ref().is_some_and(|ipv6| ipv6.only),
             has_ipv6: ipv6_address.is_some(),
             answers: uplink.as_ref().and_then(|uplink| uplink.answers),
             earlier: earlier.and_then(|status| status.public_address.clone()),
