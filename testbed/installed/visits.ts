@@ -87,6 +87,8 @@ export async function offerSpace(home: HomeOnInternet): Promise<() => Promise<vo
   await runAndApprove(home, `hearth backup offer parents --quota 200M --address ${ENDPOINT}`, 'backupspace/parents');
   await expectStatus(server, 'backupspace/parents', 'Ready');
   const [, authority, password, certificate] = (await server.run('hearth backup code parents 2>/dev/null')).split(',');
+  // A new code restarts the receiver.
+  await server.run('hearth wait backupspace/parents');
   const restic = (words: string) =>
     stranger.run(`export RESTIC_REPOSITORY=rest:https://${authority} RESTIC_PASSWORD=secret
       RESTIC_REST_USERNAME=friend RESTIC_REST_PASSWORD=${password} timeout 60 restic --no-cache --cacert space.pem ${words}`);
