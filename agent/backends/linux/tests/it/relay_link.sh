@@ -7,12 +7,12 @@ wireguard() { on "$1" ip link add "$2" type wireguard 2>/dev/null || on "$1" wir
 start_internet() {
     ip netns add relay; ip netns add visitor; ip link set lo up
     ip link add lan type veth peer name home netns relay
-    ip -n relay link add world type veth peer name eth0 netns visitor
+    ip -n relay link add outside type veth peer name eth0 netns visitor
     ip address add 192.168.1.5/24 dev lan; ip link set lan up
-    ip -n relay address add 192.168.1.1/24 dev home; ip -n relay address add 203.0.113.5/24 dev world
+    ip -n relay address add 192.168.1.1/24 dev home; ip -n relay address add 203.0.113.5/24 dev outside
     ip -n visitor address add 203.0.113.9/24 dev eth0; ip -n visitor address add 192.168.7.7/32 dev eth0
-    ip -n relay link set home up; ip -n relay link set world up; ip -n visitor link set eth0 up
-    ip route add default via 192.168.1.1; ip -n relay route add 192.168.7.7 dev world
+    ip -n relay link set home up; ip -n relay link set outside up; ip -n visitor link set eth0 up
+    ip route add default via 192.168.1.1; ip -n relay route add 192.168.7.7 dev outside
     on relay iptables -A FORWARD -i home -j DROP
     on relay sh -c 'echo 1 >/proc/sys/net/ipv4/ip_forward'
     echo 1 >/proc/sys/net/ipv4/conf/all/rp_filter
@@ -27,8 +27,8 @@ start_internet() {
 join() {
     on relay wg set wg-relay peer "$1" allowed-ips 0.0.0.0/0
     ip -n relay link set wg-relay up; ip -n relay route add 198.18.57.2 dev wg-relay
-    on relay iptables -t nat -A PREROUTING -i world -d 203.0.113.5 -j DNAT --to-destination 198.18.57.2
-    ip -n relay rule add iif world to 192.168.1.5 table 9; ip -n relay route add default dev wg-relay table 9
+    on relay iptables -t nat -A PREROUTING -i outside -d 203.0.113.5 -j DNAT --to-destination 198.18.57.2
+    ip -n relay rule add iif outside to 192.168.1.5 table 9; ip -n relay route add default dev wg-relay table 9
     ip -n visitor route add default via 203.0.113.5
 }
 
