@@ -2,7 +2,7 @@
 
 use std::fs;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex, PoisonError};
 use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
@@ -24,7 +24,14 @@ mod tests;
 /// A machine may start long before its network does.
 const SYNCHRONIZATION_TIME: Duration = Duration::from_hours(6);
 
+/// Each question starts a service of systemd, whose lines in the journal wear an SD card.
+const CLOCK_INTERVAL: Duration = Duration::from_hours(1);
+
+/// When `timedatectl` was last asked, and whether it called the clock synchronized.
+type ClockAnswer = Mutex<Option<(Instant, Option<bool>)>>;
+
 pub struct LinuxSensors {
+    clock: Arc<ClockAnswer>,
     drives: Arc<drives::Drives>,
     started_at: Instant,
     /// The directories of Hearth that a person may have replaced by links to another disk.
@@ -33,7 +40,12 @@ pub struct LinuxSensors {
 
 impl Default for LinuxSensors {
     fn default() -> Self {
-        Self { drives: Arc::default(), started_at: Instant::now(), own_directories: Vec::new() }
+        Self {
+            clock: Arc::default(),
+            drives: Arc::default(),
+            started_at: Instant::now(),
+            own_directories: Vec::new(),
+        }
     }
 }
 
@@ -48,6 +60,7 @@ impl LinuxSensors {
 impl Sensors for LinuxSensors {
     async fn vitals(&self) -> Result<Vitals, BackendError> {
         let expects_time = self.started_at.elapsed() > SYNCHRONIZATION_TIME;
+        let clock = self.clock.clone();
         read("the state of the machine", move || {
             let (memory_available_bytes, memory_total_bytes) = load::read_memory()?;
             Ok(Vitals {
@@ -55,7 +68,7 @@ impl Sensors for LinuxSensors {
                 memory_available_bytes,
                 memory_total_bytes,
                 restart_for: find_restart_request(),
-                is_clock_synchronized: is_clock_synchronized().filter(|is_set| *is_set || expects_time),
+                is_clock_synchronized: is_clock_synchronized(&clock).filter(|is_set| *is_set || expects_time),
                 pools: pools::list(Path::new("/"))?,
             })
         })
@@ -90,11 +103,17 @@ fn find_restart_request() -> Option<Vec<String>> {
 }
 
 /// The agent's unit forbids the system call that would tell. Where systemd's own client has left its mark, no program is run.
-fn is_clock_synchronized() -> Option<bool> {
+fn is_clock_synchronized(last: &ClockAnswer) -> Option<bool> {
     let mark = fs::metadata("/run/systemd/timesync/synchronized").and_then(|file| file.modified());
     if mark.is_ok_and(|time| time.elapsed().is_ok_and(|age| age < SYNCHRONIZATION_TIME)) {
         return Some(true);
     }
+    let lock = || last.lock().unwrap_or_else(PoisonError::into_inner);
+    if let Some((_, answer)) = lock().filter(|(asked_at, _)| asked_at.elapsed() < CLOCK_INTERVAL) {
+        return answer;
+    }
     let ask = || program::run(&["timedatectl", "show", "--value", "--property=NTPSynchronized"], "").ok();
-    Some(Path::new("/run/systemd/system").exists().then(ask)??.trim() == "yes")
+    let answer = Path::new("/run/systemd/system").exists().then(ask).flatten().map(|it| it.trim() == "yes");
+    *lock() = Some((Instant::now(), answer));
+    answer
 }

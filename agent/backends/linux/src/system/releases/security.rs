@@ -11,6 +11,8 @@ use crate::base::transient::Unit;
 const LISTS: Unit =
     Unit { name: "package-lists", properties: &["ProtectHome=read-only", "Nice=10", "RuntimeMaxSec=1h"] };
 const APT_TIME: Duration = Duration::from_mins(5);
+/// It keeps its caches in memory. On the disk it would rewrite them at each check, almost 100 MB.
+const APT: [&str; 5] = ["apt-get", "-o", "Dir::Cache::pkgcache=", "-o", "Dir::Cache::srcpkgcache="];
 
 /// Debian has a suite for security updates. Raspberry Pi OS has none for its kernel and for the packages that it rebuilds,
 /// such as the C library, so any of their updates may be one. On 32 bits, that is the whole system.
@@ -20,7 +22,7 @@ const SECURITY_ORIGINS: [&str; 3] = ["-security", "Raspberry Pi Foundation:", "R
 pub(super) type Pending = BTreeMap<String, String>;
 
 pub(super) fn refresh_lists() -> Result<(), String> {
-    let words = LISTS.command(&["apt-get", "update", "--quiet", "--error-on=any"]);
+    let words = LISTS.command(&[&APT[..], &["update", "--quiet", "--error-on=any"]].concat());
     run_apt(&Vec::from_iter(words.iter().map(String::as_str))).map(drop).map_err(|message| {
         let cause = message.split("E: ").nth(1).unwrap_or(&message);
         format!("`apt-get update` has failed: {}", cause.trim_end_matches([';', ' ']))
@@ -28,7 +30,7 @@ pub(super) fn refresh_lists() -> Result<(), String> {
 }
 
 pub(super) fn find_pending() -> Result<Pending, String> {
-    run_apt(&["apt-get", "--simulate", "--with-new-pkgs", "upgrade"]).map(|it| parse(&it))
+    run_apt(&[&APT[..], &["--simulate", "--with-new-pkgs", "upgrade"]].concat()).map(|it| parse(&it))
 }
 
 fn run_apt(command: &[&str]) -> Result<String, String> {
