@@ -65,7 +65,7 @@ test('a relay lends its address, and gains nothing by it', { tag: ['@real', '@bo
         await exposeAlbum(home);
         for (const name of [ENDPOINT, ALBUM]) {
           await expectRecords(home, name, 'A', [RELAY_ADDRESS]);
-          // No authority may issue a certificate to whoever holds the relay's port 443.
+          // No authority may issue a certificate to the holder of the relay's port 443.
           expect(await lookUp(home, name, 'CAA'), name).toMatchObject([{ issue: ';' }]);
         }
       });

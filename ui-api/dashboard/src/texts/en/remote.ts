@@ -131,7 +131,7 @@ export const remote = {
     offLead:
       'Unless your home has another way in, devices on the road, apps and links on the internet, and friends’ backups stop working. That includes the device that you may be using. Everything keeps working at home.',
     keepAddress: (address: string) =>
-      `Keep the rented machine until none of your names leads to ${address} any more. Whoever rents that address next would get your visitors.`,
+      `Keep the rented machine until none of your names leads to ${address} any more. The next tenant of that address would get your visitors.`,
   },
   tailscale: {
     title: 'Tailscale',
