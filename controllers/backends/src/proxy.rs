@@ -15,6 +15,8 @@ pub const CHECKED_URI: &str = "x-forwarded-uri";
 pub const IDENTITY_HEADERS: [&str; 3] = ["Remote-User", "Remote-Name", "Remote-Groups"];
 /// The path at which the proxy notifies the server of a visitor whom it has refused.
 pub const REFUSED_PATH: &str = "/hearth/v1/refused-visitor";
+/// The header that the proxy sets for a visitor who has come through a relay, and so is not at home with any address.
+pub const RELAY_HEADER: &str = "hearth-relayed";
 
 /// The file name of a socket in [`Listeners::relay_folder`].
 pub fn relay_socket_name(is_https: bool) -> &'static str {

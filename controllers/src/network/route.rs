@@ -54,7 +54,7 @@ use status::report;
 /// The id of the dashboard's route.
 const DASHBOARD: &str = "hearth-dashboard";
 /// Raised when a version of Hearth writes the same Route differently, so that an upgrade is not taken for drift.
-const FORMAT: u32 = 4;
+const FORMAT: u32 = 5;
 /// The name of the proxy's own Container, in the namespace `system`.
 pub const PROXY: &str = "caddy";
 

@@ -6,6 +6,7 @@
 //! - `access`: both conversions for routes behind the sign-in, and what no app may receive. Pure.
 //! - `home`: both conversions for the refusal of visitors who are not at home. Pure.
 //! - `trusted`: both conversions for the headers of a trusted proxy. Pure.
+//! - `relay_link`: both conversions for visitors who come through a relay. Pure.
 //! - `balanced`, `relayed`: both conversions for requests to apps on joined machines, and from them. Pure.
 //! - `device`: both conversions for requests to other devices. Pure.
 //! - `options`: time limits, and headers with `_`. Pure.
@@ -35,6 +36,7 @@ mod json;
 pub mod parse;
 mod listeners;
 mod relayed;
+mod relay_link;
 mod home;
 mod trusted;
 mod visitor;

@@ -8,12 +8,13 @@ use serde_json::Value;
 use crate::actions::parse_action;
 use crate::json::{list, text, texts};
 use crate::render::{self, Listen, SERVER};
-use crate::{home, listeners, options, relayed, trusted, wildcard};
+use crate::{home, listeners, options, relay_link, relayed, trusted, wildcard};
 
 /// Converts the configuration, except for its certificates. `etag` is the version that was read.
 pub fn observed_from(config: &Value, listen: &Listen, etag: String) -> ObservedProxy {
     let mut rest = config.clone();
     let relay_folder = relayed::take(&mut rest);
+    let link_route = relay_link::take(&mut rest);
     let trusted_proxies = trusted::take(&mut rest);
     let (home_only, underscore_headers) = (home::take(&mut rest, listen), options::take(&mut rest));
     let wildcard = wildcard::take(&mut rest, listen);
@@ -36,7 +37,7 @@ pub fn observed_from(config: &Value, listen: &Listen, etag: String) -> ObservedP
     listeners::add(&mut base, listen, listeners::certificates(config), &listeners);
     let base_problem = match &routes {
         _ if config.is_null() => Some("there is no configuration".to_owned()),
-        Some(Value::Array(_)) => difference(&base, &rest, ""),
+        Some(Value::Array(_)) => difference(&base, &rest, "").or_else(|| link_route.find_problem(&listeners)),
         _ => Some(format!("there is no server {SERVER:?} with routes")),
     };
     let routes = match routes {

@@ -1,4 +1,4 @@
-//! The route that takes a visitor's address and scheme from the headers of a trusted proxy. It comes before all others.
+//! The route that takes a visitor's address and scheme from the headers of a trusted proxy. Only that of `relay_link` comes before it.
 //!
 //! Caddy's own `trusted_proxies` is not used. It believes the first entry of `X-Forwarded-For`, or if strict the last one
 //! that is no proxy, and a visitor can have written either: Docker passes IPv6 visitors on from the gateway of the proxy's

@@ -9,7 +9,7 @@ use axum::http::StatusCode;
 use axum::http::header::{CONNECTION, HOST, HeaderValue};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
-use hearth_backends::proxy::CHECK_PATH;
+use hearth_backends::proxy::{CHECK_PATH, RELAY_HEADER};
 use hearth_controllers::network::home::{is_hosted, key, load};
 use hearth_controllers::network::public_names::{PublicNames, Served};
 use hearth_engine::Store;
@@ -55,7 +55,7 @@ impl Outsiders {
                 .is_some_and(|it| it.spec_of::<HomeNetwork>().is_none_or(HomeNetworkSpec::has_proxies))
         };
         let is_at_home = is_local || is_private(address) && !has_proxies();
-        (!is_at_home && !load(&self.store).is_at_home(address)).then_some(address)
+        (is_relayed(request) || !is_at_home && !load(&self.store).is_at_home(address)).then_some(address)
     }
 
     fn is_event_due(&self) -> bool {
@@ -84,6 +84,11 @@ impl Outsiders {
         };
         self.store.record_event(event).await;
     }
+}
+
+/// A visitor who sends the header themselves only loses by it.
+fn is_relayed(request: &Request) -> bool {
+    request.headers().contains_key(RELAY_HEADER)
 }
 
 /// `None` unless the request is for something that is on the internet.
@@ -119,14 +124,17 @@ pub(super) async fn refuse(State(outsiders): State<Outsiders>, mut request: Requ
     let Some(visitor) = outsiders.find_outsider(&request) else { return next.run(request).await };
     let (home, public) = (load(&outsiders.store).spec, PublicNames::load(&outsiders.store));
     let is_proxied = request.extensions().get::<Proxied>().is_some();
-    if home.reach == Reach::Undecided || is_proxied && public.router_address == Some(visitor) {
+    // A relay chooses the address, and `reach` is not about its visitors.
+    let is_direct = !is_relayed(&request);
+    if is_direct && (home.reach == Reach::Undecided || is_proxied && public.router_address == Some(visitor)) {
         return next.run(request).await;
     }
     let served = find_served(&public, &request).filter(|_| is_proxied);
     if served == Some(Served::SignInPages) {
         request.extensions_mut().insert(SignInOnly);
     }
-    if served.is_some() || home.reach == Reach::Everybody || is_call_of_issuer(&home, visitor, &request) {
+    let is_admitted = home.reach == Reach::Everybody || is_call_of_issuer(&home, visitor, &request);
+    if served.is_some() || is_direct && is_admitted {
         request.extensions_mut().insert(FromInternet);
         return next.run(request).await;
     }

@@ -1,6 +1,7 @@
 //! What the server answers visitors from the internet, and who may put an app there.
 
 use hearth_backends::Backends;
+use hearth_backends::proxy::RELAY_HEADER;
 use hearth_controllers::Naming;
 use hearth_controllers::network::public_names::PublicNames;
 use hearth_server::http::ProxyAccess;
@@ -90,6 +91,27 @@ async fn password_from_outside_needs_a_code_and_reveals_nothing() {
     assert_eq!(sign_in(STRANGER, "ana", PASSWORD, "").await.0, 200, "an upgrade locks nobody out");
 }
 
+async fn status_through_relay(server: &TestServer, visitor: &str, host: &str) -> u16 {
+    let headers =
+        [("host", host), ("x-forwarded-proto", "https"), ("x-forwarded-for", visitor), (RELAY_HEADER, "1")];
+    send(server, ("GET", WHO_AM_I), &headers, Value::Null).await.code.as_u16()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn visitor_through_a_relay_is_never_at_home() {
+    let home = Household::start().await;
+    let server = behind_proxy(&home).await;
+    for spec in [
+        json!({ "networks": [STRANGER] }),
+        json!({ "networks": [], "reach": "Everybody" }),
+        json!({ "reach": "Undecided" }),
+    ] {
+        ok(home.root.merge(HOME, &json!({ "spec": spec })).await);
+        assert_eq!(status(&server, STRANGER, "https://hearth.local", WHO_AM_I).await, 401, "{spec}");
+        assert_eq!(status_through_relay(&server, STRANGER, "hearth.local").await, 403, "{spec}");
+    }
+}
+
 #[tokio::test(flavor = "multi_thread")]
 async fn trusted_proxy_itself_reaches_only_the_issuer() {
     const OUTER: &str = "https://hearth.example.org";
@@ -171,6 +193,7 @@ async fn stranger_gets_sign_in_pages_until_dashboard_is_exposed() {
     until(|| PublicNames::load(store).hosts.len() == 1).await;
     assert_eq!(status(&server, STRANGER, dashboard, APPS).await, 401);
     assert_eq!(status(&server, STRANGER, "https://192.168.1.5", APPS).await, 403);
+    assert_eq!(status_through_relay(&server, STRANGER, "hearth.home.example.org").await, 401);
 
     // Links need an Exposure of their own, and its name serves nothing else, not even at home.
     let links = "https://hearth--links.home.example.org";

@@ -14,6 +14,7 @@ use super::{Fixture, fixture, free_port};
 
 mod devices;
 mod machines;
+mod relay_link;
 mod trusted;
 
 /// Serves an app as `a.local` and at a new port, which it returns.
