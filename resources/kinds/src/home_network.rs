@@ -17,9 +17,11 @@ use crate::kind::{Kind, Placement, Rights};
 
 mod joined;
 mod own_proxy;
+mod validation;
 
 pub use joined::{PROXY_LOCATION, ProxyLocation};
 pub use own_proxy::ProxyUrl;
+pub(crate) use validation::validate;
 
 /// The name of the only HomeNetwork.
 pub const NAME: &str = "home";
@@ -43,16 +45,6 @@ const LOOPBACK: [&str; 2] = ["127.0.0.0/8", "::1/128"];
 /// No visitor from the internet comes from these either: "this network", the shared addresses of providers and of
 /// Tailscale, the link to a relay, and multicast with the reserved rest.
 const RESERVED: [&str; 4] = ["0.0.0.0/8", "100.64.0.0/10", "198.18.57.0/24", "224.0.0.0/3"];
-
-/// Each entry becomes a rule of the proxy and of the packet filter.
-const MAX_ENTRIES: usize = 64;
-/// Each splits a network of the home into dozens.
-const MAX_PROXIES: usize = 8;
-
-/// How the names of headers begin that Hearth sets, that apps trust, or that browsers need.
-const RESERVED_HEADERS: &str = "accept access-control cache- content- hearth if- last-event proxy- remote sec- \
-    transfer- upgrade user-agent x-auth-request x-auth-user x-authenticated x-forwarded x-original x-real x-remote \
-    x-rewrite x-webauth";
 
 /// Desired state of the HomeNetwork: who may reach the dashboard, the apps and the shares.
 #[derive(CustomResource, Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -332,191 +324,5 @@ fn set_profile(home: &mut Value, profile: Profile) -> Vec<Problem> {
     Vec::new()
 }
 
-pub(crate) fn validate(new: &HomeNetwork, _old: Option<&HomeNetwork>) -> Vec<Problem> {
-    let mut problems = check_list("networks", &new.spec.networks, check_network);
-    problems.extend(check_list("proxies", &new.spec.proxies, check_proxy));
-    problems.extend(check_list("trustedProxies", &new.spec.trusted_proxies, check_proxy));
-    if new.spec.proxies.len() > MAX_PROXIES {
-        let message =
-            format!("may have at most {MAX_PROXIES} entries; proxies with a public address need none");
-        problems.push(Problem::new("spec.proxies", message));
-    } else if new.spec.proxies.len() + new.spec.trusted_proxies.len() > MAX_PROXIES {
-        let message = format!("may have at most {MAX_PROXIES} entries together with spec.proxies");
-        problems.push(Problem::new("spec.trustedProxies", message));
-    }
-    let tunnels = parse_proxies(&new.spec.proxies);
-    if let Some(network) = new.spec.trusted_networks().into_iter().find(|it| overlaps(*it, &tunnels)) {
-        let message = format!(
-            "{network} overlaps spec.proxies, whose headers must not be believed; give the tunnel another address, or \
-             remove it from spec.proxies if it ends X-Forwarded-For with the visitor's address"
-        );
-        problems.push(Problem::new("spec.trustedProxies", message));
-    }
-    problems.extend(own_proxy::validate(&new.spec));
-    let is_public = |it: Ipv4Addr| !(is_private(it.into()) || it.is_unspecified() || it.is_multicast());
-    if !new.spec.public_address.iter().all(|text| text.parse().is_ok_and(is_public)) {
-        problems
-            .push(Problem::new("spec.publicAddress", "must be a public IPv4 address, such as 203.0.113.5"));
-    }
-    problems.extend(check_list("hostNames", &new.spec.host_names, check_name));
-    problems.extend(check_list("underscoreHeaders", &new.spec.underscore_headers, check_header));
-    if new.metadata.name.as_deref() != Some(NAME) {
-        problems.push(Problem::new("metadata.name", "must be home, because there is only one HomeNetwork"));
-    }
-    problems
-}
-
-fn check_list(field: &str, entries: &[String], check: fn(&str) -> Result<(), String>) -> Vec<Problem> {
-    if entries.len() > MAX_ENTRIES {
-        return vec![Problem::new(
-            format!("spec.{field}"),
-            format!("may have at most {MAX_ENTRIES} entries"),
-        )];
-    }
-    let problem = |(index, entry): (usize, &String)| {
-        Some(Problem::new(format!("spec.{field}[{index}]"), check(entry).err()?))
-    };
-    entries.iter().enumerate().filter_map(problem).collect()
-}
-
-fn check_network(text: &str) -> Result<(), String> {
-    match parse_network(text) {
-        None => Err(format!("{text:?} is not an address or a network; write it as 203.0.113.0/24")),
-        Some(network) if network.prefix_len() < 8 => {
-            Err(format!("{text:?} is too large for a home; to answer everybody, set spec.reach to Everybody"))
-        }
-        Some(_) => Ok(()),
-    }
-}
-
-fn check_proxy(text: &str) -> Result<(), String> {
-    let network = parse_network(text).filter(|network| network.prefix_len() >= 8);
-    network
-        .map(drop)
-        .ok_or_else(|| format!("{text:?} is not the address of a proxy; write it as 192.168.1.20"))
-}
-
-fn check_name(name: &str) -> Result<(), String> {
-    check_host_name(name)?;
-    if name.ends_with(".local") {
-        return Err(format!(
-            "{name:?} would not be announced; use hearth.local, or a name in another domain"
-        ));
-    }
-    Ok(())
-}
-
-fn check_header(name: &str) -> Result<(), String> {
-    let is_plain = name.len() <= 64 && name.chars().all(|c| c.is_ascii_alphanumeric() || "_-".contains(c));
-    if !is_plain || !name.contains('_') {
-        return Err(format!("{name:?} is not the name of a header with an underscore, such as api_key"));
-    }
-    let twin = name.to_ascii_lowercase().replace('_', "-");
-    if RESERVED_HEADERS.split(' ').any(|start| twin.starts_with(start)) {
-        return Err(format!("{name:?} could pass for {twin}, which apps rely on; remove it"));
-    }
-    Ok(())
-}
-
 #[cfg(test)]
-mod tests {
-    use serde_json::{Value, json};
-
-    use super::{HomeNetwork, validate};
-
-    fn home(spec: &Value) -> HomeNetwork {
-        let status = json!({ "machineNetworks": ["2001:db8:1:2::/64"] });
-        let object = json!({ "apiVersion": "hearth.dev/v1", "kind": "HomeNetwork",
-            "metadata": { "name": "home" }, "spec": spec, "status": status });
-        serde_json::from_value(object).unwrap()
-    }
-
-    #[test]
-    fn admits_private_own_and_named_networks_only() {
-        let named = home(&json!({ "networks": ["198.51.100.77/24", "192.0.2.9"] }));
-        let at_home =
-            "127.0.0.1 172.31.0.1 ::ffff:192.168.1.9 fd12::1 fe80::1 2001:db8:1:2::9 198.51.100.1 192.0.2.9";
-        for address in at_home.split(' ') {
-            assert!(named.is_at_home(address.parse().unwrap()), "{address}");
-        }
-        for address in "172.32.0.1 100.64.0.1 ::ffff:203.0.113.9 2001:db8:1:3::9 192.0.2.8".split(' ') {
-            assert!(!named.is_at_home(address.parse().unwrap()), "{address}");
-        }
-        for reach in ["Everybody", "Undecided"] {
-            assert_eq!(home(&json!({ "reach": reach })).admitted_networks(), None);
-        }
-    }
-
-    #[test]
-    fn named_proxies_are_not_at_home_and_their_neighbours_are() {
-        let home = home(&json!({ "proxies": ["192.168.1.20", "172.17.0.0/16", "fd00::7", "127.0.0.1"] }));
-        let outside = "192.168.1.20 ::ffff:192.168.1.20 172.17.3.4 fd00::7 127.0.0.2 ::1";
-        for (addresses, expected) in
-            [(outside, false), ("192.168.1.21 192.168.1.19 172.18.0.1 fd00::6", true)]
-        {
-            for address in addresses.split(' ') {
-                assert_eq!(home.is_at_home(address.parse().unwrap()), expected, "{address}");
-            }
-        }
-    }
-
-    #[test]
-    fn outside_networks_hold_nothing_that_is_trusted() {
-        let spec = json!({ "networks": ["198.51.100.0/25"], "proxies": ["192.0.2.1"], "trustedProxies": ["192.0.2.3"] });
-        let mut home = home(&spec);
-        home.status.as_mut().unwrap().machine_networks.push("203.0.113.7/32".into());
-        let outside = home.outside_networks(&["203.0.113.9/32".parse().unwrap()]);
-        let trusted = "10.0.0.1 127.0.0.1 169.254.1.1 172.31.0.1 192.168.1.1 0.0.0.1 100.127.0.1 198.18.57.2 224.0.0.251 \
-            255.255.255.255 198.51.100.127 192.0.2.1 192.0.2.3 203.0.113.7 203.0.113.9 2001:db8::1";
-        let strangers = "1.0.0.0 100.128.0.0 172.32.0.0 198.51.100.128 192.0.2.2 203.0.113.8 223.255.255.255";
-        for (addresses, expected) in [(trusted, false), (strangers, true)] {
-            for address in addresses.split(' ').map(|it| it.parse::<std::net::IpAddr>().unwrap()) {
-                assert_eq!(outside.iter().any(|network| network.contains(&address)), expected, "{address}");
-            }
-        }
-    }
-
-    #[test]
-    fn tunnel_is_never_trusted() {
-        for (tunnel, problems) in [("127.0.0.1", 1), ("192.168.1.20", 0)] {
-            let home = home(&json!({ "proxies": [tunnel], "trustedProxies": ["::1"] }));
-            assert_eq!(validate(&home, None).len(), problems, "{tunnel}");
-        }
-    }
-
-    #[test]
-    fn trusted_proxy_is_not_at_home_itself() {
-        let home = home(&json!({ "proxies": ["192.168.1.20"], "trustedProxies": ["172.18.0.0/16", "::1"] }));
-        for (address, expected) in [("172.18.0.1", false), ("127.0.0.1", false), ("172.19.0.1", true)] {
-            assert_eq!(home.is_at_home(address.parse().unwrap()), expected, "{address}");
-        }
-        let trusted = Vec::from_iter(home.spec.trusted_networks().iter().map(ToString::to_string));
-        assert_eq!(trusted, ["127.0.0.0/8", "172.18.0.0/16", "::1/128"]);
-    }
-
-    #[test]
-    fn app_is_trusted_only_if_it_is_named() {
-        let pool: super::IpNet = "10.89.0.0/16".parse().unwrap();
-        for (named, expected) in [("10.88.0.0/15", "10.88.0.0/16"), ("10.89.4.0/24", "10.89.4.0/24")] {
-            let trusted = home(&json!({ "trustedProxies": [named] })).spec.trusted_networks_without(&[pool]);
-            assert_eq!(Vec::from_iter(trusted.iter().map(ToString::to_string)), [expected]);
-        }
-    }
-
-    #[test]
-    fn rejects_entries_that_open_or_break_too_much() {
-        assert_eq!(validate(&home(&json!({ "hostNames": ["attic.example.org"] })), None), []);
-        for (field, entries) in [
-            ("networks", "0.0.0.0/0 ::/0 10.0.0.0/33 office {env.HOME}"),
-            ("proxies", "0.0.0.0/0 tunnel.example.org 10.0.0.1:443"),
-            ("trustedProxies", "0.0.0.0/0 ::/0 proxy"),
-            ("hostNames", "*.example.org attic.local a:80"),
-            ("underscoreHeaders", "Remote_User x_forwarded-for X_Real_IP content_type api_* api-key"),
-        ] {
-            for entry in entries.split(' ') {
-                let problems = validate(&home(&json!({ field: [entry] })), None);
-                assert_eq!(problems.len(), 1, "{entry}");
-            }
-        }
-    }
-}
+mod tests;

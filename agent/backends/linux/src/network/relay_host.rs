@@ -7,6 +7,7 @@ use hearth_kinds::remote_access::relay::{HOME_ADDRESS, LINK_PORT, MTU};
 use hearth_kinds::remote_access::relay_code::RelayCode;
 use hearth_meta::Timestamp;
 
+use super::wireguard;
 use crate::base::{private_files, program};
 
 mod rules;
@@ -79,7 +80,7 @@ fn ip(words: &[&str]) -> Result<String, BackendError> {
 }
 
 fn has_interface() -> Result<bool, BackendError> {
-    program::check(&["ip", "link", "show", "dev", INTERFACE], "", 1)
+    Ok(wireguard::find(INTERFACE)?.is_some())
 }
 
 /// `wireguard-go` ends with its interface.
@@ -88,9 +89,8 @@ fn remove_interface() -> Result<(), BackendError> {
 }
 
 fn set_up_interface(code: &RelayCode) -> Result<(), BackendError> {
-    if !has_interface()? && ip(&["link", "add", "dev", INTERFACE, "type", "wireguard"]).is_err() {
-        program::require("wireguard-go", "wireguard-go")?;
-        program::run(&["wireguard-go", INTERFACE], "")?;
+    if !has_interface()? {
+        wireguard::create(INTERFACE)?;
     }
     let (private_key, home_key, home) = (code.private_key(), code.home_key(), format!("{HOME_ADDRESS}/32"));
     let settings = format!(
@@ -117,11 +117,10 @@ fn list_settings() -> Result<Vec<String>, BackendError> {
 fn parse_dump(dump: &str) -> Option<ObservedLink> {
     let mut lines = dump.lines().map(|line| Vec::from_iter(line.split('\t')));
     let (own, home) = (lines.next()?, lines.next()?);
-    let seconds = home.get(4)?.parse::<i64>().ok().filter(|seconds| *seconds > 0);
     Some(ObservedLink {
         public_key: (*own.get(1)?).to_owned(),
         home_endpoint: home.get(2)?.parse().ok(),
-        last_handshake: seconds.and_then(|seconds| Timestamp::from_second(seconds).ok()),
+        last_handshake: wireguard::parse_handshake(home.get(4)?).map(|time| time.0),
     })
 }
 

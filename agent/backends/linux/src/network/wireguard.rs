@@ -1,4 +1,4 @@
-//! What the tunnel and the link to a relay both do with an interface of WireGuard.
+//! What the tunnel and both ends of the link to a relay do with an interface of WireGuard.
 
 use std::path::Path;
 
