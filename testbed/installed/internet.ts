@@ -9,7 +9,7 @@ import { type Computer, Host, Program } from '../../ui-api/dashboard/e2e/host';
 import { eventually } from '../../ui-api/dashboard/e2e/household';
 import type { Browser, LaunchOptions } from '../../ui-api/dashboard/e2e/playwright';
 import { DOMAIN, withDomainServers } from './domain-servers';
-import { applyApp, type Home, installHome, withBoxes } from './home';
+import { applyApp, type Boxes, type Home, installHome, withBoxes } from './home';
 
 const INTERNET = join(import.meta.dirname, '../machine/internet');
 const DAY_SECONDS = 86_400;
@@ -41,47 +41,58 @@ export function withInternet(
   filmMegabytes: number,
   use: (home: HomeOnInternet) => Promise<void>,
 ): Promise<void> {
-  return withBoxes(options, [], (boxes) =>
-    withDomainServers(boxes, DAY_SECONDS, async (servers) => {
-      const [{ server, laptop, directory }, router] = [boxes, servers.address];
-      const home = await installHome(boxes);
-      const internet = new Program('sh', ['-c', `exec ${laptop.visit} '${INTERNET}' '${directory}'`]);
-      const phone = new Host('phone', ipv4Of(PHONE), directory);
-      const stranger = new Host('stranger', ipv4Of(STRANGER), directory);
-      let commands = 0;
-      const tell = async (command: string) => {
-        internet.process.stdin.write(`${command}\n`);
-        await internet.waitFor(new RegExp(`^done ${++commands}$`, 'm'));
-      };
-      const browse: HomeOnInternet['browse'] = (use) =>
-        servers.browse(options, use, { visit: `nsenter ${phone.namespaces.join(' ')}` });
-      try {
-        for (const [number, host] of [[PHONE, phone] as const, [STRANGER, stranger] as const]) {
-          await host.waitUntilStarted();
-          await tell(`plug ${number} ${host.pid}`);
-          await host.run('echo nameserver 44.0.53.2 >/etc/resolv.conf; cp root.crt /run/');
-        }
-        await server.run(`ip route replace default via ${router}
-          printf '%s ${STUN_NAMES}\\n' 44.0.0.2 2001:db8::2 >>/etc/hosts`);
-        await applyAlbum(home, filmMegabytes);
-        await server.run(`echo '${servers.token}' | ${await servers.declare()}`);
-        await laptop.run('cp /root/root.crt /run/');
-        await eventually(() => laptop.run(`${CURL} --fail --max-time 5 https://album.${DOMAIN}/`));
-        await use({ ...home, phone, stranger, router, tell, browse });
-      } catch (error) {
-        if (!internet.hasEnded) await tell('show').catch(String);
-        console.log(await server.run('hearth get remoteaccesses; hearth get exposures -A').catch(String));
-        await reportNetwork('server', server, SERVER_REPORT);
-        await reportNetwork('phone', phone);
-        report('routers', internet.output);
-        throw error;
-      } finally {
-        if (!internet.hasEnded) internet.process.stdin.end();
-        await Promise.all([phone.remove(), stranger.remove()]);
-      }
-    }),
-  );
+  return withBoxes(options, [], (boxes) => moveOntoInternet(options, boxes, filmMegabytes, use));
 }
+
+/** The same with boxes that have booted, and have no Hearth yet. */
+export function moveOntoInternet(
+  options: LaunchOptions,
+  boxes: Boxes,
+  filmMegabytes: number,
+  use: (home: HomeOnInternet) => Promise<void>,
+): Promise<void> {
+  return withDomainServers(boxes, DAY_SECONDS, async (servers) => {
+    const [{ server, laptop, directory }, router] = [boxes, servers.address];
+    const home = await installHome(boxes);
+    const internet = new Program('sh', ['-c', `exec ${laptop.visit} '${INTERNET}' '${directory}'`]);
+    const phone = new Host('phone', ipv4Of(PHONE), directory);
+    const stranger = new Host('stranger', ipv4Of(STRANGER), directory);
+    let commands = 0;
+    const tell = async (command: string) => {
+      internet.process.stdin.write(`${command}\n`);
+      await internet.waitFor(new RegExp(`^done ${++commands}$`, 'm'));
+    };
+    const browse: HomeOnInternet['browse'] = (use) =>
+      servers.browse(options, use, { visit: `nsenter ${phone.namespaces.join(' ')}` });
+    try {
+      for (const [number, host] of [[PHONE, phone] as const, [STRANGER, stranger] as const]) {
+        await host.waitUntilStarted();
+        await tell(`plug ${number} ${host.pid}`);
+        await host.run('echo nameserver 44.0.53.2 >/etc/resolv.conf; cp root.crt /run/');
+      }
+      await leadToInternet(server, router);
+      await applyAlbum(home, filmMegabytes);
+      await server.run(`echo '${servers.token}' | ${await servers.declare()}`);
+      await laptop.run('cp /root/root.crt /run/');
+      await eventually(() => laptop.run(`${CURL} --fail --max-time 5 https://album.${DOMAIN}/`));
+      await use({ ...home, phone, stranger, router, tell, browse });
+    } catch (error) {
+      if (!internet.hasEnded) await tell('show').catch(String);
+      console.log(await server.run('hearth get remoteaccesses; hearth get exposures -A').catch(String));
+      await reportNetwork('server', server, SERVER_REPORT);
+      await reportNetwork('phone', phone);
+      report('routers', internet.output);
+      throw error;
+    } finally {
+      if (!internet.hasEnded) internet.process.stdin.end();
+      await Promise.all([phone.remove(), stranger.remove()]);
+    }
+  });
+}
+
+export const leadToInternet = (server: Computer, router: string) =>
+  server.run(`ip route replace default via ${router}
+    printf '%s ${STUN_NAMES}\\n' 44.0.0.2 2001:db8::2 >>/etc/hosts`);
 
 /** Its page logs the visitor's address as the proxy reports it. */
 function applyAlbum({ server }: Home, megabytes: number): Promise<string> {

@@ -11,7 +11,7 @@ export interface Machines<Name extends string> extends Boxes {
   machines: Record<Name, Box>;
 }
 
-/** The boxes that `withMachines` has to remove. */
+/** The boxes that `withAddedBoxes` has to remove. */
 const added: Box[] = [];
 
 /**
@@ -23,8 +23,8 @@ export function withMachines<Name extends string>(
   use: (home: Machines<Name>) => Promise<void>,
   flags: string[] = [],
 ): Promise<void> {
-  return withBoxes(options, flags, async (boxes) => {
-    try {
+  return withBoxes(options, flags, (boxes) =>
+    withAddedBoxes(async () => {
       await docker('pull', `${WEB_IMAGE}:1`);
       const setupCode = (await boxes.server.install(boxes.deb)).match(/(?<=setup code )\S+/)?.[0] ?? '';
       await boxes.server.load(`${WEB_IMAGE}:1`);
@@ -34,16 +34,23 @@ export function withMachines<Name extends string>(
         await timed(`${name} joins`, () => join(boxes.server, machines[name], name));
       }
       await use({ ...boxes, setupCode, machines });
-    } catch (error) {
-      for (const box of added) console.log(await box.run('journalctl --unit hearth-agent --lines 15').catch(String));
-      throw error;
-    } finally {
-      for (const box of added.splice(0)) if (!process.env.HEARTH_TEST_KEEP_BOXES) await box.remove();
-    }
-  });
+    }),
+  );
 }
 
-/** Boots a box beside the server and installs the package. Call it inside `withMachines`. */
+/** Removes the boxes that `use` adds. */
+export async function withAddedBoxes(use: () => Promise<void>): Promise<void> {
+  try {
+    await use();
+  } catch (error) {
+    for (const box of added) console.log(await box.run('journalctl --unit hearth-agent --lines 15').catch(String));
+    throw error;
+  } finally {
+    for (const box of added.splice(0)) if (!process.env.HEARTH_TEST_KEEP_BOXES) await box.remove();
+  }
+}
+
+/** Boots a box beside the server and installs the package. Call it inside `withMachines` or `withAddedBoxes`. */
 export async function addBox({ server, deb }: Boxes, name: string, flags: string[] = []): Promise<Box> {
   const box = new Box(`${server.name}-${name}`);
   added.push(box);
