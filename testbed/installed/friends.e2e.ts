@@ -36,6 +36,8 @@ test(
           await friend.run('hearth agent approve backupspace/anna --yes');
           await expectStatus(friend, 'backupspace/anna', 'Ready');
           const code = await friend.run('hearth backup code anna 2>/dev/null');
+          // A new code restarts the receiver.
+          await friend.run('hearth wait backupspace/anna');
           const add = `echo '${code}' | fold | hearth backup add parents --friend`;
           await expect(server.run(add)).rejects.toThrow('must approve');
           await server.run('hearth agent approve backuptarget/parents --yes');
