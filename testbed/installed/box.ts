@@ -1,5 +1,4 @@
 /** A disposable Debian machine with systemd: `testbed/box`. */
-import { mkdtempSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { Computer, Program } from '../../ui-api/dashboard/e2e/host';
 import { BINARY, run } from '../../ui-api/dashboard/e2e/server';
@@ -22,14 +21,6 @@ export async function buildPackage(
 export async function buildTarball(directory: string, version: string, binary = BINARY): Promise<string> {
   await run(PACK, ['--only', 'tar', '--binary', binary, '--version', version, '--out', directory]);
   return join(directory, `hearth-${version}-${await run('uname', ['-m'])}.tar`);
-}
-
-/** Downloads into the directory on this machine, since the box has no way out. */
-export async function installFromDebian(box: Box, directory: string, packages: string): Promise<void> {
-  const downloads = mkdtempSync(join(directory, 'downloads-'));
-  await run('sh', ['-ec', `cd '${downloads}'; apt-get download ${packages}`]);
-  for (const file of readdirSync(downloads)) await box.copy(join(downloads, file), `/root/debs/${file}`);
-  await box.run('dpkg --install /root/debs/*');
 }
 
 export class Box extends Computer {

@@ -1,8 +1,11 @@
 /** The package on machines that differ from a plain Debian: a firewall, LXC, no `docker` command, another init. */
+import { mkdirSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from '../../ui-api/dashboard/e2e/browser';
 import { DASHBOARD, eventually } from '../../ui-api/dashboard/e2e/household';
 import { docker, HAS_REAL_MACHINE, WEB_IMAGE } from '../../ui-api/dashboard/e2e/real-machine';
-import { buildTarball, installFromDebian } from './box';
+import { run } from '../../ui-api/dashboard/e2e/server';
+import { buildTarball } from './box';
 import { applyApp, type Boxes, withBoxes } from './home';
 import { probeRuncInLxc } from './runc';
 
@@ -15,7 +18,7 @@ test.describe.configure({ timeout: 15 * 60_000 });
 test('the installer and doctor say how to open the firewall, and LXC keeps its containers', LONG, ({ launchOptions }) =>
   withBoxes(launchOptions, [], async (boxes) => {
     const { server, laptop, deb } = boxes;
-    await installFromDebian(server, boxes.directory, 'ufw');
+    await installFromDebian(boxes, 'ufw');
     await server.run('ufw logging off; ufw --force enable');
     await server.copy(deb, '/root/hearth.deb');
     const commands = (text: string) => text.match(/ufw allow \d+\/\w+/g) ?? [];
@@ -60,7 +63,7 @@ test('the package is removed and purged without the docker command', LONG, ({ la
 test('OpenRC starts, restarts and stops the agent', LONG, ({ launchOptions }) =>
   withBoxes(launchOptions, [], async (boxes) => {
     const { server, laptop, directory } = boxes;
-    await installFromDebian(server, directory, 'openrc libeinfo1 librc1 insserv');
+    await installFromDebian(boxes, 'openrc libeinfo1 librc1 insserv');
     // systemd goes on running Docker and Avahi, but the installer no longer finds it.
     await server.run(`
       rm -r /bin/systemctl /run/systemd/system; rm -f /etc/runlevels/*/*
@@ -80,6 +83,15 @@ test('OpenRC starts, restarts and stops the agent', LONG, ({ launchOptions }) =>
     expect(await server.run('rc-update show; docker ps --all --quiet')).toBe('');
   }),
 );
+
+/** Downloads on this machine, since the box has no way out. */
+async function installFromDebian({ server, directory }: Boxes, packages: string): Promise<void> {
+  const downloads = join(directory, 'downloads');
+  mkdirSync(downloads);
+  await run('sh', ['-ec', `cd '${downloads}'; apt-get download ${packages}`]);
+  for (const file of readdirSync(downloads)) await server.copy(join(downloads, file), `/root/debs/${file}`);
+  await server.run('dpkg --install /root/debs/*');
+}
 
 async function startApp({ server }: Boxes): Promise<void> {
   await docker('pull', `${WEB_IMAGE}:1`);

@@ -3,7 +3,7 @@ import { expect, test } from '../../ui-api/dashboard/e2e/browser';
 import { eventually } from '../../ui-api/dashboard/e2e/household';
 import { HAS_REAL_MACHINE, WEB_IMAGE } from '../../ui-api/dashboard/e2e/real-machine';
 import { type BoxesWithDisk, DISK_UUID, installHearth, setUpBackups, withBackupDisk } from './backups';
-import { type Box, installFromDebian } from './box';
+import type { Box } from './box';
 import { DOMAIN } from './domain-servers';
 import { addNameServer, expectStatus, timed } from './home';
 import {
@@ -14,7 +14,6 @@ import {
   type HomeOnInternet,
   leadToInternet,
   moveOntoInternet,
-  readStatus,
   runAndApprove,
   withinMinutes,
 } from './internet';
@@ -31,30 +30,26 @@ import {
   statusOf,
 } from './visits';
 
+const LONG = { tag: ['@real', '@box', '@long'] };
+const UFW = ['--ufw'];
+
 test.skip(!HAS_REAL_MACHINE, 'needs the settings of `testbed/test --machine`');
 test.describe.configure({ timeout: 30 * 60_000 });
 
-test(
-  'a relay serves through ufw, for a joined machine, and a restored home',
-  { tag: ['@real', '@box', '@long'] },
-  ({ launchOptions }) =>
-    withBackupDisk(launchOptions, 'debian-12', (boxes) =>
-      withAddedBoxes(() =>
-        moveOntoInternet(launchOptions, boxes, 2, (home) =>
-          withRelay(home, async (relay) => {
-            await home.tell('ipv4 2');
-            await timed('visitors, a phone and a friend pass ufw at both ends', () => visitThroughUfw(home, relay));
-            await timed('a stranger opens an app of a joined machine', () => exposeJoinedApp(home));
-            await timed('a restored home returns with a new code', () => restore(boxes, home, relay));
-          }),
-        ),
-      ),
-    ),
-);
+test('a relay serves through ufw, for a joined machine, and a restored home', LONG, ({ launchOptions }) => {
+  const live = async (boxes: BoxesWithDisk, home: HomeOnInternet, relay: Box) => {
+    await home.tell('ipv4 2');
+    await timed('visitors, a phone and a friend pass ufw at both ends', () => visitThroughUfw(home, relay));
+    await timed('a stranger opens an app of a joined machine', () => exposeJoinedApp(home));
+    await timed('a restored home returns with a new code', () => restore(boxes, home, relay));
+  };
+  const moveIn = (boxes: BoxesWithDisk) =>
+    moveOntoInternet(launchOptions, boxes, 2, (home) => withRelay(home, (relay) => live(boxes, home, relay), UFW));
+  return withBackupDisk(launchOptions, 'debian-12', (boxes) => withAddedBoxes(() => moveIn(boxes)), UFW);
+});
 
 async function visitThroughUfw(home: HomeOnInternet, relay: Box): Promise<void> {
-  const { server, stranger, directory } = home;
-  for (const box of [server, relay]) await installFromDebian(box, directory, 'ufw');
+  const { server, stranger } = home;
   // The household gets in, but no rule names the link or its ports.
   await server.run('ufw logging off; ufw allow in on eth0; ufw --force enable');
   await relay.run('ufw logging off; ufw --force enable');
@@ -104,7 +99,7 @@ async function restore(boxes: BoxesWithDisk, home: HomeOnInternet, relay: Box): 
 
   await server.run(`hearth agent approve ${ACCESS} --yes`);
   await expectField(home, ACCESS, 'relay.publicKey', /=$/);
-  expect(await readStatus(home, ACCESS, 'message')).toContain('has not joined yet');
+  await expectField(home, ACCESS, 'message', 'has not joined yet');
   const { code } = JSON.parse(await server.run('hearth remote relay --new-code -o json 2>/dev/null'));
   await relay.run(`hearth agent join ${code}`);
   await expectField(home, ACCESS, 'relay.isConnected', 'true');

@@ -9,12 +9,16 @@ const MACHINE = 4;
 
 export const RELAY_ADDRESS = ipv4Of(MACHINE);
 
-/** Installs the packages on a new box, calls `use`, and removes the box. */
-export async function withRelay(home: HomeOnInternet, use: (relay: Box) => Promise<void>): Promise<void> {
+/** Installs the packages on a new box, calls `use`, and removes the box. `flags` are those of `testbed/box up`. */
+export async function withRelay(
+  home: HomeOnInternet,
+  use: (relay: Box) => Promise<void>,
+  flags: string[] = [],
+): Promise<void> {
   const relay = new Box(`${home.server.name}-relay`);
   await relay.remove();
   try {
-    await relay.up('--relay');
+    await relay.up('--relay', ...flags);
     await plugIn(home, relay);
     await relay.copy(home.deb, '/var/tmp/hearth.deb');
     await relay.copy(join(dirname(home.deb), 'relay/hearth-relay.deb'), '/var/tmp/hearth-relay.deb');
