@@ -63,6 +63,13 @@ pub struct ObservedProxy {
     pub etag: String,
 }
 
+impl ObservedProxy {
+    /// Whether it is as after a start. Otherwise it may have a problem, but still says how held routes were.
+    pub fn has_lost_routes(&self) -> bool {
+        self.base_problem.is_some() && self.routes.is_empty()
+    }
+}
+
 impl Observation for ObservedProxy {}
 
 /// Where the proxy answers besides its HTTP port, and what holds at all its ports.

@@ -296,7 +296,7 @@ impl Controller for RouteController {
 
     /// Includes the address, so that another one is a new desired state and not drift.
     fn desired_hash(&self, desired: &Desired<Route>, observed: &RouteObservation) -> Option<String> {
-        if observed.proxy.base_problem.is_some() && observed.proxy.routes.is_empty() {
+        if observed.proxy.has_lost_routes() {
             // The proxy starts without routes, so that is no drift either.
             return Some(spec_hash(&desired.object.spec));
         }

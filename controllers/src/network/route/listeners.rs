@@ -151,7 +151,7 @@ fn hosted(
 /// An app may use the port of a route if it may call one of its hosts.
 fn port_route(desired: &Desired<Route>, observed: &RouteObservation) -> Option<PortRoute> {
     let port = port(&desired.object).filter(|port| !observed.blocked_ports.taken.contains(port))?;
-    let action = match desired.is_held && observed.proxy.base_problem.is_none() {
+    let action = match desired.is_held && !observed.proxy.has_lost_routes() {
         true => find(&observed.proxy, port).filter(|it| !observed.is_refused(&it.action))?.action.clone(),
         false => proxy_route(desired, observed).action,
     };

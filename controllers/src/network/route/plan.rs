@@ -44,7 +44,7 @@ pub(super) fn planned_route(desired: &Desired<Route>, observed: &RouteObservatio
             hosts: Vec::new(),
             action: RouteAction::Unchanged { config: config.clone() },
         }),
-        _ => declared().filter(|_| observed.proxy.base_problem.is_some()),
+        _ => declared().filter(|_| observed.proxy.has_lost_routes()),
     }
 }
 

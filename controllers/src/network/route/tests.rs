@@ -108,9 +108,12 @@ fn update_keeps_held_routes_as_they_are() {
     let refusing = observed.system_routes[0].clone();
     let (new, removed) = (proxy_route(&members[1], &observed), proxy_route(&members[2], &observed));
     assert_eq!(written(&observed), [refusing.clone(), kept.clone(), new.clone()]);
+    // An upgrade may need other settings, and that ends no pause.
+    observed.proxy.base_problem = Some("a setting is missing".into());
+    assert_eq!(written(&observed), [refusing.clone(), kept, new.clone()]);
     // After a restart the proxy has no routes, which nobody wanted.
-    observed.proxy.base_problem = Some("empty".into());
-    assert_eq!(written(&observed), [refusing, kept, new, removed]);
+    observed.proxy.routes.clear();
+    assert_eq!(written(&observed), [refusing, proxy_route(&members[0], &observed), new, removed]);
 }
 
 #[test]
