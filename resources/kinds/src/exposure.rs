@@ -159,7 +159,8 @@ impl HasCommonStatus for ExposureStatus {
 
 impl Kind for Exposure {
     const RIGHTS: Rights = Rights::Read;
-    const PLACEMENT: Placement = Placement::Agent { status_fields: &["publicAddress", "isRelayed"] };
+    const PLACEMENT: Placement =
+        Placement::Agent { status_fields: &["publicAddress", "publicIpv6Address", "isRelayed"] };
     const APP_PART: Option<AppPart> =
         Some(AppPart { restore_order: 9, is_running: true, recorded_status: None });
 

@@ -219,7 +219,8 @@ fn claims(object: &Value) -> Vec<Claim> {
 
 impl Kind for RemoteAccess {
     const RIGHTS: Rights = Rights::AdminsOnly;
-    const PLACEMENT: Placement = Placement::Agent { status_fields: &["publicAddress"] };
+    /// Until its first reconcile, a new copy without these would lead the names elsewhere, or nowhere.
+    const PLACEMENT: Placement = Placement::Agent { status_fields: &["publicAddress", "ipv6", "relay"] };
 
     fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {
         let RemoteAccessSpec { wireguard, tailscale, relay, .. } = &new.spec;

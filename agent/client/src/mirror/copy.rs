@@ -77,3 +77,27 @@ pub fn copy_of(object: &Object, lineage: &str) -> Object {
     }
     Object { api_version: object.api_version.clone(), kind: object.kind.clone(), metadata, body: body.into() }
 }
+
+#[cfg(test)]
+mod tests {
+    use hearth_kinds::RemoteAccess;
+    use serde_json::json;
+
+    use super::copy_of;
+
+    #[test]
+    fn new_copy_of_remote_access_leads_names_to_the_same_places() {
+        let (relay, ipv6) = (json!({ "address": "203.0.113.5" }), json!({ "address": "2001:db8::5" }));
+        let object = json!({
+            "apiVersion": "hearth.dev/v1", "kind": "RemoteAccess", "metadata": { "name": "home" },
+            "spec": { "relay": relay, "ipv6": {} },
+            "status": { "summary": "Ready", "relay": relay, "ipv6": ipv6 },
+        });
+        let copy = json!(copy_of(&serde_json::from_value(object).unwrap(), "lineage"));
+        let copy: RemoteAccess = serde_json::from_value(copy).unwrap();
+        assert_eq!(copy.relay_address(), "203.0.113.5".parse().ok());
+        let status = copy.status.unwrap();
+        assert_eq!(status.ipv6.unwrap().address.as_deref(), Some("2001:db8::5"));
+        assert_eq!(status.common.summary, None);
+    }
+}
