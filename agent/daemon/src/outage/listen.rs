@@ -10,6 +10,7 @@ use axum::http::{HeaderMap, Request, Response, StatusCode, header};
 use futures::StreamExt;
 use futures::stream::FuturesUnordered;
 use hearth_agent_client::outages::Cause;
+use hearth_backends::proxy::RELAY_HEADER;
 use hearth_kinds::HomeNetwork;
 use hyper::body::Incoming;
 use hyper::server::conn::http1;
@@ -133,7 +134,7 @@ impl Responder {
             Origin::Home => true,
             Origin::Proxy => find_visitor(headers).is_some_and(|visitor| self.home.is_at_home(visitor)),
         };
-        if !is_at_home {
+        if !is_at_home || headers.contains_key(RELAY_HEADER) {
             return Err(io::ErrorKind::PermissionDenied.into());
         }
         let accepted = headers.get(header::ACCEPT).and_then(|value| value.to_str().ok());

@@ -46,6 +46,7 @@ async fn only_visitors_at_home_learn_the_cause() {
     assert_eq!(visit(tunnel, "X-Forwarded-For: 192.168.1.7\r\n").await, "");
     let own_proxy = HomeNetworkSpec { trusted_proxies: this_machine, ..HomeNetworkSpec::default() };
     assert_eq!(visit(own_proxy.clone(), "X-Forwarded-For: 192.168.1.7, 203.0.113.9\r\n").await, "");
+    assert_eq!(visit(own_proxy.clone(), "X-Forwarded-For: 192.168.1.7\r\nHearth-Relayed: 1\r\n").await, "");
     assert!(visit(own_proxy, "X-Forwarded-For: 192.168.1.7\r\n").await.contains("Docker is not running"));
 }
 
