@@ -9,12 +9,13 @@ import { joinRelay, RELAY_ADDRESS, withRelay } from './relay';
 import { ALBUM, ENDPOINT, exposeAlbum, PHONE_FILE, TUNNEL_ADDRESS, TUNNEL_UP } from './visits';
 
 const FILM_MEGABYTES = 200;
-const ROUNDS = 9;
+const ROUNDS = 12;
 /** A download ends after this long at the latest, so that all rounds take under five minutes. */
-const SECONDS = 8;
+const SECONDS = 5;
 const [PLAIN_RELAY, PLAIN_HOME] = ['10.99.0.1', '10.99.0.2'];
+const PLAIN_PORT = 7443;
 
-/** A second tunnel between the two machines, with WireGuard's defaults and no rules. The home dials here too. */
+/** A second tunnel between the two machines, with WireGuard's defaults. The home dials here too. */
 async function startPlainTunnel(server: Box, relay: Box): Promise<void> {
   const makeKey = (box: Box) => box.run('umask 077; wg genkey | tee /run/plain.key | wg pubkey');
   const start = (box: Box, own: string, settings: string) =>
@@ -24,11 +25,14 @@ async function startPlainTunnel(server: Box, relay: Box): Promise<void> {
   const [homeKey, relayKey] = [await makeKey(server), await makeKey(relay)];
   await start(relay, PLAIN_RELAY, `listen-port 51900 peer ${homeKey}`);
   await start(server, PLAIN_HOME, `peer ${relayKey} endpoint ${RELAY_ADDRESS}:51900 persistent-keepalive 25`);
+  // The least that lets a visitor use it.
+  await relay.run(`iptables -w -t nat -A PREROUTING -p tcp --dport ${PLAIN_PORT} -j DNAT --to-destination ${PLAIN_HOME}:443
+    iptables -w -t nat -A POSTROUTING -o plain -j MASQUERADE`);
 }
 
 /** Returns megabytes a second. curl exits with 28 when the time is up. */
 async function download(client: Computer, address: string, seconds = SECONDS): Promise<number> {
-  const output = await client.run(`${CURL} --max-time ${seconds} --connect-to ::${address}: --output /dev/null \
+  const output = await client.run(`${CURL} --max-time ${seconds} --connect-to ::${address} --output /dev/null \
     --write-out '%{http_code} %{speed_download}' https://${ALBUM}/film 2>/dev/null || [ $? = 28 ]`);
   const [status, speed] = output.split(' ');
   expect(status, `the download from ${address}`).toBe('200');
@@ -61,18 +65,25 @@ test('relay', ({ launchOptions }) => {
       await relay.copy(`${home.directory}/root.crt`, '/run/root.crt');
 
       const way = (client: Computer, address: string) => ({ client, address, speeds: [] as number[] });
-      const ways = [way(relay, PLAIN_HOME), way(stranger, RELAY_ADDRESS), way(phone, TUNNEL_ADDRESS)] as const;
+      const ways = [
+        way(relay, `${PLAIN_HOME}:443`),
+        way(stranger, `${RELAY_ADDRESS}:${PLAIN_PORT}`),
+        way(stranger, `${RELAY_ADDRESS}:443`),
+        way(phone, `${TUNNEL_ADDRESS}:443`),
+      ] as const;
       for (const { client, address } of ways) await eventually(() => download(client, address, 2));
       for (let round = 0; round < ROUNDS; round++) {
-        // Each way is first, second and third equally often.
+        // Each way has each place equally often.
         const first = round % ways.length;
         for (const { client, address, speeds } of [...ways.slice(first), ...ways.slice(0, first)]) {
           speeds.push(await download(client, address));
         }
       }
-      const [plain, visitor, device] = ways;
+      const [plain, forwarded, visitor, device] = ways;
       console.log(`a plain tunnel: ${median(plain.speeds).toFixed(1)} MB/s`);
       console.log(`a visitor through the relay: ${describe(visitor.speeds, plain.speeds)}`);
+      console.log(`a visitor through the plain tunnel: ${describe(forwarded.speeds, plain.speeds)}`);
+      console.log(`the relay against that: ${describe(visitor.speeds, forwarded.speeds)}`);
       console.log(`a phone's tunnel through the relay: ${describe(device.speeds, plain.speeds)}`);
     }),
   );
