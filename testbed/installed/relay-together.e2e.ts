@@ -50,8 +50,9 @@ test('a relay serves through ufw, for a joined machine, and a restored home', LO
 
 async function visitThroughUfw(home: HomeOnInternet, relay: Box): Promise<void> {
   const { server, stranger } = home;
-  // The household gets in, but no rule names the link or its ports.
-  await server.run('ufw logging off; ufw allow in on eth0; ufw --force enable');
+  // The home's network gets in, but no rule names the link or the tunnel.
+  const lan = await server.run("ip -4 route show dev eth0 scope link | cut -d ' ' -f 1");
+  await server.run(`ufw logging off; ufw allow from ${lan}; ufw --force enable`);
   await relay.run('ufw logging off; ufw --force enable');
   await joinRelay(home, relay);
   await runAndApprove(home, 'hearth remote on', ACCESS);

@@ -1,7 +1,7 @@
 //! The packet filter for what comes out of the tunnel: one chain in each of three tables.
 //!
 //! `mangle` drops what peers may not reach, before Docker translates any address. `nat` leads DNS to the resolver, and
-//! `filter` admits that through a firewall.
+//! `filter` admits the rest through a firewall, whose rules often name only the home's network.
 
 use hearth_backends::tunnel::TunnelRules;
 
@@ -20,9 +20,7 @@ pub(super) fn render(rules: &TunnelRules) -> Rules {
     allowed.extend(rules.with_shares.iter().map(|peer| format!("-s {peer} -p tcp --dport 445")));
     let mut mangle = vec!["-m addrtype ! --dst-type LOCAL -j DROP".to_owned()];
     mangle.extend(allowed.iter().map(|rule| format!("{rule} -j RETURN")).chain(["-j DROP".into()]));
-    [
-        mangle,
-        dns(format!("--dport 53 -j DNAT --to-destination {address}:{port}")),
-        dns(format!("--dport {port} -j ACCEPT")),
-    ]
+    let mut filter = dns(format!("--dport {port} -j ACCEPT"));
+    filter.extend(allowed.iter().map(|rule| format!("{rule} -j ACCEPT")));
+    [mangle, dns(format!("--dport 53 -j DNAT --to-destination {address}:{port}")), filter]
 }
