@@ -67,8 +67,9 @@ test('a home with a second disk returns with that disk, and without it', LONG, a
 
 const restores = (page: Page) => page.getByRole('region', { name: 'Restores' });
 
+/** The app's directory has the name of its UID. Another one belongs to the proxy. */
 const checksums = (server: Box, { folder, apps }: Place) =>
-  server.run(`cd ${folder}/household/documents; md5sum file-*; cd ${apps}/*/data/data; md5sum file-*`);
+  server.run(`cd ${folder}/household/documents; md5sum file-*; cd ${apps}/*-*/data/data; md5sum file-*`);
 
 async function installWithImage(boxes: Boxes): Promise<string> {
   const code = await installHearth(boxes);
