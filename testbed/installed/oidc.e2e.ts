@@ -100,13 +100,15 @@ test('Gitea and Miniflux sign in only who may open them', { tag: ['@real', '@box
           ['gitea', '/user/oauth2/Hearth'],
           ['miniflux', '/oauth2/oidc/redirect'],
         ]) {
-          await server.run(`hearth set app/${app} access.who=People access.people=ben access.publicPaths=${path}`);
+          // The proxy reloads for each change, and may then drop the app's call of the issuer.
+          const setAccess = (fields: string) => server.run(`hearth set app/${app} ${fields}; hearth wait app/${app}`);
+          await setAccess(`access.who=People access.people=ben access.publicPaths=${path}`);
           const page = await (await browser.newContext()).newPage();
           await page.goto(`http://${app}.local${path}`);
           await expect(page).toHaveURL(/\/open\?oidc=/);
           await signIn(page, 'Cleo');
           await expect(heading(page)).toHaveText('You cannot open this app');
-          await server.run(`hearth set app/${app} access.who=Everyone access.people-`);
+          await setAccess('access.who=Everyone access.people-');
         }
       });
 
