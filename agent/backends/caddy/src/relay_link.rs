@@ -46,20 +46,20 @@ pub(crate) fn add(config: &mut Value, listeners: &Listeners) {
 }
 
 /// What a configuration has in the place of the route.
-pub(crate) enum Found {
+pub(crate) enum LinkRoute {
     NoHttps,
-    Routes(Vec<Value>),
+    Observed(Vec<Value>),
 }
 
 /// Removes the route, in whatever form.
-pub(crate) fn take(config: &mut Value) -> Found {
-    let Some(routes) = find_routes(config) else { return Found::NoHttps };
-    Found::Routes(routes.extract_if(.., |route| route["match"] == matchers()).collect())
+pub(crate) fn take(config: &mut Value) -> LinkRoute {
+    let Some(routes) = find_routes(config) else { return LinkRoute::NoHttps };
+    LinkRoute::Observed(routes.extract_if(.., |route| route["match"] == matchers()).collect())
 }
 
-impl Found {
+impl LinkRoute {
     pub(crate) fn find_problem(&self, listeners: &Listeners) -> Option<String> {
-        let is_wrong = matches!(self, Self::Routes(routes) if *routes != [route(listeners)]);
+        let is_wrong = matches!(self, Self::Observed(routes) if *routes != [route(listeners)]);
         is_wrong.then(|| "the route for visitors of a relay is missing or changed".to_owned())
     }
 }
