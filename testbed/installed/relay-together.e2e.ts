@@ -61,7 +61,7 @@ async function visitThroughUfw(home: HomeOnInternet, relay: Box): Promise<void> 
   await expectRecords(home, ALBUM, 'A', [RELAY_ADDRESS]);
   await pairThroughGuide(home);
   await (await offerSpace(home))();
-  for (const command of [':', 'ufw reload']) {
+  for (const command of [':', 'ufw reload', 'ufw deny 80,443/tcp']) {
     for (const box of [server, relay]) await box.run(command);
     await withinMinutes(3, () => expectAlbumSees(home, stranger.address));
     await eventually(() => expectPhoneAtHome(home));
