@@ -67,8 +67,9 @@ async function followTag(server: Box): Promise<void> {
   expect(await server.run(`docker exec ${containersOf('wiki')} sh -c 'echo $SAMPLE_VERSION'`)).toBe('2');
 }
 
+/** After a boot the server has to start, and then Docker may wait a minute before it restarts a crashed container. */
 function expectPhase(server: Box, phase: string): Promise<void> {
-  return eventually(async () =>
+  return expect(async () =>
     expect(await server.run("hearth get app/notes -o 'jsonpath={.status.update.phase}'")).toBe(phase),
-  );
+  ).toPass({ intervals: [200, 500], timeout: 120_000 });
 }

@@ -58,7 +58,9 @@ pub(super) fn crash_history(
     let recent = recent_crashes(before, new_crashes, state.finished_at);
 
     let known = before.crash_loop.as_ref().map(|known| known.since.as_ref().map_or(now, |since| since.0));
-    let is_new = recent.len() > MAX_CRASHES || (new_crashes > 0 && has_crash_loop_delay(now, container));
+    let crash_before = before.recent_deaths.last().filter(|_| new_crashes == 1).map(|time| time.0);
+    let is_new =
+        recent.len() > MAX_CRASHES || (new_crashes > 0 && has_crash_loop_delay(now, container, crash_before));
     let recovered_at =
         state.started_at.and_then(|at| at.checked_add(RECOVERY_TIME).ok()).filter(|_| state.running);
     let is_over = recovered_at.is_some_and(|at| now >= at);
@@ -107,11 +109,20 @@ fn recent_crashes(before: &ContainerStatus, new_crashes: i64, last: Option<Times
 
 /// Whether Docker's restart delay shows more than five crashes in a row. This detects a loop that began while
 /// the server was not running.
-fn has_crash_loop_delay(now: Timestamp, container: &ObservedContainer) -> bool {
+fn has_crash_loop_delay(
+    now: Timestamp,
+    container: &ObservedContainer,
+    crash_before: Option<Timestamp>,
+) -> bool {
     let state = &container.state;
     let (Some(exited), Some(started)) = (state.finished_at, state.started_at) else { return false };
-    let delay = match state.status.as_str() {
-        "restarting" => now.duration_since(exited),
+    let is_short_run = exited.duration_since(started) < STABLE_AFTER;
+    let delay = match (state.status.as_str(), crash_before) {
+        // A crash is observed at once, when its own delay has only begun. It is longer than the one before.
+        ("restarting", Some(before)) if is_short_run => {
+            started.duration_since(before).max(now.duration_since(exited))
+        }
+        ("restarting", _) => now.duration_since(exited),
         _ => started.duration_since(exited),
     };
     usize::try_from(state.restarts).unwrap_or(0) > MAX_CRASHES && delay >= CRASH_LOOP_DELAY

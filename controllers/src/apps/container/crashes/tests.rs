@@ -137,6 +137,20 @@ fn detects_crash_loop_from_restart_delay() {
 }
 
 #[test]
+fn detects_an_older_crash_loop_although_each_crash_is_observed_at_once() {
+    // The server starts after Docker, when the delay is so long that six crashes no longer fit into a minute.
+    let second_crash = |start: f64, exit: f64, restarts: i64| {
+        let mut sample = Sample::new();
+        assert_eq!(sample.run(25.9).crash(26.0, 9).observe(26.1).looping_since, None);
+        sample.run(start).crash(exit, restarts).observe(exit + 0.1).looping_since
+    };
+    assert_eq!(second_crash(51.6, 51.7, 10), Some(at(51.7)));
+    assert_eq!(second_crash(26.1, 26.2, 10), None, "the delay was short");
+    assert_eq!(second_crash(51.6, 70.0, 10), None, "it ran long enough for Docker to reset the delay");
+    assert_eq!(second_crash(900.0, 900.1, 11), None, "the crash before this one is unknown");
+}
+
+#[test]
 fn crash_loop_ends_after_recovery_recreation_or_stop() {
     let looping = || {
         let mut sample = Sample::new();
