@@ -1,7 +1,7 @@
 //! Both ends of a command that the agent runs for the server.
 //!
 //! The gate has one call for that, and none of Docker's own: `POST /containers/ID/command` with the [`Command`], which
-//! upgrades the connection to [`frames`](super::frames). So the server cannot choose a user, privileges or a running command.
+//! upgrades the connection to `frames`. So the server cannot choose a user, privileges or a running command.
 //!
 //! The agent asks for each input. It therefore never has to stop reading, and notices at once that the server is away.
 
