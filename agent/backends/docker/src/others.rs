@@ -88,6 +88,15 @@ impl Docker {
         Ok(all)
     }
 
+    /// `None` if it does not run. Docker's list shows a container as running for a moment after its stop has returned.
+    async fn inspect_running(&self, listed: &ContainerSummary) -> Result<Option<Value>, BackendError> {
+        if json!(listed.state) != "running" {
+            return Ok(None);
+        }
+        let found = self.find_container(listed.id.as_deref().unwrap_or_default()).await?;
+        Ok(found.map(|container| json!(container)).filter(|it| it["State"]["Running"] == true))
+    }
+
     async fn inspect_other(&self, id: &str) -> Result<OtherContainer, BackendError> {
         let container = json!(self.read(self.api.inspect_container(id, None)).await?);
         let [image_id, named] =
@@ -134,30 +143,29 @@ impl OtherContainers for Docker {
         let uses_it = |container: &&ContainerSummary| {
             let mounts = container.mounts.iter().flatten().filter(|mount| mount.rw != Some(false));
             let mut paths = mounts.filter_map(|mount| mount.source.as_deref()).filter(|it| it.len() > 1);
-            json!(container.state) == "running"
-                && source_of(container).is_some_and(|own| !overlaps(source, &own))
+            source_of(container).is_some_and(|own| !overlaps(source, &own))
                 && paths.any(|own| Path::new(own).starts_with(path) || Path::new(path).starts_with(own))
         };
-        Ok(self
-            .list_all()
-            .await?
-            .iter()
-            .filter(uses_it)
-            .map(|container| name_of(container).to_owned())
-            .collect())
+        let mut users = Vec::new();
+        for listed in self.list_all().await?.iter().filter(uses_it) {
+            if self.inspect_running(listed).await?.is_some() {
+                users.push(name_of(listed).to_owned());
+            }
+        }
+        Ok(users)
     }
 
     async fn find_connections(&self, source: &str) -> Result<Connections, BackendError> {
         let (mut own, mut others) = (Vec::new(), Vec::new());
         for listed in self.list_all().await? {
-            let is_running = json!(listed.state) == "running";
-            let list = match source_of(&listed) {
-                Some(its_source) if overlaps(source, &its_source) => &mut own,
-                Some(_) if is_running => &mut others,
-                _ => continue,
-            };
-            let found = self.find_container(listed.id.as_deref().unwrap_or_default()).await?;
-            list.extend(found.map(|container| json!(container)));
+            match source_of(&listed) {
+                Some(its_source) if overlaps(source, &its_source) => {
+                    let found = self.find_container(listed.id.as_deref().unwrap_or_default()).await?;
+                    own.extend(found.map(|container| json!(container)));
+                }
+                Some(_) => others.extend(self.inspect_running(&listed).await?),
+                None => {}
+            }
         }
         let mut connections =
             Connections { neighbours: neighbours::find(&own, &others), ..Connections::default() };
