@@ -48,18 +48,22 @@ pub(crate) fn add(config: &mut Value, listeners: &Listeners) {
 /// What a configuration has in the place of the route.
 pub(crate) enum LinkRoute {
     NoHttps,
-    Observed(Vec<Value>),
+    /// Each with its position.
+    Observed(Vec<(usize, Value)>),
 }
 
 /// Removes the route, in whatever form.
 pub(crate) fn take(config: &mut Value) -> LinkRoute {
     let Some(routes) = find_routes(config) else { return LinkRoute::NoHttps };
-    LinkRoute::Observed(routes.extract_if(.., |route| route["match"] == matchers()).collect())
+    let (found, others): (Vec<_>, Vec<_>) =
+        routes.drain(..).enumerate().partition(|(_, route)| route["match"] == matchers());
+    routes.extend(others.into_iter().map(|(_, route)| route));
+    LinkRoute::Observed(found)
 }
 
 impl LinkRoute {
     pub(crate) fn find_problem(&self, listeners: &Listeners) -> Option<String> {
-        let is_wrong = matches!(self, Self::Observed(routes) if *routes != [route(listeners)]);
-        is_wrong.then(|| "the route for visitors of a relay is missing or changed".to_owned())
+        let is_wrong = matches!(self, Self::Observed(routes) if *routes != [(0, route(listeners))]);
+        is_wrong.then(|| "the route for visitors of a relay is missing, moved or changed".to_owned())
     }
 }

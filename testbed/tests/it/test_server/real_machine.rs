@@ -350,7 +350,10 @@ impl TestMachine for RealMachine {
 
     async fn move_catch_all_first(&self) {
         let mut routes = self.ask_admin(Method::GET, ROUTES, None).await;
-        routes.as_array_mut().unwrap().rotate_right(1);
+        let list = routes.as_array_mut().unwrap();
+        // The routes without an ID refuse visitors, and stay before all others.
+        let first = list.iter().position(|route| route.get("@id").is_some()).unwrap();
+        list[first..].rotate_right(1);
         self.ask_admin(Method::PATCH, ROUTES, Some(&routes)).await;
     }
 

@@ -124,3 +124,13 @@ async fn missing_route_for_the_relay_is_a_difference() {
     let problem = fixture.proxy.read().await.unwrap().base_problem;
     assert!(problem.as_ref().is_some_and(|problem| problem.contains("relay")), "{problem:?}");
 }
+
+#[tokio::test]
+async fn route_for_the_relay_behind_another_is_a_difference() {
+    let Some(fixture) = fixture().await else { return };
+    serve_app(&fixture).await;
+    let other = json!({ "handle": [{ "handler": "static_response" }] });
+    fixture.request_admin(Method::PUT, &format!("{ROUTES}/0"), &other).await;
+    let problem = fixture.proxy.read().await.unwrap().base_problem;
+    assert!(problem.as_ref().is_some_and(|problem| problem.contains("relay")), "{problem:?}");
+}
