@@ -137,7 +137,7 @@ fn detects_crash_loop_from_restart_delay() {
 }
 
 #[test]
-fn detects_an_older_crash_loop_although_each_crash_is_observed_at_once() {
+fn detects_older_crash_loop_from_two_fresh_crashes() {
     // The server starts after Docker, when the delay is so long that six crashes no longer fit into a minute.
     let second_crash = |start: f64, exit: f64, restarts: i64| {
         let mut sample = Sample::new();
