@@ -118,7 +118,7 @@ fn has_crash_loop_delay(
     let (Some(exited), Some(started)) = (state.finished_at, state.started_at) else { return false };
     let is_short_run = exited.duration_since(started) < STABLE_AFTER;
     let delay = match (state.status.as_str(), crash_before) {
-        // A crash is observed at once, when its own delay has only begun. It is longer than the one before.
+        // A crash is observed at once, when the delay after it has only begun. So the delay before it counts too.
         ("restarting", Some(before)) if is_short_run => {
             started.duration_since(before).max(now.duration_since(exited))
         }
