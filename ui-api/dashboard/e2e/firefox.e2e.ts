@@ -7,6 +7,8 @@ import { type Browser, type ElementHandle, launch } from 'puppeteer-core';
 import { expect, PASSWORD, test } from './browser';
 
 const PICTURE = join(import.meta.dirname, '../public/icon-192.png');
+/** Firefox reports it as an error of the page if a socket is still open when the page is left. */
+const LEFT_SOCKET = /^The connection to \S+ was interrupted while the page was loading/;
 
 /** Firefox calls its maker's servers by itself. All but loopback goes to a proxy that hangs up, and it resolves no name. */
 async function withFirefox(use: (browser: Browser) => Promise<void>): Promise<void> {
@@ -49,7 +51,9 @@ test('a member signs in, uploads and views a photo in Firefox', { tag: '@long' }
   await withFirefox(async (browser) => {
     const page = await browser.newPage();
     const errors: unknown[] = [];
-    page.on('pageerror', (error) => errors.push(error));
+    page.on('pageerror', (error) => LEFT_SOCKET.test((error as Error).message) || errors.push(error));
+    let loads = 0;
+    page.on('load', () => loads++);
     const named = (role: string, name: string) => page.locator(`::-p-aria([name="${name}"][role="${role}"])`);
     await page.goto(server.url);
     expect(await page.evaluate(() => navigator.userAgent)).toContain('Firefox');
@@ -69,6 +73,7 @@ test('a member signs in, uploads and views a photo in Firefox', { tag: '@long' }
     await page.keyboard.press('Escape');
     await page.waitForSelector(picture, { hidden: true });
     expect(errors).toEqual([]);
+    expect(loads, 'only the sign-in loads the page again').toBe(2);
   });
   const copy = join(server.dataDir, 'copy.png');
   await server.cli('files', 'download', 'ben/icon-192.png', copy);
