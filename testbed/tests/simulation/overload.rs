@@ -15,7 +15,7 @@ use crate::settling::settled;
 use crate::simulation::Simulation;
 
 const APPS: usize = 12;
-/// Operations under overload. A read takes two, and each operation requests a reconcile of every object.
+/// Minimum of operations under overload, each of which requests a reconcile of every object.
 const OPERATIONS: usize = 6_000;
 /// Maximum number of reads of other containers between two reads of one, for each container: one for those
 /// before it in the queue, one for requests of users, and the rest for the random order of replies.
@@ -55,7 +55,7 @@ fn longest_waits(reads: &[String]) -> BTreeMap<String, usize> {
 
 #[test]
 fn long_overload_starves_no_object_and_writes_nothing() {
-    for_each_seed(&[61, 635_566_277], |seed| {
+    for_each_seed(&[61, 635_566_277, 57_009_581], |seed| {
         let mut simulation = settled(seed);
         for number in 1..=APPS {
             simulation.apply(&page(&format!("app-{number}")));
@@ -64,10 +64,13 @@ fn long_overload_starves_no_object_and_writes_nothing() {
         simulation.check_all_ready();
         let reads = record_reads(&mut simulation);
         let before = (simulation.trace.commits, simulation.trace.writes);
-        (0..OPERATIONS).for_each(|_| {
+        // A seed may make each reconcile so slow that these operations do not suffice for one round.
+        let (mut operations, min_reads) = (0, MAX_WAIT_PER_CONTAINER * (APPS + 1));
+        while operations < OPERATIONS || reads.borrow().len() < min_reads {
             simulation.engine().reconcile_all();
             simulation.step();
-        });
+            operations += 1;
+        }
         assert_eq!(
             (simulation.trace.commits, simulation.trace.writes),
             before,
