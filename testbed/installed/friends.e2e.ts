@@ -54,6 +54,8 @@ test(
           await friend.reboot();
           await eventually(() => server.run('hearth backup now folder/photos'));
           await server.run('head -c 3M /dev/urandom >/var/lib/hearth/folders/household/photos/film');
+          // The receiver can answer before the friend's server does.
+          await expectStatus(friend, 'backupspace/anna', 'Ready');
           await friend.run('hearth set backupspace/anna quota=1M; hearth wait backupspace/anna');
           await expect(server.run('hearth backup now folder/photos 2>&1')).rejects.toThrow(/full/);
           await friend.run('hearth set backupspace/anna quota=200M');
