@@ -66,5 +66,8 @@ async function giveNames(page: Page, server: Box, app: string): Promise<void> {
   await server.run(`hearth set user/anna displayName=${ADMIN}
     hearth person invite ${word('ben', 32)} --display-name ${MEMBER}
     hearth machine set --name ${MACHINE}`);
+  // The new name restarts the server within a minute, and no page can be opened meanwhile.
+  const hostname = () => server.run('docker inspect --format "{{.Config.Hostname}}" hearth-server || true');
+  await expect.poll(hostname, { timeout: 120_000 }).toContain(MACHINE);
   await expectStatus(server, 'machine/main', 'Ready');
 }

@@ -18,6 +18,15 @@ test('without a connection the page says so, and asks for nothing', async ({ pag
   await expect(page.getByText('Connecting to your home server')).toBeHidden();
 });
 
+test('a page that opens just as the server leaves catches up by itself', async ({ page }) => {
+  let isAway = true;
+  await page.route('**/hearth/v1/**', (route) => (isAway ? route.abort() : route.continue()));
+  await page.goto('/');
+  await expect(page.getByRole('alert')).toContainText('Hearth cannot be reached right now');
+  isAway = false;
+  await expect(tile(page, 'Jellyfin')).toBeVisible();
+});
+
 test('a page outlives a killed server and catches up by itself', async ({ ownHome }) => {
   const { page, server } = await ownHome(NOTES);
   await page.getByRole('button', { name: 'More for Notes' }).click();

@@ -1,16 +1,17 @@
 /** All that a visitor from the internet sees of the dashboard if only apps are exposed. It needs no live connection. */
-import { useMutation, useQuery } from '@tanstack/react-query';
+import { useMutation } from '@tanstack/react-query';
 import { Outlet, useLocation } from '@tanstack/react-router';
-import { endSession, loadSessions, personQuery } from '../../api/session';
+import { endSession, loadSessions } from '../../api/session';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Failure, Loading } from '../../ui/states';
 import { SignInFrame } from './frame';
 import SignIn from './sign-in';
+import { useSession } from './use-session';
 
 export default function Away() {
-  const { data: person, error, refetch } = useQuery(personQuery);
+  const { person, error, refetch } = useSession(false);
   const { pathname } = useLocation();
   if (person === null) return <SignIn isExpired={false} />;
   if (person && (pathname === paths.home || pathname === paths.account))

@@ -16,6 +16,7 @@ import { readableName } from '../../lib/known-apps';
 import { t } from '../../texts/texts';
 import { Failure, Loading } from '../../ui/states';
 import { Shell } from '../shell/shell';
+import { useSession } from './use-session';
 
 const SignIn = lazy(() => import('./sign-in'));
 const Away = lazy(() => import('./away'));
@@ -27,9 +28,6 @@ const invite = inviteCode();
 const code = takeSignInCode();
 // A link that is pasted into an open tab differs only after `#`, so the browser does not load it.
 window.addEventListener('hashchange', () => (hasSignInCode() || inviteCode()) && location.reload());
-
-/** While the connection is lost, the page asks this often whether the session has ended. */
-const SESSION_CHECK = 2000;
 
 /** Asks who is signed in, and for what Home shows, so that the server works while the page is first rendered. */
 export function startLoading(queries: QueryClient): void {
@@ -102,30 +100,27 @@ function LinkGate({ code }: { code: string }) {
 
 function SessionGate({ isLinkExpired }: { isLinkExpired: boolean }) {
   const { isLive } = useConnection();
-  const person = useQuery({
-    ...personQuery,
-    refetchInterval: ({ state }) => (state.data && !isLive ? SESSION_CHECK : false),
-  });
-  useReloadOnChange(person.data);
+  const { person, error, refetch } = useSession(!isLive);
+  useReloadOnChange(person);
   // The server closes the connection when the session ends or its role changes.
   const wasLive = useRef(false);
   useEffect(() => {
-    if (wasLive.current && !isLive) void person.refetch();
+    if (wasLive.current && !isLive) void refetch();
     wasLive.current = isLive;
-  }, [isLive, person.refetch]);
-  useEffect(() => onNewSessionKey(person.refetch), [person.refetch]);
-  if (person.data) return <Shell person={person.data.displayName ?? readableName(person.data.name)} />;
-  if (person.isPending) return <Waiting />;
-  if (person.data === null) {
+  }, [isLive, refetch]);
+  useEffect(() => onNewSessionKey(refetch), [refetch]);
+  if (person) return <Shell person={person.displayName ?? readableName(person.name)} />;
+  if (person === null) {
     return (
       <Suspense>
         <SignIn isExpired={isLinkExpired} />
       </Suspense>
     );
   }
+  if (!error) return <Waiting />;
   return (
     <div className="page">
-      <Failure title={t.shell.offline} error={person.error} onRetry={() => void person.refetch()} />
+      <Failure title={t.shell.offline} error={error} onRetry={() => void refetch()} />
     </div>
   );
 }
