@@ -23,7 +23,9 @@ test_delete() {
     expect 0 'created' create -f notes.yaml
     expect 0 'condition met' wait app/notes --for=condition=Ready --timeout=50s
     expect 0 'deleted' delete app notes --cascade=background --wait=false
-    expect 0 'condition met|NotFound|deleted' wait app/notes --for=delete --timeout=50s
+    # kubectl prints nothing if the app has gone before it looks.
+    expect 0 'condition met|^$' wait app/notes --for=delete --timeout=50s
+    expect 1 'NotFound' get app notes
     expect 0 'deleted' delete namespace kids --timeout=20s
     expect 1 'not empty' delete namespace household --timeout=20s
 }
