@@ -32,17 +32,27 @@ is_installed() { [ "$(dpkg-query --show --showformat '${db:Status-Status}' "$1" 
 # Samba, sshd and the lookup of .local names, for private-host. Only clients and libraries are installed: the rest would
 # listen on this machine's network or change how it resolves names.
 ensure_servers() {
-    local servers=$RUN_DIR/servers version package missing=()
+    local servers=$RUN_DIR/servers package missing=()
     for package in acl openssh-client libwrap0 procps smbclient samba-common-bin samba-vfs-modules libcups2; do
         is_installed "$package" || missing+=("$package")
     done
     install_debian "${missing[@]}"
-    version=$(dpkg-query --show --showformat '${Version}' samba-libs) # smbd runs with no other
-    [ "$(cat "$servers/version" 2>/dev/null)" != "$version" ] || return 0
+    [ "$(cat "$servers/version" 2>/dev/null)" != "$(samba_version)" ] || return 0
+    # Debian withdraws a version when it publishes the next one.
+    is_offered samba "$(samba_version)" || install_debian smbclient samba-common-bin samba-vfs-modules
     rm -rf "$servers"
-    unpack_into "$servers" "samba=$version" openssh-server openssh-sftp-server libnss-mdns
+    unpack_into "$servers" "samba=$(samba_version)" openssh-server openssh-sftp-server libnss-mdns
     [ ! -d "$servers/lib" ] || cp -a "$servers/lib" "$servers/usr"
-    echo "$version" >"$servers/version"
+    samba_version >"$servers/version"
+}
+
+# That of the installed libraries, since smbd runs with no other.
+samba_version() { dpkg-query --show --showformat '${Version}\n' samba-libs; }
+
+# is_offered PACKAGE VERSION: whether it can be downloaded.
+is_offered() {
+    update_debian
+    apt-get download --print-uris "$1=$2" >/dev/null 2>&1
 }
 
 # What every path needs, also the fake one: a compiler for the C parts of the
