@@ -122,7 +122,24 @@ fn long_network_is_repaired_despite_crash() {
 
 #[test]
 fn long_lost_docker_state_is_repaired_despite_crash() {
-    for_each_seed(&[20, 485_609_961], |seed| crash_during_repair(seed, 20, Machine::lose_docker_state));
+    /// A container may be repaired before the loss of its network is noticed, which can take a minute.
+    /// Docker refuses to start it meanwhile, and the delay between the attempts doubles from half a second.
+    const REFUSED_STARTS: u64 = 10;
+    for_each_seed(&[20, 485_609_961, 362_454_417], |seed| {
+        let mut base = with_shop(seed, &shop("shop", "1"));
+        let change = Change::repair(Machine::lose_docker_state);
+        let mut baseline = crash::run_without_crash(&base, &change).unwrap();
+        for (_, count) in baseline.writes.iter_mut().filter(|(write, _)| write.starts_with("start container"))
+        {
+            *count += REFUSED_STARTS;
+        }
+        base.start();
+        base.settle();
+        let crashes =
+            crash::for_each_crash(&mut base, &change, |crash| crash.check_recovery(&change, &baseline));
+        let crashes = crashes.unwrap_or_else(|error| panic!("{error}"));
+        assert!(crashes >= 20, "only {crashes} crashes");
+    });
 }
 
 #[test]
