@@ -38,7 +38,7 @@ jobs:
           apt-get install --yes zstd
           tar --create --zstd --file "$RUNNER_TEMP/build.tar.zst" .
       - id: parts
-        run: echo "parts=[$(python3 -B testbed/machine/parts.py names | sed 's/.*/"&"/' | paste -sd,)]" >>"$GITHUB_OUTPUT"
+        run: echo "parts=[$(python3 -B testbed/runner/parts.py names | sed 's/.*/"&"/' | paste -sd,)]" >>"$GITHUB_OUTPUT"
       - uses: actions/upload-artifact@v4
         with:
           name: build

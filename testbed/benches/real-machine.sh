@@ -2,19 +2,19 @@
 # Prepares Docker, the sample images and a release build for the benchmarks that use the real machine.
 
 here=$(dirname "${BASH_SOURCE[0]}")
-source "$here/../machine/output.sh"
-source "$here/../machine/packages.sh"
-source "$here/../machine/tools.sh"
-source "$here/../machine/docker.sh"
-source "$here/../machine/registry.sh"
-source "$here/../machine/images.sh"
+source "$here/../setup/shell.sh"
+source "$here/../setup/packages.sh"
+source "$here/../setup/tools.sh"
+source "$here/../setup/docker.sh"
+source "$here/../setup/registry.sh"
+source "$here/../images/sample.sh"
 BUILD_PROFILE=release
-source "$here/../machine/hearth.sh"
+source "$here/../setup/hearth.sh"
 
 [ "$(id -u)" = 0 ] || fail "this needs root: 'sudo $0'"
 ensure_basics
 ensure_packages
-ensure_tool caddy
+ensure_caddy
 
 # measure SCRIPT ARGUMENT...
 measure() {

@@ -26,7 +26,7 @@ impl TestEnvironment {
     /// # Panics
     ///
     /// If `HEARTH_REAL=1` and a variable is missing.
-    #[expect(clippy::print_stdout, reason = "testbed/machine/summary.py looks for this line")]
+    #[expect(clippy::print_stdout, reason = "testbed/runner/summary.py looks for this line")]
     pub(crate) fn from_env() -> Option<Self> {
         let mut missing = Vec::new();
         let mut variable = |name: &'static str| {

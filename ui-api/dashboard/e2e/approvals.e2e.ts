@@ -1,6 +1,6 @@
 /**
  * The approval inside a sheet, and the password that a tab keeps for the next ones. The simulated machine has no agent, so the
- * tests answer in its place. `testbed/installed/approvals.e2e.ts` has the real one.
+ * tests answer in its place. `testbed/installed/household/approvals.e2e.ts` has the real one.
  */
 import type { Page, WebSocketRoute } from '@playwright/test';
 import { expectAccessible } from './accessibility';

@@ -1,4 +1,4 @@
-/** What takes up the space on the disk. A disk that is really full is in `testbed/installed/disk.e2e.ts`. */
+/** What takes up the space on the disk. A disk that is really full is in `testbed/installed/storage/full-disk.e2e.ts`. */
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from './browser';

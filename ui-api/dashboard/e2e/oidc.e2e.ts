@@ -1,4 +1,4 @@
-/** The sign-in inside apps. `testbed/installed/oidc.e2e.ts` has real apps. */
+/** The sign-in inside apps. `testbed/installed/household/oidc.e2e.ts` has real apps. */
 import type { Page } from '@playwright/test';
 import { expectAccessible, expectToFit } from './accessibility';
 import { expect, heading, PHONE, test } from './browser';

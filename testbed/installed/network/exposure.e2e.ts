@@ -1,0 +1,124 @@
+/**
+ * One app on the internet, with the installed package. The server has a public address, as if a router forwarded every port,
+ * and the laptop reaches that from a public address of its own.
+ */
+import { approve } from '../../../ui-api/dashboard/e2e/approve';
+import { addSecondFactor, codeField, codeOf } from '../../../ui-api/dashboard/e2e/authenticator';
+import { expect, test } from '../../../ui-api/dashboard/e2e/browser';
+import { DASHBOARD, eventually, passwordOf, press, signIn, smbclient } from '../../../ui-api/dashboard/e2e/household';
+import type { Page } from '../../../ui-api/dashboard/e2e/playwright';
+import { HAS_REAL_MACHINE } from '../../../ui-api/dashboard/e2e/real-machine';
+import { run } from '../../../ui-api/dashboard/e2e/server';
+import { DOMAIN, withDomainServers } from '../support/domain-servers';
+import { applyApp, type Boxes, expectStatus, expectWorking, installHome, timed, withBoxes } from '../support/home';
+
+const PUBLIC = ['203.0.113.5', '[2001:db8:1::5]'];
+
+test.skip(!HAS_REAL_MACHINE, 'needs the settings of `testbed/test --machine`');
+test.describe.configure({ timeout: 15 * 60_000 });
+
+async function addPublicAddresses({ server, laptop }: Boxes): Promise<void> {
+  for (const box of [server, laptop]) await run('sh', ['-c', `${box.visit} sysctl net.ipv6.conf.all.disable_ipv6=0`]);
+  await server.run(`ip address add 203.0.113.5/32 dev lo; ip route add 198.51.100.9 dev eth0
+    ip address add 2001:db8:1::5/64 dev eth0 nodad; ip route add 2001:db8:2::9 dev eth0`);
+  await laptop.run(`ip address add 198.51.100.9/32 dev lo; ip route add 203.0.113.5 dev eth0 src 198.51.100.9
+    ip address add 2001:db8:2::9/64 dev eth0 nodad; ip route add 2001:db8:1::5 dev eth0`);
+}
+
+async function approveOnHome(anna: Page, warning: string): Promise<void> {
+  await anna.goto(DASHBOARD);
+  await press(anna, 'Approve');
+  await expect(anna.getByRole('dialog')).toContainText(warning);
+  await approve(anna, passwordOf('anna'));
+}
+
+test('one app answers the internet, and nothing else does', { tag: ['@real', '@box', '@long'] }, ({ launchOptions }) =>
+  withBoxes(launchOptions, [], (boxes) =>
+    withDomainServers(boxes, 86_400, async ({ address, token, declare, browse }) => {
+      const home = await installHome(boxes);
+      const { server, laptop, anna, ben } = home;
+      await applyApp(server, 'notes');
+      await server.run(`echo '${token}' | ${await declare()}`);
+      await addPublicAddresses(boxes);
+      await server.run(`hearth set homenetwork/home publicAddress=${PUBLIC[0]}`);
+      const port = await server.run('hearth get route/notes -o jsonpath={.spec.port}');
+      const curl = "curl --silent --max-time 5 --cacert /root/root.crt --output /dev/null --write-out '%{http_code}'";
+      const expectAnswers = async (statuses: Record<string, number>, targets = PUBLIC) => {
+        for (const target of targets) {
+          for (const [url, status] of Object.entries(statuses)) {
+            const request = `${curl} --connect-to '::${target}:' ${url.replace('DOMAIN', DOMAIN)}`;
+            await eventually(async () => expect(await laptop.run(request), request).toBe(`${status}`));
+          }
+        }
+      };
+
+      await timed('only the approved app answers, only over https, and over IPv4 and IPv6', async () => {
+        await server.run('hearth expose notes --yes');
+        await expectStatus(server, 'exposure/notes', 'NeedsYou ApprovalRequired');
+        await expectAnswers({ 'https://notes.DOMAIN': 403 });
+        await approveOnHome(anna, 'Everybody on the internet can reach notes');
+        await expectAnswers({
+          'https://notes.DOMAIN': 200,
+          'http://notes.DOMAIN': 403,
+          [`http://notes.DOMAIN:${port}`]: 403,
+          '--insecure https://notes.local': 403,
+          'https://diary.DOMAIN': 403,
+          'https://hearth.DOMAIN/hearth/v1/whoami': 403,
+        });
+        await eventually(() => server.run('hearth expose'));
+        await eventually(() => laptop.run(`getent hosts notes.${DOMAIN} | grep ${PUBLIC[0]}`));
+        const share = laptop.run(`${smbclient('ben', 'ben').replace('hearth.local', PUBLIC[0] ?? '')} -c ls`);
+        await expect(share).rejects.toThrow('Connection to 203.0.113.5 failed');
+      });
+
+      await timed('Ben signs in from outside with a second factor, and gets no dashboard', async () => {
+        await ben.goto(`${DASHBOARD}/account`);
+        const key = await addSecondFactor(ben, passwordOf('ben'));
+        await server.run('hearth expose diary -n ben --yes');
+        await expectStatus(server, 'exposure/diary -n ben', 'NeedsYou ApprovalRequired');
+        await server.run('hearth agent approve exposure/diary --yes');
+        await expectAnswers({ 'https://diary.DOMAIN': 401, 'https://hearth.DOMAIN/hearth/v1/overview': 403 });
+        for (const name of ['diary', 'hearth'])
+          await eventually(() => laptop.run(`getent hosts ${name}.${DOMAIN} | grep ${PUBLIC[0]}`));
+        await browse(launchOptions, async (browser) => {
+          const page = await browser.newPage({ ignoreHTTPSErrors: false });
+          await page.goto(`https://diary.${DOMAIN}/`);
+          await signIn(page, 'Ben');
+          await codeField(page).fill(codeOf(key, 1));
+          await page.screenshot({ path: test.info().outputPath('code.png') });
+          await press(page, 'Sign in');
+          await expect(page.getByText('Hello from diary')).toBeVisible();
+          await page.goto(`https://hearth.${DOMAIN}/`);
+          await expect(page.getByText('The dashboard opens only at home')).toBeVisible();
+          await press(page, 'Sign out');
+          await expect(page.getByLabel('Password', { exact: true })).toBeVisible();
+          await page.goto(`https://diary.${DOMAIN}/`);
+          await expect(page).toHaveURL(new RegExp(`^https://hearth.${DOMAIN}/open`));
+        });
+        await press(ben, 'Remove the second factor');
+        await ben.getByLabel('Current password', { exact: true }).fill(passwordOf('ben'));
+        await ben.keyboard.press('Enter');
+      });
+
+      await timed('the dashboard answers once it is asked for', async () => {
+        await server.run('hearth expose --dashboard --yes');
+        await approveOnHome(anna, 'control the whole server');
+        await expectAnswers({ 'https://hearth.DOMAIN/hearth/v1/overview': 401, 'http://hearth.DOMAIN': 403 });
+        await server.run('hearth expose --dashboard --off; hearth expose diary -n ben --off');
+        await expectAnswers({ 'https://hearth.DOMAIN/hearth/v1/whoami': 403, 'https://diary.DOMAIN': 403 });
+      });
+
+      await timed('the visitors of a named proxy are not at home', async () => {
+        await eventually(() => laptop.run(`! getent hosts diary.${DOMAIN} | grep ${PUBLIC[0]}`));
+        const lan = [await laptop.run(`getent hosts diary.${DOMAIN} | cut -d ' ' -f 1`)];
+        await expectAnswers({ 'https://diary.DOMAIN': 401 }, lan);
+        await server.run(`hearth set homenetwork/home proxies=${address}`);
+        await expectAnswers({ 'https://diary.DOMAIN': 403, 'https://notes.DOMAIN': 200 }, lan);
+        await server.run("hearth set homenetwork/home 'proxies=[]'; hearth expose notes --off");
+        await expectAnswers({ 'https://notes.DOMAIN': 403 });
+        await eventually(() => laptop.run(`getent hosts notes.${DOMAIN} | grep ${lan}`));
+        await expectWorking(home);
+      });
+    }),
+  ),
+);

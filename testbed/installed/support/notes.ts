@@ -1,0 +1,42 @@
+/** An app with PHP and PostgreSQL, which keeps notes in its database and the last one in a file. */
+import { expect } from '../../../ui-api/dashboard/e2e/browser';
+import { eventually } from '../../../ui-api/dashboard/e2e/household';
+import { docker } from '../../../ui-api/dashboard/e2e/real-machine';
+import type { Box } from './box';
+import { apply } from './home';
+
+const PHP = `${process.env.HEARTH_TEST_IMAGE_PREFIX}/php`;
+const POSTGRES = `${process.env.HEARTH_TEST_IMAGE_PREFIX}/postgres`;
+const GET = 'curl --fail --no-progress-meter --max-time 5 http://notes.local/';
+
+/** A box reaches no registry. The second version differs from the first in its title. */
+export async function provideNotes(server: Box): Promise<void> {
+  for (const image of [`${PHP}:1`, `${POSTGRES}:1`]) await docker('pull', image).then(() => server.load(image));
+  await server.run(`first=$(docker create ${PHP}:1)
+    docker commit --change 'ENV TITLE="version 2"' $first ${PHP}:2; docker rm --volumes $first`);
+}
+
+/** `migration` is a script that must succeed before the app starts. */
+export function applyNotes(server: Box, version: number, migration?: string): Promise<string> {
+  const files = { image: `${PHP}:${version}`, volumes: ['./html:/var/www/html'] };
+  const services = {
+    web: {
+      ...files,
+      expose: [80],
+      environment: { DATABASE_URL: 'postgres://postgres:secret@db' },
+      depends_on: migration && { migrate: { condition: 'service_completed_successfully' } },
+    },
+    migrate: migration && { ...files, restart: 'no', command: ['sh', '-ec', `cd /var/www/html; ${migration}`] },
+    db: {
+      image: `${POSTGRES}:1`,
+      environment: { POSTGRES_PASSWORD: 'secret' },
+      volumes: ['./db:/var/lib/postgresql/data'],
+    },
+  };
+  return apply(server, 'App', 'notes', { slug: 'notes', mainService: 'web', compose: JSON.stringify({ services }) });
+}
+
+export const addNote = (laptop: Box, note: string) => eventually(() => laptop.run(`${GET}?add=${note}`));
+
+export const expectNotes = (laptop: Box, text: string) =>
+  eventually(async () => expect(await laptop.run(GET)).toContain(text));

@@ -1,0 +1,101 @@
+/** The package on machines that differ from a plain Debian: a firewall, LXC, no `docker` command, another init. */
+import { mkdirSync, readdirSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from '../../../ui-api/dashboard/e2e/browser';
+import { DASHBOARD, eventually } from '../../../ui-api/dashboard/e2e/household';
+import { docker, HAS_REAL_MACHINE, WEB_IMAGE } from '../../../ui-api/dashboard/e2e/real-machine';
+import { run } from '../../../ui-api/dashboard/e2e/server';
+import { buildTarball } from '../support/box';
+import { applyApp, type Boxes, withBoxes } from '../support/home';
+import { probeRuncInLxc } from '../support/runc';
+
+const LONG = { tag: ['@real', '@box', '@long'] };
+const OPEN_DASHBOARD = `curl --fail --no-progress-meter --max-time 5 ${DASHBOARD}/healthz`;
+
+test.skip(!HAS_REAL_MACHINE, 'needs the settings of `testbed/test --machine`');
+test.describe.configure({ timeout: 15 * 60_000 });
+
+test('the installer and doctor say how to open the firewall, and LXC keeps its containers', LONG, ({ launchOptions }) =>
+  withBoxes(launchOptions, [], async (boxes) => {
+    const { server, laptop, deb } = boxes;
+    await installFromDebian(boxes, 'ufw');
+    await server.run('ufw logging off; ufw --force enable');
+    await server.copy(deb, '/root/hearth.deb');
+    const commands = (text: string) => text.match(/ufw allow \d+\/\w+/g) ?? [];
+    const advised = commands(await server.run('dpkg --install /root/hearth.deb'));
+    expect(advised).toEqual(['ufw allow 80/tcp', 'ufw allow 443/tcp', 'ufw allow 445/tcp']);
+    await eventually(() => laptop.run('getent hosts hearth.local'));
+    await expect(laptop.run(OPEN_DASHBOARD)).rejects.toThrow(/timed out|timeout/i);
+    await server.run(advised.join('; '));
+    await eventually(() => laptop.run(OPEN_DASHBOARD));
+
+    await startApp(boxes);
+    const doctor = () => server.run('hearth doctor || true');
+    const report = await doctor();
+    expect(report).toMatch(/firewall +ufw keeps other devices from \d+\/tcp \(app notes/);
+    await server.run(commands(report).join('; '));
+    expect(await doctor()).not.toContain('ufw keeps');
+
+    await server.run('sed -i /5353/d /etc/ufw/before.rules; ufw reload');
+    expect(commands(await doctor())).toContain('ufw allow 5353/udp');
+    await probeRuncInLxc(server);
+  }),
+);
+
+test('the package is removed and purged without the docker command', LONG, ({ launchOptions }) =>
+  withBoxes(launchOptions, ['--platform', 'docker-28'], async (boxes) => {
+    const { server, deb } = boxes;
+    await server.install(deb);
+    await startApp(boxes);
+    await server.run(
+      `docker run --detach --name own ${WEB_IMAGE}:1; cp /usr/bin/docker /root; dpkg --purge docker-cli`,
+    );
+    const containers = () => server.run('/root/docker ps --all --format {{.Names}}');
+    await server.run('apt-get remove --yes hearth');
+    expect(await containers()).toContain('notes');
+    expect(await containers()).not.toContain('hearth-server');
+    await server.run('apt-get purge --yes hearth; test -d /var/lib/hearth/instances-purged-*');
+    expect(await containers()).toBe('own');
+    expect(await server.run('/root/docker network ls; /root/docker images')).not.toMatch(/hearth|notes/);
+  }),
+);
+
+test('OpenRC starts, restarts and stops the agent', LONG, ({ launchOptions }) =>
+  withBoxes(launchOptions, [], async (boxes) => {
+    const { server, laptop, directory } = boxes;
+    await installFromDebian(boxes, 'openrc libeinfo1 librc1 insserv');
+    // systemd goes on running Docker and Avahi, but the installer no longer finds it.
+    await server.run(`
+      rm -r /bin/systemctl /run/systemd/system; rm -f /etc/runlevels/*/*
+      mkdir -p /run/openrc; touch /run/openrc/softlevel; openrc default`);
+    await server.copy(await buildTarball(directory, '1'), '/root/hearth.tar');
+    expect(await server.run('cd /root; tar -xf hearth.tar; hearth-1/install')).toContain('setup code');
+    await eventually(() => laptop.run(OPEN_DASHBOARD));
+
+    const findAgent = "pgrep --full '/hearth agent$'";
+    const killed = await server.run(`pid=$(${findAgent}); kill -KILL $pid; echo $pid`);
+    await eventually(() => server.run(`pid=$(${findAgent}); test $pid != ${killed}; hearth agent status`));
+    await server.run(`pid=$(${findAgent}); rc-service hearth-agent stop; test ! -e /proc/$pid`);
+    // As at boot.
+    await server.run('openrc default');
+    await eventually(() => server.run('rc-service hearth-agent status; hearth agent status'));
+    await server.run(`pid=$(${findAgent}); /root/hearth-1/install purge; test ! -e /proc/$pid`);
+    expect(await server.run('rc-update show; docker ps --all --quiet')).toBe('');
+  }),
+);
+
+/** Downloads on this machine, since the box has no way out. */
+async function installFromDebian({ server, directory }: Boxes, packages: string): Promise<void> {
+  const downloads = join(directory, 'downloads');
+  mkdirSync(downloads);
+  await run('sh', ['-ec', `cd '${downloads}'; apt-get download ${packages}`]);
+  for (const file of readdirSync(downloads)) await server.copy(join(downloads, file), `/root/debs/${file}`);
+  await server.run('dpkg --install /root/debs/*');
+}
+
+async function startApp({ server }: Boxes): Promise<void> {
+  await docker('pull', `${WEB_IMAGE}:1`);
+  await server.load(`${WEB_IMAGE}:1`);
+  await applyApp(server, 'notes');
+  await eventually(() => server.run('hearth wait app/notes --timeout 5s'));
+}
