@@ -20,7 +20,8 @@ jobs:
       - name: Crates
         run: |
           cargo install --locked cargo-audit
-          cargo audit
+          # This timing attack on the rsa crate needs it to sign or decrypt. Hearth only generates keys with it; ring signs.
+          cargo audit --ignore RUSTSEC-2023-0071
       - name: npm packages
         if: ${{ !cancelled() }}
         run: npm --prefix ui-api/dashboard audit --omit=dev

@@ -52,7 +52,7 @@ jobs:
     timeout-minutes: 150
     container:
       image: rust:1-bookworm
-      options: --privileged --volume /var/lib/docker --volume /dev:/dev
+      options: --init --privileged --volume /var/lib/docker --volume /dev:/dev
     strategy:
       fail-fast: false
       matrix:
@@ -61,6 +61,9 @@ jobs:
       PART: ${{ matrix.part }}
       CORPUS_URL: ${{ vars.CORPUS_URL }}
     steps:
+      # The tests must start their own daemon: the runner's cannot reach this container's files or loopback registry.
+      - name: Detach the runner's Docker socket
+        run: umount /var/run/docker.sock && rm /var/run/docker.sock
       - uses: actions/download-artifact@v5
         with:
           name: build
@@ -101,4 +104,5 @@ jobs:
         run: |
           export HEARTH_TEST_RECORD=$RUNNER_TEMP/record.jsonl
           cat "$RUNNER_TEMP"/records/*.jsonl >"$HEARTH_TEST_RECORD"
+          # shellcheck disable=SC2266 # this is not the shell builtin "test"
           testbed/test --long --summary | sed 's/^/    /' | tee -a "$GITHUB_STEP_SUMMARY"
