@@ -5,6 +5,7 @@
 import { expect, heading, test } from '../../../ui-api/dashboard/e2e/browser';
 import { DASHBOARD, press, setUp } from '../../../ui-api/dashboard/e2e/household';
 import type { Browser, Locator, Page } from '../../../ui-api/dashboard/e2e/playwright';
+import { t } from '../../../ui-api/dashboard/e2e/texts';
 import type { Box } from '../support/box';
 import { AGENT_PID, SERVER_DATA, timed, withBoxes } from '../support/home';
 import { sendMailFromGitea } from '../support/mail';
@@ -29,7 +30,7 @@ const link = (page: Page, name: string) => page.getByRole('link', { name, exact:
 async function openEditor(anna: Page, name: string): Promise<Locator> {
   await link(anna, 'config').click();
   await press(anna, name);
-  await link(anna, 'Edit').click();
+  await link(anna, t.files.editor.edit).click();
   return anna.getByRole('textbox', { name });
 }
 
@@ -37,9 +38,9 @@ async function editSettings(anna: Page, change: (text: string) => string): Promi
   const editor = await openEditor(anna, 'app.ini');
   await expect(editor).toHaveValue(/\[server\]/);
   await editor.fill(change(await editor.inputValue()));
-  await press(anna, 'Save');
-  await press(anna, 'Restart Gitea');
-  await expect(anna.getByText('The app restarts with it.')).toBeVisible();
+  await press(anna, t.files.editor.save);
+  await press(anna, t.app.restart.action('Gitea'));
+  await expect(anna.getByText(t.files.editor.restarts)).toBeVisible();
 }
 
 async function seeWhy(anna: Page): Promise<void> {
@@ -53,7 +54,7 @@ async function resetPassword(anna: Page, browser: Browser): Promise<void> {
   const screen = anna.locator('.xterm-rows');
   await eventually(async () => {
     await anna.goto(`${APP}/terminal`);
-    await press(anna, 'Open a terminal');
+    await press(anna, t.details.terminal.open);
     await expect(screen).toContainText(/[$#]/, { timeout: 10_000 });
   });
   await anna.keyboard.type(
@@ -100,9 +101,9 @@ test('Gitea is broken and repaired in the browser', { tag: ['@real', '@box', '@l
     });
 
     await timed('she repairs the file', async () => {
-      await link(anna, 'Correct a setting in one of its files').click();
+      await link(anna, t.details.status.correctFile).click();
       await editSettings(anna, (text) => text.replace(MISTAKE, ''));
-      await expect(heading(anna)).toContainText('is working', SLOW);
+      await expect(heading(anna)).toContainText(t.app.states.ready.sentence, SLOW);
       await eventually(() => curl(laptop, `${GITEA}/api/healthz`));
       await eventually(async () => expect(await permissions()).toBe(original));
     });

@@ -3,6 +3,7 @@ import { expect, newDevice, test } from '../../../ui-api/dashboard/e2e/browser';
 import { DASHBOARD, eventually, LETTER, signIn } from '../../../ui-api/dashboard/e2e/household';
 import type { Page } from '../../../ui-api/dashboard/e2e/playwright';
 import { HAS_REAL_MACHINE } from '../../../ui-api/dashboard/e2e/real-machine';
+import { t } from '../../../ui-api/dashboard/e2e/texts';
 import { DISK_UUID, installHearth, restoreInBrowser, setUpBackups, withBackupDisk } from '../support/backups';
 import type { Box } from '../support/box';
 import { apply, type Boxes, containersOf, expectStatus, timed, withBoxes } from '../support/home';
@@ -51,7 +52,7 @@ test('Gitea is backed up while it is written to, and returns from the first-run 
       await expectRepositoriesToMatchDatabase(server);
       await gitea.add('on-the-new-server');
       await signIn(anna, 'Anna');
-      await expect(anna.getByRole('navigation', { name: 'Main' })).toBeVisible();
+      await expect(anna.getByRole('navigation', { name: t.shell.navigation })).toBeVisible();
     });
     await expectPrivilegesToWait(server);
     await timed('a backup survives the death of the agent', () => killAgentDuringBackup(server, gitea));

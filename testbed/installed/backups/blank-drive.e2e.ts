@@ -7,6 +7,7 @@ import { DASHBOARD, eventually, LETTER, passwordOf, smbclient } from '../../../u
 import type { Page } from '../../../ui-api/dashboard/e2e/playwright';
 import { HAS_REAL_MACHINE } from '../../../ui-api/dashboard/e2e/real-machine';
 import { run } from '../../../ui-api/dashboard/e2e/server';
+import { t } from '../../../ui-api/dashboard/e2e/texts';
 import { expectStatus, type Home, installHome, timed, withBoxes } from '../support/home';
 
 const MAX_CLICKS = 8;
@@ -57,22 +58,22 @@ async function setUpInOneSheet({ anna, server }: Home, device: string): Promise<
     if (request.postData()?.includes(APPROVAL)) counts.passwords++;
   });
   await anna.goto(DASHBOARD);
-  await anna.getByRole('main').getByRole('link', { name: 'Set up backups' }).first().click();
+  await anna.getByRole('main').getByRole('link', { name: t.backups.setUp }).first().click();
   await driveOption(anna, device).click();
-  await expect(anna.getByLabel('Admin password')).toBeFocused();
+  await expect(anna.getByLabel(t.issues.approval.password)).toBeFocused();
   await anna.keyboard.type(APPROVAL);
   await shoot(anna, 'confirmation');
-  await button(anna, 'Erase and use for backups').click();
+  await button(anna, t.drives.eraseForBackups).click();
   await expect(sheet).toContainText('Print this key', SLOW);
   await shoot(anna, 'key');
   const key = (await sheet.getByRole('code').textContent()) ?? '';
-  await button(anna, 'I have saved it').click();
-  await expect(anna.getByLabel('Last two groups of the key')).toBeFocused();
+  await button(anna, t.backups.key.saved).click();
+  await expect(anna.getByLabel(t.backups.key.lastGroups)).toBeFocused();
   await anna.keyboard.type(key.split('-').slice(-2).join('-'));
-  await button(anna, 'Confirm the key').click();
-  await expect(sheet).toContainText('The first backup is complete', SLOW);
+  await button(anna, t.backups.key.confirm).click();
+  await expect(sheet).toContainText(t.drives.setUp.complete, SLOW);
   await shoot(anna, 'first backup');
-  await button(anna, 'Finish later').click();
+  await button(anna, t.backups.steps.later).click();
   await expect(sheet).toBeHidden();
   console.log(`    ${counts.clicks} clicks, ${counts.passwords} password`);
   expect(counts.clicks).toBeGreaterThan(0);
@@ -87,8 +88,8 @@ async function restoreLetter({ ben, laptop, server }: Home): Promise<void> {
   await laptop.run('echo scrambled >scrambled');
   await inShare('put scrambled letter.txt');
   await ben.goto(`${DASHBOARD}/files/ben`);
-  await ben.getByRole('checkbox', { name: 'Select letter.txt' }).check();
-  await ben.getByRole('button', { name: 'Earlier versions' }).last().click();
+  await ben.getByRole('checkbox', { name: t.files.select('letter.txt') }).check();
+  await ben.getByRole('button', { name: t.files.earlierVersions }).last().click();
   await button(ben, /^Restore /).click(SLOW);
   await expect(ben.getByRole('dialog')).toContainText('“letter.txt” is back', SLOW);
   await shoot(ben, 'earlier versions');
@@ -106,8 +107,8 @@ async function interruptAndCancel({ anna, server }: Home, device: string): Promi
   const sheet = anna.getByRole('dialog');
   await anna.goto(`${DASHBOARD}/backups?add=true`);
   await driveOption(anna, device).click();
-  await anna.getByLabel('Admin password').fill('a wrong guess');
-  await button(anna, 'Erase and use for backups').click();
+  await anna.getByLabel(t.issues.approval.password).fill('a wrong guess');
+  await button(anna, t.drives.eraseForBackups).click();
   await expect(sheet.getByRole('alert')).toContainText('not the approval password', SLOW);
   await expect(sheet).toContainText(`(${device}) is erased`);
   await expect(sheet).not.toContainText(UUID);
@@ -115,9 +116,9 @@ async function interruptAndCancel({ anna, server }: Home, device: string): Promi
   await server.run('docker restart hearth-server; systemctl restart hearth-agent');
   await expectStatus(server, 'erasure/backups-usb-2', 'NeedsYou ApprovalRequired');
   await anna.goto(`${DASHBOARD}/backups`);
-  await anna.getByRole('link', { name: 'Continue the set-up' }).click(SLOW);
-  await expect(anna.getByLabel('Admin password')).toBeVisible(SLOW);
-  await button(anna, 'Cancel and choose again').click();
+  await anna.getByRole('link', { name: t.drives.setUp.resume }).click(SLOW);
+  await expect(anna.getByLabel(t.issues.approval.password)).toBeVisible(SLOW);
+  await button(anna, t.drives.setUp.chooseAgain).click();
   await expect(driveOption(anna, device)).toBeVisible();
   await eventually(async () => expect(await server.run('hearth get erasures')).not.toContain('usb-2'));
   expect(await server.run(`wipefs --no-act ${device}`)).toBe('');
@@ -134,15 +135,15 @@ async function addWithCommand({ server }: Home, device: string): Promise<void> {
 async function eraseForData({ anna }: Home, device: string): Promise<void> {
   await anna.goto(`${DASHBOARD}/disks`);
   const row = anna.getByRole('listitem').filter({ hasText: `(${device})` });
-  await row.getByRole('button', { name: 'Erase and use' }).click();
-  await anna.getByLabel('Name of the disk').fill('Photo Disk');
-  await anna.getByLabel('Admin password').fill('a wrong guess');
-  await button(anna, 'Erase').click();
+  await row.getByRole('button', { name: t.storage.drives.erase }).click();
+  await anna.getByLabel(t.storage.name).fill('Photo Disk');
+  await anna.getByLabel(t.issues.approval.password).fill('a wrong guess');
+  await button(anna, t.storage.erase.button).click();
   await expect(anna.getByRole('dialog').getByText(/not the approval password/)).toHaveCount(1, SLOW);
   await expect(anna.getByRole('dialog')).not.toContainText(UUID);
-  await expect(heading(anna)).toHaveText('A new disk is not ready yet.');
-  await anna.getByLabel('Admin password').fill(APPROVAL);
-  await button(anna, 'Approve').click();
-  await expect(heading(anna)).toHaveText('Your server has one more disk.', SLOW);
+  await expect(heading(anna)).toHaveText(t.drives.notReady);
+  await anna.getByLabel(t.issues.approval.password).fill(APPROVAL);
+  await button(anna, t.issues.approval.button).click();
+  await expect(heading(anna)).toHaveText(t.storage.some(1), SLOW);
   await expect(anna.getByRole('heading', { name: 'photo-disk', exact: true })).toBeVisible();
 }

@@ -8,6 +8,7 @@ import { DASHBOARD, eventually, open, passwordOf, press, setUp, signIn } from '.
 import type { Page } from '../../../ui-api/dashboard/e2e/playwright';
 import { docker, HAS_REAL_MACHINE, WEB_IMAGE } from '../../../ui-api/dashboard/e2e/real-machine';
 import { run } from '../../../ui-api/dashboard/e2e/server';
+import { firstClause, t } from '../../../ui-api/dashboard/e2e/texts';
 import { DISK_UUID, installHearth, restoreInBrowser, setUpBackups } from '../support/backups';
 import type { Box } from '../support/box';
 import { apply, applyApp, type Boxes, expectStatus, timed, withBoxes } from '../support/home';
@@ -40,8 +41,8 @@ test('a home with a second disk returns with that disk, and without it', LONG, a
 
       await timed('a new server with the disk', async () => {
         const anna = await restoreOnNewServer(boxes, ['--disk', backups, '--disk', tank], key);
-        await expect(restores(anna)).toContainText('Approve the disk tank');
-        await restores(anna).getByRole('button', { name: 'Approve' }).click();
+        await expect(restores(anna)).toContainText(t.drives.approveDisk('tank'));
+        await restores(anna).getByRole('button', { name: t.issues.approval.button }).click();
         await approve(anna, passwordOf('anna'));
         await expectHome(server, anna);
         expect(await checksums(server, ON_TANK)).toBe(before);
@@ -52,8 +53,8 @@ test('a home with a second disk returns with that disk, and without it', LONG, a
         await expect(restores(anna)).toContainText('The disk tank is not plugged in');
         await expect(server.run('hearth backup restore home')).rejects.toThrow('--lost-disk tank');
         await expect(server.run('hearth backup now folder/documents')).rejects.toThrow('still waits for its files');
-        await restores(anna).getByRole('button', { name: 'The disk is lost' }).click();
-        await press(anna, 'Restore it there');
+        await restores(anna).getByRole('button', { name: t.restores.lost.open }).click();
+        await press(anna, t.restores.lost.confirm);
         await expectHome(server, anna);
         expect(await checksums(server, ON_SYSTEM)).toBe(before);
         await restoreHomeAgain(server);
@@ -65,7 +66,7 @@ test('a home with a second disk returns with that disk, and without it', LONG, a
   }
 });
 
-const restores = (page: Page) => page.getByRole('region', { name: 'Restores' });
+const restores = (page: Page) => page.getByRole('region', { name: t.backups.run.restores });
 
 /** The app's directory has the name of its UID. Another one belongs to the proxy. */
 const checksums = (server: Box, { folder, apps }: Place) =>
@@ -101,23 +102,25 @@ async function restoreOnNewServer(boxes: Boxes, flags: string[], key: string): P
   const anna = await open(boxes, DASHBOARD);
   await restoreInBrowser(anna, code, key);
   await signIn(anna, 'Anna');
-  await expect(anna.getByRole('navigation', { name: 'Main' })).toBeVisible();
+  await expect(anna.getByRole('navigation', { name: t.shell.navigation })).toBeVisible();
   await anna.goto(`${DASHBOARD}/backups`);
-  await expect(restores(anna).getByRole('button', { name: 'The disk is lost' })).toBeVisible({ timeout: 90_000 });
+  await expect(restores(anna).getByRole('button', { name: t.restores.lost.open })).toBeVisible({ timeout: 90_000 });
   return anna;
 }
 
 /** The one restore has succeeded, and the new server has a backup of its own. */
 async function expectHome(server: Box, anna: Page): Promise<void> {
-  await expect(anna.getByRole('heading', { name: 'Restored your home' })).toBeVisible({ timeout: 90_000 });
+  await expect(anna.getByRole('heading', { name: t.backups.run.restored(t.backups.run.wholeHome) })).toBeVisible({
+    timeout: 90_000,
+  });
   await expect(restores(anna)).toContainText('made by another server');
   expect(await server.run("hearth get restores -o 'jsonpath={.items[*].status.phase}'")).toBe('Succeeded');
   const lastSuccess = "hearth get backuptarget/restored -o 'jsonpath={.status.lastSuccess.time}'";
   await eventually(async () => expect(await server.run(lastSuccess)).not.toBe(''));
   await expectStatus(server, 'app/notes', 'Ready');
   await anna.goto(DASHBOARD);
-  await expect(anna.getByRole('region', { name: 'Backups' })).toBeVisible();
-  await expect(anna.getByRole('main')).not.toContainText('Nothing is backed up');
+  await expect(anna.getByRole('region', { name: t.backups.title })).toBeVisible();
+  await expect(anna.getByRole('main')).not.toContainText(firstClause(t.backups.nothing));
 }
 
 /** It replaces people's passwords, and so needs an approval. */

@@ -5,6 +5,7 @@ import { expect, test } from '../../../ui-api/dashboard/e2e/browser';
 import { Program } from '../../../ui-api/dashboard/e2e/host';
 import { DASHBOARD, press, smbclient } from '../../../ui-api/dashboard/e2e/household';
 import { run } from '../../../ui-api/dashboard/e2e/server';
+import { t } from '../../../ui-api/dashboard/e2e/texts';
 import { AGENT_PID, type Home, withInstalledHome } from '../support/home';
 
 const BYTES = Number(process.env.HEARTH_BENCHMARK_GIGABYTES) * 1e9;
@@ -124,7 +125,7 @@ const nextPiece = ({ ben }: Home) => ben.waitForRequest((request) => request.met
 async function uploadWithBrowser(home: Home, film: string): Promise<void> {
   const { server, ben } = home;
   const add = async () => {
-    const [chooser] = await Promise.all([ben.waitForEvent('filechooser'), press(ben, 'Upload files')]);
+    const [chooser] = await Promise.all([ben.waitForEvent('filechooser'), press(ben, t.files.uploadFiles)]);
     await chooser.setFiles(film);
   };
   await add();

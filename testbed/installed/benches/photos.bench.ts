@@ -1,5 +1,6 @@
 /** The measurements of `testbed/benches/photos`. */
 import { test } from '../../../ui-api/dashboard/e2e/browser';
+import { t } from '../../../ui-api/dashboard/e2e/texts';
 import { type Home, installHome, withBoxes } from '../support/home';
 
 const FOLDER = '/var/lib/hearth/folders/ben/files/Camera';
@@ -56,7 +57,7 @@ async function compareThumbnails({ server, ben }: Home): Promise<void> {
     return screen;
   };
   await ben.goto('/files/ben');
-  await ben.getByText('Grid', { exact: true }).click();
+  await ben.getByText(t.files.views.grid, { exact: true }).click();
   const times = { first: [] as number[], vips: [] as number[], second: [] as number[], uncached: [] as number[] };
   let count = 0;
   for (let round = 0; round < ROUNDS; round++) {

@@ -4,12 +4,13 @@ import { expect, test } from '../../../ui-api/dashboard/e2e/browser';
 import { eventually, press } from '../../../ui-api/dashboard/e2e/household';
 import { HAS_REAL_MACHINE } from '../../../ui-api/dashboard/e2e/real-machine';
 import { run } from '../../../ui-api/dashboard/e2e/server';
+import { containing, firstClause, t } from '../../../ui-api/dashboard/e2e/texts';
 import { type Home, installHome, timed, withBoxes } from '../support/home';
 
 const DATA = '/var/lib/hearth';
 const FOLDER = `${DATA}/folders/ben/files`;
 const PARTS = `'${FOLDER}/#recycle/.unfinished'`;
-const NO_ROOM = /The disk has too little room/;
+const NO_ROOM = containing(firstClause(t.files.problems.DiskFull));
 
 test.skip(!HAS_REAL_MACHINE, 'needs the settings of `testbed/test --machine`');
 test.describe.configure({ timeout: 20 * 60_000 });
@@ -30,7 +31,7 @@ test('uploads outlast a slow link and a full disk', { tag: ['@real', '@box', '@l
   }),
 );
 
-const panel = ({ ben }: Home) => ben.getByRole('region', { name: 'Uploads' });
+const panel = ({ ben }: Home) => ben.getByRole('region', { name: t.files.uploads.title });
 const limitLink = ({ laptop }: Home, rate: string) =>
   laptop.run(`tc qdisc replace dev eth0 root tbf rate ${rate} burst 256kb latency 200ms`);
 const untilReceived = ({ server }: Home, megabytes: number) =>
@@ -44,7 +45,7 @@ async function upload({ ben, directory }: Home, files: Record<string, number>): 
     const query = new URL(request.url()).searchParams;
     if (request.method() === 'PUT' && query.get('path') === names[0]) offsets.push(Number(query.get('offset')));
   });
-  const [chooser] = await Promise.all([ben.waitForEvent('filechooser'), press(ben, 'Upload files')]);
+  const [chooser] = await Promise.all([ben.waitForEvent('filechooser'), press(ben, t.files.uploadFiles)]);
   await chooser.setFiles(names.map((name) => join(directory, name)));
   return offsets;
 }
@@ -57,13 +58,13 @@ async function expectArrived(home: Home, result: string, ...names: string[]): Pr
   expect(await home.server.run(`cd ${FOLDER}; ${sums}`)).toBe(await run('sh', ['-c', `cd ${home.directory}; ${sums}`]));
 }
 
-const close = (home: Home) => panel(home).getByRole('button', { name: 'Close' }).click();
+const close = (home: Home) => panel(home).getByRole('button', { name: t.shell.close }).click();
 
 /** At this rate, the file needs 75 seconds. */
 async function uploadSlowly(home: Home): Promise<void> {
   await limitLink(home, '8mbit');
   const offsets = await upload(home, { 'slow.bin': 75 });
-  await expectArrived(home, 'Uploaded 1 of 1.', 'slow.bin');
+  await expectArrived(home, t.files.uploads.finished(1, 1), 'slow.bin');
   expect(offsets).toEqual([0]);
   await close(home);
 }
@@ -76,7 +77,7 @@ async function uploadOverStalledLink(home: Home): Promise<void> {
   await limitLink(home, '200kbit');
   await home.server.run(`timeout 150 sh -c "until ls ${PARTS} | grep -q flushed; do sleep 1; done"`);
   await limitLink(home, '80mbit');
-  await expectArrived(home, 'Uploaded 1 of 1.', 'stalled.bin');
+  await expectArrived(home, t.files.uploads.finished(1, 1), 'stalled.bin');
   expect(offsets[1], 'it has not begun again').toBeGreaterThan(0);
   await close(home);
 }
@@ -88,7 +89,7 @@ async function uploadOverResetConnection(home: Home): Promise<void> {
   // Only large packets, so that the connection of the live objects stays.
   const rule = 'INPUT -p tcp --dport 80 -m length --length 1400: -m limit --limit 1/hour --limit-burst 1';
   await home.server.run(`iptables -I ${rule} -j REJECT --reject-with tcp-reset`);
-  await expectArrived(home, 'Uploaded 1 of 1.', 'reset.bin');
+  await expectArrived(home, t.files.uploads.finished(1, 1), 'reset.bin');
   expect(offsets[1], 'it has not begun again').toBeGreaterThan(0);
   await close(home);
 }
@@ -96,7 +97,7 @@ async function uploadOverResetConnection(home: Home): Promise<void> {
 async function uploadTooMuch(home: Home): Promise<void> {
   await limitLink(home, '800mbit');
   await upload(home, { 'film.bin': 1200, 'a.bin': 200, 'b.bin': 200, 'c.bin': 100, 'd.bin': 5 });
-  await expectArrived(home, 'Uploaded 4 of 5.', 'a.bin', 'b.bin', 'c.bin', 'd.bin');
+  await expectArrived(home, t.files.uploads.finished(4, 5), 'a.bin', 'b.bin', 'c.bin', 'd.bin');
   await expect(panel(home).getByRole('listitem')).toHaveText([NO_ROOM]);
   await home.ben.screenshot({ path: test.info().outputPath('too-much.png') });
   expect(await home.server.run(`ls -A ${PARTS}`), 'it takes up no room').toBe('');
@@ -112,8 +113,8 @@ async function uploadWhileDiskFills(home: Home): Promise<void> {
   await home.server.run(`[ ! -e ${FOLDER}/late.bin ]; rm ${DATA}/filler`);
   await limitLink(home, '800mbit');
   const before = offsets.length;
-  await panel(home).getByRole('button', { name: 'Try again' }).click();
+  await panel(home).getByRole('button', { name: t.shell.tryAgain }).click();
   await expect(panel(home).getByRole('listitem')).toHaveCount(0);
-  await expectArrived(home, 'Uploaded 1 of 1.', 'late.bin');
+  await expectArrived(home, t.files.uploads.finished(1, 1), 'late.bin');
   expect(offsets[before], 'it has not begun again').toBeGreaterThan(0);
 }

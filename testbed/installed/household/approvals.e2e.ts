@@ -5,6 +5,7 @@ import { expect, test } from '../../../ui-api/dashboard/e2e/browser';
 import { DASHBOARD, eventually, passwordOf, setUp } from '../../../ui-api/dashboard/e2e/household';
 import type { Page } from '../../../ui-api/dashboard/e2e/playwright';
 import { docker, HAS_REAL_MACHINE, WEB_IMAGE } from '../../../ui-api/dashboard/e2e/real-machine';
+import { t } from '../../../ui-api/dashboard/e2e/texts';
 import type { Box } from '../support/box';
 import { apply, containersOf, expectStatus, withBoxes } from '../support/home';
 
@@ -32,15 +33,15 @@ test('grants wait for approval', { tag: ['@real', '@box', '@long'] }, ({ launchO
     await expectStatus(server, 'container/lamps-web', 'NeedsYou ApprovalRequired');
     await expectServerCannotApprove(server);
     await anna.goto(DASHBOARD);
-    await anna.getByRole('button', { name: 'Approve', exact: true }).click();
+    await anna.getByRole('button', { name: t.issues.approval.button, exact: true }).click();
     const sheet = anna.getByRole('dialog');
     await expect(sheet).toContainText('shares the network');
-    await sheet.getByLabel('Admin password').fill('a wrong guess');
+    await sheet.getByLabel(t.issues.approval.password).fill('a wrong guess');
     await anna.keyboard.press('Enter');
     await expect(sheet.getByRole('alert')).toContainText('not the approval password of anna');
     await anna.screenshot({ path: test.info().outputPath('approval.png'), animations: 'disabled' });
     await server.run(`test -z "${containersOf('lamps')}"`);
-    await sheet.getByLabel('Admin password').fill(passwordOf('anna'));
+    await sheet.getByLabel(t.issues.approval.password).fill(passwordOf('anna'));
     await anna.keyboard.press('Enter');
     await expectStatus(server, 'app/lamps', 'Ready');
 
@@ -55,9 +56,9 @@ async function approveWithoutTyping(anna: Page, server: Box): Promise<void> {
   await server.run('mkdir /mnt/music');
   await apply(server, 'Folder', 'music', { path: '/mnt/music' });
   await expectStatus(server, 'folder/music', 'NeedsYou ApprovalRequired');
-  await anna.getByRole('button', { name: 'Approve', exact: true }).click();
+  await anna.getByRole('button', { name: t.issues.approval.button, exact: true }).click();
   await expect(anna.getByRole('dialog')).toContainText('everything in /mnt/music');
-  await expect(anna.getByLabel('Admin password')).toBeHidden();
+  await expect(anna.getByLabel(t.issues.approval.password)).toBeHidden();
   await approve(anna, 'is not typed');
   await expectStatus(server, 'folder/music', 'Ready');
 }

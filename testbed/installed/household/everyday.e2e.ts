@@ -3,6 +3,7 @@
 import { expect, heading, test } from '../../../ui-api/dashboard/e2e/browser';
 import { eventually, LETTER, press, smbclient } from '../../../ui-api/dashboard/e2e/household';
 import { HAS_REAL_MACHINE, WEB_IMAGE } from '../../../ui-api/dashboard/e2e/real-machine';
+import { t } from '../../../ui-api/dashboard/e2e/texts';
 import { apply, containersOf, type Home, heals, timed, withInstalledHome } from '../support/home';
 
 const IN_ALBUM = `docker exec ${containersOf('album')}`;
@@ -58,7 +59,7 @@ async function useAlbum({ server, laptop }: Home, file: string): Promise<void> {
 async function expectAgentShown({ anna }: Home): Promise<void> {
   await anna.goto('/advanced/machine');
   await expect(anna.getByRole('main')).toContainText(/Agent.*Working.*Last heard/);
-  await expect(heading(anna)).toHaveText('Hearth looks after this server.');
+  await expect(heading(anna)).toHaveText(t.machine.sentence);
 }
 
 async function deleteAlbum({ server, laptop }: Home): Promise<void> {
@@ -75,13 +76,13 @@ async function removeBen({ server, laptop, anna }: Home): Promise<void> {
   const connection = laptop.start(`${smbclient('ben', 'ben')} -c 'get letter.txt -; notify /'`);
   await connection.waitFor(/Dear/);
   await anna.goto('/people/ben');
-  await press(anna, 'Disable');
+  await press(anna, t.people.disable);
   await eventually(async () => expect(connection.hasEnded).toBe(true));
   await eventually(() => expect(laptop.run(`${smbclient('ben', 'ben')} -c ls`)).rejects.toThrow('ACCOUNT_DISABLED'));
 
-  await press(anna, 'Remove');
-  await press(anna, 'Remove Ben');
-  await expect(heading(anna)).toHaveText('Ben was removed.');
+  await press(anna, t.people.remove.open);
+  await press(anna, t.people.remove.action('Ben'));
+  await expect(heading(anna)).toHaveText(t.people.remove.done('Ben'));
   const everything = 'getent passwd; pdbedit --list; net conf list; docker ps --all --format {{.Names}}';
   await eventually(async () => expect(await server.run(everything)).not.toMatch(/(\b|_)ben(\b|_)/));
   const kept = (await anna.getByRole('main').getByText(/^\//).allTextContents()).join(' ');

@@ -15,6 +15,7 @@ import {
 } from '../../../ui-api/dashboard/e2e/household';
 import { HAS_REAL_MACHINE, WEB_IMAGE } from '../../../ui-api/dashboard/e2e/real-machine';
 import { run } from '../../../ui-api/dashboard/e2e/server';
+import { t } from '../../../ui-api/dashboard/e2e/texts';
 import { DISK_UUID, installHearth, setUpBackups } from '../support/backups';
 import type { Box } from '../support/box';
 import { useTerminal } from '../support/commands';
@@ -143,7 +144,7 @@ async function expectRestored(boxes: Boxes, authority: string): Promise<void> {
   await expectNotes(laptop, LAST_NOTES);
   const ben = await open(boxes, DASHBOARD);
   await signIn(ben, 'Ben');
-  await expect(ben.getByRole('navigation', { name: 'Main' })).toBeVisible();
+  await expect(ben.getByRole('navigation', { name: t.shell.navigation })).toBeVisible();
 
   // The password of the first admin who signs in approves again.
   const anna = await open(boxes, DASHBOARD);
@@ -151,7 +152,7 @@ async function expectRestored(boxes: Boxes, authority: string): Promise<void> {
   await server.run('mkdir /mnt/films');
   await apply(server, 'Folder', 'films', { path: '/mnt/films' });
   await expectStatus(server, 'folder/films', 'NeedsYou ApprovalRequired');
-  await press(anna, 'Approve');
+  await press(anna, t.issues.approval.button);
   await approve(anna, passwordOf('anna'));
   await expectStatus(server, 'folder/films', 'Ready');
 }

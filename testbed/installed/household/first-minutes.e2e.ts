@@ -6,6 +6,7 @@ import { DASHBOARD, eventually, passwordOf, setUp, smbclient } from '../../../ui
 import { placeName } from '../../../ui-api/dashboard/e2e/navigation';
 import { docker, HAS_REAL_MACHINE, WEB_IMAGE } from '../../../ui-api/dashboard/e2e/real-machine';
 import { run } from '../../../ui-api/dashboard/e2e/server';
+import { defined, firstClause, startingWith, t } from '../../../ui-api/dashboard/e2e/texts';
 import { installHearth, withBackupDisk } from '../support/backups';
 import type { Box } from '../support/box';
 import {
@@ -72,41 +73,41 @@ async function provideVaultwarden(server: Box): Promise<void> {
 async function installSuggestion(anna: Walk): Promise<void> {
   const { page, button, inSheet } = anna;
   const suggestion = page.locator('.suggested').getByRole('button', { name: 'Vaultwarden' });
-  const steps = page.getByText('First steps with Vaultwarden');
+  const steps = page.getByText(t.home.steps.title('Vaultwarden'));
   await page.goto('/');
   await anna.task('install a suggested app', async () => {
-    await anna.press(suggestion, inSheet('Install Vaultwarden'), inSheet('Done'));
-    await expect(tile(page, 'Vaultwarden')).toContainText('Working', { timeout: 90_000 });
+    await anna.press(suggestion, inSheet(t.add.installNamed('Vaultwarden')), inSheet(t.add.signIn.done));
+    await expect(tile(page, 'Vaultwarden')).toContainText(t.app.states.ready.short, { timeout: 90_000 });
   });
   await page.reload();
   await anna.task('mark its first steps as finished', async () => {
     await expect(steps).toBeVisible();
-    await anna.press(button(/^Mark as finished/));
+    await anna.press(button(startingWith(t.home.steps.finish)));
     await expect(steps).toBeHidden();
   });
 }
 
-const tick = ({ page }: Walk, name: string) => page.getByRole('checkbox', { name: `Select ${name}`, exact: true });
+const tick = ({ page }: Walk, name: string) => page.getByRole('checkbox', { name: t.files.select(name), exact: true });
 
 async function setUpBackups(anna: Walk): Promise<void> {
   const { page, button } = anna;
   await page.goto(DASHBOARD);
   await anna.task('choose a disk for backups', async () => {
-    await anna.press(anna.link('Set up backups'));
-    await expect(anna.field('Folder on the disk')).toBeVisible();
-    await anna.press(button('Test and back up'));
-    await anna.type(anna.field('Admin password'), passwordOf('anna'));
-    await anna.press(anna.inSheet('Approve'));
+    await anna.press(anna.link(t.backups.setUp));
+    await expect(anna.field(t.backups.place.diskPath)).toBeVisible();
+    await anna.press(button(t.backups.place.submit));
+    await anna.type(anna.field(t.issues.approval.password), passwordOf('anna'));
+    await anna.press(anna.inSheet(t.issues.approval.button));
     await expect(page.getByRole('dialog')).toContainText('Print this key');
   });
   await anna.task('save their key', async () => {
     const key = (await page.getByRole('code').textContent()) ?? '';
-    await anna.press(button('I have saved it'));
-    await anna.type(anna.field('Last two groups of the key'), key.split('-').slice(-2).join('-'));
-    await anna.press(button('Confirm the key'));
-    await expect(button('Save and send a test')).toBeVisible();
+    await anna.press(button(t.backups.key.saved));
+    await anna.type(anna.field(t.backups.key.lastGroups), key.split('-').slice(-2).join('-'));
+    await anna.press(button(t.backups.key.confirm));
+    await expect(button(t.drives.setUp.saveAndTest)).toBeVisible();
   });
-  await button('Finish later').click();
+  await button(t.backups.steps.later).click();
   await expect(heading(page)).toContainText('Last backup', { timeout: 120_000 });
 }
 
@@ -114,10 +115,10 @@ async function addAndView(anna: Walk, trip: string): Promise<void> {
   const { page, way, button, link } = anna;
   await page.goto(DASHBOARD);
   await anna.task('open a folder', async () => {
-    await anna.go('Files');
+    await anna.go(t.files.title);
     // An empty Home has a link of the same name.
-    await expect(link('Go to your files')).toBeHidden();
-    await anna.press(link('Photos'));
+    await expect(link(t.home.files.action)).toBeHidden();
+    await anna.press(link(t.shares.names.photos));
     await expect(button('letter.txt')).toBeVisible();
   });
   await anna.task('upload a folder', async () => {
@@ -127,12 +128,14 @@ async function addAndView(anna: Walk, trip: string): Promise<void> {
       for (const type of ['dragEnter', 'dragOver', 'drop'] as const)
         await tools.send('Input.dispatchDragEvent', { type, x: 700, y: 400, data });
     } else {
-      const [chooser] = await Promise.all([page.waitForEvent('filechooser'), anna.press(button('Upload a folder'))]);
+      const [chooser] = await Promise.all([page.waitForEvent('filechooser'), anna.press(button(t.files.uploadFolder))]);
       await chooser.setFiles(trip);
     }
-    await expect(page.getByRole('region', { name: 'Uploads' })).toContainText('Uploaded 5 of 5.');
+    await expect(page.getByRole('region', { name: t.files.uploads.title })).toContainText(
+      t.files.uploads.finished(5, 5),
+    );
   });
-  await page.getByRole('region', { name: 'Uploads' }).getByRole('button', { name: 'Close' }).click();
+  await page.getByRole('region', { name: t.files.uploads.title }).getByRole('button', { name: t.shell.close }).click();
   await anna.task('see thumbnails', async () => {
     await anna.press(link(way));
     await expect(button('beach.jpg').locator('img')).toHaveJSProperty('naturalWidth', 320);
@@ -144,7 +147,7 @@ async function addAndView(anna: Walk, trip: string): Promise<void> {
     'waves.wav': () => expect(sheet.locator('audio')).toHaveJSProperty('duration', 1),
     // A browser without a window has no viewer for PDF.
     'tickets.pdf': () =>
-      expect(way === 'phone' ? sheet.getByText('Open the PDF') : sheet.locator('iframe')).toBeVisible(),
+      expect(way === 'phone' ? sheet.getByText(t.files.openPdf) : sheet.locator('iframe')).toBeVisible(),
   };
   for (const [name, expectShown] of Object.entries(previews)) {
     await anna.task(`view ${name}`, () => anna.press(button(name)).then(expectShown));
@@ -165,32 +168,35 @@ async function addAndView(anna: Walk, trip: string): Promise<void> {
 async function tidy(anna: Walk, { laptop }: Home, trip: string): Promise<void> {
   const { page, way, button, link, inSheet } = anna;
   await anna.task('download as zip', async () => {
-    const [download] = await Promise.all([page.waitForEvent('download'), anna.press(link('Download all'))]);
+    const [download] = await Promise.all([page.waitForEvent('download'), anna.press(link(t.files.downloadAll))]);
     await run('python3', ['-m', 'zipfile', '--extract', await download.path(), `${trip}-back`]);
     for (const name of ['film.webm', 'Notes/Grüße.txt'])
       expect(readFileSync(join(`${trip}-back`, name))).toEqual(readFileSync(join(trip, name)));
   });
   await anna.task('rename', async () => {
-    await anna.press(tick(anna, 'beach.jpg'), button('Rename'));
-    await expect(anna.field('Name')).toBeFocused();
+    await anna.press(tick(anna, 'beach.jpg'), button(t.files.rename));
+    await expect(anna.field(t.files.name)).toBeFocused();
     await page.keyboard.type('dunes\n');
     await expect(button('dunes.jpg')).toBeVisible();
   });
-  for (const [verb, name] of Object.entries({ Copy: 'dunes.jpg', Move: 'waves.wav' })) {
-    await anna.task(verb.toLowerCase(), async () => {
-      await anna.press(tick(anna, name), button(verb), inSheet('Notes'), inSheet(`${verb} here`));
-      await expect(page.getByText(verb === 'Copy' ? 'Copied 1 item.' : 'Moved 1 item.')).toBeVisible();
+  for (const [verb, name] of [
+    ['copy', 'dunes.jpg'],
+    ['move', 'waves.wav'],
+  ] as const) {
+    await anna.task(verb, async () => {
+      await anna.press(tick(anna, name), button(t.files[verb]), inSheet('Notes'), inSheet(t.files.here[verb]));
+      await expect(page.getByText(t.files.done[verb](1))).toBeVisible();
     });
   }
   const list = (path: string) => laptop.run(`${smbclient('anna', 'photos')} -c 'ls "${path}/*"'`);
   await anna.task('delete', async () => {
-    await anna.press(tick(anna, 'Notes'), button('Delete'));
-    await expect(button('Undo')).toBeVisible();
+    await anna.press(tick(anna, 'Notes'), button(t.files.delete));
+    await expect(button(t.files.undo)).toBeVisible();
     expect(await list(`#recycle/Last 30 days/${way}/Notes`)).toContain('waves.wav');
   });
   await anna.task('restore from the recycle bin', async () => {
-    await anna.press(link('Recycle bin'), link(way), tick(anna, 'Notes'), button('Restore'));
-    await expect(page.getByText('Restored 1 item.')).toBeVisible();
+    await anna.press(link(t.files.trash), link(way), tick(anna, 'Notes'), button(t.files.restore));
+    await expect(page.getByText(t.files.done.restore(1))).toBeVisible();
     expect(await list(`${way}/Notes`)).toMatch(/dunes\.jpg/);
   });
 }
@@ -199,15 +205,15 @@ async function findEarlierVersion(anna: Walk, { server }: Home): Promise<void> {
   await server.run('hearth backup now');
   await anna.page.goto(`/files/photos?path=/${anna.way}`);
   await anna.task('find an earlier version', async () => {
-    await anna.press(anna.button('Earlier versions'), anna.inSheet(/^Open /).first());
-    await expect(anna.inSheet('Restore dunes.jpg')).toBeVisible();
+    await anna.press(anna.button(t.files.earlierVersions), anna.inSheet(/^Open /).first());
+    await expect(anna.inSheet(`${t.files.restore} dunes.jpg`)).toBeVisible();
   });
 }
 
 async function useStoreAndHome(anna: Walk, ben: Walk): Promise<void> {
   await anna.page.goto(DASHBOARD);
   await anna.task('find an app by its purpose and read about it', async () => {
-    await anna.go('Store');
+    await anna.go(t.shell.store);
     await anna.type(anna.page.getByRole('searchbox'), 'ads');
     await anna.press(anna.link('Pi-hole'));
     await expect(anna.page.getByRole('main')).toContainText('DNS server in your router');
@@ -215,18 +221,18 @@ async function useStoreAndHome(anna: Walk, ben: Walk): Promise<void> {
   const wanted = { mouse: 'Navidrome', phone: 'Jellyfin', keyboard: 'Sonarr' }[ben.way];
   await ben.page.goto(DASHBOARD);
   await ben.task('ask an admin for an app', async () => {
-    await ben.go('Store');
-    await ben.press(ben.button(`Install ${wanted}`), ben.inSheet('Ask an admin'));
+    await ben.go(t.shell.store);
+    await ben.press(ben.button(t.add.installNamed(wanted)), ben.inSheet(t.home.requests.ask));
     await anna.page.goto(DASHBOARD);
-    await expect(anna.page.getByText(`Ben asks for ${wanted}`)).toBeVisible();
+    await expect(anna.page.getByText(t.home.requests.of('Ben', wanted))).toBeVisible();
   });
   await anna.task('choose a language', async () => {
-    await anna.go('Settings');
+    await anna.go(t.settings.title);
     await anna.press(anna.button('Deutsch'));
     await expect(placeName(anna.page)).toHaveText('Einstellungen');
   });
   await anna.button('English').click();
-  await expect(placeName(anna.page)).toHaveText('Settings');
+  await expect(placeName(anna.page)).toHaveText(t.settings.title);
 }
 
 async function changeOwnApps(anna: Walk, ben: Walk, { server }: Home): Promise<void> {
@@ -236,17 +242,17 @@ async function changeOwnApps(anna: Walk, ben: Walk, { server }: Home): Promise<v
   const name = `Album ${way}`;
   await page.goto(DASHBOARD);
   await anna.task('install an own app', async () => {
-    await anna.go('Store');
-    await anna.type(anna.field('Compose file'), JSON.stringify({ name: `album-${way}`, services: { web } }));
-    await anna.press(button('See what it needs'), anna.inSheet(`Install ${name}`));
-    await expect(tile(page, name)).toContainText('Working');
+    await anna.go(t.shell.store);
+    await anna.type(anna.field(t.add.own.label), JSON.stringify({ name: `album-${way}`, services: { web } }));
+    await anna.press(button(t.add.own.next), anna.inSheet(t.add.installNamed(name)));
+    await expect(tile(page, name)).toContainText(t.app.states.ready.short);
   });
   await page.goto(`/apps/household/album-${way}/configuration`);
   await anna.task('change its version and give it a folder', async () => {
-    await anna.type(anna.field('Version'), way);
-    await anna.press(button('Add Folder'));
-    await anna.choose(anna.field('Which folder'), 'Photos');
-    await anna.press(button('Save changes'));
+    await anna.type(anna.field(t.configuration.parts.version), way);
+    await anna.press(button(`${t.form.add} ${defined(t.form.app['spec.permissions.folders']?.item)}`));
+    await anna.choose(anna.field(t.configuration.folders.which), t.shares.names.photos);
+    await anna.press(button(t.configuration.save));
     await eventually(() => server.run(`docker exec ${containersOf(`album-${way}`)} ls /mnt/photos/${way}/dunes.jpg`));
     expect(await server.run('docker ps --format {{.Image}}; hearth get apps -o yaml')).toContain(`${WEB_IMAGE}:${way}`);
   });
@@ -254,15 +260,15 @@ async function changeOwnApps(anna: Walk, ben: Walk, { server }: Home): Promise<v
   await anna.task('order the tiles', async () => {
     const first = page.locator('.wall strong').first();
     const moved = (await first.textContent()) ?? '';
-    await anna.press(button('Arrange apps'), button(`Move ${moved} later`), button('Save the order'));
+    await anna.press(button(t.home.arrange.start), button(t.home.arrange.later(moved)), button(t.home.arrange.save));
     await expect(first).not.toHaveText(moved);
   });
   await ben.page.goto('/apps/ben/diary/configuration');
   await ben.task('give an own app the own folder', async () => {
-    const may = way === 'phone' ? 'The app may read and change them' : 'The app may read them';
-    await ben.choose(ben.field('Your own files'), may);
-    await ben.press(ben.button('Save changes'));
+    const may = way === 'phone' ? t.files.ownFolder.write : t.files.ownFolder.read;
+    await ben.choose(ben.field(t.files.ownFolder.label), may);
+    await ben.press(ben.button(t.configuration.save));
     await eventually(() => server.run(`docker exec ${containersOf('diary')} cat /mnt/files/letter.txt`));
-    await expect(ben.page.getByText('Change something')).toBeVisible();
+    await expect(ben.page.getByText(firstClause(t.configuration.unchanged))).toBeVisible();
   });
 }

@@ -7,6 +7,7 @@ import { join } from 'node:path';
 import { expect, heading, test } from '../../../ui-api/dashboard/e2e/browser';
 import { DASHBOARD, invite, setUp, signIn } from '../../../ui-api/dashboard/e2e/household';
 import type { Browser, Page } from '../../../ui-api/dashboard/e2e/playwright';
+import { t } from '../../../ui-api/dashboard/e2e/texts';
 import { DOMAIN, withDomainServers } from '../support/domain-servers';
 import { addNameServer, type Boxes, SERVER_DATA, timed, withBoxes } from '../support/home';
 import { curl, eventually, quote } from '../support/real-apps/home';
@@ -107,7 +108,7 @@ test('Gitea and Miniflux sign in only who may open them', { tag: ['@real', '@box
           await page.goto(`http://${app}.local${path}`);
           await expect(page).toHaveURL(/\/open\?oidc=/);
           await signIn(page, 'Cleo');
-          await expect(heading(page)).toHaveText('You cannot open this app');
+          await expect(heading(page)).toHaveText(t.access.open.refused);
           await setAccess('access.who=Everyone access.people-');
         }
       });

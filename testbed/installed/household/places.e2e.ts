@@ -5,6 +5,7 @@ import { DASHBOARD, eventually, invite, press, setUp } from '../../../ui-api/das
 import { expectTilesOnFirstScreen, PLACES, placeName } from '../../../ui-api/dashboard/e2e/navigation';
 import type { Page } from '../../../ui-api/dashboard/e2e/playwright';
 import { docker, HAS_REAL_MACHINE, WEB_IMAGE } from '../../../ui-api/dashboard/e2e/real-machine';
+import { t } from '../../../ui-api/dashboard/e2e/texts';
 import { applyApp, type Boxes, expectStatus, timed, withBoxes } from '../support/home';
 
 const DESKTOP = { width: 1280, height: 800 };
@@ -45,7 +46,7 @@ async function fill(boxes: Boxes, anna: Page): Promise<void> {
   await docker('pull', `${WEB_IMAGE}:1`);
   await server.load(`${WEB_IMAGE}:1`);
   for (const app of APPS) await applyApp(server, app);
-  await invite(boxes, anna, 'Ben', ['Photos']);
+  await invite(boxes, anna, 'Ben', [t.shares.names.photos]);
   for (const app of APPS) await expectStatus(server, `app/${app}`, 'Ready');
 }
 

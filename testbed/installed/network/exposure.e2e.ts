@@ -9,6 +9,7 @@ import { DASHBOARD, eventually, passwordOf, press, signIn, smbclient } from '../
 import type { Page } from '../../../ui-api/dashboard/e2e/playwright';
 import { HAS_REAL_MACHINE } from '../../../ui-api/dashboard/e2e/real-machine';
 import { run } from '../../../ui-api/dashboard/e2e/server';
+import { t } from '../../../ui-api/dashboard/e2e/texts';
 import { DOMAIN, withDomainServers } from '../support/domain-servers';
 import { applyApp, type Boxes, expectStatus, expectWorking, installHome, timed, withBoxes } from '../support/home';
 
@@ -27,7 +28,7 @@ async function addPublicAddresses({ server, laptop }: Boxes): Promise<void> {
 
 async function approveOnHome(anna: Page, warning: string): Promise<void> {
   await anna.goto(DASHBOARD);
-  await press(anna, 'Approve');
+  await press(anna, t.issues.approval.button);
   await expect(anna.getByRole('dialog')).toContainText(warning);
   await approve(anna, passwordOf('anna'));
 }
@@ -86,17 +87,17 @@ test('one app answers the internet, and nothing else does', { tag: ['@real', '@b
           await signIn(page, 'Ben');
           await codeField(page).fill(codeOf(key, 1));
           await page.screenshot({ path: test.info().outputPath('code.png') });
-          await press(page, 'Sign in');
+          await press(page, t.signIn.submit);
           await expect(page.getByText('Hello from diary')).toBeVisible();
           await page.goto(`https://hearth.${DOMAIN}/`);
           await expect(page.getByText('The dashboard opens only at home')).toBeVisible();
-          await press(page, 'Sign out');
-          await expect(page.getByLabel('Password', { exact: true })).toBeVisible();
+          await press(page, t.account.end);
+          await expect(page.getByLabel(t.signIn.password, { exact: true })).toBeVisible();
           await page.goto(`https://diary.${DOMAIN}/`);
           await expect(page).toHaveURL(new RegExp(`^https://hearth.${DOMAIN}/open`));
         });
-        await press(ben, 'Remove the second factor');
-        await ben.getByLabel('Current password', { exact: true }).fill(passwordOf('ben'));
+        await press(ben, t.account.secondFactor.remove);
+        await ben.getByLabel(t.account.currentPassword, { exact: true }).fill(passwordOf('ben'));
         await ben.keyboard.press('Enter');
       });
 

@@ -4,6 +4,7 @@ import { expect, test } from '../../../ui-api/dashboard/e2e/browser';
 import { eventually, passwordField, passwordOf, press, signIn } from '../../../ui-api/dashboard/e2e/household';
 import type { Page } from '../../../ui-api/dashboard/e2e/playwright';
 import { docker, HAS_REAL_MACHINE, WEB_IMAGE } from '../../../ui-api/dashboard/e2e/real-machine';
+import { t } from '../../../ui-api/dashboard/e2e/texts';
 import { DOMAIN, withDomainServers } from '../support/domain-servers';
 import { apply, applyApp, expectStatus, timed, withBoxes } from '../support/home';
 
@@ -41,12 +42,12 @@ test('a rented server asks everybody for a second factor', { tag: ['@real', '@bo
         const shown = `openssl s_client -connect ${address}:443 </dev/null 2>/dev/null | openssl x509 -outform der | sha256sum`;
         expect(await server.run('hearth dashboard 2>&1')).toContain((await laptop.run(shown)).slice(0, 64));
         await anna.goto(`http://${address}`);
-        await anna.getByLabel('Setup code').fill(code);
-        await anna.getByLabel('Your name').fill('Anna');
+        await anna.getByLabel(t.signIn.setup.code).fill(code);
+        await anna.getByLabel(t.signIn.setup.displayName).fill('Anna');
         await choosePassword(anna, 'anna');
         await anna.screenshot({ path: test.info().outputPath('first-run.png'), fullPage: true });
-        await press(anna, 'Start');
-        await press(anna, 'I have saved it');
+        await press(anna, t.signIn.setup.submit);
+        await press(anna, t.signIn.recovery.saved);
         const login = `--insecure --json '${JSON.stringify({ user: 'anna', password: passwordOf('anna') })}'`;
         await expectAnswers({ [`${login} https://${address}/hearth/v1/login`]: 401 });
       });
@@ -70,20 +71,20 @@ test('a rented server asks everybody for a second factor', { tag: ['@real', '@bo
           [`http://notes.DOMAIN:${await server.run('hearth get route/notes -o jsonpath={.spec.port}')}`]: 0,
         });
         await anna.goto(`https://${address}/people`);
-        await press(anna, 'Invite a person');
-        await anna.getByRole('dialog').getByLabel('Name').fill('Ben');
-        await press(anna, 'Create the link');
+        await press(anna, t.people.invite.title);
+        await anna.getByRole('dialog').getByLabel(t.people.columns.name).fill('Ben');
+        await press(anna, t.people.invite.action);
         const link = (await anna.getByText('#invite=').textContent()) ?? '';
         await browse(launchOptions, async (trusting) => {
           const [invited, other] = [await trusting.newPage(), await trusting.newPage()];
           await invited.goto(link);
           const key = await choosePassword(invited, 'ben');
-          await press(invited, 'Join');
-          await expect(invited.getByRole('navigation', { name: 'Main' })).toBeVisible();
+          await press(invited, t.signIn.invite.submit);
+          await expect(invited.getByRole('navigation', { name: t.shell.navigation })).toBeVisible();
           await other.goto(`https://notes.${DOMAIN}/`);
           await signIn(other, 'Ben');
           await codeField(other).fill(codeOf(key, 1));
-          await press(other, 'Sign in');
+          await press(other, t.signIn.submit);
           await expect(other.getByText('Hello from notes')).toBeVisible();
         });
       });

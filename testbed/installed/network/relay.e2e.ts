@@ -2,6 +2,7 @@
 import { expect, heading, test } from '../../../ui-api/dashboard/e2e/browser';
 import { DASHBOARD, eventually } from '../../../ui-api/dashboard/e2e/household';
 import { HAS_REAL_MACHINE } from '../../../ui-api/dashboard/e2e/real-machine';
+import { t } from '../../../ui-api/dashboard/e2e/texts';
 import type { Box } from '../support/box';
 import { DOMAIN } from '../support/domain-servers';
 import { expectStatus, expectWorking, timed } from '../support/home';
@@ -54,7 +55,7 @@ test('a relay lends its address, and gains nothing by it', { tag: ['@real', '@bo
         const line = JSON.parse(await server.run('hearth remote line -o json'));
         expect(line).toMatchObject({ kind: 'TwoRouters', publicAddress: LINE_ADDRESS });
         await ben.goto(`${DASHBOARD}/phone`);
-        await expect(heading(ben)).toHaveText('An admin has to open a way into your home first.');
+        await expect(heading(ben)).toHaveText(t.phone.askAdmin.heading);
       });
 
       await timed('the relay joins with its code, and the names lead to it', async () => {

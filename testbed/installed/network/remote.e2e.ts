@@ -15,6 +15,7 @@ import {
 import type { Browser, Page } from '../../../ui-api/dashboard/e2e/playwright';
 import { docker, HAS_REAL_MACHINE } from '../../../ui-api/dashboard/e2e/real-machine';
 import { run } from '../../../ui-api/dashboard/e2e/server';
+import { t } from '../../../ui-api/dashboard/e2e/texts';
 import { Box } from '../support/box';
 import { DOMAIN, withDomainServers } from '../support/domain-servers';
 import {
@@ -59,18 +60,18 @@ async function useRouter(server: Box, router: string): Promise<void> {
 /** Does what the app of a phone does with the file. Boxes have no resolvconf. */
 async function pair(person: Page, phone: Box): Promise<void> {
   await person.goto(`${DASHBOARD}/remote`);
-  await press(person, 'Add my phone');
-  await person.getByLabel('Current password').fill(passwordOf('ben'));
-  await person.getByLabel('Look up all names through the server').check();
-  await press(person, 'Show the code');
-  const [download] = await Promise.all([person.waitForEvent('download'), press(person, 'Download as a file')]);
+  await press(person, t.remote.devices.add);
+  await person.getByLabel(t.account.currentPassword).fill(passwordOf('ben'));
+  await person.getByLabel(t.phone.names.label).check();
+  await press(person, t.remote.devices.next);
+  const [download] = await Promise.all([person.waitForEvent('download'), press(person, t.remote.devices.download)]);
   await person.screenshot({ path: test.info().outputPath('code.png'), animations: 'disabled' });
   await phone.copy(await download.path(), '/root/file');
   await phone.run(`echo nameserver ${PUBLIC} >/etc/resolv.conf
     grep -v ^DNS /root/file >/etc/wireguard/home.conf; wg-quick up home >/dev/null 2>&1
     sed -n 's/^DNS = /nameserver /p' /root/file >/etc/resolv.conf`);
-  await expect(person.getByText('Phone has connected.')).toBeVisible({ timeout: 30_000 });
-  await press(person, 'Done');
+  await expect(person.getByText(t.remote.devices.connected('Phone'))).toBeVisible({ timeout: 30_000 });
+  await press(person, t.remote.devices.done);
 }
 
 async function openDiaryByDomain(browser: Browser): Promise<void> {
@@ -115,11 +116,11 @@ test('a phone reaches the home through a router', { tag: ['@real', '@box', '@lon
 
         await timed('Anna turns WireGuard on, and the router opens its port', async () => {
           await anna.goto(`${DASHBOARD}/remote`);
-          await press(anna, 'Turn WireGuard on');
-          await anna.getByLabel('Ask the router to open the port').check();
-          await press(anna, 'Save');
+          await press(anna, t.remote.wireguard.on);
+          await anna.getByLabel(t.remote.wireguard.openPort).check();
+          await press(anna, t.remote.wireguard.save);
           await approve(anna, passwordOf('anna'));
-          await expect(anna.getByText('The router forwards the port.')).toBeVisible({ timeout: 60_000 });
+          await expect(anna.getByText(t.remote.wireguard.opened)).toBeVisible({ timeout: 60_000 });
           await eventually(async () => expect(await server.run('hearth domain')).toContain(`It leads to ${PUBLIC}`));
           await expectNothingReached(phone, lan);
         });
@@ -175,10 +176,10 @@ test('a phone reaches the home through a router', { tag: ['@real', '@box', '@lon
           await phone.run(useIpv6);
           await expectNotes();
           await anna.goto(`${DASHBOARD}/remote`);
-          await anna.getByRole('region', { name: 'WireGuard' }).waitFor();
+          await anna.getByRole('region', { name: t.remote.wireguard.title }).waitFor();
           await anna.screenshot({ path: test.info().outputPath('devices.png'), fullPage: true });
-          await press(anna, 'Remove');
-          await anna.getByRole('dialog').getByRole('button', { name: 'Remove' }).click();
+          await press(anna, t.remote.devices.remove);
+          await anna.getByRole('dialog').getByRole('button', { name: t.remote.devices.remove }).click();
           await expect(anna.locator('.remote-devices li')).toHaveCount(0);
           await expectNothingReached(phone, lan);
         });

@@ -10,6 +10,7 @@ import { DASHBOARD, eventually, LETTER, smbclient } from '../../../ui-api/dashbo
 import type { LaunchOptions } from '../../../ui-api/dashboard/e2e/playwright';
 import { WEB_IMAGE } from '../../../ui-api/dashboard/e2e/real-machine';
 import { BINARY, run } from '../../../ui-api/dashboard/e2e/server';
+import { t } from '../../../ui-api/dashboard/e2e/texts';
 import { setUpBackups, withBackupDisk } from '../support/backups';
 import { Box, buildPackage } from '../support/box';
 import {
@@ -84,7 +85,7 @@ test(
       await eventually(() => laptop.run(`${smbclient('ben', 'photos')} -c 'del letter.txt'`));
       expect(await server.run(`find ${PHOTOS_ON_TANK} -name letter.txt`)).toMatch(/recycle/i);
       await anna.goto(DASHBOARD);
-      await expect(anna.getByRole('navigation', { name: 'Main' }), 'her session has lasted').toBeVisible();
+      await expect(anna.getByRole('navigation', { name: t.shell.navigation }), 'her session has lasted').toBeVisible();
 
       const backups = () => server.run('hearth backup show -o json').then((text) => JSON.parse(text).items);
       const [released] = await backups();

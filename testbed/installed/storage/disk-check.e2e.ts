@@ -7,6 +7,7 @@ import { expect, test } from '../../../ui-api/dashboard/e2e/browser';
 import { DASHBOARD, eventually, passwordOf } from '../../../ui-api/dashboard/e2e/household';
 import { HAS_REAL_MACHINE } from '../../../ui-api/dashboard/e2e/real-machine';
 import { run } from '../../../ui-api/dashboard/e2e/server';
+import { defined, t } from '../../../ui-api/dashboard/e2e/texts';
 import type { Box } from '../support/box';
 import { apply, applyApp, containersOf, expectStatus, type Home, installHome, timed, withBoxes } from '../support/home';
 
@@ -70,10 +71,10 @@ async function repairInDashboard({ anna, server }: Home): Promise<void> {
   const countRepairs = () => server.run('wc -l </root/repairs');
   await server.run(SLOW_E2FSCK);
   await eventually(() => anna.goto(DASHBOARD));
-  await expect(anna.getByRole('main')).toContainText('The file system of the disk tank is damaged', SLOW);
+  await expect(anna.getByRole('main')).toContainText(defined(t.reasons.FileSystemDamaged?.title?.('tank')), SLOW);
   await anna.goto(`${DASHBOARD}/disks`);
-  await row.getByRole('button', { name: 'Check and repair' }).click();
-  await anna.getByRole('dialog').getByRole('button', { name: 'Check and repair' }).click();
+  await row.getByRole('button', { name: t.diskCheck.button }).click();
+  await anna.getByRole('dialog').getByRole('button', { name: t.diskCheck.button }).click();
   await approve(anna, passwordOf('anna'));
   await expect(anna.getByRole('dialog')).toContainText('Checking and repairing the file system', SLOW);
   await eventually(async () => expect(await countRepairs()).toBe('1'));

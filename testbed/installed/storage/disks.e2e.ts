@@ -8,6 +8,7 @@ import { DASHBOARD, eventually, passwordOf, smbclient } from '../../../ui-api/da
 import type { LaunchOptions } from '../../../ui-api/dashboard/e2e/playwright';
 import { HAS_REAL_MACHINE, WEB_IMAGE } from '../../../ui-api/dashboard/e2e/real-machine';
 import { run } from '../../../ui-api/dashboard/e2e/server';
+import { defined, t } from '../../../ui-api/dashboard/e2e/texts';
 import type { Box } from '../support/box';
 import {
   apply,
@@ -121,15 +122,15 @@ test('an old disk is adopted, and an app’s photos move to a new one', LONG, ({
         `cd ${dirname(old.file)}/files/Films; find . -type f -exec md5sum {} + | sort`,
       ]);
       await anna.goto(`${DASHBOARD}/disks`);
-      await anna.getByRole('button', { name: 'Use with its files' }).click();
-      await anna.getByLabel('Name of the disk').fill('old');
-      await anna.getByRole('button', { name: 'Add the disk' }).click();
-      await anna.getByLabel('Admin password').fill(APPROVAL);
+      await anna.getByRole('button', { name: t.storage.drives.add }).click();
+      await anna.getByLabel(t.storage.name).fill('old');
+      await anna.getByRole('button', { name: t.storage.drives.addButton }).click();
+      await anna.getByLabel(t.issues.approval.password).fill(APPROVAL);
       await server.run(`[ ! -e ${ROOT}/old ]`);
-      await anna.getByRole('dialog').getByRole('button', { name: 'Approve' }).click();
-      await anna.getByRole('button', { name: 'Add a folder' }).click();
+      await anna.getByRole('dialog').getByRole('button', { name: t.issues.approval.button }).click();
+      await anna.getByRole('button', { name: t.storage.folder.button }).click();
       await anna.getByRole('dialog').getByRole('textbox').fill('Films');
-      await anna.getByLabel('Contents').selectOption('The directory Films');
+      await anna.getByLabel(t.storage.folder.contents).selectOption(t.storage.folder.existing('Films'));
       await anna.getByRole('dialog').getByRole('textbox').press('Enter');
       await expectStatus(server, 'folder/films', 'Ready');
       await server.run('hearth share films --read ben');
@@ -182,7 +183,9 @@ test('an old disk is adopted, and an app’s photos move to a new one', LONG, ({
       await eventually(() => server.run(`[ -z "${containersOf('album')}" ] && [ ! -e ${ROOT}/new ]`));
       await expectWorking(home);
       await anna.goto(DASHBOARD);
-      await expect(anna.getByText('Connect the disk new').first()).toBeVisible({ timeout: 60_000 });
+      await expect(anna.getByText(defined(t.reasons.DiskMissing?.title?.('new'))).first()).toBeVisible({
+        timeout: 60_000,
+      });
     });
 
     await timed('it returns under another name', async () => {
@@ -268,7 +271,7 @@ test('two disks are combined, and a mirror loses a drive', LONG, ({ launchOption
 test('photos beside their only backup are not green, nor after that drive is pulled', LONG, ({ launchOptions }) =>
   withDrives(launchOptions, 'debian-12', Array(2).fill('truncate -s 1G $0'), async ({ server, anna }, safe, tank) => {
     if (!safe || !tank) throw new Error('drives are missing');
-    const line = anna.getByRole('region', { name: 'Backups' });
+    const line = anna.getByRole('region', { name: t.backups.title });
     const expectOnHome = async (text: string) => {
       await anna.goto(DASHBOARD);
       await expect(line).toContainText(text, { timeout: 120_000 });
@@ -281,17 +284,17 @@ test('photos beside their only backup are not green, nor after that drive is pul
       await server.run('hearth agent approve backuptarget/usb --yes');
       await eventually(() => server.run('hearth backup now'));
       await anna.goto(`${DASHBOARD}/backups`);
-      await expect(anna.getByRole('region', { name: 'What would come back' })).toContainText('Photos');
+      await expect(anna.getByRole('region', { name: t.safety.listTitle })).toContainText(t.shares.names.photos);
     });
 
     await timed('the photos move there only after a warning', async () => {
       await anna.goto(`${DASHBOARD}/disks`);
       await expect(anna.getByText('This disk holds your backups')).toHaveCount(1);
-      await anna.getByRole('button', { name: 'Move Photos' }).click();
-      await expect(anna.getByLabel('Move to')).toHaveValue('tank');
-      await anna.getByLabel('Move to').selectOption('safe (holds backups)');
+      await anna.getByRole('button', { name: t.storage.places.moveTitle(t.shares.names.photos) }).click();
+      await expect(anna.getByLabel(t.storage.places.to)).toHaveValue('tank');
+      await anna.getByLabel(t.storage.places.to).selectOption(t.safety.disks.withBackups('safe'));
       await expect(anna.getByRole('alert')).toContainText('The only backup');
-      await anna.getByRole('button', { name: 'Move it anyway' }).click();
+      await anna.getByRole('button', { name: t.safety.disks.moveAnyway }).click();
       await eventually(() => server.run("hearth get folder/photos -o 'jsonpath={.status.storage}' | grep safe"));
       await server.run('hearth backup now');
       await expectOnHome('Data and its backup are on the same disk. It affects Photos folder.');
@@ -301,10 +304,10 @@ test('photos beside their only backup are not green, nor after that drive is pul
 
     await timed('the drive is pulled while Home is open', async () => {
       await safe.pull();
-      await expect(line).toContainText('A backup is missing.', { timeout: 120_000 });
+      await expect(line).toContainText(t.safety.sentences.Missing, { timeout: 120_000 });
       await expect(line.locator('.ready')).toHaveCount(0);
       await anna.goto(`${DASHBOARD}/backups`);
-      await expect(heading(anna)).toContainText('A backup is missing.');
+      await expect(heading(anna)).toContainText(t.safety.sentences.Missing);
       await expect(anna.getByRole('main').locator('.ready')).toHaveCount(0);
       expect(await server.run('hearth backup status')).toMatch(/folder\/photos +Missing/);
       expect(JSON.parse(await server.run('hearth status -o json 2>/dev/null')).lastBackup).toBeNull();

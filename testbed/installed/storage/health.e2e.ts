@@ -2,6 +2,7 @@
 import { expect, test } from '../../../ui-api/dashboard/e2e/browser';
 import { DASHBOARD, eventually } from '../../../ui-api/dashboard/e2e/household';
 import { HAS_REAL_MACHINE } from '../../../ui-api/dashboard/e2e/real-machine';
+import { serverText } from '../../../ui-api/dashboard/e2e/texts';
 import { apply, applyApp, expectStatus, installHome, timed, withBoxes } from '../support/home';
 import { addressOf } from '../support/real-apps/home';
 
@@ -30,7 +31,9 @@ test('a read-only disk is an issue and a gate', { tag: ['@real', '@box', '@long'
       await server.run('mount -o remount,ro /mnt/tank');
       await expect(server.run('hearth doctor')).rejects.toThrow();
       await anna.goto(DASHBOARD);
-      await expect(anna.getByText('The disk at /mnt/tank is read-only').first()).toBeVisible({ timeout: 90_000 });
+      await expect(anna.getByText(serverText('TitlePlaceReadOnly', { place: 'at /mnt/tank' })).first()).toBeVisible({
+        timeout: 90_000,
+      });
       const permissions = { folders: [{ folder: 'films', path: '/films', access: 'Write' }] };
       const app = { compose: 'services: { web: { image: example/player } }', permissions };
       await expect(apply(server, 'App', 'player', app)).rejects.toThrow('blocked by the health issue data-disk-writes');

@@ -6,6 +6,7 @@ import { expect } from '../../../ui-api/dashboard/e2e/browser';
 import { DASHBOARD, eventually, press } from '../../../ui-api/dashboard/e2e/household';
 import type { LaunchOptions, Page } from '../../../ui-api/dashboard/e2e/playwright';
 import { run } from '../../../ui-api/dashboard/e2e/server';
+import { t } from '../../../ui-api/dashboard/e2e/texts';
 import type { Box } from './box';
 import { type Boxes, expectStatus, SERVER_DATA, withBoxes } from './home';
 
@@ -61,16 +62,16 @@ export async function setUpBackups(server: Box): Promise<string> {
 }
 
 export async function restoreInBrowser(page: Page, code: string, key: string): Promise<void> {
-  await press(page, 'Restore from a backup');
+  await press(page, t.backups.firstRun.title);
   // The form for a new home has a field of the same name.
-  await expect(page.getByRole('button', { name: 'Continue' })).toBeVisible();
-  await page.getByLabel('Setup code').fill(code);
-  await press(page, 'Continue');
-  await expect(page.getByLabel('Disk', { exact: true })).toContainText('Backups');
-  await page.getByLabel('Key of the backups').fill(key);
-  await press(page, 'Find my backups');
-  await expect(page.getByLabel('Backup', { exact: true })).toContainText('another server (');
-  await press(page, 'Restore my home');
+  await expect(page.getByRole('button', { name: t.backups.firstRun.next })).toBeVisible();
+  await page.getByLabel(t.signIn.setup.code).fill(code);
+  await press(page, t.backups.firstRun.next);
+  await expect(page.getByLabel(t.backups.place.disk, { exact: true })).toContainText('Backups');
+  await page.getByLabel(t.backups.firstRun.key).fill(key);
+  await press(page, t.backups.firstRun.find);
+  await expect(page.getByLabel(t.backups.firstRun.backup, { exact: true })).toContainText('another server (');
+  await press(page, t.backups.firstRun.restore);
   // The accounts are created first, and one that waits for an approval is tried several times.
   await expect(page.getByText('Sign in with your old password')).toBeVisible({ timeout: 180_000 });
 }

@@ -1,6 +1,7 @@
 /** Commands in an app of the installed package, where they pass through the proxy and the gate. */
 import { expect } from '../../../ui-api/dashboard/e2e/browser';
 import { DASHBOARD, eventually, press } from '../../../ui-api/dashboard/e2e/household';
+import { t } from '../../../ui-api/dashboard/e2e/texts';
 import type { Box } from './box';
 import { AGENT_PID, containersOf, type Home } from './home';
 
@@ -9,7 +10,7 @@ const MAX_GROWTH_KIB = 8 * 1024;
 
 export async function useTerminal({ server, ben }: Home): Promise<void> {
   await ben.goto(`${DASHBOARD}/apps/ben/diary/terminal`);
-  await press(ben, 'Open a terminal');
+  await press(ben, t.details.terminal.open);
   await expect(ben.locator('.xterm-rows')).toContainText(/[$#]/);
   await ben.keyboard.type("printf '\\033[38;2;200;90;0m%s\\033[0m\\n' $((6 * 7)); sleep 4711\n");
   await expect(ben.locator('.xterm-rows').getByText('42', { exact: true })).toBeVisible();

@@ -21,6 +21,7 @@ import {
 import type { Browser, LaunchOptions, Page } from '../../../ui-api/dashboard/e2e/playwright';
 import { docker, WEB_IMAGE } from '../../../ui-api/dashboard/e2e/real-machine';
 import { reserveSlot } from '../../../ui-api/dashboard/e2e/server';
+import { t } from '../../../ui-api/dashboard/e2e/texts';
 import { Box, buildPackage } from './box';
 
 const { HEARTH_TEST_DEB, HEARTH_TEST_KEEP_BOXES } = process.env;
@@ -95,7 +96,7 @@ export async function installHome(boxes: Boxes): Promise<Home> {
   await docker('pull', `${WEB_IMAGE}:1`);
   await server.load(`${WEB_IMAGE}:1`);
   const anna = await test.step('Anna sets up the server', () => setUp(boxes, DASHBOARD, code));
-  const ben = await test.step('Ben is invited', () => invite(boxes, anna, 'Ben', ['Photos']));
+  const ben = await test.step('Ben is invited', () => invite(boxes, anna, 'Ben', [t.shares.names.photos]));
   await test.step('Ben installs an app', () => installDiary(ben));
   const diary = await test.step('he signs in to open it', () => openDiary(boxes));
   await test.step('he uses his shares', () => useShares(boxes));
@@ -148,7 +149,7 @@ export async function openTabWithoutServer(page: Page, server: Box): Promise<voi
   await server.run('systemctl start hearth-agent');
   // The container starts only after the agent has checked its mounts.
   await eventually(() => server.run('docker start hearth-server'));
-  await expect(heading(tab)).toHaveText('How your server is set up.', { timeout: 90_000 });
+  await expect(heading(tab)).toHaveText(t.settings.sentence, { timeout: 90_000 });
   await tab.close();
 }
 

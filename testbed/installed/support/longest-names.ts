@@ -4,6 +4,7 @@ import { expect, heading, PHONE, test } from '../../../ui-api/dashboard/e2e/brow
 import { press } from '../../../ui-api/dashboard/e2e/household';
 import { placeName } from '../../../ui-api/dashboard/e2e/navigation';
 import type { Page } from '../../../ui-api/dashboard/e2e/playwright';
+import { t } from '../../../ui-api/dashboard/e2e/texts';
 import type { Box } from './box';
 import { expectStatus } from './home';
 
@@ -46,20 +47,20 @@ export async function showLongestNames(page: Page, server: Box, app: string): Pr
 async function giveNames(page: Page, server: Box, app: string): Promise<void> {
   await page.goto(`/apps/household/${app}/configuration`);
   await page.getByRole('textbox').first().fill(APP);
-  await press(page, 'Save changes');
+  await press(page, t.configuration.save);
   await expect(heading(page)).toContainText(APP);
 
   await page.goto('/shares');
-  await press(page, 'Add a folder');
-  await page.getByRole('dialog').getByLabel('Name').fill(FOLDER);
+  await press(page, t.shares.create.title);
+  await page.getByRole('dialog').getByLabel(t.shares.create.name).fill(FOLDER);
   await page.keyboard.press('Enter');
   await expect(heading(page)).toContainText(FOLDER);
   await server.run(`hearth share ${FOLDER.toLowerCase()} --write anna`);
   await expectStatus(server, `share/${FOLDER.toLowerCase()}`, 'Ready');
   await page.goto(`/files/${FOLDER.toLowerCase()}`);
-  const [chooser] = await Promise.all([page.waitForEvent('filechooser'), press(page, 'Upload files')]);
+  const [chooser] = await Promise.all([page.waitForEvent('filechooser'), press(page, t.files.uploadFiles)]);
   await chooser.setFiles({ name: FILE, mimeType: 'text/plain', buffer: Buffer.from('Hallo') });
-  await expect(page.getByRole('region', { name: 'Uploads' })).toContainText('Uploaded 1 of 1.');
+  await expect(page.getByRole('region', { name: t.files.uploads.title })).toContainText(t.files.uploads.finished(1, 1));
 
   // Docker mounts this file into the box.
   await server.run('umount /etc/hostname');

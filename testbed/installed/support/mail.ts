@@ -4,6 +4,7 @@ import { Program } from '../../../ui-api/dashboard/e2e/host';
 import { DASHBOARD } from '../../../ui-api/dashboard/e2e/household';
 import { expect, type Page } from '../../../ui-api/dashboard/e2e/playwright';
 import { run } from '../../../ui-api/dashboard/e2e/server';
+import { firstClause, t } from '../../../ui-api/dashboard/e2e/texts';
 import { type Boxes, containersOf } from './home';
 import { addressOf, eventually, quote } from './real-apps/home';
 
@@ -68,28 +69,28 @@ async function enterServer(anna: Page, address: string): Promise<void> {
   const sheet = anna.getByRole('dialog');
   const press = (name: string) => anna.getByRole('button', { name, exact: true }).click();
   await anna.goto(`${DASHBOARD}/settings`);
-  await press('Enter a mail server');
-  await sheet.getByLabel('Mail server (SMTP)').fill(address);
-  await sheet.getByLabel('Port', { exact: true }).fill(PORT);
-  await sheet.getByLabel('Sender').fill(ACCOUNT.from);
-  await sheet.getByLabel('User name').fill(ACCOUNT.user);
-  await sheet.getByLabel('Password').fill(ACCOUNT.password);
-  await sheet.getByRole('button', { name: 'Save', exact: true }).click();
+  await press(t.settings.mail.enter);
+  await sheet.getByLabel(t.notifications.form.host).fill(address);
+  await sheet.getByLabel(t.notifications.form.port, { exact: true }).fill(PORT);
+  await sheet.getByLabel(t.notifications.form.from).fill(ACCOUNT.from);
+  await sheet.getByLabel(t.notifications.form.username).fill(ACCOUNT.user);
+  await sheet.getByLabel(t.notifications.form.password).fill(ACCOUNT.password);
+  await sheet.getByRole('button', { name: t.shell.save, exact: true }).click();
   await expect(sheet).toBeHidden();
-  await press('Send a test');
-  await sheet.getByLabel('Send to').fill('anna@example.org');
-  await press('Send');
+  await press(t.notifications.test);
+  await sheet.getByLabel(t.notifications.form.to).fill('anna@example.org');
+  await press(t.settings.mail.send);
   // As text, so that a failure shows what the sheet says.
-  await expect(anna.locator('body')).toContainText('Sent. Check that it has arrived.', { timeout: 30_000 });
+  await expect(anna.locator('body')).toContainText(t.notifications.tested, { timeout: 30_000 });
 }
 
 async function allowGitea(anna: Page): Promise<void> {
   await anna.goto(`${DASHBOARD}/apps/household/gitea/configuration`);
   await anna.getByRole('button', { name: /^Allow.*learns its password/ }).click();
-  const save = anna.getByRole('button', { name: 'Save changes' });
+  const save = anna.getByRole('button', { name: t.configuration.save });
   await expect(save).not.toHaveAttribute('aria-disabled', { timeout: 30_000 });
   await save.click();
-  await expect(anna.getByText('Change something')).toBeVisible({ timeout: 30_000 });
+  await expect(anna.getByText(firstClause(t.configuration.unchanged))).toBeVisible({ timeout: 30_000 });
 }
 
 /** The page has its field only once Gitea runs with a mail server. */

@@ -2,6 +2,7 @@
 import { expect, heading } from '../../../ui-api/dashboard/e2e/browser';
 import type { Computer } from '../../../ui-api/dashboard/e2e/host';
 import { DASHBOARD, eventually, LETTER, passwordOf, press, signIn } from '../../../ui-api/dashboard/e2e/household';
+import { t } from '../../../ui-api/dashboard/e2e/texts';
 import { DOMAIN } from './domain-servers';
 import { containersOf, expectStatus } from './home';
 import { CURL, expectField, type HomeOnInternet, runAndApprove } from './internet';
@@ -31,24 +32,24 @@ export async function exposeAlbum({ server }: HomeOnInternet): Promise<void> {
 /** Ben follows the guide at home. His phone does what the app does with the code, and then opens the pages. */
 export async function pairThroughGuide({ ben, phone, browse }: HomeOnInternet): Promise<void> {
   await ben.goto(`${DASHBOARD}/phone`);
-  await expect(heading(ben)).toHaveText('Install the WireGuard app on your phone.');
-  await press(ben, 'Add my phone');
-  await ben.getByLabel('Current password').fill(passwordOf('ben'));
-  await press(ben, 'Show the code');
-  const [download] = await Promise.all([ben.waitForEvent('download'), press(ben, 'Download as a file')]);
+  await expect(heading(ben)).toHaveText(t.phone.app.heading);
+  await press(ben, t.remote.devices.add);
+  await ben.getByLabel(t.account.currentPassword).fill(passwordOf('ben'));
+  await press(ben, t.remote.devices.next);
+  const [download] = await Promise.all([ben.waitForEvent('download'), press(ben, t.remote.devices.download)]);
   await phone.run(`install --mode 600 '${await download.path()}' ${PHONE_FILE}`);
   // The phone keeps its own name server, and so its internet while the tunnel is down.
   expect(await phone.run(`grep -v ^PrivateKey ${PHONE_FILE}`)).not.toMatch(/^DNS/m);
   await phone.run(TUNNEL_UP);
-  await expect(ben.getByText('Phone has connected.')).toBeVisible();
-  await press(ben, 'Done');
-  await expect(heading(ben)).toHaveText('Open Hearth from outside.');
+  await expect(ben.getByText(t.remote.devices.connected('Phone'))).toBeVisible();
+  await press(ben, t.remote.devices.done);
+  await expect(heading(ben)).toHaveText(t.phone.outside.heading);
   const dashboard = await ben.getByRole('main').locator('a.phone-address').getAttribute('href');
   await browse(async (browser) => {
     const page = await browser.newPage({ ignoreHTTPSErrors: false });
     await eventually(async () => {
       await page.goto(dashboard ?? '');
-      await expect(heading(ben)).toHaveText('Hearth works on your phone, also away from home.', { timeout: 10_000 });
+      await expect(heading(ben)).toHaveText(t.phone.done.heading, { timeout: 10_000 });
     });
     await page.goto(`https://diary.${DOMAIN}/`);
     await signIn(page, 'Ben');

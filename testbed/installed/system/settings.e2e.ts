@@ -5,6 +5,7 @@ import { DASHBOARD, eventually, passwordOf, setUp, signIn } from '../../../ui-ap
 import type { Browser, Page } from '../../../ui-api/dashboard/e2e/playwright';
 import { docker, HAS_REAL_MACHINE } from '../../../ui-api/dashboard/e2e/real-machine';
 import { run } from '../../../ui-api/dashboard/e2e/server';
+import { firstClause, t } from '../../../ui-api/dashboard/e2e/texts';
 import type { Box } from '../support/box';
 import { type Boxes, expectStatus, SERVER_DATA, timed, withBoxes } from '../support/home';
 import { writeSampleFiles } from '../support/sample-files';
@@ -145,7 +146,7 @@ async function changeSettings(boxes: Boxes): Promise<void> {
   }
   const anna = new Walk(page, 'mouse');
   await anna.task('switch off', async () => {
-    await anna.press(anna.button('Switch off'), anna.inSheet('Switch off the server'));
+    await anna.press(anna.button(t.settings.power.SwitchOff.start), anna.inSheet(t.settings.power.SwitchOff.confirm));
     await eventually(() => expect(server.run('true')).rejects.toThrow());
   });
 }
@@ -153,16 +154,16 @@ async function changeSettings(boxes: Boxes): Promise<void> {
 async function readAboutStrangers(anna: Walk): Promise<void> {
   await anna.page.goto('/');
   await anna.task('see that strangers are kept out', async () => {
-    await anna.go('Settings');
-    await expect(anna.page.getByText('Hearth keeps strangers on the internet out.')).toBeVisible();
+    await anna.go(t.settings.title);
+    await expect(anna.page.getByText(t.reach.strangers.sentences.none)).toBeVisible();
   });
 }
 
 async function offerFolder(anna: Walk, server: Box, folder: string): Promise<void> {
   await anna.page.goto('/');
   await anna.task('offer a folder to televisions', async () => {
-    await anna.go('Settings');
-    await anna.press(anna.field(`Play ${folder} on televisions`));
+    await anna.go(t.settings.title);
+    await anna.press(anna.field(t.settings.televisions.offer(folder)));
     const offered = "hearth get mediaserver/home -o 'jsonpath={.status.folders}'";
     await eventually(async () => expect(await server.run(offered)).toContain(folder.toLowerCase()));
   });
@@ -170,7 +171,7 @@ async function offerFolder(anna: Walk, server: Box, folder: string): Promise<voi
 
 async function restart(anna: Walk, server: Box): Promise<void> {
   await anna.task('restart', async () => {
-    await anna.press(anna.button('Restart'), anna.inSheet('Restart the server'));
+    await anna.press(anna.button(t.settings.power.Restart.start), anna.inSheet(t.settings.power.Restart.confirm));
     // A box that restarts only ends. Commands fail in it before that, while a start would still do nothing.
     await docker('wait', `hearth-box-${server.name}`);
     await server.boot();
@@ -183,28 +184,28 @@ async function rename(anna: Walk, server: Box, city: string): Promise<void> {
   // Docker mounts this file into the box.
   await server.run('umount /etc/hostname');
   await anna.task('set the name and the time zone', async () => {
-    await anna.type(anna.field('Name of the server'), anna.way);
-    await anna.type(anna.field('Time zone'), city);
-    await anna.press(anna.button('Save'));
+    await anna.type(anna.field(t.settings.machine.name), anna.way);
+    await anna.type(anna.field(t.settings.machine.zone), city);
+    await anna.press(anna.button(t.shell.save));
     const state = `hostname; grep -c ${anna.way} /etc/hosts; readlink /etc/localtime; docker inspect hearth-server`;
     await eventually(async () =>
       expect(await server.run(state)).toMatch(RegExp(`^${anna.way}\n1\n.*${city}.*TZ=\\w+/${city}`, 's')),
     );
     await expectStatus(server, 'machine/main', 'Ready');
-    await expect(anna.page.getByText('Reconnecting')).toBeHidden();
+    await expect(anna.page.getByText(firstClause(t.shell.reconnecting('')))).toBeHidden();
   });
 }
 
 /** Returns the page at the new address. */
 async function fixAddress(anna: Walk, address: string): Promise<Page> {
   await anna.task('try a fixed address', async () => {
-    await anna.press(anna.button('Change the address'));
-    await anna.type(anna.field('Address'), address);
-    await anna.press(anna.inSheet('Try this address'));
-    await expect(anna.inSheet('Approve')).toBeVisible({ timeout: 60_000 });
-    if (await anna.field('Admin password').isVisible())
-      await anna.type(anna.field('Admin password'), passwordOf('anna'));
-    await anna.press(anna.inSheet('Approve'));
+    await anna.press(anna.button(t.settings.network.change));
+    await anna.type(anna.field(t.settings.network.fields.address), address);
+    await anna.press(anna.inSheet(t.settings.network.start));
+    await expect(anna.inSheet(t.issues.approval.button)).toBeVisible({ timeout: 60_000 });
+    if (await anna.field(t.issues.approval.password).isVisible())
+      await anna.type(anna.field(t.issues.approval.password), passwordOf('anna'));
+    await anna.press(anna.inSheet(t.issues.approval.button));
     await expect(anna.page.getByRole('dialog')).toBeHidden();
   });
   const link = (await anna.link(/^http:.*settings$/).getAttribute('href')) ?? '';
@@ -213,8 +214,8 @@ async function fixAddress(anna: Walk, address: string): Promise<Page> {
   await eventually(() => there.page.goto(link, { timeout: 3000 }));
   await signIn(there.page, 'anna');
   await there.task('keep it from the new address', async () => {
-    await there.press(there.button('Keep this address'));
-    await expect(there.page.getByText('The new address is kept')).toBeVisible();
+    await there.press(there.button(t.settings.network.keep));
+    await expect(there.page.getByText(firstClause(t.settings.network.kept))).toBeVisible();
   });
   await anna.page.close();
   return there.page;

@@ -11,6 +11,7 @@ import {
   smbclient,
 } from '../../../ui-api/dashboard/e2e/household';
 import { docker, HAS_REAL_MACHINE, WEB_IMAGE } from '../../../ui-api/dashboard/e2e/real-machine';
+import { t } from '../../../ui-api/dashboard/e2e/texts';
 import { DISK_UUID, withBackupDisk } from '../support/backups';
 import type { Box } from '../support/box';
 import { apply, applyApp, type Boxes, timed } from '../support/home';
@@ -50,14 +51,14 @@ async function createAdmin(boxes: Boxes, code: string): Promise<void> {
   await eventually(() => boxes.laptop.run(`curl --fail --no-progress-meter ${DASHBOARD}/hearth/v1/sign-in`));
   const page = await open(boxes, DASHBOARD);
   page.setDefaultTimeout(PATIENCE);
-  await page.getByLabel('Setup code').fill(code);
-  await page.getByLabel('Your name').fill('Anna');
+  await page.getByLabel(t.signIn.setup.code).fill(code);
+  await page.getByLabel(t.signIn.setup.displayName).fill('Anna');
   await passwordField(page).fill(passwordOf('anna'));
   const answer = page.waitForResponse((response) => response.url().endsWith('/hearth/v1/setup'));
-  await press(page, 'Start');
+  await press(page, t.signIn.setup.submit);
   expect((await answer).status()).toBeLessThan(300);
-  await press(page, 'I have saved it');
-  await expect(page.getByRole('navigation', { name: 'Main' })).toBeVisible({ timeout: PATIENCE });
+  await press(page, t.signIn.recovery.saved);
+  await expect(page.getByRole('navigation', { name: t.shell.navigation })).toBeVisible({ timeout: PATIENCE });
   await page.close();
 }
 

@@ -6,6 +6,7 @@ import type { Browser, Page } from '@playwright/test';
 import { expect, heading, newDevice, signIn, test, tile } from './browser';
 import { HAS_REAL_MACHINE, WEB_IMAGE, withRealMachine } from './real-machine';
 import { type Server, webApp } from './server';
+import { defined, t } from './texts';
 
 const manifest = (kind: string, name: string, spec: object) =>
   `---\n${JSON.stringify({ apiVersion: 'hearth.dev/v1', kind, metadata: { name }, spec })}\n`;
@@ -29,27 +30,30 @@ test('a member sees what is shared, and installs and shares an app', async ({ ne
   const link = (name: string) => page.getByRole('link', { name }).first();
   const button = (name: string) => page.getByRole('button', { name }).first();
   await page.goto('/');
-  await expect(link('Taxes')).toContainText('Shared with you');
-  await expect(heading(page)).toHaveText('Nothing needs you.');
+  await expect(link('Taxes')).toContainText(t.access.shared);
+  await expect(heading(page)).toHaveText(t.pages.health.fine);
   await server.cli('set', 'app/taxes', 'access.who=People');
-  for (const hidden of ['Taxes', 'Advanced', 'Health']) await expect(link(hidden)).toBeHidden();
+  for (const hidden of ['Taxes', t.shell.advanced, t.shell.health]) await expect(link(hidden)).toBeHidden();
 
-  await link('Add an app').click();
-  await page.getByLabel('Compose file').fill('{ name: films, services: { web: { image: "web:1", expose: [80] } } }');
-  await button('See what it needs').click();
+  await link(t.home.addApp).click();
+  await page.getByLabel(t.add.own.label).fill('{ name: films, services: { web: { image: "web:1", expose: [80] } } }');
+  await button(t.add.own.next).click();
   await expect(page.getByRole('dialog')).toContainText('films--anna.local');
   await expect(page.getByRole('dialog')).toContainText(/Anna and admins/i);
-  await button('Change Who may open it').click();
+  await button(`${t.shell.change} ${t.access.title}`).click();
   await page.getByLabel('Ben').check();
-  await page.getByRole('dialog').getByRole('button', { name: 'Install Films' }).click();
-  await expect(tile(page, 'Films')).toContainText('Working');
+  await page
+    .getByRole('dialog')
+    .getByRole('button', { name: t.add.installNamed('Films') })
+    .click();
+  await expect(tile(page, 'Films')).toContainText(t.app.marks.ready);
 
   await page.goto('/apps/anna/films');
-  await expect(page.getByText('Anna, Ben and admins')).toBeVisible();
-  await link('Change Who may open it').click();
-  await page.getByLabel('Who may open it').selectOption('Household');
-  await expect(page.getByRole('insertion').filter({ hasText: 'People who sign in to Hearth' })).toBeVisible();
-  await button('Save changes').click();
+  await expect(page.getByText(t.access.listed(['Anna', 'Ben']))).toBeVisible();
+  await link(`${t.shell.change} ${t.access.title}`).click();
+  await page.getByLabel(defined(t.form.app['spec.access.who']?.label)).selectOption('Household');
+  await expect(page.getByRole('insertion').filter({ hasText: t.access.who.Household })).toBeVisible();
+  await button(t.configuration.save).click();
   await expect.poll(() => server.cli('get', 'app/films', '-n', 'anna', '-o', 'yaml')).toContain('who: Household');
   expect(refused).toEqual([]);
 });
@@ -59,19 +63,19 @@ test('another admin takes over the setup of an app and confirms it', async ({ ne
   const anna = await newPerson(server, 'anna', 'Admin');
   const ben = await newPerson(server, 'ben', 'Admin');
   const sheet = anna.getByRole('dialog');
-  await anna.getByRole('link', { name: 'Add an app' }).first().click();
-  await anna.getByRole('button', { name: 'Install Jellyfin' }).click();
+  await anna.getByRole('link', { name: t.home.addApp }).first().click();
+  await anna.getByRole('button', { name: t.add.installNamed('Jellyfin') }).click();
   await expect(sheet).toContainText('Hearth lets only you open it');
-  await sheet.getByRole('button', { name: 'Install Jellyfin' }).click();
-  await sheet.getByRole('button', { name: 'Done' }).click();
+  await sheet.getByRole('button', { name: t.add.installNamed('Jellyfin') }).click();
+  await sheet.getByRole('button', { name: t.add.signIn.done }).click();
   await expect(anna.getByRole('listitem').filter({ hasText: 'waiting for its setup' })).toContainText('Only you');
 
   await ben.goto('/apps/household/jellyfin');
   await expect(ben.getByRole('main')).toContainText(/Only Anna can open it/i);
-  await ben.getByRole('button', { name: 'Set it up myself' }).click();
+  await ben.getByRole('button', { name: t.access.setup.takeOver }).click();
   await expect(anna.getByRole('main')).toContainText(/Only Ben can open it/i);
-  await ben.getByRole('button', { name: 'Confirm setup' }).click();
-  await ben.getByRole('button', { name: 'Yes, let others in' }).click();
+  await ben.getByRole('button', { name: t.access.setup.confirm }).click();
+  await ben.getByRole('button', { name: t.access.setup.yes }).click();
   await expect(anna.getByText('waiting for its setup')).toBeHidden();
 });
 
@@ -96,7 +100,7 @@ test('the first visitor of a new app is an admin, at each address', { tag: '@rea
     const admin = await signIn(browser, server, home);
 
     const opened = admin.context().waitForEvent('page');
-    await admin.getByRole('link', { name: 'Set it up' }).click();
+    await admin.getByRole('link', { name: t.access.setup.open }).click();
     await expect((await opened).getByText('Hello from diary')).toBeVisible();
     expect((await fetch(byPort)).status).toBe(401);
     for (const url of [byName, byPort]) {
@@ -104,10 +108,10 @@ test('the first visitor of a new app is an admin, at each address', { tag: '@rea
       await expect(guest).toHaveURL(new RegExp(`(hearth.local|127.0.0.1):${httpPort}/`));
     }
     await ben.goto(byName);
-    await expect(heading(ben)).toHaveText('You cannot open this app');
+    await expect(heading(ben)).toHaveText(t.access.open.refused);
 
-    await admin.getByRole('button', { name: 'Confirm setup' }).click();
-    await admin.getByRole('button', { name: 'Yes, let others in' }).click();
+    await admin.getByRole('button', { name: t.access.setup.confirm }).click();
+    await admin.getByRole('button', { name: t.access.setup.yes }).click();
     await expect(admin.getByText('waiting for its setup')).toBeHidden();
     for (const url of [byName, byPort]) {
       await guest.goto(url);
@@ -144,7 +148,7 @@ test.describe('behind Caddy', { tag: ['@real', '@long'] }, () => {
 
       const [anna, page] = [await member(browser, server, 'anna', home), await member(browser, server, 'ben', home)];
       await page.goto(diary);
-      await expect(heading(page)).toHaveText('You cannot open this app');
+      await expect(heading(page)).toHaveText(t.access.open.refused);
       // It looks like the code of a link that signs in to the dashboard.
       await open(anna, `${diary}#the-first-day-of-spring`);
       await server.kill();

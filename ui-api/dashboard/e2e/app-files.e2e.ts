@@ -3,6 +3,7 @@ import { expectAccessible } from './accessibility';
 import { expect, heading, test } from './browser';
 import { press } from './household';
 import { webApp } from './server';
+import { firstClause, t } from './texts';
 
 const SETTINGS = 'listen 80\nroot /srv\n';
 
@@ -25,54 +26,57 @@ test('a text file is edited, is not overwritten unseen, and gets its former vers
   const machine = { start_writes: [['example/diary:1', 'conf/app.ini', 'level = info\r\n']] };
   const { page, server } = await ownHome({ machine, manifests: webApp('diary'), ready: ['diary'] });
   await page.goto('/apps/household/diary/files');
-  await expect(page.getByText('The app finds “data” at /data.')).toBeVisible();
+  await expect(page.getByText(t.files.ofApp.seenAt('data', '/data'))).toBeVisible();
   for (const name of ['data', 'conf']) await page.getByRole('link', { name, exact: true }).click();
   await press(page, 'app.ini');
-  await page.getByRole('link', { name: 'Edit', exact: true }).click();
+  await page.getByRole('link', { name: t.files.editor.edit, exact: true }).click();
   const editor = page.getByRole('textbox', { name: 'app.ini' });
   await expect(editor).toHaveValue('level = info\n');
   await expectAccessible(page);
 
   await editor.fill('level = debug\n');
-  await page.getByRole('link', { name: 'Logs', exact: true }).click();
-  await press(page, 'Keep editing');
-  await press(page, 'Save');
-  await press(page, 'Restart Diary');
+  await page.getByRole('link', { name: t.details.tabs.logs, exact: true }).click();
+  await press(page, t.configuration.unsaved.stay);
+  await press(page, t.files.editor.save);
+  await press(page, t.app.restart.action('Diary'));
   const both = 'level = debug\nlevel = info\n';
   await expect.poll(() => server.cli('files', 'read', 'diary:/data/conf/app.ini')).toContain(both.trim());
 
   await editor.fill('level = warn\n');
-  await press(page, 'Save');
+  await press(page, t.files.editor.save);
   await expect(page.getByRole('alert')).toContainText('has changed since you opened it');
   await expect(editor).toHaveValue('level = warn\n');
-  await press(page, 'Drop my text, and open it again');
+  await press(page, t.files.editor.reload);
   await expect(editor).toHaveValue(both);
 
-  await press(page, 'Load the former version');
+  await press(page, t.files.editor.former);
   await expect(editor).toHaveValue('level = info\n');
-  await press(page, 'Save');
-  await expect(page.getByText('Saved.')).toBeVisible();
-  await page.getByRole('link', { name: 'Changes', exact: true }).click();
-  await expect(page.getByText('edited one of its files')).toHaveCount(2);
+  await press(page, t.files.editor.save);
+  await expect(page.getByText(t.files.editor.saved)).toBeVisible();
+  await page.getByRole('link', { name: t.details.tabs.changes, exact: true }).click();
+  await expect(page.getByText(t.details.changes.requests['hearth.dev/last-edit'])).toHaveCount(2);
 });
 
 test('a mounted file is edited as text, and is no password', { tag: '@long' }, async ({ ownHome }) => {
   const { page, server } = await ownHome({ manifests: withMountedFile('site'), ready: ['site'] });
   await page.goto('/apps/household/site');
-  await expect(heading(page)).toContainText('is working');
-  await expect(page.getByText('Passwords', { exact: true })).toHaveCount(0);
-  await page.getByRole('navigation', { name: 'About this app' }).getByRole('link', { name: 'Files' }).click();
+  await expect(heading(page)).toContainText(t.app.states.ready.sentence);
+  await expect(page.getByText(t.add.signIn.passwords, { exact: true })).toHaveCount(0);
+  await page
+    .getByRole('navigation', { name: t.details.about })
+    .getByRole('link', { name: t.details.tabs.files })
+    .click();
   await page.getByRole('link', { name: '/etc/site.conf' }).click();
   const editor = page.getByRole('textbox', { name: '/etc/site.conf' });
   await expect(editor).toHaveValue(SETTINGS);
   await editor.fill('listen 80\nroot /www\n');
-  await press(page, 'Save');
-  await expect(page.getByText('The app restarts with it.')).toBeVisible();
+  await press(page, t.files.editor.save);
+  await expect(page.getByText(t.files.editor.restarts)).toBeVisible();
   expect(await server.cli('files', 'read', 'site:/etc/site.conf')).toContain('listen 80\nroot /www');
 });
 
 test('the explanation of a broken app leads to its files', async ({ page }) => {
   await page.goto('/apps/household/paperless/status');
-  await page.getByRole('link', { name: 'Correct a setting in one of its files' }).click();
-  await expect(page.getByText('Open a text file to edit it')).toBeVisible();
+  await page.getByRole('link', { name: t.details.status.correctFile }).click();
+  await expect(page.getByText(firstClause(t.files.ofApp.hint))).toBeVisible();
 });

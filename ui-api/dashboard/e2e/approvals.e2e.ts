@@ -6,6 +6,7 @@ import type { Page, WebSocketRoute } from '@playwright/test';
 import { expectAccessible } from './accessibility';
 import { approve } from './approve';
 import { expect, PASSWORD, test } from './browser';
+import { t } from './texts';
 
 const OBJECT = { kind: 'RemoteAccess', name: 'home' };
 const WIREGUARD = { WireGuard: { port: 51820, network: '10.13.0.0/24' } };
@@ -13,7 +14,7 @@ const TAILSCALE = { Tailscale: 'https://headscale.example.org' };
 const ERASE = { Erase: { drives: 'a drive', fingerprints: ['unknown'], uuid: 'new' } };
 
 const grantsFor = (privilege: object) => [{ object: OBJECT, uid: 'of-home', privilege }];
-const field = (page: Page) => page.getByLabel('Admin password');
+const field = (page: Page) => page.getByLabel(t.issues.approval.password);
 
 function overviewAsking(privilege: object): string {
   const request = {
@@ -66,9 +67,9 @@ async function standInForAgent(page: Page) {
 
 /** Saves the settings of WireGuard, and waits for the step that approves them. */
 async function saveWireGuard(page: Page): Promise<void> {
-  const section = page.getByRole('region', { name: 'WireGuard' });
+  const section = page.getByRole('region', { name: t.remote.wireguard.title });
   await section.getByRole('button', { name: /^(Turn WireGuard on|Settings)$/ }).click();
-  await page.getByRole('dialog').getByRole('button', { name: 'Save' }).click();
+  await page.getByRole('dialog').getByRole('button', { name: t.remote.wireguard.save }).click();
   await expect(page.getByRole('dialog')).toContainText('It grants');
 }
 
@@ -87,8 +88,8 @@ test('two tasks take their approvals inside, with one password', async ({ ownHom
   await finish(page);
 
   agent.ask(TAILSCALE);
-  await page.getByRole('button', { name: 'Use Tailscale' }).click();
-  await page.getByLabel('Headscale server').fill(TAILSCALE.Tailscale);
+  await page.getByRole('button', { name: t.remote.tailscale.on }).click();
+  await page.getByLabel(t.remote.tailscale.server).fill(TAILSCALE.Tailscale);
   await page.keyboard.press('Enter');
   await expect(sheet).toContainText('It grants Tailscale.');
   await expect(field(page)).toBeHidden();

@@ -1,6 +1,7 @@
 /** What an admin does with apps, against a real server over a simulated machine. */
 import { expect, showRareSettings, test, tile } from './browser';
 import { webApp } from './server';
+import { defined, firstClause, fixTitle, startingWith, t } from './texts';
 
 const COMPOSE = `services:\n  notes:\n    image: joplin/server:3\n    ports: ["22300:22300"]\n    environment: { TOKEN: "\${TOKEN}" }\n`;
 
@@ -8,71 +9,73 @@ test('Home says what needs a person, and one click explains it', async ({ page }
   await page.goto('/');
   await expect(page.getByRole('heading', { level: 1 })).toContainText('things need you');
   await page.getByRole('link', { name: 'Paperless keeps stopping by itself' }).click();
-  await expect(page.getByRole('list', { name: /What Paperless waits for/ })).toContainText('Database');
+  await expect(page.getByRole('list', { name: /What Paperless waits for/ })).toContainText(
+    defined(t.app.parts['db database postgres postgresql mysql mariadb mongo mongodb']),
+  );
   await expect(page.locator('pre')).toContainText('incompatible with server');
 });
 
 test('a missing password is set from Home, and the app starts', async ({ page }) => {
   await page.goto('/');
-  await page.getByRole('button', { name: 'Set it' }).click();
+  await page.getByRole('button', { name: fixTitle('SetSecret') }).click();
   await page.getByLabel(/DB_PASSWORD/).fill('correct horse');
-  await page.getByRole('button', { name: 'Save' }).click();
-  await expect(page.getByRole('listitem').filter({ hasText: 'Photos' })).toContainText('Working');
+  await page.getByRole('button', { name: t.shell.save }).click();
+  await expect(page.getByRole('listitem').filter({ hasText: 'Photos' })).toContainText(t.app.states.ready.short);
 });
 
 test('a refused file names its service without the path of a field', async ({ page }) => {
   await page.goto('/store');
-  await page.getByLabel('Compose file').fill('services: { web: { build: . } }');
-  await page.getByRole('button', { name: 'See what it needs' }).click();
+  await page.getByLabel(t.add.own.label).fill('services: { web: { build: . } }');
+  await page.getByRole('button', { name: t.add.own.next }).click();
   await expect(page.getByRole('dialog')).toContainText('web (build): the service has no image');
 });
 
 test('an app is installed from a pasted file, stopped, and removed', async ({ page }) => {
   await page.goto('/');
-  await page.getByRole('link', { name: 'Add an app' }).click();
-  await page.getByLabel('Compose file').fill(COMPOSE);
-  await page.getByRole('button', { name: 'See what it needs' }).click();
-  await page.getByRole('button', { name: 'Install Joplin' }).click();
-  const tile = page.getByRole('listitem').filter({ has: page.getByRole('button', { name: 'More for Joplin' }) });
-  await expect(tile).toContainText('Working');
+  await page.getByRole('link', { name: t.home.addApp }).click();
+  await page.getByLabel(t.add.own.label).fill(COMPOSE);
+  await page.getByRole('button', { name: t.add.own.next }).click();
+  await page.getByRole('button', { name: t.add.installNamed('Joplin') }).click();
+  const tile = page.getByRole('listitem').filter({ has: page.getByRole('button', { name: t.home.moreFor('Joplin') }) });
+  await expect(tile).toContainText(t.app.states.ready.short);
 
-  await page.getByRole('button', { name: 'More for Joplin' }).click();
-  await page.getByRole('menuitem', { name: 'Stop' }).click();
-  await expect(tile).toContainText('Stopped');
+  await page.getByRole('button', { name: t.home.moreFor('Joplin') }).click();
+  await page.getByRole('menuitem', { name: t.app.menu.stop }).click();
+  await expect(tile).toContainText(t.app.states.stopped.short);
 
-  await page.getByRole('button', { name: 'More for Joplin' }).click();
-  await page.getByRole('menuitem', { name: 'Remove' }).click();
-  await page.getByRole('button', { name: 'Remove Joplin' }).click();
+  await page.getByRole('button', { name: t.home.moreFor('Joplin') }).click();
+  await page.getByRole('menuitem', { name: t.app.menu.remove }).click();
+  await page.getByRole('button', { name: t.app.remove.action('Joplin') }).click();
   await expect(tile).toHaveCount(0);
-  await page.getByRole('link', { name: 'Store' }).first().click();
-  await expect(page.getByRole('heading', { name: 'Removed apps' })).toBeInViewport();
+  await page.getByRole('link', { name: t.shell.store }).first().click();
+  await expect(page.getByRole('heading', { name: t.add.removed.title })).toBeInViewport();
 });
 
 test('an app of the Store is found, installed, and shows its first password', async ({ page }) => {
   await page.goto('/store');
-  await page.getByRole('button', { name: 'Games' }).click();
-  await expect(page.getByRole('button', { name: /^Install/ })).toHaveCount(1);
-  await page.getByLabel('Search the store').fill('torrent');
-  await page.getByRole('button', { name: 'Install qBittorrent' }).click();
+  await page.getByRole('button', { name: defined(t.add.categories.Games) }).click();
+  await expect(page.getByRole('button', { name: startingWith(t.add.install) })).toHaveCount(1);
+  await page.getByLabel(t.add.search).fill('torrent');
+  await page.getByRole('button', { name: t.add.installNamed('qBittorrent') }).click();
   const sheet = page.getByRole('dialog');
   await expect(sheet.getByRole('checkbox', { name: /Saves downloads/ })).toBeChecked();
-  await sheet.getByRole('button', { name: 'Install qBittorrent' }).click();
+  await sheet.getByRole('button', { name: t.add.installNamed('qBittorrent') }).click();
   await expect(sheet.getByRole('code')).toHaveText(/^[0-9a-f]{18}$/);
-  await sheet.getByRole('button', { name: 'Done' }).click();
-  await expect(page.getByRole('button', { name: 'More for qBittorrent' })).toBeVisible();
+  await sheet.getByRole('button', { name: t.add.signIn.done }).click();
+  await expect(page.getByRole('button', { name: t.home.moreFor('qBittorrent') })).toBeVisible();
 });
 
 test('a changed setting shows its effects, is saved, and is put back', async ({ page }) => {
   await page.goto('/apps/household/mealie/configuration');
   await showRareSettings(page);
-  await page.getByLabel('Memory it may use').selectOption('1Gi');
+  await page.getByLabel(t.configuration.form.memory).selectOption('1Gi');
   await expect(page.getByText('Restarts Mealie')).toBeVisible();
-  await page.getByRole('button', { name: 'Save changes' }).click();
-  await expect(page.getByText('Change something')).toBeVisible();
-  await page.getByRole('link', { name: 'Changes' }).click();
+  await page.getByRole('button', { name: t.configuration.save }).click();
+  await expect(page.getByText(firstClause(t.configuration.unchanged))).toBeVisible();
+  await page.getByRole('link', { name: t.details.tabs.changes }).click();
   await expect(page.getByText('Admin let it use 1 GB of memory')).toBeVisible();
-  await page.getByRole('button', { name: 'Undo' }).click();
-  await page.getByRole('dialog').getByRole('button', { name: 'Put back' }).click();
+  await page.getByRole('button', { name: t.details.changes.undo }).click();
+  await page.getByRole('dialog').getByRole('button', { name: t.details.changes.putBack }).click();
   await expect(page.getByText('Admin changed “Memory limit”')).toBeVisible();
 });
 
@@ -82,9 +85,9 @@ test('a restart finishes although the page is closed', async ({ ownHome }) => {
   const { startedAt } = await status();
   // Times in a status are whole seconds.
   await expect.poll(() => Date.now() - Date.parse(startedAt)).toBeGreaterThan(1000);
-  await page.getByRole('button', { name: 'More for Notes' }).click();
-  await page.getByRole('menuitem', { name: 'Restart' }).click();
-  await page.getByRole('button', { name: 'Restart Notes' }).click();
+  await page.getByRole('button', { name: t.home.moreFor('Notes') }).click();
+  await page.getByRole('menuitem', { name: t.app.menu.restart }).click();
+  await page.getByRole('button', { name: t.app.restart.action('Notes') }).click();
   await expect(page.getByRole('dialog')).toBeHidden();
   await page.goto('about:blank');
   await expect.poll(status).toMatchObject({ state: 'running', startedAt: expect.not.stringContaining(startedAt) });
@@ -103,9 +106,9 @@ test('an app that failed to start is tried again from its tile', async ({ ownHom
   await expect(tile(page, 'Notes')).toContainText(/takes too long to start/i);
   const { startedAt } = await status();
 
-  await page.getByRole('button', { name: 'More for Notes' }).click();
-  await page.getByRole('menuitem', { name: 'Restart' }).click();
-  await page.getByRole('button', { name: 'Restart Notes' }).click();
+  await page.getByRole('button', { name: t.home.moreFor('Notes') }).click();
+  await page.getByRole('menuitem', { name: t.app.menu.restart }).click();
+  await page.getByRole('button', { name: t.app.restart.action('Notes') }).click();
   await expect.poll(status).toMatchObject({ state: 'running', startedAt: expect.not.stringContaining(startedAt) });
   await server.editMachine((machine) => Object.assign(machine, { behaviours: {} }));
   await expect(tile(page, 'Notes').getByRole('link')).toHaveAttribute('target', '_blank');
@@ -115,22 +118,22 @@ test('two people change the same app, and nothing is lost', async ({ page, home 
   const other = await home.newPage();
   for (const tab of [page, other]) await tab.goto('/apps/household/vaultwarden/configuration');
   await showRareSettings(page);
-  await page.getByLabel('Memory it may use').selectOption('2Gi');
-  await other.getByLabel('It may use the internet').uncheck();
+  await page.getByLabel(t.configuration.form.memory).selectOption('2Gi');
+  await other.getByLabel(defined(t.form.app['spec.permissions.internet']?.label)).uncheck();
   for (const tab of [page, other]) {
-    await tab.getByRole('button', { name: 'Save changes' }).click();
-    await expect(tab.getByText('Change something')).toBeVisible();
+    await tab.getByRole('button', { name: t.configuration.save }).click();
+    await expect(tab.getByText(firstClause(t.configuration.unchanged))).toBeVisible();
   }
-  await expect(page.getByLabel('Memory it may use')).toHaveValue('2Gi');
-  await expect(page.getByLabel('It may use the internet')).not.toBeChecked();
+  await expect(page.getByLabel(t.configuration.form.memory)).toHaveValue('2Gi');
+  await expect(page.getByLabel(defined(t.form.app['spec.permissions.internet']?.label))).not.toBeChecked();
 });
 
 test('the editor marks a wrong word and offers the right one', async ({ page }) => {
   await page.goto('/apps/household/jellyfin/configuration');
-  await page.getByText('As text').click();
+  await page.getByText(t.configuration.text).click();
   await page.locator('.cm-line', { hasText: 'slug: jellyfin' }).click();
   await page.keyboard.press('End');
   await page.keyboard.type('\nmainServic: jellyfin');
-  await page.getByRole('button', { name: 'Use mainService' }).click();
-  await expect(page.getByRole('button', { name: 'Save changes' })).not.toHaveAttribute('aria-disabled');
+  await page.getByRole('button', { name: t.configuration.use('mainService') }).click();
+  await expect(page.getByRole('button', { name: t.configuration.save })).not.toHaveAttribute('aria-disabled');
 });

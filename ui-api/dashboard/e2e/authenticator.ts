@@ -1,6 +1,7 @@
 /** An authenticator app on a person's phone. */
 import { createHmac } from 'node:crypto';
 import { expect, type Page } from '@playwright/test';
+import { t } from './texts';
 
 /** What the app shows in this many periods of 30 seconds from now. */
 export function codeOf(key: string, periods: number): string {
@@ -13,15 +14,15 @@ export function codeOf(key: string, periods: number): string {
   return String((hash.readUInt32BE(hash.readUInt8(19) % 16) % 2 ** 31) % 1e6).padStart(6, '0');
 }
 
-export const codeField = (page: Page) => page.getByLabel('Code from your authenticator app');
+export const codeField = (page: Page) => page.getByLabel(t.signIn.code);
 
 /** Does so on the person's own page, and returns the key. The code of the next period is unused. */
 export async function addSecondFactor(page: Page, password: string): Promise<string> {
-  await page.getByRole('button', { name: 'Set up a second factor' }).click();
+  await page.getByRole('button', { name: t.account.secondFactor.add }).click();
   const key = (await page.getByRole('dialog').locator('code').textContent()) ?? '';
-  await page.getByLabel('Current password', { exact: true }).fill(password);
+  await page.getByLabel(t.account.currentPassword, { exact: true }).fill(password);
   await codeField(page).fill(codeOf(key, 0));
   await page.keyboard.press('Enter');
-  await expect(page.getByText('Asked for with your password')).toBeVisible();
+  await expect(page.getByText(t.account.secondFactor.isOn)).toBeVisible();
   return key;
 }

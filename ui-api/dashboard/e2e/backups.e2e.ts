@@ -8,6 +8,7 @@ import type { Page } from '@playwright/test';
 import { expectAccessible, expectToFit } from './accessibility';
 import { expect, heading, newDevice, PHONE, test, tile } from './browser';
 import { webApp } from './server';
+import { defined, firstClause, t } from './texts';
 
 const NOTES = { manifests: webApp('notes'), ready: ['notes'] };
 const USB = {
@@ -22,17 +23,17 @@ const follow = (page: Page, name: string) => page.getByRole('main').getByRole('l
 
 test('a blank drive gets a backup in one sheet, with its key and a test message', async ({ ownHome }) => {
   const { page } = await ownHome(NOTES);
-  await expect(page.getByRole('region', { name: 'Backups' })).toContainText('Nothing is backed up.');
-  await follow(page, 'Set up backups');
+  await expect(page.getByRole('region', { name: t.backups.title })).toContainText(t.backups.nothing);
+  await follow(page, t.backups.setUp);
   const sheet = page.getByRole('dialog');
   await expect(page.getByRole('radio', { name: /^Backup, Portable/ })).toBeChecked();
   await page.getByRole('radio', { name: /^Erase .*sdb/ }).check();
   await page.getByLabel('serial number of /dev/sdb').fill('91AA');
-  await press(page, 'Erase and use for backups');
+  await press(page, t.drives.eraseForBackups);
   await expect(sheet.getByText(/does not end in/)).toHaveCount(1);
   await expectAccessible(page);
   await page.getByRole('radio', { name: /^Erase .*sdc/ }).check();
-  await press(page, 'Erase and use for backups');
+  await press(page, t.drives.eraseForBackups);
   await expect(sheet).toContainText('Print this key');
   await page.reload();
   await expect(sheet).toContainText('Print this key');
@@ -43,96 +44,101 @@ test('a blank drive gets a backup in one sheet, with its key and a test message'
   await expectAccessible(page);
 
   const key = (await page.getByRole('code').textContent()) ?? '';
-  await press(page, 'I have saved it');
+  await press(page, t.backups.key.saved);
   await expect(page.getByText(key)).toHaveCount(0);
-  const groups = page.getByLabel('Last two groups of the key');
+  const groups = page.getByLabel(t.backups.key.lastGroups);
   await groups.fill('not it');
-  await press(page, 'Confirm the key');
+  await press(page, t.backups.key.confirm);
   await expect(groups).toHaveAttribute('aria-invalid');
   await groups.fill(key.split('-').slice(-2).join('-'));
-  await press(page, 'Confirm the key');
-  await expect(sheet).toContainText('The first backup is complete');
+  await press(page, t.backups.key.confirm);
+  await expect(sheet).toContainText(t.drives.setUp.complete);
   const ntfy = createServer((_, response) => response.end()).unref();
   await once(ntfy.listen(0, '127.0.0.1'), 'listening');
-  await page.getByLabel('Address of the topic').fill(`http://127.0.0.1:${(ntfy.address() as AddressInfo).port}/family`);
-  await press(page, 'Save and send a test');
-  await expect(sheet).toContainText('Sent. Check that it has arrived.');
-  await press(page, 'Done');
-  await expect(heading(page)).toHaveText('Last backup just now.');
-  await expect(page.getByText('Hearth has one way to reach people.')).toBeVisible();
+  await page
+    .getByLabel(t.notifications.form.urls.ntfy.label)
+    .fill(`http://127.0.0.1:${(ntfy.address() as AddressInfo).port}/family`);
+  await press(page, t.drives.setUp.saveAndTest);
+  await expect(sheet).toContainText(t.notifications.tested);
+  await press(page, t.drives.setUp.done);
+  await expect(heading(page)).toHaveText(t.backups.last(t.shell.justNow));
+  await expect(page.getByText(t.notifications.lineSome(1))).toBeVisible();
 });
 
 test('a folder beside the data warns before it becomes a place', async ({ ownHome }) => {
   const { page } = await ownHome();
-  await follow(page, 'Set up backups');
-  await page.getByRole('radio', { name: 'Folder', exact: true }).check();
-  await page.getByLabel('Folder on the server').fill('/srv/backups');
-  await press(page, 'Test and back up');
+  await follow(page, t.backups.setUp);
+  await page.getByRole('radio', { name: t.backups.place.kinds.folder, exact: true }).check();
+  await page.getByLabel(t.backups.place.folder).fill('/srv/backups');
+  await press(page, t.backups.place.submit);
   await expect(page.getByRole('dialog')).toContainText('lost together with their backups');
-  await page.getByLabel('Back up there anyway').check();
-  await press(page, 'Test and back up');
+  await page.getByLabel(t.drives.useAnyway).check();
+  await press(page, t.backups.place.submit);
   await expect(page.getByRole('dialog')).toContainText('Print this key');
 });
 
 test('an unreachable server names its cause, and is corrected', { tag: '@long' }, async ({ ownHome }) => {
   const { page } = await ownHome();
   await page.setViewportSize(PHONE);
-  await follow(page, 'Set up backups');
-  await page.getByRole('radio', { name: 'Other computer' }).check();
-  await page.getByLabel('Server', { exact: true }).fill('unreachable.example');
-  await page.getByLabel('User name').fill('anna');
-  await press(page, 'Test and back up');
+  await follow(page, t.backups.setUp);
+  await page.getByRole('radio', { name: t.backups.place.kinds.sftp }).check();
+  await page.getByLabel(t.backups.place.host, { exact: true }).fill('unreachable.example');
+  await page.getByLabel(t.backups.place.user).fill('anna');
+  await press(page, t.backups.place.submit);
   const notice = page
     .getByRole('dialog')
     .getByRole('listitem')
-    .filter({ hasText: 'Hearth cannot back up to unreachable.example' });
+    .filter({ hasText: defined(t.reasons.BackupTargetUnavailable?.title?.('unreachable.example')) });
   await expect(notice).toContainText('cannot be reached');
   await expectToFit(page);
 
-  await notice.getByRole('button', { name: 'Change the place' }).click();
-  await page.getByLabel('Server', { exact: true }).fill('nas.example');
-  await page.getByLabel('Password').fill('a secret');
-  await press(page, 'Test and save');
-  await press(page, 'Finish later');
-  await follow(page, 'Save the key');
+  await notice.getByRole('button', { name: t.backups.target.changePlace }).click();
+  await page.getByLabel(t.backups.place.host, { exact: true }).fill('nas.example');
+  await page.getByLabel(t.backups.place.password).fill('a secret');
+  await press(page, t.backups.place.save);
+  await press(page, t.backups.steps.later);
+  await follow(page, t.backups.target.saveKey);
   await expect(heading(page)).toContainText('Print this key');
 });
 
 test('an app comes back as a copy and in its place', async ({ ownHome }) => {
   const { page, server } = await ownHome(NOTES);
   await server.apply(JSON.stringify(USB));
-  await expect(page.getByRole('region', { name: 'Backups' })).toContainText('Last backup');
+  await expect(page.getByRole('region', { name: t.backups.title })).toContainText('Last backup');
   await page.goto('/apps/household/notes');
-  await follow(page, 'See its backups');
-  await press(page, 'Restore Notes');
-  await page.getByRole('radio', { name: 'As a copy' }).check();
+  await follow(page, t.backups.seeOfApp);
+  await press(page, t.backups.restore.action('Notes'));
+  await page.getByRole('radio', { name: t.backups.restore.ways.beside }).check();
   await expectAccessible(page);
-  await press(page, 'Make the copy');
-  await expect(page.getByRole('heading', { name: 'Restored a copy of Notes' })).toBeVisible();
+  await press(page, defined(t.backups.restore.actions.beside));
+  await expect(page.getByRole('heading', { name: t.backups.run.restored('a copy of Notes') })).toBeVisible();
 
-  await follow(page, 'Restore');
-  await press(page, 'Restore Notes');
+  await follow(page, t.backups.target.restore);
+  await press(page, t.backups.restore.action('Notes'));
   await expect(page.getByRole('dialog')).toContainText('stays on the server for 7 days');
-  await page.getByRole('dialog').getByRole('button', { name: 'Restore Notes' }).click();
-  await expect(page.getByRole('heading', { name: 'Restored Notes' })).toBeVisible();
+  await page
+    .getByRole('dialog')
+    .getByRole('button', { name: t.backups.restore.action('Notes') })
+    .click();
+  await expect(page.getByRole('heading', { name: t.backups.run.restored('Notes') })).toBeVisible();
   await page.goto('/');
-  await expect(tile(page, 'Notes copy')).toContainText('Working');
+  await expect(tile(page, 'Notes copy')).toContainText(t.app.states.ready.short);
 });
 
 test('the first run looks for backups only with the setup code', async ({ browser, server }) => {
   const page = await (await newDevice(browser, server.url)).newPage();
   await page.goto('/');
-  await press(page, 'Restore from a backup');
-  await page.getByLabel('Setup code').fill('a guess');
-  await press(page, 'Continue');
-  await expect(page.getByLabel('Setup code')).toHaveAttribute('aria-invalid');
-  await page.getByLabel('Setup code').fill(readFileSync(join(server.dataDir, 'setup-code'), 'utf8'));
-  await press(page, 'Continue');
-  await page.getByRole('radio', { name: 'Backup server' }).check();
-  await page.getByLabel('Address').fill('https://unreachable.example/family');
-  await page.getByLabel('Key of the backups').fill('any key');
-  await press(page, 'Find my backups');
-  await expect(page.getByText('Hearth cannot open this place')).toBeVisible();
+  await press(page, t.backups.firstRun.title);
+  await page.getByLabel(t.signIn.setup.code).fill('a guess');
+  await press(page, t.backups.firstRun.next);
+  await expect(page.getByLabel(t.signIn.setup.code)).toHaveAttribute('aria-invalid');
+  await page.getByLabel(t.signIn.setup.code).fill(readFileSync(join(server.dataDir, 'setup-code'), 'utf8'));
+  await press(page, t.backups.firstRun.next);
+  await page.getByRole('radio', { name: t.backups.place.kinds.rest }).check();
+  await page.getByLabel(t.backups.place.url).fill('https://unreachable.example/family');
+  await page.getByLabel(t.backups.firstRun.key).fill('any key');
+  await press(page, t.backups.firstRun.find);
+  await expect(page.getByText(t.backups.firstRun.unreachable)).toBeVisible();
   await expectAccessible(page);
   await page.context().close();
 });
@@ -142,42 +148,40 @@ test('space is offered to a friend, and its code becomes a place', async ({ ownH
   const submit = (name: string) => page.getByRole('dialog').getByRole('button', { name, exact: true }).click();
   await page.setViewportSize(PHONE);
   await page.goto('/backups');
-  await press(page, 'Offer space');
-  await page.getByLabel('For whom').fill('Zoë’s parents');
+  await press(page, t.friends.offer);
+  await page.getByLabel(t.friends.name).fill('Zoë’s parents');
   const address = page.getByLabel('Name or address of your home');
   await address.fill('https://family.example.org');
-  await submit('Offer space');
+  await submit(t.friends.offer);
   await expect(address).toHaveAttribute('aria-invalid');
   await address.fill('Family.example.org');
-  await submit('Offer space');
+  await submit(t.friends.offer);
   const card = page.getByRole('region', { name: 'Zoë’s parents' });
   await expect(card).toContainText('In your router, forward TCP port 8430');
-  await press(page, 'Show the code');
-  await submit('Make a new code');
+  await press(page, t.friends.code.first);
+  await submit(t.friends.code.make);
   const code = (await page.getByRole('code').textContent()) ?? '';
   await expectToFit(page);
   await page.keyboard.press('Escape');
   await expectAccessible(page);
 
-  await press(page, 'Set up backups');
-  await page.getByRole('radio', { name: 'Friend' }).check();
-  await page.getByLabel('Code from your friend').fill(code.slice(0, -5));
-  await press(page, 'Test and back up');
-  await expect(page.getByRole('alert')).toContainText('Paste the whole code');
+  await press(page, t.backups.setUp);
+  await page.getByRole('radio', { name: t.backups.place.kinds.friend }).check();
+  await page.getByLabel(t.backups.place.code).fill(code.slice(0, -5));
+  await press(page, t.backups.place.submit);
+  await expect(page.getByRole('alert')).toContainText(firstClause(t.backups.place.incompleteCode));
   await expectToFit(page);
-  await page.getByLabel('Code from your friend').fill(code);
-  await press(page, 'Test and back up');
-  await press(page, 'Finish later');
+  await page.getByLabel(t.backups.place.code).fill(code);
+  await press(page, t.backups.place.submit);
+  await press(page, t.backups.steps.later);
   await expect(heading(page)).toContainText('Last backup');
 
-  await press(page, 'Undo deletions');
-  await page
-    .getByLabel('Return to the start of this day')
-    .fill(new Date(Date.now() - 2 * 86_400_000).toLocaleDateString('sv'));
-  await submit('Return to that day');
+  await press(page, t.friends.undo.open);
+  await page.getByLabel(t.friends.undo.day).fill(new Date(Date.now() - 2 * 86_400_000).toLocaleDateString('sv'));
+  await submit(t.friends.undo.submit);
   await expect(card).toContainText('It was returned to');
-  await press(page, 'Remove');
-  await submit('Remove');
+  await press(page, t.friends.remove.open);
+  await submit(t.friends.remove.open);
   await expect(card).toBeHidden();
   const offer = () => server.cli('backup', 'offer', 'ben', '--quota', '1T', '--address', '203.0.113.5');
   expect(await offer()).toMatch(/^hearth1,203.0.113.5:8430,.*,end/);

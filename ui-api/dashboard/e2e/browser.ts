@@ -6,6 +6,7 @@
  */
 import { type Browser, type BrowserContext, expect, type Page, test as playwright } from '@playwright/test';
 import { HOUSEHOLD, type HomeContent, type Server, startFakeServer } from './server';
+import { t } from './texts';
 
 export { expect };
 
@@ -39,7 +40,7 @@ export async function newDevice(browser: Browser, baseURL: string, locale = 'en-
 export async function signIn(browser: Browser, server: Server, url = server.url): Promise<Page> {
   const page = await (await newDevice(browser, url)).newPage();
   await page.goto(await server.signInLink());
-  await expect(page.getByRole('navigation', { name: 'Main' })).toBeVisible();
+  await expect(page.getByRole('navigation', { name: t.shell.navigation })).toBeVisible();
   return page;
 }
 
@@ -47,12 +48,12 @@ export const heading = (page: Page) => page.getByRole('heading', { level: 1 });
 
 /** The tile of an app on Home. */
 export const tile = (page: Page, name: string) =>
-  page.getByRole('listitem').filter({ has: page.getByRole('button', { name: `More for ${name}` }) });
+  page.getByRole('listitem').filter({ has: page.getByRole('button', { name: t.home.moreFor(name) }) });
 
 /** In the configuration of an app. They are open already if the app has a grant or a problem. */
 export async function showRareSettings(page: Page): Promise<void> {
   if ((await page.locator('.rare-settings').getAttribute('open')) === null)
-    await page.getByText('More settings').click();
+    await page.getByText(t.configuration.form.more).click();
 }
 
 interface TestFixtures {
@@ -111,10 +112,10 @@ export const test = playwright.extend<TestFixtures, SharedFixtures>({
       const page = await (await newDevice(browser, url)).newPage();
       devices.push(page.context());
       await page.goto(`/${new URL(await server.cli('person', 'invite', name, '--role', role)).hash}`);
-      await page.getByLabel('Password').fill(PASSWORD);
-      await page.getByRole('button', { name: 'Join' }).click();
-      if (role === 'Admin') await page.getByRole('button', { name: 'I have saved it' }).click();
-      await expect(page.getByRole('navigation', { name: 'Main' })).toBeVisible();
+      await page.getByLabel(t.signIn.password).fill(PASSWORD);
+      await page.getByRole('button', { name: t.signIn.invite.submit }).click();
+      if (role === 'Admin') await page.getByRole('button', { name: t.signIn.recovery.saved }).click();
+      await expect(page.getByRole('navigation', { name: t.shell.navigation })).toBeVisible();
       return page;
     });
     for (const device of devices) await device.close();

@@ -3,6 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from './browser';
 import { webApp } from './server';
+import { containing, t } from './texts';
 
 test('Health shows what is large, with the page to act on', async ({ ownHome }) => {
   const { page, server } = await ownHome({ manifests: webApp('wiki'), ready: ['wiki'] });
@@ -13,8 +14,13 @@ test('Health shows what is large, with the page to act on', async ({ ownHome }) 
     writeFileSync(join(server.dataDir, path, 'file'), Buffer.alloc(size, 7));
   }
   await page.goto('/health');
-  await page.getByRole('button', { name: 'Measure' }).click();
-  await expect(page.getByRole('rowheader')).toHaveText([/Data of Wiki/, /Folder media/, /Copies of Wiki/, /system/]);
+  await page.getByRole('button', { name: t.disk.measure }).click();
+  await expect(page.getByRole('rowheader')).toHaveText([
+    containing(t.disk.kinds.AppData.title('Wiki')),
+    containing(t.disk.kinds.Folder.title('media')),
+    /Copies of Wiki/,
+    /system/,
+  ]);
   await page.getByRole('link', { name: 'Delete files in the app' }).click();
   await expect(page).toHaveURL(/apps\/household\/wiki$/);
 });

@@ -1,48 +1,56 @@
 /** The page for disks, on the simulated machine: one drive with files, and two empty ones. */
 import { expectAccessible } from './accessibility';
 import { expect, heading, test } from './browser';
+import { startingWith, t } from './texts';
 
 test('two drives become an encrypted mirror, and the photos move there', async ({ ownHome }) => {
   const { page } = await ownHome();
   const press = (name: string) => page.getByRole('button', { name, exact: true }).last().click();
   await page.goto('/disks');
-  await expect(page.getByRole('button', { name: 'Erase and use' })).toHaveCount(3);
-  await press('Erase and use');
-  await page.getByLabel('Name of the disk').fill('Safe');
-  await page.getByLabel('Mirror it with').selectOption({ index: 2 });
-  await page.getByLabel('Encrypt it').check();
-  await expect(page.getByRole('dialog')).toContainText('serial number FAKE-91AA');
+  await expect(page.getByRole('button', { name: t.storage.drives.erase })).toHaveCount(3);
+  await press(t.storage.drives.erase);
+  await page.getByLabel(t.storage.name).fill('Safe');
+  await page.getByLabel(t.storage.erase.mirror).selectOption({ index: 2 });
+  await page.getByLabel(t.storage.erase.encrypt).check();
+  await expect(page.getByRole('dialog')).toContainText(t.storage.drives.serial('FAKE-91AA'));
   await expectAccessible(page);
-  await press('Erase');
+  await press(t.storage.erase.button);
 
-  await page.getByRole('link', { name: 'Save the recovery key' }).click();
+  await page.getByRole('link', { name: t.storage.disk.saveKey }).click();
   const key = (await page.locator('.printed-key code').textContent()) ?? '';
-  await press('I have saved it');
+  await press(t.storage.key.saved);
   await page.getByRole('textbox').first().fill(key.slice(-9));
-  await page.getByLabel('New passphrase').fill('four words are enough');
-  await page.getByLabel('The same again').fill('four words are enough');
-  await press('Confirm and use the disk');
-  await expect(heading(page)).toHaveText('Your server has one more disk.');
+  await page.getByLabel(t.storage.key.passphrase).fill('four words are enough');
+  await page.getByLabel(t.storage.key.again).fill('four words are enough');
+  await press(t.storage.key.button);
+  await expect(heading(page)).toHaveText(t.storage.some(1));
 
-  await page.getByRole('button', { name: 'Move Photos' }).click();
-  await press('Move');
-  await expect(page.getByRole('listitem').filter({ hasText: /^Photos/ })).toHaveText('PhotossafeNot backed upMove');
+  await page.getByRole('button', { name: t.storage.places.moveTitle(t.shares.names.photos) }).click();
+  await press(t.storage.places.move);
+  await expect(page.getByRole('listitem').filter({ hasText: startingWith(t.shares.names.photos) })).toHaveText(
+    'PhotossafeNot backed upMove',
+  );
   await expectAccessible(page);
-  await press('Eject');
-  await expect(page.getByText('Ejected. You can unplug it.')).toBeVisible();
-  await press('Mount again');
-  await press('Unlock');
-  await page.getByLabel('Passphrase or recovery key').fill('four words are enough');
-  await press('Unlock');
+  await press(t.storage.disk.eject);
+  await expect(page.getByText(t.storage.disk.ejected)).toBeVisible();
+  await press(t.storage.disk.mount);
+  await press(t.storage.key.unlock);
+  await page.getByLabel(t.storage.key.secret).fill('four words are enough');
+  await press(t.storage.key.unlock);
   await expect(page.getByText(/Mirrored on two disks.*encrypted.*free of/)).toBeVisible();
 
   await page.goto('/store');
-  await page.getByRole('button', { name: 'Install Navidrome' }).click();
-  await page.getByLabel('Keep its data on').selectOption('safe');
-  await page.getByRole('dialog').getByRole('button', { name: 'Install Navidrome' }).click();
-  await press('Done');
+  await page.getByRole('button', { name: t.add.installNamed('Navidrome') }).click();
+  await page.getByLabel(t.storage.places.forApp).selectOption('safe');
+  await page
+    .getByRole('dialog')
+    .getByRole('button', { name: t.add.installNamed('Navidrome') })
+    .click();
+  await press(t.add.signIn.done);
   await page.goto('/disks');
-  await expect(page.getByRole('listitem').filter({ hasText: 'Navidrome: all its data' })).toContainText('safe');
+  await expect(page.getByRole('listitem').filter({ hasText: t.storage.places.appData('Navidrome') })).toContainText(
+    'safe',
+  );
 });
 
 test('the drive with the backups says so', async ({ ownHome }) => {
@@ -52,5 +60,5 @@ test('the drive with the backups says so', async ({ ownHome }) => {
     JSON.stringify({ apiVersion: 'hearth.dev/v1', kind: 'BackupTarget', metadata: { name: 'usb' }, spec }),
   );
   await page.goto('/disks');
-  await expect(page.getByRole('listitem').filter({ hasText: 'Chosen for your backups.' })).toContainText('FAKE-7F2K');
+  await expect(page.getByRole('listitem').filter({ hasText: t.storage.drives.backups })).toContainText('FAKE-7F2K');
 });

@@ -5,6 +5,7 @@ import { type AddressInfo, createServer } from 'node:net';
 import { join } from 'node:path';
 import { type Browser, type ElementHandle, launch } from 'puppeteer-core';
 import { expect, PASSWORD, test } from './browser';
+import { t } from './texts';
 
 const PICTURE = join(import.meta.dirname, '../public/icon-192.png');
 /** Firefox reports it as an error of the page if a socket is still open when the page is left. */
@@ -57,10 +58,10 @@ test('a member signs in, uploads and views a photo in Firefox', { tag: '@long' }
     const named = (role: string, name: string) => page.locator(`::-p-aria([name="${name}"][role="${role}"])`);
     await page.goto(server.url);
     expect(await page.evaluate(() => navigator.userAgent)).toContain('Firefox');
-    await named('textbox', 'Name').fill('ben');
+    await named('textbox', t.signIn.name).fill('ben');
     await page.locator('input[type=password]').fill(PASSWORD);
-    await named('button', 'Sign in').click();
-    await named('link', 'Files').click();
+    await named('button', t.signIn.submit).click();
+    await named('link', t.files.title).click();
     await page.locator('a ::-p-text(’s files), a::-p-text(’s files)').click();
     await page.locator('::-p-text(This folder is empty.)').wait();
 

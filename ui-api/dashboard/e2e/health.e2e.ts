@@ -6,6 +6,7 @@ import { text } from 'node:stream/consumers';
 import { expectAccessible } from './accessibility';
 import { expect, heading, test } from './browser';
 import { webApp } from './server';
+import { defined, firstClause, serverText, t } from './texts';
 
 const FAILING_DRIVE = {
   id: 'naa.5000',
@@ -25,30 +26,36 @@ test('a webhook is added, tested and removed', async ({ ownHome }) => {
   await once(webhook.listen(0, '127.0.0.1').unref(), 'listening');
   const { page } = await ownHome();
   await page.goto('/health');
-  await page.getByRole('link', { name: 'Set up notifications' }).click();
-  await page.getByRole('button', { name: 'Add a way to reach you' }).click();
-  await expect(page.getByLabel('Address of the topic')).toHaveValue(/^https:\/\/ntfy\.sh\/hearth-[a-z]{16}$/);
-  await expect(page.getByLabel('User name', { exact: true })).toBeHidden();
-  await page.getByText('Account at the ntfy server (optional)').click();
-  await expect(page.getByLabel('User name', { exact: true })).toBeVisible();
-  await page.getByLabel('Address of the topic').fill('https://ntfy.example.org');
-  await page.getByRole('button', { name: 'Save' }).click();
-  await expect(page.getByLabel('Address of the topic')).toHaveAccessibleDescription(/Must end with a topic/);
-  await page.getByLabel('Kind').selectOption('mail');
+  await page.getByRole('link', { name: t.notifications.setUp }).click();
+  await page.getByRole('button', { name: t.notifications.add }).click();
+  await expect(page.getByLabel(t.notifications.form.urls.ntfy.label)).toHaveValue(
+    /^https:\/\/ntfy\.sh\/hearth-[a-z]{16}$/,
+  );
+  await expect(page.getByLabel(t.notifications.form.username, { exact: true })).toBeHidden();
+  await page.getByText(t.notifications.form.ntfyAccount).click();
+  await expect(page.getByLabel(t.notifications.form.username, { exact: true })).toBeVisible();
+  await page.getByLabel(t.notifications.form.urls.ntfy.label).fill('https://ntfy.example.org');
+  await page.getByRole('button', { name: t.shell.save }).click();
+  await expect(page.getByLabel(t.notifications.form.urls.ntfy.label)).toHaveAccessibleDescription(
+    /Must end with a topic/,
+  );
+  await page.getByLabel(t.notifications.form.transport).selectOption('mail');
   await expectAccessible(page);
-  await page.getByLabel('Kind').selectOption('webhook');
-  await page.getByLabel('Address').fill(`http://127.0.0.1:${(webhook.address() as AddressInfo).port}/hook`);
-  await page.getByLabel('Password').fill('secret');
-  await page.getByRole('button', { name: 'Save' }).click();
+  await page.getByLabel(t.notifications.form.transport).selectOption('webhook');
+  await page
+    .getByLabel(t.notifications.form.urls.webhook.label)
+    .fill(`http://127.0.0.1:${(webhook.address() as AddressInfo).port}/hook`);
+  await page.getByLabel(t.notifications.form.password).fill('secret');
+  await page.getByRole('button', { name: t.shell.save }).click();
 
-  await page.getByRole('button', { name: 'Change' }).click();
-  await page.getByLabel('Quiet hours').check();
-  await page.getByRole('button', { name: 'Save' }).click();
-  await expect(page.getByText('Quiet from 22:00 to 07:00.')).toBeVisible();
-  await page.getByRole('button', { name: 'Send a test' }).click();
-  await expect(page.getByText('Sent. Check that it has arrived.')).toBeVisible();
+  await page.getByRole('button', { name: t.shell.change }).click();
+  await page.getByLabel(t.notifications.form.hasQuietHours).check();
+  await page.getByRole('button', { name: t.shell.save }).click();
+  await expect(page.getByText(t.notifications.quiet('22:00', '07:00'))).toBeVisible();
+  await page.getByRole('button', { name: t.notifications.test }).click();
+  await expect(page.getByText(t.notifications.tested)).toBeVisible();
   expect(received).toEqual(['Bearer secret This is a test']);
-  await page.getByRole('button', { name: 'Remove' }).click();
+  await page.getByRole('button', { name: t.notifications.remove }).click();
   await expect(heading(page)).toContainText('Hearth can tell you');
 });
 
@@ -56,18 +63,18 @@ test('a failing drive is on Home until it is snoozed', { tag: '@long' }, async (
   test.slow();
   const { page } = await ownHome({ machine: { readings: { drives: [FAILING_DRIVE] } } });
   await page.goto('/health');
-  await page.getByRole('button', { name: 'A drive is about to fail' }).waitFor({ timeout: 60_000 });
-  await expect(page.getByText('Nothing is backed up')).toBeVisible();
-  await expect(heading(page)).toHaveText('One thing needs you.');
+  await page.getByRole('button', { name: serverText('TitleDriveFailing') }).waitFor({ timeout: 60_000 });
+  await expect(page.getByText(firstClause(t.backups.nothing))).toBeVisible();
+  await expect(heading(page)).toHaveText(t.pages.health.needed(1));
   await expectAccessible(page);
   await page.goto('/');
-  await page.getByRole('button', { name: 'A drive is about to fail' }).click();
+  await page.getByRole('button', { name: serverText('TitleDriveFailing') }).click();
   await expect(page.getByRole('dialog')).toContainText('serial number ZX7F2K');
-  await page.getByRole('button', { name: 'Snooze for a week' }).click();
+  await page.getByRole('button', { name: t.issues.snooze.week }).click();
   await expect(heading(page)).toContainText('You have snoozed one thing.');
   await page.goto('/health');
-  await page.getByRole('button', { name: 'Show it again' }).click();
-  await expect(heading(page)).toHaveText('One thing needs you.');
+  await page.getByRole('button', { name: t.issues.snooze.wake }).click();
+  await expect(heading(page)).toHaveText(t.pages.health.needed(1));
 });
 
 test('Activity tells the beginning of a problem, and its end after a restart', { tag: '@long' }, async ({
@@ -80,7 +87,7 @@ test('Activity tells the beginning of a problem, and its end after a restart', {
       // It makes the server check the machine now.
       await server.cli('doctor').catch(() => undefined);
       await page.goto('/activity');
-      await page.getByLabel('Problems').check();
+      await page.getByLabel(t.pages.activity.problems).check();
       await expect(page.getByRole('main').getByRole('listitem').filter({ hasText: text })).toBeVisible();
     }).toPass({ timeout: 120_000 });
   await expectProblem(/A drive is about to fail.*This is not solved yet/);
@@ -99,15 +106,19 @@ test('Activity has sentences, and an open tab names the cause of an outage', { t
     route.fulfill({ status: 502, headers: { 'Hearth-Outage': 'DockerStopped' } }),
   );
   await server.kill();
-  await expect(page.getByRole('status').filter({ hasText: 'Reconnecting' })).toContainText('Docker is not running.');
+  await expect(page.getByRole('status').filter({ hasText: firstClause(t.shell.reconnecting('')) })).toContainText(
+    defined(t.happened.outages.DockerStopped?.sentence),
+  );
   await expect(page.getByRole('main')).toContainText('sudo systemctl start docker');
 });
 
 test('Home leads to the usage of the machine and of an app', async ({ page }) => {
   await page.goto('/');
-  await expect(page.getByRole('region', { name: 'Your server' })).toContainText(/% full.*of 16\sGB in use/);
-  await page.getByRole('link', { name: 'See the usage' }).click();
-  await page.getByLabel('Last 30 days').check();
+  await expect(page.getByRole('region', { name: t.usage.glance.title })).toContainText(/% full.*of 16\sGB in use/);
+  await page.getByRole('link', { name: t.usage.glance.more }).click();
+  await page.getByLabel(t.usage.periods.month).check();
   await page.getByRole('link', { name: 'Jellyfin' }).click();
-  await expect(page.getByRole('region', { name: 'Memory' })).toContainText('on average', { timeout: 10_000 });
+  await expect(page.getByRole('region', { name: t.usage.charts.memory })).toContainText('on average', {
+    timeout: 10_000,
+  });
 });

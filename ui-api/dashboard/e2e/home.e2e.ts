@@ -3,6 +3,7 @@ import type { Page } from '@playwright/test';
 import { expectAccessible, expectToFit } from './accessibility';
 import { expect, heading, PHONE, test, tile } from './browser';
 import { webApp } from './server';
+import { defined, t } from './texts';
 
 const LONG = { tag: '@long' };
 const names = (page: Page) => page.locator('.wall strong');
@@ -11,19 +12,19 @@ const row = (page: Page, text: string) => page.getByRole('listitem').filter({ ha
 test('a suggested app is installed, and its first steps stay until they are finished', async ({ ownHome }) => {
   const { page, server } = await ownHome();
   const sheet = page.getByRole('dialog');
-  await expect(page.getByRole('link', { name: 'Invite somebody' })).toBeVisible();
+  await expect(page.getByRole('link', { name: t.home.invite.action })).toBeVisible();
   await expectAccessible(page);
   await page.getByRole('button', { name: /Nextcloud/ }).click();
-  await sheet.getByRole('button', { name: 'Install Nextcloud' }).click();
-  await expect(sheet.getByRole('link', { name: 'Open', exact: true })).toBeVisible();
-  await sheet.getByRole('button', { name: 'Done' }).click();
+  await sheet.getByRole('button', { name: t.add.installNamed('Nextcloud') }).click();
+  await expect(sheet.getByRole('link', { name: t.details.open, exact: true })).toBeVisible();
+  await sheet.getByRole('button', { name: t.add.signIn.done }).click();
   await expect(sheet).toBeHidden();
-  await expect(names(page)).toHaveText(['Nextcloud', 'Add an app']);
+  await expect(names(page)).toHaveText(['Nextcloud', t.home.addApp]);
 
   await page.reload();
-  const steps = row(page, 'First steps with Nextcloud');
-  await expect(steps.getByRole('button', { name: 'Show its passwords' })).toBeVisible();
-  await steps.getByRole('button', { name: 'Mark as finished' }).click();
+  const steps = row(page, t.home.steps.title('Nextcloud'));
+  await expect(steps.getByRole('button', { name: t.add.signIn.show })).toBeVisible();
+  await steps.getByRole('button', { name: t.home.steps.finish }).click();
   await expect(steps).toBeHidden();
   expect(await server.cli('get', 'app/nextcloud', '-o', 'yaml')).toContain('first-steps-done');
 });
@@ -31,28 +32,31 @@ test('a suggested app is installed, and its first steps stay until they are fini
 test('a member orders tiles by keyboard, and asks an admin for an app', async ({ ownHome, newPerson }) => {
   const { page: admin, server } = await ownHome({ manifests: webApp('immich') + webApp('mealie') });
   const anna = await newPerson(server, 'anna');
-  await expect(anna.getByRole('link', { name: 'Immich' })).toContainText('Photos');
-  await expect(names(anna)).toHaveText(['Immich', 'Mealie', 'Add an app']);
-  await anna.getByRole('button', { name: 'Arrange apps' }).press('Enter');
+  await expect(anna.getByRole('link', { name: 'Immich' })).toContainText(defined(t.purposes.immich));
+  await expect(names(anna)).toHaveText(['Immich', 'Mealie', t.home.addApp]);
+  await anna.getByRole('button', { name: t.home.arrange.start }).press('Enter');
   await anna.keyboard.press('ArrowRight');
-  await expect(anna.getByRole('button', { name: 'Move Immich earlier' })).toBeFocused();
+  await expect(anna.getByRole('button', { name: t.home.arrange.earlier('Immich') })).toBeFocused();
   await expectAccessible(anna);
-  await anna.getByRole('button', { name: 'Save the order' }).press('Enter');
-  await expect(anna.getByRole('button', { name: 'Arrange apps' })).toBeFocused();
-  await expect(names(anna)).toHaveText(['Mealie', 'Immich', 'Add an app']);
-  await expect(names(admin)).toHaveText(['Immich', 'Mealie', 'Add an app']);
+  await anna.getByRole('button', { name: t.home.arrange.save }).press('Enter');
+  await expect(anna.getByRole('button', { name: t.home.arrange.start })).toBeFocused();
+  await expect(names(anna)).toHaveText(['Mealie', 'Immich', t.home.addApp]);
+  await expect(names(admin)).toHaveText(['Immich', 'Mealie', t.home.addApp]);
 
-  await anna.getByRole('link', { name: 'Add an app' }).click();
-  await anna.getByRole('button', { name: 'Install Navidrome' }).click();
-  await anna.getByRole('dialog').getByRole('button', { name: 'Ask an admin' }).click();
-  await expect(anna.getByRole('dialog').getByRole('button', { name: 'You have asked' })).toBeDisabled();
+  await anna.getByRole('link', { name: t.home.addApp }).click();
+  await anna.getByRole('button', { name: t.add.installNamed('Navidrome') }).click();
+  await anna.getByRole('dialog').getByRole('button', { name: t.home.requests.ask }).click();
+  await expect(anna.getByRole('dialog').getByRole('button', { name: t.home.requests.asked })).toBeDisabled();
   await anna.goto('/');
-  await expect(row(anna, 'You have asked for Navidrome')).toBeVisible();
+  await expect(row(anna, t.home.requests.own('Navidrome'))).toBeVisible();
 
-  await row(admin, 'asks for Navidrome').getByRole('button', { name: 'Install' }).click();
-  await admin.getByRole('dialog').getByRole('button', { name: 'Install Navidrome' }).click();
-  await expect(names(anna)).toHaveText(['Mealie', 'Immich', 'Navidrome', 'Add an app']);
-  await expect(row(anna, 'You have asked')).toBeHidden();
+  await row(admin, 'asks for Navidrome').getByRole('button', { name: t.add.install }).click();
+  await admin
+    .getByRole('dialog')
+    .getByRole('button', { name: t.add.installNamed('Navidrome') })
+    .click();
+  await expect(names(anna)).toHaveText(['Mealie', 'Immich', 'Navidrome', t.home.addApp]);
+  await expect(row(anna, t.home.requests.asked)).toBeHidden();
 });
 
 test('the longest name hides no other app, and tiles can be dragged', LONG, async ({ ownHome }) => {
@@ -61,9 +65,9 @@ test('the longest name hides no other app, and tiles can be dragged', LONG, asyn
   const annotations = { 'hearth.dev/display-name': 'W'.repeat(40) };
   await server.apply(webApp('a').replace('"name":"a"', `"name":"a","annotations":${JSON.stringify(annotations)}`));
   await expect(tile(page, 'WWW')).toBeVisible();
-  await page.getByRole('button', { name: 'Arrange apps' }).click();
+  await page.getByRole('button', { name: t.home.arrange.start }).click();
   await page.locator('.movable').last().dragTo(page.locator('.movable').first());
-  await page.getByRole('button', { name: 'Save the order' }).click();
+  await page.getByRole('button', { name: t.home.arrange.save }).click();
   await page.reload();
   await expect(names(page).first()).toHaveText('F');
   for (const size of [{ width: 1280, height: 800 }, PHONE]) {
@@ -77,8 +81,8 @@ test('the data of a removed app is deleted', LONG, async ({ ownHome }) => {
   const { page, server } = await ownHome({ manifests: webApp('diary'), ready: ['diary'] });
   await server.cli('uninstall', 'diary', '--yes');
   await page.goto('/store');
-  await page.getByRole('button', { name: 'Delete its data' }).click();
-  await page.getByRole('button', { name: 'Delete it for good' }).click();
+  await page.getByRole('button', { name: t.app.deleteData.start }).click();
+  await page.getByRole('button', { name: t.app.deleteData.action }).click();
   await expect(page.getByRole('dialog')).toBeHidden();
   await expect.poll(() => server.cli('get', 'apps', '-o', 'json')).not.toContain('diary');
   expect(await server.cli('recover', 'status', '-o', 'json')).not.toContain('diary');
@@ -87,14 +91,14 @@ test('the data of a removed app is deleted', LONG, async ({ ownHome }) => {
 test('a folder with an Arabic name is added and removed', LONG, async ({ ownHome }) => {
   const { page, server } = await ownHome();
   await page.goto('/shares');
-  await page.getByRole('button', { name: 'Add a folder' }).click();
-  await page.getByRole('dialog').getByLabel('Name').fill('صور العائلة');
+  await page.getByRole('button', { name: t.shares.create.title }).click();
+  await page.getByRole('dialog').getByLabel(t.shares.create.name).fill('صور العائلة');
   await page.keyboard.press('Enter');
   await expect(heading(page)).toContainText('صور العائلة');
   await server.cli('wait', 'folder/folder-1');
-  await page.getByRole('button', { name: 'Remove this folder' }).click();
+  await page.getByRole('button', { name: t.shares.remove.start }).click();
   await expect(page.getByRole('dialog')).toContainText('Its files stay on the server');
-  await page.getByRole('button', { name: 'Remove the folder' }).click();
+  await page.getByRole('button', { name: t.shares.remove.action }).click();
   await expect(page).toHaveURL('/shares');
   await expect.poll(() => server.cli('get', 'folders')).not.toContain('folder-1');
 });

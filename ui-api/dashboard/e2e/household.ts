@@ -5,6 +5,7 @@ import { type Browser, chromium, type LaunchOptions, type Page } from '@playwrig
 import { expect, newDevice, tile } from './browser';
 import type { Computer } from './host';
 import { WEB_IMAGE } from './real-machine';
+import { t } from './texts';
 
 export interface Client {
   laptop: Computer;
@@ -20,8 +21,8 @@ export const passwordOf = (name: string) => `süßes Geheimnis of ${name.toLower
 export const smbclient = (name: string, share: string) =>
   `smbclient //hearth.local/${share} -U '${name}%${passwordOf(name)}'`;
 export const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click();
-export const passwordField = (page: Page) => page.getByLabel('Password', { exact: true });
-const navigation = (page: Page) => page.getByRole('navigation', { name: 'Main' });
+export const passwordField = (page: Page) => page.getByLabel(t.signIn.password, { exact: true });
+const navigation = (page: Page) => page.getByRole('navigation', { name: t.shell.navigation });
 
 /** Repeats the attempt until it succeeds, and ever less often, since attempts take the processor from the server. */
 export const eventually = (attempt: () => Promise<unknown>) =>
@@ -50,44 +51,44 @@ export async function open({ browser }: Client, url: string): Promise<Page> {
 }
 
 export async function signIn(page: Page, name: string): Promise<void> {
-  await page.getByLabel('Name', { exact: true }).fill(name);
+  await page.getByLabel(t.signIn.name, { exact: true }).fill(name);
   await passwordField(page).fill(passwordOf(name));
-  await press(page, 'Sign in');
+  await press(page, t.signIn.submit);
 }
 
 export async function setUp(client: Client, url: string, code: string): Promise<Page> {
   const page = await open(client, url);
-  await page.getByLabel('Setup code').fill(code);
-  await page.getByLabel('Your name').fill('Anna');
+  await page.getByLabel(t.signIn.setup.code).fill(code);
+  await page.getByLabel(t.signIn.setup.displayName).fill('Anna');
   await passwordField(page).fill(passwordOf('anna'));
-  await press(page, 'Start');
-  await press(page, 'I have saved it');
+  await press(page, t.signIn.setup.submit);
+  await press(page, t.signIn.recovery.saved);
   await expect(navigation(page)).toBeVisible();
   return page;
 }
 
 export async function invite(client: Client, admin: Page, name: string, folders: string[]): Promise<Page> {
   const sheet = admin.getByRole('dialog');
-  await navigation(admin).getByRole('link', { name: 'People' }).click();
-  await press(admin, 'Invite a person');
-  await sheet.getByLabel('Name').fill(name);
+  await navigation(admin).getByRole('link', { name: t.people.title }).click();
+  await press(admin, t.people.invite.title);
+  await sheet.getByLabel(t.people.columns.name).fill(name);
   for (const folder of folders) await sheet.getByLabel(folder).check();
-  await press(admin, 'Create the link');
+  await press(admin, t.people.invite.action);
   const page = await open(client, (await sheet.getByText('#invite=').textContent()) ?? '');
-  await press(admin, 'Done');
+  await press(admin, t.people.invite.done);
   await passwordField(page).fill(passwordOf(name));
-  await press(page, 'Join');
+  await press(page, t.signIn.invite.submit);
   await expect(navigation(page)).toBeVisible();
   return page;
 }
 
 export async function installDiary(ben: Page): Promise<void> {
   const web = { image: `${WEB_IMAGE}:1`, expose: [8080], environment: { NAME: 'diary' }, volumes: ['./data:/data'] };
-  await ben.getByRole('link', { name: 'Add an app' }).click();
-  await ben.getByLabel('Compose file').fill(JSON.stringify({ name: 'diary', services: { web } }));
-  await press(ben, 'See what it needs');
-  await press(ben, 'Install Diary');
-  await expect(tile(ben, 'Diary')).toContainText('Working');
+  await ben.getByRole('link', { name: t.home.addApp }).click();
+  await ben.getByLabel(t.add.own.label).fill(JSON.stringify({ name: 'diary', services: { web } }));
+  await press(ben, t.add.own.next);
+  await press(ben, t.add.installNamed('Diary'));
+  await expect(tile(ben, 'Diary')).toContainText(t.app.states.ready.short);
 }
 
 export async function openDiary(client: Client): Promise<Page> {

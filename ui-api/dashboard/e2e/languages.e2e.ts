@@ -4,6 +4,7 @@ import { expectAccessible, expectToFit } from './accessibility';
 import { expect, heading, newDevice, PASSWORD, PHONE, test } from './browser';
 import { expectGermanPages } from './german';
 import { webApp } from './server';
+import { t } from './texts';
 
 test("the browser's language is used and loaded alone", async ({ browser, server }) => {
   const device = await newDevice(browser, server.url, 'de-AT');
@@ -17,7 +18,7 @@ test("the browser's language is used and loaded alone", async ({ browser, server
 
   await page.route('**/assets/de-*', (route) => route.abort());
   await page.reload();
-  await expect(page.getByRole('link', { name: 'Settings' })).toBeVisible();
+  await expect(page.getByRole('link', { name: t.settings.title })).toBeVisible();
   await device.close();
 });
 
@@ -79,7 +80,7 @@ test("an app's texts follow each reader's language", { tag: '@long' }, async ({ 
 
   await page.goto('/shares');
   await expect(page.getByRole('main')).toContainText('Medien');
-  await expect(page.getByRole('main')).not.toContainText('Photos');
+  await expect(page.getByRole('main')).not.toContainText(t.shares.names.photos);
   await device.close();
 });
 

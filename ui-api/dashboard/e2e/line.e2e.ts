@@ -2,23 +2,24 @@
 import { expectAccessible } from './accessibility';
 import { expect, test } from './browser';
 import { goTo } from './navigation';
+import { t } from './texts';
 
 test('the address that a silent router shows decides the line', { tag: '@long' }, async ({ ownHome }) => {
   const { page } = await ownHome({ machine: { remote: { line: 'SilentRouter' } } });
   const asked: string[] = [];
   page.on('request', (request) => asked.push(new URL(request.url()).pathname));
-  await goTo(page, 'Away from home');
-  const section = page.getByRole('region', { name: 'Your internet line' });
+  await goTo(page, t.remote.title);
+  const section = page.getByRole('region', { name: t.line.title });
   await expect(section).toContainText('Hearth can find out');
   expect(asked).not.toContain('/hearth/v1/line');
 
-  await section.getByRole('button', { name: 'Check my line' }).click();
+  await section.getByRole('button', { name: t.line.check }).click();
   await expect(section).toContainText('The internet sees your home at 203.0.113.7');
   await expectAccessible(page);
-  const field = section.getByLabel('Internet address that your router shows');
+  const field = section.getByLabel(t.line.routerAddress);
   const compare = async (address: string) => {
     await field.fill(address);
-    await section.getByRole('button', { name: 'Compare' }).click();
+    await section.getByRole('button', { name: t.line.compare }).click();
   };
   await compare('my router');
   await expect(field).toHaveAccessibleDescription(/IPv4 address such as/);

@@ -4,17 +4,18 @@ import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import { expectAccessible, expectToFit } from './accessibility';
 import { expect, heading, newDevice, PHONE, test } from './browser';
+import { t } from './texts';
 
 const PICTURE = readFileSync(join(import.meta.dirname, '../public/icon-192.png'));
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
 
 async function createLink(page: Page, fill: () => Promise<void>): Promise<string> {
   await page.getByRole('main').getByRole('link', { name: 'Trip', exact: true }).click({ button: 'right' });
-  await page.getByRole('menuitem', { name: 'Send a link' }).click();
+  await page.getByRole('menuitem', { name: t.files.sendLink }).click();
   await fill();
-  await button(page, 'Create the link').click();
+  await button(page, t.links.create).click();
   const url = (await page.getByRole('dialog').locator('code').textContent()) ?? '';
-  await button(page, 'Done').click();
+  await button(page, t.links.done).click();
   return url;
 }
 
@@ -22,12 +23,12 @@ test('a relative uploads and downloads through links', async ({ browser, ownHome
   const { server } = await ownHome();
   const page = await newPerson(server, 'ben');
   await page.goto('/files/ben');
-  await expect(page.getByText('This folder is empty.')).toBeVisible();
-  await button(page, 'New folder').click();
-  await page.getByRole('textbox', { name: 'Name' }).fill('Trip');
+  await expect(page.getByText(t.files.empty)).toBeVisible();
+  await button(page, t.files.newFolder).click();
+  await page.getByRole('textbox', { name: t.files.name }).fill('Trip');
   await page.keyboard.press('Enter');
-  const forUploads = await createLink(page, () => page.getByRole('dialog').getByText('Upload to it').click());
-  const forDownloads = await createLink(page, () => page.getByLabel('Password (optional)').fill('sea and sun'));
+  const forUploads = await createLink(page, () => page.getByRole('dialog').getByText(t.links.Upload).click());
+  const forDownloads = await createLink(page, () => page.getByLabel(t.links.password).fill('sea and sun'));
 
   const phone = await (await newDevice(browser, server.url, 'de-AT')).newPage();
   await phone.setViewportSize(PHONE);
@@ -54,27 +55,27 @@ test('a relative uploads and downloads through links', async ({ browser, ownHome
   expect(readFileSync(await (await started).path()).includes(PICTURE)).toBe(true);
 
   await page.goto('/links');
-  const row = page.getByRole('row').filter({ hasText: 'With a password' });
-  await row.getByRole('button', { name: 'Revoke the link to Trip' }).click();
-  await button(page, 'Revoke').click();
+  const row = page.getByRole('row').filter({ hasText: t.links.withPassword });
+  await row.getByRole('button', { name: t.links.revokeAction('Trip') }).click();
+  await button(page, t.links.revoke).click();
   await expect(row).toBeHidden();
   await phone.reload();
   await expect(heading(phone)).toHaveText('Dieser Link wurde widerrufen');
 
   // Several files are sent as copies in a new folder, and never in one that exists.
   await page.goto('/files/ben');
-  const [picker] = await Promise.all([page.waitForEvent('filechooser'), button(page, 'Upload files').click()]);
+  const [picker] = await Promise.all([page.waitForEvent('filechooser'), button(page, t.files.uploadFiles).click()]);
   await picker.setFiles(['a.png', 'b.png', 'c.png'].map((name) => ({ name, mimeType: 'image/png', buffer: PICTURE })));
-  await expect(page.getByText('Uploaded 3 of 3.')).toBeVisible();
+  await expect(page.getByText(t.files.uploads.finished(3, 3))).toBeVisible();
   for (const name of ['a.png', 'b.png']) await page.getByRole('checkbox', { name }).check();
-  await button(page, 'Send a link').click();
+  await button(page, t.files.sendLink).click();
   const sheet = page.getByRole('dialog');
-  await sheet.getByRole('textbox', { name: 'Name' }).fill('Trip');
-  await button(page, 'Copy and continue').click();
-  await expect(sheet.getByRole('textbox', { name: 'Name' })).toHaveAttribute('aria-invalid', 'true');
-  await sheet.getByRole('textbox', { name: 'Name' }).fill('For Oma');
-  await button(page, 'Copy and continue').click();
-  await button(page, 'Create the link').click();
+  await sheet.getByRole('textbox', { name: t.files.name }).fill('Trip');
+  await button(page, t.links.gather.button).click();
+  await expect(sheet.getByRole('textbox', { name: t.files.name })).toHaveAttribute('aria-invalid', 'true');
+  await sheet.getByRole('textbox', { name: t.files.name }).fill('For Oma');
+  await button(page, t.links.gather.button).click();
+  await button(page, t.links.create).click();
   await phone.goto((await sheet.locator('code').textContent()) ?? '');
   await expect(phone.getByRole('button', { name: 'a.png' })).toBeVisible();
   await expect(phone.getByRole('button', { name: /\.png/ })).toHaveCount(2);

@@ -1,6 +1,7 @@
 /** Updates of Hearth and of the system, on a simulated machine. */
 import { expectAccessible, expectToFit } from './accessibility';
 import { expect, PHONE, test } from './browser';
+import { t } from './texts';
 
 const notes = '## 2.0.0\n\n- Shows <img src=x> as text,\n  and [links](docs/a.md) too.';
 const releases = { published: { version: '2.0.0', notes, bytes: 47e6 }, vulnerable_packages: ['libssl3'] };
@@ -10,7 +11,7 @@ test('an admin finds and installs updates, and leaves them to the night', async 
   await page.setViewportSize(PHONE);
   await page.goto('/updates');
   const updates = page.getByRole('region', { name: 'Updates' });
-  await updates.getByRole('button', { name: 'Look for updates' }).click();
+  await updates.getByRole('button', { name: t.machineUpdates.check }).click();
   await expect(updates).toContainText('Shows <img src=x> as text, and links too.');
   await updates.getByLabel('Restart at night').click();
   await expect(updates.getByLabel('Restart at night')).toBeChecked();
@@ -20,23 +21,23 @@ test('an admin finds and installs updates, and leaves them to the night', async 
   await server.cli('machine', 'set', '--at-night', 'nothing');
   await expect(updates.getByLabel('Restart at night')).not.toBeChecked();
 
-  await updates.getByRole('button', { name: 'Install Hearth 2.0.0' }).click();
-  await expect(updates).toContainText('This is Hearth 2.0.0.');
-  await updates.getByRole('button', { name: 'Install security updates' }).click();
+  await updates.getByRole('button', { name: t.machineUpdates.install('2.0.0') }).click();
+  await expect(updates).toContainText(t.machineUpdates.running('2.0.0'));
+  await updates.getByRole('button', { name: t.machineUpdates.security.install }).click();
   await expect(updates).toContainText('only after a restart');
 });
 
 test('security updates by Debian are shown only while they are on', async ({ ownHome }) => {
   const { page, server } = await ownHome({ machine: { releases } });
-  const byDebian = page.getByLabel('Security updates by Debian');
+  const byDebian = page.getByLabel(t.machine.settings.updates.label);
   await page.goto('/updates');
-  await expect(page.getByLabel('Install security updates at night')).toBeVisible();
+  await expect(page.getByLabel(t.machineUpdates.atNight.security)).toBeVisible();
   await expect(byDebian).toHaveCount(0);
   const file = { kind: 'HostFile', metadata: { name: 'security-updates' }, spec: { intervalDays: 1 } };
   await server.apply(JSON.stringify({ apiVersion: 'hearth.dev/v1', ...file }));
-  await page.getByRole('button', { name: 'Set up the rest' }).click();
-  await expect(page.getByText('In effect')).toBeVisible();
+  await page.getByRole('button', { name: t.machine.complete }).click();
+  await expect(page.getByText(t.machine.inEffect)).toBeVisible();
   await server.cli('wait', 'hostpackage/unattended-upgrades');
-  await byDebian.selectOption('Leave it to the system');
+  await byDebian.selectOption(t.machine.unmanaged);
   await expect(byDebian).toHaveCount(0);
 });

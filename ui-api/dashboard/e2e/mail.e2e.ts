@@ -1,6 +1,7 @@
 /** The mail server for apps: its settings, and the permission in the plan and in an app's configuration. */
 import { expectAccessible } from './accessibility';
 import { expect, test } from './browser';
+import { t } from './texts';
 
 test('an admin enters the mail server, allows it to an app, and removes it', { tag: '@long' }, async ({ ownHome }) => {
   const { page, server } = await ownHome();
@@ -10,15 +11,17 @@ test('an admin enters the mail server, allows it to an app, and removes it', { t
   const container = () => server.cli('get', 'container/vaultwarden-vaultwarden', '-o', 'json');
 
   await page.goto('/settings');
-  await press('Enter a mail server');
-  await sheet.getByLabel('Mail server (SMTP)').fill('smtp.example.org');
-  await sheet.getByLabel('Sender').fill('home@example.org');
-  await sheet.getByLabel('User name').fill('home');
-  await confirm('Save');
-  await expect(sheet.getByLabel('Password')).toHaveAccessibleDescription('Enter the password of this account.');
+  await press(t.settings.mail.enter);
+  await sheet.getByLabel(t.notifications.form.host).fill('smtp.example.org');
+  await sheet.getByLabel(t.notifications.form.from).fill('home@example.org');
+  await sheet.getByLabel(t.notifications.form.username).fill('home');
+  await confirm(t.shell.save);
+  await expect(sheet.getByLabel(t.notifications.form.password)).toHaveAccessibleDescription(
+    t.settings.mail.needsPassword,
+  );
   await expectAccessible(page);
-  await sheet.getByLabel('Password').fill('sesame');
-  await confirm('Save');
+  await sheet.getByLabel(t.notifications.form.password).fill('sesame');
+  await confirm(t.shell.save);
   await expect(page.getByText('No app may use it yet.')).toBeVisible();
 
   await page.goto('/');
@@ -29,7 +32,7 @@ test('an admin enters the mail server, allows it to an app, and removes it', { t
   await server.cli('install', 'vaultwarden', '--yes');
   await page.goto('/apps/household/vaultwarden/configuration');
   await page.getByRole('button', { name: /^Allow.*learns its password/ }).click();
-  const save = page.getByRole('button', { name: 'Save changes' });
+  const save = page.getByRole('button', { name: t.configuration.save });
   await expect(save).not.toHaveAttribute('aria-disabled');
   await save.click();
   await expect.poll(container).toContain('smtp.example.org');
@@ -37,13 +40,13 @@ test('an admin enters the mail server, allows it to an app, and removes it', { t
 
   await page.goto('/settings');
   await expect(page.getByRole('link', { name: 'Vaultwarden', exact: true })).toBeVisible();
-  await press('Change the mail server');
-  await sheet.getByLabel('Mail server (SMTP)').fill('other.example.org');
-  await confirm('Save');
+  await press(t.settings.mail.change);
+  await sheet.getByLabel(t.notifications.form.host).fill('other.example.org');
+  await confirm(t.shell.save);
   await expect.poll(container).toContain('other.example.org');
-  await press('Remove the mail server');
-  await confirm('Remove');
-  await expect(page.getByRole('button', { name: 'Enter a mail server' })).toBeVisible();
+  await press(t.settings.mail.remove);
+  await confirm(t.notifications.remove);
+  await expect(page.getByRole('button', { name: t.settings.mail.enter })).toBeVisible();
   await expect.poll(container).not.toContain('example.org');
   await expect.poll(() => server.cli('get', 'secrets', '-n', 'system', '-o', 'name')).not.toContain('mail-password');
 });

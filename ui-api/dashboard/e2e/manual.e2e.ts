@@ -1,11 +1,12 @@
 /** The manual, as the server itself serves it. */
 import { expectAccessible } from './accessibility';
 import { expect, heading, newDevice, test } from './browser';
+import { t } from './texts';
 
 test('the manual opens from the dashboard, and its links lead on', async ({ page }) => {
   await page.goto('/settings');
   const opened = page.context().waitForEvent('page');
-  await page.getByRole('link', { name: 'Manual' }).click();
+  await page.getByRole('link', { name: t.shell.manual }).click();
   const manual = await opened;
   await manual.getByRole('link', { name: 'Reasons' }).click();
   await expect(manual.getByRole('cell', { name: 'ImagePullFailed' })).toBeVisible();

@@ -3,6 +3,7 @@ import type { Page } from '@playwright/test';
 import { expectAccessible, expectToFit } from './accessibility';
 import { expect, heading, PHONE, test, tile } from './browser';
 import { type Server, webApp } from './server';
+import { t } from './texts';
 
 const NOTES = { manifests: webApp('notes'), ready: ['notes'] };
 
@@ -18,29 +19,29 @@ function setAttic(server: Server, connection: 'Invited' | 'Connected' | 'Disconn
 test('an app moves to a new machine, and is not known while that is away', async ({ ownHome }) => {
   const { page, server } = await ownHome(NOTES);
   const sheet = page.getByRole('dialog');
-  await page.getByRole('link', { name: 'Settings', exact: true }).click();
-  await page.getByRole('link', { name: 'Add a machine' }).click();
-  await sheet.getByLabel('Name').fill('Attic');
-  await press(page, 'Show the steps');
+  await page.getByRole('link', { name: t.settings.title, exact: true }).click();
+  await page.getByRole('link', { name: t.machines.add.title }).click();
+  await sheet.getByLabel(t.machines.add.name).fill('Attic');
+  await press(page, t.machines.add.show);
   await expect(sheet).toContainText('The machine attic is connected');
   await setAttic(server, 'Invited');
   await expect(sheet).toContainText('sudo hearth agent join ');
   await setAttic(server, 'Connected');
-  await press(page, 'Done');
+  await press(page, t.people.invite.done);
 
   await row(page, 'main').getByRole('link', { name: 'Notes' }).click();
-  await press(page, 'Move');
-  await press(page, 'Move to attic');
+  await press(page, t.machines.move.start);
+  await press(page, t.machines.move.confirm('attic'));
   await page.getByRole('link', { name: 'attic', exact: true }).click();
   await expect(row(page, 'attic').getByRole('link', { name: 'Notes' })).toBeVisible();
   await expect(page.locator('.move-list')).toBeHidden();
 
   await setAttic(server, 'Disconnected');
-  await expect(heading(page)).toHaveText('There is no answer from attic.');
+  await expect(heading(page)).toHaveText(t.machines.silent('attic'));
   await page.setViewportSize(PHONE);
   await expectToFit(page);
   await expectAccessible(page);
-  await page.getByRole('link', { name: 'Home', exact: true }).click();
+  await page.getByRole('link', { name: t.shell.home, exact: true }).click();
   await expect(tile(page, 'Notes')).toContainText('Not known since');
 });
 
@@ -53,27 +54,27 @@ test('the app of a lost machine is restored, and the machine removed', { tag: '@
   const disk = { uuid: '3f1c9a52-7b0e-4d6a-9c41-58e2d07a6b13' };
   const target = { kind: 'BackupTarget', metadata: { name: 'usb' }, spec: { disk } };
   await server.apply(JSON.stringify({ apiVersion: 'hearth.dev/v1', ...target }));
-  await expect(page.getByRole('region', { name: 'Backups' })).toContainText('Last backup');
+  await expect(page.getByRole('region', { name: t.backups.title })).toContainText('Last backup');
 
   await setAttic(server, 'Disconnected');
-  await page.getByRole('link', { name: 'The machine attic does not answer' }).click();
+  await page.getByRole('link', { name: t.machines.doesNotAnswer('attic') }).click();
   await expect(heading(page)).toContainText('Notes has been out of reach since');
-  await page.getByRole('link', { name: 'Machines', exact: true }).click();
-  await press(page, 'Remove');
-  await expect(sheet.getByRole('button', { name: 'Remove attic' })).toBeDisabled();
-  await press(page, 'Keep it');
-  await press(page, 'Restore its apps elsewhere');
+  await page.getByRole('link', { name: t.machines.title, exact: true }).click();
+  await press(page, t.machines.remove.start);
+  await expect(sheet.getByRole('button', { name: t.machines.remove.confirm('attic') })).toBeDisabled();
+  await press(page, t.machines.remove.keep);
+  await press(page, t.machines.recover.start);
   await expect(sheet).toContainText('NotesBackup of');
-  await press(page, 'Restore on main');
+  await press(page, t.machines.recover.confirm('main'));
   await expect(row(page, 'main').getByRole('link', { name: 'Notes', exact: true })).toBeVisible();
 
   await setAttic(server, 'Connected');
-  await press(page, 'Keep or delete it');
-  await press(page, 'Delete the old data');
+  await press(page, t.machines.left.decide);
+  await press(page, t.machines.left.confirm);
   await expect(page.locator('.move-list')).toBeHidden();
-  await press(page, 'Remove');
-  await press(page, 'Remove attic');
-  await expect(heading(page)).toHaveText('Your home has one machine.');
+  await press(page, t.machines.remove.start);
+  await press(page, t.machines.remove.confirm('attic'));
+  await expect(heading(page)).toHaveText(t.machines.count(1));
 });
 
 test('a further machine gets a disk, a folder, an app and replicas', { tag: '@long' }, async ({ ownHome }) => {
@@ -83,37 +84,37 @@ test('a further machine gets a disk, a folder, an app and replicas', { tag: '@lo
   const plan = async (name: string, machine: string, more = '') => {
     await page.goto('/store');
     await page
-      .getByLabel('Compose file')
+      .getByLabel(t.add.own.label)
       .fill(`services: { ${name}: { image: "example/${name}:1", expose: [80]${more} } }`);
-    await press(page, 'See what it needs');
-    await expect(sheet.getByLabel('Machine')).toHaveValue('main');
-    await expect(sheet.getByLabel('Keep its data on')).toBeHidden();
-    await sheet.getByLabel('Machine').selectOption(machine);
+    await press(page, t.add.own.next);
+    await expect(sheet.getByLabel(t.machines.machine)).toHaveValue('main');
+    await expect(sheet.getByLabel(t.storage.places.forApp)).toBeHidden();
+    await sheet.getByLabel(t.machines.machine).selectOption(machine);
   };
   await setAttic(server, 'Connected');
   await page.goto('/disks');
   await page.getByRole('link', { name: 'attic' }).click();
-  await press(page, 'Add a folder on its system disk');
-  await sheet.getByLabel('Name').fill('Recordings');
+  await press(page, t.machines.newFolder);
+  await sheet.getByLabel(t.machines.add.name).fill('Recordings');
   await page.keyboard.press('Enter');
   await expect(page.getByRole('heading', { name: 'Recordings' })).toBeVisible();
-  await press(page, 'Use with its files');
-  await sheet.getByLabel('Name of the disk').fill('tank');
-  await press(page, 'Add the disk');
-  await expect(page.getByRole('button', { name: 'Eject' })).toBeVisible();
+  await press(page, t.storage.drives.add);
+  await sheet.getByLabel(t.storage.name).fill('tank');
+  await press(page, t.storage.drives.addButton);
+  await expect(page.getByRole('button', { name: t.storage.disk.eject })).toBeVisible();
 
   await plan('diary', 'attic', ', volumes: ["./data:/data"]');
-  await sheet.getByLabel('Keep its data on').selectOption('tank');
-  await press(page, 'Install Diary');
-  await expect(tile(page, 'Diary')).toContainText('Working');
+  await sheet.getByLabel(t.storage.places.forApp).selectOption('tank');
+  await press(page, t.add.installNamed('Diary'));
+  await expect(tile(page, 'Diary')).toContainText(t.app.states.ready.short);
   expect(await specOf('app/diary')).toMatchObject({ node: 'attic', storage: 'tank' });
 
   await plan('club', 'Any');
-  await press(page, 'Install Club');
-  await expect(tile(page, 'Club')).toContainText('Working');
+  await press(page, t.add.installNamed('Club'));
+  await expect(tile(page, 'Club')).toContainText(t.app.states.ready.short);
   await page.goto('/apps/household/club');
-  await press(page, 'Change Replicas');
-  await sheet.getByLabel('Replicas').fill('3');
-  await press(page, 'Save');
-  await expect(page.getByText('3 of 3 working')).toBeVisible();
+  await press(page, `${t.shell.change} ${t.machines.replicas.label}`);
+  await sheet.getByLabel(t.machines.replicas.label).fill('3');
+  await press(page, t.shell.save);
+  await expect(page.getByText(t.machines.replicas.working(3, 3))).toBeVisible();
 });

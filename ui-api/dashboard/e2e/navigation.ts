@@ -1,40 +1,46 @@
 /** The way to a page through its place and its tab, on a computer and on a phone. */
 import { expect, type Locator, type Page } from '@playwright/test';
+import { startingWith, t } from './texts';
 
 type Press = (target: Locator) => Promise<unknown>;
 
 /** An admin's places, each with the addresses of its tabs. */
 export const PLACES = {
-  Home: { Home: '/' },
-  Store: { Store: '/store' },
-  Files: { 'All files': '/files', Links: '/links', 'Folders & sharing': '/shares' },
-  People: { People: '/people' },
-  Storage: { Disks: '/disks', Backups: '/backups' },
-  Health: { Overview: '/health', Activity: '/activity', Usage: '/usage', Notifications: '/notifications' },
-  Settings: {
-    Server: '/settings',
-    Machines: '/settings/machines',
-    Updates: '/updates',
-    Addresses: '/names',
-    'Away from home': '/remote',
-    Advanced: '/advanced',
+  [t.shell.home]: { [t.shell.home]: '/' },
+  [t.shell.store]: { [t.shell.store]: '/store' },
+  [t.files.title]: { [t.places.allFiles]: '/files', [t.places.links]: '/links', [t.shares.title]: '/shares' },
+  [t.people.title]: { [t.people.title]: '/people' },
+  [t.places.storage]: { [t.storage.title]: '/disks', [t.backups.title]: '/backups' },
+  [t.shell.health]: {
+    [t.places.overview]: '/health',
+    [t.shell.activity]: '/activity',
+    [t.usage.title]: '/usage',
+    [t.notifications.title]: '/notifications',
+  },
+  [t.settings.title]: {
+    [t.places.server]: '/settings',
+    [t.machines.title]: '/settings/machines',
+    [t.update.page.title]: '/updates',
+    [t.shell.addresses]: '/names',
+    [t.remote.title]: '/remote',
+    [t.shell.advanced]: '/advanced',
   },
 };
 
-export const mainNavigation = (page: Page) => page.getByRole('navigation', { name: 'Main' });
-export const tabs = (page: Page) => page.getByRole('navigation', { name: 'Parts of this place' });
+export const mainNavigation = (page: Page) => page.getByRole('navigation', { name: t.shell.navigation });
+export const tabs = (page: Page) => page.getByRole('navigation', { name: t.places.tabs });
 export const placeName = (page: Page) => page.locator('.place-name');
 
 /** Opens a place, such as `Health`, or a tab of one, such as `Activity`. */
 export async function goTo(page: Page, name: string, press: Press = (target) => target.click()): Promise<void> {
   const [place = name] = Object.entries(PLACES).find(([, parts]) => name in parts) ?? [];
   // The number of issues follows the names of Health and More.
-  const link = mainNavigation(page).getByRole('link', { name: new RegExp(`^${place}`) });
+  const link = mainNavigation(page).getByRole('link', { name: startingWith(place) });
   await mainNavigation(page).waitFor();
   if (await link.isVisible()) {
     await press(link);
   } else {
-    await press(mainNavigation(page).getByRole('button', { name: /^More/ }));
+    await press(mainNavigation(page).getByRole('button', { name: startingWith(t.shell.more) }));
     await press(page.getByRole('menuitem', { name: place }));
   }
   await expect(placeName(page)).toHaveText(place);

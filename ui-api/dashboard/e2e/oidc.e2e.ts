@@ -5,6 +5,7 @@ import { expect, heading, PHONE, test } from './browser';
 import { DASHBOARD, DIARY, eventually, installDiary, press, setUp } from './household';
 import { HAS_REAL_MACHINE } from './real-machine';
 import { webApp } from './server';
+import { t } from './texts';
 import { withTwoHosts } from './two-hosts';
 
 const PHONE_APP = 'app.films:///callback';
@@ -13,8 +14,8 @@ const PHONE_APP = 'app.films:///callback';
 async function turnOn(page: Page, app: string, redirects: string): Promise<void> {
   await page.goto(`/apps/household/${app}`);
   await press(page, 'Set up Sign-in with Hearth');
-  await page.getByLabel('Redirect addresses').fill(redirects);
-  await press(page, 'Turn on');
+  await page.getByLabel(t.oidc.redirects).fill(redirects);
+  await press(page, t.oidc.turnOn);
 }
 
 const shown = async (page: Page, label: string) =>
@@ -27,28 +28,28 @@ test('an admin turns it on, and a member confirms for a phone app', async ({ new
   const { page, server } = await ownHome({ manifests: webApp('films'), ready: ['films'] });
   await turnOn(page, 'films', 'films.local/callback');
   await expect(page.getByRole('dialog')).toContainText('must be a path of the app');
-  await page.getByLabel('Redirect addresses').fill(` /callback \n\n${PHONE_APP}`);
-  await press(page, 'Turn on');
-  const [id, secret] = [await shown(page, 'Client ID'), await shown(page, 'Client secret')];
+  await page.getByLabel(t.oidc.redirects).fill(` /callback \n\n${PHONE_APP}`);
+  await press(page, t.oidc.turnOn);
+  const [id, secret] = [await shown(page, t.oidc.clientId), await shown(page, t.oidc.clientSecret)];
   await expectAccessible(page);
-  await press(page, 'Make a new secret');
-  await press(page, 'Replace the secret');
-  await expect.poll(() => shown(page, 'Client secret')).not.toBe(secret);
-  expect(await server.cli('oidc', 'show', 'films')).toContain(await shown(page, 'Client secret'));
+  await press(page, t.oidc.newSecret);
+  await press(page, t.oidc.replaceSecret);
+  await expect.poll(() => shown(page, t.oidc.clientSecret)).not.toBe(secret);
+  expect(await server.cli('oidc', 'show', 'films')).toContain(await shown(page, t.oidc.clientSecret));
 
   const ben = await newPerson(server, 'ben');
   await ben.setViewportSize(PHONE);
   await ben.goto(authorization(id, PHONE_APP));
-  await expect(heading(ben)).toHaveText('Sign in to Films?');
-  const link = ben.getByRole('link', { name: 'Continue as Ben' });
+  await expect(heading(ben)).toHaveText(t.oidc.confirm.title('Films'));
+  const link = ben.getByRole('link', { name: t.oidc.confirm.continue('Ben') });
   await expect(link).toHaveAttribute('href', /^app\.films:\/\/\/callback\?code=\w+&state=1e3$/);
   await expectAccessible(ben);
   await expectToFit(ben);
   await server.cli('set', 'app/films', 'access.who=People');
   await ben.reload();
-  await expect(heading(ben)).toHaveText('You cannot open this app');
+  await expect(heading(ben)).toHaveText(t.access.open.refused);
 
-  await press(page, 'Turn off');
+  await press(page, t.oidc.turnOff);
   await expect(page.getByRole('button', { name: 'Set up Sign-in with Hearth' })).toBeVisible();
   expect(await (await ben.goto(authorization(id, PHONE_APP)))?.text()).toContain('sign-in with Hearth is off');
 });
@@ -59,8 +60,8 @@ test('the container of an app trades a code at the issuer', { tag: '@real' }, as
     const anna = await setUp(hosts, DASHBOARD, await hosts.hearth.waitFor(/(?<=setup code )\S+(?=\n)/));
     await installDiary(anna);
     await turnOn(anna, 'diary', '/');
-    const [issuer, client_id] = [await shown(anna, 'Issuer'), await shown(anna, 'Client ID')];
-    const client = { client_id, client_secret: await shown(anna, 'Client secret') };
+    const [issuer, client_id] = [await shown(anna, t.oidc.issuer), await shown(anna, t.oidc.clientId)];
+    const client = { client_id, client_secret: await shown(anna, t.oidc.clientSecret) };
     const fromApp = (request: string) =>
       hosts.server.run(`docker exec $(docker ps --quiet --filter name=diary) busybox wget -q -O - ${request}`);
     await eventually(async () =>

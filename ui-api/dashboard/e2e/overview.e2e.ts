@@ -2,8 +2,8 @@
 import { readFileSync } from 'node:fs';
 import type { WebSocketRoute } from '@playwright/test';
 import type { Overview } from '../src/api/overview';
-import { en } from '../src/texts/en';
 import { expect, heading, test } from './browser';
+import { defined, fixTitle, t } from './texts';
 
 /** The server's answer for each reason. A test of the server keeps the file complete. */
 const EXAMPLES = readFileSync(`${import.meta.dirname}/reasons.jsonl`, 'utf8')
@@ -34,7 +34,7 @@ test('every reason is one click from Home, with its fix', async ({ page }) => {
     const value: Overview = JSON.parse(example);
     const [issue] = value.issues;
     const reason = issue?.reason ?? value.work[0]?.chain.at(-1)?.reason ?? '';
-    const words = en.reasons[reason];
+    const words = t.reasons[reason];
     if (!words) throw new Error(`${reason} has no words`);
     const name = issue?.affected.length === 0 ? 'Household' : 'Jellyfin';
     const usual = issue ? (words.title?.(name) ?? `${name} ${words.state}`) : 'Setting up Jellyfin';
@@ -42,7 +42,7 @@ test('every reason is one click from Home, with its fix', async ({ page }) => {
     socket.send(JSON.stringify({ of: 'overview', type: 'VALUE', value }));
     await page.locator('a, button').getByText(title, { exact: true }).click();
 
-    const place = issue ? page.getByLabel('What you can do') : main;
+    const place = issue ? page.getByLabel(t.details.status.youCan) : main;
     await expect(place, reason).toContainText(words.advice);
     if (reason === 'ApprovalOnMachine') await expect(place).toContainText('sudo hearth agent approve');
     const fixes = place.locator('a, button').filter({ hasNotText: /Get help|Copy the command/ });
@@ -54,10 +54,10 @@ test('every reason is one click from Home, with its fix', async ({ page }) => {
 
 test('a pause of the server appears live, is announced, and is ended from Home', async ({ ownHome }) => {
   const { page, server } = await ownHome();
-  await expect(heading(page)).toContainText('Your home is ready.');
+  await expect(heading(page)).toContainText(defined(t.home.sentences.Empty?.(0)[0]));
   await server.cli('pause', '--all', '--for', '1h');
-  await expect(heading(page)).toContainText('One thing needs you.');
+  await expect(heading(page)).toContainText(t.pages.health.needed(1));
   await expect(page.locator('[aria-live=polite]', { hasText: 'All repairs are paused' })).toBeAttached();
-  await page.getByRole('button', { name: 'Resume repairs' }).click();
-  await expect(heading(page)).toContainText('Your home is ready.');
+  await page.getByRole('button', { name: fixTitle('Resume') }).click();
+  await expect(heading(page)).toContainText(defined(t.home.sentences.Empty?.(0)[0]));
 });

@@ -2,6 +2,7 @@
 import type { Page } from '@playwright/test';
 import { expectAccessible, expectAccessibleInBothSchemes, expectToFit, switchToDark } from './accessibility';
 import { expect, heading, PHONE, test } from './browser';
+import { containing, t } from './texts';
 
 const PAGES = {
   '/': /need/,
@@ -30,15 +31,15 @@ const PAGES = {
   '/advanced/access': /Tokens/,
   '/advanced/containers': /Containers/,
   '/advanced/containers/household/jellyfin-jellyfin': /jellyfin/,
-  '/apps/household/jellyfin': /is working/,
+  '/apps/household/jellyfin': containing(t.app.states.ready.sentence),
   '/apps/household/paperless/status': /keeps stopping/,
   '/apps/household/paperless/logs': /keeps stopping/,
   '/apps/household/paperless/files': /keeps stopping/,
   '/apps/household/paperless/terminal': /keeps stopping/,
-  '/apps/household/jellyfin/usage': /is working/,
-  '/apps/household/jellyfin/updates': /is working/,
-  '/apps/household/jellyfin/changes': /is working/,
-  '/apps/household/jellyfin/configuration': /is working/,
+  '/apps/household/jellyfin/usage': containing(t.app.states.ready.sentence),
+  '/apps/household/jellyfin/updates': containing(t.app.states.ready.sentence),
+  '/apps/household/jellyfin/changes': containing(t.app.states.ready.sentence),
+  '/apps/household/jellyfin/configuration': containing(t.app.states.ready.sentence),
 };
 
 async function open(page: Page, path: string, title: RegExp): Promise<void> {
@@ -77,7 +78,7 @@ test('the addresses page offers ports and the certificate', async ({ page }) => 
   await page.goto('/names');
   await expect(page.getByRole('row', { name: /jellyfin.local/ })).toContainText(/192.168.1.5:19\d{3}/);
   const download = page.waitForEvent('download');
-  await page.getByRole('link', { name: 'Download the certificate' }).click();
+  await page.getByRole('link', { name: t.pages.addresses.certificate.download }).click();
   expect((await download).suggestedFilename()).toBe('hearth.crt');
 });
 

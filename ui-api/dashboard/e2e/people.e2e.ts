@@ -1,42 +1,45 @@
 /** An admin invites, changes, disables and removes people. */
 import { expectAccessible, expectToFit } from './accessibility';
 import { expect, heading, PHONE, test } from './browser';
+import { fixTitle, t } from './texts';
 
 test('a person is invited in three clicks, disabled and removed', async ({ ownHome }) => {
   const { page, server } = await ownHome();
   const click = (name: string) => page.getByRole('button', { name, exact: true }).click();
   const sheet = page.getByRole('dialog');
-  await page.getByRole('link', { name: 'People' }).click();
-  await click('Invite a person');
-  await sheet.getByLabel('Name').fill('Zoë');
-  await sheet.getByLabel('Photos').check();
-  await click('Create the link');
+  await page.getByRole('link', { name: t.people.title }).click();
+  await click(t.people.invite.title);
+  await sheet.getByLabel(t.people.columns.name).fill('Zoë');
+  await sheet.getByLabel(t.shares.names.photos).check();
+  await click(t.people.invite.action);
   await expect(sheet).toContainText('#invite=');
-  await click('Done');
-  await expect(page.getByRole('row', { name: /Zoë/ })).toContainText('Invited');
+  await click(t.people.invite.done);
+  await expect(page.getByRole('row', { name: /Zoë/ })).toContainText(t.people.states.invited.label);
 
   await page.getByRole('link', { name: 'Zoë' }).click();
-  await expect(page.getByRole('group', { name: 'Photos' }).getByLabel('Change')).toBeChecked();
-  await expect(page.getByLabel('SSH')).toBeHidden();
+  await expect(
+    page.getByRole('group', { name: t.shares.names.photos }).getByLabel(t.shares.rights.write),
+  ).toBeChecked();
+  await expect(page.getByLabel(t.people.allow.SSH)).toBeHidden();
   await click('Change Mail address');
   for (const [address, answer] of [
     ['zoe', 'Must be one mail address'],
     ['zoe@example.org', 'zoe@example.org'],
   ] as const) {
     await sheet.getByRole('textbox').fill(address);
-    await click('Save');
+    await click(t.shell.save);
     await expect(page.getByText(answer)).toBeVisible();
   }
-  await click('Disable');
-  await expect(heading(page)).toHaveText('Zoë cannot sign in.');
+  await click(t.people.disable);
+  await expect(heading(page)).toHaveText(t.people.states.disabled.sentence('Zoë'));
   await expectAccessible(page);
   await page.setViewportSize(PHONE);
   await expectToFit(page);
 
-  await click('Remove');
+  await click(t.people.remove.open);
   await expect(sheet).toContainText('/folders/zoe.removed-');
-  await click('Remove Zoë');
-  await expect(heading(page)).toHaveText('Zoë was removed.');
+  await click(t.people.remove.action('Zoë'));
+  await expect(heading(page)).toHaveText(t.people.remove.done('Zoë'));
   await expect(page.getByRole('main')).toContainText('/folders/zoe.removed-');
   expect(await server.cli('get', 'shares', '-A', '-o', 'yaml')).not.toMatch(/\bzoe\b/);
 });
@@ -44,12 +47,12 @@ test('a person is invited in three clicks, disabled and removed', async ({ ownHo
 test('a name that cannot be used is corrected in the invitation', { tag: '@long' }, async ({ ownHome }) => {
   const { page } = await ownHome();
   await page.goto('/people');
-  await page.getByRole('button', { name: 'Invite a person' }).click();
+  await page.getByRole('button', { name: t.people.invite.title }).click();
   const sheet = page.getByRole('dialog');
   for (const [label, name, answer] of [
-    ['Name', 'Debian', 'already has an account'],
-    ['Signs in as', 'root', 'is reserved'],
-    ['Signs in as', 'debbie', '#invite='],
+    [t.people.columns.name, 'Debian', 'already has an account'],
+    [t.people.invite.accountName, 'root', 'is reserved'],
+    [t.people.invite.accountName, 'debbie', '#invite='],
   ] as const) {
     await sheet.getByLabel(label).fill(name);
     await page.keyboard.press('Enter');
@@ -65,9 +68,10 @@ test('the last admin cannot be removed, and gets a new link', { tag: '@long' }, 
   await newPerson(server, 'anna', 'Admin');
   await page.goto('/people/anna');
   await expect(heading(page)).toContainText('can sign in');
-  for (const name of ['Disable', 'Remove']) await expect(page.getByRole('button', { name })).toBeDisabled();
-  await expect(page.getByRole('radio', { name: 'Member' })).toHaveCount(0);
-  await page.getByRole('button', { name: 'Create a new link' }).click();
+  for (const name of [t.people.disable, t.people.remove.open])
+    await expect(page.getByRole('button', { name })).toBeDisabled();
+  await expect(page.getByRole('radio', { name: t.people.roles.Member })).toHaveCount(0);
+  await page.getByRole('button', { name: t.people.newLink }).click();
   await expect(page.getByRole('dialog')).toContainText('#invite=');
 });
 
@@ -87,24 +91,24 @@ test('manual changes are kept or put back, and an earlier account is adopted', {
 
   await editAccount(({ settings }) => Object.assign(settings, { is_enabled: false, allows_ssh: false }));
   await click('changed outside Hearth');
-  await click('Keep the change');
+  await click(fixTitle('Keep'));
   await expect(heading(page)).toContainText('cannot sign in');
-  await expect(page.getByLabel('SSH')).not.toBeChecked();
+  await expect(page.getByLabel(t.people.allow.SSH)).not.toBeChecked();
 
   await editAccount((account) => Object.assign(account, { is_missing: true }));
   await expect(server.cli('drift', 'keep', 'user/anna', '--yes')).rejects.toThrow('delete the User');
-  await click('Put it back');
+  await click(fixTitle('PutBack'));
   await expect(heading(page)).toContainText('cannot sign in');
   await expect(server.cli('delete', 'user/anna')).rejects.toThrow('anna.removed-3000');
 
   await editAccount((account) => Object.assign(account, { owner: 'lost' }));
   await server.cli('delete', 'user/anna');
   await page.goto('/people');
-  await click('Invite a person');
-  await page.getByLabel('Name').fill('Anna');
-  await click('Create the link');
-  await page.getByLabel('This is the same person').check();
+  await click(t.people.invite.title);
+  await page.getByLabel(t.people.columns.name).fill('Anna');
+  await click(t.people.invite.action);
+  await page.getByLabel(t.people.invite.samePerson).check();
   await expect(page.locator('tbody tr')).toHaveCount(0);
-  await click('Create the link');
+  await click(t.people.invite.action);
   await expect(page.getByRole('dialog')).toContainText('#invite=');
 });

@@ -3,14 +3,15 @@ import { readFileSync } from 'node:fs';
 import type { Page } from '@playwright/test';
 import { expectAccessible, expectToFit } from './accessibility';
 import { expect, heading, PASSWORD, PHONE, test } from './browser';
+import { firstClause, t } from './texts';
 
 const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).last().click();
 const codes = (page: Page) => page.locator('svg.qr');
 
 async function downloadFile(page: Page): Promise<string> {
-  await page.getByLabel('Current password').fill(PASSWORD);
-  await press(page, 'Show the code');
-  const [download] = await Promise.all([page.waitForEvent('download'), press(page, 'Download as a file')]);
+  await page.getByLabel(t.account.currentPassword).fill(PASSWORD);
+  await press(page, t.remote.devices.next);
+  const [download] = await Promise.all([page.waitForEvent('download'), press(page, t.remote.devices.download)]);
   await expect(codes(page)).toHaveCount(1);
   return readFileSync(await download.path(), 'utf8');
 }
@@ -20,29 +21,29 @@ test('a member follows the guide on the phone itself', { tag: '@long' }, async (
   const ben = await newPerson(server, 'ben');
   await ben.setViewportSize(PHONE);
   await ben.goto('/account');
-  await ben.getByRole('link', { name: 'Use it on my phone' }).click();
+  await ben.getByRole('link', { name: t.remote.guide }).click();
   await expect(heading(ben)).toContainText('An admin has to open a way');
 
   await admin.goto('/phone');
   await expect(heading(admin)).toContainText('open a way into your home');
-  await expect(admin.getByRole('button', { name: 'Use a domain' })).toBeVisible();
+  await expect(admin.getByRole('button', { name: t.domain.add })).toBeVisible();
   await expectAccessible(admin);
-  await press(admin, 'Turn WireGuard on');
-  await press(admin, 'Save');
+  await press(admin, t.remote.wireguard.on);
+  await press(admin, t.remote.wireguard.save);
   await expect(heading(admin)).toContainText('Install the WireGuard app');
   await expect(admin.getByRole('main')).toContainText('forward UDP port 51820');
 
   await ben.reload();
   await expect(heading(ben)).toContainText('Install the WireGuard app');
   await expectToFit(ben);
-  await press(ben, 'Add my phone');
+  await press(ben, t.remote.devices.add);
   await expect(ben.getByRole('dialog')).toContainText('opens no website at all');
   expect(await downloadFile(ben)).toContain('DNS = 10.213.57.1');
 
   await ben.reload();
   await expect(heading(ben)).toContainText('Turn the tunnel on');
-  await press(ben, 'Make a new code');
-  await ben.getByLabel('Look up all names through the server').uncheck();
+  await press(ben, t.phone.tunnel.again);
+  await ben.getByLabel(t.phone.names.label).uncheck();
   await expect(ben.getByRole('dialog')).toContainText('keeps its other internet');
   expect(await downloadFile(ben)).not.toContain('DNS');
 
@@ -57,7 +58,7 @@ test('a member follows the guide on the phone itself', { tag: '@long' }, async (
     };
   });
   await ben.reload();
-  await expect(heading(ben)).toHaveText('Open Hearth from outside.');
+  await expect(heading(ben)).toHaveText(t.phone.outside.heading);
   await expect(ben.getByRole('link', { name: 'http://10.213.57.1' })).toHaveAttribute('href', /\/phone$/);
   await expect(codes(ben)).toHaveCount(1);
   await expectToFit(ben);
@@ -69,7 +70,7 @@ test('a member follows the guide on the phone itself', { tag: '@long' }, async (
   await server.apply(
     JSON.stringify({ apiVersion: 'hearth.dev/v1', kind: 'RemoteDevice', metadata, spec: device.spec }),
   );
-  await expect(heading(ben)).toContainText('Hearth works on your phone');
+  await expect(heading(ben)).toContainText(firstClause(t.phone.done.heading));
   await expectToFit(ben);
 });
 
@@ -77,10 +78,10 @@ test('the guide offers what the line needs', { tag: '@long' }, async ({ ownHome 
   const { page } = await ownHome({ machine: { remote: { line: 'DsLite' } } });
   const actions = page.locator('.phone-step > .acts').getByRole('button');
   await page.goto('/phone');
-  await expect(actions).toHaveText(['Use IPv6', 'Set up a relay']);
-  await press(page, 'Use IPv6');
-  await press(page, 'Save');
-  await expect(actions).toHaveText(['Turn WireGuard on']);
+  await expect(actions).toHaveText([t.remote.ipv6.on, t.remote.relay.on]);
+  await press(page, t.remote.ipv6.on);
+  await press(page, t.remote.ipv6.save);
+  await expect(actions).toHaveText([t.remote.wireguard.on]);
   await page.reload();
-  await expect(actions).toHaveText(['Turn WireGuard on']);
+  await expect(actions).toHaveText([t.remote.wireguard.on]);
 });

@@ -2,13 +2,16 @@
 import { expect, heading, PHONE, test } from './browser';
 import { expectTilesOnFirstScreen, goTo, mainNavigation, PLACES, placeName, tabs } from './navigation';
 import { webApp } from './server';
-
-const startsWith = (names: string[]) => names.map((name) => new RegExp(`^${name}`));
+import { containing, firstClause, startingWith, t } from './texts';
 
 test('every page is in its place, at its address', { tag: '@long' }, async ({ page }) => {
   await page.goto('/');
   const rail = mainNavigation(page);
-  await expect(rail.getByRole('link')).toHaveText([/Hearth/, ...startsWith(Object.keys(PLACES)), /Admin/]);
+  await expect(rail.getByRole('link')).toHaveText([
+    containing(t.shell.product),
+    ...Object.keys(PLACES).map(startingWith),
+    /Admin/,
+  ]);
   for (const [place, parts] of Object.entries(PLACES)) {
     for (const [name, path] of Object.entries(parts)) {
       await goTo(page, name);
@@ -18,8 +21,8 @@ test('every page is in its place, at its address', { tag: '@long' }, async ({ pa
     }
   }
   await page.goto('/advanced/access');
-  await expect(placeName(page)).toHaveText('Settings');
-  await expect(tabs(page).locator('[aria-current]')).toHaveText('Advanced');
+  await expect(placeName(page)).toHaveText(t.settings.title);
+  await expect(tabs(page).locator('[aria-current]')).toHaveText(t.shell.advanced);
 });
 
 test('a phone shows tiles first, with six apps and two problems', async ({ ownHome }) => {
@@ -27,29 +30,45 @@ test('a phone shows tiles first, with six apps and two problems', async ({ ownHo
   const registry = { versions: {}, unknown: ['example/e:1', 'example/f:1'], unreachable: [], is_down: false };
   const { page } = await ownHome({ manifests, machine: { registry }, ready: ['a', 'b', 'c', 'd'] });
   await page.setViewportSize(PHONE);
-  await expect(heading(page)).toContainText('Two things need you.');
+  await expect(heading(page)).toContainText(t.pages.health.needed(2));
   await expectTilesOnFirstScreen(page);
-  await expect(page.getByRole('link', { name: 'Your data has no backup' })).toBeInViewport();
-  await expect(page.locator('.bar > *')).toHaveText(startsWith(['Home', 'Files', 'Store', 'More']));
+  await expect(page.getByRole('link', { name: t.places.home.noBackup })).toBeInViewport();
+  await expect(page.locator('.bar > *')).toHaveText(
+    [t.shell.home, t.files.title, t.shell.store, t.shell.more].map(startingWith),
+  );
 
-  await page.getByRole('button', { name: 'See what needs you' }).click();
+  await page.getByRole('button', { name: t.places.home.issues }).click();
   await expect(page.locator('.issues > li').first()).toBeInViewport();
-  await goTo(page, 'Health');
-  await expect(page.getByText('Nothing is backed up')).toBeVisible();
-  await expect(heading(page), 'Health counts as Home does').toHaveText('Two things need you.');
-  await goTo(page, 'Addresses');
-  await expect(page.getByRole('link', { name: 'Download the certificate' })).toBeInViewport();
+  await goTo(page, t.shell.health);
+  await expect(page.getByText(firstClause(t.backups.nothing))).toBeVisible();
+  await expect(heading(page), 'Health counts as Home does').toHaveText(t.pages.health.needed(2));
+  await goTo(page, t.shell.addresses);
+  await expect(page.getByRole('link', { name: t.pages.addresses.certificate.download })).toBeInViewport();
   await expect(page.getByLabel('More networks')).toBeHidden();
 });
 
 test('a member has three places, and the rest beside the account', { tag: '@long' }, async ({ ownHome, newPerson }) => {
   const ben = await newPerson((await ownHome()).server, 'ben');
-  await expect(mainNavigation(ben).getByRole('link')).toHaveText([/Hearth/, 'Home', 'Store', 'Files', /ben/i]);
+  await expect(mainNavigation(ben).getByRole('link')).toHaveText([
+    containing(t.shell.product),
+    t.shell.home,
+    t.shell.store,
+    t.files.title,
+    /ben/i,
+  ]);
   await ben.goto('/remote');
-  await expect(placeName(ben)).toHaveText('You');
-  const own = ['Overview', 'Notifications', 'Away from home', 'Addresses', 'Updates', 'Activity', 'Manual'];
+  await expect(placeName(ben)).toHaveText(t.account.title);
+  const own = [
+    t.places.overview,
+    t.notifications.title,
+    t.remote.title,
+    t.shell.addresses,
+    t.update.page.title,
+    t.shell.activity,
+    t.shell.manual,
+  ];
   await expect(tabs(ben).getByRole('link')).toHaveText(own);
-  await tabs(ben).getByRole('link', { name: 'Updates' }).click();
-  await expect(heading(ben)).toHaveText('No updates were found.');
+  await tabs(ben).getByRole('link', { name: t.update.page.title }).click();
+  await expect(heading(ben)).toHaveText(t.update.page.none);
   await expect(ben.getByRole('region', { name: 'Updates of Hearth' })).toHaveCount(0);
 });

@@ -2,6 +2,7 @@
 import type { Locator, Page } from '@playwright/test';
 import { expect, heading, test } from './browser';
 import { webApp } from './server';
+import { t } from './texts';
 
 const MACHINE_TEXT = {
   // Neither a generated password, which stands alone, nor the end of a version.
@@ -66,7 +67,7 @@ test('no main screen shows machine text', { tag: '@long' }, async ({ ownHome, ne
   for (const { metadata, spec } of packages) {
     await page.goto('/store');
     await page.getByRole('searchbox').fill(metadata.name);
-    await page.getByRole('button', { name: `Install ${spec.title}`, exact: true }).click();
+    await page.getByRole('button', { name: t.add.installNamed(spec.title), exact: true }).click();
     const confirm = sheet.getByRole('button', { name: /^Install \S/ });
     await expect(confirm).toBeVisible();
     await expectPlainWords(sheet, `the plan of ${metadata.name}`);
@@ -78,8 +79,13 @@ test('no main screen shows machine text', { tag: '@long' }, async ({ ownHome, ne
   for (const { metadata } of packages) {
     await visit(page, `/store/${metadata.name}`);
     await visit(page, `/apps/household/${metadata.name}`);
-    for (const tab of ['Status', 'Updates', 'Changes', 'Configuration']) {
-      const link = page.getByRole('navigation', { name: 'About this app' }).getByRole('link', { name: tab });
+    for (const tab of [
+      t.details.tabs.status,
+      t.details.tabs.updates,
+      t.details.tabs.changes,
+      t.details.tabs.configuration,
+    ]) {
+      const link = page.getByRole('navigation', { name: t.details.about }).getByRole('link', { name: tab });
       await link.click();
       await expect(link).toHaveAttribute('aria-current', 'page');
       await expectPlainWords(page.getByRole('main'), `${tab} of ${metadata.name}`);

@@ -2,45 +2,46 @@
 import { expectAccessible, expectToFit } from './accessibility';
 import { expect, PHONE, test } from './browser';
 import { unfold } from './navigation';
+import { containing, startingWith, t } from './texts';
 
 test('an admin decides about the reach and names a network', async ({ ownHome }) => {
   const { page, server } = await ownHome({});
   await server.cli('set', 'homenetwork/home', 'reach=Undecided');
   await page.goto('/');
   await expect(page.getByText('Your home answers everybody who reaches it').first()).toBeVisible();
-  await page.getByRole('button', { name: /Only at home/ }).click();
-  await expect(page.getByRole('button', { name: /Only at home/ })).toHaveCount(0);
+  await page.getByRole('button', { name: containing(t.reach.options.Home) }).click();
+  await expect(page.getByRole('button', { name: containing(t.reach.options.Home) })).toHaveCount(0);
 
   await page.goto('/names');
-  await unfold(page, 'Who can reach your home');
-  const form = page.getByRole('form', { name: 'Who can reach your home' });
+  await unfold(page, t.reach.title);
+  const form = page.getByRole('form', { name: t.reach.title });
   await expect(form.getByRole('combobox')).toHaveValue('Home');
   await form.getByLabel('More networks').fill('office');
-  await form.getByRole('button', { name: 'Save' }).click();
+  await form.getByRole('button', { name: t.reach.save }).click();
   await expect(form.getByText('is not an address or a network')).toBeVisible();
   await form.getByLabel('More networks').fill('203.0.113.0/24, 2001:db8::/48');
-  await form.getByRole('button', { name: 'Save' }).click();
-  await expect(form.getByText('Saved.')).toBeVisible();
+  await form.getByRole('button', { name: t.reach.save }).click();
+  await expect(form.getByText(t.reach.saved)).toBeVisible();
   await page.reload();
-  await unfold(page, 'Who can reach your home');
+  await unfold(page, t.reach.title);
   await expect(form.getByLabel('More networks')).toHaveValue('203.0.113.0/24, 2001:db8::/48');
 });
 
 test('Settings says whether strangers are kept out', async ({ ownHome }) => {
   const { page, server } = await ownHome({});
-  const statement = page.getByRole('region', { name: 'Safety from strangers' });
-  await page.getByRole('button', { name: /^Search/ }).click();
+  const statement = page.getByRole('region', { name: t.reach.strangers.title });
+  await page.getByRole('button', { name: startingWith(t.shell.search) }).click();
   await page.getByRole('dialog').getByRole('textbox').fill('make it safe');
-  await page.getByRole('dialog').getByRole('button', { name: 'Choose who can reach the server' }).click();
-  await expect(page.getByRole('form', { name: 'Who can reach your home' })).toBeVisible();
+  await page.getByRole('dialog').getByRole('button', { name: t.search.labels.reach }).click();
+  await expect(page.getByRole('form', { name: t.reach.title })).toBeVisible();
   await page.goto('/settings');
-  await expect(statement).toContainText('Hearth keeps strangers on the internet out.');
+  await expect(statement).toContainText(t.reach.strangers.sentences.none);
 
   await server.cli('install', 'minecraft', '--grant', 'port:game:everybody', '--yes');
-  await expect(statement).toContainText('Hearth keeps strangers on the internet out, with exceptions.');
+  await expect(statement).toContainText(t.reach.strangers.sentences.some);
   await expect(statement).toContainText('can reach the ports of Minecraft.');
   await server.cli('set', 'app/minecraft', 'permissions.ports[name=game].reach=Home');
-  await expect(statement).toContainText('Hearth keeps strangers on the internet out.');
+  await expect(statement).toContainText(t.reach.strangers.sentences.none);
 
   await server.cli('remote', 'on');
   await server.cli('set', 'homenetwork/home', 'networks=203.0.113.0/24');
@@ -49,10 +50,10 @@ test('Settings says whether strangers are kept out', async ({ ownHome }) => {
   await expectAccessible(page);
   await expectToFit(page);
 
-  await statement.getByRole('link', { name: 'Choose who can reach your home' }).click();
-  const form = page.getByRole('form', { name: 'Who can reach your home' });
+  await statement.getByRole('link', { name: t.reach.strangers.change }).click();
+  const form = page.getByRole('form', { name: t.reach.title });
   await expect(form.getByRole('combobox')).toBeInViewport();
   await form.getByRole('combobox').selectOption('Everybody');
-  await form.getByRole('button', { name: 'Save' }).click();
-  await expect(statement).toContainText('Hearth does not keep strangers on the internet out.');
+  await form.getByRole('button', { name: t.reach.save }).click();
+  await expect(statement).toContainText(t.reach.strangers.sentences.everybody);
 });

@@ -19,6 +19,7 @@ import {
 } from './household';
 import { unfold } from './navigation';
 import { HAS_REAL_MACHINE } from './real-machine';
+import { t } from './texts';
 import { plugIn, type TwoHosts, withTwoHosts } from './two-hosts';
 
 test.skip(!HAS_REAL_MACHINE, 'needs the settings of `testbed/test --machine`');
@@ -29,7 +30,7 @@ test('a person joins and leaves a household of two hosts', { tag: '@real' }, asy
     const url = await hosts.hearth.waitFor(/(?<=first admin, open )\S+(?= )/);
     const code = await hosts.hearth.waitFor(/(?<=setup code )\S+(?=\n)/);
     const anna = await test.step('Anna sets up the server', () => setUp(hosts, url, code));
-    const ben = await test.step('Ben is invited', () => invite(hosts, anna, 'Ben', ['Photos']));
+    const ben = await test.step('Ben is invited', () => invite(hosts, anna, 'Ben', [t.shares.names.photos]));
     const cleo = await test.step('Cleo is invited', () => invite(hosts, anna, 'Cleo', []));
     await test.step('Ben installs an app', () => installDiary(ben));
     const diary = await test.step('he signs in to open it', () => openDiary(hosts));
@@ -70,26 +71,30 @@ async function useSsh({ laptop, server }: TwoHosts, anna: Page, ben: Page): Prom
   const account = new URL('/account', ben.url()).href;
   await ben.goto('about:blank');
   await anna.goto('/people/ben');
-  await anna.getByRole('group', { name: 'Role' }).getByText('Admin').click();
-  await expect(anna.getByLabel('SSH')).toBeVisible();
+  await anna.getByRole('group', { name: t.people.columns.role }).getByText(t.people.roles.Admin).click();
+  await expect(anna.getByLabel(t.people.allow.SSH)).toBeVisible();
   await ben.goto(account);
   await press(ben, 'Change SSH keys');
-  await ben.getByLabel('Public keys').fill(await laptop.run("ssh-keygen -q -t ed25519 -N '' -f key; cat key.pub"));
-  await press(ben, 'Save');
+  await ben
+    .getByLabel(t.account.publicKeys)
+    .fill(await laptop.run("ssh-keygen -q -t ed25519 -N '' -f key; cat key.pub"));
+  await press(ben, t.shell.save);
   await eventually(() => server.run('test -s /etc/hearth/ssh-keys/ben'));
   await expect(laptop.run(`${SSH_WITH_KEY} true`)).rejects.toThrow('Permission denied');
-  await anna.getByLabel('SSH').click();
+  await anna.getByLabel(t.people.allow.SSH).click();
   await eventually(() => laptop.run(`${SSH_WITH_KEY} 'echo milk >list.txt'`));
   await laptop.run(`${sshWithPassword('ben')} true`);
 }
 
 async function restartServices({ server, laptop }: TwoHosts, anna: Page): Promise<void> {
-  const network = anna.getByRole('region', { name: 'What the network sees' });
+  const network = anna.getByRole('region', { name: t.pages.addresses.network.title });
   await anna.goto('/names');
-  await expect(anna.getByRole('region', { name: 'Shared folders' })).toContainText('smb://hearth.local/photos');
+  await expect(anna.getByRole('region', { name: t.pages.addresses.shares.title })).toContainText(
+    'smb://hearth.local/photos',
+  );
   await server.run('host-service restart smbd; host-service stop avahi');
   await expect(network).toContainText('the server cannot announce names');
-  await expect(heading(anna)).toHaveText('0 of 5 addresses work.');
+  await expect(heading(anna)).toHaveText(t.pages.addresses.sentence(0, 5));
   await server.run(`
     ip link set eth0 down
     ip address flush eth0
@@ -100,7 +105,7 @@ async function restartServices({ server, laptop }: TwoHosts, anna: Page): Promis
   await expectSignInRequired(laptop);
   await eventually(() => laptop.run(`${smbclient('ben', 'ben')} -c 'get letter.txt -' | grep '${LETTER}'`));
   await expect(network.getByRole('listitem')).toHaveText([
-    `This server, at ${server.address}diary.local, hearth.local`,
+    t.pages.addresses.network.states.found(`${server.address}diary.local, hearth.local`),
   ]);
   // File managers list the server by this announcement.
   await eventually(() =>
@@ -112,7 +117,7 @@ async function restartServices({ server, laptop }: TwoHosts, anna: Page): Promis
 async function pry({ laptop }: TwoHosts, cleo: Page): Promise<void> {
   await eventually(() => cleo.goto(DIARY));
   // Her invitation signed her in at the server's name, where apps ask too.
-  await expect(heading(cleo)).toHaveText('You cannot open this app');
+  await expect(heading(cleo)).toHaveText(t.access.open.refused);
   for (const path of ['apps', 'users/ben', 'namespaces/ben/apps/diary', 'namespaces/ben/apps/none']) {
     expect((await ask(cleo, `/apis/hearth.dev/v1/${path}`)).status, path).toBe(403);
   }
@@ -138,16 +143,16 @@ async function visitFromOutside({ server, laptop }: TwoHosts, anna: Page): Promi
   expect(await laptop.run('curl --silent http://203.0.113.1')).toContain('At home only');
   await expect(laptop.run(`timeout 3 ${share}`)).rejects.toThrow();
   await eventually(() => anna.goto('/names'));
-  await unfold(anna, 'Who can reach your home');
+  await unfold(anna, t.reach.title);
   await anna.getByLabel('More networks').fill('203.0.113.9');
-  await press(anna, 'Save');
+  await press(anna, t.reach.save);
   await eventually(() => laptop.run(share));
 }
 
 async function guess({ laptop }: TwoHosts, anna: Page): Promise<void> {
   await anna.goto('/account');
   const signedOut = anna.waitForEvent('load');
-  await anna.getByRole('listitem').filter({ hasText: 'This browser' }).getByRole('button').click();
+  await anna.getByRole('listitem').filter({ hasText: t.account.thisOne }).getByRole('button').click();
   await signedOut;
   // From Anna's own address, although each guess claims another.
   const guesses = laptop.start(`for n in $(seq 20); do
@@ -156,8 +161,8 @@ async function guess({ laptop }: TwoHosts, anna: Page): Promise<void> {
     done; wait`);
   await guesses.waitFor(/429/);
   await passwordField(anna).fill(passwordOf('anna'));
-  await press(anna, 'Sign in');
-  await expect(heading(anna)).toHaveText('Hello, Anna.');
+  await press(anna, t.signIn.submit);
+  await expect(heading(anna)).toHaveText(t.account.sentence('Anna'));
   await guesses.exitCode;
   expect(new Set(guesses.output.trim().split('\n'))).toEqual(new Set(['401', '429']));
 }
@@ -177,21 +182,21 @@ async function disable({ laptop }: TwoHosts, anna: Page, ben: Page, diary: Page)
   for (const [name, check] of Object.entries(hasEnded)) expect(await check(), `${name} ended early`).toBe(false);
 
   const start = Date.now();
-  await press(anna, 'Disable');
+  await press(anna, t.people.disable);
   const times = Object.entries(hasEnded).map(async ([name, check]) => {
     await expect.poll(check, { intervals: [50], message: `${name} ends` }).toBe(true);
     return `${name} ${Date.now() - start} ms`;
   });
   console.log(`    from Disable to the end of a session: ${(await Promise.all(times)).join(', ')}`);
-  await expect(heading(anna)).toHaveText('Ben cannot sign in.');
+  await expect(heading(anna)).toHaveText(t.people.states.disabled.sentence('Ben'));
   await expect(laptop.run(`${SSH_WITH_KEY} true`)).rejects.toThrow(/expired|Permission denied/);
   await expect(laptop.run(`${smbclient('ben', 'ben')} -c ls`)).rejects.toThrow('NT_STATUS_ACCOUNT_DISABLED');
 }
 
 async function remove({ server, laptop }: TwoHosts, anna: Page): Promise<void> {
-  await press(anna, 'Remove');
-  await press(anna, 'Remove Ben');
-  await expect(heading(anna)).toHaveText('Ben was removed.');
+  await press(anna, t.people.remove.open);
+  await press(anna, t.people.remove.action('Ben'));
+  await expect(heading(anna)).toHaveText(t.people.remove.done('Ben'));
   const kept = (await anna.getByRole('main').getByText(/^\//).allTextContents()).join(' ');
   const texts = await server.run(`find ${kept} -name '*.txt' -exec cat {} +`);
   expect(texts.split('\n').sort()).toEqual([LETTER, 'milk']);

@@ -3,6 +3,7 @@ import { readdirSync } from 'node:fs';
 import type { Page } from '@playwright/test';
 import { expect, heading, newDevice, test as shared, signIn, tile } from './browser';
 import { docker, HAS_REAL_MACHINE, type RealMachine, WEB_IMAGE, withRealMachine } from './real-machine';
+import { defined, fixTitle, t } from './texts';
 
 const test = shared.extend<object, { machine: RealMachine }>({
   // biome-ignore lint/correctness/noEmptyPattern: Playwright reads the dependencies from this pattern
@@ -47,11 +48,11 @@ test('install, break, explain, repair, update, put back, remove', REAL, async ({
   const url = `http://diary.local:${machine.httpPort}/`;
   const container = `${machine.prefix}_household_diary-diary`;
 
-  await page.getByRole('link', { name: 'Add an app' }).click();
-  await page.getByLabel('Compose file').fill(CASAOS_FILE);
-  await button('See what it needs').click();
-  await confirm('Install Diary');
-  await expect(tile(page, 'Diary')).toContainText('Working');
+  await page.getByRole('link', { name: t.home.addApp }).click();
+  await page.getByLabel(t.add.own.label).fill(CASAOS_FILE);
+  await button(t.add.own.next).click();
+  await confirm(t.add.installNamed('Diary'));
+  await expect(tile(page, 'Diary')).toContainText(t.app.states.ready.short);
   const [app] = await Promise.all([page.context().waitForEvent('page'), tile(page, 'Diary').getByRole('link').click()]);
   await expect(app).toHaveURL(/\.local:\d+/);
   await expectToServe(app, app.url(), 'Hello from diary');
@@ -62,28 +63,28 @@ test('install, break, explain, repair, update, put back, remove', REAL, async ({
   await machine.server.cli('wait', 'app/diary');
   const network = await docker('inspect', '--format={{.HostConfig.NetworkMode}}', container);
   await docker('network', 'disconnect', network, container);
-  await link('Diary was changed outside Hearth').click();
+  await link(t.issues.titled('Diary', defined(t.reasons.Drifted?.state))).click();
   await expect(heading(page)).toContainText('changed outside');
-  await button('Put it back').click();
-  await expect(heading(page)).toContainText('Diary is working');
+  await button(fixTitle('PutBack')).click();
+  await expect(heading(page)).toContainText(`Diary ${t.app.states.ready.sentence}`);
   await expectToServe(app, url, 'SAMPLE_VERSION=1');
 
-  await button('More for Diary').click();
-  await page.getByRole('menuitem', { name: 'Update' }).click();
-  await page.getByText('New file').click();
-  await page.getByLabel('Compose file').fill(CASAOS_FILE.replace('/web:1', '/web:2'));
-  await confirm('See what changes');
-  await confirm('Update Diary');
+  await button(t.home.moreFor('Diary')).click();
+  await page.getByRole('menuitem', { name: t.update.update }).click();
+  await page.getByText(t.update.plan.sources.file).click();
+  await page.getByLabel(t.add.own.label).fill(CASAOS_FILE.replace('/web:1', '/web:2'));
+  await confirm(t.update.plan.next);
+  await confirm(t.update.action('Diary'));
   await expectToServe(app, url, 'SAMPLE_VERSION=2');
 
-  await link('Changes').click();
-  await button('Go back to this').click();
-  await confirm('Put back');
+  await link(t.details.tabs.changes).click();
+  await button(t.details.changes.goBack).click();
+  await confirm(t.details.changes.putBack);
   await expectToServe(app, url, 'SAMPLE_VERSION=1');
 
-  await button('More for Diary').click();
-  await page.getByRole('menuitem', { name: 'Remove' }).click();
-  await confirm('Remove Diary');
+  await button(t.home.moreFor('Diary')).click();
+  await page.getByRole('menuitem', { name: t.app.menu.remove }).click();
+  await confirm(t.app.remove.action('Diary'));
   await expectToServe(app, url, 'Nothing here');
   await machine.server.cli('wait', 'app/diary', '--for=deleted');
   expect(await docker('ps', '--all', '--quiet', `--filter=name=${container}`)).toBe('');
@@ -97,12 +98,12 @@ test('it answers by name, by address and over https, but not to other names', RE
   for (const origin of [`https://hearth.local:${httpsPort}`, `http://127.0.0.1:${httpPort}`]) {
     await expectToServe(page, `${origin}/healthz`, 'ok');
     await page.goto(origin + (await server.signInLink()));
-    await expect(page.getByRole('link', { name: 'Add an app' })).toBeVisible();
+    await expect(page.getByRole('link', { name: t.home.addApp })).toBeVisible();
   }
   await expectToServe(page, `http://unknown.local:${httpPort}`, 'Nothing here');
   // The session over https has not replaced the one over http.
   await page.goto('/');
-  await expect(page.getByRole('link', { name: 'Add an app' })).toBeVisible();
+  await expect(page.getByRole('link', { name: t.home.addApp })).toBeVisible();
 });
 
 /** Runs in a page, and returns the attempts that got an answer with data. */
@@ -156,7 +157,7 @@ test('no other page can use the session, even with its key', REAL, async ({ page
 
 test('a link that was used signs in nobody else', REAL, async ({ browser, machine: { server, httpPort } }) => {
   const link = await server.signInLink();
-  for (const text of ['Add an app', 'This link was used already']) {
+  for (const text of [t.home.addApp, 'This link was used already']) {
     const page = await (await newDevice(browser, `http://hearth.local:${httpPort}`)).newPage();
     await page.goto(link);
     await expect(page.getByText(text)).toBeVisible();

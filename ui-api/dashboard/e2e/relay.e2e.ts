@@ -4,6 +4,7 @@ import type { Page } from '@playwright/test';
 import { expectAccessible } from './accessibility';
 import { expect, PHONE, test } from './browser';
 import type { Server } from './server';
+import { firstClause, t } from './texts';
 
 const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).last().click();
 const stored = async (server: Server) => JSON.parse(await server.cli('get', 'remoteaccess/home', '-o', 'json'));
@@ -27,16 +28,19 @@ test('a relay gets a code whose key the server never sees', { tag: '@long' }, as
   const relay = await standInForRelay(page);
   const sent: string[] = [];
   page.on('request', (request) => sent.push(request.postData() ?? ''));
-  const [sheet, section] = [page.getByRole('dialog'), page.getByRole('region', { name: 'Relay', exact: true })];
-  const phone = page.getByRole('button', { name: 'Add my phone' });
+  const [sheet, section] = [
+    page.getByRole('dialog'),
+    page.getByRole('region', { name: t.remote.relay.title, exact: true }),
+  ];
+  const phone = page.getByRole('button', { name: t.remote.devices.add });
 
-  await press(page, 'Set up a relay');
-  const address = sheet.getByLabel('IPv4 address of the relay');
+  await press(page, t.remote.relay.on);
+  const address = sheet.getByLabel(t.remote.relay.address);
   await address.fill('192.168.1.9');
-  await press(page, 'Continue');
+  await press(page, t.remote.relay.next);
   await expect(address).toHaveAccessibleDescription(/public IPv4 address/);
   await address.fill(' 203.0.113.5 ');
-  await press(page, 'Continue');
+  await press(page, t.remote.relay.next);
   await expect(sheet).toContainText('UDP 51820 and 51821, TCP 443');
   await page.setViewportSize(PHONE);
   await expectAccessible(page);
@@ -51,31 +55,34 @@ test('a relay gets a code whose key the server never sees', { tag: '@long' }, as
   for (const encoding of ['hex', 'base64'] as const) expect(sent.join()).not.toContain(privateKey.toString(encoding));
 
   await server.cli('set', 'remoteaccess/home', 'wireguard.port=51820');
-  await expect(page.locator('main')).toContainText('Devices connect to 203.0.113.5:51820');
-  await expect(sheet).toContainText('Waiting for the relay to connect.');
-  await expect(page.locator('main button', { hasText: 'Add my phone' })).toHaveAttribute('title', /cannot connect yet/);
+  await expect(page.locator('main')).toContainText(firstClause(t.remote.wireguard.at('203.0.113.5:51820')));
+  await expect(sheet).toContainText(t.remote.relay.waiting);
+  await expect(page.locator('main button', { hasText: t.remote.devices.add })).toHaveAttribute(
+    'title',
+    /cannot connect yet/,
+  );
   relay.key = publicKey;
   await server.cli('set', 'remoteaccess/home', 'wireguard.port=51900');
-  await expect(sheet).toContainText('The relay has connected.');
-  await press(page, 'Done');
-  await expect(section).toContainText('Connected');
+  await expect(sheet).toContainText(t.remote.relay.joined);
+  await press(page, t.remote.relay.done);
+  await expect(section).toContainText(t.remote.relay.states.Connected);
   await expect(phone).toBeEnabled();
 
-  await press(page, 'New code or address');
+  await press(page, t.remote.relay.change);
   await expect(sheet).toContainText('the earlier one stops working');
-  await press(page, 'Continue');
+  await press(page, t.remote.relay.next);
   await expect(sheet).toContainText('hearth agent join');
   await expect(sheet).not.toContainText(command ?? '');
   await page.keyboard.press('Escape');
-  await expect(section).toContainText('Waits for its code to be entered');
+  await expect(section).toContainText(t.remote.relay.states.NotJoined);
 
-  await press(page, 'Turn off');
-  await sheet.getByRole('button', { name: 'Turn off' }).click();
-  await expect(page.getByRole('button', { name: 'Turn WireGuard on' })).toBeVisible();
-  await press(page, 'Remove the relay');
+  await press(page, t.remote.wireguard.off);
+  await sheet.getByRole('button', { name: t.remote.wireguard.off }).click();
+  await expect(page.getByRole('button', { name: t.remote.wireguard.on })).toBeVisible();
+  await press(page, t.remote.relay.off);
   await expect(sheet).toContainText(/backups stop working.*until none of your names leads to 203\.0\.113\.5/);
-  await sheet.getByRole('button', { name: 'Remove the relay' }).click();
-  await expect(section.getByRole('button', { name: 'Set up a relay' })).toBeVisible();
+  await sheet.getByRole('button', { name: t.remote.relay.off }).click();
+  await expect(section.getByRole('button', { name: t.remote.relay.on })).toBeVisible();
   await expect(() => expect(stored(server)).rejects.toThrow()).toPass();
 });
 
@@ -83,23 +90,23 @@ test('IPv6 shows its address, and what the router has to allow', { tag: '@long' 
   const { page, server } = await ownHome({ machine: { ipv6: { addresses: [['2001:db8:1::5', 'Stable']] } } });
   await server.cli('remote', 'on');
   await page.goto('/remote');
-  const [sheet, section] = [page.getByRole('dialog'), page.getByRole('region', { name: 'IPv6' })];
-  await press(page, 'Use IPv6');
+  const [sheet, section] = [page.getByRole('dialog'), page.getByRole('region', { name: t.remote.ipv6.title })];
+  await press(page, t.remote.ipv6.on);
   await expectAccessible(page);
-  await press(page, 'Save');
-  await expect(section).toContainText('The server’s address is 2001:db8:1::5.');
+  await press(page, t.remote.ipv6.save);
+  await expect(section).toContainText(t.remote.ipv6.at('2001:db8:1::5'));
   await expect(page.getByRole('main')).toContainText('allow 51820/udp to 2001:db8:1::5');
 
-  await section.getByRole('button', { name: 'Change' }).click();
-  await sheet.getByLabel('Ask the router to let the ports through').check();
-  await sheet.getByLabel('Publish only the IPv6 address').check();
-  await press(page, 'Save');
-  await expect(section).toContainText('The router lets the ports through.');
-  await expect(page.getByRole('main')).toContainText('Devices connect to [2001:db8:1::5]:51820');
+  await section.getByRole('button', { name: t.remote.ipv6.change }).click();
+  await sheet.getByLabel(t.remote.ipv6.openPorts).check();
+  await sheet.getByLabel(t.remote.ipv6.only).check();
+  await press(page, t.remote.ipv6.save);
+  await expect(section).toContainText(t.remote.ipv6.opened);
+  await expect(page.getByRole('main')).toContainText(firstClause(t.remote.wireguard.at('[2001:db8:1::5]:51820')));
 
-  await press(page, 'Stop using IPv6');
-  await sheet.getByRole('button', { name: 'Stop using IPv6' }).click();
-  await expect(section.getByRole('button', { name: 'Use IPv6', exact: true })).toBeVisible();
+  await press(page, t.remote.ipv6.off);
+  await sheet.getByRole('button', { name: t.remote.ipv6.off }).click();
+  await expect(section.getByRole('button', { name: t.remote.ipv6.on, exact: true })).toBeVisible();
   expect(Object.keys((await stored(server)).spec)).toEqual(['wireguard']);
 });
 
@@ -107,8 +114,8 @@ test('a refusal without a field has no label before it', { tag: '@long' }, async
   const { page, server } = await ownHome();
   await server.cli('remote', 'on');
   await page.goto('/remote');
-  await press(page, 'Add my phone');
+  await press(page, t.remote.devices.add);
   await server.cli('remote', 'off');
-  await press(page, 'Show the code');
+  await press(page, t.remote.devices.next);
   await expect(page.getByRole('dialog').getByRole('alert').locator('p')).toHaveText(/^remote access is off/);
 });

@@ -3,6 +3,7 @@ import type { Page } from '@playwright/test';
 import { expectAccessible, expectToFit } from './accessibility';
 import { expect, heading, PHONE, test } from './browser';
 import { type Server, webApp } from './server';
+import { defined, startingWith, t } from './texts';
 
 /** The file system on `/dev/sdb`, and the disk that only ever holds backups. */
 const FILMS = { disk: { uuid: '9b2e61d4-30c7-4f58-a1e9-6d04c8b7f253' } };
@@ -11,7 +12,7 @@ const NOTES = { manifests: webApp('notes'), ready: ['notes'] };
 const LONG = { tag: '@long' };
 
 const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click();
-const line = (page: Page) => page.getByRole('region', { name: 'Backups' });
+const line = (page: Page) => page.getByRole('region', { name: t.backups.title });
 const ticks = (page: Page) => page.getByRole('main').locator('.v.ready');
 const row = (page: Page, text: string | RegExp) => page.getByRole('listitem').filter({ hasText: text });
 const readSpec = async (server: Server) => JSON.parse(await server.cli('get', 'backuptarget/usb', '-o', 'json')).spec;
@@ -30,14 +31,14 @@ test('photos beside their only backup are not green, nor after that drive is pul
 
   await page.goto('/disks');
   await expect(row(page, 'This disk holds your backups')).toContainText('safe');
-  await expect(row(page, /^Photos/)).toContainText('Backed up just now');
-  await press(page, 'Move Photos');
-  await expect(page.getByLabel('Move to')).toHaveValue('');
-  await page.getByLabel('Move to').selectOption('safe (holds backups)');
+  await expect(row(page, startingWith(t.shares.names.photos))).toContainText(t.safety.backedUp(t.shell.justNow));
+  await press(page, t.storage.places.moveTitle(t.shares.names.photos));
+  await expect(page.getByLabel(t.storage.places.to)).toHaveValue('');
+  await page.getByLabel(t.storage.places.to).selectOption(t.safety.disks.withBackups('safe'));
   await expect(page.getByRole('alert')).toContainText('The only backup of this data');
   await expectAccessible(page);
-  await press(page, 'Move it anyway');
-  await expect(row(page, /^Photos/)).toContainText('Backup on the same disk');
+  await press(page, t.safety.disks.moveAnyway);
+  await expect(row(page, startingWith(t.shares.names.photos))).toContainText(t.safety.ratings.SameHardware);
   await server.cli('backup', 'now');
   await page.goto('/');
   await expect(line(page)).toContainText('Data and its backup are on the same disk. It affects Photos folder.');
@@ -47,10 +48,12 @@ test('photos beside their only backup are not green, nor after that drive is pul
     storage.drives['FAKE-7F2K'].device = null;
     backups.disks = [];
   });
-  await expect(line(page)).toContainText('A backup is missing.');
+  await expect(line(page)).toContainText(t.safety.sentences.Missing);
   await page.goto('/backups');
-  await expect(heading(page)).toContainText('A backup is missing.');
-  await expect(row(page, /^Photos folder/)).toContainText('Backup missing');
+  await expect(heading(page)).toContainText(t.safety.sentences.Missing);
+  await expect(row(page, startingWith(t.backups.items.folder(t.shares.names.photos)))).toContainText(
+    t.safety.ratings.Missing,
+  );
   await expect(ticks(page)).toHaveCount(0);
   await expectAccessible(page);
 });
@@ -60,7 +63,7 @@ test('a tick names what is left out, and goes when the answer does', LONG, async
   await addTarget(server, 'usb', { ...PORTABLE, exclude: ['folder/photos'] });
   await expect(line(page)).toContainText('Last backup just now. Left out of the backups: Photos folder.');
   await page.goto('/apps/household/notes');
-  await expect(page.getByText('Backed up just now')).toBeVisible();
+  await expect(page.getByText(t.safety.backedUp(t.shell.justNow))).toBeVisible();
   await page.clock.install();
   await page.goto('/backups');
   await expect(heading(page)).toContainText('Last backup');
@@ -78,19 +81,19 @@ test('a new app is not put beside the only backup by default', LONG, async ({ ow
   const { page, server } = await ownHome();
   await server.cli('disk', 'add', 'tank', '/dev/sdb');
   await addTarget(server, 'inside', { folder: '/srv/backups' });
-  await row(page, 'Data and its only backup are on the same disk')
-    .getByRole('link', { name: 'Open Backups' })
+  await row(page, defined(t.safety.checks['backup-drive']?.title))
+    .getByRole('link', { name: t.backups.open })
     .click({ timeout: 150_000 });
   await expect(heading(page)).toContainText('on the same disk');
   await page.goto('/store');
-  await press(page, 'Install Navidrome');
+  await press(page, t.add.installNamed('Navidrome'));
   const [disk, install] = [
-    page.getByLabel('Keep its data on'),
-    page.getByRole('dialog').getByRole('button', { name: 'Install Navidrome' }),
+    page.getByLabel(t.storage.places.forApp),
+    page.getByRole('dialog').getByRole('button', { name: t.add.installNamed('Navidrome') }),
   ];
   await expect(disk).toHaveValue('');
   await expect(install).toBeDisabled();
-  await disk.selectOption('The server’s own disk (holds backups)');
+  await disk.selectOption(t.safety.disks.withBackups(t.storage.ownDisk));
   await expect(page.getByRole('alert')).toContainText('The only backup');
   await disk.selectOption('tank');
   await expect(page.getByRole('alert')).toHaveCount(0);
@@ -107,32 +110,36 @@ test('changed files are looked at, and accepted on every target', LONG, async ({
   };
   await scramble('usb');
   await scramble('nas');
-  const issue = row(page, 'Most files of Photos have changed or vanished').first();
+  const issue = row(page, defined(t.reasons.FilesChanged?.title?.(t.shares.names.photos))).first();
   await expect(issue).toContainText('200 of 200 files');
-  await issue.getByRole('link', { name: 'Open Backups' }).click();
+  await issue.getByRole('link', { name: t.backups.open }).click();
   await page.setViewportSize(PHONE);
   const answer = (name: string) => page.getByRole('region', { name: 'Usb' }).getByRole('button', { name }).click();
-  await answer('Look at the kept backup');
-  await expect(page.getByRole('dialog', { name: 'Files of Photos folder' })).toBeVisible();
+  await answer(t.safety.findings.look);
+  await expect(
+    page.getByRole('dialog', { name: t.backups.files.title(t.backups.items.folder(t.shares.names.photos)) }),
+  ).toBeVisible();
   await page.keyboard.press('Escape');
-  await answer('Restore the kept backup');
-  await expect(page.getByRole('dialog', { name: 'Restore Photos folder?' })).toBeVisible();
+  await answer(t.safety.findings.restore);
+  await expect(
+    page.getByRole('dialog', { name: t.backups.restore.title(t.backups.items.folder(t.shares.names.photos)) }),
+  ).toBeVisible();
   await page.keyboard.press('Escape');
   await expectToFit(page);
   await expectAccessible(page);
-  await answer('This was intended');
+  await answer(t.safety.findings.intended);
   await expect(row(page, '200 of 200 files')).toHaveCount(0);
   await expect(heading(page)).toContainText('Last backup');
   expect((await readSpec(server)).expectChanges).toBeUndefined();
 
   await scramble('usb');
-  await answer('This happens here all the time');
+  await answer(t.safety.findings.expected);
   await expect(row(page, '200 of 200 files')).toHaveCount(0);
-  await answer('Settings');
-  await expect(page.getByLabel('Days')).toHaveValue('30');
-  await page.getByLabel('Upload limit in Mbit/s').fill('2.5');
+  await answer(t.backups.target.settings);
+  await expect(page.getByLabel(t.backups.settings.periods.daily)).toHaveValue('30');
+  await page.getByLabel(t.safety.settings.limit).fill('2.5');
   await expectAccessible(page);
-  await press(page, 'Save');
+  await press(page, t.shell.save);
   await expect
     .poll(() => readSpec(server))
     .toMatchObject({ expectChanges: ['folder/photos'], uploadLimitKilobitsPerSecond: 2500 });
@@ -145,31 +152,35 @@ test('damage is named and repaired, and vanished backups are accepted', LONG, as
     server.editMachine(({ backups }) => Object.assign(Object.values(backups.repositories)[0] as object, change));
   await editRepository({ is_damaged: true });
   await expect(server.cli('backup', 'restore', 'app/notes', '--test')).rejects.toThrow('damaged');
-  await row(page, 'Backups on Usb are damaged').getByRole('link', { name: 'Open Backups' }).click();
-  const damage = row(page, 'Backups on Usb are damaged');
+  await row(page, defined(t.reasons.BackupDamaged?.title?.('Usb')))
+    .getByRole('link', { name: t.backups.open })
+    .click();
+  const damage = row(page, defined(t.reasons.BackupDamaged?.title?.('Usb')));
   await expect(damage).toContainText('app/notes/note');
   await expect(ticks(page)).toHaveCount(0);
   await expectAccessible(page);
   await server.cli('set', 'backuptarget/usb', 'spec.appendOnly=true');
   await expect(damage).toContainText('cannot repair it');
   await server.cli('set', 'backuptarget/usb', 'spec.appendOnly=false');
-  await press(page, 'Repair');
+  await press(page, t.safety.findings.repair);
   await expect(damage).toHaveCount(0);
   await expect(heading(page)).toContainText('Last backup');
 
   await editRepository({ items: [] });
-  await press(page, 'Back up now');
-  await expect(row(page, 'Backups have vanished from Usb')).toContainText('Hearth has not removed them');
-  await press(page, 'Accept');
-  await expect(row(page, 'Backups have vanished from Usb')).toHaveCount(0);
+  await press(page, t.backups.target.backUpNow);
+  await expect(row(page, defined(t.reasons.BackupsVanished?.title?.('Usb')))).toContainText(
+    'Hearth has not removed them',
+  );
+  await press(page, t.safety.findings.accept);
+  await expect(row(page, defined(t.reasons.BackupsVanished?.title?.('Usb')))).toHaveCount(0);
 });
 
 test('a support bundle has the answer of its time', LONG, async ({ ownHome }) => {
   const { page, server } = await ownHome();
   await addTarget(server, 'inside', { folder: '/srv/backups' });
   await page.goto('/advanced/support');
-  const [file] = await Promise.all([page.waitForEvent('download'), press(page, 'Download a support bundle')]);
+  const [file] = await Promise.all([page.waitForEvent('download'), press(page, t.support.download)]);
   await page.locator('input[type=file]').setInputFiles(await file.path());
-  await expect(page.getByRole('region', { name: 'Support bundle' })).toBeVisible();
-  await expect(line(page)).toContainText('Data and its backup are on the same disk.');
+  await expect(page.getByRole('region', { name: t.support.title })).toBeVisible();
+  await expect(line(page)).toContainText(t.safety.sentences.SameHardware);
 });

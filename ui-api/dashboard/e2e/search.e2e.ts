@@ -1,6 +1,7 @@
 /** The search finds pages by everyday words, and files by name. */
 import type { Page } from '@playwright/test';
 import { expect, heading, test } from './browser';
+import { t } from './texts';
 
 const hits = (page: Page) => page.getByRole('dialog').locator('.mantine-Spotlight-action');
 
@@ -16,21 +17,21 @@ test('a member finds their files, and only the pages that they may visit', { tag
   const page = await newPerson(server, 'ben');
   await page.goto('/files');
   await page.getByRole('link', { name: /’s files/ }).click();
-  await expect(page.getByText('This folder is empty.')).toBeVisible();
+  await expect(page.getByText(t.files.empty)).toBeVisible();
   const chooser = page.waitForEvent('filechooser');
-  await page.getByRole('button', { name: 'Upload files', exact: true }).click();
+  await page.getByRole('button', { name: t.files.uploadFiles, exact: true }).click();
   await (await chooser).setFiles({ name: 'zanzibar 1.50.txt', mimeType: 'text/plain', buffer: Buffer.from('Sun') });
-  await expect(page.getByRole('region', { name: 'Uploads' })).toContainText('Uploaded 1 of 1.');
+  await expect(page.getByRole('region', { name: t.files.uploads.title })).toContainText(t.files.uploads.finished(1, 1));
 
   await page.goto('/');
   await expect(heading(page)).toBeVisible();
   await page.keyboard.press('Control+k');
   await search(page, 'password');
-  await expect(hits(page).first()).toContainText('Change my password');
+  await expect(hits(page).first()).toContainText(t.search.labels.password);
   await search(page, 'trash');
   await expect(hits(page).first()).toContainText(/Recycle bin.*’s files/);
   await search(page, 'raid');
-  await expect(page.getByRole('dialog')).toContainText('Nothing has this name.');
+  await expect(page.getByRole('dialog')).toContainText(t.shell.searchEmpty);
   await search(page, 'Zanzib');
   await expect(hits(page)).toHaveText([/zanzibar 1\.50\.txt.*’s files/]);
   await page.keyboard.press('Enter');

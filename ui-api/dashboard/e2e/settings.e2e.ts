@@ -4,6 +4,7 @@ import { expectAccessible, expectToFit } from './accessibility';
 import { expect, PHONE, test } from './browser';
 import { goTo, placeName } from './navigation';
 import type { Server } from './server';
+import { containing, firstClause, startingWith, t } from './texts';
 
 const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
 const field = (page: Page, name: string) => page.getByRole('textbox', { name, exact: true });
@@ -12,75 +13,77 @@ const read = async (server: Server, object: string) => JSON.parse(await server.c
 
 test('the search finds the settings by what they do', async ({ page }) => {
   await page.goto('/');
-  await page.getByRole('button', { name: /^Search/ }).click();
+  await page.getByRole('button', { name: startingWith(t.shell.search) }).click();
   const search = page.getByRole('dialog');
   for (const [words, name] of Object.entries({
-    settings: 'Settings',
-    restart: 'Restart or switch off the server',
-    'time zone': 'Change the server’s name or time zone',
-    language: 'Choose my language',
-    network: 'Give the server a fixed address',
-    DLNA: 'Show folders on televisions',
+    settings: t.settings.title,
+    restart: t.search.labels.power,
+    'time zone': t.search.labels.name,
+    language: t.search.labels.language,
+    network: t.search.labels.network,
+    DLNA: t.search.labels.televisions,
   })) {
     await search.getByRole('textbox').fill(words);
     await expect(search.getByRole('button', { name, exact: true }), words).toBeVisible();
   }
-  await search.getByRole('button', { name: 'Show folders on televisions' }).click();
-  await expect(placeName(page)).toHaveText('Settings');
+  await search.getByRole('button', { name: t.search.labels.televisions }).click();
+  await expect(placeName(page)).toHaveText(t.settings.title);
 });
 
 test('an admin names the server, sets its zone and restarts it', async ({ ownHome }) => {
   const { page, server } = await ownHome();
-  await goTo(page, 'Settings');
-  await field(page, 'Name of the server').fill('our attic');
-  await button(page, 'Save').click();
-  await expect(field(page, 'Name of the server')).toHaveAccessibleDescription(/letters from a to z/);
-  await field(page, 'Name of the server').fill('Attic');
-  await button(page, 'Save').click();
-  await expect(status(page, 'It is saved.')).toBeVisible();
-  await page.getByRole('combobox', { name: 'Time zone' }).fill('berlin');
-  await button(page, 'Save').click();
+  await goTo(page, t.settings.title);
+  await field(page, t.settings.machine.name).fill('our attic');
+  await button(page, t.shell.save).click();
+  await expect(field(page, t.settings.machine.name)).toHaveAccessibleDescription(/letters from a to z/);
+  await field(page, t.settings.machine.name).fill('Attic');
+  await button(page, t.shell.save).click();
+  await expect(status(page, t.settings.machine.saved)).toBeVisible();
+  await page.getByRole('combobox', { name: t.settings.machine.zone }).fill('berlin');
+  await button(page, t.shell.save).click();
   await expect
     .poll(async () => (await read(server, 'machine/main')).status)
     .toMatchObject({ hostName: 'attic', timeZone: 'Europe/Berlin' });
 
-  await button(page, 'Restart').click();
+  await button(page, t.settings.power.Restart.start).click();
   await expectAccessible(page);
-  await button(page, 'Restart the server').click();
-  await expect(status(page, 'The server is restarting.')).toBeVisible();
+  await button(page, t.settings.power.Restart.confirm).click();
+  await expect(status(page, t.settings.power.Restart.asked)).toBeVisible();
 });
 
 test('a fixed address is kept, and another change is taken back', async ({ ownHome }) => {
   const { page } = await ownHome();
   await page.setViewportSize(PHONE);
   await page.goto('/settings');
-  await button(page, 'Change the address').click();
-  const address = (await field(page, 'Router').inputValue()).replace(/\d+$/, '77');
-  await field(page, 'Address').fill('300.1.1.1');
-  await button(page, 'Try this address').click();
-  await expect(field(page, 'Address')).toHaveAccessibleDescription(/Enter the address of a device/);
-  await field(page, 'Address').fill(address);
+  await button(page, t.settings.network.change).click();
+  const address = (await field(page, t.settings.network.fields.gateway).inputValue()).replace(/\d+$/, '77');
+  await field(page, t.settings.network.fields.address).fill('300.1.1.1');
+  await button(page, t.settings.network.start).click();
+  await expect(field(page, t.settings.network.fields.address)).toHaveAccessibleDescription(
+    containing(firstClause(t.settings.network.problems.address)),
+  );
+  await field(page, t.settings.network.fields.address).fill(address);
   await expect(page.getByRole('link', { name: page.url().replace('127.0.0.1', address) })).toBeVisible();
   await expectAccessible(page);
   await expectToFit(page);
-  await button(page, 'Try this address').click();
+  await button(page, t.settings.network.start).click();
   await expect(page.getByRole('timer')).toContainText(/returns in [45]:\d\d/);
-  await button(page, 'Keep this address').click();
-  await expect(status(page, 'The new address is kept')).toBeVisible();
+  await button(page, t.settings.network.keep).click();
+  await expect(status(page, firstClause(t.settings.network.kept))).toBeVisible();
 
-  await button(page, 'Change the address').click();
-  await page.getByRole('radio', { name: 'From the router' }).check();
+  await button(page, t.settings.network.change).click();
+  await page.getByRole('radio', { name: t.settings.network.fromRouter }).check();
   await expect(page.getByRole('link', { name: /hearth\.local.*settings/ })).toBeVisible();
-  await button(page, 'Try this address').click();
-  await button(page, 'Go back').click();
-  await expect(button(page, 'Change the address')).toBeVisible();
+  await button(page, t.settings.network.start).click();
+  await button(page, t.settings.network.goBack).click();
+  await expect(button(page, t.settings.network.change)).toBeVisible();
   await page.reload();
-  await expect(page.getByText(`The server has the fixed address ${address}.`)).toBeVisible();
+  await expect(page.getByText(t.settings.network.hasFixed(address))).toBeVisible();
 });
 
 test('televisions get the folders that are switched on', async ({ ownHome }) => {
   const { page, server } = await ownHome();
-  const tick = (name: string) => page.getByRole('checkbox', { name: `Play ${name} on televisions` });
+  const tick = (name: string) => page.getByRole('checkbox', { name: t.settings.televisions.offer(name) });
   await page.goto('/settings');
   await tick('films from Media').click();
   await expect(status(page, 'offers these folders')).toBeVisible();
@@ -88,14 +91,14 @@ test('televisions get the folders that are switched on', async ({ ownHome }) => 
 
   await page.goto('/shares/household/media');
   await expect(tick('films from Media')).toBeChecked();
-  await tick('Media').click();
-  await expect(tick('Media')).toBeChecked();
+  await tick(t.shares.names.media).click();
+  await expect(tick(t.shares.names.media)).toBeChecked();
   expect((await read(server, 'mediaserver/home')).spec.folders).toEqual(['media']);
-  await tick('Media').click();
+  await tick(t.shares.names.media).click();
   await expect(tick('films from Media')).not.toBeChecked();
 });
 
 test('a member has no settings of the server', { tag: '@long' }, async ({ ownHome, newPerson }) => {
   const member = await newPerson((await ownHome()).server, 'anna');
-  await expect(member.getByRole('link', { name: 'Settings', exact: true })).toHaveCount(0);
+  await expect(member.getByRole('link', { name: t.settings.title, exact: true })).toHaveCount(0);
 });

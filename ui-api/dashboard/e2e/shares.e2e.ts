@@ -4,12 +4,13 @@ import { expectAccessible, expectToFit } from './accessibility';
 import { expect, heading, PHONE, test } from './browser';
 import { goTo } from './navigation';
 import type { Server } from './server';
+import { containing, firstClause, fixTitle, startingWith, t } from './texts';
 
 const user = (name: string) =>
   `---\n{ apiVersion: hearth.dev/v1, kind: User, metadata: { name: ${name.toLowerCase()} }, spec: { displayName: ${name} } }\n`;
 
 const right = (page: Page, person: string, name: string) =>
-  page.getByRole('group', { name: `${person} may` }).getByRole('radio', { name });
+  page.getByRole('group', { name: t.shares.may(person) }).getByRole('radio', { name });
 
 /** Changes a share on the simulated machine. */
 async function editByHand(server: Server, share: string, change: object): Promise<void> {
@@ -21,19 +22,19 @@ test('an admin adds a folder and shares it, and a member sees only their part', 
   const { page, server } = await ownHome({ manifests: user('Anna') });
   const ben = await newPerson(server, 'ben', 'Member');
   await page.goto('/shares');
-  await page.getByRole('button', { name: 'Add a folder' }).click();
-  await page.getByLabel('Name').fill('Family papers');
+  await page.getByRole('button', { name: t.shares.create.title }).click();
+  await page.getByLabel(t.shares.create.name).fill('Family papers');
   await page.keyboard.press('Enter');
-  await expect(heading(page)).toHaveText('Choose who may open Family papers.');
-  await right(page, 'Anna', 'Change').click();
-  await right(page, 'Ben', 'Read').click();
-  await expect(heading(page)).toHaveText('2 people can open Family papers.');
-  const bin = page.getByLabel('Keep deleted files in a recycle bin');
+  await expect(heading(page)).toHaveText(t.shares.usedBy(0, 'Family papers'));
+  await right(page, 'Anna', t.shares.rights.write).click();
+  await right(page, 'Ben', t.shares.rights.read).click();
+  await expect(heading(page)).toHaveText(t.shares.usedBy(2, 'Family papers'));
+  const bin = page.getByLabel(t.shares.recycleBin);
   await expect(bin).toBeChecked();
   await bin.click();
   await expect.poll(() => server.cli('get', 'share/family-papers', '-o', 'yaml')).toContain('recycleBin: false');
   await expect(bin).not.toBeChecked();
-  await page.getByRole('button', { name: 'Windows' }).click();
+  await page.getByRole('button', { name: t.shares.connect.devices.windows.name }).click();
   await expect(page.getByText('\\\\hearth.local\\family-papers')).toBeVisible();
   await page.setViewportSize(PHONE);
   await expectAccessible(page);
@@ -46,8 +47,8 @@ test('an admin adds a folder and shares it, and a member sees only their part', 
   await expect(ben.getByText('smb://192.168.1.5/family-papers')).toBeVisible();
   await expect(ben.getByRole('radio')).toHaveCount(0);
   await ben.goBack();
-  await ben.getByRole('link', { name: 'Ben’s files' }).click();
-  await right(ben, 'Anna', 'Read').click();
+  await ben.getByRole('link', { name: t.shares.filesOf('Ben') }).click();
+  await right(ben, 'Anna', t.shares.rights.read).click();
   await expect(heading(ben)).toContainText('2 people');
 });
 
@@ -63,17 +64,17 @@ test('a share that was edited by hand is put back or kept', { tag: '@long' }, as
   await expect(page.getByRole('button', { name: /Keep/ })).toHaveCount(0);
   await page
     .getByRole('dialog')
-    .getByRole('button', { name: /Put it back/ })
+    .getByRole('button', { name: containing(fixTitle('PutBack')) })
     .click();
   await expect(heading(page)).not.toContainText('need');
 
   await editByHand(server, 'media', { read: [], write: ['anna', 'ben'], connected: { anna: '2030-01-01T00:00:00Z' } });
   await page.goto('/shares');
-  await expect(page.getByRole('row', { name: /^Media/ })).toContainText('changed outside');
-  await page.getByRole('link', { name: 'Media', exact: true }).click();
-  await expect(page.getByText('Connected now from 192.168.1.23')).toBeVisible();
+  await expect(page.getByRole('row', { name: startingWith(t.shares.names.media) })).toContainText('changed outside');
+  await page.getByRole('link', { name: t.shares.names.media, exact: true }).click();
+  await expect(page.getByText(t.shares.connectedFrom('192.168.1.23'))).toBeVisible();
   await page.getByRole('button', { name: /Keep/ }).click();
-  await expect(right(page, 'Ben', 'Change')).toBeChecked();
+  await expect(right(page, 'Ben', t.shares.rights.write)).toBeChecked();
 
   const connections = ben.waitForResponse('**/share-connections');
   await ben.goto('/shares');
@@ -86,16 +87,16 @@ test('Time Machine gets a proposed limit, which an admin changes', { tag: '@long
   await server.cli('share', 'media', '--write', 'anna');
   await server.cli('wait', 'share/media');
   await page.goto('/shares');
-  await page.getByRole('link', { name: 'Media', exact: true }).click();
+  await page.getByRole('link', { name: t.shares.names.media, exact: true }).click();
   await page.getByRole('checkbox', { name: 'Let Macs back up here' }).click();
-  const limit = page.getByLabel('Size limit for Time Machine');
+  const limit = page.getByLabel(firstClause(t.shares.timeMachineSize));
   await expect(limit).toHaveValue(/^\d+$/);
   await expectAccessible(page);
   const saved = () => server.cli('get', 'share/media', '-o', 'yaml');
   await limit.fill('75');
-  await page.getByRole('button', { name: 'Save the limit' }).click();
+  await page.getByRole('button', { name: t.shares.saveTimeMachineSize }).click();
   await expect.poll(saved).toMatch(/timeMachineSize: \W?75G/);
-  await expect(page.getByRole('button', { name: 'Save the limit' })).toHaveCount(0);
+  await expect(page.getByRole('button', { name: t.shares.saveTimeMachineSize })).toHaveCount(0);
   await limit.fill('');
   await limit.press('Enter');
   await expect.poll(saved).not.toMatch(/^ {2}timeMachineSize:/m);
@@ -103,14 +104,14 @@ test('Time Machine gets a proposed limit, which an admin changes', { tag: '@long
 
 test('an existing directory is checked, and waits for its disk', { tag: '@long' }, async ({ ownHome }) => {
   const { page } = await ownHome();
-  await goTo(page, 'Folders & sharing');
-  await page.getByRole('button', { name: 'Add a folder' }).click();
-  await page.getByLabel('Name').fill('Films');
-  await page.getByLabel('The files are already on the server').check();
-  await page.getByLabel('Where they are').fill('/etc');
+  await goTo(page, t.shares.title);
+  await page.getByRole('button', { name: t.shares.create.title }).click();
+  await page.getByLabel(t.shares.create.name).fill('Films');
+  await page.getByLabel(t.shares.create.adopt).check();
+  await page.getByLabel(t.shares.create.path).fill('/etc');
   await page.keyboard.press('Enter');
-  await expect(page.getByLabel('Where they are')).toHaveAccessibleDescription(/must not be in \/etc/);
-  await page.getByLabel('Where they are').fill('/mnt/disk/films/');
+  await expect(page.getByLabel(t.shares.create.path)).toHaveAccessibleDescription(/must not be in \/etc/);
+  await page.getByLabel(t.shares.create.path).fill('/mnt/disk/films/');
   await page.keyboard.press('Enter');
-  await expect(page.getByText('Waiting for its disk')).toBeVisible();
+  await expect(page.getByText(t.shares.states.missing)).toBeVisible();
 });

@@ -5,6 +5,7 @@ import type { Page } from '@playwright/test';
 import { expectAccessible } from './accessibility';
 import { addSecondFactor, codeField, codeOf } from './authenticator';
 import { expect, heading, newDevice, PASSWORD, test } from './browser';
+import { t } from './texts';
 
 const LONG = { tag: '@long' };
 
@@ -18,13 +19,13 @@ async function submit(page: Page, fields: Record<string, string>): Promise<void>
 
 async function saveRecoveryCode(page: Page): Promise<string> {
   const code = await page.getByText(/^(\w{4}-){3}\w{4}$/).textContent();
-  await press(page, 'I have saved it');
+  await press(page, t.signIn.recovery.saved);
   return code ?? '';
 }
 
 async function signOut(page: Page): Promise<void> {
   const loaded = page.waitForEvent('load');
-  await page.getByRole('listitem').filter({ hasText: 'This browser' }).getByRole('button').click();
+  await page.getByRole('listitem').filter({ hasText: t.account.thisOne }).getByRole('button').click();
   await loaded;
 }
 
@@ -32,16 +33,20 @@ test('the first admin uses the setup code, and then signs in with the password',
   const { server } = await ownHome();
   const page = await (await newDevice(browser, server.url)).newPage();
   await page.goto('/account');
-  await submit(page, { 'Setup code': 'a guess', 'Your name': 'Ana María', Password: PASSWORD });
-  await expect(page.getByLabel('Setup code')).toHaveAccessibleDescription(/not the code/);
-  await submit(page, { 'Setup code': readFileSync(join(server.dataDir, 'setup-code'), 'utf8').trim() });
+  await submit(page, {
+    [t.signIn.setup.code]: 'a guess',
+    [t.signIn.setup.displayName]: 'Ana María',
+    [t.signIn.password]: PASSWORD,
+  });
+  await expect(page.getByLabel(t.signIn.setup.code)).toHaveAccessibleDescription(/not the code/);
+  await submit(page, { [t.signIn.setup.code]: readFileSync(join(server.dataDir, 'setup-code'), 'utf8').trim() });
   await saveRecoveryCode(page);
   await expect(page.getByText('You sign in as ana-maria')).toBeVisible();
   await signOut(page);
   await expect(page.getByText('Ana María')).toBeVisible();
   await expectAccessible(page);
-  await submit(page, { Password: PASSWORD });
-  await expect(heading(page)).toHaveText('Hello, Ana María.');
+  await submit(page, { [t.signIn.password]: PASSWORD });
+  await expect(heading(page)).toHaveText(t.account.sentence('Ana María'));
   await page.context().close();
 });
 
@@ -60,16 +65,16 @@ test('an invited person signs in with a passkey, until they remove it', async ({
     },
   });
   await page.goto('/account');
-  await press(page, 'Add a passkey');
-  await submit(page, { 'Current password': PASSWORD });
+  await press(page, t.account.addPasskey);
+  await submit(page, { [t.account.currentPassword]: PASSWORD });
   const remove = page.getByRole('button', { name: /^Remove Chrome/ });
   await expect(remove).toBeVisible();
   await signOut(page);
-  await press(page, 'Use a passkey');
+  await press(page, t.signIn.passkey);
   await remove.click();
   await expect(remove).toBeHidden();
   await signOut(page);
-  await press(page, 'Use a passkey');
+  await press(page, t.signIn.passkey);
   await expect(page.getByRole('alert')).toContainText('does not work here');
 });
 
@@ -78,16 +83,16 @@ test('a password asks for a code, until the second factor is removed', async ({ 
   await page.goto('/account');
   const key = await addSecondFactor(page, PASSWORD);
   await signOut(page);
-  await submit(page, { Password: PASSWORD });
+  await submit(page, { [t.signIn.password]: PASSWORD });
   await codeField(page).fill(codeOf(key, -5));
   await page.keyboard.press('Enter');
   await expect(page.getByRole('alert')).toContainText('the code is wrong');
   await expectAccessible(page);
   await codeField(page).fill(codeOf(key, 1));
   await page.keyboard.press('Enter');
-  await press(page, 'Remove the second factor');
-  await submit(page, { 'Current password': PASSWORD });
-  await press(page, 'Set up a second factor');
+  await press(page, t.account.secondFactor.remove);
+  await submit(page, { [t.account.currentPassword]: PASSWORD });
+  await press(page, t.account.secondFactor.add);
   await expect(page.getByRole('dialog').locator('code')).not.toHaveText(key);
   await expectAccessible(page);
 });
@@ -97,26 +102,26 @@ test(
   LONG,
   async ({ ownHome }) => {
     const { page } = await ownHome();
-    await press(page, 'Create your account');
-    await submit(page, { 'Your name': 'Debian', Password: PASSWORD });
-    await expect(page.getByLabel('You sign in as')).toHaveAccessibleDescription(/choose another/);
-    await submit(page, { 'Your name': 'Ana' });
+    await press(page, t.account.create);
+    await submit(page, { [t.signIn.setup.displayName]: 'Debian', [t.signIn.password]: PASSWORD });
+    await expect(page.getByLabel(t.signIn.setup.name)).toHaveAccessibleDescription(/choose another/);
+    await submit(page, { [t.signIn.setup.displayName]: 'Ana' });
     const first = await saveRecoveryCode(page);
     await page.getByRole('link', { name: 'Ana' }).click();
-    await press(page, 'Make a new code');
-    await submit(page, { 'Current password': PASSWORD });
+    await press(page, t.account.newCode);
+    await submit(page, { [t.account.currentPassword]: PASSWORD });
     const second = await saveRecoveryCode(page);
     await expectAccessible(page);
     await signOut(page);
-    await submit(page, { Password: 'what was it again' });
+    await submit(page, { [t.signIn.password]: 'what was it again' });
     await expect(page.getByRole('alert')).toContainText('password is wrong');
-    await press(page, 'Use a recovery code');
-    await submit(page, { 'Recovery code': first, 'New password': 'easier to remember' });
+    await press(page, t.signIn.useRecovery);
+    await submit(page, { [t.signIn.recovery.code]: first, [t.signIn.newPassword]: 'easier to remember' });
     await expect(page.getByRole('alert')).toContainText('code is wrong');
     await expectAccessible(page);
-    await submit(page, { 'Recovery code': second.toLowerCase() });
+    await submit(page, { [t.signIn.recovery.code]: second.toLowerCase() });
     expect(await saveRecoveryCode(page)).not.toBe(second);
-    await expect(heading(page)).toHaveText('Hello, Ana.');
+    await expect(heading(page)).toHaveText(t.account.sentence('Ana'));
   },
 );
 
@@ -125,18 +130,18 @@ test('a member changes their account, and open pages follow it', LONG, async ({ 
   const page = await newPerson(server, 'ben');
   const phone = await (await newDevice(browser, server.url)).newPage();
   for (const device of [page, phone]) await device.goto('/account');
-  await submit(phone, { Name: 'Ben ', Password: PASSWORD });
+  await submit(phone, { [t.signIn.name]: 'Ben ', [t.signIn.password]: PASSWORD });
   await expect(heading(phone)).toContainText('Hello');
-  await press(page, 'Change Name');
-  await submit(page, { 'Your name': 'Benjamin' });
-  await expect(heading(page)).toHaveText('Hello, Benjamin.');
-  await press(page, 'Change Password');
-  await submit(page, { 'Current password': PASSWORD, 'New password': 'a better password' });
-  await expect(heading(phone)).toHaveText('Welcome to Hearth');
+  await press(page, `${t.shell.change} ${t.account.name}`);
+  await submit(page, { [t.signIn.setup.displayName]: 'Benjamin' });
+  await expect(heading(page)).toHaveText(t.account.sentence('Benjamin'));
+  await press(page, `${t.shell.change} ${t.signIn.password}`);
+  await submit(page, { [t.account.currentPassword]: PASSWORD, [t.signIn.newPassword]: 'a better password' });
+  await expect(heading(phone)).toHaveText(t.signIn.title);
   await expect(page.getByText('Your other devices are signed out')).toBeVisible();
   await server.cli('set', 'user/ben', 'spec.role=Admin');
-  await expect(page.getByRole('button', { name: 'Make a new code' })).toBeVisible();
+  await expect(page.getByRole('button', { name: t.account.newCode })).toBeVisible();
   await server.cli('set', 'user/ben', 'spec.enabled=false');
-  await expect(heading(page)).toHaveText('Welcome to Hearth');
+  await expect(heading(page)).toHaveText(t.signIn.title);
   await phone.context().close();
 });

@@ -5,6 +5,7 @@ import { connect } from 'node:tls';
 import { chromium, type LaunchOptions, type Page } from '@playwright/test';
 import { expect, signIn, test } from './browser';
 import { type Server, startFakeServer, webApp } from './server';
+import { t } from './texts';
 
 /** Each is eight objects. */
 const APPS = Array.from({ length: 63 }, (_, index) => `app${index + 10}`);
@@ -82,7 +83,9 @@ async function launchTrusting(server: Server, options: LaunchOptions) {
 }
 
 async function measure(page: Page): Promise<void> {
-  await expect(page.locator('.tile', { hasText: 'Working' })).toHaveCount(APPS.length, { timeout: 120_000 });
+  await expect(page.locator('.tile', { hasText: t.app.states.ready.short })).toHaveCount(APPS.length, {
+    timeout: 120_000,
+  });
   await page.addInitScript(installStopwatch, LAST_TILE);
   const tools = await page.context().newCDPSession(page);
   const [cold, reload, warm, changes]: [number[], number[], number[], number[]] = [[], [], [], []];

@@ -1,6 +1,7 @@
 /** Finding an app, reading about it, and changing it without YAML. */
 import { expectAccessible, expectToFit } from './accessibility';
 import { expect, heading, PHONE, test, tile } from './browser';
+import { defined, t } from './texts';
 
 test('an app is found by its purpose and read about, by keyboard on a phone', async ({ page }) => {
   await page.setViewportSize(PHONE);
@@ -10,7 +11,10 @@ test('an app is found by its purpose and read about, by keyboard on a phone', as
   await page.getByRole('link', { name: 'Pi-hole', exact: true }).press('Enter');
   await expect(heading(page)).toHaveText('Pi-hole');
   await expect(page.getByRole('main')).toContainText(/DNS server in your router.*Ports.*Version/s);
-  await expect(page.getByRole('link', { name: 'Website' })).toHaveAttribute('href', 'https://pi-hole.net');
+  await expect(page.getByRole('link', { name: t.add.about.linkNames.homepage })).toHaveAttribute(
+    'href',
+    'https://pi-hole.net',
+  );
   await expectToFit(page);
   await page.goBack();
   await expect(page.getByRole('searchbox')).toHaveValue('ads');
@@ -19,8 +23,8 @@ test('an app is found by its purpose and read about, by keyboard on a phone', as
   const search = page.getByRole('dialog');
   for (const [words, first] of Object.entries({
     'password manager': 'Vaultwarden',
-    photos: 'Photos',
-    cpu: 'Usage',
+    photos: t.shares.names.photos,
+    cpu: t.search.labels.usage,
     dropbox: 'Nextcloud',
     adblock: 'AdGuard Home',
     rss: 'Miniflux',
@@ -37,14 +41,14 @@ test('the Store says what the home has, and what would not work', async ({ ownHo
   await server.cli('install', 'pi-hole', '--yes');
   const anna = await newPerson(server, 'anna');
   await anna.goto('/store?q=pihole');
-  await expect(anna.getByText('Your home has it already')).toBeVisible();
-  await expect(anna.getByRole('button', { name: 'Install Pi-hole' })).toHaveCount(0);
+  await expect(anna.getByText(t.add.copy.atHome)).toBeVisible();
+  await expect(anna.getByRole('button', { name: t.add.installNamed('Pi-hole') })).toHaveCount(0);
   await anna.getByRole('link', { name: 'Pi-hole', exact: true }).click();
-  await anna.getByRole('button', { name: 'Install a second copy' }).click();
+  await anna.getByRole('button', { name: t.add.copy.install }).click();
   await expect(anna.getByRole('dialog')).toContainText('Your home already has Pi-hole. This installs a second copy');
 
   await page.goto('/store/adguard-home');
-  await page.getByRole('button', { name: 'Install AdGuard Home' }).click();
+  await page.getByRole('button', { name: t.add.installNamed('AdGuard Home') }).click();
   await expect(page.getByRole('dialog')).toContainText(/Not everything fits.*It gets port 54/);
 });
 
@@ -54,32 +58,34 @@ test('an own app gets a version, a variable and folders in its form', async ({ o
   });
   await page.setViewportSize(PHONE);
   await page.goto('/store');
-  await page.getByLabel('Compose file').fill('docker run -d --name diary -p 8080:80 -e MODE=old example/diary:0');
-  await page.getByRole('button', { name: 'See what it needs' }).click();
-  await page.getByRole('button', { name: 'Install Diary' }).click();
+  await page.getByLabel(t.add.own.label).fill('docker run -d --name diary -p 8080:80 -e MODE=old example/diary:0');
+  await page.getByRole('button', { name: t.add.own.next }).click();
+  await page.getByRole('button', { name: t.add.installNamed('Diary') }).click();
   await expect(tile(page, 'Diary')).toContainText(/could not be downloaded/i);
 
   await page.goto('/apps/household/diary/configuration');
-  await page.getByLabel('Version', { exact: true }).fill('1.2');
-  await page.getByRole('button', { name: 'Remove MODE' }).press('Enter');
+  await page.getByLabel(t.configuration.parts.version, { exact: true }).fill('1.2');
+  await page.getByRole('button', { name: t.app.remove.action('MODE') }).press('Enter');
   await page.keyboard.type('PRICE\n');
   await page.keyboard.type('5$ each');
-  await page.getByRole('button', { name: 'Add Folder' }).press('Enter');
-  await expect(page.getByLabel('Which folder')).toBeFocused();
-  await page.getByLabel('Which folder').selectOption({ label: 'Photos' });
-  await expect(page.getByLabel('Where the app finds it')).toHaveValue('/mnt/photos');
+  await page
+    .getByRole('button', { name: `${t.form.add} ${defined(t.form.app['spec.permissions.folders']?.item)}` })
+    .press('Enter');
+  await expect(page.getByLabel(t.configuration.folders.which)).toBeFocused();
+  await page.getByLabel(t.configuration.folders.which).selectOption({ label: t.shares.names.photos });
+  await expect(page.getByLabel(defined(t.form.app['spec.permissions.folders.path']?.label))).toHaveValue('/mnt/photos');
   await expect(page.getByRole('complementary')).toContainText('Downloads');
   await expect(page.getByRole('complementary')).not.toContainText('household-');
   await expectToFit(page);
   await expectAccessible(page);
-  await page.getByRole('button', { name: 'Save changes' }).click();
-  await expect(heading(page)).toContainText('is working');
+  await page.getByRole('button', { name: t.configuration.save }).click();
+  await expect(heading(page)).toContainText(t.app.states.ready.sentence);
 
   await page.goto('/shares/household/media');
-  await page.getByRole('button', { name: 'Let an app use it' }).click();
-  await page.getByLabel('Which app').selectOption({ label: 'Diary' });
-  await page.getByRole('button', { name: 'Allow Diary' }).click();
-  await expect(page.getByText('Reads Media')).toBeVisible();
+  await page.getByRole('button', { name: t.configuration.folders.give }).click();
+  await page.getByLabel(t.configuration.folders.app).selectOption({ label: 'Diary' });
+  await page.getByRole('button', { name: t.configuration.folders.allow('Diary') }).click();
+  await expect(page.getByText(t.shares.appMay.Read(t.shares.names.media))).toBeVisible();
   const { spec } = JSON.parse(await server.cli('get', 'app/diary', '-o', 'json'));
   expect(spec.permissions.folders).toMatchObject([{ path: '/mnt/photos' }, { path: '/media' }]);
   expect(spec.compose).toContain('PRICE: "5$$ each"');

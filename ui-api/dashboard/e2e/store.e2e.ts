@@ -6,6 +6,7 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { expect, test } from './browser';
 import { run } from './server';
+import { t } from './texts';
 
 const PICTURE = '<svg xmlns="http://www.w3.org/2000/svg" width="9" height="9"><script>alert(1)</script></svg>';
 const TITLE = '<img src=x onerror=alert(1)>';
@@ -52,15 +53,15 @@ test('the Store shows 400 apps of another product, as text', async ({ ownHome })
     const url = `http://127.0.0.1:${(publisher.address() as AddressInfo).port}`;
     await packCatalogue(folder, url);
     await page.goto('/store');
-    await page.getByRole('button', { name: 'Add a catalogue' }).click();
+    await page.getByRole('button', { name: t.add.catalogues.open }).click();
     await expect(page.getByRole('button', { name: 'Add umbrelOS' })).toBeVisible();
-    await page.getByText('Add more catalogues of apps').click();
-    await page.getByLabel('Address of the catalogue').fill(`${url}/store.tar.gz`);
-    await page.getByLabel('What you call it').fill('Club');
+    await page.getByText(t.add.sources).click();
+    await page.getByLabel(t.add.catalogues.address).fill(`${url}/store.tar.gz`);
+    await page.getByLabel(t.add.catalogues.name).fill('Club');
     await page.keyboard.press('Enter');
     // One app is unreadable, and one is withdrawn.
-    await expect(page.getByText('Apps that should work: 395. With limits: 1. Will not work: 2.')).toBeVisible();
-    await page.getByRole('dialog').getByRole('button', { name: 'Close' }).click();
+    await expect(page.getByText(t.add.catalogues.apps(395, 1, 2))).toBeVisible();
+    await page.getByRole('dialog').getByRole('button', { name: t.shell.close }).click();
     await expect(page.getByRole('button', { name: /Show all 4\d\d apps/ })).toBeVisible();
 
     const search = page.getByRole('searchbox');
@@ -83,12 +84,12 @@ test('the Store shows 400 apps of another product, as text', async ({ ownHome })
     await expect(page.getByText('Works with limits, from club. Features that reach')).toBeVisible();
     await search.fill('sample 397');
     await expect(page.getByText('It needs control of the whole server')).toBeVisible();
-    await expect(page.getByRole('button', { name: 'Install Sample 397' })).toHaveCount(0);
+    await expect(page.getByRole('button', { name: t.add.installNamed('Sample 397') })).toHaveCount(0);
     await page.getByRole('link', { name: 'Sample 397', exact: true }).click();
-    await page.getByRole('button', { name: 'Try it anyway' }).click();
-    await expect(page.getByRole('button', { name: 'Install it anyway' })).toBeVisible();
+    await page.getByRole('button', { name: t.add.verdict.tryAnyway }).click();
+    await expect(page.getByRole('button', { name: t.add.verdict.installAnyway })).toBeVisible();
     await expect(page.getByText('runs a Docker of its own')).toBeHidden();
-    await page.getByText('Technical notes').click();
+    await page.getByText(t.add.plan.conversion).click();
     await expect(page.getByText('runs a Docker of its own')).toBeVisible();
     await page.goBack();
 
@@ -96,9 +97,9 @@ test('the Store shows 400 apps of another product, as text', async ({ ownHome })
     await expect(page.locator('.shelf img')).toHaveAttribute('src', /^data:image\/svg/);
     await page.getByRole('link', { name: TITLE, exact: true }).click();
     await expect(page.getByRole('main')).toContainText('<b>Bold</b>');
-    await expect(page.getByRole('img', { name: 'Screenshot 1' })).toBeVisible();
-    await page.getByRole('button', { name: `Install ${TITLE}` }).click();
-    await page.getByRole('button', { name: 'Install App399' }).click();
+    await expect(page.getByRole('img', { name: t.add.about.screenshot(1) })).toBeVisible();
+    await page.getByRole('button', { name: t.add.installNamed(TITLE) }).click();
+    await page.getByRole('button', { name: t.add.installNamed('App399') }).click();
     await expect(page).toHaveURL(/\/$/);
     await expect(page.locator('.tile img')).toHaveAttribute('src', /^data:image\/svg/);
     expect([...visitors].join()).not.toContain('Chrome');
@@ -110,10 +111,10 @@ test('the Store shows 400 apps of another product, as text', async ({ ownHome })
 test('the first steps follow the installation, and name the port', async ({ ownHome }) => {
   const { page } = await ownHome();
   await page.goto('/store/jellyfin');
-  await page.getByRole('button', { name: 'Install Jellyfin' }).click();
+  await page.getByRole('button', { name: t.add.installNamed('Jellyfin') }).click();
   const sheet = page.getByRole('dialog');
-  await sheet.getByRole('button', { name: 'Install Jellyfin' }).click();
-  await expect(sheet).toContainText('Jellyfin is ready');
+  await sheet.getByRole('button', { name: t.add.installNamed('Jellyfin') }).click();
+  await expect(sheet).toContainText(t.add.signIn.ready('Jellyfin'));
   await expect(sheet).toContainText(/with the port: http:\S+:\d+/);
 });
 
@@ -135,19 +136,19 @@ test('an app moves in, and back', async ({ ownHome }) => {
   };
   const { page } = await ownHome({ machine: { originals } });
   await page.goto('/store');
-  await page.getByRole('button', { name: 'Move in films' }).click();
+  await page.getByRole('button', { name: `${t.add.bring.moveIn} films` }).click();
   await expect(page.getByRole('dialog')).toContainText(/\/opt\/films5\sMB\. The app gets a copy/);
   await expect(page.getByRole('dialog')).toContainText('requests calls films');
-  await expect(page.getByLabel('Port of its pages')).toHaveAttribute('placeholder', '80');
-  await page.getByLabel('Move in, although this stops for requests').check();
-  await expect(page.getByRole('button', { name: 'Stop the original and move in' })).toBeEnabled();
-  await page.getByRole('button', { name: 'Stop the original and move in' }).click();
+  await expect(page.getByLabel(t.add.bring.mainPort)).toHaveAttribute('placeholder', '80');
+  await page.getByLabel(t.add.bring.acceptLoss('requests')).check();
+  await expect(page.getByRole('button', { name: t.add.bring.confirm })).toBeEnabled();
+  await page.getByRole('button', { name: t.add.bring.confirm }).click();
   await expect(page.getByText('It has moved in.')).toBeVisible();
-  await page.getByRole('button', { name: 'Go back to the original' }).click();
-  await page.getByRole('button', { name: 'Stop films in Hearth' }).click();
+  await page.getByRole('button', { name: t.add.bring.undo }).click();
+  await page.getByRole('button', { name: t.add.bring.undoConfirm('films') }).click();
   await expect(page.getByText('The app in Hearth is stopped.')).toBeVisible();
-  await page.getByRole('button', { name: 'Forget this attempt' }).click();
-  await expect(page.getByText('This is the container films.')).toBeVisible();
+  await page.getByRole('button', { name: t.add.bring.forget }).click();
+  await expect(page.getByText(t.add.bring.found('the container films'))).toBeVisible();
 });
 
 test('two projects move in as one app, with a page and a host name', { tag: '@long' }, async ({ ownHome }) => {
@@ -168,21 +169,21 @@ test('two projects move in as one app, with a page and a host name', { tag: '@lo
   };
   const { page } = await ownHome({ machine: { originals: { containers } } });
   await page.goto('/store');
-  await page.getByRole('button', { name: 'Move in films' }).click();
-  await page.getByRole('button', { name: 'Move them in together' }).click();
+  await page.getByRole('button', { name: `${t.add.bring.moveIn} films` }).click();
+  await page.getByRole('button', { name: t.add.bring.together }).click();
   const plan = page.getByRole('dialog');
-  await expect(plan.getByLabel('An address for the page requests')).toBeChecked();
+  await expect(plan.getByLabel(t.add.bring.addresses.page('requests'))).toBeChecked();
   await expect(plan).toContainText('In your proxy, pass films.home.arpa to port');
-  await plan.getByLabel('Keep the name films.home.arpa').uncheck();
+  await plan.getByLabel(t.add.bring.addresses.hostName('films.home.arpa')).uncheck();
   await expect(plan).toContainText('The name films.home.arpa does not move in.');
 
-  await plan.getByText('Add a page or a host name').click();
-  await plan.getByLabel('Host name', { exact: true }).fill('ask.home.arpa');
-  await plan.getByLabel('Its page', { exact: true }).selectOption('requests');
-  await plan.getByRole('button', { name: 'Add the name' }).click();
+  await plan.getByText(t.add.bring.addresses.more).click();
+  await plan.getByLabel(t.add.bring.addresses.newHostName, { exact: true }).fill('ask.home.arpa');
+  await plan.getByLabel(t.add.bring.addresses.leadsTo, { exact: true }).selectOption('requests');
+  await plan.getByRole('button', { name: t.add.bring.addresses.addHostName }).click();
   await expect(plan).toContainText('ask.home.arpa It leads to the page requests.');
-  await expect(plan.getByRole('button', { name: 'Stop the original and move in' })).toBeEnabled();
-  await plan.getByRole('button', { name: 'Stop the original and move in' }).click();
+  await expect(plan.getByRole('button', { name: t.add.bring.confirm })).toBeEnabled();
+  await plan.getByRole('button', { name: t.add.bring.confirm }).click();
   await expect(page.getByText('It has moved in.')).toBeVisible();
-  await expect(page.getByText('It moves together with films, as one app.')).toBeVisible();
+  await expect(page.getByText(t.add.bring.partOf('films'))).toBeVisible();
 });

@@ -4,6 +4,7 @@ import type { Page } from '@playwright/test';
 import { expect, heading, signIn, test, tile } from './browser';
 import { goTo } from './navigation';
 import { docker, HAS_REAL_MACHINE, WEB_IMAGE, withRealMachine } from './real-machine';
+import { t } from './texts';
 
 /** On the simulated machine, `write` prints one, two and three, and `serve` prints ready. */
 const diary = (command: string, image = 'busybox:1') => `
@@ -31,8 +32,8 @@ async function openBundle(page: Page, buffer: Buffer): Promise<void> {
 test('a bundle opens in the same pages, without a request to the server', async ({ page, server }) => {
   await expect.poll(() => server.cli('logs', 'app/paperless')).toContain('FATAL');
   await page.goto('/apps/household/paperless/status');
-  await link(page, 'Get help').click();
-  const bundle = await download(page, 'Download a support bundle');
+  await link(page, t.issues.help.title).click();
+  const bundle = await download(page, t.support.download);
   await openBundle(page, bundle.subarray(0, bundle.length / 2));
   await expect(page.getByRole('alert')).toContainText('incomplete');
 
@@ -44,26 +45,26 @@ test('a bundle opens in the same pages, without a request to the server', async 
   // `page.clock` would change the time of later tests too.
   await page.addInitScript('{ const { now } = Date; Date.now = () => now() + 1e11; }');
   await openBundle(page, bundle);
-  const strip = page.getByRole('region', { name: 'Support bundle' });
+  const strip = page.getByRole('region', { name: t.support.title });
   await expect(strip).toContainText('made by admin');
   await expect(heading(page)).toContainText('need');
   await expect(tile(page, 'Jellyfin').getByRole('link')).toHaveAttribute('href', '/apps/household/jellyfin/status');
-  await goTo(page, 'Activity');
+  await goTo(page, t.shell.activity);
   await expect(page.getByRole('listitem').filter({ hasText: 'signed in' }).first()).toContainText(/\d\d:\d\d:\d\d/);
-  await goTo(page, 'Health');
+  await goTo(page, t.shell.health);
   await expect(page.getByText(/Last checked \d+ \w+ \d\d:/)).toBeVisible();
   await expect(page.getByText(/checks found nothing wrong/)).toBeVisible();
   await page.goto('/apps/household/paperless/logs?search=fatal');
   await expect(page.getByRole('log')).toContainText('files are incompatible');
-  await link(page, 'Changes').click();
-  await expect(page.getByText('Admin added it')).toBeVisible();
-  await goTo(page, 'Advanced');
-  await link(page, 'Tokens').click();
-  await expect(button(page, 'New token')).toHaveAttribute('title', 'A support bundle cannot be changed');
+  await link(page, t.details.tabs.changes).click();
+  await expect(page.getByText(`Admin ${t.details.changes.installed}`)).toBeVisible();
+  await goTo(page, t.shell.advanced);
+  await link(page, t.tokens.title).click();
+  await expect(button(page, t.tokens.create)).toHaveAttribute('title', t.support.readOnly);
   expect(sent).toEqual([]);
 
-  await button(page, 'Close the bundle').click();
-  await expect(button(page, 'Download a support bundle')).toBeEnabled();
+  await button(page, t.support.close).click();
+  await expect(button(page, t.support.download)).toBeEnabled();
   await expect(strip).toBeHidden();
 });
 
@@ -73,11 +74,11 @@ test('logs are searched, and followed into the next container', async ({ ownHome
   const log = page.getByRole('log');
   const lines = log.locator('time + span');
   await expect(lines).toHaveText(['one', 'two', 'three']);
-  expect(String(await download(page, 'Download all lines'))).toContain('web two');
-  await page.getByLabel('Go to').fill('2001-01-01T09:14');
+  expect(String(await download(page, t.details.logs.download))).toContain('web two');
+  await page.getByLabel(t.details.logs.goTo).fill('2001-01-01T09:14');
   await expect(log).toContainText(/1 January 2001.*one/);
   await expect(page).toHaveURL(/at=200/);
-  await button(page, 'Latest lines').click();
+  await button(page, t.details.logs.latest).click();
   await page.getByRole('searchbox').fill('RE');
   await expect(lines).toHaveText(['three']);
   await server.apply(diary('serve'));
@@ -86,9 +87,9 @@ test('logs are searched, and followed into the next container', async ({ ownHome
 
 test('a token is shown once, and works until it is revoked', async ({ page }) => {
   await page.goto('/advanced/access');
-  await button(page, 'New token').click();
+  await button(page, t.tokens.create).click();
   const dialog = page.getByRole('dialog');
-  const name = dialog.getByLabel('Name', { exact: true });
+  const name = dialog.getByLabel(t.tokens.name, { exact: true });
   await name.fill('My Script');
   await name.press('Enter');
   await expect(name).toHaveAttribute('aria-invalid', 'true');
@@ -97,18 +98,18 @@ test('a token is shown once, and works until it is revoked', async ({ page }) =>
   const headers = { Authorization: `Bearer ${await dialog.getByText(/^hearth_/).textContent()}` };
   const status = async () => (await page.request.get('/hearth/v1/history', { headers })).status();
   expect(await status()).toBe(200);
-  await button(page, 'I have saved it').click();
-  await button(page, 'Revoke script').click();
-  await dialog.getByRole('button', { name: 'Revoke script' }).click();
+  await button(page, t.tokens.saved).click();
+  await button(page, t.tokens.revokeAction('script')).click();
+  await dialog.getByRole('button', { name: t.tokens.revokeAction('script') }).click();
   await expect(page.getByRole('row', { name: /script/ })).toBeHidden();
   await expect.poll(status).toBe(401);
-  await goTo(page, 'Activity');
+  await goTo(page, t.shell.activity);
   await expect(page.getByText('Admin removed the token script')).toBeVisible();
 });
 
 test('a forged bundle offers no links, and can always be closed', { tag: '@long' }, async ({ page }) => {
   await page.goto('/advanced/support');
-  const original = (await download(page, 'Download a support bundle')).toString('latin1');
+  const original = (await download(page, t.support.download)).toString('latin1');
   await openBundle(page, Buffer.from(original.replaceAll('http://jellyfin', 'javascript:evil'), 'latin1'));
   await expect(tile(page, 'Jellyfin')).toBeVisible();
   for (const path of ['/', '/names', '/apps/household/jellyfin']) {
@@ -121,13 +122,13 @@ test('a forged bundle offers no links, and can always be closed', { tag: '@long'
   await page.addInitScript('console.error = () => {}');
   await openBundle(page, Buffer.from(original.replaceAll('"spec"', '"junk"'), 'latin1'));
   await page.waitForURL('/');
-  await button(page, 'Close the bundle').click();
-  await expect(button(page, 'Download a support bundle')).toBeEnabled();
+  await button(page, t.support.close).click();
+  await expect(button(page, t.support.download)).toBeEnabled();
 });
 
 test('a backup is not mistaken for a support bundle', { tag: '@long' }, async ({ page }) => {
   await page.goto('/advanced/backup');
-  const backup = await download(page, 'Download a backup');
+  const backup = await download(page, t.ownBackup.download);
   await page.goto('/advanced/support');
   await openBundle(page, backup);
   await expect(page.getByRole('alert')).toContainText('contains every password');
@@ -149,9 +150,9 @@ test('a long log is paged, searched whole and followed across a restart', { tag:
     await page.goto('/apps/household/diary/logs');
     const lines = page.getByRole('log').locator('time + span');
     await expect(lines.last()).toHaveText('20000');
-    await page.getByRole('button', { name: 'Earlier lines' }).click();
+    await page.getByRole('button', { name: t.details.logs.earlier }).click();
     await expect(lines.first()).toHaveText('19401');
-    await page.getByRole('button', { name: 'Latest lines' }).click();
+    await page.getByRole('button', { name: t.details.logs.latest }).click();
     await page.getByRole('searchbox').fill('NEEDLE');
     await expect(lines).toHaveText(['needle']);
     await docker('restart', '-t', '0', `${prefix}_household_diary-web`);

@@ -3,6 +3,7 @@ import type { Locator, Page } from '@playwright/test';
 import { expectAccessible } from './accessibility';
 import { expect, heading, PHONE, test, tile } from './browser';
 import { webApp } from './server';
+import { t } from './texts';
 import { reachWithKeys, tap } from './ways';
 
 /** Each task is the list of its clicks, so a further click in the dashboard fails the test. */
@@ -10,10 +11,21 @@ function tasksOn(page: Page) {
   const button = (name: string) => page.getByRole('button', { name });
   const confirm = (name: string) => page.getByRole('dialog').getByRole('button', { name });
   return {
-    install: [page.getByRole('link', { name: 'Add an app' }), button('Install Jellyfin'), confirm('Install Jellyfin')],
+    install: [
+      page.getByRole('link', { name: t.home.addApp }),
+      button(t.add.installNamed('Jellyfin')),
+      confirm(t.add.installNamed('Jellyfin')),
+    ],
     open: [tile(page, 'Jellyfin').getByRole('link')],
-    update: [tile(page, 'Vaultwarden').getByRole('button', { name: 'Update' }), confirm('Update Vaultwarden')],
-    remove: [button('More for Jellyfin'), page.getByRole('menuitem', { name: 'Remove' }), confirm('Remove Jellyfin')],
+    update: [
+      tile(page, 'Vaultwarden').getByRole('button', { name: t.update.update }),
+      confirm(t.update.action('Vaultwarden')),
+    ],
+    remove: [
+      button(t.home.moreFor('Jellyfin')),
+      page.getByRole('menuitem', { name: t.app.menu.remove }),
+      confirm(t.app.remove.action('Jellyfin')),
+    ],
     explain: [tile(page, 'Notes').getByRole('link')],
   };
 }
@@ -28,14 +40,14 @@ for (const [way, activate] of Object.entries({ 'on a phone': tap, 'with the keyb
     const perform = async (clicks: Locator[]) => {
       for (const target of clicks) await activate(target);
     };
-    await expect(heading(page)).toContainText('Your home is ready');
+    await expect(heading(page)).toContainText(t.add.signIn.ready('Your home'));
 
     await perform(tasks.install);
-    const done = page.getByRole('dialog').getByRole('button', { name: 'Done' });
+    const done = page.getByRole('dialog').getByRole('button', { name: t.add.signIn.done });
     await expect(done).toBeVisible();
     await server.cli('wait', 'app/jellyfin');
     await activate(done);
-    await expect(tile(page, 'Jellyfin')).toContainText('Working');
+    await expect(tile(page, 'Jellyfin')).toContainText(t.app.states.ready.short);
 
     // Nothing answers at the port of a simulated app.
     await page.context().route(/^http:/, (route) => route.fulfill({ body: 'Jellyfin' }));
@@ -60,20 +72,20 @@ for (const [way, activate] of Object.entries({ 'on a phone': tap, 'with the keyb
 
 test('the plan, the menu of an app and the search are accessible', async ({ page }) => {
   await page.goto('/');
-  await page.getByRole('button', { name: 'More for Jellyfin' }).click();
+  await page.getByRole('button', { name: t.home.moreFor('Jellyfin') }).click();
   await expect(page.getByRole('menu')).toHaveCSS('opacity', '1');
   await expectAccessible(page);
   await page.keyboard.press('Escape');
-  await expect.soft(page.getByRole('button', { name: 'More for Jellyfin' })).toBeFocused();
+  await expect.soft(page.getByRole('button', { name: t.home.moreFor('Jellyfin') })).toBeFocused();
 
-  await page.getByRole('button', { name: 'Search' }).click();
+  await page.getByRole('button', { name: t.shell.search }).click();
   await expect(page.getByRole('dialog')).toHaveCSS('opacity', '1');
   await expectAccessible(page);
 
   await page.goto('/store');
-  await page.getByRole('button', { name: 'Install Sonarr' }).click();
-  await expect(page.getByRole('dialog').getByRole('button', { name: 'Install Sonarr' })).toBeEnabled();
+  await page.getByRole('button', { name: t.add.installNamed('Sonarr') }).click();
+  await expect(page.getByRole('dialog').getByRole('button', { name: t.add.installNamed('Sonarr') })).toBeEnabled();
   await expectAccessible(page);
   await page.keyboard.press('Escape');
-  await expect(page.getByRole('main').getByRole('button', { name: 'Install Sonarr' })).toBeFocused();
+  await expect(page.getByRole('main').getByRole('button', { name: t.add.installNamed('Sonarr') })).toBeFocused();
 });

@@ -1,13 +1,14 @@
 /** The terminal on an app's page, against a real server over a simulated machine. */
 import { expect, test } from './browser';
 import { webApp } from './server';
+import { t } from './texts';
 
 test('a terminal runs commands, follows the window, and is in the history', async ({ ownHome }) => {
   const { page, server } = await ownHome();
   await server.apply(webApp('diary'));
   await page.goto('/apps/household/diary/terminal');
-  await expect(page.getByRole('heading', { level: 1 })).toContainText('is working');
-  await page.getByRole('button', { name: 'Open a terminal' }).click();
+  await expect(page.getByRole('heading', { level: 1 })).toContainText(t.app.states.ready.sentence);
+  await page.getByRole('button', { name: t.details.terminal.open }).click();
   const screen = page.locator('.xterm-rows');
   await expect(screen).toContainText('$');
   const lastSize = async () => {
@@ -21,15 +22,15 @@ test('a terminal runs commands, follows the window, and is in the history', asyn
 
   await page.keyboard.type('echo <b>text</b>; exit 3\n');
   await expect(screen.getByText('<b>text</b>', { exact: true })).toBeVisible();
-  await expect(page.getByText('The terminal has ended')).toBeVisible();
+  await expect(page.getByText(t.details.terminal.ended)).toBeVisible();
   await page.keyboard.press('Shift+Tab');
-  await expect(page.getByRole('button', { name: 'Open a terminal' })).toBeFocused();
-  await page.getByRole('link', { name: 'Changes' }).click();
-  await expect(page.getByText('ran a command in it')).toBeVisible();
+  await expect(page.getByRole('button', { name: t.details.terminal.open })).toBeFocused();
+  await page.getByRole('link', { name: t.details.tabs.changes }).click();
+  await expect(page.getByText(t.details.changes.requests['hearth.dev/last-command'])).toBeVisible();
 });
 
 test('a part that does not run says so', async ({ page }) => {
   await page.goto('/apps/household/adguard/terminal');
-  await page.getByRole('button', { name: 'Open a terminal' }).click();
+  await page.getByRole('button', { name: t.details.terminal.open }).click();
   await expect(page.getByRole('alert')).toContainText('is not running');
 });

@@ -6,6 +6,7 @@ import { expectAccessible, expectAccessibleInBothSchemes, expectToFit } from './
 import { expect, heading, PHONE, test, tile } from './browser';
 import { goTo } from './navigation';
 import type { Server } from './server';
+import { firstClause, t } from './texts';
 
 const LONG = { tag: '@long' };
 const OUTDATED = readFileSync(new URL('../../../testbed/sample/outdated.yaml', import.meta.url), 'utf8');
@@ -45,19 +46,19 @@ test('an update is found, installed in 2 clicks and undone', async ({ ownHome })
   const { revision } = (await load(server, 'app/diary')).status;
   await publish(server, 'diary');
   await page.goto('/updates');
-  await press('Check for updates');
-  await expect(heading(page)).toHaveText('One update is available.');
+  await press(t.update.check.action);
+  await expect(heading(page)).toHaveText(t.update.page.available(1));
 
-  await page.getByRole('link', { name: 'Home', exact: true }).click();
-  await tile(page, 'Diary').getByRole('button', { name: 'Update' }).click();
+  await page.getByRole('link', { name: t.shell.home, exact: true }).click();
+  await tile(page, 'Diary').getByRole('button', { name: t.update.update }).click();
   await expect(sheet).toContainText(/Copied first.*data.*Left as it is.*photos/);
-  await confirm('Update Diary');
+  await confirm(t.update.action('Diary'));
 
-  await goTo(page, 'Updates');
-  await press('Undo update');
-  await expect(sheet).toContainText('Everything it has saved in the folder “data” since then is replaced');
-  await confirm('Put back Diary');
-  await expect(main).toContainText('The newer version waits until you ask for it');
+  await goTo(page, t.update.page.title);
+  await press(t.update.outcome.undo);
+  await expect(sheet).toContainText(firstClause(t.update.rollback.replaces('the folder “data”')));
+  await confirm(t.update.rollback.action('Diary'));
+  await expect(main).toContainText(firstClause(t.update.outcome.held));
   expect((await load(server, 'app/diary')).status.revision).toBe(revision);
 });
 
@@ -65,19 +66,19 @@ test('"Update all" leaves out an app that asks for more', LONG, async ({ ownHome
   const { page, server } = await ownHome({ manifests: OUTDATED, ready: ['vaultwarden', 'jellyfin'] });
   const { main, sheet, press, confirm } = partsOf(page);
   await page.setViewportSize(PHONE);
-  await main.getByRole('link', { name: 'See the updates' }).click();
-  await press('Update all');
+  await main.getByRole('link', { name: t.places.home.updates }).click();
+  await press(t.update.all.action);
   await expect(sheet).toContainText(/Jellyfin.*more permissions/);
   await expectAccessible(page);
-  await confirm('Update one app');
+  await confirm(t.update.all.confirm(1));
   await expect(main).toContainText('Updated to version');
   await expectToFit(page);
   await expectAccessibleInBothSchemes(page);
 
-  await press('Update Jellyfin');
+  await press(t.update.action('Jellyfin'));
   await sheet.getByRole('checkbox', { name: /Your films/ }).check();
   await expectAccessible(page);
-  await confirm('Update Jellyfin');
+  await confirm(t.update.action('Jellyfin'));
   await expect(main.getByText('Updated to version')).toHaveCount(2);
   const { folders, devices } = (await load(server, 'app/jellyfin')).spec.permissions;
   expect([folders.length, devices]).toEqual([1, undefined]);
@@ -91,11 +92,11 @@ test('a failed update is explained and tried again', LONG, async ({ ownHome }) =
   await page.goto('/apps/household/diary');
   await expect(main).toContainText('1 example/diaryThe update to version 2 did not work');
   await main.getByRole('link', { name: 'did not work' }).click();
-  await expect(main).toContainText('Hearth put the earlier version back');
+  await expect(main).toContainText(firstClause(t.update.outcome.restored));
 
   await server.editMachine((machine) => Object.assign(machine, { behaviours: {} }));
-  await press('Try again');
-  await confirm('Update Diary');
+  await press(t.shell.tryAgain);
+  await confirm(t.update.action('Diary'));
   await expect(main).toContainText('Updated to version 2');
 });
 
@@ -105,14 +106,14 @@ test('undoing a change of version also puts the data back', LONG, async ({ ownHo
   await server.apply(app('diary', '2'));
   await page.goto('/apps/household/diary');
   await expect(main).toContainText('Updated to version 2');
-  await press('Undo');
+  await press(t.details.changes.undo);
   await expect(sheet).toContainText(/2 → 1.*Goes back to/);
   await expectAccessible(page);
-  await confirm('Put back Diary');
-  await main.getByRole('link', { name: 'Put back to version 1' }).click();
+  await confirm(t.update.rollback.action('Diary'));
+  await main.getByRole('link', { name: t.update.outcome.putBack('1') }).click();
   await main.getByRole('listitem').filter({ hasText: 'Set aside' }).getByRole('button').click();
-  await confirm('Put back Diary');
-  await expect(main).toContainText('Put back to version 2');
+  await confirm(t.update.rollback.action('Diary'));
+  await expect(main).toContainText(t.update.outcome.putBack('2'));
 });
 
 test('an update that does not end is cancelled', LONG, async ({ ownHome }) => {
@@ -121,10 +122,10 @@ test('an update that does not end is cancelled', LONG, async ({ ownHome }) => {
   const { main, press, confirm } = partsOf(page);
   await server.apply(app('diary', '2', {}, { healthDeadlineSeconds: 3600 }));
   await page.goto('/apps/household/diary/updates');
-  await expect(main.getByRole('heading', { name: 'Starting' })).toBeVisible();
-  await press('Cancel update');
-  await confirm('Put back Diary');
-  await expect(heading(page)).toContainText('Diary is working');
+  await expect(main.getByRole('heading', { name: t.update.phases.Starting })).toBeVisible();
+  await press(t.update.cancel);
+  await confirm(t.update.rollback.action('Diary'));
+  await expect(heading(page)).toContainText(`Diary ${t.app.states.ready.sentence}`);
 });
 
 test('a database is converted only with consent', LONG, async ({ ownHome }) => {
@@ -135,10 +136,10 @@ test('a database is converted only with consent', LONG, async ({ ownHome }) => {
   const { main, sheet, press, confirm } = partsOf(page);
   await server.apply(diary(17));
   await page.goto('/updates');
-  await press('See what it needs');
-  await expect(sheet.getByRole('button', { name: 'Update Diary' })).toBeDisabled();
+  await press(t.update.outcome.review);
+  await expect(sheet.getByRole('button', { name: t.update.action('Diary') })).toBeDisabled();
   await sheet.getByRole('checkbox', { name: 'Convert the database' }).check();
-  await confirm('Update Diary');
+  await confirm(t.update.action('Diary'));
   await expect(main).toContainText('Updated to');
 });
 
@@ -146,11 +147,11 @@ test('a registry that is away never means "up to date"', LONG, async ({ ownHome 
   const { page, server } = await ownHome({ manifests: app('diary'), ready: ['diary'] });
   await server.editMachine(({ registry }) => Object.assign(registry, { is_down: true }));
   await page.goto('/apps/household/diary');
-  await partsOf(page).press('More for Diary');
-  await page.getByRole('menuitem', { name: 'Update' }).click();
-  await expect(page.getByRole('alert')).toContainText('Not known whether there is a newer version');
+  await partsOf(page).press(t.home.moreFor('Diary'));
+  await page.getByRole('menuitem', { name: t.update.update }).click();
+  await expect(page.getByRole('alert')).toContainText(t.update.check.failed);
   await page.goto('/updates');
-  await expect(heading(page)).toHaveText('Hearth could not check every app.');
+  await expect(heading(page)).toHaveText(t.update.page.unknown);
 });
 
 test('settings are saved, and Home reports an automatic update', LONG, async ({ ownHome }) => {
@@ -161,16 +162,16 @@ test('settings are saved, and Home reports an automatic update', LONG, async ({ 
   await main.getByRole('checkbox', { name: 'Diary' }).click();
   await expect(main.getByRole('checkbox', { name: 'Diary' })).toBeChecked();
   await page.goto('/apps/household/diary/configuration');
-  await page.getByLabel('Not before').fill(inHours(-2));
-  await page.getByLabel('Not after').fill(inHours(2));
-  await page.getByLabel('Folder “photos”').selectOption('Cache');
-  await press('Sign in to a registry');
-  await sheet.getByLabel('User name').fill('ana');
-  await sheet.getByLabel('Password or token').fill('secret');
-  await confirm('Use this account');
+  await page.getByLabel(t.update.policy.limits.start).fill(inHours(-2));
+  await page.getByLabel(t.update.policy.limits.end).fill(inHours(2));
+  await page.getByLabel(t.update.classes.folder('photos')).selectOption('Cache');
+  await press(t.update.registry.add);
+  await sheet.getByLabel(t.update.registry.user).fill('ana');
+  await sheet.getByLabel(t.update.registry.password).fill('secret');
+  await confirm(t.update.registry.save);
   // Saving waits for the preview of the last change.
   await expect(page.getByRole('complementary')).toContainText('diary-registry-docker-io');
-  await press('Save changes');
+  await press(t.configuration.save);
   await expect
     .poll(() => load(server, 'app/diary'))
     .toMatchObject({
@@ -179,7 +180,7 @@ test('settings are saved, and Home reports an automatic update', LONG, async ({ 
 
   await publish(server, 'diary');
   await page.goto('/updates');
-  await press('Check for updates');
-  await page.getByRole('link', { name: 'Home', exact: true }).click();
-  await expect(main).toContainText('Hearth updated Diary by itself');
+  await press(t.update.check.action);
+  await page.getByRole('link', { name: t.shell.home, exact: true }).click();
+  await expect(main).toContainText(t.update.home.overnight('Diary'));
 });
