@@ -1,4 +1,4 @@
-# Runs every part of `testbed/test --long`. docs/contributing.md names the variable that it needs.
+# Runs every part of `testbed/test --long`. docs/develop/contributing.md names the variable that it needs.
 name: Long tests
 
 on:

@@ -1,4 +1,4 @@
-# Publishes the release of a tag such as v1.2.3. docs/releasing.md lists the variables and secrets.
+# Publishes the release of a tag such as v1.2.3. docs/develop/releasing.md lists the variables and secrets.
 name: Release
 
 on:

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The story of docs/encryption.md, whose commands it runs. It takes the place of install, and gives the PC a drive and a TPM.
+# The story of docs/storage/encryption.md, whose commands it runs. It takes the place of install, and gives the PC a drive and a TPM.
 # shellcheck disable=SC2016 # the guest expands its commands
 
 DISK_PASSPHRASE='a cellar full of quinces'
@@ -46,7 +46,7 @@ attach_encrypted_drive() {
         -device 'virtio-blk-pci,addr=0x10,drive=encrypted,serial=encrypted')
 }
 
-manual_block() { awk -v wanted="$1" '/^```/ { inside = /sh$/ && ++count == wanted; next } inside' "$REPO/docs/encryption.md"; }
+manual_block() { awk -v wanted="$1" '/^```/ { inside = /sh$/ && ++count == wanted; next } inside' "$REPO/docs/storage/encryption.md"; }
 
 # follow_manual BLOCK: a replacement of sudo runs the commands as root, and types the passphrase where it is asked for.
 follow_manual() {

@@ -25,7 +25,7 @@ import { setUpHome } from '../support/real-apps/home';
 import { openMiniflux } from '../support/real-apps/miniflux';
 import { openSyncthing } from '../support/real-apps/syncthing';
 
-/** A test holds `docs/catalogue.md` to these names. */
+/** A test holds `docs/apps/catalog.md` to these names. */
 const PROGRAMS: Program[] = [
   { name: 'home-assistant', hasHostNetwork: true, open: openHomeAssistant },
   // The proxy then has another address, which Home Assistant must trust too.

@@ -23,7 +23,7 @@ for (const platform of ['debian-12', 'debian-13']) {
 
   test(`a bare ${platform} becomes a relay from the repository`, LONG, () =>
     withBareBox(`apt-relay-${platform}`, platform, async (box, releases) => {
-      const output = await typeCommands(box, releases, commandsOfManual('relay.md', 'Set it up'));
+      const output = await typeCommands(box, releases, commandsOfManual('network/relay.md', 'Set it up'));
       expect(output).toContain('This machine is a relay');
       await box.run('hearth agent status; if command -v docker || command -v smbd; then exit 1; fi');
     }),
@@ -71,7 +71,7 @@ async function typeCommands(box: Box, { url }: Releases, commands: string[]): Pr
 }
 
 async function install(box: Box, releases: Releases): Promise<void> {
-  const output = await typeCommands(box, releases, commandsOfManual('install.md', 'Install the package'));
+  const output = await typeCommands(box, releases, commandsOfManual('start/install.md', 'Install the package'));
   expect(output).toContain('Hearth 1.0.0 is running.');
   expect(output).toContain('setup code');
   expect(output).not.toContain('Setting up linux-image');

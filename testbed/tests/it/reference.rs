@@ -79,7 +79,7 @@ fn commands_are_up_to_date() {
 fn settings_are_up_to_date() {
     let mut page = format!(
         "{NOTICE}\n# Settings of the server\n\nA flag of `hearth serve` overrides its variable, and that overrides the key in `{}`.\n\
-         [Running Hearth](../running.md) says how to change them with the package.\n\n\
+         [Running Hearth](../operate/settings.md) says how to change them with the package.\n\n\
          | Flag | Variable | Key of the file | Meaning |\n|---|---|---|---|\n",
         hearth_server::config::FILE
     );

@@ -5,14 +5,8 @@ import { Marked } from 'marked';
 const docs = new URL('../../../docs/', import.meta.url);
 const manual = new URL('../dist/manual/', import.meta.url);
 
-/** The pages that a release had, and where their content is. People keep links to them. */
-const MOVED = {
-  'backup-and-recovery.html': 'configuration.html',
-  'readiness.html': 'own-apps.html#when-an-app-counts-as-ready',
-  'sizes.html': 'limits.html#the-size-of-a-home',
-  'time-zone.html': 'own-apps.html#show-the-right-time-in-an-app',
-  'usage.html': 'health.html#see-what-is-busy',
-};
+/** The pages of earlier releases, and where their content is now. People keep links to them. */
+const redirects = JSON.parse(readFileSync(new URL('redirects.json', docs), 'utf8'));
 
 const htmlName = (path) => path.replace('README.md', 'index.md').replace(/\.md(?=#|$)/, '.html');
 /** As GitHub makes them, so that the same links work in both places. */
@@ -54,8 +48,18 @@ for (const path of readdirSync(docs, { recursive: true }).filter((name) => name.
   mkdirSync(new URL('.', page), { recursive: true });
   writeFileSync(page, render(path));
 }
-for (const [former, target] of Object.entries(MOVED)) {
-  const refresh = `<meta http-equiv="refresh" content="0; url=${target}">`;
-  writeFileSync(new URL(former, manual), `<!doctype html>\n${refresh}\n<a href="${target}">This page has moved.</a>\n`);
+for (const [former, page] of Object.entries(redirects)) {
+  const target = htmlName(page);
+  const html = `<!doctype html>
+<noscript><meta http-equiv="refresh" content="0; url=${target}"></noscript>
+<a href="${target}">This page has moved.</a>
+<script src="/manual/redirect.js"></script>
+`;
+  writeFileSync(new URL(`${former}.html`, manual), html);
 }
+// A refresh would drop the anchor of the old URL.
+writeFileSync(
+  new URL('redirect.js', manual),
+  "const link = document.querySelector('a');\nlink.hash = location.hash || link.hash;\nlocation.replace(link.href);\n",
+);
 copyFileSync(new URL('../src/design/manual.css', import.meta.url), new URL('manual.css', manual));

@@ -53,7 +53,7 @@ export const paths = {
   tokens: '/advanced/access',
   ownBackup: '/advanced/backup',
   support: '/advanced/support',
-  /** A page of the manual, such as `updates`. It is no route, so its links open a new tab. */
+  /** A page of the manual, such as `apps/updates`. It is no route, so its links open a new tab. */
   manual: (page = 'index') => `/manual/${page}.html`,
   app: ({ namespace = 'household', name }: Name, tab: AppTab = 'overview') =>
     `/apps/${encode(namespace)}/${encode(name)}${tab === 'overview' ? '' : `/${tab}`}`,

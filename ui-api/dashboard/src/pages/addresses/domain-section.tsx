@@ -36,7 +36,7 @@ export function DomainSection() {
             {texts.remove}
           </SheetButton>
         ) : (
-          <a className="btn plain" href={paths.manual('domain')} target="_blank" rel="noreferrer">
+          <a className="btn plain" href={paths.manual('network/https')} target="_blank" rel="noreferrer">
             {texts.manual}
           </a>
         )}

@@ -84,7 +84,7 @@ function Statement() {
       <p>{extent === 'everybody' ? texts.details.everybody : details.filter(Boolean).join(' ')}</p>
       <p className="small soft">
         {texts.limits}{' '}
-        <a href={paths.manual('network')} target="_blank" rel="noreferrer">
+        <a href={paths.manual('network/firewall')} target="_blank" rel="noreferrer">
           {t.remote.manual}
         </a>
       </p>

@@ -22,7 +22,12 @@ import { useItems } from './use-items';
 import './backups.css';
 
 const texts = t.backups;
-const MANUAL = ['back-up', 'restore', 'new-machine', 'friends'] as const;
+const MANUAL = [
+  ['back-up', 'backup/setup'],
+  ['restore', 'backup/restore'],
+  ['new-machine', 'backup/disaster-recovery'],
+  ['friends', 'backup/off-site'],
+] as const;
 
 const isBeingSetUp = ({ status }: { status?: { reason?: string | null } | null }) =>
   ['ApprovalRequired', 'BackupKeyUnconfirmed'].includes(status?.reason ?? '');
@@ -71,9 +76,9 @@ export default function BackupsPage() {
       <Spaces />
       <nav className="manual-links small" aria-label={texts.manual.title}>
         <span className="soft">{texts.manual.title}</span>
-        {MANUAL.map((page) => (
+        {MANUAL.map(([label, page]) => (
           <a key={page} href={paths.manual(page)} target="_blank" rel="noreferrer">
-            {texts.manual[page]}
+            {texts.manual[label]}
           </a>
         ))}
       </nav>

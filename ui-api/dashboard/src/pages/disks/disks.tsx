@@ -68,7 +68,7 @@ function Disks() {
             {texts.combine.button}
           </SheetButton>
         )}
-        <a className="btn plain" href={paths.manual('disks')} target="_blank" rel="noreferrer">
+        <a className="btn plain" href={paths.manual('storage/disks-and-raid')} target="_blank" rel="noreferrer">
           {texts.manual}
         </a>
       </div>

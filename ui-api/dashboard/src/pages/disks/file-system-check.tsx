@@ -156,7 +156,7 @@ function Result({ check, onClose }: { check: DiskCheck; onClose: () => void }) {
         <Button look="main" onClick={onClose}>
           {texts.done}
         </Button>
-        <a className="btn plain" href={paths.manual('check-disks')} target="_blank" rel="noreferrer">
+        <a className="btn plain" href={paths.manual('storage/file-system-check')} target="_blank" rel="noreferrer">
           {texts.manual}
         </a>
       </div>

@@ -116,7 +116,7 @@ function Steps({
             <b>{texts.install}</b>
             <p className="soft">
               {texts.installHint}{' '}
-              <a href={paths.manual('install')} target="_blank" rel="noreferrer">
+              <a href={paths.manual('start/install')} target="_blank" rel="noreferrer">
                 {texts.installLink}
               </a>
             </p>

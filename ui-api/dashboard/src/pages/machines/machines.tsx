@@ -41,7 +41,7 @@ export default function MachinesPage() {
         <Button look="main" unavailable={unavailable} onClick={() => setAdding({})}>
           {texts.add.title}
         </Button>
-        <a className="btn plain" href={paths.manual('more-machines')} target="_blank" rel="noreferrer">
+        <a className="btn plain" href={paths.manual('machines/join')} target="_blank" rel="noreferrer">
           {t.shell.manual}
         </a>
       </div>

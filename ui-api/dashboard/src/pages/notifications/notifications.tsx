@@ -41,7 +41,7 @@ export default function NotificationsPage() {
         <Button look="main" unavailable={unavailable} onClick={() => setAdding(true)}>
           {texts.add}
         </Button>
-        <a className="btn plain" href={paths.manual('notifications')} target="_blank" rel="noreferrer">
+        <a className="btn plain" href={paths.manual('operate/notifications')} target="_blank" rel="noreferrer">
           {texts.manual}
         </a>
       </div>

@@ -35,7 +35,7 @@ export function LineSection() {
         <Button unavailable={unavailable || (isPending && texts.checking)} onClick={() => mutate()}>
           {line ? texts.checkAgain : texts.check}
         </Button>
-        <a className="btn plain" href={paths.manual('your-line')} target="_blank" rel="noreferrer">
+        <a className="btn plain" href={paths.manual('network/cgnat')} target="_blank" rel="noreferrer">
           {texts.manual}
         </a>
       </div>

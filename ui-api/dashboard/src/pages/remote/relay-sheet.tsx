@@ -114,7 +114,7 @@ function Joining({ access, keys, onDone }: JoiningProps) {
           <b>{texts.install}</b>
           <p className="soft">
             {texts.installHint}{' '}
-            <a href={paths.manual('relay')} target="_blank" rel="noreferrer">
+            <a href={paths.manual('network/relay')} target="_blank" rel="noreferrer">
               {texts.installLink}
             </a>
           </p>

@@ -100,7 +100,7 @@ function Devices({ obstacle }: { obstacle?: string }) {
         <Button unavailable={unavailable} onClick={() => setAdding(true)}>
           {texts.devices.add}
         </Button>
-        <a className="btn plain" href={paths.manual('remote-access')} target="_blank" rel="noreferrer">
+        <a className="btn plain" href={paths.manual('network/vpn')} target="_blank" rel="noreferrer">
           {texts.manual}
         </a>
       </div>

@@ -46,7 +46,7 @@ export default function RestoreHome({ onBack, onRestored }: RestoreHomeProps) {
           <Button look="link" onClick={onBack}>
             {texts.back}
           </Button>
-          <a href={paths.manual('new-machine')} target="_blank" rel="noreferrer">
+          <a href={paths.manual('backup/disaster-recovery')} target="_blank" rel="noreferrer">
             {t.shell.manual}
           </a>
         </div>
