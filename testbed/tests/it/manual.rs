@@ -141,7 +141,7 @@ fn links_lead_to_existing_files_and_headings() {
 fn catalogue_says_which_real_programs_are_in_the_tests() {
     let text = |path: &str| files().iter().find(|file| file.path == path).unwrap().text.as_str();
     let stories = text("testbed/installed/apps/programs.e2e.ts");
-    let section = text("docs/apps/catalog.md").split_once("## Which programs are in the tests").unwrap().1;
+    let section = text("docs/apps/catalog.md").split_once("## Tested apps").unwrap().1;
     let rows = section.split("\n## ").next().unwrap().lines();
     let rows: Vec<Vec<&str>> = rows.map(|row| row.split(" | ").collect()).collect();
     let mut violations = Vec::new();
