@@ -23,7 +23,7 @@ for (const platform of ['debian-12', 'debian-13']) {
 
   test(`a bare ${platform} becomes a relay from the repository`, LONG, () =>
     withBareBox(`apt-relay-${platform}`, platform, async (box, releases) => {
-      const output = await typeCommands(box, releases, commandsOfManual('network/relay.md', 'Set it up'));
+      const output = await typeCommands(box, releases, commandsOfManual('network/relay.md', 'Set up a relay'));
       expect(output).toContain('This machine is a relay');
       await box.run('hearth agent status; if command -v docker || command -v smbd; then exit 1; fi');
     }),
