@@ -35,9 +35,7 @@ const API: [&str; 9] =
 
 const BUILD_ADVICE: &str = "This Hearth was built without its dashboard; everything else works, see `hearth --help`.
 To get the dashboard, install Hearth's package, or run this in a clone of its repository, with Node.js 20.19 or newer:
-  npm --prefix ui-api/dashboard ci
-  npm --prefix ui-api/dashboard run build
-  cargo install --locked --force --path ui-api";
+  cargo install --locked --force --path ui-api --features dashboard";
 
 /// An extension of requests through the proxy: its HTTP port, for the addresses that the page shows.
 #[derive(Clone, Copy)]
