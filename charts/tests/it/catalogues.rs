@@ -47,6 +47,7 @@ fn outcome(text: &str, name: &str) -> String {
 /// Counts the files that end as an app with nothing known against it: admitted, without a warning, and with at most
 /// three questions that need an answer. [`find_exclusion`] says which files are not counted.
 #[test]
+#[ignore = "long"]
 fn long_most_published_files_become_apps_without_warnings() {
     let (folders, is_corpus) = corpus::app_folders();
     if !is_corpus {

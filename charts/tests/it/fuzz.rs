@@ -1,6 +1,6 @@
 //! Compares our models of random compose files with the output of Docker Compose.
 //!
-//! - `$HEARTH_COMPOSE_PROGRAM`: the Docker Compose program. Without it, the comparison is skipped.
+//! - `$HEARTH_COMPOSE_PROGRAM`: the Docker Compose program.
 //! - `$HEARTH_FUZZ_COUNT`: number of files, 300 by default.
 //! - `$HEARTH_FUZZ_SEED`: the printed seed of an earlier run, to repeat it.
 //! - `$HEARTH_FUZZ_KEEP`: a folder for files with differences.
@@ -33,11 +33,9 @@ fn setting(name: &str) -> Option<u64> {
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_matches_docker_compose_for_generated_files() {
-    let Some(program) = std::env::var_os("HEARTH_COMPOSE_PROGRAM") else {
-        println!("skipped: HEARTH_COMPOSE_PROGRAM is not set");
-        return;
-    };
+    let program = std::env::var_os("HEARTH_COMPOSE_PROGRAM").expect("HEARTH_COMPOSE_PROGRAM is set");
     let clock =
         || std::time::SystemTime::now().duration_since(std::time::UNIX_EPOCH).map_or(1, |t| t.as_secs());
     let seed = setting("HEARTH_FUZZ_SEED").unwrap_or_else(clock);

@@ -202,6 +202,7 @@ fn processor_time() -> Duration {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_hostile_files_stay_within_time_and_memory_limits() {
     let allowed = Duration::from_secs(1) * time_factor();
     let mut slow = Vec::new();

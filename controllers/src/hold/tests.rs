@@ -46,6 +46,7 @@ fn only_a_restore_interrupts_an_update_without_snapshot() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_download_delays_no_stop() {
     for other in stopping().into_iter().chain([Holder::Restart]) {
         assert_eq!(first((&Holder::Update, Share), (&other, Stop), None), other);

@@ -1,7 +1,6 @@
 //! The real machine that `testbed/test` prepares, for tests called `real_...`.
 //!
-//! Without one these tests print `skipped:` with the reason and pass. With `HEARTH_REAL=1` they fail instead, so that
-//! CI cannot skip them unnoticed.
+//! These tests are marked `#[ignore]`, and fail if they are run without that machine.
 
 use std::env;
 use std::path::PathBuf;
@@ -21,13 +20,8 @@ pub(crate) struct TestEnvironment {
 }
 
 impl TestEnvironment {
-    /// The machine, or `None` if there is none and `HEARTH_REAL` does not require one.
-    ///
-    /// # Panics
-    ///
-    /// If `HEARTH_REAL=1` and a variable is missing.
-    #[expect(clippy::print_stdout, reason = "testbed/runner/summary.py looks for this line")]
-    pub(crate) fn from_env() -> Option<Self> {
+    /// Panics if a variable is missing.
+    pub(crate) fn from_env() -> Self {
         let mut missing = Vec::new();
         let mut variable = |name: &'static str| {
             let found = env::var(name).ok().filter(|value| !value.is_empty());
@@ -43,13 +37,8 @@ impl TestEnvironment {
             image_prefix: variable("HEARTH_TEST_IMAGE_PREFIX"),
             binary: variable("HEARTH_TEST_BINARY").into(),
         };
-        if missing.is_empty() {
-            return Some(machine);
-        }
-        let missing = missing.join(", ");
-        assert!(env::var("HEARTH_REAL").as_deref() != Ok("1"), "no real machine: {missing} not set");
-        println!("skipped: {missing} not set; testbed/test prepares a real machine");
-        None
+        assert!(missing.is_empty(), "{} not set; `testbed/test --machine` prepares them", missing.join(", "));
+        machine
     }
 }
 
@@ -60,11 +49,12 @@ pub(crate) fn registry_folder() -> String {
 }
 
 #[test]
+#[ignore = "needs the real machine"]
 fn configured_real_machine_is_reachable() {
     use std::net::TcpStream;
     use std::os::unix::net::UnixStream;
 
-    let Some(machine) = TestEnvironment::from_env() else { return };
+    let machine = TestEnvironment::from_env();
     let socket = machine.docker.strip_prefix("unix://").expect("Docker's address is a UNIX socket");
     UnixStream::connect(socket).expect("Docker accepts connections");
     TcpStream::connect(&machine.registry).expect("the registry accepts connections");

@@ -45,6 +45,7 @@ macro_rules! scenarios {
 
         mod long_same_result_after_restart_and_crashes {$(
             #[tokio::test]
+            #[ignore = "long"]
             async fn $name() {
                 super::hearth_test(concat!(stringify!($name), ".yaml"), super::CHECK_CRASHES).await;
             }

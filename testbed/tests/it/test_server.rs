@@ -100,7 +100,6 @@ fn on_fake_with(settings: impl FnOnce(&mut Config, &TempDir), story: impl AsyncF
 /// Runs a story on the fake machine with a real Avahi. The story gets the server's device and a second one on the same
 /// network.
 pub(crate) fn on_local_network(story: impl AsyncFnOnce(&TestServer, &Device, &Device)) {
-    let Some(_) = TestEnvironment::from_env() else { return };
     let devices = tempfile::tempdir().unwrap();
     let own = Device::start(devices.path(), "machine", "10.78.0.11");
     let other = Device::start(devices.path(), "phone", "10.78.0.12");
@@ -128,7 +127,7 @@ pub(crate) fn on_real(story: impl AsyncFnOnce(&TestServer)) {
 
 /// The same, with all data below this directory.
 pub(crate) fn on_real_in(directory: &Path, story: impl AsyncFnOnce(&TestServer)) {
-    let Some(environment) = TestEnvironment::from_env() else { return };
+    let environment = TestEnvironment::from_env();
     block_on(async {
         let folder = tempfile::tempdir_in(directory).unwrap();
         let scope = real_machine::NameScope::take();
@@ -146,7 +145,7 @@ pub(crate) fn on_real_in(directory: &Path, story: impl AsyncFnOnce(&TestServer))
 
 /// Runs a story on the machine's Docker, which Hearth reaches through a proxy that can inject faults.
 pub(crate) fn on_faulty_docker(story: impl AsyncFnOnce(&TestServer, &FaultyDocker)) {
-    let Some(environment) = TestEnvironment::from_env() else { return };
+    let environment = TestEnvironment::from_env();
     block_on(async {
         let folder = tempfile::tempdir().unwrap();
         let scope = real_machine::NameScope::take();
@@ -182,7 +181,7 @@ pub(crate) fn on_separate_docker(story: impl AsyncFnOnce(&TestServer, &Dockerd))
 
 /// The same, with this `daemon.json`.
 pub(crate) fn on_docker_with(settings: &serde_json::Value, story: impl AsyncFnOnce(&TestServer, &Dockerd)) {
-    let Some(environment) = TestEnvironment::from_env() else { return };
+    let environment = TestEnvironment::from_env();
     block_on(async {
         let folder = tempfile::tempdir().unwrap();
         let scope = real_machine::NameScope::take();

@@ -105,6 +105,27 @@ fn plan_diff_and_status_are_pure() {
     assert_none("plan, diff and status are pure", violations, &[]);
 }
 
+/// A plain `cargo test` must stay quick and need nothing but Rust. `testbed/test` runs the ignored tests.
+#[test]
+fn long_and_real_tests_are_ignored() {
+    let mut violations = Vec::new();
+    for file in rust_files() {
+        let (mut is_test, mut is_ignored) = (false, false);
+        for (index, line) in file.text.lines().map(str::trim).enumerate() {
+            is_test |= line == "#[test]" || line.starts_with("#[tokio::test");
+            is_ignored |= line.starts_with("#[ignore = ");
+            let Some(name) = line.trim_start_matches("async ").strip_prefix("fn ") else { continue };
+            let must_be_ignored =
+                name.starts_with("long_") || name.starts_with("real_") || file.path.contains("/real_");
+            if is_test && must_be_ignored && !is_ignored {
+                violations.push((format!("{}:{}", file.path, index + 1), "lacks #[ignore = \"...\"]".into()));
+            }
+            (is_test, is_ignored) = (false, false);
+        }
+    }
+    assert_none("Long tests and tests on the real machine are ignored by default", violations, &[]);
+}
+
 #[test]
 fn top_level_has_only_known_entries() {
     let existing: BTreeSet<&str> = files().iter().filter_map(|file| file.path.split('/').next()).collect();

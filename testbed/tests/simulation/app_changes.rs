@@ -224,6 +224,7 @@ fn describe(step: &Step) -> String {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_final_state_depends_only_on_last_spec() {
     for_each_seed(&[31, 836_949_764, 264_895_667], |seed| {
         let base = with_shop(seed);
@@ -312,6 +313,7 @@ fn new_volume_is_not_reported_as_drift() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_no_change_of_spec_is_reported_as_drift() {
     for_each_seed(&[35], |seed| {
         let (base, mut reporting) = (with_shop(seed), ShopSpec::first());
@@ -324,6 +326,7 @@ fn long_no_change_of_spec_is_reported_as_drift() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_each_field_can_be_changed_and_reset() {
     let base = with_shop(32);
     let first = ShopSpec::first();
@@ -340,6 +343,7 @@ fn long_each_field_can_be_changed_and_reset() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_previous_spec_restores_state_after_invalid_edit() {
     let base = with_shop(33);
     let first = ShopSpec::first();

@@ -246,16 +246,19 @@ fn restored_app_has_its_version_and_can_be_undone() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_backup_survives_kill_after_every_change() {
     for_each_seed(&[42], |seed| kill_during_backup(seed, 1));
 }
 
 #[test]
+#[ignore = "long"]
 fn long_restore_survives_kill_after_every_change() {
     for_each_seed(&[43], |seed| kill_during(changed_home(seed), &restore_ledger(), 1, check_restored));
 }
 
 #[test]
+#[ignore = "long"]
 fn long_restore_is_whole_although_calls_fail() {
     for_each_seed(&[44, 45, 46], |seed| {
         let (mut simulation, mut random, mut left) = (changed_home(seed), Random::new(seed), 25);
@@ -278,6 +281,7 @@ fn long_restore_is_whole_although_calls_fail() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_cancelled_restore_leaves_one_version_running() {
     let base = changed_home(47);
     kill_during(base, &restore_ledger(), 3, |simulation| {
@@ -293,6 +297,7 @@ fn long_cancelled_restore_leaves_one_version_running() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_copy_has_old_state_but_no_grants_and_no_files() {
     let mut simulation = changed_home(48);
     let running = all_containers(&simulation.machine);

@@ -53,6 +53,7 @@ fn install_completes_despite_sample_of_crashes() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_install_completes_despite_crash() {
     for_each_seed(&[11], |seed| {
         crash_everywhere(10, before_install(seed), &Change::apply(shop("shop", "1")));
@@ -60,6 +61,7 @@ fn long_install_completes_despite_crash() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_update_completes_despite_crash() {
     for_each_seed(&[12], |seed| {
         crash_everywhere(10, with_shop(seed, &shop("shop", "1")), &Change::apply(shop("shop", "2")));
@@ -67,6 +69,7 @@ fn long_update_completes_despite_crash() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_stop_and_start_complete_despite_crash() {
     for_each_seed(&[13], |seed| {
         let (running, stopped) = (shop("shop", "1"), with(shop("shop", "1"), &json!({ "state": "Stopped" })));
@@ -81,6 +84,7 @@ fn long_stop_and_start_complete_despite_crash() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_secret_change_completes_despite_crash() {
     for_each_seed(&[14], |seed| {
         crash_everywhere(10, with_shop(seed, &shop("shop", "1")), &Change::apply(secret("close")));
@@ -88,6 +92,7 @@ fn long_secret_change_completes_despite_crash() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_removal_with_data_completes_despite_crash() {
     for_each_seed(&[15], |seed| {
         let shop = with(shop("shop", "1"), &json!({ "dataPolicy": "Delete" }));
@@ -108,11 +113,13 @@ fn removed_container_is_repaired_despite_crash() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_emptied_proxy_is_repaired_despite_crash() {
     for_each_seed(&[18], |seed| crash_during_repair(seed, 3, Machine::clear_proxy));
 }
 
 #[test]
+#[ignore = "long"]
 fn long_network_is_repaired_despite_crash() {
     for_each_seed(&[19], |seed| {
         crash_during_repair(seed, 5, |machine| machine.remove_network("hearth_household_shop"));
@@ -121,6 +128,7 @@ fn long_network_is_repaired_despite_crash() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_lost_docker_state_is_repaired_despite_crash() {
     /// A container may be repaired before the loss of its network is noticed, which can take a minute.
     /// Docker refuses to start it meanwhile, and the delay between the attempts doubles from half a second.
@@ -143,6 +151,7 @@ fn long_lost_docker_state_is_repaired_despite_crash() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_start_and_stop_complete_despite_two_crashes() {
     for_each_seed(&[16], |seed| {
         let (running, stopped) = (page("page"), with(page("page"), &json!({ "state": "Stopped" })));

@@ -206,6 +206,7 @@ fn new_app_starts_only_on_its_disk() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_app_move_survives_a_kill_after_every_change() {
     let moved = album_on(Some("tank"));
     let crashes = crash::for_each_crash(
@@ -223,6 +224,7 @@ fn long_app_move_survives_a_kill_after_every_change() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_move_survives_a_kill_after_every_change() {
     for (first, then) in
         [(album(Some("photos")), photos_on_tank()), (photos_on_tank(), album(Some("photos")))]

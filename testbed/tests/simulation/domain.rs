@@ -323,6 +323,7 @@ fn certificate_comes_despite_failing_calls() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_one_certificate_is_issued_despite_any_kill() {
     let crashes = crash::for_each_crash(
         &mut home(78),

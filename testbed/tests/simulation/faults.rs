@@ -284,6 +284,7 @@ fn server_makes_all_calls_that_may_fail() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_recovers_from_random_faults() {
     for_each_seed(&[21], |seed| {
         let base = with_shop(seed);
@@ -369,6 +370,7 @@ fn install_steps() -> Vec<Value> {
 
 /// With a fault that no server can repair: lost data.
 #[test]
+#[ignore = "long"]
 fn long_failing_schedule_is_saved_as_case_that_fails_too() {
     let base = with_shop(23);
     let expected = expected_states(&base);

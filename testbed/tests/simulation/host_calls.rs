@@ -61,6 +61,7 @@ fn host_kinds_become_ready_despite_failing_calls() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_host_kinds_become_ready_despite_a_crash() {
     for object in objects().into_iter().filter(|object| object["kind"] != "Share") {
         let mut simulation = settled(92);

@@ -347,6 +347,7 @@ fn recreates_data_directory_lost_before_it_was_recorded() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_reaches_goal_from_any_initial_state() {
     for_each_seed(&[41], |seed| {
         let base = without_shop(seed);

@@ -116,6 +116,7 @@ fn cut_off_machine_keeps_its_apps_and_holds_up_no_other() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_destroyed_machine_causes_no_second_copy() {
     let mut simulation = home(3, &["attic", "cellar"]);
     simulation.apply(&on("attic", notes("notes")));
@@ -129,6 +130,7 @@ fn long_destroyed_machine_causes_no_second_copy() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_one_seed_gives_one_run_of_several_machines() {
     let run = || {
         let mut simulation = home(4, &["attic", "cellar"]);
@@ -140,6 +142,7 @@ fn long_one_seed_gives_one_run_of_several_machines() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_invariant_finds_an_app_on_two_machines() {
     let mut simulation = home(5, &["attic"]);
     simulation.apply(&on("attic", page("page")));
@@ -156,6 +159,7 @@ fn long_invariant_finds_an_app_on_two_machines() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_caller_learns_the_host_of_an_app_on_another_machine() {
     let mut simulation = home(6, &["attic"]);
     simulation.apply(&on("attic", with(page("caller"), &json!({ "permissions": { "apps": ["callee"] } }))));
@@ -177,6 +181,7 @@ fn pause_of_everything_reaches_a_joined_agent() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_joined_machine_can_doubt_the_store_only_at_a_start() {
     let mut simulation = home(8, &["attic"]);
     simulation.apply(&on("attic", page("page")));
@@ -196,6 +201,7 @@ fn long_joined_machine_can_doubt_the_store_only_at_a_start() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_drift_without_events_is_found_on_an_idle_machine() {
     let mut simulation = home(9, &["attic"]);
     simulation.apply(&on("attic", notes("notes")));

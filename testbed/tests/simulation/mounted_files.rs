@@ -58,6 +58,7 @@ pub(crate) fn check_mounted_files(machine: &Machine, context: &str) {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_mounted_files_match_containers_after_any_crash() {
     let without_files = || {
         let mut app = shop("shop", "1");

@@ -194,11 +194,13 @@ fn interrupted_move_loses_no_write() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_interrupted_moves_end_on_one_machine() {
     for_each_seed(&[2, 3, 4, 5], |seed| move_with_interruptions(seed, shop("shop", "1"), seed % 2 == 0));
 }
 
 #[test]
+#[ignore = "long"]
 fn long_move_keeps_digests_and_jobs_and_drops_snapshots() {
     let mut story = Story::new(1, shop("shop", "2"));
     story.manifest = shop("shop", "1");
@@ -224,6 +226,7 @@ fn long_move_keeps_digests_and_jobs_and_drops_snapshots() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_obstacles_are_found_while_the_app_runs() {
     let permissions = json!({
         "devices": [{ "path": RADIO_STICK }], "capabilities": [{ "name": "NET_ADMIN" }],
@@ -266,6 +269,7 @@ fn long_obstacles_are_found_while_the_app_runs() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_move_is_cancelled_in_every_phase() {
     use MovePhase::{Copying, Finishing, Preparing, Starting, Stopping, Switching};
     let mut story = Story::new(1, small(&json!({})));
@@ -279,6 +283,7 @@ fn long_move_is_cancelled_in_every_phase() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_app_runs_again_if_the_new_machine_is_lost() {
     let mut story = Story::new(1, small(&json!({})));
     story.send_to("cellar");
@@ -289,6 +294,7 @@ fn long_app_runs_again_if_the_new_machine_is_lost() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_app_that_is_deleted_on_trial_keeps_its_original() {
     let mut story = Story::new(1, small(&json!({})));
     story.send_to("cellar");
@@ -300,6 +306,7 @@ fn long_app_that_is_deleted_on_trial_keeps_its_original() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_shared_database_and_disk_follow_the_app() {
     let user = &crate::shared_databases::user("shop", "PostgreSQL", 17)["spec"];
     let mut story =
@@ -363,6 +370,7 @@ fn copy_on_a_returned_machine_waits_for_a_person() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_failed_move_keeps_the_copy_of_a_silent_machine() {
     let mut story = Story::new(1, small(&json!({})));
     story.expect_open_on("attic");

@@ -139,6 +139,7 @@ fn exactly_one_runs_after_sample_of_kills() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_exactly_one_runs_after_every_kill() {
     kill_every_way(1);
 }

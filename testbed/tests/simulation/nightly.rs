@@ -51,6 +51,7 @@ fn apps_are_updated_one_at_a_time() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_twenty_apps_are_updated_in_one_night() {
     update_in_one_night(20);
 }
@@ -78,6 +79,7 @@ fn update_in_one_night(count: u64) {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_manual_stopped_paused_and_pinned_apps_stay() {
     let mut paused = page("paused", IMAGE, "Auto");
     let mut simulation = installed(&[
@@ -103,6 +105,7 @@ fn long_manual_stopped_paused_and_pinned_apps_stay() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_failed_check_is_reported_until_secret_helps() {
     let mut simulation = installed(&[page("notes", IMAGE, "Manual")]);
     let error = |simulation: &Simulation| status(simulation, "notes")["updateCheck"]["error"].to_string();
@@ -126,6 +129,7 @@ fn long_failed_check_is_reported_until_secret_helps() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_version_is_tried_three_times_and_next_one_again() {
     let broken = "registry.home/web:2";
     let mut simulation = installed(&[page("notes", IMAGE, "Auto")]);
@@ -144,6 +148,7 @@ fn long_version_is_tried_three_times_and_next_one_again() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_undone_version_stays_away_and_next_one_is_installed() {
     let mut notes = page("notes", IMAGE, "Auto");
     let mut simulation = installed(std::slice::from_ref(&notes));

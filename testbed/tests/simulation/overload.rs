@@ -54,6 +54,7 @@ fn longest_waits(reads: &[String]) -> BTreeMap<String, usize> {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_overload_starves_no_object_and_writes_nothing() {
     for_each_seed(&[61, 635_566_277, 57_009_581], |seed| {
         let mut simulation = settled(seed);

@@ -39,6 +39,7 @@ fn assert_settles_as(simulation: &mut Simulation, reason: &str) {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_creation_completes_despite_crash() {
     let mut simulation = settled(2);
     simulation.crash();
@@ -46,6 +47,7 @@ fn long_creation_completes_despite_crash() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_disabling_and_deletion_complete_despite_crash() {
     let mut simulation = with_anna(json!({}));
     for mut object in [page("page"), secret("sesame")] {

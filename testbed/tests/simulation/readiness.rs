@@ -142,6 +142,7 @@ fn docker_still_reports_a_failure_after_an_early_check() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_late_app_opens_before_docker_checks_again() {
     let mut web = checked_every("5m", 1);
     web["healthcheck"]["retries"] = 1.into();

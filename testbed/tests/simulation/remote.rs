@@ -151,6 +151,7 @@ fn member_cannot_hold_up_their_removal() {
 
 /// A new session sends every copy again, and together these are larger than a request may be.
 #[test]
+#[ignore = "long"]
 fn long_large_objects_do_not_keep_a_person_enabled() {
     let mut simulation = with_two_devices(111);
     for number in 0..12 {

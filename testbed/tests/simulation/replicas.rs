@@ -157,6 +157,7 @@ fn set_excluded(simulation: &mut Simulation, excluded: bool) {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_excluded_machine_leaves_swarm_and_can_return() {
     let mut simulation = approved_home(5, NEAR_ADDRESS);
     connect_worker(&mut simulation);
@@ -171,6 +172,7 @@ fn long_excluded_machine_leaves_swarm_and_can_return() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_dead_member_leaves_swarm_with_its_machine() {
     let mut simulation = approved_home(6, NEAR_ADDRESS);
     let (worker, main) = (connect_worker(&mut simulation), simulation.machine_of("main"));

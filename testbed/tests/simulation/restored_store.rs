@@ -153,6 +153,7 @@ fn check_final_state(simulation: &mut Simulation, base: &Simulation, history: &[
 }
 
 #[test]
+#[ignore = "long"]
 fn long_older_store_needs_approval_after_any_history() {
     for_each_seed(&[51], |seed| {
         let base = with_shop(seed);
@@ -178,6 +179,7 @@ fn long_older_store_needs_approval_after_any_history() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_older_store_takes_no_data_of_later_app_with_same_name() {
     let history = [UserAction::Delete, UserAction::DeleteWithData, UserAction::DeleteWithData];
     run(&with_shop(319_562_153), 263_148_856_654_902_310, &history);

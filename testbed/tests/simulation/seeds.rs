@@ -49,8 +49,8 @@ fn run(seed: u64, test: &mut impl FnMut(u64)) {
     if let Err(panic) = catch_unwind(AssertUnwindSafe(|| test(seed))) {
         let thread = std::thread::current();
         println!(
-            "\nseed {seed} fails; to repeat it:\n    HEARTH_SIMULATION_SEED={seed} cargo nextest run -p hearth-testbed \
-             --test simulation --ignore-default-filter {}\n",
+            "\nseed {seed} fails; to repeat it:\n    HEARTH_SIMULATION_SEED={seed} cargo nextest run --run-ignored all -p hearth-testbed \
+             --test simulation {}\n",
             thread.name().unwrap_or_default()
         );
         resume_unwind(panic);

@@ -47,6 +47,7 @@ fn same_seed_gives_same_run() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_same_seed_always_gives_same_run() {
     for_each_seed(&[1], |seed| {
         let first = run_short_scenario(seed);
@@ -76,6 +77,7 @@ fn resync_and_restart_change_nothing_in_settled_system() {
 const MAX_OPERATIONS_FOR_50_APPS: u64 = 19_000;
 
 #[test]
+#[ignore = "long"]
 fn long_fifty_apps_settle_within_budget() {
     let mut simulation = settled(7);
     simulation.check_invariants();

@@ -92,6 +92,7 @@ fn new_major_is_an_update_that_keeps_the_old_database() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_second_user_installs_despite_crash() {
     let mut simulation = home(settled(63), &[user("one", "MariaDB", 11)]);
     let change = Change::apply(user("two", "MariaDB", 11));

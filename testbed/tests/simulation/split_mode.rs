@@ -154,11 +154,13 @@ fn share_is_deleted_whichever_process_dies() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_share_is_created_whichever_process_dies() {
     for_each_seed(&[35], |seed| crash_in_every_way(stopped_home(seed, &[]), &Change::apply(share())));
 }
 
 #[test]
+#[ignore = "long"]
 fn long_app_is_installed_whichever_process_dies() {
     for_each_seed(&[36], |seed| {
         crash_in_every_way(stopped_home(seed, &[]), &Change::apply(page("page")));
@@ -166,6 +168,7 @@ fn long_app_is_installed_whichever_process_dies() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_app_and_data_are_removed_whichever_process_dies() {
     for_each_seed(&[37], |seed| {
         let services = json!({ "web": { "image": "registry.home/web:1", "volumes": ["./pages:/data"] } });

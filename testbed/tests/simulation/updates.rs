@@ -124,26 +124,31 @@ fn data_survives_sample_of_kills() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_data_survives_kill_after_every_change() {
     interrupt_all(&[Interruption::Kill], 1);
 }
 
 #[test]
+#[ignore = "long"]
 fn long_data_survives_power_cuts() {
     interrupt_all(&[Interruption::PowerCut, Interruption::OffForEightDays], 11);
 }
 
 #[test]
+#[ignore = "long"]
 fn long_outage_does_not_change_outcome() {
     interrupt_all(&[Backend::Engine, Backend::Proxy, Backend::Disk].map(Interruption::Outage), 11);
 }
 
 #[test]
+#[ignore = "long"]
 fn long_data_survives_requests_of_people() {
     interrupt_all(&[Interruption::StopAndStart, Interruption::NextVersion, Interruption::Rollback], 11);
 }
 
 #[test]
+#[ignore = "long"]
 fn long_data_survives_deleted_parts() {
     interrupt_all(
         &[
@@ -156,6 +161,7 @@ fn long_data_survives_deleted_parts() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_data_survives_deleted_snapshots() {
     for_each_seed(&[31], |seed| {
         let failures = interrupt(seed, Transaction::FailingUpdate, Interruption::Delete("Snapshot"), 5);

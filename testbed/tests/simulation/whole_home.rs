@@ -321,21 +321,25 @@ fn operations_at_once_lose_no_write() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_anything_follows_backup_and_restore() {
     for_each_seed(&[1], |seed| run_pairs(seed, &[Operation::Backup, Operation::Restore]));
 }
 
 #[test]
+#[ignore = "long"]
 fn long_anything_follows_update_and_restart() {
     for_each_seed(&[2], |seed| run_pairs(seed, &[Operation::Update, Operation::Restart]));
 }
 
 #[test]
+#[ignore = "long"]
 fn long_anything_follows_both_moves() {
     for_each_seed(&[3], |seed| run_pairs(seed, &[Operation::DiskMove, Operation::Move]));
 }
 
 #[test]
+#[ignore = "long"]
 fn long_anything_follows_export_and_import() {
     for_each_seed(&[4], |seed| run_pairs(seed, &[Operation::Export, Operation::Import]));
 }

@@ -31,6 +31,7 @@ fn fork_copies_lasting_faults_and_timers() {
 
 /// SQLite would delete the log only when its two threads end in the rarer order, so this crashes often.
 #[test]
+#[ignore = "long"]
 fn long_crash_leaves_write_ahead_log() {
     let mut simulation = Simulation::new(1).unwrap();
     for _ in 0..300 {

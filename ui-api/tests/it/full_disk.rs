@@ -63,8 +63,7 @@ fn install(data_dir: &Path, name: &str) {
     hearth(data_dir, &["wait", &format!("app/{name}")]);
 }
 
-fn restarts_and_deletes(disk: Option<SmallDisk>) {
-    let Some(disk) = disk else { return };
+fn restarts_and_deletes(disk: SmallDisk) {
     let data_dir = disk.data();
     let server = Server::start(&data_dir);
     install(&data_dir, "wiki");
@@ -80,18 +79,21 @@ fn restarts_and_deletes(disk: Option<SmallDisk>) {
 }
 
 #[test]
+#[ignore = "needs the real machine"]
 fn server_restarts_and_deletes_on_full_ext4() {
     restarts_and_deletes(SmallDisk::ext4());
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_server_restarts_and_deletes_without_inodes() {
     restarts_and_deletes(SmallDisk::in_memory("size=96m,nr_inodes=500"));
 }
 
 #[test]
+#[ignore = "needs the real machine"]
 fn warns_early_and_shows_what_is_large() {
-    let Some(disk) = SmallDisk::in_memory("size=128m") else { return };
+    let disk = SmallDisk::in_memory("size=128m");
     let data_dir = disk.data();
     let _server = Server::start(&data_dir);
     assert!(!hearth(&data_dir, &["status"]).contains("hearth disk"));

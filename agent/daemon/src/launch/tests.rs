@@ -73,11 +73,9 @@ fn server_mounts_neither_docker_nor_the_agents_state() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn real_docker_keeps_and_replaces_the_container() {
-    let Ok(address) = std::env::var("HEARTH_TEST_DOCKER") else {
-        assert!(std::env::var_os("HEARTH_REAL").is_none(), "HEARTH_TEST_DOCKER is not set");
-        return println!("skipped: HEARTH_TEST_DOCKER is not set");
-    };
+    let address = std::env::var("HEARTH_TEST_DOCKER").expect("HEARTH_TEST_DOCKER is set");
     let (docker, (_folder, mut config)) = (Docker::connect(&address).unwrap(), prepared());
     config.name_prefix = format!("launch-{}", std::process::id());
     let outcome = AssertUnwindSafe(keep_and_replace(&docker, &config)).catch_unwind().await;

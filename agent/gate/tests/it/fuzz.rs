@@ -24,6 +24,7 @@ async fn nothing_dangerous_reaches_docker() {
 }
 
 #[tokio::test]
+#[ignore = "long"]
 async fn long_nothing_dangerous_reaches_docker() {
     fuzz(Random(TestRunner::default()), 50_000).await;
 }

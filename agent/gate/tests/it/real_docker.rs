@@ -15,12 +15,10 @@ use hearth_docker::commands::gate::GateCommands;
 use crate::fixture::{Fixture, request};
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn backend_works_through_gate() {
-    let (Ok(address), Ok(prefix)) = (env::var("HEARTH_TEST_DOCKER"), env::var("HEARTH_TEST_IMAGE_PREFIX"))
-    else {
-        assert!(env::var("HEARTH_REAL").as_deref() != Ok("1"), "HEARTH_TEST_DOCKER is not set");
-        return eprintln!("skipped: HEARTH_TEST_DOCKER is not set");
-    };
+    let [address, prefix] =
+        ["HEARTH_TEST_DOCKER", "HEARTH_TEST_IMAGE_PREFIX"].map(|name| env::var(name).expect(name));
     let gate = Fixture::before(Path::new(address.trim_start_matches("unix://")));
     let (direct, name) = (Docker::connect(&address).unwrap(), format!("own_gate-{}", process::id()));
     let test = async {

@@ -147,6 +147,7 @@ async fn refuses_to_copy_damaged_store() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "long"]
 async fn long_copies_do_not_delay_writes() {
     let folder = TempDir::new().unwrap();
     let test = TestStore::new().await;

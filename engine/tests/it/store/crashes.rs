@@ -28,7 +28,7 @@ async fn open(folder: &Path) -> Store {
 /// Not a test: the process that the next test kills. It creates, updates and deletes cards and copies the store.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "a process that another test starts"]
-async fn child_writes_randomly_until_killed() {
+async fn helper_process_writes_randomly_until_killed() {
     let Some(folder) = std::env::var_os(CHILD) else { return };
     let mut seed: u64 = std::env::var(SEED).unwrap().parse().unwrap();
     let store = open(Path::new(&folder)).await;
@@ -79,7 +79,12 @@ async fn child_writes_randomly_until_killed() {
 /// The acknowledged writes of a killed process: the newest version of each card, and whether it exists.
 fn run_and_kill(folder: &Path, seed: u64, acknowledged: usize) -> BTreeMap<String, (u64, bool)> {
     let mut child = Command::new(std::env::current_exe().unwrap())
-        .args(["--ignored", "--exact", "store::crashes::child_writes_randomly_until_killed", "--nocapture"])
+        .args([
+            "--ignored",
+            "--exact",
+            "store::crashes::helper_process_writes_randomly_until_killed",
+            "--nocapture",
+        ])
         .env(CHILD, folder)
         .env(SEED, seed.to_string())
         .stdout(Stdio::piped())
@@ -189,7 +194,7 @@ proptest! {
 /// Not a test: the process that the next test kills.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "a process that another test starts"]
-async fn child_restores_until_killed() {
+async fn helper_process_restores_until_killed() {
     let Some(folder) = std::env::var_os(RESTORES) else { return };
     let data = Path::new(&folder).join("data");
     println!("started");
@@ -222,7 +227,12 @@ async fn killed_restore_leaves_old_or_new_store() {
             break;
         }
         let mut child = Command::new(std::env::current_exe().unwrap())
-            .args(["--ignored", "--exact", "store::crashes::child_restores_until_killed", "--nocapture"])
+            .args([
+                "--ignored",
+                "--exact",
+                "store::crashes::helper_process_restores_until_killed",
+                "--nocapture",
+            ])
             .env(RESTORES, folder.path())
             .stdout(Stdio::piped())
             .stderr(Stdio::null())

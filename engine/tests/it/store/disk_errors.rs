@@ -2,8 +2,7 @@
 //! again with all acknowledged writes and no refused ones.
 //!
 //! An ordinary run tries a random selection of the calls. It prints its seed, which `HEARTH_TEST_SEED` sets again.
-//! `HEARTH_TEST_LONG` tries all calls, which takes minutes. Without `strace` the tests are skipped, or fail if
-//! `HEARTH_REAL=1` is set.
+//! `HEARTH_TEST_LONG` tries all calls, which takes minutes.
 #![expect(clippy::disallowed_methods, reason = "these tests start processes and wait for them in real time")]
 
 use std::collections::{BTreeMap, BTreeSet};
@@ -74,7 +73,7 @@ async fn write(store: &Store, step: i64) -> (&'static str, String, Result<Arc<Ob
 /// Not a test: the process whose disk fails. It reports the result of each write.
 #[tokio::test]
 #[ignore = "a process that another test starts"]
-async fn child_writes_and_reports_results() {
+async fn helper_process_writes_and_reports_results() {
     let Some(folder) = std::env::var_os(CHILD) else { return };
     let folder = Path::new(&folder);
     let report = |line: String| std::io::stderr().lock().write_all(line.as_bytes()).unwrap();
@@ -131,7 +130,7 @@ fn run(folder: &Path, fault: Option<Fault>, exits: bool) -> (String, BTreeMap<St
     if exits {
         strace.env(EXITS, "1");
     }
-    let child = "store::disk_errors::child_writes_and_reports_results";
+    let child = "store::disk_errors::helper_process_writes_and_reports_results";
     let end = strace
         .arg(std::env::current_exe().unwrap())
         .args(["--ignored", "--exact", child, "--nocapture"])
@@ -265,29 +264,18 @@ fn seed() -> u64 {
     given.unwrap_or_else(|| u64::from(now().subsec_nanos()) ^ now().as_secs())
 }
 
-fn has_strace() -> bool {
-    let found = Command::new("strace").arg("-V").output().is_ok_and(|end| end.status.success());
-    assert!(found || std::env::var("HEARTH_REAL").as_deref() != Ok("1"), "strace is missing");
-    if !found {
-        eprintln!("skipped: no strace");
-    }
-    found
-}
-
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn new_store_survives_any_single_disk_error() {
-    if has_strace() {
-        try_disk_errors(None).await;
-    }
+    try_disk_errors(None).await;
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn existing_store_survives_any_single_disk_error() {
-    if has_strace() {
-        let folder = TempDir::new().unwrap();
-        let data = folder.path().join("data");
-        let (output, _) = run(&data, None, false);
-        assert!(!output.contains("refused"), "{output}");
-        try_disk_errors(Some(&data)).await;
-    }
+    let folder = TempDir::new().unwrap();
+    let data = folder.path().join("data");
+    let (output, _) = run(&data, None, false);
+    assert!(!output.contains("refused"), "{output}");
+    try_disk_errors(Some(&data)).await;
 }

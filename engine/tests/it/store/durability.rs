@@ -150,7 +150,7 @@ const CHILD: &str = "HEARTH_TEST_WRITES_IN";
 /// Not a test: the process that the next test kills.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
 #[ignore = "a process that another test starts"]
-async fn child_writes_until_killed() {
+async fn helper_process_writes_until_killed() {
     let Some(folder) = std::env::var_os(CHILD) else { return };
     let clock = std::sync::Arc::new(hearth_engine::SystemClock::start());
     let options =
@@ -176,7 +176,12 @@ async fn keeps_acknowledged_writes_after_kill() {
     for acknowledged in [1, 50, 400] {
         let folder = TempDir::new().unwrap();
         let mut child = Command::new(std::env::current_exe().unwrap())
-            .args(["--ignored", "--exact", "store::durability::child_writes_until_killed", "--nocapture"])
+            .args([
+                "--ignored",
+                "--exact",
+                "store::durability::helper_process_writes_until_killed",
+                "--nocapture",
+            ])
             .env(CHILD, folder.path())
             .stdout(Stdio::piped())
             .stderr(Stdio::null())

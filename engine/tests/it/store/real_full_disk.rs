@@ -16,8 +16,9 @@ async fn open(data: &Path, clock: &ManualClock) -> Store {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn full_disk_loses_no_acknowledged_write() {
-    let Some(disk) = SmallDisk::in_memory("size=96m") else { return };
+    let disk = SmallDisk::in_memory("size=96m");
     let clock = ManualClock::new("2026-11-29T12:00:00Z".parse().unwrap());
     let store = open(&disk.data(), &clock).await;
     store.create(object(json!({"kind": "Namespace", "metadata": {"name": "den"}})), &person()).await.unwrap();
@@ -67,8 +68,9 @@ async fn full_disk_loses_no_acknowledged_write() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn reserve_outlasts_an_app_that_goes_on_writing() {
-    let Some(disk) = SmallDisk::in_memory("size=96m,nr_inodes=500") else { return };
+    let disk = SmallDisk::in_memory("size=96m,nr_inodes=500");
     let clock = ManualClock::new("2026-11-29T12:00:00Z".parse().unwrap());
     let files = || std::fs::read_dir(disk.data().join(FOLDER)).unwrap().count();
     let store = open(&disk.data(), &clock).await;

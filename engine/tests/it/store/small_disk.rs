@@ -1,9 +1,8 @@
 //! Small file systems that really fill up. The tests of the agent and of the program use them too.
 //!
-//! Only root can mount one. If that fails, the test is skipped, or fails if `HEARTH_REAL=1` is set.
+//! Only root can mount one.
 #![expect(clippy::disallowed_methods, reason = "these tests mount and fill a disk")]
 #![allow(dead_code, reason = "each crate uses a part")]
-#![allow(clippy::print_stderr, reason = "a skipped test says why")]
 
 use std::fs::File;
 use std::io::Write;
@@ -21,28 +20,23 @@ pub(crate) struct SmallDisk {
 
 impl SmallDisk {
     /// A file system in memory, with the options of tmpfs.
-    pub(crate) fn in_memory(options: &str) -> Option<Self> {
+    pub(crate) fn in_memory(options: &str) -> Self {
         Self::mount(&format!("mount -t tmpfs -o {options} tmpfs disk"))
     }
 
     /// An ext4 of 96 MiB. Only processes with `CAP_SYS_RESOURCE` get its reserved blocks.
-    pub(crate) fn ext4() -> Option<Self> {
+    pub(crate) fn ext4() -> Self {
         Self::mount(
             "mkfs.ext4 -q -b 4096 -N 2000 image 96m && mount -o loop,resuid=54321,resgid=54321 image disk",
         )
     }
 
-    fn mount(script: &str) -> Option<Self> {
+    fn mount(script: &str) -> Self {
         let folder = TempDir::new().unwrap();
         std::fs::create_dir(folder.path().join("disk")).unwrap();
         let ended = Command::new("sh").args(["-c", script]).current_dir(folder.path()).output().unwrap();
-        if !ended.status.success() {
-            let why = String::from_utf8_lossy(&ended.stderr);
-            assert!(std::env::var("HEARTH_REAL").as_deref() != Ok("1"), "cannot mount a disk: {why}");
-            eprintln!("skipped: cannot mount a disk: {why}");
-            return None;
-        }
-        Some(Self { folder })
+        assert!(ended.status.success(), "cannot mount a disk: {}", String::from_utf8_lossy(&ended.stderr));
+        Self { folder }
     }
 
     pub(crate) fn mount_point(&self) -> PathBuf {

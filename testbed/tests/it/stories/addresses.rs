@@ -38,6 +38,7 @@ fn fake_app_keeps_its_port() {
 }
 
 #[test]
+#[ignore = "needs the real machine"]
 fn real_app_answers_at_every_address_but_not_to_other_apps() {
     on_real(async |server| {
         let taken = *server.config.route_ports.start();

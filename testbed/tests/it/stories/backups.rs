@@ -11,6 +11,7 @@ mod order;
 mod promise;
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_database_returns_from_backup() {
     on_real(async |server| {
         let _place = back_up_and_change(server).await;
@@ -20,6 +21,7 @@ fn long_real_database_returns_from_backup() {
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_copies_of_database_leave_the_original_alone() {
     on_real(async |server| {
         let _place = back_up_and_change(server).await;

@@ -16,6 +16,7 @@ fn fake_twelve_apps_are_deleted_without_confirmation() {
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_twelve_apps_are_deleted_without_confirmation() {
     on_real(twelve_apps_are_deleted_without_confirmation);
 }
@@ -40,11 +41,13 @@ async fn twelve_apps_are_deleted_without_confirmation(server: &TestServer) {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_fake_apps_missing_in_older_store_keep_running() {
     on_fake(apps_missing_in_older_store_keep_running);
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_apps_missing_in_older_store_keep_running() {
     on_real(apps_missing_in_older_store_keep_running);
 }

@@ -23,6 +23,7 @@ cmp sent received
 
 #[test]
 #[expect(clippy::disallowed_methods, reason = "the clients run as processes, with their own terminal")]
+#[ignore = "needs the real machine"]
 fn real_clients_pass_on_input_size_and_exit_code() {
     on_real(async |server| {
         server.install(&web_app(server, "diary").await).await;

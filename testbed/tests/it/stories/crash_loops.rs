@@ -8,11 +8,13 @@ use crate::test_server::{TestServer, app, on_fake, on_real, sample_services, web
 const SECRET: &str = "swordfish-51d0";
 
 #[test]
+#[ignore = "long"]
 fn long_fake_crash_loop_is_reported_with_last_log_lines() {
     on_fake(crash_loop_is_reported_with_last_log_lines);
 }
 
 #[test]
+#[ignore = "needs the real machine"]
 fn real_crash_loop_is_reported_with_last_log_lines() {
     on_real(crash_loop_is_reported_with_last_log_lines);
 }
@@ -67,6 +69,7 @@ async fn crash_loop_is_reported_with_last_log_lines(server: &TestServer) {
 }
 
 #[test]
+#[ignore = "needs the real machine"]
 fn real_lack_of_memory_is_named_while_it_runs_again() {
     on_real(async |server| {
         // Only the first run asks for too much, so Docker's inspection soon shows nothing of it.
@@ -102,11 +105,13 @@ fn with_secret(services: &Value) -> Value {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_fake_recovered_crash_loop_ends_after_five_minutes() {
     on_fake(recovered_crash_loop_ends_after_five_minutes);
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_recovered_crash_loop_ends_after_five_minutes() {
     on_real(recovered_crash_loop_ends_after_five_minutes);
 }
@@ -146,11 +151,13 @@ async fn recovered_crash_loop_ends_after_five_minutes(server: &TestServer) {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_fake_completed_job_is_not_repeated() {
     on_fake(completed_job_is_not_repeated);
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_completed_job_is_not_repeated() {
     on_real(completed_job_is_not_repeated);
 }

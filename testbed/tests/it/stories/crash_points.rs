@@ -36,11 +36,13 @@ const REMOVAL: [(Op, usize); 10] = [
 ];
 
 #[test]
+#[ignore = "long"]
 fn long_fake_kill_before_any_step_runs_it_once() {
     on_fake(async |server| kill_at_every_step(server, Machine::hang_before).await);
 }
 
 #[test]
+#[ignore = "long"]
 fn long_fake_kill_after_any_step_does_not_repeat_it() {
     on_fake(async |server| kill_at_every_step(server, Machine::hang_after).await);
 }
@@ -87,6 +89,7 @@ async fn kill_at_call(
 }
 
 #[test]
+#[ignore = "long"]
 fn long_fake_work_resumes_after_kill_at_any_store_write() {
     on_fake(async |server| {
         for writes in (1..=45).step_by(4) {

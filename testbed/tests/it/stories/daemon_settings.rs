@@ -53,6 +53,7 @@ async fn assert_created(server: &TestServer, times: i64) {
 }
 
 #[test]
+#[ignore = "needs the real machine"]
 fn real_settings_of_daemon_are_no_difference() {
     on_docker_with(&unusual_settings(), async |server, dockerd| {
         let image = image_with_slashes(server, dockerd).await;
@@ -71,6 +72,7 @@ fn real_settings_of_daemon_are_no_difference() {
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_ulimits_of_daemon_and_of_app_stay_apart() {
     on_docker_with(&unusual_settings(), async |server, dockerd| {
         let (image, name) = (server.machine.image("web:1").await, server.docker_name("page-web"));

@@ -21,6 +21,7 @@ services:
 ";
 
 #[test]
+#[ignore = "needs the real machine"]
 fn real_database_app_keeps_its_data() {
     on_separate_docker(database_app_keeps_its_data);
 }

@@ -8,6 +8,7 @@ const JOB: &str = include_str!("../../../../controllers/src/apps/app/databases.s
 const STORY: &str = include_str!("database_job.sh");
 
 #[test]
+#[ignore = "needs the real machine"]
 fn real_database_is_emptied_only_if_saved_or_given_up() {
     on_real(async |server| {
         let db = json!({

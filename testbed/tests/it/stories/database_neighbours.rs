@@ -25,11 +25,13 @@ fn run_story(image: &'static str, script: &'static str) {
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_postgresql_keeps_apps_apart() {
     run_story("postgres", include_str!("../../../../controllers/src/apps/shared_databases/postgresql.sh"));
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_mariadb_keeps_apps_apart() {
     run_story("mariadb", include_str!("../../../../controllers/src/apps/shared_databases/mariadb.sh"));
 }

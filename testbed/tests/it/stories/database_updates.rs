@@ -62,12 +62,10 @@ async fn fill(server: &TestServer) -> String {
     query(server, FINGERPRINT).await
 }
 
-#[expect(clippy::print_stdout, reason = "a skipped test says why")]
 fn on_real_postgres(story: impl AsyncFnOnce(&TestServer)) {
-    match std::env::var_os("HEARTH_TEST_POSTGRES_VERSIONS") {
-        Some(_) => on_real(story),
-        None => println!("skipped: PostgreSQL 18 is missing; testbed/test --long gets it"),
-    }
+    let has_images = std::env::var_os("HEARTH_TEST_POSTGRES_VERSIONS").is_some();
+    assert!(has_images, "PostgreSQL 18 is missing; `testbed/test --long` installs it");
+    on_real(story);
 }
 
 #[test]
@@ -93,6 +91,7 @@ fn fake_new_major_version_is_migrated_after_consent() {
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_postgres_migration_survives_kills_and_is_undone() {
     on_real_postgres(async |server| {
         server.install(&notes(&server.machine.image("postgres:15").await, &[OLD_MOUNT])).await;
@@ -125,6 +124,7 @@ fn long_real_postgres_migration_survives_kills_and_is_undone() {
 
 // Only the image shows the new version, and the data moves between the directories that the two images declare.
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_failed_postgres_migration_is_rolled_back() {
     on_real_postgres(async |server| {
         let image = server.machine.image("postgres:15").await;

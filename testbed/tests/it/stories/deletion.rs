@@ -7,11 +7,13 @@ use hearth_engine::store::ChangeKind;
 use crate::test_server::{TestServer, app, on_fake, on_real, sample_services};
 
 #[test]
+#[ignore = "long"]
 fn long_fake_deleted_app_keeps_data_unless_policy_is_delete() {
     on_fake(deleted_app_keeps_data_unless_policy_is_delete);
 }
 
 #[test]
+#[ignore = "needs the real machine"]
 fn real_deleted_app_keeps_data_unless_policy_is_delete() {
     on_real(deleted_app_keeps_data_unless_policy_is_delete);
 }
@@ -53,11 +55,13 @@ async fn deleted_app_keeps_data_unless_policy_is_delete(server: &TestServer) {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_fake_foreground_deletion_removes_app_last() {
     on_fake(foreground_deletion_removes_app_last);
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_foreground_deletion_removes_app_last() {
     on_real(foreground_deletion_removes_app_last);
 }
@@ -81,11 +85,13 @@ async fn foreground_deletion_removes_app_last(server: &TestServer) {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_fake_orphaned_app_resources_keep_running() {
     on_fake(orphaned_app_resources_keep_running);
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_orphaned_app_resources_keep_running() {
     on_real(orphaned_app_resources_keep_running);
 }

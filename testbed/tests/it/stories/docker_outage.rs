@@ -20,6 +20,7 @@ const SAMPLE_APP: [(&str, &str); 4] =
     [("Container", "trio-web"), ("Container", "trio-db"), ("Network", "trio"), ("App", "trio")];
 
 #[test]
+#[ignore = "long"]
 fn long_fake_docker_outage_is_reported_and_changes_nothing() {
     on_fake(async |server| {
         let machine = server.machine.fake().unwrap();
@@ -31,6 +32,7 @@ fn long_fake_docker_outage_is_reported_and_changes_nothing() {
 }
 
 #[test]
+#[ignore = "needs the real machine"]
 fn real_docker_outage_is_reported_and_changes_nothing() {
     on_faulty_docker(async |server, docker| {
         docker_outage_is_reported_and_changes_nothing(server, |is_unavailable| {
@@ -71,6 +73,7 @@ async fn docker_outage_is_reported_and_changes_nothing(server: &TestServer, set_
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_apps_survive_stopped_and_killed_docker() {
     on_separate_docker(async |server, dockerd| {
         install_both(server).await;
@@ -100,6 +103,7 @@ fn long_real_apps_survive_stopped_and_killed_docker() {
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_docker_data_loss_recreates_apps_and_keeps_data() {
     on_separate_docker(async |server, dockerd| {
         install_both(server).await;

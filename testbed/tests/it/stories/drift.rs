@@ -7,11 +7,13 @@ use serde_json::json;
 use crate::test_server::{ContainerChange, TestServer, on_fake, on_real, web_app};
 
 #[test]
+#[ignore = "long"]
 fn long_fake_reported_volume_change_is_reverted_or_accepted() {
     on_fake(reported_volume_change_is_reverted_or_accepted);
 }
 
 #[test]
+#[ignore = "needs the real machine"]
 fn real_reported_volume_change_is_reverted_or_accepted() {
     on_real(reported_volume_change_is_reverted_or_accepted);
 }
@@ -103,11 +105,13 @@ async fn reported_volume_change_is_reverted_or_accepted(server: &TestServer) {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_fake_manual_change_of_app_container_cannot_be_kept() {
     on_fake(manual_change_of_app_container_cannot_be_kept);
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_manual_change_of_app_container_cannot_be_kept() {
     on_real(manual_change_of_app_container_cannot_be_kept);
 }
@@ -148,6 +152,7 @@ async fn manual_change_of_app_container_cannot_be_kept(server: &TestServer) {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_fake_repeated_conflicting_change_slows_down_repair() {
     on_fake(repeated_conflicting_change_slows_down_repair);
 }

@@ -6,11 +6,13 @@ use serde_json::{Value, json};
 use crate::test_server::{ContainerChange, TestServer, on_fake, on_real, web_app};
 
 #[test]
+#[ignore = "long"]
 fn long_fake_drift_policy_decides_between_repair_and_report() {
     on_fake(drift_policy_decides_between_repair_and_report);
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_drift_policy_decides_between_repair_and_report() {
     on_real(drift_policy_decides_between_repair_and_report);
 }

@@ -15,6 +15,7 @@ const ALWAYS: usize = usize::MAX;
 const ANY_REQUEST: &str = "";
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_single_wrong_docker_response_changes_nothing() {
     on_faulty_docker(async |server, docker| {
         server.install(&app("trio", &sample_services(server).await)).await;
@@ -55,6 +56,7 @@ fn long_real_single_wrong_docker_response_changes_nothing() {
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_unresponsive_docker_makes_status_unknown() {
     on_faulty_docker(async |server, docker| {
         server.install(&app("trio", &sample_services(server).await)).await;
@@ -92,6 +94,7 @@ fn long_real_unresponsive_docker_makes_status_unknown() {
 }
 
 #[test]
+#[ignore = "needs the real machine"]
 fn real_lost_docker_responses_cause_no_duplicates() {
     on_faulty_docker(async |server, docker| {
         server.machine.hand_over_to_process().await;
@@ -124,6 +127,7 @@ fn real_lost_docker_responses_cause_no_duplicates() {
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_missing_docker_events_are_replaced_by_resyncs() {
     on_faulty_docker(async |server, docker| {
         server.stop().await;
@@ -154,6 +158,7 @@ fn long_real_missing_docker_events_are_replaced_by_resyncs() {
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_interrupted_event_stream_misses_no_change() {
     on_faulty_docker(async |server, docker| {
         let mut random = SeededRandom::with_seed(SeededRandom::seed_from_env());
@@ -191,6 +196,7 @@ fn long_real_interrupted_event_stream_misses_no_change() {
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_failing_docker_is_not_flooded_with_requests() {
     on_faulty_docker(async |server, docker| {
         server.install(&app("trio", &sample_services(server).await)).await;

@@ -18,9 +18,9 @@ use crate::test_server::free_port;
 
 const PASSWORD: &str = "the password of the code";
 
-fn backend() -> Option<(LinuxReceivers, TempDir)> {
-    let (machine, directory) = (TestEnvironment::from_env()?, tempfile::tempdir().unwrap());
-    Some((LinuxReceivers::with_program(directory.path().into(), machine.binary.to_str()?), directory))
+fn backend() -> (LinuxReceivers, TempDir) {
+    let (machine, directory) = (TestEnvironment::from_env(), tempfile::tempdir().unwrap());
+    (LinuxReceivers::with_program(directory.path().into(), machine.binary.to_str().unwrap()), directory)
 }
 
 /// Returns the output of the script, or its messages if it fails.
@@ -40,16 +40,18 @@ fn send(directory: &Path, code: &SpaceCode, script: &str) -> Result<String, Stri
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn real_receivers_keep_their_contract() {
-    let Some((backend, _directory)) = backend() else { return };
+    let (backend, _directory) = backend();
     receivers::certificate_lasts_as_long_as_the_address(&backend, free_port()).await;
     receivers::files_stay_until_they_are_removed(&backend, free_port()).await;
     receivers::taken_port_and_missing_disk_are_reported(&backend, free_port()).await;
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn real_deleted_backups_return_from_a_full_space() {
-    let Some((backend, directory)) = backend() else { return };
+    let (backend, directory) = backend();
     let hash = Sha256::digest(PASSWORD).iter().map(|byte| format!("{byte:02x}")).collect();
     let settings = ReceiverSettings {
         address: "127.0.0.1".into(),

@@ -102,6 +102,7 @@ fn fake_app_is_stopped_while_disk_is_missing() {
 
 /// Includes the optional requests, which an installation leaves out by default.
 #[test]
+#[ignore = "long"]
 fn long_fake_every_request_of_the_catalogue_works() {
     on_fake(async |server| {
         let machine = server.machine.fake().expect("runs on the fake machine");

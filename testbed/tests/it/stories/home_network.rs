@@ -69,6 +69,7 @@ fn run(script: &str) -> String {
 }
 
 #[test]
+#[ignore = "needs the real machine"]
 fn real_stranger_is_refused_until_an_admin_names_the_network() {
     on_real(async |server| {
         let visitor = Visitor::arrive();

@@ -6,11 +6,13 @@ use hearth_kinds::Container;
 use crate::test_server::{TestServer, app, on_fake, on_real, sample_services, web_app};
 
 #[test]
+#[ignore = "long"]
 fn long_fake_idle_server_writes_nothing() {
     on_fake(idle_server_writes_nothing);
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_idle_server_writes_nothing() {
     on_real(idle_server_writes_nothing);
 }

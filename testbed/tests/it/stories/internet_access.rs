@@ -16,6 +16,7 @@ const OTHER_MACHINE: &str = r#"
     ip route add default via 192.0.2.2"#;
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_app_without_internet_reaches_no_machine() {
     on_separate_docker(async |server, dockerd| {
         dockerd.run(OTHER_MACHINE);
@@ -36,6 +37,7 @@ fn long_real_app_without_internet_reaches_no_machine() {
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_service_on_internal_network_stays_inside() {
     on_separate_docker(async |server, dockerd| {
         dockerd.run(OTHER_MACHINE);

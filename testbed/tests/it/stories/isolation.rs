@@ -28,6 +28,7 @@ fn fake_app_calls_only_granted_apps() {
 }
 
 #[test]
+#[ignore = "needs the real machine"]
 fn real_app_reaches_only_granted_apps() {
     on_real(app_reaches_only_granted_apps);
 }

@@ -25,6 +25,7 @@ fn fake_app_keeps_its_name_until_deleted() {
 }
 
 #[test]
+#[ignore = "needs the real machine"]
 fn real_name_collides_and_heals_with_second_host() {
     on_local_network(async |server, machine, phone| {
         collide_twice(server, machine, phone).await;
@@ -36,6 +37,7 @@ fn real_name_collides_and_heals_with_second_host() {
 
 /// A name in conflict is not tried again for a minute.
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_name_heals_by_resync_alone() {
     on_local_network(async |server, machine, phone| {
         collide_twice(server, machine, phone).await;

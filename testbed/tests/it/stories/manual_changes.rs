@@ -12,11 +12,13 @@ use hearth_meta::labels;
 use crate::test_server::{ContainerChange, TestServer, app, on_fake, on_real, sample_services, web_app};
 
 #[test]
+#[ignore = "long"]
 fn long_fake_stopped_or_removed_container_is_restored() {
     on_fake(stopped_or_removed_container_is_restored);
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_stopped_or_removed_container_is_restored() {
     on_real(stopped_or_removed_container_is_restored);
 }
@@ -53,11 +55,13 @@ async fn stopped_or_removed_container_is_restored(server: &TestServer) {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_fake_crashed_process_is_restarted_by_docker_only() {
     on_fake(crashed_process_is_restarted_by_docker_only);
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_crashed_process_is_restarted_by_docker_only() {
     on_real(crashed_process_is_restarted_by_docker_only);
 }
@@ -84,11 +88,13 @@ async fn crashed_process_is_restarted_by_docker_only(server: &TestServer) {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_fake_disconnected_networks_are_restored() {
     on_fake(disconnected_networks_are_restored);
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_disconnected_networks_are_restored() {
     on_real(disconnected_networks_are_restored);
 }
@@ -157,11 +163,13 @@ async fn explains_disconnected_networks(server: &TestServer) {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_fake_extra_network_is_disconnected() {
     on_fake(extra_network_is_disconnected);
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_extra_network_is_disconnected() {
     on_real(extra_network_is_disconnected);
 }
@@ -189,11 +197,13 @@ async fn extra_network_is_disconnected(server: &TestServer) {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_fake_app_avoids_subnet_of_another_network() {
     on_fake(app_avoids_subnet_of_another_network);
 }
 
 #[test]
+#[ignore = "needs the real machine"]
 fn real_app_avoids_subnet_of_another_network() {
     on_real(app_avoids_subnet_of_another_network);
 }
@@ -227,11 +237,13 @@ async fn create_unmanaged_network(server: &TestServer, number: usize) -> String 
 }
 
 #[test]
+#[ignore = "long"]
 fn long_fake_container_recreated_with_changes_is_replaced() {
     on_fake(container_recreated_with_changes_is_replaced);
 }
 
 #[test]
+#[ignore = "needs the real machine"]
 fn real_container_recreated_with_changes_is_replaced() {
     on_real(container_recreated_with_changes_is_replaced);
 }

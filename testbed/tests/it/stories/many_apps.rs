@@ -11,11 +11,13 @@ use crate::test_server::{TestServer, app, on_fake, on_real};
 const APPS: usize = 40;
 
 #[test]
+#[ignore = "long"]
 fn long_fake_forty_apps_start_without_restarting_proxy() {
     on_fake(forty_apps_start_without_restarting_proxy);
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_forty_apps_start_without_restarting_proxy() {
     on_real(forty_apps_start_without_restarting_proxy);
 }

@@ -9,11 +9,13 @@ const FIRST: &str = "open-sesame-41d0";
 const SECOND: &str = "close-sesame-58ee";
 
 #[test]
+#[ignore = "long"]
 fn long_fake_changed_configs_and_secrets_recreate_containers() {
     on_fake(changed_configs_and_secrets_recreate_containers);
 }
 
 #[test]
+#[ignore = "needs the real machine"]
 fn real_changed_configs_and_secrets_recreate_containers() {
     on_real(changed_configs_and_secrets_recreate_containers);
 }

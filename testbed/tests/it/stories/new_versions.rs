@@ -50,6 +50,7 @@ async fn sign_in(server: &TestServer, registry: &PrivateRegistry, password: &str
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_private_multi_platform_image_is_updated() {
     on_real(async |server| {
         let registry = PrivateRegistry::start(server, false).await;
@@ -108,6 +109,7 @@ fn fake_image_built_here_is_never_replaced_by_a_strangers() {
 }
 
 #[test]
+#[ignore = "needs the real machine"]
 fn real_private_registry_is_asked_directly_or_by_docker() {
     on_real(async |server| {
         for only_by_docker in [false, true] {

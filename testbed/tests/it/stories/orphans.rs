@@ -12,6 +12,7 @@ fn fake_containers_without_objects_need_a_decision() {
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_containers_without_objects_need_a_decision() {
     on_real(async |server: &TestServer| containers_without_objects_need_a_decision(server, 3).await);
 }

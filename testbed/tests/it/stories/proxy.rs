@@ -10,11 +10,13 @@ use serde_json::json;
 use crate::test_server::{TestServer, on_fake, on_real, web_app};
 
 #[test]
+#[ignore = "long"]
 fn long_fake_edited_proxy_config_is_restored() {
     on_fake(edited_proxy_config_is_restored);
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_edited_proxy_config_is_restored() {
     on_real(edited_proxy_config_is_restored);
 }
@@ -77,11 +79,13 @@ async fn wait_until_restored(server: &TestServer, reason: &str, before: i64) {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_fake_removed_proxy_is_recreated_with_all_routes() {
     on_fake(removed_proxy_is_recreated_with_all_routes);
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_removed_proxy_is_recreated_with_all_routes() {
     on_real(removed_proxy_is_recreated_with_all_routes);
 }
@@ -108,11 +112,13 @@ async fn removed_proxy_is_recreated_with_all_routes(server: &TestServer) {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_fake_everything_returns_after_networks_were_pruned() {
     on_fake(everything_returns_after_networks_were_pruned);
 }
 
 #[test]
+#[ignore = "needs the real machine"]
 fn real_everything_returns_after_networks_were_pruned() {
     on_real(everything_returns_after_networks_were_pruned);
 }

@@ -17,6 +17,7 @@ fn fake_hanging_pulls_do_not_block_other_apps() {
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_hanging_pulls_do_not_block_other_apps() {
     on_real(hanging_pulls_do_not_block_other_apps);
 }

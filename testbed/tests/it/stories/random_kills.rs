@@ -22,11 +22,13 @@ const MAX_LIFETIME: Duration = Duration::from_millis(900);
 const EARLY_KILL: Duration = Duration::from_millis(300);
 
 #[test]
+#[ignore = "long"]
 fn long_fake_random_kills_lose_no_acknowledged_write() {
     assert_same_result_as_without_kills(SeededRandom::seed_from_env());
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_random_kills_lose_no_acknowledged_write() {
     on_real(async |server| {
         let plan = ChangePlan::random(server, &mut SeededRandom::with_seed(5), 12).await;

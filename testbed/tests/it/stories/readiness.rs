@@ -23,6 +23,7 @@ async fn wait_for_message(server: &TestServer, container: &str, part: &str) {
 }
 
 #[test]
+#[ignore = "needs the real machine"]
 fn real_app_opens_once_its_rare_checks_pass() {
     on_real(async |server| {
         let (web, db) = (server.machine.image("web:1").await, server.machine.image("db:1").await);
@@ -58,6 +59,7 @@ fn real_app_opens_once_its_rare_checks_pass() {
 }
 
 #[test]
+#[ignore = "needs the real machine"]
 fn real_check_without_its_program_fails_at_once() {
     on_real(async |server| {
         let image = server.machine.image("web:1").await;
@@ -82,6 +84,7 @@ fn real_check_without_its_program_fails_at_once() {
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_version_that_never_listens_is_rolled_back() {
     on_real(async |server| {
         let version = async |tag: &str, start_seconds: u32| {

@@ -5,11 +5,13 @@ use hearth_engine::Query;
 use crate::test_server::{TestServer, app, on_fake, on_real, sample_services};
 
 #[test]
+#[ignore = "long"]
 fn long_fake_killed_server_resumes_install_without_duplicates() {
     on_fake(killed_server_resumes_install_without_duplicates);
 }
 
 #[test]
+#[ignore = "needs the real machine"]
 fn real_killed_server_resumes_install_without_duplicates() {
     on_real(killed_server_resumes_install_without_duplicates);
 }

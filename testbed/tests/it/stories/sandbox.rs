@@ -33,6 +33,7 @@ async fn wait_for_output(server: &TestServer, service: &str, command: &str, outp
 }
 
 #[test]
+#[ignore = "needs the real machine"]
 fn real_common_image_types_start_twice() {
     on_real(common_image_types_start_twice);
 }
@@ -73,6 +74,7 @@ async fn common_image_types_start_twice(server: &TestServer) {
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_unwritable_data_is_reported_until_fixed() {
     on_real(async |server| {
         server.install(&sandbox_app(server, json!({ "redis": {} }), "1").await).await;

@@ -11,11 +11,13 @@ const FIRST: &str = "open-sesame-7c1f";
 const SECOND: &str = "close-sesame-93ab";
 
 #[test]
+#[ignore = "long"]
 fn long_fake_changed_secret_replaces_containers_and_never_leaks() {
     on_fake(changed_secret_replaces_containers_and_never_leaks);
 }
 
 #[test]
+#[ignore = "needs the real machine"]
 fn real_changed_secret_replaces_containers_and_never_leaks() {
     on_real(changed_secret_replaces_containers_and_never_leaks);
 }

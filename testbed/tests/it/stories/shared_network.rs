@@ -13,6 +13,7 @@ fn fake_service_follows_the_network_of_another() {
 }
 
 #[test]
+#[ignore = "needs the real machine"]
 fn real_service_follows_the_network_of_another() {
     on_real(async |server| follows_its_vpn(server).await);
 }

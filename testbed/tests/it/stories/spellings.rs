@@ -30,6 +30,7 @@ fn groups() -> Vec<Group> {
 }
 
 #[test]
+#[ignore = "needs the real machine"]
 fn real_spellings_cause_no_difference() {
     on_real(async |server| {
         let mut random = SeededRandom::with_seed(SeededRandom::seed_from_env());
@@ -38,6 +39,7 @@ fn real_spellings_cause_no_difference() {
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_every_spelling_causes_no_difference() {
     on_real(async |server| {
         let mut random = SeededRandom::with_seed(SeededRandom::seed_from_env());

@@ -93,11 +93,13 @@ async fn accept_and_assert_unchanged(server: &TestServer, before: &SampleApp, ca
 }
 
 #[test]
+#[ignore = "long"]
 fn long_fake_lost_store_is_rebuilt_without_new_containers() {
     on_fake(lost_store_is_rebuilt_without_new_containers);
 }
 
 #[test]
+#[ignore = "needs the real machine"]
 fn real_lost_store_is_rebuilt_without_new_containers() {
     on_real(lost_store_is_rebuilt_without_new_containers);
 }
@@ -169,11 +171,13 @@ async fn lost_store_is_rebuilt_without_new_containers(server: &TestServer) {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_fake_older_store_changes_nothing_until_accepted() {
     on_fake(older_store_changes_nothing_until_accepted);
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_older_store_changes_nothing_until_accepted() {
     on_real(older_store_changes_nothing_until_accepted);
 }
@@ -219,6 +223,7 @@ fn fake_new_store_adopts_existing_apps_on_request() {
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_new_store_adopts_existing_apps_on_request() {
     on_real(new_store_adopts_existing_apps_on_request);
 }
@@ -245,11 +250,13 @@ async fn new_store_adopts_existing_apps_on_request(server: &TestServer) {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_fake_foreign_store_changes_nothing() {
     on_fake(foreign_store_changes_nothing);
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_foreign_store_changes_nothing() {
     on_real(foreign_store_changes_nothing);
 }
@@ -329,6 +336,7 @@ fn fake_retained_data_is_adopted_on_request() {
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_retained_data_is_adopted_on_request() {
     on_real(retained_data_is_adopted_on_request);
 }

@@ -13,7 +13,11 @@ const ZONE: &str = "Asia/Kolkata";
 )]
 fn real_app_without_zone_data_shows_local_time() {
     if std::env::var("TZ").as_deref() != Ok(ZONE) {
-        let test = ["--exact", "stories::time_zone::real_app_without_zone_data_shows_local_time"];
+        let test = [
+            "--include-ignored",
+            "--exact",
+            "stories::time_zone::real_app_without_zone_data_shows_local_time",
+        ];
         let output =
             Command::new(std::env::current_exe().unwrap()).env("TZ", ZONE).args(test).output().unwrap();
         let text = String::from_utf8_lossy(&output.stdout);

@@ -12,11 +12,13 @@ mod random_kills;
 mod transactions;
 
 #[test]
+#[ignore = "long"]
 fn long_fake_changed_environment_recreates_one_container() {
     on_fake(changed_environment_recreates_one_container);
 }
 
 #[test]
+#[ignore = "needs the real machine"]
 fn real_changed_environment_recreates_one_container() {
     on_real(changed_environment_recreates_one_container);
 }
@@ -60,6 +62,7 @@ fn fake_removed_service_is_deleted_and_keeps_data() {
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_removed_service_is_deleted_and_keeps_data() {
     on_real(removed_service_is_deleted_and_keeps_data);
 }
@@ -89,11 +92,13 @@ async fn removed_service_is_deleted_and_keeps_data(server: &TestServer) {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_fake_stopped_app_shows_status_page_and_starts_again() {
     on_fake(stopped_app_shows_status_page_and_starts_again);
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_stopped_app_shows_status_page_and_starts_again() {
     on_real(stopped_app_shows_status_page_and_starts_again);
 }

@@ -44,10 +44,11 @@ use remote::{
 };
 
 macro_rules! why_tests {
-    ($($test:ident: $reason:ident by $story:ident;)*) => {
+    ($($(#[$attribute:meta])* $test:ident: $reason:ident by $story:ident;)*) => {
         const TESTED: &[Reason] = &[$(Reason::$reason,)*];
 
         $(#[test]
+        $(#[$attribute])*
         fn $test() {
             on_fake(async |server: &TestServer| {
                 let object = $story(server).await;
@@ -70,6 +71,7 @@ why_tests! {
     why_reports_removing: Removing by removal_hangs;
     why_reports_step_failed: StepFailed by container_creation_fails;
     why_reports_step_had_no_effect: StepHadNoEffect by replacement_has_no_effect;
+    #[ignore = "long"]
     long_why_reports_stalled: Stalled by pull_times_out;
     why_reports_backend_unavailable: BackendUnavailable by docker_is_unavailable;
     why_reports_image_pull_failed: ImagePullFailed by registry_is_unavailable;

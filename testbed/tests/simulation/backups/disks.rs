@@ -95,6 +95,7 @@ fn app_is_restored_while_the_move_of_its_data_waits() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_app_without_its_folder_holds_up_no_restore() {
     let mut simulation = home_with_disk(76);
     simulation.apply(&object("Folder", "films", &json!({ "storage": "tank" })));

@@ -75,6 +75,7 @@ fn app_starts_again_if_target_fails_while_it_is_stopped() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_app_that_was_installed_again_gets_its_old_password() {
     let mut simulation = Simulation::new(54);
     simulation.start();
@@ -104,6 +105,7 @@ fn long_app_that_was_installed_again_gets_its_old_password() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_dead_disk_fails_only_its_item() {
     let mut simulation = home(Simulation::new(55));
     simulation.faults = Box::new(|operation| match operation {
@@ -118,6 +120,7 @@ fn long_dead_disk_fails_only_its_item() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_update_that_cannot_pull_blocks_neither() {
     let mut simulation = home(Simulation::new(56));
     simulation.faults = Box::new(|operation| match operation {
@@ -134,6 +137,7 @@ fn long_update_that_cannot_pull_blocks_neither() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_kept_data_of_removed_app_is_not_replaced() {
     let mut simulation = home(Simulation::new(57));
     succeed(&mut simulation, &backup("first"));
@@ -147,6 +151,7 @@ fn long_kept_data_of_removed_app_is_not_replaced() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_secrets_are_saved_despite_an_unreadable_record() {
     let web =
         json!({ "image": "registry.home/wiki:1", "expose": ["8080"], "environment": { "DOOR": "${DOOR}" } });

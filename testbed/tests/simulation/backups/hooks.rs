@@ -46,6 +46,7 @@ fn is_hook(name: &str) -> bool {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_each_hook_runs_once_at_its_occasion() {
     let mut simulation = home_with_hooks(71);
     succeed(&mut simulation, &backup("first"));
@@ -66,6 +67,7 @@ fn long_each_hook_runs_once_at_its_occasion() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_hook_runs_while_move_waits_or_fails() {
     for is_plugged_in in [false, true] {
         let mut simulation = home_with_hooks(75);
@@ -93,6 +95,7 @@ fn long_hook_runs_while_move_waits_or_fails() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_failing_hook_stops_an_update_but_no_backup() {
     let mut simulation = home_with_hooks(72);
     succeed(&mut simulation, &backup("first"));

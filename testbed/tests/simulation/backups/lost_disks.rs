@@ -108,6 +108,7 @@ fn home_asks_about_lost_disk_and_never_brings_it_back() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_removing_the_disk_answers_the_restore() {
     let mut new = park(false);
     new.delete("Disk", "/tank");
@@ -115,6 +116,7 @@ fn long_removing_the_disk_answers_the_restore() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_cancelled_restore_leaves_folder_out_of_backups() {
     let mut new = park(false);
     new.delete("Restore", "/move");
@@ -129,6 +131,7 @@ fn long_cancelled_restore_leaves_folder_out_of_backups() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_home_returns_to_what_is_left_of_combined_disk() {
     let mut old = home(Simulation::split(82));
     old.apply(&cluster_object("Disk", "tank", &json!({ "uuid": FILMS_UUID })));
@@ -155,6 +158,7 @@ fn long_home_returns_to_what_is_left_of_combined_disk() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_folder_waits_for_the_files_of_a_lost_part() {
     let mut home = home(Simulation::split(87));
     let backends = Backends::of(home.machine.clone());
@@ -183,6 +187,7 @@ fn long_folder_waits_for_the_files_of_a_lost_part() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_home_without_disk_survives_kill_after_every_change() {
     let (new, lost) = (open_backups_of(&home_on_tank(83)), json!([{ "name": "tank" }]));
     new.machine.plug_drive(DRIVE, None);
@@ -214,6 +219,7 @@ fn items_of_removed_disk_are_restored_and_end_their_failures() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_app_of_a_lost_disk_gets_a_new_cache() {
     let mut home = home_on_tank(88);
     let services =
@@ -230,6 +236,7 @@ fn long_app_of_a_lost_disk_gets_a_new_cache() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_folder_added_again_is_not_backed_up_empty() {
     let mut home = home_on_tank(85);
     home.machine.plug_drive(DRIVE, None);
@@ -246,6 +253,7 @@ fn long_folder_added_again_is_not_backed_up_empty() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_folder_with_own_path_waits_for_its_approval() {
     let mut old = home(Simulation::split(86));
     old.machine.mount_disk("/mnt/films");

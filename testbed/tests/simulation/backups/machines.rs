@@ -100,6 +100,7 @@ fn cut_off_at(simulation: &mut Simulation, run: &Value, work: &'static str) {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_joined_app_is_restored_copied_and_tested() {
     let mut simulation = home(71, &[]);
     succeed(&mut simulation, &restore("copy", json!({ "item": "app/ledger", "as": "copy" })));
@@ -112,6 +113,7 @@ fn long_joined_app_is_restored_copied_and_tested() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_machine_that_is_cut_off_fails_only_its_items() {
     let mut simulation = home(72, &[page("wiki"), object("Folder", "films", &json!({ "node": "attic" }))]);
     cut_off_at(&mut simulation, &backup("second"), "copy");
@@ -132,6 +134,7 @@ fn long_machine_that_is_cut_off_fails_only_its_items() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_unreadable_file_is_named_and_the_rest_is_saved() {
     let mut simulation = home(84, &[]);
     let (attic, album) = (simulation.machine_of("attic"), directory(&simulation, "ledger", PHOTOS));
@@ -169,6 +172,7 @@ fn lost_app_is_restored_and_its_old_copy_stops() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_lost_app_waits_for_its_folder_and_a_sound_backup() {
     let grant = json!({ "permissions": { "folders": [{ "folder": "films", "path": "/films" }] } });
     let services = json!({ "web": { "image": "registry.home/player:1", "volumes": ["./cache:/cache"] } });
@@ -192,6 +196,7 @@ fn long_lost_app_waits_for_its_folder_and_a_sound_backup() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_interrupted_exchange_holds_up_no_other_restore() {
     for returns in [true, false] {
         let mut simulation = home(75, &[page("wiki")]);
@@ -209,6 +214,7 @@ fn long_interrupted_exchange_holds_up_no_other_restore() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_new_first_machine_keeps_newer_data_of_joined_one() {
     let mut lost =
         home(76, &[secret("sesame"), on_attic(crate::shared_databases::user("feeds", "PostgreSQL", 17))]);
@@ -242,6 +248,7 @@ fn long_new_first_machine_keeps_newer_data_of_joined_one() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_recovery_survives_kills() {
     let mut simulation = home(77, &[]);
     cut_off(&mut simulation);
@@ -250,6 +257,7 @@ fn long_recovery_survives_kills() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_backup_of_joined_app_survives_kills() {
     kill_during(home(78, &[]), &backup("second"), 7, |simulation| {
         succeed(simulation, &backup("second"));
@@ -261,6 +269,7 @@ fn long_backup_of_joined_app_survives_kills() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_recovery_during_a_move_keeps_the_newer_original() {
     let mut simulation = home(78, &[]);
     simulation.add_machine("cellar").unwrap();
@@ -275,6 +284,7 @@ fn long_recovery_during_a_move_keeps_the_newer_original() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_restore_of_paths_is_refused_during_a_move() {
     let mut simulation = home(79, &[]);
     simulation.add_machine("cellar").unwrap().set_behaviour(&ledger::image("web", OLD), Behaviour::Unhealthy);
@@ -285,6 +295,7 @@ fn long_restore_of_paths_is_refused_during_a_move() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_record_of_a_joined_machine_chooses_no_secrets() {
     let web =
         json!({ "image": "registry.home/wiki:1", "expose": ["8080"], "environment": { "DOOR": "${DOOR}" } });
@@ -336,6 +347,7 @@ fn only_a_folder_counts_as_partly_recovered() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_partly_recovered_folder_returns_to_its_machine() {
     let mut simulation = home(82, &[object("Folder", "photos", &json!({ "node": "attic" }))]);
     simulation.machine_of("attic").write_to_folder(&photos(), "late", "in no backup");
@@ -354,6 +366,7 @@ fn long_partly_recovered_folder_returns_to_its_machine() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_folder_that_was_given_up_stays_where_it_is_used() {
     let mut simulation = home(85, &[object("Folder", "photos", &json!({ "node": "attic" }))]);
     simulation.add_machine("cellar").unwrap();
@@ -369,6 +382,7 @@ fn long_folder_that_was_given_up_stays_where_it_is_used() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_app_on_a_joined_disk_is_restored_and_recovered() {
     let mut simulation = home(83, &[]);
     simulation.apply(&object("Disk", "tank", &json!({ "uuid": FILMS_UUID, "node": "attic" })));

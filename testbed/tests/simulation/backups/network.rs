@@ -89,6 +89,7 @@ fn files_that_were_on_the_nas_are_backed_up_on_request() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_state_is_neither_moved_nor_restored_to_a_nas() {
     let mut home = home_with_nas(602);
     succeed(&mut home, &backup("first"));
@@ -101,6 +102,7 @@ fn long_state_is_neither_moved_nor_restored_to_a_nas() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_nas_that_hangs_fails_only_its_folder() {
     let mut home = home_with_nas(603);
     let mut short = target();
@@ -127,6 +129,7 @@ fn long_nas_that_hangs_fails_only_its_folder() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_hung_target_frees_its_app_and_other_targets() {
     let mut home = home_with_nas(604);
     home.apply(&target_on("attic", "attic"));
@@ -152,6 +155,7 @@ fn long_hung_target_frees_its_app_and_other_targets() {
 
 // Nobody could approve the NAS yet, and nobody remembers the name that it had.
 #[test]
+#[ignore = "long"]
 fn long_new_machine_restores_from_a_nas_of_another_name() {
     let mut lost = home(Simulation::split(605));
     lost.apply(&disk("attic"));

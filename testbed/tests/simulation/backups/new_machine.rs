@@ -134,6 +134,7 @@ fn schedule_returns_although_target_has_not_reported_its_key() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_home_returns_despite_kill_after_every_change() {
     kill_during(new_machine(62, |_| ()), &restore("move", json!({ "item": "home" })), 1, check_home);
 }

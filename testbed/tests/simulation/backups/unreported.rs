@@ -61,6 +61,7 @@ fn restore_without_database(mut old: Simulation, storage: Option<&str>) -> Simul
 }
 
 #[test]
+#[ignore = "long"]
 fn long_disk_that_is_declared_lost_stays_if_it_is_plugged_in() {
     let mut new = open_backups_of(&home_on_tank(91));
     let request = restore("move", json!({ "item": "home", "lostDisks": [{ "name": "tank" }] }));
@@ -74,6 +75,7 @@ fn long_disk_that_is_declared_lost_stays_if_it_is_plugged_in() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_restored_app_without_its_disk_gets_no_empty_backup() {
     let mut new = restore_without_database(home_on_tank(92), Some("tank"));
     new.machine.plug_drive(DRIVE, None);
@@ -86,6 +88,7 @@ fn long_restored_app_without_its_disk_gets_no_empty_backup() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_update_of_restored_app_that_never_started_can_be_undone() {
     let mut new = restore_without_database(home(Simulation::split(93)), None);
     for service in SERVICES {
@@ -103,6 +106,7 @@ fn long_update_of_restored_app_that_never_started_can_be_undone() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_unstarted_restored_app_is_deleted_with_its_data() {
     let mut new = restore_without_database(home(Simulation::split(97)), None);
     let rows = directory(&new, "ledger", "rows");
@@ -139,18 +143,21 @@ fn back_up_before_docker(seed: u64, delay: Duration) -> (Value, bool) {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_hook_runs_for_backup_that_begins_before_docker_answers() {
     let (item, has_run) = back_up_before_docker(94, Duration::from_secs(30));
     assert!(has_run && item["message"].is_null(), "{item}");
 }
 
 #[test]
+#[ignore = "long"]
 fn long_backup_waits_ten_minutes_for_hook_that_cannot_start() {
     let (item, has_run) = back_up_before_docker(98, Duration::from_mins(11));
     assert!(!has_run && item["messageCoded"]["code"] == "HookSkipped", "{item}");
 }
 
 #[test]
+#[ignore = "long"]
 fn long_backup_says_that_app_was_too_broken_for_its_hook() {
     let mut simulation = home_with_hooks(96);
     simulation.machine.set_behaviour("hearth_household_ledger-db", Behaviour::Unhealthy);
@@ -163,6 +170,7 @@ fn long_backup_says_that_app_was_too_broken_for_its_hook() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_restore_names_the_machine_that_may_have_newer_data() {
     let mut lost = home(Simulation::split(95));
     lost.add_machine("attic").unwrap();

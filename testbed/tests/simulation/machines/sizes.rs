@@ -53,6 +53,7 @@ fn measure(simulation: &mut Simulation, work: impl FnOnce(&mut Simulation)) -> C
 }
 
 #[test]
+#[ignore = "long"]
 fn long_idle_link_carries_only_heartbeats() {
     let mut simulation = home(11, &["attic"]);
     simulation.apply(&secret("sesame"));
@@ -99,6 +100,7 @@ fn cost_of_install(machines: usize) -> Costs {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_change_costs_the_same_with_2_and_20_machines() {
     let costs = cost_of_install(2);
     println!("{costs:?}");
@@ -163,11 +165,13 @@ fn converge(seed: u64, machines: usize, apps: usize) {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_4_machines_converge_under_faults() {
     (20..24).for_each(|seed| converge(seed, 4, 12));
 }
 
 #[test]
+#[ignore = "long"]
 fn long_20_machines_with_400_apps_converge_under_faults() {
     let size = |name: &str, usual: usize| std::env::var(name).map_or(usual, |text| text.parse().unwrap());
     converge(13, size("HEARTH_TEST_MACHINES", 20), size("HEARTH_TEST_APPS", 400));

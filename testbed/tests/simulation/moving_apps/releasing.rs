@@ -23,6 +23,7 @@ fn with_silent_new_machine() -> Story {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_release_waits_for_a_silent_new_machine() {
     let mut story = with_silent_new_machine();
     assert_eq!(story.moves()[0].phase(), MovePhase::Releasing);
@@ -32,6 +33,7 @@ fn long_release_waits_for_a_silent_new_machine() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_original_is_kept_if_the_new_machine_is_removed() {
     let mut story = with_silent_new_machine();
     story.simulation.destroy("cellar");

@@ -85,6 +85,7 @@ fn update_waits_for_its_job_until_the_deadline() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_endless_job_fails_and_can_be_repeated() {
     let mut simulation = started(14);
     simulation.machine.set_behaviour(&job_image(1), runs_for(1000 * HOUR));

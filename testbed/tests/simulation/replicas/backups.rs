@@ -49,6 +49,7 @@ fn run(simulation: &mut Simulation, kind: &str, name: &str, mut spec: Value, pha
 }
 
 #[test]
+#[ignore = "long"]
 fn long_deleted_app_returns_with_replicas_only_on_main() {
     let simulation = &mut home(91, &["attic"], page("pages"));
     let before = wait_for_replicas(simulation);
@@ -66,6 +67,7 @@ fn long_deleted_app_returns_with_replicas_only_on_main() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_replicas_stop_for_backup_and_restore_of_database() {
     let simulation = &mut home(92, &[], user("pages", "PostgreSQL", 17));
     let before = wait_for_replicas(simulation);
@@ -77,6 +79,7 @@ fn long_replicas_stop_for_backup_and_restore_of_database() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_backup_with_data_is_not_restored_into_replicas() {
     let simulation = &mut crate::machines::home(93, &[]);
     simulation.checker = None;

@@ -52,6 +52,7 @@ fn old_manifest_does_not_run_on_migrated_data() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_older_store_does_not_run_old_code_on_migrated_data() {
     for_each_seed(&[3, 4, 5, 6], |seed| {
         let (mut simulation, ledger) = installed(seed);
@@ -69,6 +70,7 @@ fn long_older_store_does_not_run_old_code_on_migrated_data() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_added_service_that_destroys_data_is_rolled_back() {
     let (mut simulation, ledger) = installed(SEED);
     let mut more = services(OLD);
@@ -99,6 +101,7 @@ fn service_added_again_with_other_image_is_rolled_back() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_state_that_new_version_calls_cache_is_restored() {
     let (mut simulation, ledger) = installed(SEED);
     let mut app = manifest(BROKEN);
@@ -149,6 +152,7 @@ fn version_without_health_check_that_exits_is_rolled_back() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_retry_runs_migration_again_on_restored_data() {
     let (mut simulation, ledger) = installed(SEED);
     simulation.machine.set_behaviour(&image("web", NEW), Behaviour::Unhealthy);
@@ -160,6 +164,7 @@ fn long_retry_runs_migration_again_on_restored_data() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_stopped_app_is_protected_when_started_weeks_later() {
     let (mut simulation, ledger) = installed(SEED);
     simulation.apply(&with(manifest(BROKEN), &json!({ "state": "Stopped" })));
@@ -194,6 +199,7 @@ fn rollback_that_cannot_write_leaves_app_running() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_rollback_to_damaged_snapshot_leaves_app_running() {
     let (mut simulation, ledger) = updated();
     simulation.machine.damage_snapshots();
@@ -247,6 +253,7 @@ fn app_deleted_during_update_leaves_old_data() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_old_image_that_was_pruned_during_update_is_pulled() {
     let (mut simulation, ledger) = about_to_fail();
     SERVICES.iter().for_each(|service| simulation.machine.publish(&image(service, OLD)).unwrap());
@@ -264,6 +271,7 @@ fn long_old_image_that_was_pruned_during_update_is_pulled() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_data_survives_lost_and_late_replies() {
     for_each_seed(&[1, 2, 3], |seed| {
         let (mut simulation, ledger) = installed(seed);

@@ -311,22 +311,19 @@ async fn joined_machine_gets_no_advice_for_a_server() {
     assert!(message.contains("membership.json is damaged") && next.contains("agent status"), "{report:#}");
 }
 
-/// A small file system in memory. Only root can mount it; with `HEARTH_REAL=1` this must succeed.
+/// A small file system in memory. Only root can mount it.
 struct SmallDisk(tempfile::TempDir);
 
 impl SmallDisk {
-    fn mount() -> Option<Self> {
+    fn mount() -> Self {
         let folder = tempfile::tempdir().unwrap();
         #[expect(clippy::disallowed_methods, reason = "the disk is what is tested")]
         let mounted = Command::new("mount")
             .args(["-t", "tmpfs", "-o", "size=48m", "tmpfs"])
             .arg(folder.path())
             .output();
-        if mounted.is_ok_and(|ended| ended.status.success()) {
-            return Some(Self(folder));
-        }
-        assert!(std::env::var("HEARTH_REAL").as_deref() != Ok("1"), "no small disk can be mounted");
-        None
+        assert!(mounted.is_ok_and(|ended| ended.status.success()), "no small disk can be mounted");
+        Self(folder)
     }
 }
 
@@ -338,8 +335,9 @@ impl Drop for SmallDisk {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs the real machine"]
 async fn reports_full_disk() {
-    let Some(disk) = SmallDisk::mount() else { return };
+    let disk = SmallDisk::mount();
     let server = TestServer::start().await;
     let (_store, observed) = start_server(disk.0.path(), &ManualClock::new(Timestamp::now())).await;
     let kubeconfig = observed.kubeconfig().display().to_string();

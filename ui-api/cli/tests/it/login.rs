@@ -174,6 +174,7 @@ async fn lists_selects_and_deletes_contexts() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "needs kubectl"]
 async fn kubernetes_clients_can_use_saved_context() {
     let (server, token, url) = start_with_token().await;
     let ca = server.folder.path().join("data/pki/ca.crt").display().to_string();
@@ -188,18 +189,11 @@ async fn kubernetes_clients_can_use_saved_context() {
     let client = kube::Client::try_from(config).unwrap();
     let version = client.apiserver_version().await.unwrap();
     assert!(version.git_version.contains("hearth"), "{}", version.git_version);
-    let kubectl = std::env::var_os("PATH").and_then(|path| {
-        std::env::split_paths(&path).map(|folder| folder.join("kubectl")).find(|program| program.is_file())
-    });
-    if let Some(kubectl) = kubectl {
-        #[expect(clippy::disallowed_methods, reason = "another program is what is tested")]
-        let mut command = Command::new(kubectl);
-        command.env("KUBECONFIG", &file).env("NO_PROXY", "*").args(["get", "apps", "-o", "name"]);
-        let output = tokio::task::spawn_blocking(move || command.output().unwrap()).await.unwrap();
-        assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
-    } else {
-        eprintln!("skipped: kubectl is not on the PATH");
-    }
+    #[expect(clippy::disallowed_methods, reason = "another program is what is tested")]
+    let mut command = Command::new("kubectl");
+    command.env("KUBECONFIG", &file).env("NO_PROXY", "*").args(["get", "apps", "-o", "name"]);
+    let output = tokio::task::spawn_blocking(move || command.output().unwrap()).await.unwrap();
+    assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -36,6 +36,7 @@ async fn status_fits_one_screen_with_problems_first() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "long"]
 async fn long_status_names_unavailable_docker_once() {
     let server = FullServer::start().await;
     for name in ["album", "photos"] {

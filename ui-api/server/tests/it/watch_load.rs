@@ -136,6 +136,7 @@ async fn flood(server: &TestServer) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "long"]
 async fn long_many_watchers_receive_every_write_beside_a_stalled_one() {
     let server = TestServer::start().await;
     for number in 0..OBJECTS {

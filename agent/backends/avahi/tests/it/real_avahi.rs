@@ -22,14 +22,8 @@ struct Fixture {
     _folder: TempDir,
 }
 
-/// `None` if the programs are missing and the tests may be skipped.
-async fn fixture() -> Option<Fixture> {
-    if let Some(problem) = missing() {
-        let is_required = std::env::var("HEARTH_REAL").is_ok_and(|value| value == "1");
-        assert!(!is_required, "{problem}");
-        eprintln!("skipped: {problem}");
-        return None;
-    }
+async fn fixture() -> Fixture {
+    assert_eq!(missing(), None);
     let folder = TempDir::new().unwrap();
     let machine = Device::start(folder.path(), "machine", "10.78.0.11");
     let phone = Device::start(folder.path(), "phone", "10.78.0.12");
@@ -37,7 +31,7 @@ async fn fixture() -> Option<Fixture> {
     machine.enter_network();
     machine.wait_until_running().await;
     phone.wait_until_running().await;
-    Some(Fixture { avahi: Avahi::new(Some(machine.bus.clone())), machine, phone, _folder: folder })
+    Fixture { avahi: Avahi::new(Some(machine.bus.clone())), machine, phone, _folder: folder }
 }
 
 fn missing() -> Option<&'static str> {
@@ -90,8 +84,9 @@ macro_rules! tests {
     ($($test:ident)*) => {
         $(
             #[tokio::test]
+#[ignore = "needs the real machine"]
             async fn $test() {
-                let Some(fixture) = fixture().await else { return };
+                let fixture = fixture().await;
                 run_test(&fixture, stringify!($test)).await;
             }
         )*
@@ -100,8 +95,9 @@ macro_rules! tests {
 hearth_contracts::names_contract_tests!(tests);
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn name_gets_an_ipv6_address_when_the_machine_does() {
-    let Some(Fixture { avahi, machine, phone, _folder }) = fixture().await else { return };
+    let Fixture { avahi, machine, phone, _folder } = fixture().await;
     let hosts = ["photos.local".to_owned()];
     avahi.publish(&hosts).await.unwrap();
     let mut changes = avahi.changes();
@@ -114,8 +110,9 @@ async fn name_gets_an_ipv6_address_when_the_machine_does() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn finds_smb_server_of_another_device_but_not_its_own() {
-    let Some(Fixture { machine, phone, _folder, .. }) = fixture().await else { return };
+    let Fixture { machine, phone, _folder, .. } = fixture().await;
     tokio::join!(machine.announce_smb("Hearth"), phone.announce_smb("Attic NAS"));
     let found = hearth_avahi::find_smb_servers(Some(&machine.bus)).await.unwrap();
     let found = Vec::from_iter(found.into_iter().map(|server| (server.name, server.address.to_string())));

@@ -50,16 +50,11 @@ impl Certificates for SelfSigned {
     }
 }
 
-/// The Caddy to test with; `None` if there is none and the tests may be skipped.
-fn program() -> Option<String> {
+fn program() -> String {
     let program = std::env::var("HEARTH_TEST_CADDY").unwrap_or_else(|_| "caddy".into());
-    if run(Command::new(&program).arg("version")).is_some() {
-        return Some(program);
-    }
-    let is_required = std::env::var("HEARTH_REAL").is_ok_and(|value| value == "1");
-    assert!(!is_required, "{program} does not run; set HEARTH_TEST_CADDY to the path of Caddy");
-    eprintln!("skipped: {program} does not run; set HEARTH_TEST_CADDY to the path of Caddy");
-    None
+    let runs = run(Command::new(&program).arg("version")).is_some();
+    assert!(runs, "{program} does not run; set HEARTH_TEST_CADDY to the path of Caddy");
+    program
 }
 
 fn run(command: &mut Command) -> Option<()> {
@@ -67,8 +62,8 @@ fn run(command: &mut Command) -> Option<()> {
     output.status.success().then_some(())
 }
 
-async fn fixture() -> Option<Fixture> {
-    let program = program()?;
+async fn fixture() -> Fixture {
+    let program = program();
     let directory = TempDir::new().unwrap();
     let socket = directory.path().join("admin.sock");
     let listen = format!("unix/{}", socket.display());
@@ -96,7 +91,7 @@ async fn fixture() -> Option<Fixture> {
         assert!(started.elapsed() < START_TIMEOUT, "Caddy did not start");
         tokio::time::sleep(Duration::from_millis(20)).await;
     }
-    Some(fixture)
+    fixture
 }
 
 /// A port below the system's ephemeral range that no other test takes until this process ends.
@@ -226,18 +221,18 @@ impl ProxyFixture for Fixture {
 macro_rules! tests {
     ($($test:ident)*) => { $(
         #[tokio::test]
+        #[ignore = "needs the real machine"]
         async fn $test() {
-            if let Some(fixture) = fixture().await {
-                run_test(&fixture, stringify!($test)).await;
-            }
+            run_test(&fixture().await, stringify!($test)).await;
         }
     )* };
 }
 hearth_contracts::proxy_contract_tests!(tests);
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn configured_admin_api_rejects_other_origins() {
-    let Some(fixture) = fixture().await else { return };
+    let fixture = fixture().await;
     fixture.proxy.reset(&[], &Listeners::default()).await.unwrap();
     for origin in [None, Some("http://evil"), Some("http://127.0.0.1")] {
         let result = fixture.retry(|| async {
@@ -255,8 +250,9 @@ async fn configured_admin_api_rejects_other_origins() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn rejected_configuration_reports_reason_and_keeps_old() {
-    let Some(fixture) = fixture().await else { return };
+    let fixture = fixture().await;
     fixture.proxy.reset(&[], &Listeners::default()).await.unwrap();
     let listen = Listen {
         host: "203.0.113.9".into(),

@@ -40,19 +40,9 @@ pub(crate) struct DockerFixture {
 }
 
 impl DockerFixture {
-    /// Connects to Docker; prints the reason and returns `None` if the tests may be skipped.
-    ///
-    /// # Panics
-    /// If `HEARTH_REAL=1` is set and Docker or the registry is not available.
-    pub(crate) async fn find() -> Option<Self> {
-        match Self::connect().await {
-            Ok(fixture) => Some(fixture),
-            Err(why) if env::var("HEARTH_REAL").is_ok_and(|value| value == "1") => panic!("{why}"),
-            Err(why) => {
-                eprintln!("skipped: {why}");
-                None
-            }
-        }
+    /// Connects to Docker, and panics if Docker or the registry is not available.
+    pub(crate) async fn find() -> Self {
+        Self::connect().await.unwrap_or_else(|why| panic!("{why}"))
     }
 
     async fn connect() -> Result<Self, String> {

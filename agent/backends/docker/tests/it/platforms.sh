@@ -12,8 +12,8 @@ echo '{version: 0.1, storage: {filesystem: {rootdirectory: /srv}}, http: {addr: 
 systemd-run --quiet /opt/registry serve /opt/registry.yml
 curl --silent --fail --retry 30 --retry-delay 1 --retry-connrefused http://$HEARTH_TEST_REGISTRY/v2/
 docker push --quiet $sample
-HEARTH_REAL=1 HEARTH_TEST_DOCKER=unix:///run/docker.sock HEARTH_TEST_REGISTRY=$HEARTH_TEST_REGISTRY \
-    HEARTH_TEST_IMAGE_PREFIX=$HEARTH_TEST_IMAGE_PREFIX /opt/test real_docker:: --skip long_ --test-threads 3
+HEARTH_TEST_DOCKER=unix:///run/docker.sock HEARTH_TEST_REGISTRY=$HEARTH_TEST_REGISTRY \
+    HEARTH_TEST_IMAGE_PREFIX=$HEARTH_TEST_IMAGE_PREFIX /opt/test real_docker:: --include-ignored --skip long_ --test-threads 3
 HEARTH_TEST_DISPOSABLE_DOCKER=/run/docker.sock HEARTH_TEST_IMAGE_PREFIX=$HEARTH_TEST_IMAGE_PREFIX \
     /opt/test real_swarm:: --ignored
 SCRIPT

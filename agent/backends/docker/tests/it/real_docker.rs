@@ -13,9 +13,9 @@ use hearth_contracts::{ContainerFixture, TestContext};
 
 use crate::docker_fixture::DockerFixture;
 
-/// Runs a test if Docker is available, and removes what it created.
+/// Runs a test, and removes what it created.
 async fn with_docker(test: impl AsyncFnOnce(&DockerFixture, &TestContext<'_>)) {
-    let Some(fixture) = DockerFixture::find().await else { return };
+    let fixture = DockerFixture::find().await;
     let context = TestContext::new(&fixture);
     let result = AssertUnwindSafe(test(&fixture, &context)).catch_unwind().await;
     context.clean_up().await;
@@ -33,6 +33,7 @@ macro_rules! tests {
     ($($suite:ident { $($test:ident)* })*) => {
         $(mod $suite { $(
             #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+            #[ignore = "needs the real machine"]
             async fn $test() {
                 super::run_test(concat!(stringify!($suite), "::", stringify!($test))).await;
             }
@@ -42,6 +43,7 @@ macro_rules! tests {
 hearth_contracts::container_contract_tests!(tests);
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs the real machine"]
 async fn reports_whether_image_has_a_health_check() {
     with_docker(async |fixture, _| {
         let images = fixture.images();

@@ -24,10 +24,8 @@ impl Drop for Servers {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn knot_and_pebble_keep_the_contracts() {
-    if std::env::var("HEARTH_REAL").as_deref() != Ok("1") {
-        return;
-    }
     let directory = tempfile::tempdir().unwrap();
     let listeners = [(); 3].map(|()| TcpListener::bind("127.0.0.1:0").unwrap());
     let ports = listeners.map(|listener| listener.local_addr().unwrap().port().to_string());

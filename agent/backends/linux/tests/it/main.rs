@@ -1,8 +1,4 @@
-//! Contract tests of volumes on the local disk.
-//!
-//! As root the marker is a `trusted.*` attribute and owners can be changed; otherwise it is a `user.*` attribute and
-//! tests of owners are skipped. If the temporary directory has no extended attributes, the tests fail with
-//! `HEARTH_REAL=1` and are skipped without it.
+//! Tests of the Linux backends. Those in the `real_` modules need root and the programs that `testbed/test` installs.
 
 #[cfg(test)]
 mod real_accounts;

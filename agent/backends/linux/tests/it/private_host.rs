@@ -11,15 +11,9 @@ pub(crate) fn enter(options: &[&str]) -> bool {
     if env::var_os("HEARTH_PRIVATE_HOST").is_some() {
         return true;
     }
-    if env::var("HEARTH_REAL").as_deref() != Ok("1")
-        && !Command::new(SCRIPT).arg("true").status().unwrap().success()
-    {
-        eprintln!("skipped: cannot start a private host");
-        return false;
-    }
     let mut host = Command::new(SCRIPT);
     host.args(options).arg(env::current_exe().unwrap());
-    host.args(["--exact", std::thread::current().name().unwrap(), "--nocapture"]);
+    host.args(["--exact", std::thread::current().name().unwrap(), "--include-ignored", "--nocapture"]);
     assert!(host.status().unwrap().success());
     false
 }

@@ -53,6 +53,7 @@ fn open_session(script: &str) -> Child {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn accounts_keep_their_contract() {
     if private_host::enter(&[]) {
         hearth_contracts::accounts::run(&accounts()).await.unwrap();
@@ -60,6 +61,7 @@ async fn accounts_keep_their_contract() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn disabling_ends_ssh_and_samba_sessions() {
     if !private_host::enter(&["--smbd", "--sshd"]) {
         return;
@@ -88,6 +90,7 @@ async fn disabling_ends_ssh_and_samba_sessions() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn disabling_ends_processes_in_own_namespaces() {
     // Some systems allow no user namespaces.
     if !private_host::enter(&[]) || !succeeds("setpriv --reuid nobody unshare -Upf true") {
@@ -105,6 +108,7 @@ async fn disabling_ends_processes_in_own_namespaces() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_samba_gets_password_at_next_sign_in() {
     if !private_host::enter(&["--smbd"]) {
         return;
@@ -123,6 +127,7 @@ async fn long_samba_gets_password_at_next_sign_in() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_manual_changes_are_observed_and_reverted() {
     if !private_host::enter(&[]) {
         return;
@@ -156,6 +161,7 @@ async fn long_manual_changes_are_observed_and_reverted() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn removal_keeps_files_away_from_later_accounts() {
     if !private_host::enter(&[]) {
         return;
@@ -169,6 +175,7 @@ async fn removal_keeps_files_away_from_later_accounts() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn caller_gets_neither_records_nor_ssh_by_password() {
     if !private_host::enter(&[]) {
         return;
@@ -189,6 +196,7 @@ async fn caller_gets_neither_records_nor_ssh_by_password() {
 
 /// A connection keeps the rules with which it began, and can wait until the account has a password or a shell.
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn ssh_rules_apply_from_the_first_moment_of_an_account() {
     if !private_host::enter(&[]) {
         return;
@@ -208,6 +216,7 @@ async fn ssh_rules_apply_from_the_first_moment_of_an_account() {
 
 /// sshd checks the account when a connection names it, but reads the keys again at each attempt.
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn waiting_connection_cannot_use_keys_of_account_without_ssh() {
     if !private_host::enter(&["--sshd"]) {
         return;

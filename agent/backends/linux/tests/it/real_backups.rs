@@ -41,14 +41,10 @@ struct Fixture {
 }
 
 impl Fixture {
-    fn new() -> Option<Self> {
-        if std::env::var("HEARTH_REAL").as_deref() != Ok("1") {
-            eprintln!("skipped: it needs root and restic");
-            return None;
-        }
+    fn new() -> Self {
         let directory = tempfile::Builder::new().prefix("backups").tempdir().unwrap();
         let backends = Self::connect(&directory);
-        Some(Self { directory, backends })
+        Self { directory, backends }
     }
 
     /// The backends of a process that has just started.
@@ -240,7 +236,8 @@ impl BackupFixture for Fixture {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn backups_keep_their_contract() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     backups::run_tests(&fixture).await;
 }

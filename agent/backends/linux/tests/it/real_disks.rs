@@ -177,6 +177,7 @@ impl DiskFixture for Fixture {
 macro_rules! contract {
     ($($test:ident)*) => {$(
         #[tokio::test]
+        #[ignore = "needs the real machine"]
         async fn $test() {
             let Some(fixture) = Fixture::new() else { return };
             disks::$test(&fixture).await;
@@ -202,6 +203,7 @@ fn describe(directory: &str) -> String {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn replaced_drive_gets_all_data() {
     let Some(fixture) = Fixture::new() else { return };
     let safe = disks::mirror_survives_a_drive_and_gets_a_new_one(&fixture).await;
@@ -224,6 +226,7 @@ async fn replaced_drive_gets_all_data() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn scrub_repairs_one_drive_and_reports_two() {
     let Some(fixture) = Fixture::new() else { return };
     let (backends, devices) = (&fixture.backends, [fixture.plug_in(), fixture.plug_in()]);
@@ -244,6 +247,7 @@ async fn scrub_repairs_one_drive_and_reports_two() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn errors_of_a_listed_drive_last_until_a_scrub() {
     let Some(mut fixture) = Fixture::new() else { return };
     let devices = [fixture.plug_in(), fixture.plug_in()];
@@ -268,6 +272,7 @@ async fn errors_of_a_listed_drive_last_until_a_scrub() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn adopts_a_full_disk_unchanged() {
     let Some(fixture) = Fixture::new() else { return };
     let (backends, films) = (&fixture.backends, disk("films"));
@@ -310,6 +315,7 @@ async fn adopts_a_full_disk_unchanged() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn interrupted_erasure_is_not_repeated() {
     let Some(fixture) = Fixture::new() else { return };
     let (backends, new) = (&fixture.backends, disk("interrupted"));

@@ -21,18 +21,14 @@ struct Fixture {
 }
 
 impl Fixture {
-    fn new() -> Option<Self> {
+    fn new() -> Self {
         let directory = TempDir::new().unwrap();
         let folders = LinuxFolders::new(directory.path().join("data"), directory.path().join("mounts"));
         let sockets = (TcpListener::bind("127.0.0.1:0").unwrap(), UdpSocket::bind("127.0.0.1:0").unwrap());
         let fixture =
             Self { directory, folders, host: LinuxHost { lan_addresses: || Ok(Vec::new()) }, sockets };
-        if !fixture.shell("mkdir data; mount --bind data data; umount data") {
-            assert!(std::env::var("HEARTH_REAL").as_deref() != Ok("1"), "cannot mount");
-            eprintln!("skipped: cannot mount");
-            return None;
-        }
-        Some(fixture)
+        assert!(fixture.shell("mkdir data; mount --bind data data; umount data"), "cannot mount");
+        fixture
     }
 
     fn path(&self, name: &str) -> String {
@@ -100,15 +96,17 @@ impl HostFixture for Fixture {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn folders_and_host_keep_their_contracts() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     folders::run_tests(&fixture).await;
     host::run_tests(&fixture).await;
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn adopts_only_safe_directories_and_keeps_their_owner() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     let script = "mkdir -p anna/films open/films outer/disk data/instances; chown 1000 anna; chmod 777 open
         ln -s /etc link; mount -t tmpfs disk outer/disk";
     assert!(fixture.shell(script));

@@ -1,4 +1,4 @@
-//! Contract tests of files, units and packages, with the systemd and apt of a box. They need `HEARTH_REAL=1`.
+//! Contract tests of files, units and packages, with the systemd and apt of a box.
 
 use std::process::Command;
 use std::time::Duration;
@@ -64,20 +64,19 @@ impl HostConfigFixture for Fixture {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_host_config_keeps_its_contract() {
     if env::var_os("HEARTH_SANDBOXED").is_none() {
-        if env::var("HEARTH_REAL").as_deref() == Ok("1") {
-            let (binary, test) = (env::current_exe().unwrap(), std::thread::current());
-            run(&[
-                "sh",
-                "-ec",
-                IN_BOX,
-                "sh",
-                env!("CARGO_MANIFEST_DIR"),
-                binary.to_str().unwrap(),
-                test.name().unwrap(),
-            ]);
-        }
+        let (binary, test) = (env::current_exe().unwrap(), std::thread::current());
+        run(&[
+            "sh",
+            "-ec",
+            IN_BOX,
+            "sh",
+            env!("CARGO_MANIFEST_DIR"),
+            binary.to_str().unwrap(),
+            test.name().unwrap(),
+        ]);
         return;
     }
     // In a container, Debian's timer does not start.

@@ -62,6 +62,7 @@ async fn ask(stun_host: &str) -> Judgement {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_real_linux_recognises_each_line() {
     if !private_host::enter(&["--network"]) {
         return;

@@ -24,10 +24,9 @@ const MARKER: &str = "5a2f7a0e-6d0c-4a3e-9a53-0c4f6a1f2b11";
 macro_rules! tests {
     ($($test:ident)*) => { $(
         #[tokio::test]
+        #[ignore = "needs the real machine"]
         async fn $test() {
-            if let Some(fixture) = fixture() {
-                run_test(&fixture, stringify!($test)).await;
-            }
+            run_test(&fixture(), stringify!($test)).await;
         }
     )* };
 }
@@ -42,8 +41,9 @@ async fn create_data_dir(fixture: &Fixture) {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn create_purges_unfinished_directory_after_crash() {
-    let Some(fixture) = fixture() else { return };
+    let fixture = fixture();
     let unfinished = fixture.directory.path().join("instances/i/data/.hearth-new-pgdata");
     std::fs::create_dir_all(unfinished.join("deep/er")).unwrap();
     assert_eq!(fixture.volumes.inspect(&data_dir()).await, Ok(DataDirState::Absent));
@@ -54,8 +54,9 @@ async fn create_purges_unfinished_directory_after_crash() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn remove_completes_interrupted_deletion() {
-    let Some(fixture) = fixture() else { return };
+    let fixture = fixture();
     create_data_dir(&fixture).await;
     let unfinished = fixture.directory.path().join("instances/i/data/.hearth-gone-0-pgdata");
     std::fs::rename(fixture.path(&data_dir()), &unfinished).unwrap();
@@ -67,8 +68,9 @@ async fn remove_completes_interrupted_deletion() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn interrupted_removal_of_mounted_files_is_completed() {
-    let Some(fixture) = fixture() else { return };
+    let fixture = fixture();
     let file = MountedFile { bytes: b"secret".to_vec(), mode: 0o400, uid: 0, gid: 0 };
     let file = MountedFile {
         uid: rustix::process::getuid().as_raw(),
@@ -95,8 +97,9 @@ async fn interrupted_removal_of_mounted_files_is_completed() {
 
 /// For the caller the data is already deleted, so only the next start of the server can complete the deletion.
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn finish_deletions_purges_all_interrupted_deletions() {
-    let Some(fixture) = fixture() else { return };
+    let fixture = fixture();
     create_data_dir(&fixture).await;
     std::fs::create_dir(fixture.path(&data_dir()).join(".hearth-gone-0-its-own")).unwrap();
     let other = DataDir { instance: "j".into(), path: "db/pgdata".into() };
@@ -134,8 +137,9 @@ async fn finish_deletions_purges_all_interrupted_deletions() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn removes_tree_deeper_than_maximum_path_length() {
-    let Some(fixture) = fixture() else { return };
+    let fixture = fixture();
     create_data_dir(&fixture).await;
     // Longer than the maximum length of a path, so it must be created relative to open directories.
     let mut parent = rustix::fs::open(fixture.path(&data_dir()), flags(), rustix::fs::Mode::empty()).unwrap();
@@ -152,8 +156,9 @@ fn flags() -> rustix::fs::OFlags {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn removes_tree_with_many_files() {
-    let Some(fixture) = fixture() else { return };
+    let fixture = fixture();
     create_data_dir(&fixture).await;
     for directory in 0..10 {
         let directory = fixture.path(&data_dir()).join(format!("d{directory}"));
@@ -167,8 +172,9 @@ async fn removes_tree_with_many_files() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn concurrent_creates_and_removes_succeed() {
-    let Some(fixture) = fixture() else { return };
+    let fixture = fixture();
     let other = LinuxVolumes::new(fixture.directory.path().join("instances")).unwrap();
     let data_dir = data_dir();
     for _ in 0..20 {
@@ -184,8 +190,9 @@ async fn concurrent_creates_and_removes_succeed() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn missing_root_is_unavailable_and_not_empty() {
-    let Some(fixture) = fixture() else { return };
+    let fixture = fixture();
     create_data_dir(&fixture).await;
     std::fs::rename(fixture.directory.path().join("instances"), fixture.directory.path().join("moved"))
         .unwrap();
@@ -201,8 +208,9 @@ async fn missing_root_is_unavailable_and_not_empty() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn instance_files_are_readable_only_by_owner() {
-    let Some(fixture) = fixture() else { return };
+    let fixture = fixture();
     let files = BTreeMap::from([("a/b".to_owned(), b"secret".to_vec())]);
     fixture.volumes.save_files("i", &files).await.unwrap();
     let instance = fixture.directory.path().join("instances/i");
@@ -213,8 +221,9 @@ async fn instance_files_are_readable_only_by_owner() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn save_files_does_not_rewrite_unchanged_file() {
-    let Some(fixture) = fixture() else { return };
+    let fixture = fixture();
     let files = BTreeMap::from([("a".to_owned(), b"x".to_vec())]);
     let inode = || {
         let path = fixture.directory.path().join("instances/i/files/a");
@@ -227,8 +236,9 @@ async fn save_files_does_not_rewrite_unchanged_file() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn save_files_rejects_link_in_place_of_directory() {
-    let Some(fixture) = fixture() else { return };
+    let fixture = fixture();
     std::fs::create_dir(fixture.directory.path().join("instances/i")).unwrap();
     symlink(fixture.outside(), fixture.directory.path().join("instances/i/files")).unwrap();
     let files = BTreeMap::from([("a".to_owned(), b"x".to_vec())]);
@@ -239,8 +249,9 @@ async fn save_files_rejects_link_in_place_of_directory() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn read_package_rejects_parent_link_and_named_pipe() {
-    let Some(fixture) = fixture() else { return };
+    let fixture = fixture();
     symlink(fixture.outside(), fixture.directory.path().join("package")).unwrap();
     let result =
         fixture.volumes.read_package(fixture.directory.path().join("package").to_str().unwrap()).await;
@@ -260,8 +271,9 @@ async fn read_package_rejects_parent_link_and_named_pipe() {
 
 /// Apps cannot read or change trusted attributes.
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn root_stores_marker_in_trusted_attribute() {
-    let Some(fixture) = fixture() else { return };
+    let fixture = fixture();
     create_data_dir(&fixture).await;
     let name = if fixture.can_change_owner() { "trusted.hearth.uid" } else { "user.hearth.uid" };
     let mut buffer = [0_u8; 64];
@@ -271,11 +283,9 @@ async fn root_stores_marker_in_trusted_attribute() {
 
 /// For example somebody's photos, mounted into an app's directory.
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn remove_does_not_delete_mounted_file_system() {
-    let Some(fixture) = fixture() else { return };
-    if !fixture.can_change_owner() {
-        return eprintln!("skipped: only root may mount");
-    }
+    let fixture = fixture();
     create_data_dir(&fixture).await;
     let mount_point = fixture.path(&data_dir()).join("photos");
     std::fs::create_dir(&mount_point).unwrap();
@@ -283,9 +293,7 @@ async fn remove_does_not_delete_mounted_file_system() {
         #[expect(clippy::disallowed_methods, reason = "the test needs a real mount")]
         std::process::Command::new(arguments[0]).args(&arguments[1..]).status().unwrap().success()
     };
-    if !mount(&["mount", "--bind", fixture.outside().to_str().unwrap(), mount_point.to_str().unwrap()]) {
-        return eprintln!("skipped: root may not mount on this machine");
-    }
+    assert!(mount(&["mount", "--bind", fixture.outside().to_str().unwrap(), mount_point.to_str().unwrap()]));
     let result = fixture.volumes.remove(&data_dir(), MARKER).await;
     let is_intact = fixture.linked_files_are_intact().await;
     // Unmounted before the assertions, so that a failed test leaves no mount behind.

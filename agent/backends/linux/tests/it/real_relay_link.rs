@@ -21,6 +21,7 @@ fn play(step: &str) -> Option<String> {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_real_linux_link_admits_only_strangers_at_its_ports() {
     if !private_host::enter(&["--network"]) {
         return;

@@ -125,6 +125,7 @@ impl ShareFixture for Fixture {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn shares_keep_their_contract() {
     if private_host::enter(&["--smbd"]) {
         shares::run_tests(&Fixture::new().await).await;
@@ -132,6 +133,7 @@ async fn shares_keep_their_contract() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn people_reach_files_of_apps_and_nothing_else() {
     if !private_host::enter(&["--smbd"]) {
         return;
@@ -165,6 +167,7 @@ async fn people_reach_files_of_apps_and_nothing_else() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_guest_share_added_by_hand_admits_strangers() {
     if !private_host::enter(&["--smbd"]) {
         return;
@@ -192,6 +195,7 @@ async fn long_guest_share_added_by_hand_admits_strangers() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_setting_of_an_admin_keeps_its_text() {
     if !private_host::enter(&["--smbd"]) {
         return;
@@ -211,6 +215,7 @@ async fn long_setting_of_an_admin_keeps_its_text() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_repairs_configuration_and_keeps_that_of_others() {
     if !private_host::enter(&["--smbd"]) {
         return;
@@ -241,6 +246,7 @@ async fn long_repairs_configuration_and_keeps_that_of_others() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_open_session_keeps_working_and_gets_new_rights() {
     if !private_host::enter(&["--smbd"]) {
         return;

@@ -43,6 +43,7 @@ fn start_phone(server_key: &str) -> String {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn real_linux_tunnel_leads_only_to_hearth() {
     if !private_host::enter(&["--network"]) {
         return;

@@ -5,6 +5,7 @@ use serde_json::json;
 use crate::test_server::{app, on_real};
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_hooks_reach_the_data_and_the_services() {
     on_real(async |server| {
         let services = json!({ "db": {

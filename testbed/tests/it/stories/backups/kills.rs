@@ -49,6 +49,7 @@ struct Killer<'a> {
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_backups_and_restores_survive_random_kills() {
     on_real(async |server| {
         let volumes = ["./rows:/data", "./index:/index", "./photos:/photos"];

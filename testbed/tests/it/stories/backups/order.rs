@@ -9,6 +9,7 @@ use super::object;
 use crate::test_server::{free_port, on_real};
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_local_backup_interrupts_an_off_site_one() {
     on_real(async |server| {
         let (place, port) = (tempfile::tempdir().unwrap(), free_port());

@@ -43,16 +43,18 @@ struct Story<'a> {
 }
 
 #[test]
+#[ignore = "needs the real machine"]
 fn real_what_is_called_backed_up_comes_back() {
     on_real(async |server| assert!(live(server, 1, 3).await > 0));
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_backups_come_back_with_new_seeds() {
     let minutes = std::env::var("HEARTH_BACKUP_MINUTES").ok().and_then(|minutes| minutes.parse().ok());
     let duration = Duration::from_mins(minutes.unwrap_or(20));
     let (began, mut seed) = (Instant::now(), SeededRandom::seed_from_env());
-    while began.elapsed() < duration && std::env::var_os("HEARTH_REAL").is_some() {
+    while began.elapsed() < duration {
         on_real(async |server| _ = live(server, seed, 25).await);
         seed = seed.wrapping_add(1);
     }

@@ -63,6 +63,7 @@ async fn exec(server: &TestServer, container: &str, script: &str) {
 }
 
 #[test]
+#[ignore = "needs the real machine"]
 fn apps_use_ports_folder_device_and_host_network() {
     on_real(async |server| {
         let (number, device) = (free_port(), format!("/dev/serial/by-path/{}", server.config.name_prefix));

@@ -55,6 +55,7 @@ fn mail_subjects(mailbox: &Path) -> Vec<String> {
 }
 
 #[test]
+#[ignore = "needs the real machine"]
 fn real_failed_backup_reaches_ntfy_and_mail_once() {
     on_real(async |server| {
         let folder = tempfile::tempdir().unwrap();

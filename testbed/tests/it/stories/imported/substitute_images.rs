@@ -31,11 +31,13 @@ const DATABASES: [&str; 9] =
     ["postgres", "mariadb", "mysql", "mongo", "redis", "valkey", "clickhouse", "elasticsearch", "pgvector"];
 
 #[test]
+#[ignore = "long"]
 fn long_fake_imported_apps_run_with_substitute_images() {
     on_fake(imported_apps_run_with_substitute_images);
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_imported_apps_run_with_substitute_images() {
     on_real(imported_apps_run_with_substitute_images);
 }

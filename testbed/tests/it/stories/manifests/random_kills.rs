@@ -14,6 +14,7 @@ const PERMANENT: [&str; 3] = ["a", "b", "c"];
 const TEMPORARY: [&str; 3] = ["x", "y", "z"];
 
 #[test]
+#[ignore = "long"]
 fn long_fake_random_kills_during_manifest_changes_converge() {
     on_fake_with_manifests(async |server| {
         random_kills_during_manifest_changes_converge(

@@ -12,6 +12,7 @@ const APPS: usize = 20;
 const FAILING: [usize; 2] = [4, 13];
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_twenty_apps_are_updated_one_at_a_time() {
     on_real(async |server| {
         let image = server.machine.image("web:1").await;

@@ -22,6 +22,7 @@ const MAX_REPEATS: usize = 4;
 type Kills = Vec<String>;
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_data_survives_random_kills() {
     on_real(async |server| {
         let random = &mut SeededRandom::with_seed(SeededRandom::seed_from_env());

@@ -10,13 +10,13 @@ use tempfile::TempDir;
 use tokio::net::{TcpListener, TcpStream};
 
 use super::notebook::{Notebook, manifest};
-use crate::machine::TestEnvironment;
 use crate::test_server::{free_port, on_real, on_real_in};
 
 const UPGRADE: &[&str] = &["upgrade", "notebook", "--yes"];
 const ROLLBACK: &[&str] = &["rollback", "notebook", "--yes"];
 
 #[test]
+#[ignore = "needs the real machine"]
 fn real_moved_tag_is_updated_and_undone_without_registry() {
     on_real(async |server| {
         let (image, is_reachable) = behind_switch(&server.machine.image("web:1").await).await;
@@ -72,6 +72,7 @@ async fn behind_switch(image: &str) -> (String, Arc<AtomicBool>) {
 }
 
 #[test]
+#[ignore = "needs the real machine"]
 fn real_unhealthy_version_is_rolled_back_with_its_data() {
     on_real(async |server| {
         let notebook = Notebook::install(server, &server.machine.image("web:1").await).await;
@@ -105,6 +106,7 @@ fn real_unhealthy_version_is_rolled_back_with_its_data() {
 }
 
 #[test]
+#[ignore = "long, and needs the real machine"]
 fn long_real_granted_port_opens_only_for_a_healthy_version() {
     on_real(async |server| {
         let port = free_port();
@@ -136,8 +138,8 @@ fn long_real_granted_port_opens_only_for_a_healthy_version() {
 }
 
 #[test]
+#[ignore = "needs the real machine"]
 fn real_update_is_refused_until_disk_has_space() {
-    let Some(_) = TestEnvironment::from_env() else { return };
     let disk = Disk(tempfile::tempdir().unwrap());
     disk.run("mount", &["-t", "tmpfs", "-o", "size=100m", "tmpfs"]);
     on_real_in(disk.0.path(), async |server| {

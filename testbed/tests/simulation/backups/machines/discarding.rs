@@ -14,6 +14,7 @@ fn status_of_move(simulation: &Running, to: &str) -> Value {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_cancelled_move_to_dead_machine_holds_up_nothing() {
     let mut simulation = home(85, &[]);
     simulation.add_machine("cellar").unwrap();

@@ -45,16 +45,19 @@ fn check_returns_with(simulation: &mut Running, note: &str) {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_recovery_prefers_a_newer_original() {
     check_returns_with(&mut lose_new_machine_after(|_| ()), "changed");
 }
 
 #[test]
+#[ignore = "long"]
 fn long_return_to_the_original_survives_kills() {
     kill_during(lose_new_machine_after(|_| ()), &to_attic(), 3, |it| check_returns_with(it, "changed"));
 }
 
 #[test]
+#[ignore = "long"]
 fn long_recovery_prefers_a_newer_backup() {
     let mut simulation = lose_new_machine_after(|simulation| {
         write_notes(simulation, "moved");
@@ -64,6 +67,7 @@ fn long_recovery_prefers_a_newer_backup() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_recovery_does_not_run_a_partly_deleted_original() {
     let mut simulation = lose_new_machine_after(|simulation| {
         simulation.machine_of("attic").delete_data_dir(&directory(simulation, "ledger", "rows"));
@@ -72,6 +76,7 @@ fn long_recovery_does_not_run_a_partly_deleted_original() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_recovery_elsewhere_names_and_keeps_the_original() {
     let mut simulation = lose_new_machine_after(|_| ());
     let store = simulation.store();

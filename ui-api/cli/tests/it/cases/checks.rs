@@ -49,6 +49,7 @@ async fn same_name_in_other_namespace_is_another_object() {
 }
 
 #[tokio::test]
+#[ignore = "long"]
 async fn long_skips_checks_without_anything_to_check() {
     let deleted = "  - apply: page.yaml\n  - settle\n  - delete: app/page\n  - settle\n";
     let again = "  - apply: page.yaml\n  - settle\n  - apply: page.yaml\n  - settle\n";
@@ -94,6 +95,7 @@ async fn edit_fails_while_server_is_stopped() {
 }
 
 #[tokio::test]
+#[ignore = "long"]
 async fn long_crash_does_not_end_temporary_breaks() {
     let steps = "  - apply: page.yaml\n  - settle\n  - break: { component: proxy, is: unreachable, for: 20m }\n  - break: { component: events, is: lost }\n  - patch: { app/page: { spec: { state: Stopped } } }\n  - settle\n";
     let result = run_check(steps, "crash-anywhere").await;

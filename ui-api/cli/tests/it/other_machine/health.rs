@@ -28,6 +28,7 @@ async fn silent_machine_is_the_one_cause_of_its_apps() {
 
 /// An issue takes two samples, half a minute apart.
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "long"]
 async fn long_broken_disk_gates_only_its_machine() {
     let mut server = start(|attic| {
         let (id, device, health) =

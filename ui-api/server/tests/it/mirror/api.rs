@@ -67,6 +67,7 @@ async fn previews_resyncs_and_decides_drift_in_agent() {
 }
 
 #[tokio::test]
+#[ignore = "long"]
 async fn long_silent_agent_is_the_one_root_cause() {
     let host = Host::new();
     let agent = host.start_agent().await;

@@ -198,6 +198,7 @@ async fn random_requests_of_a_member_gain_nothing() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+#[ignore = "long"]
 async fn long_random_requests_gain_nothing_with_more_seeds() {
     for offset in 1..=8 {
         Box::pin(run(seed().wrapping_add(offset), 4)).await;

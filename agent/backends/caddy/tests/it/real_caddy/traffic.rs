@@ -117,9 +117,10 @@ fn curl(scheme: &str, port: u16, arguments: &[&str]) -> String {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn large_upload_arrives_with_true_forwarded_headers() {
     const SIZE: u64 = 128 << 20;
-    let Some(fixture) = fixture().await else { return };
+    let fixture = fixture().await;
     let own_port = serve_app(&fixture).await;
     let file = fixture.directory.path().join("film");
     std::fs::File::create(&file).unwrap().set_len(SIZE).unwrap();
@@ -139,8 +140,9 @@ async fn large_upload_arrives_with_true_forwarded_headers() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn apps_reach_the_issuer_and_nothing_else_of_hearth() {
-    let Some(fixture) = fixture().await else { return };
+    let fixture = fixture().await;
     let route = |id: &str, hosts: &[&str], action| ProxyRoute {
         id: id.into(),
         hosts: hosts.iter().map(ToString::to_string).collect(),
@@ -174,8 +176,9 @@ async fn apps_reach_the_issuer_and_nothing_else_of_hearth() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn only_browsers_get_a_notice_while_the_server_is_away() {
-    let Some(fixture) = fixture().await else { return };
+    let fixture = fixture().await;
     let socket = fixture.directory.path().join("none.sock").display().to_string();
     serve_wrapped_app(&fixture, |_| RouteAction::Dashboard { socket }).await;
     let page = curl("http", fixture.port, &["-HAccept: text/html,*/*"]);
@@ -187,8 +190,9 @@ async fn only_browsers_get_a_notice_while_the_server_is_away() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn redirect_within_an_app_keeps_the_visitors_scheme() {
-    let Some(fixture) = fixture().await else { return };
+    let fixture = fixture().await;
     let own_port = serve_app(&fixture).await;
     for (scheme, port) in [("http", fixture.port), ("https", fixture.https_port), ("http", own_port)] {
         let follow =
@@ -199,8 +203,9 @@ async fn redirect_within_an_app_keeps_the_visitors_scheme() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn port_gets_no_cookies_of_another_host() {
-    let Some(fixture) = fixture().await else { return };
+    let fixture = fixture().await;
     let port = serve_app(&fixture).await;
     for (host, arrives) in [("a.local", true), ("attic.local", true), ("b.local", false), ("B.local", false)]
     {
@@ -210,8 +215,9 @@ async fn port_gets_no_cookies_of_another_host() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn each_port_answers_with_its_own_route() {
-    let Some(fixture) = fixture().await else { return };
+    let fixture = fixture().await;
     let route_hosts = vec!["a.local".to_owned(), "b.local".to_owned()];
     let route = |host: &String| PortRoute {
         port: free_port(),
@@ -235,18 +241,20 @@ async fn each_port_answers_with_its_own_route() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn websocket_and_slow_request_survive_reload() {
     stay_connected(1).await;
 }
 
 /// Longer than the minute after which many proxies give up.
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_silent_connections_stay_open() {
     stay_connected(70).await;
 }
 
 async fn stay_connected(seconds: u64) {
-    let Some(fixture) = fixture().await else { return };
+    let fixture = fixture().await;
     let own_port = serve_app(&fixture).await;
     let send = |port: u16, headers: &str| {
         let mut stream = TcpStream::connect(("127.0.0.1", port)).unwrap();
@@ -271,8 +279,9 @@ async fn stay_connected(seconds: u64) {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn ports_of_routes_answer_while_http_port_is_taken() {
-    let Some(fixture) = fixture().await else { return };
+    let fixture = fixture().await;
     let other_program = TcpListener::bind(("127.0.0.1", fixture.port)).unwrap();
     let (port, action) = (free_port(), RouteAction::StaticPage { status: 200, html: "here".into() });
     let route =
@@ -290,8 +299,9 @@ async fn ports_of_routes_answer_while_http_port_is_taken() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn reports_taken_https_port_and_outdated_certificates() {
-    let Some(fixture) = fixture().await else { return };
+    let fixture = fixture().await;
     let read = async || fixture.proxy.read().await.unwrap();
     let other_program = TcpListener::bind(("127.0.0.1", fixture.https_port)).unwrap();
     assert!(read().await.https_problem.is_some());
@@ -303,6 +313,7 @@ async fn reports_taken_https_port_and_outdated_certificates() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn no_app_gets_forged_identity_or_cookies_of_hearth() {
     let forged = "Remote-User rEMOTE_uSER Remote.User Remote-Groups X-Forwarded-User X_Forwarded_User \
                   X-Forwarded_User X.Forwarded.User X-WebAuth-User X-Original-URL X_Real_IP X-Real_IP \
@@ -312,7 +323,7 @@ async fn no_app_gets_forged_identity_or_cookies_of_hearth() {
         "-HCookie: hearth-app-80=anna; a=1; __Host-hearth-session=x;hearth-session=x; b=2; hearth-app-9=x";
     let arguments: Vec<&str> = forged.iter().map(String::as_str).chain([cookies, "-dbody"]).collect();
     for is_protected in [false, true] {
-        let Some(fixture) = fixture().await else { return };
+        let fixture = fixture().await;
         let own_port =
             if is_protected { serve_protected_app(&fixture).await } else { serve_app(&fixture).await };
         for (scheme, port) in [("http", fixture.port), ("https", fixture.https_port), ("http", own_port)] {
@@ -325,8 +336,9 @@ async fn no_app_gets_forged_identity_or_cookies_of_hearth() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn protected_app_gets_only_allowed_requests() {
-    let Some(fixture) = fixture().await else { return };
+    let fixture = fixture().await;
     let own_port = serve_protected_app(&fixture).await;
     for (scheme, port) in [("http", fixture.port), ("https", fixture.https_port), ("http", own_port)] {
         assert_eq!(curl(scheme, port, &["-w%{http_code}", "-HX-Forwarded-Uri: /public?a=%2f"]), "401");
@@ -340,8 +352,9 @@ async fn protected_app_gets_only_allowed_requests() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn listed_headers_with_underscores_reach_the_app() {
-    let Some(fixture) = fixture().await else { return };
+    let fixture = fixture().await;
     let own_port = serve_protected_app(&fixture).await;
     for (scheme, port) in [("http", fixture.port), ("https", fixture.https_port), ("http", own_port)] {
         let request = curl(scheme, port, &["-HCookie: hearth-app-80=anna", "-Hapi_key: 1", "-HX_Token: 2"]);
@@ -350,9 +363,10 @@ async fn listed_headers_with_underscores_reach_the_app() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_upload_waits_for_a_busy_app() {
     const SIZE: u64 = 64 << 20;
-    let Some(fixture) = fixture().await else { return };
+    let fixture = fixture().await;
     serve_app(&fixture).await;
     let file = fixture.directory.path().join("film");
     std::fs::File::create(&file).unwrap().set_len(SIZE).unwrap();
@@ -362,8 +376,9 @@ async fn long_upload_waits_for_a_busy_app() {
 
 /// Whatever answers at the server's socket, such as the agent's recovery page, a stranger must not see it.
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn stranger_is_refused_at_every_port_with_and_without_server() {
-    let Some(fixture) = fixture().await else { return };
+    let fixture = fixture().await;
     let own_port = serve_app(&fixture).await;
     let (socket, observed) = (fixture.directory.path().join("api.sock"), fixture.proxy.read().await.unwrap());
     let home = HomeOnly {
@@ -397,8 +412,9 @@ async fn stranger_is_refused_at_every_port_with_and_without_server() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn public_host_answers_strangers_only_over_https() {
-    let Some(fixture) = fixture().await else { return };
+    let fixture = fixture().await;
     let own_port = serve_app(&fixture).await;
     let observed = fixture.proxy.read().await.unwrap();
     let Some(ObservedRoute::Managed(route)) = observed.routes.first().cloned() else {

@@ -19,6 +19,7 @@ async fn read(context: &TestContext<'_>, id: &str, script: &str) -> String {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn command_has_user_and_sandbox_and_ends_with_its_reader() {
     with_docker(async |_, context| {
         let id = context.start_container(&context.container_config("one", TestCommand::Serve).await).await;
@@ -54,6 +55,7 @@ async fn command_has_user_and_sandbox_and_ends_with_its_reader() {
 
 /// As `hearth exec db -- pg_dump | ssh …` does when the line stalls at the end.
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn slow_reader_gets_the_end_of_the_output() {
     with_docker(async |_, context| {
         let id = context.start_container(&context.container_config("one", TestCommand::Serve).await).await;

@@ -8,6 +8,7 @@ use hearth_docker::system::LocalImage;
 use super::with_docker;
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn own_image_is_loaded_only_once() {
     with_docker(async |fixture, context| {
         let image = LocalImage {
@@ -29,6 +30,7 @@ async fn own_image_is_loaded_only_once() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn data_root_holds_the_images() {
     with_docker(async |fixture, _| {
         let root = fixture.docker().engine_info().await.unwrap().data_root;

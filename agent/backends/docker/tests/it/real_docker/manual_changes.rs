@@ -13,6 +13,7 @@ use hearth_contracts::{ContainerFixture, TestCommand};
 use super::with_docker;
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn inspect_reports_settings_of_manual_container() {
     with_docker(async |fixture, context| {
         let name = context.name("one");
@@ -48,6 +49,7 @@ async fn inspect_reports_settings_of_manual_container() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn inspect_reports_manually_changed_limit() {
     with_docker(async |fixture, context| {
         let mut requested = context.container_config("one", TestCommand::Serve).await;
@@ -71,6 +73,7 @@ async fn inspect_reports_manually_changed_limit() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn renamed_container_is_absent_under_old_name() {
     with_docker(async |fixture, context| {
         let requested = context.container_config("one", TestCommand::Serve).await;
@@ -86,6 +89,7 @@ async fn renamed_container_is_absent_under_old_name() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn remove_deletes_anonymous_volumes() {
     with_docker(async |fixture, context| {
         let id = context.start_container(&context.container_config("one", TestCommand::Serve).await).await;
@@ -103,6 +107,7 @@ async fn remove_deletes_anonymous_volumes() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn ambiguous_network_name_conflicts() {
     with_docker(async |fixture, context| {
         let name = context.name("net");
@@ -120,6 +125,7 @@ async fn ambiguous_network_name_conflicts() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn empty_command_runs_entrypoint_or_is_rejected() {
     with_docker(async |_, context| {
         let mut requested = context.container_config("one", TestCommand::Serve).await;

@@ -21,6 +21,7 @@ fn start(name: &str, options: &str) {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs the real machine"]
 async fn other_containers_keep_their_contract() {
     with_docker(async |fixture, _| {
         let name = format!("original-{}", std::process::id());
@@ -37,6 +38,7 @@ async fn other_containers_keep_their_contract() {
 }
 
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "needs the real machine"]
 async fn neighbours_keep_their_contract() {
     with_docker(async |fixture, _| {
         let [network, caller, callee] =

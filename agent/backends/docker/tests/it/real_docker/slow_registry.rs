@@ -113,6 +113,7 @@ async fn start_registry(state: Arc<RegistryState>) -> String {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn dropped_pull_is_aborted_by_docker() {
     with_docker(async |fixture, _| {
         let state = Arc::<RegistryState>::default();
@@ -132,6 +133,7 @@ async fn dropped_pull_is_aborted_by_docker() {
 
 /// The engine cancels a pull that reports no progress.
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn stuck_pull_reports_no_progress() {
     with_docker(async |fixture, _| {
         let state = Arc::new(RegistryState { is_stuck: true, ..RegistryState::default() });

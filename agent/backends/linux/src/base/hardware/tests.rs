@@ -205,6 +205,7 @@ fn server_on_this_machine_is_no_other_hardware() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_stuck_question_is_asked_once_and_keeps_its_answer() {
     let ask = |question: Box<dyn FnOnce() -> Option<String> + Send>| questions::ask("stuck".into(), question);
     let (_release, stuck) = std::sync::mpsc::channel::<String>();

@@ -15,8 +15,8 @@ const TOOLS: &str = r#"
 "#;
 
 /// Returns for each case how many files the finding counts.
-async fn run(cases: &[(&str, &str, &str)]) -> Option<Vec<(String, i64)>> {
-    let fixture = Fixture::new()?;
+async fn run(cases: &[(&str, &str, &str)]) -> Vec<(String, i64)> {
+    let fixture = Fixture::new();
     let (target, mut found) = (fixture.open_quick_folder().await, Vec::new());
     for (name, before, change) in cases {
         fixture.fill_photos(&format!("{TOOLS} find . -mindepth 1 -delete; {before}")).await;
@@ -28,7 +28,7 @@ async fn run(cases: &[(&str, &str, &str)]) -> Option<Vec<(String, i64)>> {
             fixture.contents(&target).await.mass_changes.iter().map(|it| ((*name).to_owned(), it.files)),
         );
     }
-    Some(found)
+    found
 }
 
 const ORDINARY: [(&str, &str, &str); 13] = [
@@ -100,16 +100,18 @@ const DISASTERS: [(&str, &str, &str); 13] = [
 ];
 
 async fn assert_findings(ordinary: &[(&str, &str, &str)], disasters: &[(&str, &str, &str)]) {
-    let Some(found) = run(&[ordinary, disasters].concat()).await else { return };
+    let found = run(&[ordinary, disasters].concat()).await;
     assert_eq!(found, Vec::from_iter(disasters.iter().map(|(name, ..)| ((*name).to_owned(), 20))));
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn tells_scrambled_files_from_ordinary_use() {
     assert_findings(&ORDINARY[..3], &DISASTERS[..2]).await;
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_tells_other_disasters_from_ordinary_use() {
     assert_findings(&ORDINARY[3..], &DISASTERS[2..]).await;
 }
@@ -134,8 +136,9 @@ async fn scramble_letters(fixture: &Fixture, target: &Target) -> String {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_hold_outlasts_the_record_of_the_machine() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     let target = fixture.open_quick_folder().await;
     let good = [scramble_letters(&fixture, &target).await];
     fixture.back_up(&target).await;
@@ -153,8 +156,9 @@ async fn long_hold_outlasts_the_record_of_the_machine() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_hold_passes_to_the_backup_before_a_lost_one() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     let target = fixture.open_quick_folder().await;
     fixture.fill_photos(&format!("{TOOLS} letters .")).await;
     let older = [fixture.back_up(&target).await.snapshot.unwrap()];
@@ -164,8 +168,9 @@ async fn long_hold_passes_to_the_backup_before_a_lost_one() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_damage_in_every_backup_hides_no_change() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     let target = fixture.open_quick_folder().await;
     fixture.fill_photos(&format!("{TOOLS} noise 300000 > .film")).await;
     fixture.back_up(&target).await;
@@ -176,8 +181,9 @@ async fn long_damage_in_every_backup_hides_no_change() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_earlier_change_excuses_no_later_loss() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     let target = fixture.open_quick_folder().await;
     let back_up_after = async |change: &str| {
         fixture.fill_photos(&format!("{TOOLS} {change}")).await;
@@ -199,8 +205,9 @@ async fn long_earlier_change_excuses_no_later_loss() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_backup_before_a_change_is_held_until_accepted() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     let target = fixture.open_quick_folder().await;
     fixture.fill_photos(&format!("{TOOLS} letters .")).await;
     let good = fixture.back_up(&target).await.snapshot.unwrap();
@@ -227,8 +234,9 @@ async fn long_backup_before_a_change_is_held_until_accepted() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_files_deleted_meanwhile_fail_no_backup() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     let target = fixture.open_quick_folder().await;
     fixture.fill_photos("echo kept > kept").await;
     // For five seconds, directories of files come and go.

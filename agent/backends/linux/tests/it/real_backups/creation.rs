@@ -5,8 +5,9 @@ use serde_json::json;
 use super::{Fixture, target};
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_full_disk_is_named_and_used_once_it_has_room() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     fixture.shell("mkdir small; mount -t tmpfs -o nr_inodes=50 small small");
     let target = target(&json!({ "folder": fixture.path("small/backups") }));
     for _ in 0..2 {
@@ -22,8 +23,9 @@ async fn long_full_disk_is_named_and_used_once_it_has_room() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn nothing_is_removed_from_a_directory_with_files() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     let key = format!("keys/{}", "a".repeat(64));
     for (index, (file, cause)) in [
         ("snapshots/a", "lost their file `config`"),

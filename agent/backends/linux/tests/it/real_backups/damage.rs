@@ -41,8 +41,9 @@ async fn assert_newest_restores(fixture: &Fixture, target: &Target, repository: 
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn damage_is_named_and_stays_until_it_is_repaired() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     let target = fixture.open_quick_folder().await;
     let first = save_film(&fixture, &target).await;
     fixture.shell(&format!("cd repository; {DAMAGE}{FILM}"));
@@ -94,14 +95,16 @@ async fn assert_every_fault_is_repaired(fixture: &Fixture, target: &Target, repo
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_any_file_of_a_local_repository_is_repaired() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     assert_every_fault_is_repaired(&fixture, &fixture.open_quick_folder().await, "repository").await;
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_any_file_on_a_server_is_repaired() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     let script = "mkdir -p rest/family/{data,index,locks,snapshots}; exec restic-rest-server --listen 127.0.0.1:$PORT --no-auth --path rest";
     let (_server, port) = Server::start(&fixture, script);
     let target = target(&json!({ "rest": { "url": format!("http://127.0.0.1:{port}/family") } }));
@@ -110,8 +113,9 @@ async fn long_any_file_on_a_server_is_repaired() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_data_that_no_longer_exists_leaves_a_gap() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     let target = fixture.open_quick_folder().await;
     let from = Saved { target: target.clone(), snapshot: save_film(&fixture, &target).await };
     let film = fixture.contents(&target).await.newest.remove(0).snapshot;
@@ -126,8 +130,9 @@ async fn long_data_that_no_longer_exists_leaves_a_gap() {
 
 /// btrfs answers with an I/O error for a block whose checksum is wrong, as a drive does for a bad sector.
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_bad_sector_is_damage_and_is_repaired() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     fixture.shell(
         "truncate -s 120M image; mkfs.btrfs -q image; mkdir repository; mount -o loop image repository",
     );
@@ -144,8 +149,9 @@ async fn long_bad_sector_is_damage_and_is_repaired() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn vanished_snapshots_and_keys_are_noticed() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     let target = fixture.open_quick_folder().await;
     save_film(&fixture, &target).await;
     fixture.shell("rm repository/snapshots/*");
@@ -163,8 +169,9 @@ async fn vanished_snapshots_and_keys_are_noticed() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_pruning_of_another_installation_is_no_finding() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     let target = fixture.open_quick_folder().await;
     let other = "date +%N > file; restic backup -q --host hearth-other --tag backup=b,item=home file";
     fixture.with_restic("repository", other);

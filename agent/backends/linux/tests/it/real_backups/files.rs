@@ -15,8 +15,9 @@ const TREE: &str = r#"
     chown -R 1000:1000 2025; chmod 640 2025/summer/b.jpg; python3 -c 'import os; os.setxattr("2025/summer/c.jpg", "user.rating", b"5")'"#;
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn restores_what_is_missing_or_differs_and_loses_nothing() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     fixture.fill_photos(&format!("{TREE}; mknod device b 8 0; cp /bin/true tool; chmod 6755 tool")).await;
     let from = fixture.save_photos(&fixture.open_folder().await).await;
     fixture.shell(&format!(
@@ -37,8 +38,9 @@ async fn restores_what_is_missing_or_differs_and_loses_nothing() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_restores_only_the_named_paths() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     fixture.fill_photos(TREE).await;
     let from = fixture.save_photos(&fixture.open_folder().await).await;
     fixture.shell(&format!("find {PHOTOS} -mindepth 1 -delete"));
@@ -52,8 +54,9 @@ async fn long_restores_only_the_named_paths() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_restores_odd_names_without_duplicates() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     let tree = r#"mkdir -p $'d\xe9/empty' $'d\xe8' $'cut\xe2\x82'; ln -s a $'d\xe9/link'; : > $'d\xe9/nothing'
         for name in $'d\xe9/'{a,b} $'d\xe8/a' $'cut\xe2\x82/a' $'ol\xe9.txt' $'ol\xe8.txt' olé.txt $'two\nlines' $'end\n' end; do
             head -c 100 /dev/urandom > "$name"
@@ -82,8 +85,9 @@ async fn long_restores_odd_names_without_duplicates() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_restores_onto_another_disk_in_batches() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     fixture
         .fill_photos(&format!(
             "{TREE}; rm 2025/linked.jpg; for name in $(seq 900); do echo $name > 2026/$name; done"
@@ -108,8 +112,9 @@ async fn long_restores_onto_another_disk_in_batches() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_damage_costs_only_the_damaged_file() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     fixture.fill_photos("for name in a b c; do head -c 3000000 /dev/urandom > $name; done").await;
     let target = fixture.open_folder().await;
     let from = fixture.save_photos(&target).await;
@@ -127,8 +132,9 @@ async fn long_damage_costs_only_the_damaged_file() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_restores_live_file_with_bad_sector() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     fixture.fill_photos("true").await;
     fixture.shell(&format!(
         "truncate -s 120M image; mkfs.btrfs -q image; mount -o loop image {PHOTOS}
@@ -146,8 +152,9 @@ async fn long_restores_live_file_with_bad_sector() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_restores_each_name_of_a_changed_file() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     fixture.fill_photos("for name in a c e; do echo saved > $name; done; ln a b; ln c d; ln e f").await;
     let from = fixture.save_photos(&fixture.open_folder().await).await;
     fixture.shell(&format!("cd {PHOTOS}; echo spoilt > a; rm d; echo replaced > d"));
@@ -157,8 +164,9 @@ async fn long_restores_each_name_of_a_changed_file() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_damaged_file_returns_under_none_of_its_names() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     fixture.fill_photos("head -c 30000000 /dev/urandom > film; mkdir seen; ln film seen/film").await;
     let from = fixture.save_photos(&fixture.open_folder().await).await;
     fixture.shell(&format!(
@@ -171,8 +179,9 @@ async fn long_damaged_file_returns_under_none_of_its_names() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_refuses_folder_with_another_directory_mounted_in_it() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     fixture.fill_photos("mkdir album").await;
     let target = fixture.open_folder().await;
     fixture.shell(&format!("mount --bind {PHOTOS}/album {PHOTOS}/album"));
@@ -182,8 +191,9 @@ async fn long_refuses_folder_with_another_directory_mounted_in_it() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_refuses_folder_that_holds_its_backups() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     fixture.fill_photos("true").await;
     let target = fixture
         .open(super::target(&serde_json::json!({ "folder": fixture.path(PHOTOS).join("backups") })))
@@ -192,8 +202,9 @@ async fn long_refuses_folder_that_holds_its_backups() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_restores_only_missing_files_on_request() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     fixture.fill_photos("mkdir a; for name in a/edited a/deleted; do echo saved > $name; done").await;
     let from = fixture.save_photos(&fixture.open_folder().await).await;
     fixture.shell(&format!("cd {PHOTOS}; echo edit > a/edited; rm a/deleted"));
@@ -203,8 +214,9 @@ async fn long_restores_only_missing_files_on_request() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_snapshot_with_unreadable_files_is_marked() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     let target = fixture.open_folder().await;
     fixture.fill_photos("echo saved > good").await;
     fixture.save_photos(&target).await;
@@ -221,8 +233,9 @@ async fn long_snapshot_with_unreadable_files_is_marked() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_finds_one_path_in_each_snapshot() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     // A search prints more than is read for this directory.
     fixture.fill_photos(&format!("{TREE}; mkdir many; cd many; seq -f %0200g 40000 | xargs touch")).await;
     let target = fixture.open_folder().await;

@@ -16,8 +16,9 @@ const DAMAGE: &str = r#"
     mount -o loop,errors=continue image instances"#;
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_unreadable_files_stop_a_move_but_no_backup() {
-    let (Some(joined), Some(first)) = (Fixture::new(), Fixture::new()) else { return };
+    let (joined, first) = (Fixture::new(), Fixture::new());
     joined.shell(
         "truncate -s 32M image; mkfs.ext4 -q -b 1024 -O ^extent,^64bit image
          mount -o loop image instances; chmod 700 instances",
@@ -54,9 +55,10 @@ async fn long_unreadable_files_stop_a_move_but_no_backup() {
 
 /// btrfs refuses to read a changed block, and ext4 returns it.
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_restores_damaged_files_on_joined_machine() {
     for (mkfs, is_noticed) in [("mkfs.btrfs", true), ("mkfs.ext4", false)] {
-        let (Some(joined), Some(first)) = (Fixture::new(), Fixture::new()) else { return };
+        let (joined, first) = (Fixture::new(), Fixture::new());
         restore_damaged_files((&joined, &first), mkfs, is_noticed).await;
     }
 }

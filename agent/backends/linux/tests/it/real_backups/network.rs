@@ -70,8 +70,9 @@ async fn connect(fixture: &Fixture) -> (Server, Arc<Link>, Target) {
 
 /// At the limit, sending the pack again takes 24 seconds without any sign of progress.
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_slow_upload_survives_a_broken_connection() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     let (_server, link, target) = connect(&fixture).await;
     fixture.fill_photos("head -c 3000000 /dev/urandom > film").await;
     link.breaks_after.store(500_000, Relaxed);
@@ -82,8 +83,9 @@ async fn long_slow_upload_survives_a_broken_connection() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_sleeping_server_gets_time_to_wake() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     let (_server, link, target) = connect(&fixture).await;
     link.is_asleep.store(true, Relaxed);
     std::thread::spawn(move || {
@@ -94,8 +96,9 @@ async fn long_sleeping_server_gets_time_to_wake() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_check_sends_no_request_for_each_directory() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     let (_server, link, target) = connect(&fixture).await;
     fixture.fill_photos("for n in $(seq 400); do mkdir $n; echo $n > $n/file; done").await;
     fixture.back_up(&target).await;

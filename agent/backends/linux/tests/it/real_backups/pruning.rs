@@ -10,8 +10,9 @@ const SAVE: &str = "restic backup -q --host hearth-home --tag backup=old,item=fo
 
 /// The snapshots have no UID, like those of 80deae0f, which let restic decide.
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_keeps_exactly_what_restic_would() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     let target = fixture.open_quick_folder().await;
     // The times are on both sides of midnight in a zone east of UTC, with gaps, and across a new year.
     let save = format!(
@@ -43,8 +44,9 @@ async fn long_keeps_exactly_what_restic_would() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn incomplete_backups_push_out_no_complete_one() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     let target = fixture.open_quick_folder().await;
     let save = format!(
         r#"echo saved > letter; {SAVE} '2026-01-01 03:30:00'; {SAVE} '2026-01-02 03:30:00'
@@ -61,8 +63,9 @@ async fn incomplete_backups_push_out_no_complete_one() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_backup_after_a_failed_hook_is_incomplete() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     let target = fixture.open_quick_folder().await;
     fixture.fill_photos("touch dump.sql").await;
     let mut upload = upload_photos(&target);
@@ -76,8 +79,9 @@ async fn long_backup_after_a_failed_hook_is_incomplete() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_data_of_a_vanished_backup_is_not_pruned() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     let target = fixture.open_quick_folder().await;
     let save = format!("for day in 1 2 3 7; do echo $day > letter; {SAVE} \"2026-01-0$day 03:30:00\"; done");
     fixture.with_restic("repository", &save);
@@ -91,8 +95,9 @@ async fn long_data_of_a_vanished_backup_is_not_pruned() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_failed_upload_leaves_no_waste() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     fixture
         .shell("truncate -s 64M image; mkfs.ext4 -q image; mkdir repository; mount -o loop image repository");
     let target = fixture.open_quick_folder().await;

@@ -24,8 +24,9 @@ async fn create(fixture: &Fixture, script: &str) {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn copy_follows_every_kind_of_change() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     create(&fixture, "mkdir -p a/b c becomes-file; for name in kept same-time mode a/f c/f a/b/g becomes-dir removed; do echo $name > $name; done
                       ln kept a/link; ln -s old symlink; mkfifo pipe; truncate -s 1G sparse; sleep 2.1").await;
     fixture.complete(copy(false)).await;
@@ -45,8 +46,9 @@ async fn copy_follows_every_kind_of_change() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn copy_leaves_room_for_the_apps() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     fixture.shell("mount -t tmpfs -o size=20m disk instances");
     create(&fixture, "head -c 5000000 /dev/urandom > rows").await;
     fixture.complete(copy(false)).await;
@@ -56,8 +58,9 @@ async fn copy_leaves_room_for_the_apps() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_damaged_backup_changes_no_state() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     create(&fixture, "head -c 3000000 /dev/urandom > rows").await;
     let target = fixture.open_folder().await;
     fixture.complete(copy(true)).await;
@@ -82,8 +85,9 @@ async fn long_damaged_backup_changes_no_state() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn prepared_copy_becomes_a_snapshot_that_restores() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     // It has no shared blocks, whatever the machine's disk has.
     fixture.shell("mount -t tmpfs -o size=100m disk instances");
     create(&fixture, "mkdir tables; echo old > tables/rows; ln tables/rows link; echo kept > kept").await;

@@ -94,8 +94,9 @@ fn backdate(fixture: &Fixture, repository: &str, time: &str) {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn disk_is_mounted_by_uuid_and_missed_when_unplugged() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     let disk = Disk::attach(&fixture, "usb");
     let listed = fixture.backends.repositories.list_disks().await.unwrap();
     assert!(listed.iter().any(|it| it.uuid == disk.uuid && it.label.as_deref() == Some("usb")), "{listed:?}");
@@ -107,8 +108,9 @@ async fn disk_is_mounted_by_uuid_and_missed_when_unplugged() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_full_disk_is_named_and_still_restores() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     let disk = Disk::attach(&fixture, "usb");
     let target = fixture.open(target(&json!({ "disk": { "uuid": disk.uuid } }))).await;
     fixture.fill_photos("echo first > beach.jpg").await;
@@ -120,8 +122,9 @@ async fn long_full_disk_is_named_and_still_restores() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_bare_mount_point_stays_empty() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     fixture.shell("mkdir nas; mount -t tmpfs nas nas");
     let target = target(&json!({ "folder": fixture.path("nas") }));
     round_trip(&fixture, &target).await;
@@ -136,8 +139,9 @@ async fn long_bare_mount_point_stays_empty() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_prune_removes_the_lock_of_a_crash() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     let target = target(&json!({ "folder": fixture.path("repository") }));
     round_trip(&fixture, &target).await;
     for time in ["2020-01-01", "2020-02-01", "2020-02-02"] {
@@ -154,8 +158,9 @@ async fn long_prune_removes_the_lock_of_a_crash() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_append_only_rest_server_keeps_everything() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     let script = "echo 'anna:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=' > passwords; mkdir rest
                   exec restic-rest-server --listen 127.0.0.1:$PORT --append-only --path rest --htpasswd-file passwords --max-size 20000000";
     let (server, port) = Server::start(&fixture, script);
@@ -179,8 +184,9 @@ async fn long_append_only_rest_server_keeps_everything() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_s3_server_needs_the_right_key() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     let script = "mkdir s3; exec rclone serve s3 -q --config /dev/null --addr 127.0.0.1:$PORT --auth-key KEY,SECRET s3";
     let (_server, port) = Server::start(&fixture, script);
     let target = target(&json!({ "s3": { "url": format!("http://127.0.0.1:{port}/family/hearth") } }));
@@ -192,8 +198,9 @@ async fn long_s3_server_needs_the_right_key() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_sftp_server_takes_a_key_or_a_password() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     let script = format!(
         r#"ssh-keygen -q -t ed25519 -N '' -f host; chmod 755 .; mkdir -m 777 sftp
            printf '%s\n' "ListenAddress 127.0.0.1:$PORT" "HostKey $PWD/host" "AuthorizedKeysFile $PWD/authorized" 'PidFile none' \
@@ -221,8 +228,9 @@ async fn long_sftp_server_takes_a_key_or_a_password() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_silent_server_is_given_up() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     let listener = TcpListener::bind("127.0.0.1:0").unwrap();
     let url = format!("http://{}/family", listener.local_addr().unwrap());
     assert_refused(&fixture, &target(&json!({ "rest": { "url": url } })), "has not answered").await;

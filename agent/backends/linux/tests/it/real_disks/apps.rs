@@ -16,6 +16,7 @@ fn id(uid: &str) -> SnapshotId {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn snapshot_from_before_a_move_restores_after_it() {
     let Some(fixture) = Fixture::new() else { return };
     let (backends, data_dir) = (&fixture.backends, DataDir { instance: "app".into(), path: "db".into() });

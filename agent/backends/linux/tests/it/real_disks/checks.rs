@@ -14,12 +14,14 @@ impl CheckFixture for Fixture {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn damage_lasts_until_an_unmounted_check() {
     let Some(fixture) = Fixture::new() else { return };
     disk_checks::damage_lasts_until_an_unmounted_check(&fixture).await;
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn journal_is_discarded_only_on_request() {
     let Some(fixture) = Fixture::new() else { return };
     disk_checks::journal_is_discarded_only_on_request(&fixture).await;

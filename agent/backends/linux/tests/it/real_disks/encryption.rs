@@ -15,6 +15,7 @@ const PASSPHRASE: &str = "a phrase with $HOME, \"quotes\" and ä";
 const TEXT: &str = "nobody else reads this diary";
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_tpm_or_a_secret_unlocks_after_a_restart() {
     if let Ok(boot) = std::env::var("HEARTH_TEST_BOOT") {
         // The virtual machine keeps this directory.
@@ -25,8 +26,8 @@ async fn long_tpm_or_a_secret_unlocks_after_a_restart() {
             _ => recover(&backends).await,
         };
     }
-    if std::env::var("HEARTH_REAL").as_deref() != Ok("1") || std::env::consts::ARCH != "x86_64" {
-        return eprintln!("skipped: needs the real machine, and x86_64");
+    if std::env::consts::ARCH != "x86_64" {
+        return eprintln!("skipped: needs x86_64");
     }
     let directory = tempfile::tempdir().unwrap();
     for boot in ["first", "same TPM", "another TPM"] {
@@ -38,10 +39,15 @@ async fn long_tpm_or_a_secret_unlocks_after_a_restart() {
             .args(["env", &format!("HEARTH_TEST_BOOT={boot}")])
             .arg(std::env::current_exe().unwrap());
         assert!(
-            host.args(["--exact", std::thread::current().name().unwrap(), "--nocapture"])
-                .status()
-                .unwrap()
-                .success()
+            host.args([
+                "--exact",
+                std::thread::current().name().unwrap(),
+                "--include-ignored",
+                "--nocapture"
+            ])
+            .status()
+            .unwrap()
+            .success()
         );
     }
     shell(&format!("! grep -q '{TEXT}' {}/drive*", directory.path().display()));

@@ -43,6 +43,7 @@ pub(super) async fn combine(fixture: &Fixture, name: &str, parts: &[&str]) {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn paths_in_statuses_lead_to_all_their_drives() {
     let Some(fixture) = Fixture::new() else { return };
     let (backends, [one, two, three]) = (&fixture.backends, [(); 3].map(|()| fixture.plug_in()));
@@ -75,6 +76,7 @@ async fn paths_in_statuses_lead_to_all_their_drives() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_other_partition_of_the_data_drive_is_the_same_drive() {
     let Some(mut fixture) = Fixture::new() else { return };
     let drive = fixture.plug_in();

@@ -33,6 +33,7 @@ fn find_files() -> String {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn moved_data_stays_out_of_a_repository() {
     let Some(fixture) = Fixture::new() else { return };
     create(&fixture.backends, "tank", &[&fixture.plug_in()]).await;
@@ -53,6 +54,7 @@ async fn moved_data_stays_out_of_a_repository() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_data_of_an_earlier_release_stays_beside_new_backups() {
     let Some(fixture) = Fixture::new() else { return };
     let (backends, device) = (&fixture.backends, fixture.plug_in());

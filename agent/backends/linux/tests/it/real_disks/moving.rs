@@ -26,6 +26,7 @@ async fn fill(fixture: &Fixture, files: usize) -> String {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn keeps_everything_also_what_changes_meanwhile() {
     let Some(fixture) = Fixture::new() else { return };
     let (backends, place) = (&fixture.backends, Place::Disk("exact".into()));
@@ -60,6 +61,7 @@ async fn keeps_everything_also_what_changes_meanwhile() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn small_disk_is_refused_and_full_one_is_left() {
     let Some(fixture) = Fixture::new() else { return };
     let (backends, small) = (&fixture.backends, Place::Disk("small".into()));
@@ -77,6 +79,7 @@ async fn small_disk_is_refused_and_full_one_is_left() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn forgotten_copy_is_kept_and_never_used() {
     let Some(fixture) = Fixture::new() else { return };
     let (backends, place) = (&fixture.backends, Place::Disk("lost".into()));
@@ -99,6 +102,7 @@ async fn forgotten_copy_is_kept_and_never_used() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn failed_switch_is_reported_instead_of_repeated() {
     let Some(fixture) = Fixture::new() else { return };
     let (backends, small) = (&fixture.backends, Place::Disk("tight".into()));
@@ -158,11 +162,13 @@ async fn survives_power_cuts(delays: impl Iterator<Item = u64>) {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn survives_a_few_power_cuts() {
     survives_power_cuts([20, 80, 200].into_iter()).await;
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_survives_many_power_cuts() {
     survives_power_cuts((0..80).map(|round| round * 37 % 400)).await;
 }

@@ -48,6 +48,7 @@ async fn fill_and_damage(fixture: &Fixture) -> String {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn failing_part_makes_the_backup_incomplete() {
     let Some(fixture) = Fixture::new() else { return };
     let (backends, right) = (&fixture.backends, fill_and_damage(&fixture).await);
@@ -68,6 +69,7 @@ async fn failing_part_makes_the_backup_incomplete() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_part_that_fails_only_meanwhile_is_noticed() {
     let Some(fixture) = Fixture::new() else { return };
     fill_both(&fixture).await;
@@ -86,6 +88,7 @@ async fn long_part_that_fails_only_meanwhile_is_noticed() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn failing_part_stops_a_move_away() {
     let Some(fixture) = Fixture::new() else { return };
     let backends = &fixture.backends;
@@ -97,6 +100,7 @@ async fn failing_part_stops_a_move_away() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_part_that_fails_before_the_switch_stops_it() {
     let Some(fixture) = Fixture::new() else { return };
     let (backends, (_, device)) = (&fixture.backends, fill_both(&fixture).await);
@@ -108,6 +112,7 @@ async fn long_part_that_fails_before_the_switch_stops_it() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_move_needs_every_file_of_every_part() {
     let Some(fixture) = Fixture::new() else { return };
     let backends = &fixture.backends;
@@ -122,6 +127,7 @@ async fn long_move_needs_every_file_of_every_part() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_pulled_drive_gives_no_complete_backup() {
     let Some(fixture) = Fixture::new() else { return };
     let (backends, device) = (&fixture.backends, fixture.plug_in());

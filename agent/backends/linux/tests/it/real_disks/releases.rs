@@ -69,6 +69,7 @@ async fn find_data(backends: &Backends, record: &TempDir, path: &str) -> (String
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn moved_folder_and_app_are_found() {
     let Some((fixture, record)) = upgraded_machine().await else { return };
     let folder = fixture.backends.folders.inspect(&documents(), &[].into()).await.unwrap();
@@ -107,6 +108,7 @@ fn restore_documents(target: &Target, item: &SavedItem) -> Work {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn backups_are_listed_and_restored() {
     let Some((fixture, record)) = upgraded_machine().await else { return };
     let (backups, target, saved) = open_target(&fixture, &record).await;
@@ -126,6 +128,7 @@ async fn backups_are_listed_and_restored() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_state_of_a_moved_app_is_restored() {
     let Some((fixture, record)) = upgraded_machine().await else { return };
     let (backups, target, saved) = open_target(&fixture, &record).await;

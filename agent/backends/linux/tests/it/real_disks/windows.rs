@@ -38,6 +38,7 @@ async fn assert_restores(fixture: &Fixture, from: &Saved) {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_ntfs_and_exfat_hold_backups() {
     let Some(fixture) = Fixture::new() else { return };
     let backends = &fixture.backends;
@@ -62,6 +63,7 @@ async fn long_ntfs_and_exfat_hold_backups() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_hibernated_ntfs_is_named_and_still_restores() {
     let Some(fixture) = Fixture::new() else { return };
     // The kernel's driver does not look for hibernation, so this machine must seem to lack it.

@@ -13,17 +13,18 @@ use super::Fixture;
 
 const MOVIES: &str = "data/folders/household/media/movies";
 
-async fn mounted() -> Option<(Fixture, LinuxFiles)> {
-    let fixture = Fixture::new()?;
+async fn mounted() -> (Fixture, LinuxFiles) {
+    let fixture = Fixture::new();
     let files = LinuxFiles::new(fixture.folders.clone());
     shared_files::run_tests(&fixture.folders, &files).await;
     assert!(fixture.shell(&format!("mkdir other; echo secret >other/key; ln -s $PWD/other {MOVIES}/link")));
-    Some((fixture, files))
+    (fixture, files)
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn files_keep_their_contract_and_follow_no_link() {
-    let Some((fixture, files)) = mounted().await else { return };
+    let (fixture, files) = mounted().await;
     assert!(fixture.shell(&format!("cd {MOVIES}; test $(stat -c %u:%a 'new/summer/film 2') = 1000:666")));
     assert!(fixture.shell(&format!("ln -s $PWD/other/key {MOVIES}/new/key; mkfifo {MOVIES}/new/pipe")));
     assert_eq!(files.list(&at("link"), Page::default()).await, Ok(None));
@@ -46,9 +47,10 @@ async fn files_keep_their_contract_and_follow_no_link() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn link_that_is_swapped_in_leads_nowhere() {
     static IS_DONE: AtomicBool = AtomicBool::new(false);
-    let Some((fixture, files)) = mounted().await else { return };
+    let (fixture, files) = mounted().await;
     let [directory, link] = ["new", "link"].map(|name| fixture.path(&format!("{MOVIES}/{name}")));
     let swapping = std::thread::spawn(move || {
         while !IS_DONE.load(Ordering::Relaxed) {
@@ -67,8 +69,9 @@ async fn link_that_is_swapped_in_leads_nowhere() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn files_of_a_deleted_folder_count_as_deleted_now() {
-    let Some((fixture, files)) = mounted().await else { return };
+    let (fixture, files) = mounted().await;
     let accessed =
         |path: &str| std::fs::metadata(fixture.path(&format!("{MOVIES}/{path}/summer/film 2"))).unwrap();
     let before = accessed("new");
@@ -80,9 +83,10 @@ async fn files_of_a_deleted_folder_count_as_deleted_now() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn file_that_still_grows_is_not_copied() {
     static IS_DONE: AtomicBool = AtomicBool::new(false);
-    let Some((fixture, files)) = mounted().await else { return };
+    let (fixture, files) = mounted().await;
     let mut film = std::fs::File::create(fixture.path(&format!("{MOVIES}/new/growing"))).unwrap();
     let writing = std::thread::spawn(move || {
         while !IS_DONE.load(Ordering::Relaxed) {

@@ -15,19 +15,20 @@ use rustix::fs::{CWD, FileType, Mode, RenameFlags, makedev, mknodat, renameat_wi
 use super::fixture::{Fixture, fixture};
 
 /// With the path of the data directory, in which `app.ini` has the text `third`.
-async fn edited() -> Option<(Fixture, LinuxFiles, PathBuf)> {
-    let fixture = fixture()?;
+async fn edited() -> (Fixture, LinuxFiles, PathBuf) {
+    let fixture = fixture();
     let (root, data) = (fixture.directory.path().to_owned(), fixture.path(&data_dir()));
     let files = LinuxFiles::new(LinuxFolders::new(root.clone(), root.join("mounts")));
     let files = files.with_data_of(&fixture.volumes);
     let write = |path: &str, text: &str| fs::write(data.join(path), text).unwrap();
     app_files::run_tests(&fixture.volumes, &files, write).await;
-    Some((fixture, files, data))
+    (fixture, files, data)
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn edit_keeps_owner_and_mode_but_no_setuid_bit() {
-    let Some((fixture, files, data)) = edited().await else { return };
+    let (fixture, files, data) = edited().await;
     let file = data.join("app.ini");
     if fixture.can_change_owner() {
         chown(&file, Some(1234), Some(5678)).unwrap();
@@ -41,16 +42,18 @@ async fn edit_keeps_owner_and_mode_but_no_setuid_bit() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn former_versions_are_removed_with_their_app() {
-    let Some((fixture, ..)) = edited().await else { return };
+    let (fixture, ..) = edited().await;
     fixture.volumes.remove(&data_dir(), MARKER).await.unwrap();
     fixture.volumes.remove_files(&data_dir().instance).await.unwrap();
     assert_eq!(fixture.volumes.list_instances().await, Ok(Vec::new()));
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn huge_file_is_refused_before_it_is_read() {
-    let Some((_fixture, files, data)) = edited().await else { return };
+    let (_fixture, files, data) = edited().await;
     // It takes no room on the disk, and no memory could hold it.
     fs::File::create(data.join("huge.log")).unwrap().set_len(1 << 40).unwrap();
     for result in [
@@ -62,8 +65,9 @@ async fn huge_file_is_refused_before_it_is_read() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn links_pipes_and_devices_of_an_app_lead_nowhere() {
-    let Some((fixture, files, data)) = edited().await else { return };
+    let (fixture, files, data) = edited().await;
     let precious = fixture.outside().join("precious");
     symlink(fixture.outside(), data.join("directory")).unwrap();
     symlink(&precious, data.join("link")).unwrap();
@@ -91,9 +95,10 @@ async fn links_pipes_and_devices_of_an_app_lead_nowhere() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn link_swapped_in_during_an_edit_is_not_followed() {
     static IS_DONE: AtomicBool = AtomicBool::new(false);
-    let Some((fixture, files, data)) = edited().await else { return };
+    let (fixture, files, data) = edited().await;
     let (own, link, inner) = (data.join("own"), data.join("link"), data.join("own/precious"));
     fs::create_dir(&own).unwrap();
     fs::write(inner, "harmless").unwrap();

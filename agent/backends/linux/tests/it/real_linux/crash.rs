@@ -47,13 +47,11 @@ async fn helper_process_changes_files_until_killed() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn kill_leaves_data_dir_and_files_complete_or_absent() {
     let directory = TempDir::new().unwrap();
     let root = directory.path().join("instances");
-    if let Err(error) = LinuxVolumes::new(&root) {
-        assert!(std::env::var("HEARTH_REAL").as_deref() != Ok("1"), "{error}");
-        return eprintln!("skipped: {error}");
-    }
+    LinuxVolumes::new(&root).unwrap();
     let mut outcomes = BTreeMap::new();
     for run in 0..RUNS {
         run_and_kill_helper(&root, Duration::from_millis(20 + run * 3));

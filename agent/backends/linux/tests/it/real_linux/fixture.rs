@@ -18,19 +18,12 @@ pub(super) struct Fixture<V = LinuxVolumes> {
     pub(super) volumes: V,
 }
 
-/// `None` if the disk is not suitable and the test may be skipped.
-pub(super) fn fixture() -> Option<Fixture> {
+pub(super) fn fixture() -> Fixture {
     let directory = TempDir::new().unwrap();
     std::fs::create_dir(directory.path().join("outside")).unwrap();
     std::fs::write(directory.path().join("outside/precious"), "precious").unwrap();
-    match LinuxVolumes::new(directory.path().join("instances")) {
-        Ok(volumes) => Some(Fixture { directory, volumes }),
-        Err(error) => {
-            assert!(std::env::var("HEARTH_REAL").as_deref() != Ok("1"), "{error}");
-            eprintln!("skipped: {error}");
-            None
-        }
-    }
+    let volumes = LinuxVolumes::new(directory.path().join("instances")).unwrap();
+    Fixture { directory, volumes }
 }
 
 impl<V> Fixture<V> {

@@ -11,8 +11,9 @@ fn is_rejected<T>(result: Result<T, BackendError>) -> bool {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn parent_of_data_directory_never_becomes_one() {
-    let Some(Fixture { directory, volumes }) = fixture() else { return };
+    let Fixture { directory, volumes } = fixture();
     let volumes = volumes.with_former_paths(directory.path().join("parents"));
     let [top, middle, inner] =
         ["a", "a/b", "a/b/c"].map(|path| DataDir { instance: "app".into(), path: path.into() });
@@ -29,8 +30,9 @@ async fn parent_of_data_directory_never_becomes_one() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn data_directory_never_becomes_a_parent() {
-    let Some(Fixture { directory, volumes }) = fixture() else { return };
+    let Fixture { directory, volumes } = fixture();
     let volumes = volumes.with_former_paths(directory.path().join("parents"));
     let at = |path: &str| DataDir { instance: "app".into(), path: path.into() };
     // The same path may be used again.
@@ -43,8 +45,9 @@ async fn data_directory_never_becomes_a_parent() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn changed_markers_do_not_let_data_directories_nest() {
-    let Some(Fixture { directory, volumes: unguarded }) = fixture() else { return };
+    let Fixture { directory, volumes: unguarded } = fixture();
     let volumes = unguarded.clone().with_former_paths(directory.path().join("parents"));
     let at = |path: &str| DataDir { instance: "app".into(), path: path.into() };
     volumes.create(&at("new"), MARKER, None, None, None).await.unwrap();
@@ -60,6 +63,7 @@ async fn changed_markers_do_not_let_data_directories_nest() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn folder_names_cannot_leave_their_directory() {
     let directory = tempfile::tempdir().unwrap();
     let folders = LinuxFolders::new(directory.path().join("data"), directory.path().join("mounts"));

@@ -34,8 +34,9 @@ fn originals(fixture: &Fixture) -> (LinuxOriginals, TempDir) {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn finds_installations_and_reads_only_theirs() {
-    let Some(fixture) = fixture() else { return };
+    let fixture = fixture();
     let (originals, top) = originals(&fixture);
     let (root, app) = (top.path().display(), top.path().join(UMBREL_APP));
     let source = format!("umbrel:{}", app.display());
@@ -59,8 +60,9 @@ async fn finds_installations_and_reads_only_theirs() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn reads_no_link_and_no_hidden_part_of_a_home() {
-    let Some(fixture) = fixture() else { return };
+    let fixture = fixture();
     let (originals, top) = originals(&fixture);
     let (originals, path) = (originals.without_links(), |name: &str| top.path().join(name));
     for file in
@@ -87,8 +89,9 @@ async fn reads_no_link_and_no_hidden_part_of_a_home() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn resolves_only_links_that_no_app_can_have_made() {
-    let Some(fixture) = fixture() else { return };
+    let fixture = fixture();
     let (originals, top) = originals(&fixture);
     let path = |name: &str| top.path().join(name).display().to_string();
     write(&top.path().join("media/readme"), "text");
@@ -116,8 +119,9 @@ async fn resolves_only_links_that_no_app_can_have_made() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn copies_owners_and_modes_and_only_once() {
-    let Some(fixture) = fixture() else { return };
+    let fixture = fixture();
     let (originals, top) = originals(&fixture);
     let from = top.path().join(UMBREL_APP).join("data");
     for (name, mode) in [("", 0o750), ("deep/note", 0o640)] {

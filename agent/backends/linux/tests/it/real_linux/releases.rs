@@ -10,6 +10,7 @@ use crate::private_host;
 use crate::record::{listed, unpack};
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn data_directories_keep_their_markers() {
     if !private_host::enter(&[]) {
         return;
@@ -28,6 +29,7 @@ async fn data_directories_keep_their_markers() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn snapshot_is_restored() {
     if !private_host::enter(&[]) {
         return;

@@ -80,7 +80,7 @@ impl Drop for OnDisk {
 }
 
 fn on_disk(kind: &str, size: &str) -> Option<OnDisk> {
-    let fixture = private_host::enter(&[]).then(fixture)??;
+    let fixture = private_host::enter(&[]).then(fixture)?;
     shell(
         &fixture,
         &format!("truncate -s {size} ../disk; mkfs.{kind} -q ../disk; mount -o loop ../disk $PWD"),
@@ -108,6 +108,7 @@ async fn check_round_trip(fixture: &Fixture, method: SnapshotMethod) -> String {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn archive_preserves_everything_and_opens_with_tar() {
     let Some(OnDisk(fixture)) = &on_disk("ext4", "512M") else { return };
     let original = check_round_trip(fixture, SnapshotMethod::Archive).await;
@@ -127,16 +128,19 @@ async fn check_reflinks(kind: &str) {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_reflinks_preserve_everything_on_btrfs() {
     check_reflinks("btrfs").await;
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_reflinks_preserve_everything_on_xfs() {
     check_reflinks("xfs").await;
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn small_disk_and_mounts_are_refused_without_a_trace() {
     let Some(OnDisk(fixture)) = &on_disk("ext4", "48M") else { return };
     update(fixture).await;
@@ -155,8 +159,9 @@ async fn small_disk_and_mounts_are_refused_without_a_trace() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn tree_too_deep_to_copy_does_not_prevent_restore() {
-    let Some(fixture) = fixture() else { return };
+    let fixture = fixture();
     update(&fixture).await;
     shell(&fixture, &format!("mkdir -p i/data/config{}", "/d".repeat(300)));
     let error = finish(&fixture.volumes, &request("second", None)).await.unwrap_err();
@@ -166,8 +171,9 @@ async fn tree_too_deep_to_copy_does_not_prevent_restore() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn restore_creates_nothing_inside_a_former_data_dir() {
-    let Some(mut fixture) = fixture() else { return };
+    let mut fixture = fixture();
     fixture.volumes = fixture.volumes.with_former_paths(fixture.directory.path().join("former"));
     update(&fixture).await;
     shell(&fixture, "rm -rf i/data/db ../former; mkdir -p ../former/i; touch ../former/i/db");
@@ -195,6 +201,7 @@ fn helper(call: &str, fault: &str) -> String {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn kill_at_each_sync_restores_all_paths_or_none() {
     let Some(OnDisk(fixture)) = &on_disk("ext4", "48M") else { return };
     let mut mixed_states = 0;
@@ -222,6 +229,7 @@ async fn kill_at_each_sync_restores_all_paths_or_none() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn write_error_in_restore_is_no_damage_and_changes_nothing() {
     let Some(OnDisk(fixture)) = &on_disk("ext4", "48M") else { return };
     update(fixture).await;
@@ -232,6 +240,7 @@ async fn write_error_in_restore_is_no_damage_and_changes_nothing() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn copy_fails_if_the_data_changes_meanwhile() {
     let Some(OnDisk(fixture)) = &on_disk("ext4", "48M") else { return };
     write(fixture, "old").await;

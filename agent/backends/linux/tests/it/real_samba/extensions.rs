@@ -35,6 +35,7 @@ async fn write_older_share(fixture: &Fixture, further_lines: &str) {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn share_has_streams_and_readable_names() {
     if !private_host::enter(&["--smbd"]) {
         return;
@@ -61,6 +62,7 @@ async fn share_has_streams_and_readable_names() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_share_without_attributes_keeps_apple_extensions() {
     if !private_host::enter(&["--smbd"]) {
         return;
@@ -82,6 +84,7 @@ async fn long_share_without_attributes_keeps_apple_extensions() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_upgrade_keeps_files_of_macs_readable() {
     if !private_host::enter(&["--smbd"]) {
         return;
@@ -102,6 +105,7 @@ async fn long_upgrade_keeps_files_of_macs_readable() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_upgrade_keeps_time_machine_backups_readable() {
     if !private_host::enter(&["--smbd"]) {
         return;
@@ -125,6 +129,7 @@ async fn long_upgrade_keeps_time_machine_backups_readable() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_time_machine_is_announced_without_disconnecting() {
     if !private_host::enter(&["--network"]) {
         return;
@@ -154,6 +159,7 @@ async fn long_time_machine_is_announced_without_disconnecting() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_time_machine_sees_a_disk_of_its_limit() {
     if !private_host::enter(&["--smbd"]) {
         return;

@@ -7,6 +7,7 @@ use hearth_backends::BackendError;
 use super::*;
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn app_sets_mode_and_time_of_peoples_files() {
     if !private_host::enter(&["--smbd"]) {
         return;
@@ -23,6 +24,7 @@ async fn app_sets_mode_and_time_of_peoples_files() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn only_open_files_of_own_folders_change_owner() {
     if !private_host::enter(&[]) {
         return;
@@ -49,6 +51,7 @@ async fn only_open_files_of_own_folders_change_owner() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn adds_mount_for_shares_beside_that_of_apps() {
     if !private_host::enter(&[]) {
         return;

@@ -29,6 +29,7 @@ fn files_in_bin(fixture: &Fixture) -> String {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn deleted_file_can_be_restored_for_30_days() {
     if !private_host::enter(&["--smbd"]) {
         return;
@@ -56,6 +57,7 @@ async fn deleted_file_can_be_restored_for_30_days() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_full_disk_loses_the_first_deleted_files() {
     if !private_host::enter(&["--smbd"]) {
         return;
@@ -84,6 +86,7 @@ async fn long_full_disk_loses_the_first_deleted_files() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_bin_follows_no_link_and_keeps_other_files() {
     if !private_host::enter(&["--smbd"]) {
         return;
@@ -106,6 +109,7 @@ async fn long_bin_follows_no_link_and_keeps_other_files() {
 }
 
 #[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_directory_moved_to_bin_counts_from_the_move() {
     if !private_host::enter(&["--smbd"]) {
         return;

@@ -20,8 +20,9 @@ async fn serve_device(
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn device_gets_no_cookie_of_hearth_and_keeps_its_visitor() {
-    let Some(fixture) = fixture().await else { return };
+    let fixture = fixture().await;
     let device = serve_device(&fixture, ("127.0.0.2", false), |stream| drop(answer(&stream))).await;
     let port = fixture.port;
     let request = curl("http", port, &["-HCookie: hearth-session=1; own=2; hearth-app-session-80=3"]);
@@ -35,15 +36,17 @@ async fn device_gets_no_cookie_of_hearth_and_keeps_its_visitor() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn device_at_the_address_of_the_proxy_is_not_called() {
-    let Some(fixture) = fixture().await else { return };
+    let fixture = fixture().await;
     serve_device(&fixture, ("127.0.0.1", false), |stream| drop(answer(&stream))).await;
     assert!(curl("http", fixture.port, &[]).contains("The device cannot be reached"));
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn device_may_sign_its_own_certificate() {
-    let (Some(fixture), Some(device)) = (fixture().await, fixture().await) else { return };
+    let (fixture, device) = (fixture().await, fixture().await);
     let action = RouteAction::StaticPage { status: 200, html: "old disks".into() };
     // Like that of a rented server, this Caddy also has a certificate for a client that names no host.
     let networks = vec!["127.0.0.0/8".into()];

@@ -22,8 +22,9 @@ fn relay(socket: &Path, app: String) {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn request_with_a_body_finds_the_replica_that_answers() {
-    let Some(fixture) = fixture().await else { return };
+    let fixture = fixture().await;
     let paths = ["a", "b", "c", "d", "e"].map(|name| fixture.directory.path().join(name));
     let balanced = |count: usize| RouteAction::Balanced {
         sockets: paths[..count].iter().map(|path| path.display().to_string()).collect(),
@@ -44,8 +45,9 @@ async fn request_with_a_body_finds_the_replica_that_answers() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn relayed_call_is_judged_by_the_address_of_its_app() {
-    let Some(fixture) = fixture().await else { return };
+    let fixture = fixture().await;
     let (folder, hosts) = (fixture.directory.path(), vec!["a.local".to_owned()]);
     let allowed = vec![AllowedHosts { subnet: "10.89.1.0/24".into(), hosts: hosts.clone() }];
     let refusal = RouteAction::RefuseApps { ranges: vec!["10.89.0.0/16".into()], allowed };

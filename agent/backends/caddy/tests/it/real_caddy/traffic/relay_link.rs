@@ -42,8 +42,9 @@ async fn visit(fixture: &Fixture, source: &str, destination: &str, header: &str)
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn relay_cannot_claim_a_source_that_the_proxy_trusts() {
-    let Some(fixture) = fixture().await else { return };
+    let fixture = fixture().await;
     serve_app(&fixture).await;
     write_listeners(&fixture, |listeners| {
         let networks = vec!["203.0.113.0/24".into()];
@@ -67,8 +68,9 @@ async fn relay_cannot_claim_a_source_that_the_proxy_trusts() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn visitor_cannot_remove_the_mark_of_the_relay() {
-    let Some(fixture) = fixture().await else { return };
+    let fixture = fixture().await;
     serve_app(&fixture).await;
     write_listeners(&fixture, |listeners| {
         let public_hosts = vec!["a.local".into()];
@@ -108,8 +110,9 @@ fn visit_over_https(fixture: &Fixture, header: &str) -> String {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn proxy_that_answers_everybody_refuses_the_relay() {
-    let Some(fixture) = fixture().await else { return };
+    let fixture = fixture().await;
     serve_app(&fixture).await;
     write_listeners(&fixture, |_| {}).await;
     assert!(visit(&fixture, "203.0.113.9", LAN, "Accept: */*").await.ends_with("received: 0"));
@@ -117,8 +120,9 @@ async fn proxy_that_answers_everybody_refuses_the_relay() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn missing_route_for_the_relay_is_a_difference() {
-    let Some(fixture) = fixture().await else { return };
+    let fixture = fixture().await;
     serve_app(&fixture).await;
     fixture.request_admin(Method::DELETE, &format!("{ROUTES}/0"), &json!(null)).await;
     let problem = fixture.proxy.read().await.unwrap().base_problem;
@@ -126,8 +130,9 @@ async fn missing_route_for_the_relay_is_a_difference() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn route_for_the_relay_behind_another_is_a_difference() {
-    let Some(fixture) = fixture().await else { return };
+    let fixture = fixture().await;
     serve_app(&fixture).await;
     let other = json!({ "handle": [{ "handler": "static_response" }] });
     fixture.request_admin(Method::PUT, &format!("{ROUTES}/0"), &other).await;

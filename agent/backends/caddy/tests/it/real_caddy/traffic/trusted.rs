@@ -31,8 +31,9 @@ async fn serve_behind_proxy(fixture: &Fixture) -> u16 {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn app_gets_address_and_scheme_from_a_trusted_proxy() {
-    let Some(fixture) = fixture().await else { return };
+    let fixture = fixture().await;
     let own_port = serve_behind_proxy(&fixture).await;
     for (port, reported, scheme) in
         [(fixture.port, "https", "https"), (own_port, "wss", "https"), (fixture.port, "forged", "http")]
@@ -51,8 +52,9 @@ async fn app_gets_address_and_scheme_from_a_trusted_proxy() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn only_the_last_reported_address_decides_who_gets_in() {
-    let Some(fixture) = fixture().await else { return };
+    let fixture = fixture().await;
     serve_behind_proxy(&fixture).await;
     for (reported, path, expected) in [
         ("10.0.0.9", "/", "received: 0"),
@@ -71,8 +73,9 @@ async fn only_the_last_reported_address_decides_who_gets_in() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn visitor_with_the_address_of_this_machine_counts_as_the_proxy() {
-    let Some(fixture) = fixture().await else { return };
+    let fixture = fixture().await;
     serve_app(&fixture).await;
     let observed = fixture.proxy.read().await.unwrap();
     let Some(ObservedRoute::Managed(app)) = observed.routes.first().cloned() else { panic!("{observed:?}") };
