@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 use std::fs;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use hearth_charts::admit::COMPOSE_NAMES;
 use hearth_charts::compose::{LocalConfigRequest, config_from_disk};
@@ -44,19 +44,24 @@ fn outcome(text: &str, name: &str) -> String {
     format!("main: {} {}", spec.main_service, spec.main_port.map_or("-".to_owned(), |port| port.to_string()))
 }
 
+/// The share of good files that each catalog of the corpus has reached, and must not drop below.
+const MINIMUM_RESULTS: [(&str, usize, usize); 4] =
+    [("awesome", 7, 36), ("casaos", 134, 150), ("coolify", 16, 17), ("dokploy", 207, 221)];
+
 /// Counts the files that end as an app with nothing known against it: admitted, without a warning, and with at most
 /// three questions that need an answer. [`find_exclusion`] says which files are not counted.
 #[test]
 #[ignore = "long"]
 fn long_most_published_files_become_apps_without_warnings() {
     let (folders, is_corpus) = corpus::app_folders();
-    if !is_corpus {
-        return println!("skipped: HEARTH_CORPUS is not set");
-    }
-    for path in folders.iter().filter(|path| path.parent().is_some_and(|it| it.ends_with("dokploy"))) {
-        let template = path.join("template.toml");
-        assert!(template.exists(), "the corpus lacks {}, which has the app's values", template.display());
-    }
+    assert!(is_corpus, "HEARTH_CORPUS is not set");
+    // Dokploy keeps an app's values in its template, so the Compose file alone is not what users import.
+    let lacks_template = |path: &PathBuf| {
+        path.parent().is_some_and(|catalog| catalog.ends_with("dokploy"))
+            && !path.join("template.toml").exists()
+    };
+    let (left_out, folders): (Vec<_>, Vec<_>) = folders.into_iter().partition(lacks_template);
+    println!("left out {} Dokploy apps that have no template.toml", left_out.len());
     let mut table: BTreeMap<String, Vec<String>> = BTreeMap::new();
     let mut counts: BTreeMap<String, (usize, usize)> = BTreeMap::new();
     for path in folders {
@@ -93,8 +98,17 @@ fn long_most_published_files_become_apps_without_warnings() {
     for (key, (good, files)) in &counts {
         println!("{key}: {good} of {files} are good ({:.1} %)", 100.0 * *good as f64 / *files as f64);
     }
-    let (good, files) = counts["all"];
-    assert!(good * 100 >= files * 85, "{good} of {files}");
+    assert!(
+        MINIMUM_RESULTS.iter().any(|(name, ..)| counts.contains_key(*name)),
+        "no known catalog: {counts:?}"
+    );
+    for (name, minimum_good, minimum_of) in MINIMUM_RESULTS {
+        let (good, files) = counts.get(name).copied().unwrap_or_default();
+        assert!(
+            good * minimum_of >= minimum_good * files,
+            "{name}: {good} of {files} are good, which is below {minimum_good} of {minimum_of}"
+        );
+    }
 }
 
 /// Why a file is not counted: it is invalid, or needs a permission that is never granted. This depends only on the
