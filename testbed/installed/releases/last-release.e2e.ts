@@ -29,9 +29,9 @@ import { ARCHITECTURE, Releases } from '../support/release-directory';
 
 const { HEARTH_TEST_RELEASED_DEB = '', HEARTH_TEST_REAL_APPS, HEARTH_TEST_KEEP_BOXES } = process.env;
 /** Both follow the last release closely, since a joined machine may be only one minor version behind. */
-const [BROKEN_VERSION, NEXT_VERSION] = ['0.1.1', '0.2.0'];
+const [BROKEN_VERSION, NEXT_VERSION] = ['0.2.1', '0.3.0'];
 const TANK_UUID = '7b0e4d6a-9c41-48e2-907a-6b133f1c9a52';
-const PHOTOS_ON_TANK = '/mnt/hearth-disks/tank/hearth/folders/household/photos';
+const PHOTOS_ON_TANK = '/mnt/hearth-disks/tank/hearth-data/folders/household/photos';
 const SHARES = 'net conf list';
 const COMPOSE = `services:
   db:

@@ -17,8 +17,12 @@ use self::record::{listed, unpack};
 
 const HEARTH: &str = env!("CARGO_BIN_EXE_hearth");
 /// Each with the directory of its server.
-const RELEASES: [(&str, &str); 3] =
-    [("aa934a7", "data"), ("62fcddb", "data/server"), ("80deae0f", "data/server")];
+const RELEASES: [(&str, &str); 4] = [
+    ("aa934a7", "data"),
+    ("62fcddb", "data/server"),
+    ("80deae0f", "data/server"),
+    ("7b08db05", "data/server"),
+];
 /// Only checks of the recorded machine's further disks have these fields, and the fake machine lacks those disks.
 const OF_DISKS: [&str; 3] = [
     "hearth+v1+doctor.checks.subject",
@@ -83,7 +87,7 @@ async fn stores_and_backups_open_whole() {
 
 #[test]
 fn packages_are_valid_and_have_the_same_index() {
-    for release in ["62fcddb", "80deae0f"] {
+    for release in ["62fcddb", "80deae0f", "7b08db05"] {
         let record = unpack(release);
         let index = run(Command::new(HEARTH).args(["package", "index", "packages"]).current_dir(&record));
         assert_eq!(index, std::fs::read_to_string(record.path().join("index.json")).unwrap());
@@ -93,17 +97,30 @@ fn packages_are_valid_and_have_the_same_index() {
 /// An installed appliance keeps its partitions, and finds the files of its successor by their names.
 #[test]
 fn appliance_keeps_its_layout() {
-    let (record, system) =
-        (unpack("80deae0f"), Path::new(env!("CARGO_MANIFEST_DIR")).join("../agent/appliance/system"));
+    let system = Path::new(env!("CARGO_MANIFEST_DIR")).join("../agent/appliance/system");
     let settings = |path: &Path| {
         let text = std::fs::read_to_string(path).ok()?;
         Some(Vec::from_iter(text.lines().filter(|line| !line.starts_with('#')).map(str::to_owned)))
     };
     let folders = ["mkosi.repart", "mkosi.extra/usr/lib/repart.d", "mkosi.extra/usr/lib/sysupdate.d"];
-    for recorded in std::fs::read_dir(record.path().join("appliance")).unwrap().map(Result::unwrap) {
-        let current = folders.iter().find_map(|it| settings(&system.join(it).join(recorded.file_name())));
-        assert_eq!(current, settings(&recorded.path()), "{:?}", recorded.file_name());
+    for record in ["80deae0f", "7b08db05"].map(unpack) {
+        for recorded in std::fs::read_dir(record.path().join("appliance")).unwrap().map(Result::unwrap) {
+            let current = folders.iter().find_map(|it| settings(&system.join(it).join(recorded.file_name())));
+            assert_eq!(current, settings(&recorded.path()), "{:?}", recorded.file_name());
+        }
     }
+}
+
+/// An encrypted appliance finds its data partition by these values, and opens it with the keys that it enrolled.
+#[test]
+fn appliance_keeps_its_encryption_settings() {
+    let settings = |path: PathBuf| {
+        let names = ["ENCRYPTED=", "DATA_TYPE=", "KEY_LETTERS=", "TPM_OPTIONS=", "tidy_key()", "attach()"];
+        let script = std::fs::read_to_string(path).unwrap();
+        names.map(|name| script.lines().find(|line| line.starts_with(name)).expect(name).to_owned())
+    };
+    let current = Path::new(env!("CARGO_MANIFEST_DIR")).join("../agent/appliance/encryption");
+    assert_eq!(settings(current), settings(unpack("7b08db05").path().join("encryption")));
 }
 
 /// A server on a fake machine, started as the first release was.
@@ -172,6 +189,23 @@ fn answers_keep_their_fields() {
             assert_eq!(lost, [""; 0], "lost since {release}");
         }
     }
+}
+
+#[test]
+fn share_link_keeps_its_secret_and_password() {
+    let record = unpack("7b08db05");
+    let url = std::fs::read_to_string(record.path().join("share-link")).unwrap();
+    let (_, secret) = url.trim().rsplit_once('#').unwrap();
+    std::fs::rename(record.path().join("data/server"), record.path().join("alone")).unwrap();
+    let server = Server::start(record.path().join("alone"), &["--fake"], &[]);
+    let reason = |password: &str| {
+        let body = json!({ "secret": secret, "password": password }).to_string();
+        let response = server.curl("hearth/v1/visits", &["--json", &body]);
+        serde_json::from_str::<Value>(&response).unwrap()["reason"].take()
+    };
+    assert_eq!(reason("another password"), "WrongPassword");
+    // The link and its password are accepted, but the fake machine lacks the shared file.
+    assert_eq!(reason("open sesame"), "NotFound");
 }
 
 #[test]

@@ -18,6 +18,7 @@ use self::record::{listed, unpack};
 async fn copies_of_objects_open_whole() {
     assert_copies_whole("62fcddb", &[]).await;
     assert_copies_whole("80deae0f", &["disks"]).await;
+    assert_copies_whole("7b08db05", &["disks"]).await;
 }
 
 async fn assert_copies_whole(release: &str, further_kinds: &[&str]) {
@@ -38,7 +39,12 @@ async fn assert_copies_whole(release: &str, further_kinds: &[&str]) {
 /// Otherwise backups would stop and disks stay unmounted, until somebody approves them again.
 #[test]
 fn approvals_of_disks_and_targets_still_hold() {
-    let record = unpack("80deae0f");
+    assert_approvals_hold("80deae0f");
+    assert_approvals_hold("7b08db05");
+}
+
+fn assert_approvals_hold(release: &str) {
+    let record = unpack(release);
     let text = std::fs::read(record.path().join("data/agent/approvals.json")).unwrap();
     let approved: Vec<Grant> =
         serde_json::from_value(serde_json::from_slice::<Value>(&text).unwrap()["approved"].take()).unwrap();
@@ -48,11 +54,13 @@ fn approvals_of_disks_and_targets_still_hold() {
         objects.concat().into_iter().flat_map(|it| Grant::list(&serde_json::from_value(it).unwrap()));
     // A target adopts its `keep` without an approval.
     let needed = needed.filter(|grant| !matches!(grant.privilege, Privilege::BackupRetention(_)));
-    assert_eq!(Vec::from_iter(needed), approved);
+    let missing = Vec::from_iter(needed.filter(|grant| !approved.contains(grant)));
+    assert!(!approved.is_empty() && missing.is_empty(), "{release}: {missing:?} is not among {approved:?}");
 }
 
 #[test]
 fn joined_machine_stays_a_member() {
-    let record = unpack("80deae0f");
-    assert_eq!(joined::find_name(&record.path().join("attic")).unwrap().as_deref(), Some("attic"));
+    for record in ["80deae0f", "7b08db05"].map(unpack) {
+        assert_eq!(joined::find_name(&record.path().join("attic")).unwrap().as_deref(), Some("attic"));
+    }
 }

@@ -137,26 +137,31 @@ pub(super) fn portable(object: &Object) -> Object {
 mod tests {
     use super::{App, DataClass, Description};
 
-    fn read_released(item: &str) -> Description {
-        let archive = concat!(env!("CARGO_MANIFEST_DIR"), "/../testbed/released/80deae0f.tar.gz");
+    fn read_released(release: &str, item: &str) -> Description {
+        let archive = format!("{}/../testbed/released/{release}.tar.gz", env!("CARGO_MANIFEST_DIR"));
         #[expect(clippy::disallowed_methods, reason = "the record of a release is an archive")]
         let mut tar = std::process::Command::new("tar");
-        let output = tar.args(["-xOf", archive, &format!("./descriptions/{item}")]).output().unwrap();
+        let output = tar.args(["-xOf", &archive, &format!("./descriptions/{item}")]).output().unwrap();
         Description::parse(&String::from_utf8(output.stdout).unwrap()).unwrap()
     }
 
     #[test]
     fn descriptions_of_earlier_releases_open() {
-        let album = read_released("app+album");
+        assert_descriptions_open("80deae0f");
+        assert_descriptions_open("7b08db05");
+    }
+
+    fn assert_descriptions_open(release: &str) {
+        let album = read_released(release, "app+album");
         assert_eq!(album.find::<App>().unwrap().spec.storage.as_deref(), Some("tank"));
         assert_eq!(
             [DataClass::State, DataClass::Files].map(|class| album.paths(class)),
             [["rows"], ["library"]]
         );
         assert!(album.files().contains_key("compose.yaml") && !album.images.is_empty());
-        let folder = read_released("folder+documents").find::<hearth_kinds::Folder>().unwrap();
+        let folder = read_released(release, "folder+documents").find::<hearth_kinds::Folder>().unwrap();
         assert_eq!(folder.spec.storage.as_deref(), Some("tank"));
-        let home = read_released("home");
+        let home = read_released(release, "home");
         assert!(home.items.contains(&"folder/anna/files".to_owned()));
         assert!(home.find::<hearth_kinds::User>().is_ok() && home.find::<hearth_kinds::Disk>().is_ok());
     }

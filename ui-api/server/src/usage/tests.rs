@@ -83,7 +83,12 @@ fn full_history_is_small_and_survives_a_restart() {
 
 #[test]
 fn history_of_an_earlier_release_opens() {
-    let (record, history) = (crate::record::unpack("80deae0f"), UsageHistory::default());
+    assert_history_opens("80deae0f");
+    assert_history_opens("7b08db05");
+}
+
+fn assert_history_opens(release: &str) {
+    let (record, history) = (crate::record::unpack(release), UsageHistory::default());
     history.load(&record.path().join("data/server"));
     let app = &crate::record::listed(record.path(), "apis+hearth.dev+v1+apps")[0]["metadata"];
     let created: Timestamp = app["creationTimestamp"].as_str().unwrap().parse().unwrap();

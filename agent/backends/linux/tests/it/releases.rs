@@ -123,7 +123,13 @@ async fn releases_keep_their_contract() {
 #[cfg(target_arch = "x86_64")]
 #[tokio::test]
 async fn record_and_manifest_of_an_earlier_release_open() {
-    let (fixture, record) = (Fixture::new(), crate::record::unpack("80deae0f"));
+    assert_record_and_manifest_open("80deae0f").await;
+    assert_record_and_manifest_open("7b08db05").await;
+}
+
+#[cfg(target_arch = "x86_64")]
+async fn assert_record_and_manifest_open(release: &str) {
+    let (fixture, record) = (Fixture::new(), crate::record::unpack(release));
     let read = |path: &str| fs::read_to_string(record.path().join(path)).unwrap();
     let site = format!("{}/", record.path().join("site").display());
     let move_site = |path| read(path).replace("/var/lib/hearth/site/", &site);

@@ -224,7 +224,12 @@ async fn machine_reports_neither_on_others_nor_on_its_link() {
 
 #[tokio::test]
 async fn keys_of_an_earlier_release_still_link() {
-    let record = crate::record::unpack("80deae0f");
+    assert_keys_link("80deae0f").await;
+    assert_keys_link("7b08db05").await;
+}
+
+async fn assert_keys_link(release: &str) {
+    let record = crate::record::unpack(release);
     let (data_dir, kinds) =
         (record.path().join("data/server"), hearth_kinds::all(&hearth_kinds::Settings::default()));
     let clock = Arc::new(hearth_engine::SystemClock::start());

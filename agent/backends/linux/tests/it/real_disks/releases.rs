@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use hearth_backends::disks::{DiskRef, DiskSource};
+use hearth_backends::disks::{DiskRef, DiskSource, DiskState, NetworkShare, NetworkSource};
 use hearth_backends::folders::FolderRef;
 use hearth_backends::repositories::{Connection, Target};
 use hearth_backends::saved_item::SavedItem;
@@ -20,7 +20,8 @@ use tempfile::TempDir;
 use super::{Fixture, shell};
 use crate::record::{listed, unpack};
 
-const DOCUMENTS: &str = "/mnt/hearth-disks/tank/hearth/folders/household/documents";
+/// For the shell: the directory on the disk is `hearth` in 80deae0f, and `hearth-data` in later releases.
+const DOCUMENTS: &str = "/mnt/hearth-disks/tank/hearth*/folders/household/documents";
 
 fn find(record: &TempDir, plural: &str, name: &str) -> Value {
     let all = listed(record.path(), &format!("apis+hearth.dev+v1+{plural}"));
@@ -45,8 +46,8 @@ fn plug_in(fixture: &Fixture, record: &TempDir, name: &str, uuid: &Value) {
 }
 
 /// The machine of the record, with its disk `tank` mounted.
-async fn upgraded_machine() -> Option<(Fixture, TempDir)> {
-    let (mut fixture, record) = (Fixture::new()?, unpack("80deae0f"));
+async fn upgraded_machine(release: &str) -> Option<(Fixture, TempDir)> {
+    let (mut fixture, record) = (Fixture::new()?, unpack(release));
     let data = fixture.path("data").display().to_string();
     shell(&format!("rm -r {data}; mv {}/data {data}; mv {data}/agent/disks {data}", record.path().display()));
     fixture.restart();
@@ -70,8 +71,18 @@ async fn find_data(backends: &Backends, record: &TempDir, path: &str) -> (String
 
 #[tokio::test]
 #[ignore = "needs the real machine"]
-async fn moved_folder_and_app_are_found() {
-    let Some((fixture, record)) = upgraded_machine().await else { return };
+async fn moved_data_of_80deae0f_is_found() {
+    assert_moved_folder_and_app_are_found("80deae0f").await;
+}
+
+#[tokio::test]
+#[ignore = "needs the real machine"]
+async fn moved_data_of_7b08db05_is_found() {
+    assert_moved_folder_and_app_are_found("7b08db05").await;
+}
+
+async fn assert_moved_folder_and_app_are_found(release: &str) {
+    let Some((fixture, record)) = upgraded_machine(release).await else { return };
     let folder = fixture.backends.folders.inspect(&documents(), &[].into()).await.unwrap();
     assert_eq!(shell(&format!("cat {}/letter.txt", folder.path)), "third");
     let (library, marker) = find_data(&fixture.backends, &record, "library").await;
@@ -109,8 +120,18 @@ fn restore_documents(target: &Target, item: &SavedItem) -> Work {
 
 #[tokio::test]
 #[ignore = "needs the real machine"]
-async fn backups_are_listed_and_restored() {
-    let Some((fixture, record)) = upgraded_machine().await else { return };
+async fn backups_of_80deae0f_are_restored() {
+    assert_backups_are_listed_and_restored("80deae0f").await;
+}
+
+#[tokio::test]
+#[ignore = "needs the real machine"]
+async fn backups_of_7b08db05_are_restored() {
+    assert_backups_are_listed_and_restored("7b08db05").await;
+}
+
+async fn assert_backups_are_listed_and_restored(release: &str) {
+    let Some((fixture, record)) = upgraded_machine(release).await else { return };
     let (backups, target, saved) = open_target(&fixture, &record).await;
     let answer: Value =
         serde_json::from_slice(&std::fs::read(record.path().join("backups.json")).unwrap()).unwrap();
@@ -129,8 +150,18 @@ async fn backups_are_listed_and_restored() {
 
 #[tokio::test]
 #[ignore = "long, and needs the real machine"]
-async fn long_state_of_a_moved_app_is_restored() {
-    let Some((fixture, record)) = upgraded_machine().await else { return };
+async fn long_app_state_of_80deae0f_is_restored() {
+    assert_app_state_is_restored("80deae0f").await;
+}
+
+#[tokio::test]
+#[ignore = "long, and needs the real machine"]
+async fn long_app_state_of_7b08db05_is_restored() {
+    assert_app_state_is_restored("7b08db05").await;
+}
+
+async fn assert_app_state_is_restored(release: &str) {
+    let Some((fixture, record)) = upgraded_machine(release).await else { return };
     let (backups, target, saved) = open_target(&fixture, &record).await;
     let (rows, marker) = find_data(&fixture.backends, &record, "rows").await;
     let born = shell(&format!("cat {rows}/born; echo later >{rows}/born"));
@@ -144,4 +175,26 @@ async fn long_state_of_a_moved_app_is_restored() {
     let markers = [("rows".into(), marker.unwrap())].into();
     complete(&*backups, &Work::Exchange { id, markers, taken_at: Time(Timestamp::UNIX_EPOCH) }).await;
     assert_eq!(shell(&format!("cat {}/born", find_data(&fixture.backends, &record, "rows").await.0)), born);
+}
+
+/// Without its record, the machine would forget which backups are incomplete or damaged until the next survey.
+#[tokio::test]
+#[ignore = "needs the real machine"]
+async fn target_record_and_nas_credentials_open() {
+    let Some((fixture, record)) = upgraded_machine("7b08db05").await else { return };
+    let data = fixture.path("data");
+    let folders = LinuxFolders::new(data.clone(), "/run/hearth-folders/test".into());
+    let volumes = LinuxVolumes::new(data.join("instances")).unwrap();
+    let backups = LinuxBackups::new(data.join("agent/backups"), "test", volumes, folders);
+    let usb = text(&find(&record, "backuptargets", "usb")["metadata"]["uid"]);
+    let contents = backups.inspect(&usb).await.unwrap().contents;
+    let documents = contents.newest.iter().find(|saved| saved.label.item == "folder/documents").unwrap();
+    assert_eq!(documents.label.uid, Some(text(&find(&record, "folders", "documents")["metadata"]["uid"])));
+
+    let nas = find(&record, "disks", "nas");
+    let share = NetworkShare::Smb(serde_json::from_value(nas["spec"]["smb"].clone()).unwrap());
+    let source = DiskSource::Network(NetworkSource { share, request: String::new() });
+    let disk = DiskRef { uid: text(&nas["metadata"]["uid"]), name: "nas".into(), source };
+    // Unreadable credentials would make the disk wait for them.
+    assert_eq!(inspect(&fixture.backends, &disk).await.state, DiskState::Unmounted);
 }

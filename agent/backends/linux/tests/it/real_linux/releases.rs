@@ -15,7 +15,7 @@ async fn data_directories_keep_their_markers() {
     if !private_host::enter(&[]) {
         return;
     }
-    for release in ["aa934a7", "62fcddb", "80deae0f"] {
+    for release in ["aa934a7", "62fcddb", "80deae0f", "7b08db05"] {
         let record = unpack(release);
         let volumes = LinuxVolumes::new(record.path().join("data/instances")).unwrap();
         let found: Vec<ListedDataDir> = Volumes::list(&volumes).await.unwrap();
@@ -34,8 +34,8 @@ async fn snapshot_is_restored() {
     if !private_host::enter(&[]) {
         return;
     }
-    // One is compressed, and the other a plain copy.
-    for release in ["62fcddb", "80deae0f"] {
+    // The first is compressed, and the others are plain copies.
+    for release in ["62fcddb", "80deae0f", "7b08db05"] {
         restore_snapshot(release).await;
     }
 }
