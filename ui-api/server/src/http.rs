@@ -2,6 +2,7 @@
 //!
 //! - `routes`: every path on one screen. `state`: the state of the handlers, which they get only after authorization.
 //! - `listen`: accepts connections. `outsiders`: refuses visitors who are not at home.
+//! - `request_limits`: counts each request by its token or its client, before its body is read.
 //! - `live`: watches of the dashboard. `dashboard`: its files.
 //! - `inside_app`: who may run commands in an app and edit its files.
 //! - `kubernetes_views`: Pods, a Node and metrics, for programs made for Kubernetes.
@@ -28,6 +29,7 @@ mod listen;
 mod approvals;
 mod app_updates;
 mod outsiders;
+mod request_limits;
 mod live;
 mod websocket;
 mod inside_app;
@@ -101,6 +103,7 @@ use crate::manifests::{MANAGER, ManifestsFolder};
 use crate::notifications::Notifier;
 use crate::usage::UsageHistory;
 use listen::{ConnectionSettings, Listener, Socket, WRITE_TIMEOUT};
+use outsiders::Outsiders;
 use state::{ServerAuthorizer, ServerState};
 
 /// The UNIX socket in the data directory on which root needs no token.
@@ -252,9 +255,20 @@ impl Server {
         let limits = Limits::new(store.clock().clone());
         let authenticator = Authenticator { limits: limits.clone(), tokens, app_sessions, oidc };
         let authorizer = ServerAuthorizer::new(store.clone(), state);
-        let router =
-            routes::router(api, authorizer, store, authenticator, (sign_in, options.links), &data_dir);
-        let settings = ConnectionSettings { router: phones.attach(router), limits, write_timeout };
+        let router = routes::router(
+            api,
+            authorizer,
+            store.clone(),
+            authenticator,
+            (sign_in, options.links),
+            &data_dir,
+        );
+        let settings = ConnectionSettings {
+            router: phones.attach(router),
+            limits,
+            outsiders: Outsiders::new(store),
+            write_timeout,
+        };
         let serve = |listener| tokio::spawn(listen::serve(listener, settings.clone(), closing.clone()));
         let mut running: Vec<JoinHandle<()>> = listeners.into_iter().map(serve).collect();
         running.extend(

@@ -15,7 +15,6 @@ use hearth_wire::{AccessRequest, ApiError, Caller, Users};
 use hyper::body::Body as _;
 
 use super::app_sessions::AppSessions;
-use super::body::limited_body;
 use super::browser;
 use super::limits::{Limits, Peer, Slot, too_many_requests};
 use super::oidc::Provider;
@@ -37,7 +36,8 @@ pub(crate) struct Authenticator {
     pub(crate) oidc: Provider,
 }
 
-/// Middleware that adds the [`Caller`] to each request, and refuses requests without one unless their path is open.
+/// Middleware that adds the [`Caller`] to each request, and refuses requests without one unless their path is open. An outer
+/// layer has added the [`KnownCaller`].
 pub(crate) async fn authenticate(
     State(authenticator): State<Authenticator>,
     mut request: Request,
@@ -47,17 +47,17 @@ pub(crate) async fn authenticate(
     let path = if path.len() > 1 { path.trim_end_matches('/') } else { path };
     let is_open = OPEN.contains(&path);
     let credentials = Credentials::of(&request);
-    let (token, peer) = (credentials.token.as_deref(), credentials.peer);
-    let Some(KnownCaller { mut caller, token_uid }) = authenticator.identify(token, peer) else {
+    let is_who_am_i = path == WHO_AM_I;
+    let Some(KnownCaller { mut caller, token_uid }) = request.extensions_mut().remove() else {
         if is_open {
             return next.run(request).await;
         }
         return match authenticator.limits.count_failure(credentials.peer()) {
             // The dashboard must find its sign-in page even if others at its address send wrong tokens.
-            Err(wait) if path != WHO_AM_I => {
+            Err(wait) if !is_who_am_i => {
                 too_many_requests("too many requests with an unknown token from this address", wait)
             }
-            _ => unauthorized(token.is_some(), authenticator.tokens.are_suspended()),
+            _ => unauthorized(credentials.token.is_some(), authenticator.tokens.are_suspended()),
         };
     };
     if let Some(Err(wait)) =
@@ -78,18 +78,7 @@ pub(crate) async fn authenticate(
     };
     let revoked = caller.revoked.clone();
     request.extensions_mut().insert(caller);
-    let request = request.map(|body| limited_body(body, &authenticator.limits, &revoked));
-    let in_progress = token_uid
-        .as_ref()
-        .filter(|_| !is_open)
-        .map(|token| authenticator.limits.begin_request(token))
-        .transpose();
-    let in_progress = match in_progress {
-        Ok(slot) => slot,
-        Err(wait) => return too_many_requests("too many requests with this token are in progress", wait),
-    };
     let answer = next.run(request).await;
-    drop(in_progress);
     if answer.body().size_hint().exact().is_some() {
         return answer;
     }
@@ -110,10 +99,12 @@ pub(crate) async fn authenticate(
 
 const ROOT: u32 = 0;
 
-struct KnownCaller {
-    caller: Caller,
+/// An extension of requests with valid credentials.
+#[derive(Clone)]
+pub(crate) struct KnownCaller {
+    pub(crate) caller: Caller,
     /// Its requests are counted by this; `None` if they are not limited.
-    token_uid: Option<String>,
+    pub(crate) token_uid: Option<String>,
 }
 
 /// What a request says about its caller.
@@ -149,7 +140,7 @@ impl Authenticator {
     /// The caller of a stream that is no response, and the slot that counts it. `None` if the credentials are invalid or
     /// have too many streams.
     pub(crate) fn open_stream(&self, credentials: &Credentials) -> Option<(Caller, Option<Slot>)> {
-        let Some(known) = self.identify(credentials.token.as_deref(), credentials.peer) else {
+        let Some(known) = self.identify(credentials) else {
             // The connection is closed in any case.
             let _ = self.limits.count_failure(credentials.peer());
             return None;
@@ -158,8 +149,8 @@ impl Authenticator {
         Some((known.caller, slot))
     }
 
-    fn identify(&self, token: Option<&str>, peer: Option<Peer>) -> Option<KnownCaller> {
-        match (token, peer) {
+    pub(crate) fn identify(&self, credentials: &Credentials) -> Option<KnownCaller> {
+        match (credentials.token.as_deref(), credentials.peer) {
             (Some(token), _) => {
                 self.tokens.find(token).map(|(caller, token_uid)| KnownCaller { caller, token_uid })
             }

@@ -2,6 +2,7 @@
 
 use std::io::{Error, ErrorKind};
 use std::task::Poll;
+use std::time::Duration;
 
 use axum::body::Body;
 use futures::StreamExt as _;
@@ -11,12 +12,17 @@ use tokio_util::sync::CancellationToken;
 use super::limits::{Limits, TIMED_BODY_BYTES};
 
 /// A request body that fails if it takes too long, or if the token is revoked before it is complete.
-pub(crate) fn limited_body(body: Body, limits: &Limits, revoked: &CancellationToken) -> Body {
+pub(crate) fn limited_body(
+    body: Body,
+    limits: &Limits,
+    timeout: Duration,
+    revoked: &CancellationToken,
+) -> Body {
     if body.is_end_stream() {
         return body;
     }
     let (limits, mut data, mut bytes) = (limits.clone(), Some(body.into_data_stream()), 0);
-    let mut timed_out = Box::pin(limits.clone().body_timeout());
+    let mut timed_out = Box::pin(limits.clone().body_timeout(timeout));
     let mut expired = Box::pin(revoked.clone().cancelled_owned());
     Body::from_stream(futures::stream::poll_fn(move |context| {
         let Some(parts) = &mut data else { return Poll::Ready(None) };
@@ -29,7 +35,7 @@ pub(crate) fn limited_body(body: Body, limits: &Limits, revoked: &CancellationTo
                 bytes += part.len();
                 if bytes > TIMED_BODY_BYTES {
                     bytes = 0;
-                    timed_out.set(limits.clone().body_timeout());
+                    timed_out.set(limits.clone().body_timeout(timeout));
                 }
                 part
             });
@@ -54,8 +60,13 @@ mod tests {
         let clock = ManualClock::new("2030-01-01T00:00:00Z".parse().unwrap());
         let (sender, parts) = futures::channel::mpsc::unbounded::<Result<Vec<u8>, Error>>();
         let limits = Limits::new(Arc::new(clock.clone()));
-        let mut body =
-            limited_body(Body::from_stream(parts), &limits, &CancellationToken::new()).into_data_stream();
+        let mut body = limited_body(
+            Body::from_stream(parts),
+            &limits,
+            Duration::from_secs(60),
+            &CancellationToken::new(),
+        )
+        .into_data_stream();
         let large = TIMED_BODY_BYTES + 1;
         let accepted = [large, large, large, 1, 1].map(|bytes| {
             assert!(body.next().now_or_never().is_none());

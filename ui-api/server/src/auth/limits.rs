@@ -31,13 +31,26 @@ const MAX_STREAMS_RETRY: Duration = Duration::from_secs(10);
 const MAX_CONNECTIONS: usize = 128;
 /// WebSockets of one address that have not signed in yet. Each tab of a browser has one for a moment.
 const MAX_ANONYMOUS_SOCKETS: usize = 32;
+/// Requests in progress from one client that has not signed in. A browser loads up to about 100 thumbnails at once.
+const MAX_ANONYMOUS_REQUESTS: usize = 128;
+/// Those of them that have a body.
+const MAX_ANONYMOUS_BODIES: usize = 32;
+/// The same from one IPv6 /48 network on the internet, since a single subscriber may have all its /64 networks.
+const MAX_ANONYMOUS_REQUESTS_OF_SITE: usize = 256;
+/// The same from the whole internet. The other half of a listener's connections is left for the LAN and for users.
+const MAX_ANONYMOUS_REQUESTS_OF_INTERNET: usize = 512;
+/// Direct connections from the internet. The last quarter of a listener's connections is left for the LAN.
+const MAX_INTERNET_CONNECTIONS: usize = 768;
+const MAX_ANONYMOUS_RETRY: Duration = Duration::from_secs(2);
 /// Concurrent requests per token; clients send far fewer.
 const MAX_REQUESTS: usize = 64;
 
 const MAX_REQUESTS_RETRY: Duration = Duration::from_secs(1);
 /// Each part of this size of a request's body must arrive within [`BODY_TIMEOUT`]. Only uploads have more than one.
 pub(crate) const TIMED_BODY_BYTES: usize = 3 << 20;
-const BODY_TIMEOUT: Duration = Duration::from_secs(60);
+pub(crate) const BODY_TIMEOUT: Duration = Duration::from_secs(60);
+/// The same for the small bodies that anonymous clients send, such as a password.
+pub(crate) const ANONYMOUS_BODY_TIMEOUT: Duration = Duration::from_secs(10);
 /// Beyond this number, the least active addresses and tokens are forgotten.
 const MAX_BUCKETS: usize = 4096;
 
@@ -108,7 +121,10 @@ struct Counters {
 enum SlotKind {
     Command,
     Connection,
+    InternetConnection,
     AnonymousSocket,
+    AnonymousRequest,
+    AnonymousBody,
     Stream,
     Request,
 }
@@ -139,6 +155,38 @@ impl Limits {
     pub(crate) fn open_connection(&self, peer: Peer) -> Option<Slot> {
         let maximum = if peer.is_local() { usize::MAX } else { MAX_CONNECTIONS };
         self.take_slot(SlotKind::Connection, &format!("{:?}", peer.source()), maximum)
+    }
+
+    /// Counts a direct connection from the internet until the slot is dropped. `None` if the rest is reserved for the LAN.
+    pub(crate) fn open_internet_connection(&self) -> Option<Slot> {
+        self.take_slot(SlotKind::InternetConnection, "", MAX_INTERNET_CONNECTIONS)
+    }
+
+    /// Counts a request without valid credentials until the slots are dropped.
+    ///
+    /// # Errors
+    /// The time to wait, if its client or its network has too many in progress.
+    pub(crate) fn begin_anonymous_request(
+        &self,
+        peer: Peer,
+        is_from_internet: bool,
+        has_body: bool,
+    ) -> Result<Vec<Slot>, Duration> {
+        // A relay reports any address, and must not use up the requests of a device on the LAN.
+        let client = format!("{:?} {is_from_internet}", peer.source());
+        let mut limits = vec![(SlotKind::AnonymousRequest, client.clone(), MAX_ANONYMOUS_REQUESTS)];
+        limits.extend(has_body.then_some((SlotKind::AnonymousBody, client, MAX_ANONYMOUS_BODIES)));
+        if is_from_internet {
+            if let Peer::Network(IpAddr::V6(address)) = peer.source() {
+                let site = format!("{:x?}", &address.segments()[..3]);
+                limits.push((SlotKind::AnonymousRequest, site, MAX_ANONYMOUS_REQUESTS_OF_SITE));
+            }
+            limits.push((SlotKind::AnonymousRequest, "internet".into(), MAX_ANONYMOUS_REQUESTS_OF_INTERNET));
+        }
+        limits
+            .into_iter()
+            .map(|(kind, key, maximum)| self.take_slot(kind, &key, maximum).ok_or(MAX_ANONYMOUS_RETRY))
+            .collect()
     }
 
     /// Counts a WebSocket until it signs in. Visitors behind the proxy share its connections, so those do not limit them.
@@ -183,8 +231,8 @@ impl Limits {
     }
 
     /// Returns when a part of a body that starts now has taken too long.
-    pub(crate) async fn body_timeout(self) {
-        self.clock.sleep(BODY_TIMEOUT).await;
+    pub(crate) async fn body_timeout(self, limit: Duration) {
+        self.clock.sleep(limit).await;
     }
 
     fn lock(&self) -> MutexGuard<'_, Counters> {
@@ -338,6 +386,32 @@ mod tests {
         let held: Vec<_> =
             (0..2 * MAX_CONNECTIONS).map(|_| limits.open_connection(peer("127.0.0.1"))).collect();
         assert!(held.iter().all(Option::is_some), "programs on this machine share an address");
+    }
+
+    #[test]
+    fn internet_leaves_requests_and_connections_to_the_lan() {
+        let (_, limits) = limits();
+        let fill = |address: &str, is_from_internet| -> Vec<_> {
+            let peer = Peer::Network(address.parse().unwrap());
+            std::iter::from_fn(|| limits.begin_anonymous_request(peer, is_from_internet, false).ok())
+                .collect()
+        };
+        let addresses = [
+            "2001:db8::1",
+            "2001:db8::2",
+            "2001:db8:0:1::1",
+            "2001:db8:0:2::1",
+            "192.0.2.1",
+            "192.0.2.2",
+            "192.0.2.3",
+        ];
+        let held = addresses.map(|address| fill(address, true));
+        assert_eq!(held.each_ref().map(Vec::len), [128, 0, 128, 0, 128, 128, 0]);
+        assert_eq!(fill("192.0.2.1", false).len(), 128);
+        drop(held);
+        assert!(limits.lock().open.is_empty(), "refused requests are not counted");
+        let connections: Vec<_> = std::iter::from_fn(|| limits.open_internet_connection()).collect();
+        assert_eq!(connections.len(), 768);
     }
 
     #[test]

@@ -11,7 +11,6 @@
 
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
-use std::time::Duration;
 
 use axum::Json;
 use axum::body::to_bytes;
@@ -55,7 +54,6 @@ mod webauthn;
 
 /// Enough for the SSH keys of a person.
 const MAX_REQUEST_BYTES: usize = 64 * 1024;
-const BODY_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// What signing in needs. It has no caller, so nobody authorizes access to the store. Clones share their state.
 #[derive(Clone)]
@@ -170,11 +168,7 @@ impl<T: DeserializeOwned> FromRequest<SignInState> for Form<T> {
 
     async fn from_request(request: Request, state: &SignInState) -> Result<Self, ApiError> {
         let (Parts { headers, extensions, .. }, body) = request.into_parts();
-        // Nobody may be signed in yet, so a slow body must not keep its connection.
-        let body = tokio::select! {
-            body = to_bytes(body, MAX_REQUEST_BYTES) => body.ok(),
-            () = state.store.clock().sleep(BODY_TIMEOUT) => None,
-        };
+        let body = to_bytes(body, MAX_REQUEST_BYTES).await.ok();
         let body = body.ok_or_else(|| ApiError::bad_request("the body is too large or took too long"))?;
         if state.store.observe_only().is_some() {
             return Err(forbidden(

@@ -23,6 +23,7 @@ use tokio_rustls::TlsAcceptor;
 use tokio_util::sync::CancellationToken;
 use tower::ServiceExt;
 
+use super::outsiders::Outsiders;
 use crate::auth::browser::PlainHttp;
 use crate::auth::limits::{Limits, Peer, Slot};
 use crate::certificates::ServerCertificate;
@@ -62,7 +63,19 @@ pub(super) enum Listener {
 pub(super) struct ConnectionSettings {
     pub(super) router: Router,
     pub(super) limits: Limits,
+    pub(super) outsiders: Outsiders,
     pub(super) write_timeout: Duration,
+}
+
+impl ConnectionSettings {
+    /// Counts a connection until the slots are dropped. `None` if its address or the internet has too many.
+    fn count_connection(&self, peer: Peer) -> Option<Vec<Slot>> {
+        let mut slots = vec![self.limits.open_connection(peer)?];
+        if matches!(peer, Peer::Network(address) if self.outsiders.is_outside(address)) {
+            slots.push(self.limits.open_internet_connection()?);
+        }
+        Some(slots)
+    }
 }
 
 /// Serves one listener until `closing` is cancelled, then waits for requests in progress.
@@ -84,12 +97,12 @@ pub(super) async fn serve(listener: Listener, settings: ConnectionSettings, clos
         };
         match accepted {
             Ok((stream, permit)) => {
-                let Some(slot) = settings.limits.open_connection(stream.peer()) else {
-                    tracing::debug!(peer = ?stream.peer(), "closed a connection, because its address has too many");
+                let Some(slots) = settings.count_connection(stream.peer()) else {
+                    tracing::debug!(peer = ?stream.peer(), "closed a connection, because its address or network has too many");
                     continue;
                 };
                 let (settings, closing) = (settings.clone(), closing.clone());
-                let connection = Connection { settings, closing, counted: (permit, slot) };
+                let connection = Connection { settings, closing, counted: (permit, slots) };
                 tokio::spawn(connection.serve_stream(stream));
             }
             Err(error) => {
@@ -150,7 +163,7 @@ async fn accept(
 struct Connection {
     settings: ConnectionSettings,
     closing: CancellationToken,
-    counted: (OwnedSemaphorePermit, Slot),
+    counted: (OwnedSemaphorePermit, Vec<Slot>),
 }
 
 impl Connection {

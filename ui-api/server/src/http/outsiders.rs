@@ -32,6 +32,10 @@ const EVENT_INTERVAL: Duration = Duration::from_secs(10 * 60);
 /// The endpoints of OpenID Connect that apps call themselves.
 const FOR_APPS: [&str; 5] = ["/.well-known/openid-configuration", "/keys", "/token", "/userinfo", "/revoke"];
 
+/// An extension of requests from outside the LAN while no admin has decided whether to allow those.
+#[derive(Clone, Copy)]
+pub(super) struct UndecidedOutsider;
+
 /// Clones share the time of the last event.
 #[derive(Clone)]
 pub(super) struct Outsiders {
@@ -49,13 +53,22 @@ impl Outsiders {
         let address = address.to_canonical();
         // A tunnel on this machine must not keep its own programs from the API's port.
         let is_local = address.is_loopback() && request.extensions().get::<Proxied>().is_none();
+        (is_relayed(request) || !is_local && !self.is_at_home(address)).then_some(address)
+    }
+
+    /// Whether a direct connection from this address comes from the internet.
+    pub(super) fn is_outside(&self, address: IpAddr) -> bool {
+        let address = address.to_canonical();
+        !address.is_loopback() && !self.is_at_home(address)
+    }
+
+    fn is_at_home(&self, address: IpAddr) -> bool {
         let has_proxies = || {
             self.store
                 .get(&key())
                 .is_some_and(|it| it.spec_of::<HomeNetwork>().is_none_or(HomeNetworkSpec::has_proxies))
         };
-        let is_at_home = is_local || is_private(address) && !has_proxies();
-        (is_relayed(request) || !is_at_home && !load(&self.store).is_at_home(address)).then_some(address)
+        is_private(address) && !has_proxies() || load(&self.store).is_at_home(address)
     }
 
     fn is_event_due(&self) -> bool {
@@ -126,7 +139,11 @@ pub(super) async fn refuse(State(outsiders): State<Outsiders>, mut request: Requ
     let is_proxied = request.extensions().get::<Proxied>().is_some();
     // A relay chooses the address, and `reach` is not about its visitors.
     let is_direct = !is_relayed(&request);
-    if is_direct && (home.reach == Reach::Undecided || is_proxied && public.router_address == Some(visitor)) {
+    if is_direct && is_proxied && public.router_address == Some(visitor) {
+        return next.run(request).await;
+    }
+    if is_direct && home.reach == Reach::Undecided {
+        request.extensions_mut().insert(UndecidedOutsider);
         return next.run(request).await;
     }
     let served = find_served(&public, &request).filter(|_| is_proxied);

@@ -19,7 +19,8 @@ use super::state::{ProbeState, ServerAuthorizer};
 use super::{
     app_updates, approvals, backup, backup_targets, connection_close, dashboard, diff, doctor, drift, export,
     former_names, history, install, logs, manifests, monitoring, new_token, notifications, oidc_clients,
-    orphans, overview, packages, pause_warnings, recover, resync, shares, support, usage, usage_history,
+    orphans, overview, packages, pause_warnings, recover, request_limits, resync, shares, support, usage,
+    usage_history,
 };
 use crate::auth::app_sessions::{check, codes};
 use crate::auth::authentication::{self, Authenticator};
@@ -109,8 +110,7 @@ pub(super) fn router(
         .layer(from_fn_with_state(Refusals::new(store.clone()), refusals::record))
         .layer(from_fn_with_state(store, pause_warnings::add))
         .layer(map_request_with_state(sign_in, confirmation::redeem))
-        .layer(from_fn_with_state(authenticator, authentication::authenticate))
-        .layer(map_request_with_state(tickets, tickets::redeem))
+        .layer(from_fn_with_state(authenticator.clone(), authentication::authenticate))
         .merge(own_authentication)
         // The visitors of links have no account.
         .merge(visits)
@@ -125,6 +125,8 @@ pub(super) fn router(
         .layer(from_fn(dashboard::serve))
         .merge(share_links::page::routes())
         .layer(from_fn(share_links::confine))
+        .layer(from_fn_with_state(authenticator, request_limits::enforce))
+        .layer(map_request_with_state(tickets, tickets::redeem))
         .layer(from_fn(connection_close::close_after_early_refusal))
         .layer(from_fn_with_state(outsiders, outsiders::refuse))
 }

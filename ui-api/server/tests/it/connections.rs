@@ -39,7 +39,7 @@ fn code(answer: &str) -> u16 {
 }
 
 /// Reads only the status code of a response.
-async fn code_of(stream: &mut UnixStream) -> u16 {
+pub(super) async fn code_of(stream: &mut UnixStream) -> u16 {
     let mut head = [0; 12];
     stream.read_exact(&mut head).await.unwrap();
     code(std::str::from_utf8(&head).unwrap())

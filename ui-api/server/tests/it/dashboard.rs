@@ -39,7 +39,7 @@ async fn start() -> TestServer {
     start_with_clock(Arc::new(SystemClock::start())).await
 }
 
-async fn start_with_clock(clock: Arc<dyn Clock>) -> TestServer {
+pub(super) async fn start_with_clock(clock: Arc<dyn Clock>) -> TestServer {
     let server = TestServer::start_with_clock_and(clock, |options| {
         options.proxy = Some(ProxyAccess {
             https_port: 443,
@@ -55,7 +55,7 @@ async fn start_with_clock(clock: Arc<dyn Clock>) -> TestServer {
     server
 }
 
-async fn connect(folder: &Path) -> UnixStream {
+pub(super) async fn connect(folder: &Path) -> UnixStream {
     UnixStream::connect(folder.join("api.sock")).await.unwrap()
 }
 

@@ -10,6 +10,7 @@ mod isolation;
 mod tokens;
 mod access_reviews;
 mod connections;
+mod anonymous_requests;
 mod get_and_list;
 mod overview;
 mod joined_machines;

@@ -1,7 +1,6 @@
 //! The requests and errors of OAuth 2.0 (RFC 6749), which differ from those of Hearth's API.
 
 use std::collections::BTreeMap;
-use std::time::Duration;
 
 use axum::Json;
 use axum::body::to_bytes;
@@ -21,7 +20,6 @@ use super::Provider;
 use crate::auth::browser;
 
 const MAX_REQUEST_BYTES: usize = 8 * 1024;
-const BODY_TIMEOUT: Duration = Duration::from_secs(10);
 
 /// An error with one of the protocol's codes.
 #[derive(Debug)]
@@ -125,18 +123,14 @@ impl OAuthRequest {
 impl FromRequest<Provider> for OAuthRequest {
     type Rejection = Refusal;
 
-    async fn from_request(request: Request, provider: &Provider) -> Result<Self, Refusal> {
+    async fn from_request(request: Request, _: &Provider) -> Result<Self, Refusal> {
         let (head, body) = request.into_parts();
         let scheme = if browser::is_plain(&head.extensions) { "http" } else { "https" };
         let host = head.headers.get(HOST).and_then(|host| host.to_str().ok()).unwrap_or_default();
         let url = Url::parse(&format!("{scheme}://{host}"))
             .map_err(|_| Refusal::invalid_request("the request needs a valid Host header"))?;
         let parameters = if head.method == Method::POST {
-            // The caller is not known yet, so a slow body must not keep its connection.
-            let body = tokio::select! {
-                body = to_bytes(body, MAX_REQUEST_BYTES) => body.ok(),
-                () = provider.store.clock().sleep(BODY_TIMEOUT) => None,
-            };
+            let body = to_bytes(body, MAX_REQUEST_BYTES).await.ok();
             let late = || Refusal::invalid_request("the body is larger than 8 KiB or took too long");
             Parameters::parse(&body.ok_or_else(late)?)?
         } else {

@@ -108,6 +108,11 @@ pub(in crate::http) fn is_for_visitors(path: &str) -> bool {
     path == VISITS || visits::parse_path(path).is_some() || page::contains(path)
 }
 
+/// Whether visitors upload files at this path. The body is read only after the link has been checked.
+pub(in crate::http) fn is_upload(path: &str) -> bool {
+    visits::parse_path(path).is_some_and(|(_, verb)| verb == "upload")
+}
+
 /// Middleware that lets the name for links answer nothing else, also to visitors at home.
 pub(in crate::http) async fn confine(request: Request, next: Next) -> Response {
     let host = request.headers().get(HOST).and_then(|host| host.to_str().ok()).unwrap_or_default();

@@ -19,12 +19,10 @@ use hearth_wire::ApiError;
 use serde::Deserialize;
 use tokio::sync::mpsc;
 use tokio::task::JoinSet;
-use tokio_util::sync::CancellationToken;
 
 use super::validity::Refusal;
 use super::visits::{Visit, change_status, conceal};
 use super::{ShareLinks, random_hex};
-use crate::auth::body::limited_body;
 use crate::auth::limits::rate_limited;
 use crate::auth::sign_in::internal;
 use crate::http::files::share::OpenShare;
@@ -153,7 +151,7 @@ pub(super) async fn receive(
 ) -> Result<StatusCode, ApiError> {
     let (sender, blocks) = mpsc::channel(1);
     let mut reader = JoinSet::new();
-    reader.spawn(split(limited_body(body, &links.limits, &CancellationToken::new()), sender));
+    reader.spawn(split(body, sender));
     // A task of its own also removes the part after the visitor has left.
     let answer = tokio::spawn(async move { Box::pin(store(&links, &visit, &query, blocks)).await }).await;
     let _ = tokio::time::timeout(DISCARD_TIME, reader.join_next()).await;

@@ -5,7 +5,6 @@
 //! about a visit: the cookie is its end and a keyed hash.
 
 use std::sync::Arc;
-use std::time::Duration;
 
 use axum::Extension;
 use axum::body::{Body, to_bytes};
@@ -44,7 +43,6 @@ const VISIT_PRECISION: SignedDuration = SignedDuration::from_mins(10);
 const MAX_REQUEST_BYTES: usize = 2048;
 /// An answer of this size fits into the connection, even if the visitor does not read it.
 const SMALL_ANSWER_BYTES: u64 = 64 << 10;
-const BODY_TIMEOUT: Duration = Duration::from_secs(10);
 /// Files has further ones, such as the recycle bin and orders that read every file.
 const PARAMETERS: [&str; 7] = ["path", "offset", "version", "download", "name", "bytes", "modified"];
 /// It also covers PDF, which Files shows without a sandbox.
@@ -157,8 +155,7 @@ pub(super) async fn begin(
     request: Request,
 ) -> Result<Response, ApiError> {
     let ((head, body), store) = (request.into_parts(), &links.store);
-    let body =
-        tokio::time::timeout(BODY_TIMEOUT, to_bytes(body, MAX_REQUEST_BYTES)).await.ok().and_then(Result::ok);
+    let body = to_bytes(body, MAX_REQUEST_BYTES).await.ok();
     let VisitRequest { secret, password } =
         body.and_then(|body| serde_json::from_slice(&body).ok()).ok_or_else(|| {
             ApiError::bad_request("the body must be a small JSON object with the link's secret")
