@@ -49,6 +49,7 @@ test('a webhook is added, tested and removed', async ({ ownHome }) => {
   await page.getByRole('button', { name: t.shell.save }).click();
 
   await page.getByRole('button', { name: t.shell.change }).click();
+  await expect(page.getByLabel(t.notifications.form.urls.webhook.label)).toHaveValue(/\/hook$/);
   await page.getByLabel(t.notifications.form.hasQuietHours).check();
   await page.getByRole('button', { name: t.shell.save }).click();
   await expect(page.getByText(t.notifications.quiet('22:00', '07:00'))).toBeVisible();

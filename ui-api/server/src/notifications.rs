@@ -28,7 +28,7 @@ mod deliver;
 mod due;
 mod message;
 
-use deliver::Reach;
+use deliver::{ChannelSecrets, Reach};
 use due::{Audience, Notice};
 use message::Message;
 
@@ -196,8 +196,8 @@ impl Notifier {
             Some(Audience::Admin) => (Reach::Anywhere, "health"),
             _ => (Reach::Internet { own: self.machine.addresses.list() }, ""),
         };
-        let (secret, link) = (self.find_secret(channel), self.link_to(page));
-        deliver::deliver(channel, secret.as_deref(), &reach, message, &link).await
+        let (secrets, link) = (self.find_secrets(channel), self.link_to(page));
+        deliver::deliver(channel, &secrets, &reach, message, &link).await
     }
 
     fn link_to(&self, page: &str) -> String {
@@ -216,14 +216,21 @@ impl Notifier {
         Some(if is_admin { Audience::Admin } else { Audience::Member })
     }
 
-    fn find_secret(&self, channel: &NotificationChannel) -> Option<Arc<Object>> {
-        let name = channel.spec.credentials.as_ref()?;
-        self.store.get(&Key::of::<hearth_kinds::core::Secret>(channel.namespace()?, name))
+    fn find_secrets(&self, channel: &NotificationChannel) -> ChannelSecrets {
+        let find = |name: &String| {
+            self.store.get(&Key::of::<hearth_kinds::core::Secret>(channel.namespace()?, name))
+        };
+        let url_secret = channel.spec.destination.web_address().and_then(|it| it.url_secret.as_ref());
+        ChannelSecrets {
+            credentials: channel.spec.credentials.as_ref().and_then(find),
+            url: url_secret.and_then(find),
+        }
     }
 
     /// Changes with the spec, with the credentials, and when a person asks for another attempt.
     fn settings_of(&self, channel: &NotificationChannel) -> String {
-        let secret = self.find_secret(channel).map(|secret| secret.resource_version());
+        let ChannelSecrets { credentials, url } = self.find_secrets(channel);
+        let secret = [credentials, url].map(|secret| secret.map(|secret| secret.resource_version()));
         format!(
             "{:?}",
             (channel.metadata.generation, secret, channel.annotations().get(RECONCILE_REQUESTED_AT))

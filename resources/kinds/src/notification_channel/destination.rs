@@ -3,7 +3,7 @@
 use std::net::IpAddr;
 
 use hearth_meta::Problem;
-use hearth_meta::name::check_host_name;
+use hearth_meta::name::{check_dns_subdomain, check_host_name};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -55,21 +55,47 @@ pub enum MailSecurity {
     None,
 }
 
-/// A URL.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+/// A URL. Exactly one of its fields must be set.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
 pub struct WebAddress {
-    /// It begins with `https://` or `http://`. Everybody who may read the namespace sees it.
+    /// It begins with `https://` or `http://`. Exports contain it, so use `urlSecret` if it has a token or a private topic.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(length(max = 2000))]
-    pub url: String,
+    pub url: Option<String>,
+    /// Name of a Secret in the same namespace whose key `url` holds the URL, instead of `url`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub url_secret: Option<String>,
+}
+
+impl WebAddress {
+    /// The key of the URL in its Secret.
+    pub const KEY: &str = "url";
+
+    pub fn new(url: String) -> Self {
+        Self { url: Some(url), url_secret: None }
+    }
+
+    /// Returns what follows the host, unless the URL is in a Secret.
+    fn check(&self, field: &str) -> Result<Option<&str>, Problem> {
+        match (&self.url, &self.url_secret) {
+            (Some(url), None) => check_url(&format!("{field}.url"), url).map(Some),
+            (None, Some(name)) if check_dns_subdomain(name).is_ok() => Ok(None),
+            (None, Some(_)) => {
+                Err(Problem::new(format!("{field}.urlSecret"), "must be the name of a Secret"))
+            }
+            _ => Err(Problem::new(format!("{field}.url"), "set exactly one of url and urlSecret")),
+        }
+    }
 }
 
 /// A URL that is requested regularly.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct Heartbeat {
-    /// It begins with `https://` or `http://`.
-    #[schemars(length(max = 2000))]
-    pub url: String,
+    /// The URL.
+    #[serde(flatten)]
+    pub address: WebAddress,
     /// Minutes between two requests.
     #[serde(default = "Heartbeat::default_minutes")]
     #[schemars(range(min = 1, max = 1440))]
@@ -86,9 +112,9 @@ impl Heartbeat {
 #[derive(Clone, Copy)]
 pub enum Transport<'a> {
     Mail(&'a Mail),
-    Ntfy(&'a str),
-    Webhook(&'a str),
-    Heartbeat(&'a Heartbeat),
+    Ntfy(&'a WebAddress),
+    Webhook(&'a WebAddress),
+    Heartbeat(&'a WebAddress),
 }
 
 impl Destination {
@@ -97,20 +123,30 @@ impl Destination {
     pub fn transport(&self) -> Result<Transport<'_>, Problem> {
         let all = [
             self.mail.as_ref().map(Transport::Mail),
-            self.ntfy.as_ref().map(|ntfy| Transport::Ntfy(&ntfy.url)),
-            self.webhook.as_ref().map(|webhook| Transport::Webhook(&webhook.url)),
-            self.heartbeat.as_ref().map(Transport::Heartbeat),
+            self.ntfy.as_ref().map(Transport::Ntfy),
+            self.webhook.as_ref().map(Transport::Webhook),
+            self.heartbeat.as_ref().map(|heartbeat| Transport::Heartbeat(&heartbeat.address)),
         ];
         let [transport] = Vec::from_iter(all.into_iter().flatten())[..] else {
             return Err(Problem::new("spec", "needs exactly one of mail, ntfy, webhook and heartbeat"));
         };
         match transport {
             Transport::Mail(mail) => mail.check(),
-            Transport::Ntfy(url) => check_url("spec.ntfy.url", url).and_then(check_topic),
-            Transport::Webhook(url) => check_url("spec.webhook.url", url).map(drop),
-            Transport::Heartbeat(heartbeat) => check_url("spec.heartbeat.url", &heartbeat.url).map(drop),
+            Transport::Ntfy(address) => address.check("spec.ntfy")?.map_or(Ok(()), check_topic),
+            Transport::Webhook(address) => address.check("spec.webhook").map(drop),
+            Transport::Heartbeat(address) => address.check("spec.heartbeat").map(drop),
         }
         .map(|()| transport)
+    }
+
+    /// `None` for mail.
+    pub fn web_address(&self) -> Option<&WebAddress> {
+        self.ntfy.as_ref().or(self.webhook.as_ref()).or(self.heartbeat.as_ref().map(|it| &it.address))
+    }
+
+    /// `None` for mail.
+    pub fn web_address_mut(&mut self) -> Option<&mut WebAddress> {
+        self.ntfy.as_mut().or(self.webhook.as_mut()).or(self.heartbeat.as_mut().map(|it| &mut it.address))
     }
 }
 
@@ -199,6 +235,10 @@ mod tests {
             (mail("::1", "root@localhost"), None),
             (json!({ "ntfy": { "url": "http://[::1]:8080/below/home_1/" } }), None),
             (json!({ "webhook": { "url": "https://example.org?key=a@b" } }), None),
+            (json!({ "ntfy": { "urlSecret": "notify-phone.url" } }), None),
+            (json!({ "heartbeat": { "urlSecret": "https://a/b" } }), Some("spec.heartbeat.urlSecret")),
+            (json!({ "webhook": { "url": "http://a", "urlSecret": "a" } }), Some("spec.webhook.url")),
+            (json!({ "webhook": {} }), Some("spec.webhook.url")),
             (json!({}), Some("spec")),
             (json!({ "ntfy": { "url": "http://a/b" }, "webhook": { "url": "http://a" } }), Some("spec")),
             (mail("smtp.example.org:587", "a@example.org"), Some("spec.mail.host")),

@@ -41,6 +41,8 @@ enum NotifyCommand {
 }
 
 /// Add a channel, or replace the one of this name, and send a test message.
+///
+/// A password or token is stored in the Secret notify-NAME, and a URL in the Secret notify-NAME.url.
 #[derive(Debug, Args)]
 #[command(
     group = clap::ArgGroup::new("destination").required(true),
@@ -125,15 +127,13 @@ pub(super) fn parse_server(server: &str, chosen: Option<Security>) -> (String, O
 
 impl Add {
     fn spec(&self) -> NotificationChannelSpec {
-        let address = |url: &Option<String>| url.clone().map(|url| WebAddress { url });
+        let address = |url: &Option<String>| url.clone().map(WebAddress::new);
         let destination = Destination {
             mail: self.smtp.as_deref().map(|server| self.mail_through(server)),
             ntfy: address(&self.ntfy),
             webhook: address(&self.webhook),
-            heartbeat: self
-                .heartbeat
-                .clone()
-                .map(|url| Heartbeat { url, every_minutes: Heartbeat::default_minutes() }),
+            heartbeat: address(&self.heartbeat)
+                .map(|address| Heartbeat { address, every_minutes: Heartbeat::default_minutes() }),
         };
         let minimum_severity = match self.severity {
             Some(Level::Info) => Severity::Info,
@@ -181,7 +181,7 @@ pub(super) async fn run(args: Notify, client: &Client, out: &Output) -> Outcome 
 }
 
 async fn add(args: &Add, client: &Client, out: &Output) -> Result<(), Failure> {
-    let spec = args.spec();
+    let mut spec = args.spec();
     spec.destination.transport().map_err(|problem| Failure::usage(problem.to_string()))?;
     let data = match &args.username {
         Some(name) => {
@@ -191,12 +191,18 @@ async fn add(args: &Add, client: &Client, out: &Output) -> Result<(), Failure> {
         None => None,
     };
     let target = |kind, name| Ok::<_, Failure>(Target::new(find_kind(kind)?, client.namespace(), name));
-    let channel = json!(NotificationChannel::new(&args.name, spec.clone()));
+    let mut secrets = Vec::from_iter(spec.credentials.clone().zip(data));
+    // The URL alone is enough to use a webhook or to read a topic.
+    if let Some(address) = spec.destination.web_address_mut() {
+        let name = address.url_secret.insert(format!("notify-{}.url", args.name)).clone();
+        secrets.push((name, json!({ WebAddress::KEY: address.url.take() })));
+    }
+    let channel = json!(NotificationChannel::new(&args.name, spec));
     save(&target("notificationchannel", &args.name)?, channel, client).await?;
-    if let Some((name, data)) = spec.credentials.as_ref().zip(data) {
+    for (name, data) in secrets {
         let secret =
             json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": name }, "stringData": data });
-        save(&target("secret", name)?, secret, client).await?;
+        save(&target("secret", &name)?, secret, client).await?;
     }
     out.note(&format!("saved channel/{}", args.name));
     Ok(())

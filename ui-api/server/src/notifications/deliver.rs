@@ -1,11 +1,11 @@
 //! Sends one message to the server of a channel. A failure is one sentence for people, without the URL or a password.
 
-use std::collections::BTreeMap;
+use std::sync::Arc;
 use std::time::Duration;
 
 use hearth_engine::Object;
 use hearth_kinds::health_issue::Severity;
-use hearth_kinds::notification_channel::Transport;
+use hearth_kinds::notification_channel::{Destination, Transport, WebAddress};
 use hearth_kinds::{MailServerSpec, NotificationChannel};
 use k8s_openapi::ByteString;
 use serde::Deserialize;
@@ -29,26 +29,34 @@ enum Credentials {
     Token(String),
 }
 
-/// `secret` is the one that the channel names, if it exists. `link` leads to the dashboard.
+/// The Secrets that a channel names, as far as they exist.
+pub(super) struct ChannelSecrets {
+    pub(super) credentials: Option<Arc<Object>>,
+    pub(super) url: Option<Arc<Object>>,
+}
+
+/// `link` leads to the dashboard.
 pub(super) async fn deliver(
     channel: &NotificationChannel,
-    secret: Option<&Object>,
+    secrets: &ChannelSecrets,
     reach: &Reach,
     message: &Message,
     link: &str,
 ) -> Result<(), String> {
-    let credentials =
-        channel.spec.credentials.as_ref().map(|name| read_credentials(name, secret)).transpose()?;
-    let (transport, credentials) = (channel.spec.destination.transport(), credentials.as_ref());
+    let read = |name: &String| read_credentials(name, secrets.credentials.as_deref());
+    let credentials = channel.spec.credentials.as_ref().map(read).transpose()?;
+    let destination = resolve_url(&channel.spec.destination, secrets.url.as_deref())?;
+    let url = destination.web_address().and_then(|address| address.url.as_deref()).unwrap_or_default();
+    let (transport, credentials) = (destination.transport(), credentials.as_ref());
     let sent = Box::pin(async {
         match transport.map_err(|problem| problem.to_string())? {
             Transport::Mail(settings) => mail::send(settings, credentials, reach, (message, link)).await,
-            Transport::Heartbeat(heartbeat) => web::request(&heartbeat.url, None, credentials, reach).await,
-            Transport::Webhook(url) => {
+            Transport::Heartbeat(_) => web::request(url, None, credentials, reach).await,
+            Transport::Webhook(_) => {
                 web::request(url, Some(for_webhook(message, link)), credentials, reach).await
             }
             // As JSON, no text ends up in a header.
-            Transport::Ntfy(url) => {
+            Transport::Ntfy(_) => {
                 let (server, topic) = url.trim_end_matches('/').rsplit_once('/').unwrap_or_default();
                 web::request(&format!("{server}/"), Some(for_ntfy(topic, message, link)), credentials, reach)
                     .await
@@ -122,14 +130,30 @@ fn for_ntfy(topic: &str, Message { id, event, severity, title, message, .. }: &M
     })
 }
 
+/// Returns the destination with the URL from its Secret, if it names one.
+fn resolve_url(destination: &Destination, secret: Option<&Object>) -> Result<Destination, String> {
+    let mut resolved = destination.clone();
+    let Some(address) = resolved.web_address_mut() else { return Ok(resolved) };
+    let Some(name) = address.url_secret.take() else { return Ok(resolved) };
+    let url = read_key(require_secret(&name, secret)?, WebAddress::KEY);
+    address.url = Some(url.ok_or_else(|| format!("The Secret {name} needs the key {}", WebAddress::KEY))?);
+    resolved.transport().map_err(|problem| format!("The URL in the Secret {name} {}", problem.message))?;
+    Ok(resolved)
+}
+
+fn require_secret<'a>(name: &str, secret: Option<&'a Object>) -> Result<&'a Object, String> {
+    secret.ok_or_else(|| format!("The Secret {name} does not exist; create it"))
+}
+
+/// A file that a Secret was made from usually ends with a line break.
+fn read_key(secret: &Object, key: &str) -> Option<String> {
+    let ByteString(bytes) = ByteString::deserialize(secret.body.get("data")?.get(key)?).ok()?;
+    Some(String::from_utf8_lossy(&bytes).trim_end_matches(['\r', '\n']).to_owned())
+}
+
 fn read_credentials(name: &str, secret: Option<&Object>) -> Result<Credentials, String> {
-    let secret = secret.ok_or_else(|| format!("The Secret {name} does not exist; create it"))?;
-    let data =
-        secret.body.get("data").and_then(|data| BTreeMap::<String, ByteString>::deserialize(data).ok());
-    // A file that a Secret was made from usually ends with a line break.
-    let text = |key: &str| {
-        Some(String::from_utf8_lossy(&data.as_ref()?.get(key)?.0).trim_end_matches(['\r', '\n']).to_owned())
-    };
+    let secret = require_secret(name, secret)?;
+    let text = |key: &str| read_key(secret, key);
     match (text("username"), text("password"), text("token")) {
         (Some(username), Some(password), _) => Ok(Credentials::Password { username, password }),
         (_, _, Some(token)) => Ok(Credentials::Token(token)),

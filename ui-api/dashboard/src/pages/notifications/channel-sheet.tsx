@@ -1,18 +1,22 @@
 /** Adds a notification channel, or changes one. */
+import { useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
 import {
+  CHANNEL_URLS,
   type ChannelSpec,
   saveChannel,
   TRANSPORTS,
   type Transport,
   transportOf,
   useChannels,
+  useChannelUrl,
 } from '../../api/notifications';
 import type { NotificationChannel } from '../../api/resources';
 import { isMember } from '../../api/role';
 import { t } from '../../texts/texts';
 import { Field, Select, Tick } from '../../ui/field';
 import { Sheet } from '../../ui/sheet';
+import { Loading } from '../../ui/states';
 import { freeName } from '../backups/location';
 import { CredentialForm, VERBATIM } from '../sign-in/credential-form';
 import { readServer, serverFields } from './mail-fields';
@@ -57,6 +61,9 @@ export function ChannelForm({ namespace, channel, button, onSaved }: ChannelForm
   const [isQuiet, setQuiet] = useState(!!spec?.quietHours);
   const [topic] = useState(inventTopic);
   const taken = useChannels().items.map(({ metadata }) => metadata.name);
+  const { url, isLoading } = useChannelUrl(channel);
+  const queries = useQueryClient();
+  if (isLoading) return <Loading />;
   const isHeartbeat = transport === 'heartbeat';
   const send = async (value: (name: string) => string) => {
     const [username, password] = [value('username').trim(), value('password')];
@@ -68,6 +75,7 @@ export function ChannelForm({ namespace, channel, button, onSaved }: ChannelForm
       password ? credentials : undefined,
       channel,
     );
+    await queries.invalidateQueries({ queryKey: [CHANNEL_URLS] });
     onSaved({ namespace, name });
   };
   const offered = TRANSPORTS.filter((name) => name !== 'heartbeat' || !isMember());
@@ -94,7 +102,7 @@ export function ChannelForm({ namespace, channel, button, onSaved }: ChannelForm
               type="url"
               {...VERBATIM}
               {...texts.urls[transport]}
-              defaultValue={spec?.[transport]?.url ?? (transport === 'ntfy' ? topic : undefined)}
+              defaultValue={url ?? (transport === 'ntfy' && !channel ? topic : undefined)}
               problem={problem(`spec.${transport}`)}
             />
           )}
@@ -207,7 +215,7 @@ function readSpec(transport: Transport, value: (name: string) => string, stored?
     ...readServer(value),
   };
   return {
-    [transport]: transport === 'mail' ? mail : { ...stored?.[transport], url: value('url').trim() },
+    [transport]: transport === 'mail' ? mail : { ...stored?.[transport], url: value('url').trim(), urlSecret: undefined },
     minimumSeverity: value('severity') as ChannelSpec['minimumSeverity'],
     quietHours: value('start') ? { start: value('start'), end: value('end') } : undefined,
   };

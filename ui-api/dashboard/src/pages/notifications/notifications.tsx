@@ -1,6 +1,6 @@
 import { useMutation } from '@tanstack/react-query';
 import { useState } from 'react';
-import { removeChannel, testChannel, transportOf, useChannels } from '../../api/notifications';
+import { removeChannel, testChannel, transportOf, useChannels, useChannelUrl } from '../../api/notifications';
 import { useOwnerName } from '../../api/people';
 import { HOUSEHOLD, type NotificationChannel } from '../../api/resources';
 import { isMember } from '../../api/role';
@@ -56,6 +56,7 @@ function ChannelRow({ channel, namespace }: { channel: NotificationChannel; name
   const test = useMutation({ mutationFn: () => testChannel(channel) });
   const remove = useAction(() => removeChannel(channel));
   const { unavailable } = remove;
+  const { url } = useChannelUrl(channel);
   const ownerName = useOwnerName();
   const [kind, owner] = [texts.transports[transportOf(spec)], metadata.namespace ?? ''];
   const title = owner === namespace ? kind : texts.of(kind, ownerName(owner));
@@ -69,7 +70,7 @@ function ChannelRow({ channel, namespace }: { channel: NotificationChannel; name
       <Mark name={mark} label={t.app.marks[mark]} />
       <div>
         <h2>{title}</h2>
-        <p>{spec.mail?.to.join(', ') ?? (spec.ntfy ?? spec.webhook ?? spec.heartbeat)?.url}</p>
+        <p>{spec.mail?.to.join(', ') ?? url}</p>
         <p className="small soft">
           {texts.form.severities[spec.minimumSeverity ?? 'Warning']}.{' '}
           {spec.quietHours && texts.quiet(spec.quietHours.start, spec.quietHours.end)}{' '}
