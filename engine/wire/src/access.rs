@@ -13,7 +13,7 @@ use axum::http::StatusCode;
 use hearth_engine::store::CallerAccess;
 use hearth_engine::{Clock, Key, Store, WriteOptions};
 use hearth_meta::{KindInfo, Scope};
-use serde_json::json;
+use serde_json::{Value, json};
 use tokio_util::sync::CancellationToken;
 
 use crate::error::ApiError;
@@ -189,6 +189,8 @@ pub struct Caller {
     pub revoked: CancellationToken,
     /// Kinds that the caller may not create whatever their grants, each with what they have to do first.
     pub withheld_kinds: &'static [(&'static str, &'static str)],
+    /// Removes from each returned object what the caller may not read.
+    pub redact: Option<fn(&Value) -> Value>,
 }
 
 impl Caller {
@@ -203,6 +205,7 @@ impl Caller {
             extra: Vec::new(),
             revoked: CancellationToken::new(),
             withheld_kinds: &[],
+            redact: None,
         }
     }
 

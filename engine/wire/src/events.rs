@@ -82,6 +82,7 @@ pub(crate) struct EventRequest {
     path: ResourcePath,
     parameters: Parameters,
     format: ResponseFormat,
+    redact: Option<fn(&Value) -> Value>,
 }
 
 pub(crate) async fn respond(
@@ -98,9 +99,15 @@ pub(crate) async fn respond(
     let access = server
         .authorizer
         .authorize(caller(&parts.extensions)?, &path.access_request(verb, &kind, &parameters))?;
-    let store = access.store().clone();
-    let request =
-        EventRequest { store, kind, path, parameters, format: ResponseFormat::from_headers(&parts.headers) };
+    let (store, redact) = (access.store().clone(), access.caller().redact);
+    let request = EventRequest {
+        store,
+        kind,
+        path,
+        parameters,
+        format: ResponseFormat::from_headers(&parts.headers),
+        redact,
+    };
     if request.path.subresource.is_some() {
         return Err(ApiError::path_not_found());
     }
@@ -134,7 +141,7 @@ impl EventRequest {
             timeout: Some(Duration::MAX),
             ..Parameters::default()
         };
-        Self { store, kind, path, parameters, format: ResponseFormat::Object }
+        Self { store, kind, path, parameters, format: ResponseFormat::Object, redact: None }
     }
 
     /// The selected events, oldest first, and the version of the newest.
@@ -222,6 +229,7 @@ impl EventRequest {
 
     fn projection(&self) -> Projection {
         Projection::new(&self.kind, self.format, self.parameters.include_object, self.store.clock().now())
+            .with_redaction(self.redact)
     }
 
     /// Pages are ordered by the last occurrence. An event that occurs again between two pages appears in a

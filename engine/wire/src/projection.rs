@@ -24,12 +24,14 @@ pub(crate) struct Projection {
     now: Timestamp,
     view: Option<ViewSource>,
     cells: fn(&Value) -> Vec<Value>,
+    redact: Option<fn(&Value) -> Value>,
 }
 
 impl Projection {
     pub(crate) fn of(request: &ResourceRequest<'_>) -> Self {
         let now = request.store().clock().now();
-        let projection = Self::new(request.kind, request.format, request.parameters.include_object, now);
+        let projection = Self::new(request.kind, request.format, request.parameters.include_object, now)
+            .with_redaction(request.access.caller().redact);
         match request.view {
             Some(view) => Self { view: Some(view), cells: view.cells, ..projection },
             None => projection,
@@ -43,7 +45,20 @@ impl Projection {
         include_object: IncludeObject,
         now: Timestamp,
     ) -> Self {
-        Self { format, include_object, kind: kind.clone(), now, view: None, cells: |_| Vec::new() }
+        Self {
+            format,
+            include_object,
+            kind: kind.clone(),
+            now,
+            view: None,
+            cells: |_| Vec::new(),
+            redact: None,
+        }
+    }
+
+    /// Applies [`Caller::redact`](crate::Caller::redact) to every object.
+    pub(crate) fn with_redaction(self, redact: Option<fn(&Value) -> Value>) -> Self {
+        Self { redact, ..self }
     }
 
     /// Computes the cells of columns without a path.
@@ -59,7 +74,7 @@ impl Projection {
         let object = &*ViewSource::view_of(self.view, object);
         match self.format {
             ResponseFormat::Object => self.readable_value(object),
-            ResponseFormat::Metadata => partial_metadata(object),
+            ResponseFormat::Metadata => self.partial_metadata(object),
             ResponseFormat::Table => self.single_row_table(object, true),
         }
     }
@@ -80,7 +95,7 @@ impl Projection {
             ResponseFormat::Metadata => (
                 "PartialObjectMetadataList".into(),
                 META_API_VERSION.into(),
-                objects.map(partial_metadata).collect(),
+                objects.map(|object| self.partial_metadata(object)).collect(),
             ),
             ResponseFormat::Object => {
                 let items = objects.map(|object| self.readable_value(object)).collect();
@@ -126,7 +141,18 @@ impl Projection {
         let mut value = object.to_value();
         self.kind.remove_write_only_fields(&mut value);
         hearth_meta::former_names::add_to_object(&mut value);
-        value
+        self.redacted(value)
+    }
+
+    fn partial_metadata(&self, object: &Object) -> Value {
+        let metadata = &object.metadata;
+        self.redacted(
+            json!({ "kind": "PartialObjectMetadata", "apiVersion": META_API_VERSION, "metadata": metadata }),
+        )
+    }
+
+    fn redacted(&self, value: Value) -> Value {
+        self.redact.map(|redact| redact(&value)).unwrap_or(value)
     }
 
     fn table<'o>(
@@ -152,12 +178,8 @@ impl Projection {
         let cells = table::cells(&self.kind.columns, &value, (self.cells)(&value), self.now);
         match self.include_object {
             IncludeObject::None => json!({ "cells": cells }),
-            IncludeObject::Metadata => json!({ "cells": cells, "object": partial_metadata(object) }),
+            IncludeObject::Metadata => json!({ "cells": cells, "object": self.partial_metadata(object) }),
             IncludeObject::Object => json!({ "cells": cells, "object": value }),
         }
     }
-}
-
-fn partial_metadata(object: &Object) -> Value {
-    json!({ "kind": "PartialObjectMetadata", "apiVersion": META_API_VERSION, "metadata": object.metadata })
 }

@@ -53,6 +53,7 @@ pub mod private_file;
 #[cfg(test)]
 #[path = "../../../testbed/released/unpack.rs"]
 mod record;
+pub mod redact;
 pub mod resource;
 mod safety;
 mod used_disks;

@@ -86,7 +86,7 @@ impl LogQuery {
         self.tail.filter(|_| self.until.is_some() || !self.search.is_empty())
     }
 
-    fn matches(&self, line: &LogLine) -> bool {
+    pub(crate) fn matches(&self, line: &LogLine) -> bool {
         let range = self.since.unwrap_or(Timestamp::MIN)..self.until.unwrap_or(Timestamp::MAX);
         line.at.is_none_or(|at| range.contains(&at))
             && (self.search.is_empty() || line.text.to_lowercase().contains(&self.search))

@@ -66,9 +66,11 @@ impl Subscription {
         server: &ApiServer,
     ) -> Self {
         let now = server.authorizer.clock().now();
+        let redact = access.as_ref().ok().and_then(|access| access.caller().redact);
         Self {
             name,
-            projection: Projection::new(&kind, ResponseFormat::Object, IncludeObject::default(), now),
+            projection: Projection::new(&kind, ResponseFormat::Object, IncludeObject::default(), now)
+                .with_redaction(redact),
             query,
             event_kind: events::is_event_kind(&kind).then_some(kind),
             shutdown: server.shutdown.clone(),

@@ -22,12 +22,14 @@ use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
 use crate::resource::{Selection, Target, collection, kinds};
 
+mod credentials;
 mod project;
 mod services;
 
 /// Export objects as manifests that `hearth apply` accepts.
 ///
-/// Status, default values and objects that apps create themselves are left out.
+/// Status, default values and objects that apps create themselves are left out. A warning names each file and field that
+/// contains a credential.
 #[derive(Debug, Args)]
 #[command(
     after_help = "Examples:\n  hearth export app/photos > photos.yaml\n  hearth export -A --to home/\n  hearth export apps,secrets --with-secrets --to home/ --force\n  hearth export app/photos -o json\n  sudo hearth export app/photos --compose /srv/photos"
@@ -83,6 +85,7 @@ pub(super) async fn run(args: Export, client: &Client, out: &Output) -> Outcome 
         true => None,
         false => Some(client.select(&args.objects, true).await?),
     };
+    let omits_secrets = selection.is_none() && !args.with_secrets;
     let exported = match selection {
         Some(Selection::Objects(targets)) => export_objects(&args, targets, client).await?,
         Some(Selection::Kinds(kinds)) => {
@@ -95,18 +98,22 @@ pub(super) async fn run(args: Export, client: &Client, out: &Output) -> Outcome 
         None => export_kinds(&args, &exportable_kinds(&args), true, client).await?,
     };
     exported.skipped.iter().for_each(|line| out.note(line));
-    if exported.objects.is_empty() {
-        out.note("nothing to export");
-        return Ok(Exit::Done);
+    let mut warnings = credentials::Warnings::default();
+    for (target, object) in &exported.objects {
+        let file = args.to.as_ref().map(|folder| folder.join(file_name(target, args.output)));
+        let in_output = || format!("{target}{}", target.namespace_flag(client.namespace()));
+        warnings.check(&file.map_or_else(in_output, |file| file.display().to_string()), object);
     }
     match &args.to {
-        Some(folder) => write(&args, folder, &exported.objects, out),
+        _ if exported.objects.is_empty() => out.note("nothing to export"),
+        Some(folder) => write(&args, folder, &exported.objects, out)?,
         None => {
             let objects: Vec<Value> = exported.objects.into_iter().map(|(_, object)| object).collect();
             out.data(&serialize(&objects, args.output));
-            Ok(Exit::Done)
         }
     }
+    warnings.print(omits_secrets, out);
+    Ok(Exit::Done)
 }
 
 /// The kinds that users declare, in the order in which they have to be applied.
@@ -168,9 +175,6 @@ async fn export_kinds(
     client: &Client,
 ) -> Result<ExportedObjects, Failure> {
     let mut exported = ExportedObjects::default();
-    if is_complete && !args.with_secrets {
-        exported.skipped.push("secrets are not included; add --with-secrets to export them".into());
-    }
     for kind in kinds {
         let listings = match args.all_namespaces {
             true => client.list_all_namespaces(kind, "", JSON).await,
@@ -302,7 +306,7 @@ fn serialize(objects: &[Value], format: DocumentFormat) -> String {
 }
 
 /// Writes one file per object, or none if one of them already exists.
-fn write(args: &Export, folder: &Path, objects: &[(Target, Value)], out: &Output) -> Outcome {
+fn write(args: &Export, folder: &Path, objects: &[(Target, Value)], out: &Output) -> Result<(), Failure> {
     let write_error = |error: anyhow::Error| Failure::new(Exit::Rejected, format!("{error:#}"));
     private_file::create_folder(folder).map_err(write_error)?;
     let files: Vec<PathBuf> =
@@ -326,7 +330,7 @@ fn write(args: &Export, folder: &Path, objects: &[(Target, Value)], out: &Output
         written.map_err(|error| undo_partial_export(&files[..done], args.force, write_error(error)))?;
     }
     files.iter().for_each(|file| out.line(&file.display().to_string()));
-    Ok(Exit::Done)
+    Ok(())
 }
 
 /// Deletes the files that were already written. Overwritten files cannot be restored, so they are only listed.

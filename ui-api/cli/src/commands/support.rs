@@ -129,8 +129,8 @@ fn bundle_summary(bundle: &Bundle) -> Vec<String> {
             .map(|missing| format!("  missing   {}: {}", missing.name, missing.reason)),
     );
     lines.push(format!(
-        "Removed: {} passwords, keys, tokens and other secret values, and the comments of compose files. \
-         Names, addresses and log messages are included.",
+        "Removed: {} passwords, keys, tokens and other secret values, the paths of URLs, config files, and the comments of \
+         compose files. Names, addresses and log messages are included; check the logs for secrets that Hearth cannot recognize.",
         bundle.manifest.redacted
     ));
     lines

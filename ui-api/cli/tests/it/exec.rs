@@ -10,7 +10,7 @@ use super::full_server::{FullServer, PHOTOS};
 use super::test_server::CommandOutput;
 
 /// Returns the kubeconfig file of a token for the household.
-async fn create_token(server: &FullServer, role: &str) -> String {
+pub(super) async fn create_token(server: &FullServer, role: &str) -> String {
     let file = server.folder.path().join(role).display().to_string();
     let words =
         ["token", "create", role, "--role", role, "--namespace", "household", "--write-kubeconfig", &file];
@@ -19,7 +19,7 @@ async fn create_token(server: &FullServer, role: &str) -> String {
 }
 
 /// Without input, `sh` and `cat` of the fake machine end at once.
-async fn run_as(kubeconfig: &str, line: &str) -> CommandOutput {
+pub(super) async fn run_as(kubeconfig: &str, line: &str) -> CommandOutput {
     let (out, captured) = Output::captured(None);
     let words = ["hearth", "--kubeconfig", kubeconfig].into_iter().chain(line.split(' '));
     let exit = hearth_cli::run_captured(words.map(OsString::from), &out).await;

@@ -14,6 +14,7 @@ mod files;
 mod app_files;
 mod doctor;
 mod support;
+mod credentials;
 mod rollback;
 mod edit;
 mod set;

@@ -8,7 +8,10 @@ use hearth_kinds::kind::Rights;
 use hearth_kinds::registry::{Entry, KINDS};
 use hearth_kinds::token::ALL_NAMESPACES;
 use hearth_kinds::{HOUSEHOLD, Role};
-use hearth_wire::{Grant, Rule};
+use hearth_wire::{ALL, Caller, Grant, Rule};
+use serde_json::Value;
+
+use crate::redact::Redactor;
 
 const GROUP: &str = "hearth.dev";
 const READ: [&str; 3] = ["get", "list", "watch"];
@@ -73,6 +76,14 @@ pub(crate) fn grants(role: Role, namespaces: &[String]) -> Vec<Grant> {
         .collect();
     grants.push(Grant { namespace: None, rules: vec![rule(&READ, GROUP, &["packages"]), overview_rule()] });
     grants
+}
+
+/// A caller who may not read Secrets does not get the credentials in other objects either.
+pub(crate) fn caller(name: &str, grants: Vec<Grant>) -> Caller {
+    let mut resources = grants.iter().flat_map(|grant| &grant.rules).flat_map(|rule| &rule.resources);
+    let reads_secrets = resources.any(|resource| [ALL, "secrets"].contains(resource));
+    let redact: fn(&Value) -> Value = |object| Redactor::for_credentials().value(object);
+    Caller { redact: (!reads_secrets).then_some(redact), ..Caller::new(name, grants) }
 }
 
 /// The namespaces that a role can read; `*` means all.

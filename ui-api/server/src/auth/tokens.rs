@@ -242,7 +242,7 @@ impl Users for Tokens {
         if let Some(person) = Person::find(&self.inner.store, name) {
             grants.extend(roles::grants(person.role(), &person.namespaces()));
         }
-        Caller::new(name, grants)
+        roles::caller(name, grants)
     }
 
     fn find_by_token(&self, token: &str) -> Option<Caller> {

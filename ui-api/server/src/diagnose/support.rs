@@ -1,7 +1,7 @@
 //! Support bundles: one tar file with everything that helps to diagnose a server from elsewhere, without its secrets.
 //!
-//! The first entry is `manifest.json` with the checksum of every other one. These are responses of the API after [`redact`], so
-//! that the commands that read from a server can also read from a bundle.
+//! The first entry is `manifest.json` with the checksum of every other one. These are responses of the API after
+//! [`crate::redact`], so that the commands that read from a server can also read from a bundle.
 //!
 //! Clients answer their requests from the file, so a stranger's bundle never reaches a server. Only admins create
 //! bundles, because removing secrets requires reading them.
@@ -18,7 +18,6 @@ use serde::{Deserialize, Serialize};
 use sha2::{Digest, Sha256};
 
 pub(crate) mod collect;
-pub mod redact;
 
 /// The version of the file format. Programs reject other versions.
 pub const FORMAT: u32 = 1;

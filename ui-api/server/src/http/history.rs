@@ -77,7 +77,7 @@ fn visible_item(
     let kind = access.store().kinds().find(|kind| kind.kind == object.kind)?;
     let right = AccessRequest::for_kind("get", kind, &object.namespace, &object.name).subresource("history");
     access.caller().check(&right).ok().filter(|()| access.store().can_see_past(&object.namespace, row.at))?;
-    Some(ChangeOfObject { change: change_of(row, kind), object: object.reference() })
+    Some(ChangeOfObject { change: change_of(row, kind, access.caller()), object: object.reference() })
 }
 
 /// `GET /hearth/v1/history/PLURAL/NAME`
@@ -118,13 +118,18 @@ async fn history(
     let with_spec = |row: &HistoryRow| {
         let mut object = json!({ "spec": row.spec });
         kind.remove_write_only_fields(&mut object);
-        ChangeWithSpec { change: change_of(row, kind), spec: object["spec"].take() }
+        let mut object = caller.redact.map(|redact| redact(&object)).unwrap_or(object);
+        ChangeWithSpec { change: change_of(row, kind, caller), spec: object["spec"].take() }
     };
     Ok(Json(rows.iter().map(with_spec).collect()))
 }
 
-fn change_of(row: &HistoryRow, kind: &KindInfo) -> Change {
+fn change_of(row: &HistoryRow, kind: &KindInfo, caller: &Caller) -> Change {
     let is_visible = |difference: &&FieldDiff| !kind.write_only_fields.contains(&difference.field.as_str());
+    let readable = |difference: &FieldDiff| match caller.redact {
+        Some(redact) => serde_json::from_value(redact(&json!(difference))).ok(),
+        None => Some(difference.clone()),
+    };
     Change {
         resource_version: row.resource_version.to_string(),
         at: row.at.to_string(),
@@ -132,6 +137,6 @@ fn change_of(row: &HistoryRow, kind: &KindInfo) -> Change {
         verb: row.verb.clone(),
         actor: row.actor.clone(),
         source: row.source.clone(),
-        differences: row.differences.iter().filter(is_visible).cloned().collect(),
+        differences: row.differences.iter().filter(is_visible).filter_map(readable).collect(),
     }
 }

@@ -11,6 +11,7 @@ use axum::response::{IntoResponse, Response};
 use axum::{Extension, Json};
 use futures::stream::{self, BoxStream};
 use futures::{StreamExt, TryStreamExt};
+use hearth_backends::containers::LogLine;
 use hearth_backends::{BackendError, Containers};
 use hearth_engine::{Key, Store};
 use hearth_kinds::core::Secret;
@@ -20,9 +21,9 @@ use serde_json::{Value, json};
 use tokio_util::sync::CancellationToken;
 
 use super::state::ServerAuthorizer;
-use crate::diagnose::support::redact::Redactor;
-use crate::log_query::LogQuery;
 use crate::log_query::replicas::ReplicaLog;
+use crate::log_query::{LogQuery, LogStream};
+use crate::redact::Redactor;
 
 /// The most lines in one message of the WebSocket.
 const LINES_PER_EVENT: usize = 200;
@@ -79,7 +80,10 @@ pub(super) async fn health(
     let observed = container.engine.inspect(&container.id).await;
     let observed = observed.map_err(|error| container.unavailable(&error))?;
     let output = observed.map(|observed| observed.health_output).unwrap_or_default();
-    Ok(Json(json!({ "output": container.redactor().without_known_secrets(&output) })))
+    let mut redactor = redactor(&container.store, &container.key);
+    let output =
+        if container.is_redacted { redactor.text(&output) } else { redactor.without_known_secrets(&output) };
+    Ok(Json(json!({ "output": output })))
 }
 
 /// A container whose log the caller may read.
@@ -90,6 +94,8 @@ struct ReadableContainer {
     engine: Arc<dyn Containers>,
     replicas: Vec<ReplicaLog>,
     closing: CancellationToken,
+    /// Whether the caller may not read credentials.
+    is_redacted: bool,
 }
 
 impl ReadableContainer {
@@ -116,41 +122,65 @@ impl ReadableContainer {
             let message = format!("{key} has not been created yet, so it has no log");
             return Err(ApiError::new(StatusCode::NOT_FOUND, "NotFound", message));
         };
-        Ok(Self { key, id, store: store.clone(), engine, replicas, closing: state.closing.clone() })
+        Ok(Self {
+            key,
+            id,
+            store: store.clone(),
+            engine,
+            replicas,
+            closing: state.closing.clone(),
+            is_redacted: caller.redact.is_some(),
+        })
     }
 
     async fn read(self, query: &str) -> Result<BoxStream<'static, Result<String, BackendError>>, ApiError> {
         let query = LogQuery::parse(query, self.store.clock().now()).map_err(ApiError::bad_request)?;
-        let redactor = if query.redact { self.redactor() } else { Redactor::default() };
+        let redactor = if query.redact { redactor(&self.store, &self.key) } else { Redactor::default() };
         let lines = match self.replicas.as_slice() {
             [] => query.read(&*self.engine, &self.id).await.map_err(|error| self.unavailable(&error))?,
             replicas => query.read_replicas(replicas).await,
+        };
+        let lines = if self.is_redacted {
+            // Searching again keeps a search from confirming a guess at a credential.
+            let query = query.clone();
+            without_credentials(lines, &self.store, &self.key)
+                .try_filter(move |line| std::future::ready(query.matches(line)))
+                .boxed()
+        } else {
+            lines
         };
         let text = lines.map_ok(move |line| redactor.without_known_secrets(&query.format(&line)));
         Ok(text.take_until(self.closing.cancelled_owned()).boxed())
     }
 
-    /// Knows every secret that the container can have.
-    fn redactor(&self) -> Redactor {
-        let mut redactor = Redactor::default();
-        for secret in
-            self.store.list(&hearth_engine::Query::of::<Secret>().in_namespace(&self.key.namespace)).items
-        {
-            redactor.add_secret_object(&secret.body);
-        }
-        // Any other app could print guesses, and see which of them is removed.
-        let app = self.store.get(&self.key).and_then(|it| self.store.by_uid(it.owners().next()?));
-        if app.is_some_and(|app| app.spec_of::<App>().is_some_and(|spec| spec.permissions.mail))
-            && let Some(password) = hearth_controllers::apps::mail_server::find_password(&self.store)
-        {
-            redactor.add_secret(&password);
-        }
-        redactor
-    }
-
     fn unavailable(&self, error: &BackendError) -> ApiError {
         unavailable(&format!("the log of {} cannot be read: {error}", self.key))
     }
+}
+
+/// Knows every secret that the container can have.
+fn redactor(store: &Store, container: &Key) -> Redactor {
+    let mut redactor = Redactor::for_credentials();
+    for secret in store.list(&hearth_engine::Query::of::<Secret>().in_namespace(&container.namespace)).items {
+        redactor.add_secret_object(&secret.body);
+    }
+    // Any other app could print guesses, and see which of them is removed.
+    let app = store.get(container).and_then(|it| store.by_uid(it.owners().next()?));
+    if app.is_some_and(|app| app.spec_of::<App>().is_some_and(|spec| spec.permissions.mail))
+        && let Some(password) = hearth_controllers::apps::mail_server::find_password(store)
+    {
+        redactor.add_secret(&password);
+    }
+    redactor
+}
+
+/// A container's log for a caller who may not read Secrets.
+pub(super) fn without_credentials(lines: LogStream, store: &Store, container: &Key) -> LogStream {
+    let mut redactor = redactor(store, container);
+    if let Some(container) = store.get(container) {
+        redactor.find_secrets(&container.to_value()["spec"]);
+    }
+    lines.map_ok(move |line| LogLine { text: redactor.log_line(&line.text), ..line }).boxed()
 }
 
 pub(super) fn unavailable(reason: &str) -> ApiError {

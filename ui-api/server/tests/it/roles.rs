@@ -1,6 +1,7 @@
 //! Permissions of each role, and the errors without them.
 
 use axum::http::{Method, StatusCode};
+use http_body_util::BodyExt;
 use serde_json::{Value, json};
 
 use super::test_server::{APPS, Answer, ApiClient, TestServer, app, app_of};
@@ -216,6 +217,38 @@ async fn viewer_cannot_write_anything_and_cannot_read_secrets() {
         assert_eq!(answer.code, StatusCode::FORBIDDEN, "{method} {path}: {}", answer.text);
     }
     assert_eq!(viewer.post("/hearth/v1/diff", &app_of("anna", "x")).await.code, StatusCode::FORBIDDEN);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn viewer_gets_no_credential_in_any_format() {
+    let (server, anna) = start_with_users().await;
+    let viewer = server.create_user("guest", "Viewer", &["anna"]).await;
+    let apps = apps_of("anna");
+    let patch = json!({ "metadata": { "annotations": { "example.org/token": "PLANT-1" } } });
+    assert_eq!(server.merge(&format!("{apps}/anna-photos"), &patch).await.code, StatusCode::OK);
+    let table = "application/json;as=Table;v=v1;g=meta.k8s.io";
+    for (path, accept) in [
+        (apps.clone(), "application/json"),
+        (apps.clone(), table),
+        (apps.clone(), "application/json;as=PartialObjectMetadataList;v=v1;g=meta.k8s.io"),
+        (format!("{apps}/anna-photos/status"), "application/json"),
+        (format!("{apps}?watch=true&timeoutSeconds=1"), "application/json"),
+    ] {
+        let head = [("accept", accept)];
+        let (hidden, shown) = tokio::join!(
+            viewer.send(Method::GET, &path, &head, ""),
+            anna.send(Method::GET, &path, &head, "")
+        );
+        assert!(hidden.text.contains("(redacted)") && !hidden.text.contains("PLANT"), "{path}: {hidden:?}");
+        assert!(shown.text.contains("PLANT-1"), "{path}: {shown:?}");
+    }
+    let request = axum::http::Request::get("/hearth/v1/watch?of=apps/anna").body(kube::client::Body::empty());
+    let (mut stream, mut text) =
+        (viewer.client.send(request.unwrap()).await.unwrap().into_body(), String::new());
+    while !text.contains("BOOKMARK") {
+        text += &String::from_utf8_lossy(&stream.frame().await.unwrap().unwrap().into_data().unwrap());
+    }
+    assert!(text.contains("(redacted)") && !text.contains("PLANT"), "{text}");
 }
 
 async fn may(asker: &ApiClient, verb: &str, resource: &str, namespace: &str) -> Value {

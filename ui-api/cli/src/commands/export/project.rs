@@ -19,6 +19,7 @@ use http::Method;
 use serde::de::DeserializeOwned;
 use serde_json::{Value, json};
 
+use super::credentials;
 use super::services::{Parts, Project};
 use crate::client::{Client, Lines, parse_answer};
 use crate::exit::{Exit, Failure, Outcome};
@@ -99,8 +100,8 @@ async fn write(
     stopped.ok_or_else(|| {
         Failure::new(Exit::TimedOut, format!("{target} did not stop; see `hearth why {target}`"))
     })??;
-    let mut project =
-        Project::of(&load_parts(target, client).await?).map_err(|why| Failure::new(Exit::Rejected, why))?;
+    let parts = load_parts(target, client).await?;
+    let mut project = Project::of(&parts).map_err(|why| Failure::new(Exit::Rejected, why))?;
     if has_mapped_mounts() {
         project.leave_unmapped();
     }
@@ -123,6 +124,7 @@ async fn write(
         interrupted?;
     }
     drop(hold);
+    let warnings = credentials::check_project(&project, &parts.secrets, folder);
     let compose = ("compose.yaml".to_owned(), yaml::to_string(&project.compose).into_bytes(), (0, 0, 0o600));
     for (name, content, (uid, gid, mode)) in project.files.into_iter().chain([compose]) {
         let path = inside(folder, &name)?;
@@ -137,6 +139,7 @@ async fn write(
     }
     // A person may delete the app's data next.
     flush(folder).map_err(|error| unwritable(folder, &error))?;
+    warnings.iter().for_each(|warning| out.message(warning));
     Ok(project.notes)
 }
 

@@ -78,7 +78,7 @@ impl Rights {
     }
 
     pub(super) fn caller(&self, revoked: CancellationToken) -> Caller {
-        let mut caller = Caller::new(&self.user, self.grants());
+        let mut caller = roles::caller(&self.user, self.grants());
         caller.token = (self.token_name != self.user).then(|| self.token_name.clone());
         caller.revoked = revoked;
         if self.has_account && self.is_of_browser {

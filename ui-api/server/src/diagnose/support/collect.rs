@@ -16,9 +16,9 @@ use hearth_wire::Caller;
 use serde_json::Value;
 use tower::ServiceExt;
 
-use super::redact::Redactor;
 use super::{Bundle, FORMAT, LOG_LINES, Manifest, MissingPart};
 use crate::VERSION;
+use crate::redact::Redactor;
 use crate::resource::{collection, encode, kinds};
 
 const JSON: &str = "application/json";
@@ -182,9 +182,11 @@ impl Collector {
         let mut parts = BTreeMap::new();
         for (name, response) in self.responses {
             let text = match response.as_array().filter(|_| is_log(&name)) {
-                Some(lines) => {
-                    lines.iter().filter_map(Value::as_str).map(|line| redactor.text(line) + "\n").collect()
-                }
+                Some(lines) => lines
+                    .iter()
+                    .filter_map(Value::as_str)
+                    .map(|line| redactor.log_line(line) + "\n")
+                    .collect(),
                 None if is_description(&name) => format!("{response}\n"),
                 None => format!("{:#}\n", redactor.value(&response)),
             };

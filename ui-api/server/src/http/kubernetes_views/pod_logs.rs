@@ -112,7 +112,10 @@ pub(in super::super) async fn stream(
         (true, Some(started)) => previous_run(read, started, requested.tail).await,
         _ => read().await,
     };
-    let lines = lines.map_err(|error| unreadable(&error))?;
+    let mut lines = lines.map_err(|error| unreadable(&error))?;
+    if caller.redact.is_some() {
+        lines = crate::http::logs::without_credentials(lines, store, &container.key());
+    }
     let text = lines.take_until(access.state().closing.clone().cancelled_owned());
     let body = Body::from_stream(to_body(text, &requested));
     Ok(([(CONTENT_TYPE, "text/plain")], body).into_response())

@@ -1,17 +1,17 @@
 //! Known secrets, in every encoding in which they may appear.
 
-use std::cmp::Reverse;
 use std::collections::BTreeSet;
+use std::ops::Range;
 
-use super::patterns::{REDACTED, is_harmless};
+use super::REDACTED;
+use super::names::is_harmless;
 
 /// Shorter secrets would match many other texts. They are still removed where they are a whole value.
 const MIN_LENGTH: usize = 5;
 
-/// Sorted by length, so that the longest match is replaced first.
 #[derive(Default)]
 pub(super) struct KnownSecrets {
-    forms: BTreeSet<(Reverse<usize>, String)>,
+    forms: BTreeSet<String>,
 }
 
 impl KnownSecrets {
@@ -36,20 +36,16 @@ impl KnownSecrets {
         let base64 = (0..3).map(|offset| base64_part(secret, offset));
         let base64 = base64.flat_map(|part| [part.replace('+', "-").replace('/', "_"), part]);
         let lines = secret.lines().map(str::trim).filter(|line| line.len() >= MIN_LENGTH).map(str::to_owned);
-        for form in forms.into_iter().chain(base64).chain(lines) {
-            self.forms.insert((Reverse(form.len()), form));
-        }
+        self.forms.extend(forms.into_iter().chain(base64).chain(lines));
     }
 
-    /// Replaces all known secrets in a text.
-    pub(super) fn redact(&self, text: &str) -> String {
-        let mut clean = text.to_owned();
-        for (_, form) in &self.forms {
-            if clean.contains(form.as_str()) {
-                clean = clean.replace(form.as_str(), REDACTED);
-            }
-        }
-        clean
+    /// The ranges of all known secrets in a text. They may overlap.
+    pub(super) fn find(&self, text: &str) -> Vec<Range<usize>> {
+        let present = self.forms.iter().filter(|form| text.contains(form.as_str()));
+        present
+            .flat_map(|form| text.match_indices(form.as_str()))
+            .map(|(at, form)| at..at + form.len())
+            .collect()
     }
 }
 

@@ -201,3 +201,162 @@ fn removes_variable_values_and_parts_of_secrets_from_logs() {
         assert!(redactor.text(text).ends_with(REDACTED), "{text}");
     }
 }
+
+/// Each has the credential `Zq7x`, with further characters where only its length reveals it.
+const CREDENTIALS: &[&str] = &[
+    "SLACK_WEBHOOK=https://chat.example/services/T/B/Zq7x",
+    "PING_URL: https://monitor.example/Zq7x",
+    "webhook:\n  url: https://chat.example/Zq7x",
+    "URL=http://kuma.local/api/push/Zq7x?status=up&msg=OK",
+    "URL=https://example.org/feed/Zq7xAb12Cd34.ics",
+    "URL=https://example.org/a?user=joe&key=Zq7x",
+    "URL=https://example.org/a?Zq7xAb12Cd34",
+    "URL=https://example.org/a#Zq7xAb12Cd34",
+    "URL=https://Zq7x@git.example/repo",
+    "URL=https://Zq7x:x-oauth-basic@git.example/repo",
+    "URL=https://example.org/hearth/v1/x?token=Zq7x",
+    "URL=https://example.org/?next=https%3A%2F%2Fchat.example%2Fhooks%2FZq7x",
+    r#"{"u":"https:\/\/chat.example\/hooks\/Zq7x"}"#,
+    "URLS=https://a.example,discord://Zq7x@1234",
+    "URL=tgram://123456789:Zq7x/42",
+    "curl -fsS hc-ping.com/Zq7x",
+    "DB=postgres://joe:a/b@Zq7x@db:5432/x",
+    "DB=redis://:Zq7x@cache",
+    "DB=joe:Zq7x@tcp(db:3306)/x",
+    "DB=Server=db;User Id=joe;Password=Zq7x;",
+    "DB=jdbc:mysql://db/x?user=joe&password=Zq7x",
+    "DB=host=db user=joe password=Zq7x",
+    "[wifi]\npsk = Zq7x\n",
+    "[ldap]\nbind_password = \"a \\\" Zq7x\"\n",
+    "[Interface]\nPrivateKey = Zq7x=\n",
+    "[Peer]\nPresharedKey = Zq7x=\n",
+    "secret = \"\"\"\nZq7x\n\"\"\"\n",
+    "api_keys = [\"a\", \"Zq7x\"]\n",
+    "tokens:\n  - a\n  - Zq7x\n",
+    "password: 'it''s Zq7x'\n",
+    "password: ${OTHER:-Zq7x}\n",
+    "url: x${DB_PASSWORD:-Zq7x}\n",
+    "configs:\n  db_password:\n    content: Zq7x\n",
+    "configs:\n  c: { content: \"a = 1\\npsk = Zq7x\\nb = 2\\n\" }\n",
+    "configs:\n  c:\n    content: \"{\\\"apiKey\\\": \\\"Zq7x\\\"}\"\n",
+    "{\n  \"clientSecret\": \"Zq7x\"\n}\n",
+    "- name: DB_PASSWORD\n  value: Zq7x\n",
+    "<ApiKey>Zq7x</ApiKey>",
+    "<password type=\"plain\">\n  <![CDATA[Zq7x]]>\n</password>",
+    "<add key=\"SmtpPassword\" value=\"Zq7x\"/>",
+    "<entry key='database.password'>Zq7x</entry>",
+    "$config['secret'] = 'Zq7x';",
+    "'dbpassword' => 'Zq7x',",
+    "define('DB_PASSWORD', 'Zq7x');",
+    "port 6379\nrequirepass Zq7x\n",
+    "machine a login joe password Zq7xAb",
+    "location / {\n  proxy_set_header X-Api-Key Zq7x;\n}\n",
+    "CREATE USER joe IDENTIFIED BY 'Zq7x';",
+    "Authorization: Token Zq7x",
+    "Cookie: session=Zq7x",
+    "curl -H X-Api-Key:Zq7x http://a",
+    "curl -u joe:Zq7x http://a",
+    "mysqladmin ping -pZq7x",
+    "command: [redis-cli, -a, Zq7x, ping]",
+    "command:\n  - --psk\n  - Zq7x\n",
+    "LICENSE=Zq7xAb12Cd34Ef56Gh78Ij90",
+    "joe:$$apr1$$Zq7xAb12$$Cd34Ef56Gh78Ij90",
+    "-----BEGIN PGP PRIVATE KEY BLOCK-----\n\nZq7x\n-----END PGP PRIVATE KEY BLOCK-----\n",
+    "10.0.0.2 \"POST /api/webhook/Zq7x HTTP/1.1\" 200",
+    "Your API key: Zq7x",
+];
+
+#[test]
+fn finds_credentials_in_every_syntax() {
+    let mut missed = Vec::new();
+    for text in CREDENTIALS {
+        let app = json!({ "spec": { "compose": text } });
+        let planted =
+            json!({ "metadata": { "annotations": { LAST_APPLIED: app.to_string() } }, "spec": app["spec"] });
+        let for_viewer = Redactor::for_credentials().value(&planted).to_string();
+        let outputs = [for_viewer, Redactor::default().text(text), clean(&planted)];
+        missed.extend(outputs.into_iter().filter(|output| output.contains("Zq7x")));
+    }
+    assert!(missed.is_empty(), "{missed:#?}");
+}
+
+#[test]
+fn finds_no_credential_in_ordinary_settings() {
+    let ordinary = [
+        "image: quay.io/oauth2-proxy/oauth2-proxy:v7.6.0@sha256:7173b809ca12ec5dee4506cd86be934c4596dd23",
+        "auth:\n  image: example/auth:2\n  secrets:\n    - db_password\n    - other\n",
+        "PASSWORD: ${PW:?is required}\nTOKEN: \"$${TOKEN}\"\nSECRET: ${SECRET:-}\nPASS=\n",
+        "DB=postgres://joe:${PW:?is required}@db:5432/photos?sslmode=disable",
+        "HOOK=https://chat.example/hooks/${HOOK_TOKEN}",
+        "WEBHOOK_URL=https://n8n.example.org/",
+        "DB_PASSWORD_FILE=/run/secrets/db\nAUTH_MODE=oidc\nUSE_TOKEN=true\nMAX_TOKENS=4096\n",
+        "test: [CMD, curl, -f, \"http://localhost:8080/api/ping\"]",
+        "proxy_pass http://auth:9091/api/verify;\n",
+        "PublicKey = Zq7xAb12Cd34Ef56Gh78Ij90Kl12Mn34Op56Qr78St9=\n",
+        "redirect: app.immich:///oauth-callback",
+        "FATAL: password authentication failed for user \"joe\"",
+        "content: \"use_token = true\\nport = 1\\n\"",
+        "echo \"$$FIRST_PASSWORD\" |\n  printf '{\"password\": \"%s\"}'\n",
+        "Created Secret notes-db-3f1c9a",
+        "pässword ü://é %e2 \\ü",
+    ];
+    let changed = ordinary.map(|text| Redactor::for_credentials().text(text));
+    assert_eq!(changed, ordinary);
+}
+
+#[test]
+fn bundle_keeps_hosts_images_and_own_paths() {
+    let uid = "3d9c1a52-31f5-43f7-9a2b-4f7f2e3a9d10";
+    for kept in [
+        "Pulled image quay.io/oauth2-proxy/oauth2-proxy:v7.6.0".to_owned(),
+        "Get \"https://registry.example/v2/team/web/manifests/1a2b3c4d5e\": denied".to_owned(),
+        format!("GET /hearth/v1/visits/{uid}/entries"),
+        "https://192.168.1.2:7443/apis/hearth.dev/v1/namespaces/anna/apps".to_owned(),
+        "http://hearth.local/settings/backups".to_owned(),
+        "http://photos.local:8080/api/health".to_owned(),
+    ] {
+        assert_eq!(Redactor::default().text(&kept), kept);
+    }
+    let variable = json!({ "name": "FEED", "value": "https://example.org/family?x=y" });
+    assert!(clean(&variable).contains("https://example.org/(redacted)"), "{}", clean(&variable));
+}
+
+#[test]
+fn removes_url_tokens_and_keys_from_logs() {
+    let mut redactor = Redactor::default();
+    redactor.find_secrets(
+        &json!({ "spec": { "compose": "A: https://chat.example/services/T/B/Zq7xAb12Cd34\n" } }),
+    );
+    redactor.add_secret_value("https://monitor.example/a?id=Zq7xEf56Gh78");
+    let log = [
+        "sent Zq7xAb12Cd34, Zq7xEf56Gh78",
+        "-----BEGIN PRIVATE KEY-----",
+        "Zq7x",
+        "Zq7x==",
+        "-----END PRIVATE KEY-----",
+        "ready",
+    ];
+    let clean = log.map(|line| redactor.log_line(&format!("2030-01-01T00:00:00Z {line}")));
+    assert!(clean.iter().all(|line| line.starts_with("2030") && !line.contains("Zq7x")), "{clean:#?}");
+    assert!(clean[5].ends_with("ready"), "{clean:#?}");
+}
+
+#[test]
+fn finds_credentials_in_parts_of_a_container() {
+    let container = json!({ "spec": {
+        "command": ["curl", "-u", "joe:Zq7x"],
+        "env": [{ "name": "HOOK", "valueFrom": { "parts": [{ "text": "https://a.example/Zq7x?u=" }] } }],
+        "files": [
+            { "path": "/run/db_password", "parts": [{ "text": "Zq7x" }] },
+            { "path": "/etc/a", "base64": "cHNrID0gWnE3eAo=" },
+        ],
+    } });
+    let fields =
+        ["command[2]", "env[HOOK].valueFrom.parts[0].text", "files[0].parts[0].text", "files[1].base64"];
+    assert_eq!(
+        Redactor::for_credentials().find_fields(&container),
+        fields.map(|field| format!("spec.{field}"))
+    );
+    let history = json!({ "field": "spec.files", "desired": container["spec"]["files"].to_string() });
+    assert!(!Redactor::for_credentials().value(&history).to_string().contains("Zq7x"));
+}
