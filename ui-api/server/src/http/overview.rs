@@ -5,7 +5,6 @@ use std::time::Duration;
 use axum::{Extension, Json};
 use futures::{FutureExt, Stream, stream};
 use hearth_agent_client::mirror::Mirror;
-use hearth_api::overview::Overview;
 use hearth_api::problems::ProblemHistory;
 use hearth_engine::store::Watch;
 use hearth_engine::{Query, Store};
@@ -26,16 +25,16 @@ const RECHECK_INTERVAL: Duration = Duration::from_secs(10);
 pub(super) async fn show(
     Authorized(access): Authorized,
     Extension(caller): Extension<Caller>,
-) -> Json<Overview> {
+) -> Json<Value> {
     let (store, state) = (access.store(), access.state());
-    Json(read(store, state.mirror(), state.issues.list_open(store), &caller))
+    Json(for_caller(read(store, state.mirror(), state.issues.list_open(store), &caller), &caller))
 }
 
 /// `GET /hearth/v1/problems`
 pub(super) async fn list_problems(
     Authorized(access): Authorized,
     Extension(caller): Extension<Caller>,
-) -> Json<ProblemHistory> {
+) -> Json<Value> {
     let store = access.store();
     let could_read = |object: &ObjectRef, at: Timestamp| {
         let namespace = object.namespace.as_deref().unwrap_or_default();
@@ -47,7 +46,14 @@ pub(super) async fn list_problems(
     let is_admin =
         caller.is_allowed(&AccessRequest::resource("list", ("hearth.dev", "healthissues", ""), "", ""));
     let reader = if is_admin { Reader::Admin } else { Reader::Other(&could_read) };
-    Json(ProblemHistory { items: access.state().issues.list_problems(&reader, store.clock().now()) })
+    let items = access.state().issues.list_problems(&reader, store.clock().now());
+    Json(for_caller(ProblemHistory { items }, &caller))
+}
+
+/// These responses repeat the messages of statuses, which may quote a credential.
+fn for_caller(response: impl serde::Serialize, caller: &Caller) -> Value {
+    let response = json!(response);
+    caller.redact.map(|redact| redact(&response)).unwrap_or(response)
 }
 
 /// The current overview, and then every different one, until the store closes.
@@ -70,7 +76,8 @@ pub(super) fn changes(
                 if watch.is_none() {
                     watch = Some(store.watch(Query::of_kind(Query::EVERY_KIND), None).ok()?);
                 }
-                let current = json!(read(&store, mirror.as_ref(), issues.list_open(&store), &caller));
+                let current =
+                    for_caller(read(&store, mirror.as_ref(), issues.list_open(&store), &caller), &caller);
                 if current != last {
                     return Some((current.clone(), (store, (mirror, issues), caller, watch, current)));
                 }
