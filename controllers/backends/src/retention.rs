@@ -16,7 +16,7 @@ const KEPT_WITHIN: SignedDuration = SignedDuration::from_hours(48);
 /// Returns the IDs of the snapshots to remove. Periods without a good backup do not count, so a long failure removes none.
 pub fn find_expired(saved: &[SavedItem], series: &Series, keep: &Retention, now: Timestamp) -> Vec<String> {
     let mut all = Vec::from_iter(saved.iter().filter(|item| series.contains(item)));
-    all.sort_by_key(|item| std::cmp::Reverse(item.time.0));
+    all.sort_by_key(|item| std::cmp::Reverse((item.position(), item.time.0)));
     // A clock that was ahead must not use up the periods.
     all.retain(|item| item.time.0 <= now);
     let good = Vec::from_iter(all.iter().copied().filter(|item| item.is_good()));
@@ -72,6 +72,7 @@ mod tests {
             },
             snapshot: (index + 1).to_string(),
             time: time(index + 1),
+            sequence: None,
             bytes: 0,
             files: (letter != '0').into(),
             is_incomplete: letter == 'i',
@@ -104,6 +105,15 @@ mod tests {
         assert_eq!(expired_days("nnnnggg", 3), [3, 4]);
         // The last three are dated after today.
         assert_eq!(expired_days("eeeeeegggggg", 7), [0; 0]);
+    }
+
+    #[test]
+    fn keeps_newest_backups_that_a_slow_clock_has_dated() {
+        let mut saved = backups("ggggggg");
+        for (sequence, item) in (time(7).0.as_millisecond()..).zip(&mut saved[5..]) {
+            (item.time, item.sequence) = (Time("2001-01-01T00:00:00Z".parse().unwrap()), Some(sequence));
+        }
+        assert!(expired(&saved, 1).iter().all(|day| *day < 6));
     }
 
     #[test]

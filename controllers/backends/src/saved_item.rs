@@ -1,8 +1,30 @@
-//! One backup of one item in a repository.
+//! One backup of one item in a repository, and the order of such backups.
+//!
+//! The clock may have been wrong during a backup, so dates do not decide which backup is the newest. Each snapshot gets a
+//! sequence number that is higher than those of all snapshots before it, and [`sort`] orders them by that.
+
+use std::collections::BTreeSet;
 
 use hearth_kinds::backup::FileChanges;
-use hearth_meta::Time;
+use hearth_meta::{SignedDuration, Time, Timestamp};
 use serde::{Deserialize, Serialize};
+
+/// How far clocks may differ before a date counts as being in the future.
+const CLOCK_TOLERANCE: SignedDuration = SignedDuration::from_hours(1);
+
+/// Whether a date can only come from a clock that was ahead then, or is behind now.
+pub fn is_future(time: &Time, now: Timestamp) -> bool {
+    time.0.duration_since(now) > CLOCK_TOLERANCE
+}
+
+/// Sorts backups in the order in which they were made, oldest first. A future-dated backup without a sequence number
+/// cannot be placed, so it counts as older than all others.
+pub fn sort(items: &mut [SavedItem], now: Timestamp) {
+    items.sort_by_key(|item| {
+        let is_past = !is_future(&item.time, now);
+        (is_past || item.sequence.is_some(), item.position(), is_past, item.time.0)
+    });
+}
 
 /// How an item is found in a repository.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -20,6 +42,9 @@ pub struct ItemLabel {
     /// Whether the hook `beforeBackup` has failed. What it should have written is missing, so the snapshot is incomplete.
     #[serde(default)]
     pub has_failed_hook: bool,
+    /// Fingerprints of the directories that were saved. The home has none, and older snapshots lack them.
+    #[serde(default)]
+    pub sources: BTreeSet<String>,
 }
 
 impl ItemLabel {
@@ -33,6 +58,9 @@ pub struct SavedItem {
     pub label: ItemLabel,
     pub snapshot: String,
     pub time: Time,
+    /// Its time in milliseconds, raised as far as needed to follow all earlier snapshots. Older snapshots lack it.
+    #[serde(default)]
+    pub sequence: Option<i64>,
     pub bytes: u64,
     pub files: u64,
     /// Whether it lacks files that could not be read.
@@ -51,6 +79,11 @@ pub struct SavedItem {
 }
 
 impl SavedItem {
+    /// Its place in the order of backups. Without a sequence number, the date has to serve.
+    pub fn position(&self) -> i64 {
+        self.sequence.unwrap_or_else(|| self.time.0.as_millisecond())
+    }
+
     /// Whether all of it comes back, as far as is known.
     pub fn is_good(&self) -> bool {
         !self.is_incomplete && !self.is_damaged

@@ -5,7 +5,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use hearth_kinds::backup_target::{Damage, MassChange, Vanished};
+use hearth_kinds::backup_target::{Damage, FutureDated, MassChange, Vanished};
 use hearth_meta::text::field;
 use hearth_meta::{SignedDuration, Text, Time};
 use serde::{Deserialize, Serialize};
@@ -35,6 +35,8 @@ pub struct TargetRecord {
     sound: BTreeSet<String>,
     vanished: Option<Vanished>,
     mass_changes: Vec<MassChange>,
+    /// The snapshots whose dates an admin has accepted, even if those are in the future.
+    accepted_dates: BTreeSet<String>,
 }
 
 /// The part of a [`TargetRecord`] that the status of the target shows.
@@ -45,6 +47,10 @@ pub struct Contents {
     pub is_surveyed: bool,
     /// The newest good snapshot of each app, each Folder and the home of this installation.
     pub newest: Vec<SavedItem>,
+    /// The IDs of those in `newest` that are followed by a damaged snapshot of the same object.
+    pub followed_by_damage: BTreeSet<String>,
+    /// The backup with the latest date that no admin has accepted. It is a finding while that date is in the future.
+    pub latest_dated: Option<FutureDated>,
     #[serde(flatten, with = "field::unusable")]
     pub unusable: Option<Text>,
     pub damage: Option<Damage>,
@@ -57,8 +63,17 @@ pub type DamagedFiles = BTreeMap<String, BTreeSet<String>>;
 
 impl TargetRecord {
     pub fn contents(&self) -> Contents {
-        let good = self.list().into_iter().filter(|item| item.label.home == self.home && item.is_good());
-        let newest = BTreeMap::from_iter(good.map(|it| ((it.label.item.clone(), it.label.uid.clone()), it)));
+        let (mut newest, mut followed_by_damage) = (BTreeMap::<_, SavedItem>::new(), BTreeSet::new());
+        for item in self.list().into_iter().filter(|item| item.label.home == self.home) {
+            let object = (item.label.item.clone(), item.label.uid.clone());
+            if item.is_damaged {
+                // Snapshots of the first releases have no UID.
+                let earlier = [&object, &(object.0.clone(), None)].map(|key| newest.get(key));
+                followed_by_damage.extend(earlier.into_iter().flatten().map(|good| good.snapshot.clone()));
+            } else if item.is_good() {
+                newest.insert(object, item);
+            }
+        }
         let name_kept = |change: &MassChange| match self.find_kept(change) {
             Some(SavedItem { label, snapshot, .. }) => MassChange {
                 kept_backup: label.backup.clone(),
@@ -70,11 +85,27 @@ impl TargetRecord {
         Contents {
             is_surveyed: self.surveyed_at.is_some(),
             newest: newest.into_values().collect(),
+            followed_by_damage,
+            latest_dated: self.find_latest_dated(),
             unusable: self.unusable.clone(),
             damage: self.damage.clone(),
             vanished: self.vanished.clone(),
             mass_changes: self.mass_changes.iter().map(name_kept).collect(),
         }
+    }
+
+    fn find_latest_dated(&self) -> Option<FutureDated> {
+        let open = self.saved.iter().filter(|item| !self.accepted_dates.contains(&item.snapshot));
+        open.max_by_key(|item| item.time.0).map(|item| FutureDated {
+            id: finding_id("future", &item.snapshot),
+            backup: item.label.backup.clone(),
+            time: item.time.clone(),
+        })
+    }
+
+    /// The sequence number of a snapshot that is made now.
+    pub fn next_sequence(&self, now: &Time) -> i64 {
+        self.saved.iter().map(|item| item.position().saturating_add(1)).fold(now.0.as_millisecond(), i64::max)
     }
 
     /// Oldest first.
@@ -169,6 +200,7 @@ impl TargetRecord {
             self.mass_changes.extend(find_held_changes(home, &listed));
         }
         self.saved = listed.into_iter().map(|item| self.complete(item)).collect();
+        self.accepted_dates = &self.accepted_dates & &self.snapshots();
         self.begun.clear();
         self.surveyed_at = Some(now.clone());
     }
@@ -242,6 +274,9 @@ impl TargetRecord {
     /// Ends the findings with these IDs. Damage cannot be accepted.
     pub fn accept(&mut self, ids: &[String]) {
         self.vanished.take_if(|vanished| ids.contains(&vanished.id));
+        if self.find_latest_dated().is_some_and(|latest| ids.contains(&latest.id)) {
+            self.accepted_dates = self.snapshots();
+        }
         self.mass_changes.retain(|change| !ids.contains(&change.id));
     }
 }

@@ -52,7 +52,8 @@ pub async fn run_tests(fixture: &dyn BackupFixture) {
     };
     repository_opens_only_with_its_key(fixture.backends(), &target).await;
     sealed_state_replaces_live_data(fixture, target.clone()).await;
-    survey_records_the_newest_backup(fixture.backends(), target).await;
+    survey_records_the_newest_backup(fixture.backends(), target.clone()).await;
+    backups_are_numbered_and_listed_in_order(fixture.backends(), target).await;
 }
 
 async fn repository_opens_only_with_its_key(Backends { repositories, .. }: &Backends, target: &Target) {
@@ -96,6 +97,24 @@ async fn survey_records_the_newest_backup(
     assert_eq!((found.is_surveyed, found.newest.len(), found.damage, found.vanished), (true, 1, None, None));
 }
 
+async fn backups_are_numbered_and_listed_in_order(
+    Backends { repositories, transfers, .. }: &Backends,
+    target: Target,
+) {
+    let label = ItemLabel {
+        home: "home".into(),
+        backup: "tuesday".into(),
+        item: "app/empty".into(),
+        ..ItemLabel::default()
+    };
+    let source =
+        Source::LiveApp { instance: "empty".into(), live_paths: Vec::new(), description: "{}".into() };
+    complete(&**transfers, &Work::Upload { target: target.clone(), label, source }).await;
+    let listed = repositories.list(&target).await.expect("the repository is readable");
+    assert_eq!(Vec::from_iter(listed.iter().map(|it| it.label.backup.as_str())), ["monday", "tuesday"]);
+    assert!(listed[0].sequence.is_some() && listed[0].sequence < listed[1].sequence, "{listed:?}");
+}
+
 async fn sealed_state_replaces_live_data(fixture: &dyn BackupFixture, target: Target) {
     let Backends { repositories, transfers, volumes, snapshots, .. } = fixture.backends();
     let (instance, paths) = ("notes".to_owned(), vec!["var/db".to_owned()]);
@@ -108,6 +127,7 @@ async fn sealed_state_replaces_live_data(fixture: &dyn BackupFixture, target: Ta
         uid: Some("notes".into()),
         machine: Some("attic".into()),
         has_failed_hook: false,
+        sources: ["3f1c9a52".into(), "7b0e4d6a".into()].into(),
     };
     let source = Source::SealedApp { instance: instance.clone(), live_paths: Vec::new() };
     let upload = Work::Upload { target: target.clone(), label: label.clone(), source };

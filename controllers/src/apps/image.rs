@@ -58,6 +58,11 @@ pub(crate) fn is_data_path(path: &Path) -> bool {
         && !TRANSIENT.iter().any(|transient| path.starts_with(transient))
 }
 
+/// Whether a failed pull means that the registry does not have the image. Docker says so only in its message.
+pub fn is_unknown_image(failure: &str) -> bool {
+    failure.contains("manifest unknown") || failure.contains("not found")
+}
+
 pub struct ImageController {
     store: Store,
     images: Arc<dyn Images>,

@@ -5,6 +5,7 @@
 //! - **Triggered by** changes of Snapshots and of the App's update, and by the periodic listing once it has expired.
 //! - **Never** takes or restores a Snapshot twice, since the data is newer by then, and never deletes one that a
 //!   running update or restore needs. A copy that has lost its object is kept until it expires.
+//! - **Keeps** data that a restore found on a surviving disk until an admin has rolled back to it or declined it.
 //! - **When a copy fails** `status.failure` says why, and the app can run again. A restore is retried until it
 //!   succeeds, unless its source is absent or damaged, or a rollback on request fails before it has changed any data.
 
@@ -21,6 +22,7 @@ use hearth_engine::controller::{
 };
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, Object, Query, Store, WriteOptions};
+use hearth_kinds::app::UpdatePhase;
 use hearth_kinds::{App, Snapshot};
 use hearth_meta::labels::ROLLBACK;
 use hearth_meta::{ObjectRef, Progress, Reason, Text, Time, Unit};
@@ -47,6 +49,8 @@ pub struct SnapshotObservation {
     is_starting_point: bool,
     /// The App whose running update uses it, and the Snapshots that are about to restore it.
     needed_by: Vec<ObjectRef>,
+    /// Whether the App's last rollback has succeeded in restoring this Snapshot.
+    is_restored: bool,
 }
 
 impl SnapshotController {
@@ -161,6 +165,8 @@ impl Controller for SnapshotController {
             .transpose()
             .map_err(Unavailable)?;
         let update = app.as_ref().and_then(|app| app.status.as_ref()?.update.as_ref());
+        let succeeded = update.filter(|update| update.phase == UpdatePhase::Succeeded);
+        let set_aside = succeeded.and_then(|update| update.snapshot.as_deref());
         let update = update.filter(|update| !update.phase.is_finished());
         let is_this = |name: &Option<String>| name.as_deref() == Some(desired.name());
         let others = self
@@ -175,7 +181,9 @@ impl Controller for SnapshotController {
         let is_restore = desired.object.spec.restore_from.is_some();
         needed_by.extend(update.filter(|_| is_restore || is_starting_point).map(|_| app_key.reference()));
         let is_app_updating = update.is_some() || app.as_deref().is_some_and(awaits_rollback);
-        Ok(SnapshotObservation { state, is_app_updating, is_starting_point, needed_by })
+        let is_restored =
+            others.iter().any(|it| Some(it.name()) == set_aside && is_this(&it.spec.restore_from));
+        Ok(SnapshotObservation { state, is_app_updating, is_starting_point, needed_by, is_restored })
     }
 
     fn diff(&self, desired: &Desired<Snapshot>, observed: &SnapshotObservation) -> Comparison {

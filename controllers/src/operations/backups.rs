@@ -4,6 +4,7 @@
 //! - `backup` and `restore` are procedures: series of phases whose items `procedure` takes in turn.
 //! - `description` is what an item holds besides its data, and `home` which objects belong to the item `home`.
 //! - `choice` says which backup a restore takes, and `missing_files` keeps what still waits for one out of backups.
+//! - `sources` identifies the directories and the former Folders that an item's backups are made from.
 //! - `joined`, `relay`, `lost` and `recovery` are for items on other machines than the first, and `network` for another NAS.
 
 use std::collections::BTreeMap;
@@ -36,6 +37,7 @@ mod procedure;
 pub mod recovery;
 mod relay;
 mod restore;
+pub mod sources;
 mod target;
 mod waits;
 

@@ -30,6 +30,7 @@ use crate::support::ready::ready_condition;
 use crate::support::triggers::all_keys;
 use crate::support::typed::ResourceExt;
 
+mod former_paths;
 mod moving;
 mod plan;
 
@@ -48,6 +49,8 @@ pub struct FolderObservation {
     used_by: BTreeSet<String>,
     /// The names of the mounted Disks.
     usable_disks: BTreeSet<String>,
+    /// The directory in the status, if the spec names another one now and files may remain there.
+    left_behind: Option<String>,
 }
 
 impl FolderController {
@@ -83,11 +86,12 @@ impl FolderController {
                 used_by.insert(format!("mediaserver/{}", server.name()));
             }
         }
+        let left_behind = former_paths::find_left_behind(&*self.folders, folder).await;
         let folder = self.folders.inspect(&folder_ref(folder), &subfolders).await.map_err(unavailable)?;
         let disks = self.store.list(&Query::of::<Disk>()).items;
         let usable_disks =
             disks.iter().map(|disk| disk.name().to_owned()).filter(|it| is_usable(&self.store, it));
-        Ok(FolderObservation { folder, used_by, usable_disks: usable_disks.collect() })
+        Ok(FolderObservation { folder, used_by, usable_disks: usable_disks.collect(), left_behind })
     }
 }
 
@@ -223,13 +227,14 @@ impl Controller for FolderController {
         let conditions =
             vec![ready_condition(observed.map(|_| common.summary == Some(Summary::Ready)), &common)];
         let mut status = FolderStatus { common, ..desired.object.status.clone().unwrap_or_default() };
-        if let Ok(FolderObservation { folder, used_by, .. }) = observed {
+        if let Ok(FolderObservation { folder, used_by, left_behind, .. }) = observed {
             status.storage =
                 folder.placement.place.disk().filter(|_| desired.object.spec.path.is_none()).map(Into::into);
             status.used_by = used_by.iter().cloned().collect();
             if let FolderState::Present { disk, .. } = &folder.state
                 && find_problem(&desired.object, folder).is_none()
             {
+                former_paths::record(&mut status.former_paths, left_behind.as_deref(), &folder.path, desired);
                 (status.path, status.disk) = (Some(folder.path.clone()), Some(disk.clone()));
             }
         }

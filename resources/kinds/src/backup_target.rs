@@ -18,7 +18,7 @@ use crate::kind::{Kind, Placement, Rights};
 mod contents;
 mod location;
 
-pub use contents::{Damage, LatestBackup, MassChange, Vanished};
+pub use contents::{Damage, FutureDated, LatestBackup, MassChange, Vanished};
 pub use location::{DiskLocation, Location, Place, S3Location, SftpLocation, UrlLocation};
 
 /// A place for encrypted backups of the whole home, with their schedule.
@@ -228,6 +228,9 @@ pub struct BackupTargetStatus {
     /// Backups that have disappeared.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub vanished: Option<Vanished>,
+    /// The backup that is dated furthest in the future, if there is one that no admin has accepted.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub future_dated: Option<FutureDated>,
     /// The items in which most files have changed or vanished, oldest first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub mass_changes: Vec<MassChange>,
@@ -267,6 +270,9 @@ pub struct TestRecord {
     pub item: Option<String>,
     /// How far the test got.
     pub result: TestResult,
+    /// Whether the repository was repaired after this test failed, so that the failure is no longer reported.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub repaired: bool,
     /// Why it failed, or why the app did not start.
     #[serde(flatten, with = "field::message", default, skip_serializing_if = "Option::is_none")]
     #[schemars(!flatten, with = "Option<Text>")]

@@ -1,8 +1,9 @@
 //! `Folder`: a directory of people's files that apps can be granted. Hearth never deletes the files.
 
+use hearth_meta::labels::ACCEPTED;
 use hearth_meta::name::check_dns_label;
 use hearth_meta::resource::Gate;
-use hearth_meta::{CommonStatus, HasCommonStatus, KindInfo, Problem};
+use hearth_meta::{CommonStatus, HasCommonStatus, KindInfo, Problem, Time};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -95,6 +96,48 @@ pub struct FolderStatus {
     /// Apps and Shares of the same namespace that use it, such as `app/jellyfin` and `share/movies`, and `mediaserver/home`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub used_by: Vec<String>,
+    /// The last few directories that it used before `spec.path` was changed, oldest first. Their files were not moved, and
+    /// are no longer shared or backed up.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub former_paths: Vec<FormerPath>,
+}
+
+/// A directory that a Folder no longer uses.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct FormerPath {
+    /// For the annotation `hearth.dev/accepted`, which dismisses the warning about this directory and the earlier ones.
+    pub id: String,
+    /// Path on the machine.
+    pub path: String,
+    /// Time at which the Folder stopped using it.
+    #[schemars(with = "hearth_meta::schema_types::DateTime")]
+    pub since: Time,
+}
+
+impl Folder {
+    /// The directory whose files stay behind once the spec takes effect. Moving to another Disk leaves none.
+    pub fn abandoned_path(&self) -> Option<&str> {
+        let current = self.status.as_ref()?.path.as_deref()?;
+        let is_kept = match &self.spec.path {
+            Some(path) => std::path::Path::new(current).starts_with(path),
+            None => self.is_default_path(current),
+        };
+        (!is_kept).then_some(current)
+    }
+
+    /// Whether a path is that of the directory that Hearth creates for this Folder, on any disk.
+    pub fn is_default_path(&self, path: &str) -> bool {
+        let [namespace, name] =
+            [&self.metadata.namespace, &self.metadata.name].map(|part| part.as_deref().unwrap_or_default());
+        path.ends_with(&format!("/folders/{namespace}/{name}"))
+    }
+
+    /// The former paths whose warning no admin has dismissed.
+    pub fn left_behind(&self) -> &[FormerPath] {
+        let all = self.status.as_ref().map_or(&[][..], |status| &status.former_paths);
+        let accepted = self.metadata.annotations.as_ref().and_then(|annotations| annotations.get(ACCEPTED));
+        &all[all.iter().rposition(|former| Some(&former.id) == accepted).map_or(0, |index| index + 1)..]
+    }
 }
 
 impl HasCommonStatus for FolderStatus {

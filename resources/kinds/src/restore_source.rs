@@ -28,6 +28,9 @@ pub struct RestoreSource {
     /// Whether some of its data is known to be damaged.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub is_damaged: bool,
+    /// Whether its date is in the future, so that the clock is behind now or was ahead when it was made.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_future_dated: bool,
     /// Why newer backups of the item are not used. It is empty if the Restore names its backup.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub passed_over: Vec<PassedOver>,
@@ -60,6 +63,8 @@ pub enum PassOverCause {
     Damaged,
     /// It lacks more than a tenth of the files.
     Incomplete,
+    /// It only appears to be newer, because its date is in the future.
+    FutureDated,
 }
 
 /// Such as `this machine (hearth, installation 3f1c9a52)`.
@@ -76,7 +81,8 @@ impl fmt::Display for RestoreSource {
             (false, true) => "incomplete ",
             (false, false) => "",
         };
-        write!(f, "the {flaw}backup {} of {:.0}, made by {machine}", self.backup, self.time.0)
+        let clock = if self.is_future_dated { " (a future date; check the clock)" } else { "" };
+        write!(f, "the {flaw}backup {} of {:.0}{clock}, made by {machine}", self.backup, self.time.0)
     }
 }
 
@@ -89,6 +95,7 @@ impl fmt::Display for PassedOver {
             PassOverCause::AfterMassChange => "made after most files had changed or vanished",
             PassOverCause::Damaged => "damaged",
             PassOverCause::Incomplete => "without many of the files",
+            PassOverCause::FutureDated => "dated in the future; check the clock",
         };
         match self.count {
             1 => write!(f, "the newer backup {}: {cause}", self.backup),

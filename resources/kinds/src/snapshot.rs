@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use hearth_meta::labels::ACCEPTED;
 use hearth_meta::text::field;
 use hearth_meta::{CommonStatus, HasCommonStatus, Problem, Text, Time};
 use kube::CustomResource;
@@ -40,7 +41,7 @@ pub struct SnapshotSpec {
     pub instance: String,
     /// Why it is taken.
     pub reason: SnapshotReason,
-    /// Name of the Revision that the data belongs to.
+    /// Name of the Revision that the data belongs to. It is empty for `FoundOnDisk`, where that is unknown.
     pub revision: String,
     /// Data directories, by the paths of their Volumes.
     pub paths: Vec<String>,
@@ -58,6 +59,9 @@ pub enum SnapshotReason {
     BeforeUpdate,
     /// A rollback replaces the data.
     BeforeRollback,
+    /// A restore found the data on a disk that survived the old server, and replaced it with the backup. The data may be
+    /// newer than the backup, so the Snapshot does not expire until an admin has chosen between the two.
+    FoundOnDisk,
 }
 
 /// How a Snapshot is stored.
@@ -123,6 +127,13 @@ impl Snapshot {
     pub fn is_usable(&self) -> bool {
         self.metadata.deletion_timestamp.is_none()
             && self.status.as_ref().is_some_and(|status| status.verified)
+    }
+
+    /// Whether it holds data from a surviving disk that an admin has neither rolled back to nor declined.
+    pub fn awaits_decision(&self) -> bool {
+        self.spec.reason == SnapshotReason::FoundOnDisk
+            && self.status.as_ref().is_none_or(|status| status.expires_at.is_none())
+            && self.metadata.annotations.as_ref().is_none_or(|all| !all.contains_key(ACCEPTED))
     }
 
     /// Why it will never be taken.

@@ -80,7 +80,8 @@ pub const DISPLAY_NAME: &str = "hearth.dev/display-name";
 /// Annotation on an App: a person has finished its first steps in the dashboard.
 pub const FIRST_STEPS_DONE: &str = "hearth.dev/first-steps-done";
 /// Annotation on a BackupTarget: IDs of the findings in its status that an admin has accepted, separated by commas. On an
-/// object that members may write, any new value agrees to the settings that they have made.
+/// object that members may write, any new value agrees to the settings that they have made. On a Folder it dismisses the
+/// warning about left-behind files, and on a Snapshot of surviving data it lets the Snapshot expire.
 pub const ACCEPTED: &str = "hearth.dev/accepted";
 /// Annotation on an App or a Folder: `true` while it waits for files from a backup, and is therefore not backed up itself.
 pub const AWAITS_FILES: &str = "hearth.dev/awaits-files";

@@ -196,6 +196,8 @@ reasons! {
     BackupDamaged: NeedsInput, "Check the target's drive, then run `hearth backup now --repair`";
     /// Backups have disappeared from the target, and Hearth has not removed them.
     BackupsVanished: NeedsInput, "Find out what has deleted them, then run `hearth backup accept`";
+    /// A backup is dated in the future, so the clock is behind now or was ahead when the backup was made.
+    BackupDatedInFuture: NeedsInput, "Check the clock with `timedatectl`. If it is correct now, run `hearth backup accept`";
     /// Most files of an app or a folder have changed or vanished since its last backup.
     FilesChanged: NeedsInput, "Look at the files, and restore them with `hearth backup restore` if they are spoilt; then run `hearth backup accept`";
     /// A restore failed, as a whole or for some items.
@@ -212,6 +214,8 @@ reasons! {
     DeliveryFailed: Retrying, "Correct what the message names; Hearth tries again by itself, and at once with `hearth notify test`";
     /// The spec contains a value that is not allowed.
     InvalidSpec was "Refused": Permanent, "Change the field named in the message";
+    /// The exact image that an app last ran is not on this machine, and cannot be pulled.
+    ImageGone: NeedsInput, "Install an available version with `hearth upgrade KIND/NAME`, or change the image in the app's configuration. The app's data is unchanged";
     /// The image is not on this machine, and its pull policy is Never.
     ImageNotPresent was "ImageMissing": NeedsInput, "Load the image, or set spec.pull to IfAbsent";
 }

@@ -16,6 +16,8 @@ use crate::seeds::for_each_seed;
 use crate::simulation::Simulation;
 use crate::updates::ledger::{self, Ledger, NEW, OLD, PHOTOS, STATE};
 
+mod after_restore;
+mod current_data;
 mod databases;
 mod disks;
 mod failures;

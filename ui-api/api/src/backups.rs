@@ -65,6 +65,9 @@ pub struct SavedBackupItem {
     /// Whether it is the last one before most files changed or vanished, and no admin has accepted that yet.
     #[serde(default)]
     pub is_held: bool,
+    /// Whether its date is in the future, so that the clock is behind now or was ahead when it was made.
+    #[serde(default)]
+    pub is_future_dated: bool,
     /// Whether a restore of this item takes it unless another is named.
     #[serde(default)]
     pub is_default: bool,

@@ -40,7 +40,7 @@ pub enum Rating {
     Overdue,
     /// Most of its files have changed or vanished, and no admin has accepted that.
     Changed,
-    /// It is new, and its first backup is not overdue yet.
+    /// It is new or has a new directory, and the first backup of that data is not overdue yet.
     Pending,
     /// Its backup is on hardware that also holds the data.
     SameHardware,
@@ -50,7 +50,7 @@ pub enum Rating {
     Unusable,
     /// Its backups have disappeared, or their place has.
     Missing,
-    /// Its backups are damaged.
+    /// Its newest backup is damaged.
     Damaged,
     /// It has no complete backup.
     NoBackup,

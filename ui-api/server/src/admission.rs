@@ -4,13 +4,14 @@
 //! file may not run, instead of reporting it later in the status. A short file can expand to a large project, so this is a
 //! slow validation: it runs outside of the store's writer.
 
-use hearth_kinds::{App, Settings, all};
+use hearth_kinds::{App, Folder, Settings, all};
 use hearth_meta::{KindInfo, Problem, SlowValidation};
 use serde_json::Value;
 
 pub fn kinds(settings: &Settings) -> Vec<KindInfo> {
     let with_admission = |kind: KindInfo| match kind.kind {
         "App" => KindInfo { slow_validation: Some(COMPOSE_VALIDATION), warnings: app_warnings, ..kind },
+        "Folder" => KindInfo { warnings: folder_warnings, ..kind },
         _ => kind,
     };
     all(settings).into_iter().map(with_admission).collect()
@@ -57,6 +58,16 @@ fn app_warnings(app: &Value) -> Vec<String> {
             hearth_controllers::apps::app::compose_warnings(&app).into_iter().map(String::from).collect()
         })
         .unwrap_or_default()
+}
+
+fn folder_warnings(folder: &Value) -> Vec<String> {
+    let folder = serde_json::from_value::<Folder>(folder.clone()).ok();
+    let warning = |path| {
+        format!(
+            "changing the path moves no files; any files in {path} stay there, and are no longer shared or backed up"
+        )
+    };
+    folder.iter().filter_map(Folder::abandoned_path).map(warning).collect()
 }
 
 #[cfg(test)]

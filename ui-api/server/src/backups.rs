@@ -7,12 +7,12 @@ use axum::http::StatusCode;
 use hearth_api::List;
 use hearth_api::backups::{BackupDisk, SavedBackup, SavedBackupItem, SavedDirectory, SavedEntry};
 use hearth_backends::repositories::{Connection, Disk, MAX_ENTRIES, SavedFile, Target};
-use hearth_backends::saved_item::SavedItem;
+use hearth_backends::saved_item::{SavedItem, is_future};
 use hearth_backends::{BackendError, Repositories};
 use hearth_controllers::operations::backups::{find_target, request_reconcile};
 use hearth_engine::{Key, Store};
 use hearth_kinds::BackupTarget;
-use hearth_meta::Time;
+use hearth_meta::{Time, Timestamp};
 use hearth_wire::ApiError;
 use tokio::sync::Semaphore;
 
@@ -56,7 +56,7 @@ impl OpenTarget {
     pub(crate) async fn list_backups(&self) -> Result<Vec<SavedBackup>, BackendError> {
         let saved = self.list_items().await?;
         let defaults = crate::restore_choice::list_defaults(&self.store, &saved);
-        let mut backups = group(saved, self.store.lineage());
+        let mut backups = group(saved, self.store.lineage(), self.store.clock().now());
         for item in backups.iter_mut().flat_map(|backup| &mut backup.items) {
             item.is_default = defaults.contains(&item.snapshot);
         }
@@ -123,13 +123,23 @@ impl OpenTarget {
     }
 }
 
-/// `items` is sorted by time. An item that was saved twice after a crash is listed once.
-fn group(items: Vec<SavedItem>, lineage: &str) -> Vec<SavedBackup> {
+/// `items` begins with the oldest. An item that was saved twice after a crash is listed once.
+fn group(items: Vec<SavedItem>, lineage: &str, now: Timestamp) -> Vec<SavedBackup> {
     let mut backups = BTreeMap::new();
-    for SavedItem {
-        label, snapshot, time, bytes, files, changes, is_incomplete, is_damaged, is_held, ..
-    } in items
-    {
+    for (index, item) in items.into_iter().enumerate() {
+        let SavedItem {
+            label,
+            snapshot,
+            time,
+            bytes,
+            files,
+            changes,
+            is_incomplete,
+            is_damaged,
+            is_held,
+            ..
+        } = item;
+        let is_future_dated = is_future(&time, now);
         let (is_own, name) = (label.home == lineage, label.backup);
         let new = SavedBackup {
             name: name.clone(),
@@ -139,7 +149,10 @@ fn group(items: Vec<SavedItem>, lineage: &str) -> Vec<SavedBackup> {
             installation: hearth_controllers::operations::backups::choice::installation_id(&label.home),
             items: Vec::new(),
         };
-        let (_, backup) = backups.entry((label.home, name)).or_insert((time.0, new));
+        let (position, backup) = backups.entry((label.home, name)).or_insert((index, new));
+        if !is_future_dated && backup.items.iter().all(|earlier| earlier.is_future_dated) {
+            (*position, backup.time) = (index, time.0.to_string());
+        }
         backup.items.retain(|earlier| earlier.item != label.item);
         backup.items.push(SavedBackupItem {
             item: label.item,
@@ -150,11 +163,12 @@ fn group(items: Vec<SavedItem>, lineage: &str) -> Vec<SavedBackup> {
             is_incomplete,
             is_damaged,
             is_held,
+            is_future_dated,
             is_default: false,
         });
     }
     let mut backups = Vec::from_iter(backups.into_values());
-    backups.sort_by_key(|(time, _)| std::cmp::Reverse(*time));
+    backups.sort_by_key(|(position, _)| std::cmp::Reverse(*position));
     backups.into_iter().map(|(_, backup)| backup).collect()
 }
 

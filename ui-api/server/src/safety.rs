@@ -3,10 +3,11 @@
 //! [`Situation::assess`] is a pure function. `read` collects its input from the store and the machines, for each
 //! request, so that a moved folder or a pulled drive changes the answer at once. It wakes no disk.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use hearth_api::safety::{DiskSafety, ItemBackup, ItemSafety, PlaceSafety, Rating, Safety, TargetSafety};
 use hearth_backends::repositories;
+use hearth_backends::saved_item::is_future;
 use hearth_backends::sensors::Mount;
 use hearth_controllers::operations::backups::Inclusion;
 use hearth_kinds::backup::Item;
@@ -44,10 +45,25 @@ struct Data {
     item: String,
     uid: Option<String>,
     created_at: Option<Timestamp>,
+    /// Fingerprints of the directories that hold its data now.
+    sources: BTreeSet<String>,
+    /// When a Folder last left a directory behind.
+    path_changed_at: Option<Timestamp>,
     site: Site,
     /// The items of the Folders that an app's data directories have become.
     folders: Vec<String>,
     inclusion: Inclusion,
+}
+
+impl Data {
+    /// Whether a backup of the same object was made from the directories that hold its data now.
+    fn is_saved_in(&self, backup: &LatestBackup) -> bool {
+        if backup.sources.is_empty() {
+            // Earlier releases did not record the directories.
+            return self.path_changed_at.is_none_or(|time| time <= backup.time.0);
+        }
+        self.sources.is_subset(&backup.sources)
+    }
 }
 
 pub(crate) enum Place {
@@ -172,16 +188,20 @@ impl Situation {
     fn assess_backup(&self, data: &Data, target: &Located<'_>) -> ItemBackup {
         let status = &target.status;
         let is_usable = target.presence != Presence::Missing && status.unusable.is_none();
-        let latest = status.latest.iter().find(|latest| latest.item == data.item && latest.uid == data.uid);
+        let of_object =
+            status.latest.iter().find(|latest| latest.item == data.item && latest.uid == data.uid);
+        let latest = of_object.filter(|latest| data.is_saved_in(latest));
         let separation = data.site.separation(&target.site);
         let rating = match latest {
             _ if target.excludes(data) => Rating::Excluded,
             Some(_) if target.presence == Presence::Missing => Rating::Missing,
             Some(_) if status.unusable.is_some() => Rating::Unusable,
+            Some(latest) if latest.newer_is_damaged => Rating::Damaged,
+            Some(latest) if target.may_have_lost_newer(latest) => Rating::Missing,
             Some(_) if target.has_failed_test(&data.item) => Rating::TestFailed,
             Some(_) if separation == Separation::Shared => Rating::SameHardware,
             Some(_) if target.has_mass_change(&data.item) => Rating::Changed,
-            Some(latest) if latest.overdue_at.0 <= self.now => Rating::Overdue,
+            Some(latest) if self.is_overdue(latest) => Rating::Overdue,
             Some(_) if separation == Separation::Unknown => Rating::UnknownHardware,
             Some(_) => Rating::Safe,
             None if status.damage.as_ref().is_some_and(|damage| damage.items.contains(&data.item)) => {
@@ -192,7 +212,7 @@ impl Situation {
             }
             None if is_usable
                 && separation != Separation::Shared
-                && self.is_first_backup_ahead(data, status) =>
+                && self.is_first_backup_ahead(data, of_object, status) =>
             {
                 Rating::Pending
             }
@@ -209,12 +229,23 @@ impl Situation {
         }
     }
 
-    fn is_first_backup_ahead(&self, data: &Data, status: &BackupTargetStatus) -> bool {
+    /// The age of a future-dated backup is unknown.
+    fn is_overdue(&self, backup: &LatestBackup) -> bool {
+        backup.overdue_at.0 <= self.now || is_future(&backup.time, self.now)
+    }
+
+    /// `former` is a backup of the same object from before it had its current directories.
+    fn is_first_backup_ahead(
+        &self,
+        data: &Data,
+        former: Option<&LatestBackup>,
+        status: &BackupTargetStatus,
+    ) -> bool {
         let is_untried = status.last_attempt.as_ref().is_none_or(|attempt| {
             // Creation times have whole seconds.
             data.created_at.is_some_and(|created_at| attempt.time.0.as_second() <= created_at.as_second())
         });
-        is_untried
+        former.map_or(is_untried, |former| !self.is_overdue(former))
             && status.next_backup_at.as_ref().is_some_and(|next| self.now.duration_since(next.0) < GRACE)
     }
 
@@ -237,6 +268,12 @@ impl Located<'_> {
     fn excludes(&self, data: &Data) -> bool {
         data.inclusion == Inclusion::NotRequested
             || self.target.spec.exclude.iter().any(|excluded| excluded.parse::<Item>() == data.item.parse())
+    }
+
+    /// Whether backups of the item have vanished, and it has not been backed up since.
+    fn may_have_lost_newer(&self, latest: &LatestBackup) -> bool {
+        let vanished = self.status.vanished.as_ref();
+        vanished.is_some_and(|gone| gone.items.contains(&latest.item) && latest.time < gone.since)
     }
 
     fn has_failed_test(&self, item: &str) -> bool {

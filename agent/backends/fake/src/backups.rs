@@ -63,6 +63,9 @@ struct Repository {
     key: String,
     items: Vec<StoredItem>,
     is_damaged: bool,
+    /// The snapshots that the damage has spared.
+    #[serde(default)]
+    spared: BTreeSet<String>,
 }
 
 #[derive(Clone, Serialize, Deserialize)]
@@ -151,7 +154,13 @@ fn connect(state: &mut State, target: &Target, entered: Option<&str>) -> Result<
             let key = format_key(std::array::from_fn(|index| {
                 u8::from_str_radix(&id[2 * index..][..2], 16).unwrap_or(0)
             }));
-            let repository = Repository { id, key: key.clone(), items: Vec::new(), is_damaged: false };
+            let repository = Repository {
+                id,
+                key: key.clone(),
+                items: Vec::new(),
+                is_damaged: false,
+                spared: BTreeSet::new(),
+            };
             state.backups.repositories.insert(location.clone(), repository);
             key
         }
@@ -291,7 +300,26 @@ impl Machine {
 
     /// Damages the data in every repository, which only reading it back notices.
     pub fn damage_backups(&self) {
-        self.update(|state| state.backups.repositories.values_mut().for_each(|it| it.is_damaged = true));
+        self.damage_backups_where(|_| true);
+    }
+
+    /// Like [`Self::damage_backups`], but only for the snapshots that match.
+    pub fn damage_backups_where(&self, is_hit: impl Fn(&SavedItem) -> bool) {
+        self.update(|state| {
+            for repository in state.backups.repositories.values_mut() {
+                let spared = repository.items.iter().filter(|item| !is_hit(&item.saved));
+                repository.spared = spared.map(|item| item.saved.snapshot.clone()).collect();
+                repository.is_damaged = true;
+            }
+        });
+    }
+
+    /// Changes every snapshot in every repository, for example its date, as `restic rewrite` can.
+    pub fn rewrite_backups(&self, change: impl Fn(&mut SavedItem)) {
+        self.update(|state| {
+            let items = state.backups.repositories.values_mut().flat_map(|it| &mut it.items);
+            items.for_each(|item| change(&mut item.saved));
+        });
     }
 
     /// Deletes every snapshot in every repository, as a person might by mistake.

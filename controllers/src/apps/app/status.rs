@@ -79,7 +79,7 @@ pub(super) fn report(
             Outcome::Waiting(_) if restart::active(desired, observed).is_some() => {}
             Outcome::Waiting(_) if common.reason == Some(Reason::DiskMissing) => {}
             Outcome::Waiting(_) => match observed.updates.journal.transaction.as_ref().map(|it| it.stage) {
-                None => summarize(&mut common, &rendering, children),
+                None => summarize_idle(&mut common, &rendering, children),
                 Some(stage) => summarize_update(&mut common, stage, observed),
             },
             // The last valid version keeps running although the new spec is rejected.
@@ -176,6 +176,15 @@ fn is_main_service_ready(rendering: &Rendering<'_>, children: &Children) -> bool
         rendering.main().and_then(|main| children.container(&rendering.container_name(&main.name)));
     rendering.app().spec.state == Power::Running
         && container.is_some_and(|container| container.summary() == Some(Summary::Ready))
+}
+
+/// An image that is gone is a problem of the app's version, which none of its children can explain.
+fn summarize_idle(common: &mut CommonStatus, rendering: &Rendering<'_>, children: &Children) {
+    let Some(message) = update::images::describe_gone_image(rendering, children) else {
+        return summarize(common, rendering, children);
+    };
+    (common.summary, common.reason) = (Some(Summary::NeedsYou), Some(Reason::ImageGone));
+    (common.message, common.blocked_by) = (Some(message), Vec::new());
 }
 
 /// Takes summary, reason and message from the worst child.

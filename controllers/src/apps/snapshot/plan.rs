@@ -6,7 +6,7 @@ use hearth_backends::snapshots::SnapshotState;
 use hearth_engine::controller::{
     DEFAULT_STEP_TIMEOUT, Desired, Outcome, Plan, StatusReport, Step, Unavailable, Wait,
 };
-use hearth_kinds::snapshot::RETENTION;
+use hearth_kinds::snapshot::{RETENTION, SnapshotReason};
 use hearth_kinds::{Snapshot, SnapshotStatus};
 use hearth_meta::{Reason, Text, Time, Timestamp, text};
 
@@ -92,7 +92,15 @@ pub(super) fn status(
             status.method = Some(copy.method);
             status.verified = true;
             status.taken_at = Some(copy.taken_at.clone());
-            status.expires_at = Some(expiry(&copy.taken_at));
+            status.expires_at = match desired.object.spec.reason {
+                // Its retention begins with the admin's decision.
+                SnapshotReason::FoundOnDisk => {
+                    let is_decided =
+                        !desired.object.awaits_decision() || observed.is_ok_and(|it| it.is_restored);
+                    status.expires_at.take().or_else(|| is_decided.then(|| expiry(&Time(desired.now))))
+                }
+                SnapshotReason::BeforeUpdate | SnapshotReason::BeforeRollback => Some(expiry(&copy.taken_at)),
+            };
         }
         Ok(_) => status.verified = false,
         Err(_) => {}

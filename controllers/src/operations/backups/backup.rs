@@ -130,6 +130,7 @@ impl Procedure for BackupProcedure {
                     uid: super::find_series(&self.0.store, &phase.item.item).and_then(|series| series.uid),
                     machine: super::home::machine_name(&self.0).await,
                     has_failed_hook: app::find_hook_failure(&phase.item).is_some(),
+                    sources: super::sources::list_fingerprints(&self.0.store, &phase.item.item),
                 };
                 self.back_up_item(backup, Upload { target, label }, phase).await
             }

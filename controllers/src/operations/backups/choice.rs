@@ -7,16 +7,18 @@
 //! 3. A backup from before a mass change that no admin has accepted goes before later ones.
 //! 4. One that is not known to be damaged goes first.
 //! 5. One that lacks more than a tenth of the files goes last. With a smaller gap, the newer files matter more.
+//!
+//! "Newest" is the order of [`hearth_backends::saved_item::sort`], in which a future date gives no advantage.
 
 use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
-use hearth_backends::saved_item::{SavedItem, Series};
+use hearth_backends::saved_item::{SavedItem, Series, is_future};
 use hearth_engine::Store;
 use hearth_kinds::RestoreSpec;
 use hearth_kinds::backup::Item;
 use hearth_kinds::restore_source::{PassOverCause, PassedOver, RestoreSource};
-use hearth_meta::{Text, text};
+use hearth_meta::{Text, Timestamp, text};
 
 #[cfg(test)]
 mod tests;
@@ -31,6 +33,7 @@ pub struct Installation {
     pub series: Option<Series>,
     /// The ID of the installation whose home has begun to return here, and is not complete.
     pub returning: Option<String>,
+    pub now: Timestamp,
 }
 
 impl Installation {
@@ -39,6 +42,7 @@ impl Installation {
             lineage: store.lineage().to_owned(),
             series: super::find_series(store, item),
             returning: super::home::find_returning(store),
+            now: store.clock().now(),
         }
     }
 }
@@ -55,7 +59,7 @@ pub fn installation_id(lineage: &str) -> String {
     lineage.chars().take(INSTALLATION_ID_LENGTH).collect()
 }
 
-/// The item of the Restore, followed by the others of a whole home. `saved` is sorted by time.
+/// The item of the Restore, followed by the others of a whole home. `saved` begins with the oldest.
 ///
 /// # Errors
 /// A sentence, if no backup fits.
@@ -83,7 +87,7 @@ pub fn choose<'a>(
         // A test must show whether the newest backup works, and no name is overruled.
         is_default: spec.backup.is_none() && !spec.test,
         skips_empty: matches!(item, Item::Folder { .. }),
-        lineage: &own.lineage,
+        own,
     };
     let first = rules.pick(&Vec::from_iter(saved.iter().filter(is_candidate)), &spec.snapshots);
     let first = first.ok_or_else(|| describe_absence(spec, &name))?;
@@ -133,11 +137,12 @@ fn choose_rest_of_home<'a>(
     own: &Installation,
 ) -> Vec<Chosen<'a>> {
     let of_home = || saved.iter().filter(|it| it.label.home == home.label.home);
-    let is_later = |it: &&SavedItem| it.label.item == "home" && it.time > home.time;
+    let is_later = |it: &&SavedItem| it.label.item == "home" && it.position() > home.position();
     // Only a person's choice of an earlier backup ends the list.
-    let next = of_home().find(is_later).filter(|_| spec.backup.is_some());
-    let is_in_time =
-        |it: &&SavedItem| next.is_none_or(|next| it.time < next.time) || it.label.backup == home.label.backup;
+    let next = of_home().filter(is_later).min_by_key(|it| it.position()).filter(|_| spec.backup.is_some());
+    let is_in_time = |it: &&SavedItem| {
+        next.is_none_or(|next| it.position() < next.position()) || it.label.backup == home.label.backup
+    };
     let mut items = BTreeMap::<Item, Vec<&SavedItem>>::new();
     for it in of_home().filter(|it| is_in_time(it) || spec.snapshots.contains(&it.snapshot)) {
         if let Ok(item @ (Item::App { .. } | Item::Folder { .. })) = it.label.item.parse() {
@@ -155,7 +160,7 @@ fn choose_rest_of_home<'a>(
             series: Some(&series),
             is_default: next.is_none(),
             skips_empty: is_unused && matches!(item, Item::Folder { .. }),
-            lineage: &own.lineage,
+            own,
         };
         rules.pick(&all, &spec.snapshots)
     };
@@ -169,7 +174,7 @@ struct Rules<'a> {
     /// Whether the contents of the backups count, and not only who made them.
     is_default: bool,
     skips_empty: bool,
-    lineage: &'a str,
+    own: &'a Installation,
 }
 
 /// The weightiest first.
@@ -183,15 +188,22 @@ const CAUSES: [PassOverCause; 6] = [
 ];
 
 impl Rules<'_> {
-    /// `all` are the backups of one item, sorted by time. With `pinned`, only one of those is taken.
+    /// `all` are the backups of one item, oldest first. With `pinned`, only one of those is taken.
     fn pick<'a>(&self, all: &[&'a SavedItem], pinned: &[String]) -> Option<Chosen<'a>> {
         let flaws =
             Vec::from_iter((0..all.len()).map(|at| CAUSES.map(|it| self.has(it, all[at], &all[..at]))));
         let allowed = (0..all.len()).filter(|at| pinned.is_empty() || pinned.contains(&all[*at].snapshot));
         let best = allowed.min_by_key(|at| (flaws[*at], Reverse(*at)))?;
         let mut passed_over = BTreeMap::new();
-        for at in (best + 1..all.len()).filter(|at| self.is_default && flaws[*at] > flaws[best]) {
-            let cause = CAUSES[(0..CAUSES.len()).find(|it| flaws[at][*it] != flaws[best][*it])?];
+        let seems_newer = |at: usize| all[at].time > all[best].time && is_future(&all[at].time, self.own.now);
+        for at in (0..all.len()).filter(|_| self.is_default) {
+            let cause = if at > best && flaws[at] > flaws[best] {
+                CAUSES[(0..CAUSES.len()).find(|it| flaws[at][*it] != flaws[best][*it])?]
+            } else if at < best && seems_newer(at) {
+                PassOverCause::FutureDated
+            } else {
+                continue;
+            };
             let count = passed_over.get(&cause).map_or(0, |it: &PassedOver| it.count) + 1;
             passed_over.insert(cause, PassedOver { cause, backup: all[at].label.backup.clone(), count });
         }
@@ -201,9 +213,10 @@ impl Rules<'_> {
             time: saved.time.clone(),
             machine: label.machine.clone(),
             installation: installation_id(&label.home),
-            is_own: label.home == self.lineage,
+            is_own: label.home == self.own.lineage,
             is_incomplete: saved.is_incomplete,
             is_damaged: saved.is_damaged,
+            is_future_dated: is_future(&saved.time, self.own.now),
             passed_over: passed_over.into_values().collect(),
         };
         Some(Chosen { saved, source })
@@ -221,6 +234,8 @@ impl Rules<'_> {
                 !series.contains(it) && (it.label.uid.is_none() || it.label.uid != series.uid)
             }),
             PassOverCause::Damaged => it.is_damaged,
+            // The order of the backups accounts for wrong dates.
+            PassOverCause::FutureDated => false,
             _ if !self.is_default => false,
             PassOverCause::Empty => self.skips_empty && it.files == 0,
             PassOverCause::AfterMassChange => before.any(|other| other.is_held),

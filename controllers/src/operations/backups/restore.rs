@@ -242,6 +242,7 @@ impl RestoreProcedure {
             }
             Item::Folder { .. } => {
                 let folder = Box::pin(files::ensure_folder(on, restore, &description, phase)).await?;
+                files::inherit_history(&on.store, restore, &folder, &description).await?;
                 files::restore_folder(folder, restore, from, phase).await?;
                 if restore.spec.paths.is_empty() && files::has_all_files(&phase.item) {
                     missing_files::release(&on.store, &phase.item.item).await?;
@@ -328,8 +329,9 @@ fn list_items(spec: &RestoreSpec, saved: &[SavedItem], own: &Installation) -> Re
 
 /// An incomplete snapshot is still restored, since the last complete one may be months older.
 fn describe_gap(item: &SavedItem, saved: &[SavedItem]) -> Option<Text> {
-    let is_complete =
-        |it: &&SavedItem| !it.is_incomplete && it.label.is_same_item(&item.label) && it.time < item.time;
+    let is_complete = |it: &&SavedItem| {
+        !it.is_incomplete && it.label.is_same_item(&item.label) && it.position() < item.position()
+    };
     let advice = saved
         .iter()
         .rfind(is_complete)

@@ -5,14 +5,15 @@
 //! - **Owns** the Backups and tests that it creates. It never removes anything from a repository.
 //! - **Triggered by** changes of those objects, and by the periodic listing once something is due.
 //! - **When something is wrong** the status is `NeedsYou`: the backups are damaged or have vanished, most files of an item
-//!   have changed, the last backup or test has failed, a backup is overdue, or the key may exist only on this machine.
+//!   have changed, the last backup or test has failed, a backup is overdue or dated in the future, or the key may exist
+//!   only on this machine.
 
 use std::sync::Arc;
 
 use async_trait::async_trait;
 use hearth_backends::BackendError;
 use hearth_backends::repositories::{Connection, RepositoryState};
-use hearth_backends::saved_item::Series;
+use hearth_backends::saved_item::{Series, is_future};
 use hearth_backends::transfers::{Lane, Transfer, Work};
 use hearth_engine::controller::{
     Blocked, Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, StepContext,
@@ -21,7 +22,7 @@ use hearth_engine::controller::{
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, Object, Query, Store, WriteError, WriteOptions};
 use hearth_kinds::core::Secret;
-use hearth_kinds::{Backup, BackupTarget, Restore};
+use hearth_kinds::{Backup, BackupTarget, BackupTargetStatus, Restore};
 use hearth_meta::{Reason, Text, Time, text};
 use k8s_openapi::jiff::tz::TimeZone;
 
@@ -112,6 +113,14 @@ impl TargetController {
     }
 }
 
+/// Whether a backup is due, and which of the recorded dates are in the future.
+fn compare_with_clock(status: &BackupTargetStatus, now: &Time) -> String {
+    let is_due = status.next_backup_at.as_ref().is_some_and(|next| next <= now);
+    let dates = status.latest.iter().map(|latest| &latest.time).chain(&status.last_requested_at);
+    let dates = dates.chain(status.future_dated.as_ref().map(|finding| &finding.time));
+    format!("{is_due} {}", dates.filter(|date| is_future(date, now.0)).count())
+}
+
 #[async_trait]
 impl Controller for TargetController {
     type Kind = BackupTarget;
@@ -144,7 +153,7 @@ impl Controller for TargetController {
         }
     }
 
-    /// The fingerprint changes when a backup is due. Unlike a timer, that also holds if the clock jumps.
+    /// The fingerprint changes when a backup is due or a date becomes wrong. Unlike a timer, it notices jumps of the clock.
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
         let (store, now) = (&self.home.store, Time(self.home.store.clock().now()));
         let resource = |target: Arc<BackupTarget>| ExternalResource {
@@ -154,9 +163,8 @@ impl Controller for TargetController {
             fingerprint: target
                 .status
                 .as_ref()
-                .and_then(|it| it.next_backup_at.as_ref())
-                .is_some_and(|next| *next <= now)
-                .to_string(),
+                .map(|status| compare_with_clock(status, &now))
+                .unwrap_or_default(),
             store_version: 0,
             keep_until: None,
         };

@@ -223,7 +223,10 @@ mod tests {
             file_system: FileSystem::Full,
             placement: Placement::default(),
         };
-        plan(&desired, &FolderObservation { folder, used_by: [].into(), usable_disks: [].into() })
+        plan(
+            &desired,
+            &FolderObservation { folder, used_by: [].into(), usable_disks: [].into(), left_behind: None },
+        )
     }
 
     #[test]

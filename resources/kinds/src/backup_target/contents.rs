@@ -1,5 +1,7 @@
 //! What the status of a BackupTarget says about the backups that it holds.
 
+use std::collections::BTreeSet;
+
 use hearth_meta::Time;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -23,6 +25,26 @@ pub struct LatestBackup {
     /// Time from which it is too old: a day after the next one is due.
     #[schemars(with = "hearth_meta::schema_types::DateTime")]
     pub overdue_at: Time,
+    /// Whether a newer backup of the item is damaged. This backup may then lack current data.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub newer_is_damaged: bool,
+    /// Fingerprints of the directories that it was made from. It does not count for an item that has other directories now.
+    /// Backups made by earlier releases have none.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub sources: BTreeSet<String>,
+}
+
+/// A backup whose date is in the future. It is reported until that date is reached, or an admin accepts it.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct FutureDated {
+    /// For the annotation `hearth.dev/accepted`.
+    pub id: String,
+    /// Name of the backup.
+    pub backup: String,
+    /// The date that it has.
+    #[schemars(with = "hearth_meta::schema_types::DateTime")]
+    pub time: Time,
 }
 
 /// Parts of a repository that cannot be read. It stays until they read well again, or were replaced by a repair.

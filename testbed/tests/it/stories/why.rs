@@ -103,6 +103,7 @@ why_tests! {
     why_reports_backup_overdue: BackupOverdue by backup_hangs_for_days;
     why_reports_backup_damaged: BackupDamaged by backups_are_damaged;
     why_reports_backups_vanished: BackupsVanished by backups_are_deleted;
+    why_reports_backup_dated_in_future: BackupDatedInFuture by backups_are_postdated;
     why_reports_files_changed: FilesChanged by files_are_scrambled;
     why_reports_restore_failed: RestoreFailed by restore_finds_no_backup;
     why_reports_restore_needs_disk: RestoreNeedsDisk by home_lacks_its_disk;
@@ -137,6 +138,7 @@ why_tests! {
     why_reports_move_failed: MoveFailed by new_machine_is_removed;
     why_reports_copy_left_behind: CopyLeftBehind by app_has_left_its_data;
     why_reports_invalid_spec: InvalidSpec by package_is_invalid;
+    why_reports_image_gone: ImageGone by image_is_withdrawn;
     why_reports_image_not_present: ImageNotPresent by image_is_never_pulled;
 }
 
@@ -562,6 +564,14 @@ async fn package_is_invalid(server: &TestServer) -> RootCause {
     ("app/page", "app/page")
 }
 
+async fn image_is_withdrawn(server: &TestServer) -> RootCause {
+    let app = app_is_ready(server).await;
+    machine(server).set_image_unknown(&server.machine.image("web:1").await, true);
+    machine(server).lose_docker_state();
+    server.advance_clock(Duration::from_mins(10));
+    app
+}
+
 async fn image_is_never_pulled(server: &TestServer) -> RootCause {
     server
         .apply(&json!({
@@ -626,6 +636,11 @@ async fn backups_are_damaged(server: &TestServer) -> RootCause {
 
 async fn backups_are_deleted(server: &TestServer) -> RootCause {
     disturb_backups(server, || machine(server).delete_backups(), &["backup", "show"]).await
+}
+
+async fn backups_are_postdated(server: &TestServer) -> RootCause {
+    let postdate = || machine(server).rewrite_backups(|saved| saved.time.0 += Duration::from_hours(48));
+    disturb_backups(server, postdate, &["backup", "now"]).await
 }
 
 async fn files_are_scrambled(server: &TestServer) -> RootCause {

@@ -29,6 +29,10 @@ pub enum Diagnosis {
     UpdateRolledBack,
     /// A new version of an app was not started.
     UpdateBlocked,
+    /// A Folder has a new path, and files remain in its former directory. The parameter `path` names that directory.
+    FilesLeftBehind,
+    /// A restore replaced app data on a surviving disk that may be newer. The parameter `snapshot` names its Snapshot.
+    NewerDataFound,
     /// A check of the machine has found it. The parameter `check` has its name.
     CheckFailed,
     /// Nothing is known of a joined machine and its apps. The parameters are `machine` and, if it has ever joined, `since`.
@@ -47,6 +51,8 @@ impl Diagnosis {
             | Self::ImageUnknown
             | Self::UpdateRolledBack
             | Self::UpdateBlocked
+            | Self::FilesLeftBehind
+            | Self::NewerDataFound
             | Self::ApprovalOnMachine => false,
             Self::DockerUnavailable
             | Self::ProxyDown

@@ -219,7 +219,7 @@ async fn warn_of_snapshots(
     let names = Vec::from_iter(snapshots.iter().filter_map(|snapshot| snapshot["metadata"]["name"].as_str()));
     let mut effect = format!("{target}: its snapshots are deleted ({})", names.join(", "));
     if snapshots.iter().any(|snapshot| {
-        as_kind::<Snapshot>(snapshot).is_some_and(|it| it.spec.reason == SnapshotReason::BeforeRollback)
+        as_kind::<Snapshot>(snapshot).is_some_and(|it| it.spec.reason != SnapshotReason::BeforeUpdate)
     }) {
         effect.push_str(", and with them the newer data that a rollback set aside");
         if !options.is_confirmed() && prompt::is_interactive(out) {

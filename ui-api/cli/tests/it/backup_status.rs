@@ -1,5 +1,6 @@
 //! What the commands say about whether data would come back, and `hearth backup accept`.
 
+use hearth_backends::folders::FolderRef;
 use hearth_cli::exit::Exit;
 use serde_json::Value;
 
@@ -61,6 +62,35 @@ async fn data_beside_its_only_backup_gets_no_tick() {
     server.run(&["reconcile", "disk/safe"]).await;
     server.until(&["backup", "status"], "are missing").await;
     assert!(read_json(&server, "status").await["lastBackup"].is_null());
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn damage_in_the_newest_backup_removes_the_tick() {
+    let server = start_with_photos().await;
+    succeed(&server, &format!("backup add usb --disk {PORTABLE}")).await;
+    server.until(&["status"], "✓ Last complete backup").await;
+    let newest = read_json(&server, "backup now").await["name"].take();
+    server.machine.damage_backups_where(|saved| newest == saved.label.backup && saved.label.item != "home");
+    server.run(&["backup", "restore", "home", "--test"]).await;
+    server.until(&["status"], "are damaged (see `hearth backup status`)").await;
+    assert_eq!(read_json(&server, "backup status").await["rating"], "Damaged");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn new_path_removes_the_tick_and_warns_of_old_files() {
+    let server = start_with_photos().await;
+    let photos = FolderRef { namespace: "household".into(), name: "photos".into(), path: None };
+    server.machine.write_to_folder(&photos, "beach", "sand");
+    server.machine.mount_disk("/mnt/other");
+    succeed(&server, &format!("backup add usb --disk {PORTABLE}")).await;
+    server.until(&["status"], "✓ Last complete backup").await;
+
+    let text = succeed(&server, "set folder/photos path=/mnt/other").await;
+    assert!(text.contains("household/photos stay there"), "{text}");
+    assert_eq!(read_json(&server, "backup status").await["rating"], "Pending");
+    server.until(&["get", "folder/photos", "-o", "json"], "formerPaths").await;
+    succeed(&server, "backup now").await;
+    server.until(&["backup", "status"], "✓ Last complete backup").await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -145,7 +145,7 @@ export function startBackup({ metadata: { name } }: BackupTarget, options: { rep
 export function acceptFindings(target: BackupTarget, ids: string[], expectedItem?: string): Promise<BackupTarget> {
   const { metadata, spec, status } = target;
   // An earlier answer stays until Hearth has acted on it.
-  const open = [status?.vanished, ...(status?.massChanges ?? [])].map((finding) => finding?.id);
+  const open = [status?.vanished, status?.futureDated, ...(status?.massChanges ?? [])].map((finding) => finding?.id);
   const earlier = metadata.annotations?.[ACCEPTED]?.split(',').filter((id) => open.includes(id)) ?? [];
   return patchTarget(target, {
     metadata: { annotations: { [ACCEPTED]: [...new Set([...earlier, ...ids])].join(',') } },

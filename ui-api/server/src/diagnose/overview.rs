@@ -30,6 +30,7 @@ mod backups;
 pub mod causes;
 mod diagnosis;
 mod fixes;
+mod left_data;
 mod live;
 pub(crate) mod machines;
 mod reach;
@@ -104,6 +105,7 @@ pub fn summarize(objects: &Objects, server: &ServerConditions, caller: &Caller) 
     }
     issues.extend(objects.iter().filter_map(|object| updates::find_issue(object, objects, caller)));
     issues.extend(objects.iter().filter_map(|object| reach::find_issue(object, objects, caller)));
+    issues.extend(objects.iter().filter_map(|object| left_data::find_issue(object, objects, caller)));
     backups::add_findings(&mut issues, objects, caller);
     let mut issues = merge_consequences(issues);
     issues.iter_mut().for_each(|issue| issue.title = title::of(issue));
@@ -145,11 +147,12 @@ fn is_unready(object: &Object) -> bool {
 
 /// Their BackupTarget reports how backups and restore tests have ended. A full Disk is reported with what it affects.
 /// A mistyped file name concerns only who typed it. An Import whose plan was only shown does nothing.
-/// A Disk reports the damage that a check has left.
+/// A Disk reports the damage that a check has left, and an App that its image is gone.
 fn is_routine(object: &Object, objects: &Objects) -> bool {
     let labels = object.metadata.labels.as_ref();
     let app = labels.and_then(|labels| objects.by_uid(labels.get(OWNER_UID)?)).unwrap_or(object);
     object.is::<Backup>()
+        || object.is::<Image>() && reason_of(app) == Some(Reason::ImageGone)
         || object.is::<hearth_kinds::Disk>() && reason_of(object) == Some(Reason::DiskFull)
         || reason_of(object) == Some(Reason::DiskCheckFailed)
         || hearth_controllers::operations::backups::personal::is_personal(object)

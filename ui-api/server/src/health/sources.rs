@@ -108,6 +108,8 @@ fn finding_of_cause(issue: &Issue) -> Finding {
             Diagnosis::UpdateRolledBack
                 | Diagnosis::UpdateBlocked
                 | Diagnosis::UpgradeFailed
+                | Diagnosis::FilesLeftBehind
+                | Diagnosis::NewerDataFound
                 | Diagnosis::ApprovalOnMachine
         );
     let is_crash = matches!(issue.reason, Diagnosis::OutOfMemory | Diagnosis::Status(Reason::Restarting));
@@ -142,7 +144,7 @@ fn severity_of(issue: &Issue) -> Severity {
         | (Diagnosis::Status(R::DataMissing | R::FolderMissing | R::ObserveOnly), _)
         | (Diagnosis::Status(R::DiskMissing | R::DiskLocked | R::DiskUnusable), _)
         | (Diagnosis::Status(R::DnsRecordWrong | R::CertificateFailed | R::DomainUnreachable), _)
-        | (Diagnosis::MachineUnreachable, _)
+        | (Diagnosis::MachineUnreachable | Diagnosis::Status(R::ImageGone), _)
         | (_, overview::Severity::Failed) => Severity::Error,
         _ => Severity::Warning,
     }

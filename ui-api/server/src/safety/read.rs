@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 
 use hearth_backends::sensors::Mount;
 use hearth_backends::{BackendError, repositories};
-use hearth_controllers::operations::backups::{find_inclusion, find_series, list_items};
+use hearth_controllers::operations::backups::{find_inclusion, find_series, list_items, sources};
 use hearth_controllers::storage::folder::find_folder;
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::backup::Item;
@@ -69,13 +69,16 @@ impl Reader<'_> {
     fn describe(&self, item: String) -> Option<Data> {
         let series = find_series(self.store, &item)?;
         let object = series.uid.as_deref().and_then(|uid| self.store.by_uid(uid));
+        let former = object.as_ref().and_then(|it| it.status_of::<Folder>()?.former_paths.last());
+        let (path_changed_at, sources) =
+            (former.map(|it| it.since.0), sources::list_fingerprints(self.store, &item));
         let (site, folders) = match object {
             Some(app) if app.is::<App>() => self.describe_app(&app)?,
             Some(folder) => (self.locate_folder(&folder)?, Vec::new()),
             None => (self.locate_path(MAIN, None), Vec::new()),
         };
         let (created_at, inclusion) = (series.since.map(|time| time.0), find_inclusion(self.store, &item));
-        Some(Data { item, uid: series.uid, created_at, site, folders, inclusion })
+        Some(Data { item, uid: series.uid, created_at, sources, path_changed_at, site, folders, inclusion })
     }
 
     /// All data of an app is on one disk.

@@ -41,6 +41,8 @@ fn home(change: impl FnOnce(&mut Value)) -> Situation {
         item: "folder/photos".into(),
         uid: Some("photos".into()),
         created_at: "2026-01-01T00:00:00Z".parse().ok(),
+        sources: ["first".into()].into(),
+        path_changed_at: None,
         site: Site::on("main", system.clone()),
         folders: Vec::new(),
         inclusion: Inclusion::Always,
@@ -95,6 +97,26 @@ fn green_needs_a_good_backup_that_is_not_overdue() {
         home(|it| it["spec"]["exclude"] = json!(["folder/household/photos"])).assess().rating,
         Excluded
     );
+}
+
+#[test]
+fn green_refers_to_the_current_data() {
+    let with = |field: &str, value: Value| home(|it| it["status"]["latest"][0][field] = value);
+    let rate = |field, value| with(field, value).assess().rating;
+    assert_eq!(rate("newerIsDamaged", json!(true)), Damaged);
+    assert_eq!(rate("time", json!("2027-03-02T03:30:00Z")), Overdue);
+    assert_eq!(rate("sources", json!(["first", "removed"])), Safe);
+    assert_eq!(rate("sources", json!(["former"])), Pending);
+    let late = |it: &mut Situation| it.now = "2026-03-04T03:30:00Z".parse().unwrap();
+    assert_eq!(rating(with("sources", json!(["former"])), late), NoBackup);
+    // The backup of an earlier release has no sources.
+    for (time, expected) in [("2026-03-01T12:00:00Z", Safe), ("2026-03-02T11:00:00Z", Pending)] {
+        assert_eq!(rating(home(|_| {}), |it| it.items[0].path_changed_at = time.parse().ok()), expected);
+    }
+    for (since, expected) in [("2026-03-02T03:29:00Z", Safe), ("2026-03-02T11:00:00Z", Missing)] {
+        let vanished = json!({ "id": "1", "since": since, "snapshots": 1, "items": ["folder/photos"] });
+        assert_eq!(home(|it| it["status"]["vanished"] = vanished).assess().rating, expected);
+    }
 }
 
 #[test]
@@ -199,6 +221,8 @@ fn files_that_were_on_a_nas_are_named_but_no_alarm() {
         item: "folder/films".into(),
         uid: Some("films".into()),
         created_at: None,
+        sources: [].into(),
+        path_changed_at: None,
         site: Site::on("main", vec![usb()]),
         folders: Vec::new(),
         inclusion: Inclusion::NotRequested,

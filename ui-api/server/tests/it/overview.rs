@@ -163,6 +163,47 @@ fn offers_migration_only_where_it_is_possible() {
     }
 }
 
+fn with_former_path() -> Value {
+    let mut folder = object("Folder", "media", "Ready", "InSync");
+    folder["status"]["formerPaths"] =
+        json!([{ "id": "1", "path": "/mnt/old", "since": "2030-01-01T03:00:00Z" }]);
+    folder
+}
+
+fn with_found_data() -> [Value; 2] {
+    let mut snapshot = object("Snapshot", "jellyfin-restore-1", "Ready", "InSync");
+    snapshot["metadata"]["ownerReferences"] =
+        json!([{ "apiVersion": "hearth.dev/v1", "kind": "App", "name": "jellyfin", "uid": "jellyfin" }]);
+    snapshot["spec"] = json!({ "app": "jellyfin", "instance": "jellyfin", "reason": "FoundOnDisk", "revision": "", "paths": [] });
+    snapshot["status"]["verified"] = true.into();
+    [snapshot, object("App", "jellyfin", "Ready", "AllServicesHealthy")]
+}
+
+#[test]
+fn unused_data_is_an_issue_until_it_is_dismissed() {
+    for (mut objects, expected) in [
+        (vec![with_former_path()], "FilesLeftBehind: media"),
+        (with_found_data().into(), "NewerDataFound: jellyfin"),
+    ] {
+        assert_eq!(issues(&objects), [expected]);
+        let dismissal = json!(overview(&objects).issues[0].fixes.last());
+        objects[0]["metadata"]["annotations"] =
+            dismissal["request"]["body"]["metadata"]["annotations"].clone();
+        assert_eq!(issues(&objects), [""; 0]);
+    }
+}
+
+#[test]
+fn only_the_proxy_container_is_blamed_on_the_proxy() {
+    for (name, reason) in
+        [("caddy", Diagnosis::ProxyDown), ("postgres", Diagnosis::Status(Reason::CrashLoopBackOff))]
+    {
+        let mut container = object("Container", name, "Failed", "CrashLoopBackOff");
+        container["metadata"]["namespace"] = "system".into();
+        assert_eq!(overview(&[container]).issues[0].reason, reason);
+    }
+}
+
 fn examples_on_joined_machine() -> [Overview; 2] {
     let cause = container("NeedsYou", "ApprovalRequired");
     let objects = [app("jellyfin", &[&cause]), cause].map(|mut object| {
@@ -223,6 +264,7 @@ fn examples() -> Vec<Overview> {
         .map(|cause| overview(&[app("jellyfin", &[&cause]), cause]))
         .chain(servers)
         .chain(updates)
+        .chain([overview(&[with_former_path()]), overview(&with_found_data())])
         .chain(homes)
         .chain(examples_on_joined_machine())
         .collect()

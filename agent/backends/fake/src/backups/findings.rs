@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use hearth_backends::BackendError;
 use hearth_backends::repositories::Target;
 use hearth_backends::retention::find_expired;
-use hearth_backends::saved_item::{SavedItem, Series};
+use hearth_backends::saved_item::{self, SavedItem, Series};
 use hearth_backends::target_record::{DamagedFiles, TargetRecord, describe_mass_change};
 use hearth_kinds::backup::FileChanges;
 use hearth_kinds::backup_target::Retention;
@@ -22,7 +22,9 @@ fn record<'a>(state: &'a mut State, target: &Target) -> &'a mut TargetRecord {
 }
 
 fn read_list(state: &mut State, target: &Target) -> Result<Vec<SavedItem>, BackendError> {
-    Ok(state.backups.open(target)?.items.iter().map(|item| item.saved.clone()).collect())
+    let mut listed = Vec::from_iter(state.backups.open(target)?.items.iter().map(|item| item.saved.clone()));
+    saved_item::sort(&mut listed, state.now.wall.0);
+    Ok(listed)
 }
 
 pub(super) fn list(state: &mut State, target: &Target) -> Result<Vec<SavedItem>, BackendError> {
@@ -46,8 +48,8 @@ pub(super) fn survey(state: &mut State, target: &Target, home: &str) -> Result<(
     record.survey(home, listed, &now);
     let (known, is_damaged) = (record.list(), record.is_damaged());
     // The real target gets markers.
-    for (stored, known) in state.backups.open(target)?.items.iter_mut().zip(known) {
-        stored.saved.is_held = known.is_held;
+    for stored in &mut state.backups.open(target)?.items {
+        stored.saved.is_held = known.iter().any(|it| it.is_held && it.snapshot == stored.saved.snapshot);
     }
     if is_damaged {
         drop(check(state, target));
@@ -55,16 +57,17 @@ pub(super) fn survey(state: &mut State, target: &Target, home: &str) -> Result<(
     Ok(())
 }
 
-/// Damage is in every snapshot.
+/// Damage is in every snapshot that it has not spared, also in later ones.
 pub(super) fn check(state: &mut State, target: &Target) -> Result<(), BackendError> {
     let (is_damaged, now) = (state.backups.open(target)?.is_damaged, state.now.wall.clone());
+    let spared = state.backups.open(target)?.spared.clone();
     let record = record(state, target);
     if !is_damaged {
         record.clear_damage();
         return Ok(());
     }
     let files = DamagedFiles::from_iter(
-        record.snapshots().into_iter().map(|id| (id, BTreeSet::from(["note".into()]))),
+        (&record.snapshots() - &spared).into_iter().map(|id| (id, BTreeSet::from(["note".into()]))),
     );
     record.note_damage("ciphertext verification failed", &record.snapshots(), &files, &now);
     Err(BackendError::Failed("The backup is damaged; restore an earlier one".into()))
@@ -77,6 +80,7 @@ pub(super) fn finish_upload(
     mut item: SavedItem,
     directories: &Directories,
 ) -> Result<SavedItem, BackendError> {
+    item.sequence = Some(record(state, target).next_sequence(&item.time));
     let baseline = record(state, target).find_baseline(&item.label);
     let repository = state.backups.open(target)?;
     let before =

@@ -179,6 +179,7 @@ fn upload(
         label: label.clone(),
         snapshot: snapshot.clone(),
         time: state.now.wall.clone(),
+        sequence: None,
         bytes,
         files,
         is_incomplete: !unreadable.is_empty() || label.has_failed_hook,

@@ -5,7 +5,7 @@ use hearth_engine::Object;
 use hearth_kinds::app::UpdateTrigger;
 use hearth_kinds::{Image, ImageStatus};
 use hearth_meta::labels::PULL_REQUESTED_AT;
-use hearth_meta::{Reason, Summary, Text};
+use hearth_meta::{Reason, Summary, Text, text};
 
 use super::journal::Transaction;
 use super::version::Version;
@@ -13,7 +13,7 @@ use crate::apps::app::children::Children;
 use crate::apps::app::image_pins::{has_lost_image, has_moving_tag};
 use crate::apps::app::observe::AppObservation;
 use crate::apps::app::render::Rendering;
-use crate::apps::image::{pinned, pull_result};
+use crate::apps::image::{is_unknown_image, pinned, pull_result};
 use crate::support::typed::ResourceExt;
 
 /// The Images of the spec, and those of the kept versions that run or may run next.
@@ -64,11 +64,41 @@ pub(super) fn exact_service(
 /// Whether a pinned image is neither on this machine nor in its registry. Only an update can then run the app.
 pub(super) fn has_lost_image_for_good(observed: &AppObservation) -> bool {
     let (Some(rendering), children) = (observed.rendering(), &observed.children) else { return false };
-    let lost = rendering.services().iter().filter(|service| has_lost_image(&rendering, service, children));
-    lost.filter_map(|service| {
-        children.image(&rendering.image_name(&exact_service(&rendering, service, children)?))
+    rendering.services().iter().any(|service| find_replaced_build(&rendering, service, children).is_some())
+}
+
+/// Why the pinned image of a service cannot be pulled, if its tag names another build.
+fn find_replaced_build<'a>(
+    rendering: &Rendering<'_>,
+    service: &Service,
+    children: &'a Children,
+) -> Option<&'a Text> {
+    let exact = exact_service(rendering, service, children)
+        .filter(|_| has_lost_image(rendering, service, children))?;
+    pull_failure(children.image(&rendering.image_name(&exact))?)
+}
+
+/// Explains that a service cannot start because the image that it last ran cannot be pulled, as after a restore.
+pub(in crate::apps::app) fn describe_gone_image(
+    rendering: &Rendering<'_>,
+    children: &Children,
+) -> Option<Text> {
+    rendering.services().iter().find_map(|service| {
+        let image = &service.image;
+        if let Some(cause) = find_replaced_build(rendering, service, children) {
+            return Some(text!(
+                ImageBuildGone,
+                "The build of {image} that the app last ran cannot be pulled. The tag now holds another build, which is \
+                 installed only on request ({cause})",
+                cause = cause.clone()
+            ));
+        }
+        let container = children.container(&rendering.container_name(&service.name));
+        let has_run = rendering.version.pinned_image(&service.name).is_some();
+        let failure = pull_failure(children.image(&rendering.image_name(service))?)?;
+        (has_run && is_unknown_image(failure) && container.is_none_or(|it| it.summary() != Some(Summary::Ready)))
+            .then(|| text!(ImageGone, "The registry no longer has the image {image}, which the app last ran"))
     })
-    .any(|image| pull_failure(image).is_some())
 }
 
 /// The target with the digest of each image; `None` until all are on this machine.

@@ -2,7 +2,8 @@
 
 use hearth_engine::controller::Desired;
 use hearth_kinds::App;
-use hearth_kinds::app::{RollbackRequest, UpdateTrigger};
+use hearth_kinds::app::{RollbackRequest, UpdatePolicy, UpdateTrigger};
+use hearth_kinds::snapshot::SnapshotReason;
 use hearth_meta::labels::{AUTOMATIC_REQUEST_PREFIX, ROLLBACK};
 use hearth_meta::{Text, Time, text};
 
@@ -20,9 +21,10 @@ pub(super) fn begin(desired: &Desired<App>, observed: &AppObservation) -> Option
     let current = journal.current.as_ref().filter(|_| !desired.deleting)?;
     let declared = observed.updates.declared.as_ref().map_or(current, |declared| &declared.version);
     let requests = journal.open_requests(&desired.object);
+    let may_update = desired.object.spec.updates.as_ref().is_some_and(|it| it.policy == UpdatePolicy::Auto);
     let is_due = !requests.is_empty()
         || declared.is_other_release(current) && !journal.holds_source(declared)
-        || journal.hold.is_none() && has_lost_image_for_good(observed);
+        || may_update && journal.hold.is_none() && has_lost_image_for_good(observed);
     if !is_due {
         return None;
     }
@@ -54,7 +56,11 @@ fn aim_rollback(transaction: &mut Transaction, request: &str, observed: &AppObse
     let children = &observed.children;
     let named = children.snapshot(&target);
     let name = named.map_or(&target, |snapshot| &snapshot.spec.revision);
-    let version = observed.updates.journal.revisions.get(name);
+    let version = match named.map(|snapshot| snapshot.spec.reason) {
+        // Nobody knows which version wrote that data, so the current version stays.
+        Some(SnapshotReason::FoundOnDisk) => Some(&transaction.from),
+        _ => observed.updates.journal.revisions.get(name),
+    };
     transaction.to = version.cloned().ok_or_else(|| {
         text!(RollbackTargetUnknown, "{name} is not a kept revision or snapshot of this app")
     })?;

@@ -1,9 +1,11 @@
-use hearth_backends::saved_item::{ItemLabel, SavedItem, Series};
+use hearth_backends::saved_item::{self, ItemLabel, SavedItem, Series};
 use hearth_kinds::RestoreSpec;
 use hearth_meta::{Time, Timestamp};
 use serde_json::{Value, json};
 
 use super::{Installation, choose};
+
+const NOW: Timestamp = Timestamp::constant(1000, 0);
 
 /// Each line is `INSTALLATION/BACKUP ITEM` with flags, the oldest first. The ID of a snapshot is its position.
 fn list(lines: &str) -> Vec<SavedItem> {
@@ -19,10 +21,13 @@ fn list(lines: &str) -> Vec<SavedItem> {
                 item: (*item.unwrap_or(&"folder/photos")).into(),
                 uid: (!has("home") && !has("released")).then(|| uid.into()),
                 machine: Some("hearth".into()),
-                has_failed_hook: false,
+                ..ItemLabel::default()
             },
             snapshot: at.to_string(),
-            time: Time(Timestamp::from_second(at as i64).unwrap()),
+            time: Time(
+                Timestamp::from_second(at as i64 + if has("future") { 1_000_000 } else { 0 }).unwrap(),
+            ),
+            sequence: has("numbered").then_some(at as i64 * 1000),
             bytes: 1,
             files: [("empty", 0), ("half", 50), ("gap", 99)]
                 .iter()
@@ -35,7 +40,9 @@ fn list(lines: &str) -> Vec<SavedItem> {
             utc_offset_seconds: 0,
         }
     };
-    lines.split(',').enumerate().map(parse).collect()
+    let mut saved = Vec::from_iter(lines.split(',').enumerate().map(parse));
+    saved_item::sort(&mut saved, NOW);
+    saved
 }
 
 fn describe(lines: &str, mut spec: Value, returning: Option<&str>) -> String {
@@ -43,7 +50,7 @@ fn describe(lines: &str, mut spec: Value, returning: Option<&str>) -> String {
     let spec: RestoreSpec = serde_json::from_value(spec).unwrap();
     let uid = (spec.item != "home").then(|| "present".into());
     let series = Some(Series { home: "own".into(), item: spec.item.clone(), uid, since: None });
-    let own = Installation { lineage: "own".into(), series, returning: returning.map(Into::into) };
+    let own = Installation { lineage: "own".into(), series, returning: returning.map(Into::into), now: NOW };
     let saved = list(lines);
     let words = |it: super::Chosen<'_>| {
         let causes = it.source.passed_over.iter().map(|it| format!(" {:?}*{}", it.cause, it.count));
@@ -71,6 +78,12 @@ fn default_is_the_best_backup_and_names_newer_ones() {
         ("own/a earlier held, own/b", "own/b"),
         ("own/a, own/b damaged", "own/a Damaged*1"),
         ("other/a, own/b damaged", "own/b"),
+        ("own/a future, own/b", "own/b FutureDated*1"),
+        ("own/a, own/b future", "own/a FutureDated*1"),
+        ("own/a future numbered, own/b numbered", "own/b FutureDated*1"),
+        // The clock is behind.
+        ("own/a future, own/b future", "own/b"),
+        ("own/a numbered, own/b future numbered", "own/b"),
         ("own/a, own/b gap", "own/b"),
         ("own/a, own/b half", "own/a Incomplete*1"),
     ] {
@@ -101,6 +114,13 @@ fn whole_home_is_that_of_one_installation() {
     let both = "old/a home, old/a, own/b home, own/b, other/c home, other/c";
     for (lines, mut spec, returning, expected) in [
         (both, json!({}), None, "own/b OtherInstallation*1, own/b"),
+        (
+            "old/a home future, old/a future, old/b home, old/b",
+            json!({}),
+            None,
+            "old/b FutureDated*1, old/b FutureDated*1",
+        ),
+        ("old/a home future, old/a future, new/b home, new/b", json!({}), None, "new/b FutureDated*1, new/b"),
         (both, json!({}), Some("old"), "old/a OtherInstallation*2, old/a"),
         ("old/a home, old/a, own/b home, own/b empty", json!({}), None, "old/a OtherInstallation*1, old/a"),
         ("old/a home, old/a held, old/b home, old/b", json!({}), None, "old/b, old/a AfterMassChange*1"),

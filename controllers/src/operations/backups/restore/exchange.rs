@@ -8,7 +8,7 @@ use hearth_backends::volumes::DataDir;
 use hearth_engine::controller::StepError;
 use hearth_engine::{Key, Object};
 use hearth_kinds::app::DataClass;
-use hearth_kinds::backup::ItemPhase;
+use hearth_kinds::backup::{ItemPhase, ItemStatus};
 use hearth_kinds::snapshot::SnapshotReason;
 use hearth_kinds::{App, Restore, Snapshot, SnapshotSpec, SnapshotStatus, Volume};
 use hearth_meta::labels::{APP, OWNER_UID};
@@ -25,6 +25,9 @@ use crate::operations::backups::waits::{is_stopped, not_stopped};
 use crate::operations::backups::{Home, lost, missing_files};
 use crate::support::naming::{child_name, dns_label};
 use crate::support::typed::ResourceExt;
+
+/// Annotation on an App: the UID of the Restore that created the App in place of data on a surviving disk.
+const REPLACED_DATA_IN: &str = "hearth.dev/replaced-surviving-data-in";
 
 pub(super) async fn replace(home: &Home, restore: &Restore, phase: &mut Phase<'_>) -> Result<(), Halt> {
     let id = snapshot_id(restore, phase.item.instance.as_deref().unwrap_or_default());
@@ -102,8 +105,19 @@ async fn exchange(
         (Vec::from_iter(markers.keys().cloned()), phase.item.since.clone().unwrap_or(Time(phase.now())));
     phase.complete(Work::Exchange { id: id.clone(), markers, taken_at: taken_at.clone() }).await?;
     // A copy exists when this phase is repeated, but has replaced nothing.
-    let replaced = live.as_ref().filter(|_| !copy::is_copy(restore) && lost.is_none());
-    if let Some(snapshot) = replaced.and_then(|app| replaced_data(app, id, paths, taken_at)) {
+    let has_found_data = has_found_data(home, restore, id).await?;
+    let replaced = live.as_ref().filter(|_| !copy::is_copy(restore) && lost.is_none() && !has_found_data);
+    // An app that never ran has nothing to return to.
+    if let Some((app, revision)) =
+        replaced.and_then(|app| Some((app, app.status.as_ref()?.revision.clone()?)))
+    {
+        let spec = SnapshotSpec {
+            reason: SnapshotReason::BeforeRollback,
+            revision,
+            paths: paths.clone(),
+            ..SnapshotSpec::default()
+        };
+        let snapshot = replaced_data(app, id, spec, taken_at.clone());
         if store.by_uid(&id.uid).is_none() {
             store.restore(Object::from_typed(&snapshot), &write_options()).await?;
         }
@@ -130,15 +144,63 @@ async fn exchange(
         lost::reassign(store, app, &node, restored.app.spec.storage.clone()).await?;
     }
     if live.is_none() {
-        let mut app = Object::from_typed(&restored.app);
-        if !files::has_all_files(&phase.item) {
-            missing_files::mark_new(&mut app);
-        }
-        store.restore(app, &write_options()).await?;
+        create_app(home, &restored.app, has_found_data.then_some(restore), &phase.item).await?;
     } else if !copy::is_copy(restore) && files::has_all_files(&phase.item) {
         missing_files::release(store, &phase.item.item).await?;
     }
+    if has_found_data {
+        phase.item.message = Some(offer_found_data(home, &restored.app, id, paths, taken_at).await?);
+    }
     secrets::restore(store, restored.secrets, instance, &mut phase.item).await
+}
+
+/// `replacing` is the Restore, if it has replaced data on a surviving disk.
+async fn create_app(
+    home: &Home,
+    app: &App,
+    replacing: Option<&Restore>,
+    item: &ItemStatus,
+) -> Result<(), Halt> {
+    let mut app = Object::from_typed(app);
+    if !files::has_all_files(item) {
+        missing_files::mark_new(&mut app);
+    }
+    if let Some(restore) = replacing {
+        app.metadata
+            .annotations
+            .get_or_insert_default()
+            .insert(REPLACED_DATA_IN.into(), restore.uid().into());
+    }
+    Ok(home.store.restore(app, &write_options()).await.map(drop)?)
+}
+
+/// Whether the exchange has replaced data that had no App. If the phase is repeated after a crash, the App exists already.
+async fn has_found_data(home: &Home, restore: &Restore, id: &SnapshotId) -> Result<bool, Halt> {
+    match home.store.by_uid(&id.instance) {
+        Some(app) => Ok(app.annotation(REPLACED_DATA_IN) == Some(restore.uid())),
+        None => Ok(!copy::is_copy(restore) && has_replaced_data(home, id).await?),
+    }
+}
+
+/// Creates the Snapshot through which an admin can return to the data from a surviving disk, and returns the note about it.
+async fn offer_found_data(
+    home: &Home,
+    app: &App,
+    id: &SnapshotId,
+    paths: Vec<String>,
+    taken_at: Time,
+) -> Result<Text, Halt> {
+    let spec = SnapshotSpec { reason: SnapshotReason::FoundOnDisk, paths, ..SnapshotSpec::default() };
+    let snapshot = replaced_data(app, id, spec, taken_at);
+    if home.store.by_uid(&id.uid).is_none() {
+        home.store.restore(Object::from_typed(&snapshot), &write_options()).await?;
+    }
+    Ok(text!(
+        NewerDataInSnapshot,
+        "Its disk still had app data, which may be newer than the backup. That data is kept as the snapshot {name} until \
+         you decide whether to roll back to it",
+        name = snapshot.name()
+    ))
 }
 
 /// The machine that gets a lost app may have had a copy of it.
@@ -168,16 +230,9 @@ fn replaced_paths(description: &Description, live: Option<&App>) -> Vec<String> 
     description.paths(DataClass::State).into_iter().chain(newer.map(|it| it.path.clone())).collect()
 }
 
-/// The Snapshot with which a rollback undoes the restore. An app that never ran has nothing to return to.
-fn replaced_data(app: &App, id: &SnapshotId, paths: Vec<String>, taken_at: Time) -> Option<Snapshot> {
-    let spec = SnapshotSpec {
-        app: app.name().to_owned(),
-        instance: id.instance.clone(),
-        reason: SnapshotReason::BeforeRollback,
-        revision: app.status.as_ref()?.revision.clone()?,
-        paths,
-        restore_from: None,
-    };
+/// The Snapshot with which a rollback undoes the restore.
+fn replaced_data(app: &App, id: &SnapshotId, spec: SnapshotSpec, taken_at: Time) -> Snapshot {
+    let spec = SnapshotSpec { app: app.name().to_owned(), instance: id.instance.clone(), ..spec };
     let mut snapshot =
         Snapshot::new(&format!("{}-restore-{}", dns_label(app.name(), 44), &id.uid[..8]), spec);
     snapshot.metadata.namespace.clone_from(&app.metadata.namespace);
@@ -187,5 +242,5 @@ fn replaced_data(app: &App, id: &SnapshotId, paths: Vec<String>, taken_at: Time)
     );
     snapshot.metadata.owner_references = Some(vec![owner(app.name(), app.uid())]);
     snapshot.status = Some(SnapshotStatus { taken_at: Some(taken_at), ..SnapshotStatus::default() });
-    Some(snapshot)
+    snapshot
 }

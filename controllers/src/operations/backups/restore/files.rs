@@ -10,7 +10,7 @@ use hearth_backends::volumes::DataDir;
 use hearth_engine::{Key, Object, Store, WriteError};
 use hearth_kinds::backup::{Item, ItemPhase, ItemStatus};
 use hearth_kinds::restore::ChangedFiles;
-use hearth_kinds::{Folder, Restore};
+use hearth_kinds::{Folder, HOUSEHOLD, Restore};
 use hearth_meta::node::node_of;
 use hearth_meta::{Summary, Text, text};
 
@@ -19,7 +19,7 @@ use crate::operations::backups::backup::item_of;
 use crate::operations::backups::description::{Description, portable};
 use crate::operations::backups::joined::node_of_item;
 use crate::operations::backups::procedure::{Halt, Phase, write_options};
-use crate::operations::backups::{Home, lost, missing_files};
+use crate::operations::backups::{Home, lost, missing_files, sources};
 use crate::storage::disk::is_usable;
 use crate::storage::folder::{find_problem, folder_ref};
 use crate::support::typed::ResourceExt;
@@ -62,7 +62,11 @@ pub(super) async fn prepare_folder(
                 folder.metadata.annotations = Some([(lost::RECOVERING_FROM.into(), former.into())].into());
             }
             folder.metadata.namespace = Some(namespace);
-            create_folder(store, restore, Object::from_typed(&folder)).await?;
+            let mut folder = Object::from_typed(&folder);
+            if let Some(live) = &elsewhere {
+                sources::add_former_uids(&mut folder, live);
+            }
+            create_folder(store, restore, folder).await?;
         }
     }
     let load = || store.get(&key)?.typed::<Folder>().ok();
@@ -103,6 +107,7 @@ async fn leave_lost_disk(
         phase.wait_for(FOLDER_DEADLINE, is_deleted).await.ok_or_else(|| not_ready(live.name()))?;
         let mut new = portable(live);
         (new.metadata.uid, new.metadata.owner_references) = (None, live.metadata.owner_references.clone());
+        sources::add_former_uids(&mut new, live);
         return create_folder(store, restore, new).await;
     }
     if !lost_disks::relocate(store, restore, &mut moved) {
@@ -152,6 +157,21 @@ pub(super) async fn ensure_folder(
         }
         None => Ok(folder_ref(&folder)),
     }
+}
+
+/// Keeps earlier file versions available in a Folder that has another UID than its backup, such as a standard Folder on a
+/// new machine. A personal Folder with the same name may be that of another user, who must not get that history.
+pub(super) async fn inherit_history(
+    store: &Store,
+    restore: &Restore,
+    folder: &FolderRef,
+    description: &Description,
+) -> Result<(), Halt> {
+    let saved = description.objects.iter().find(|object| object.is::<Folder>());
+    if let Some(saved) = saved.filter(|_| restore.spec.paths.is_empty() && folder.namespace == HOUSEHOLD) {
+        sources::inherit_history(store, &Key::of::<Folder>(HOUSEHOLD, &folder.name), saved).await?;
+    }
+    Ok(())
 }
 
 /// A restore of the home may be repeated after people have worked with their files again.

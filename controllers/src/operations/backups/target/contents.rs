@@ -1,13 +1,13 @@
 //! What a target holds and what is wrong with that, from the machine's record of it.
 
-use hearth_backends::saved_item::Series;
+use hearth_backends::saved_item::{Series, is_future};
 use hearth_backends::target_record::Contents;
 use hearth_engine::controller::Desired;
 use hearth_kinds::backup::{Item, ItemPhase};
-use hearth_kinds::backup_target::{LatestBackup, MassChange, TestResult};
+use hearth_kinds::backup_target::{FutureDated, LatestBackup, MassChange, TestResult};
 use hearth_kinds::{BackupTarget, BackupTargetStatus};
 use hearth_meta::labels::ACCEPTED;
-use hearth_meta::{Reason, SignedDuration, Text, Time, text};
+use hearth_meta::{Reason, SignedDuration, Text, Time, Timestamp, text};
 use k8s_openapi::jiff::tz::TimeZone;
 
 use super::TargetObservation;
@@ -33,13 +33,13 @@ pub(super) fn add_to_status(
             false => find_in_runs(observed, series).filter(|_| !has_failed_test)?,
         };
         // A backup from a clock that was ahead would never be overdue.
-        let due = next_scheduled(&target.spec.schedule, time.0, zone)
-            .filter(|_| time.0 < later(desired.now, GRACE));
-        let overdue_at = due.map_or_else(
-            || target.metadata.creation_timestamp.clone(),
-            |due| Some(Time(later(due, GRACE))),
-        )?;
+        let due =
+            next_scheduled(&target.spec.schedule, time.0, zone).filter(|_| !is_future(&time, desired.now));
+        let overdue_at = Time(due.map_or(Timestamp::UNIX_EPOCH, |due| later(due, GRACE)));
+        let saved = contents.newest.iter().find(|item| item.snapshot == snapshot);
         Some(LatestBackup {
+            newer_is_damaged: contents.followed_by_damage.contains(&snapshot),
+            sources: saved.map(|item| item.label.sources.clone()).unwrap_or_default(),
             item: series.item.clone(),
             uid: series.uid.clone(),
             backup,
@@ -52,15 +52,19 @@ pub(super) fn add_to_status(
     if is_connected(target, observed) {
         status.latest = observed.series.iter().filter_map(find_latest).collect();
     }
-    let Contents { unusable, damage, vanished, mut mass_changes, .. } = contents;
+    let Contents { unusable, damage, vanished, mut mass_changes, latest_dated, .. } = contents;
+    status.future_dated = latest_dated.filter(|latest| is_future(&latest.time, desired.now));
     mass_changes.retain(|change| !is_expected(target, change));
     (status.unusable, status.damage, status.vanished, status.mass_changes) =
         (unusable, damage, vanished, mass_changes);
 }
 
 fn find_in_record(contents: &Contents, series: &Series) -> Option<(String, String, Time)> {
-    let newest =
-        contents.newest.iter().filter(|item| series.contains(item)).max_by_key(|item| item.time.0)?;
+    let newest = contents
+        .newest
+        .iter()
+        .filter(|item| series.contains(item))
+        .max_by_key(|item| (item.sequence, item.time.0))?;
     Some((newest.label.backup.clone(), newest.snapshot.clone(), newest.time.clone()))
 }
 
@@ -89,10 +93,12 @@ pub(super) fn find_accepted(target: &BackupTarget, observed: &TargetObservation)
     let changes =
         contents.mass_changes.iter().filter(|change| is_accepted(&change.id) || is_expected(target, change));
     let vanished = contents.vanished.iter().map(|vanished| &vanished.id).filter(|id| is_accepted(id));
-    changes.map(|change| &change.id).chain(vanished).cloned().collect()
+    let dated = contents.latest_dated.iter().map(|latest| &latest.id).filter(|id| is_accepted(id));
+    changes.map(|change| &change.id).chain(vanished).chain(dated).cloned().collect()
 }
 
-/// The reason and the message of each finding: damage, then vanished backups, then each of `mass_changes`.
+/// The reason and the message of each finding: damage, then vanished backups, then each of `mass_changes`, then a
+/// future date.
 pub fn describe_findings(status: &BackupTargetStatus) -> Vec<(Reason, Text)> {
     let damage = status.damage.iter().map(|damage| {
         let message = match (damage.files.as_slice(), damage.file_count) {
@@ -124,5 +130,13 @@ pub fn describe_findings(status: &BackupTargetStatus) -> Vec<(Reason, Text)> {
         let message = text!(MassChange, "{files} of {files_before} files in {place} have changed or vanished; the backup {kept_backup} from before is kept");
         (Reason::FilesChanged, message)
     });
-    damage.chain(vanished).chain(changes).collect()
+    let dated = status.future_dated.iter().map(|FutureDated { backup, time, .. }| {
+        let message = text!(
+            BackupDatedInFuture,
+            "The backup {backup} is dated {date}, which is in the future. The clock is behind now, or was ahead then",
+            date = time.0.strftime("%Y-%m-%d %H:%M UTC").to_string()
+        );
+        (Reason::BackupDatedInFuture, message)
+    });
+    damage.chain(vanished).chain(changes).chain(dated).collect()
 }

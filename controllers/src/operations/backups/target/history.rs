@@ -1,5 +1,6 @@
 //! What has happened to a target, and when its next backup is due. Its status remembers runs whose objects were deleted.
 
+use hearth_backends::saved_item::is_future;
 use hearth_engine::controller::Desired;
 use hearth_kinds::backup::{Item, ItemPhase, RunPhase};
 use hearth_kinds::backup_target::{BackupRecord, Schedule, TestRecord, TestResult};
@@ -22,7 +23,7 @@ pub(super) fn read(
     let (target, repository) = (&desired.object, observed.repository.clone());
     let before = target.status.clone().unwrap_or_default();
     // A time from a clock that was ahead would put off every backup.
-    let is_past = |time: &Time| time.0 <= later(desired.now, RETRY_INTERVAL);
+    let is_past = |time: &Time| !is_future(time, desired.now);
     let whole = || observed.backups.iter().filter(|backup| backup.spec.items.is_empty());
     let records = || whole().filter_map(|backup| backup_record(backup));
     let newest = |records: Vec<BackupRecord>| {
@@ -33,8 +34,15 @@ pub(super) fn read(
     let of_success =
         whole().find(|backup| last_success.as_ref().is_some_and(|it| it.backup == backup.name()));
     let requested = whole().filter_map(|backup| backup.metadata.creation_timestamp.clone());
-    let tests =
-        before.last_restore_test.into_iter().chain(observed.restores.iter().filter_map(|it| test_record(it)));
+    let tests = observed.restores.iter().filter_map(|it| test_record(it));
+    let tests = before.last_restore_test.clone().into_iter().chain(tests);
+    // The Backup of the repair may be deleted before the next test.
+    let note_repair = |test: TestRecord| {
+        let was_repaired =
+            before.last_restore_test.as_ref().is_some_and(|it| it.repaired && it.restore == test.restore);
+        let is_repaired = was_repaired || is_repaired_since(observed, &test.time);
+        TestRecord { repaired: test.result == TestResult::Failed && is_repaired, ..test }
+    };
     let mut status = BackupTargetStatus {
         repository_id: repository.id,
         ssh_public_key: repository.ssh_public_key,
@@ -48,14 +56,22 @@ pub(super) fn read(
             .or(before.bytes),
         last_success,
         last_requested_at: requested.chain(before.last_requested_at).filter(is_past).max(),
-        last_restore_test: tests.filter(|it| is_past(&it.time)).max_by_key(|it| it.time.0),
-        failed_tests: list_failed_tests(target, observed, before.failed_tests),
+        last_restore_test: tests.filter(|it| is_past(&it.time)).max_by_key(|it| it.time.0).map(note_repair),
+        failed_tests: list_failed_tests(desired, observed, before.failed_tests),
         ..BackupTargetStatus::default()
     };
     super::contents::add_to_status(&mut status, desired, observed, zone);
     let is_scheduled = !target.spec.suspend && status.repository_id.is_some();
-    status.next_backup_at = is_scheduled.then(|| next_backup(target, &status, zone)).flatten().map(Time);
+    status.next_backup_at = is_scheduled.then(|| next_backup(desired, &status, zone)).flatten().map(Time);
     status
+}
+
+fn is_repaired_since(observed: &TargetObservation, time: &Time) -> bool {
+    let repairs =
+        observed.backups.iter().filter(|backup| backup.spec.repair).filter_map(|it| it.status.as_ref());
+    repairs
+        .map(|it| &it.run)
+        .any(|run| run.phase == RunPhase::Succeeded && run.started_at.as_ref() >= Some(time))
 }
 
 fn backup_record(backup: &Backup) -> Option<BackupRecord> {
@@ -86,13 +102,14 @@ fn test_record(restore: &Restore) -> Option<TestRecord> {
         time: run.started_at.clone()?,
         item: app.map(|app| app.item.clone()),
         result,
+        repaired: false,
         message: run.problem().or_else(|| app?.message.clone()),
     })
 }
 
 /// The test of another app says nothing about one that has failed.
 fn list_failed_tests(
-    target: &BackupTarget,
+    Desired { object: target, now, .. }: &Desired<BackupTarget>,
     observed: &TargetObservation,
     mut failed: Vec<TestRecord>,
 ) -> Vec<TestRecord> {
@@ -113,19 +130,32 @@ fn list_failed_tests(
             failed.push(test);
         }
     }
+    // No successful test could follow a date in the future.
+    failed.iter_mut().filter(|test| is_future(&test.time, *now)).for_each(|test| test.time = Time(*now));
     failed.retain(|test| {
         let series = observed.series.iter().find(|it| test.item.as_ref() == Some(&it.item));
         series.is_some_and(|series| {
-            series.since.as_ref().is_none_or(|since| *since <= test.time)
+            series.since.as_ref().is_none_or(|since| *since <= test.time || is_future(since, *now))
                 && target.spec.exclude.iter().all(|it| it.parse::<Item>() != series.item.parse())
         })
     });
     failed
 }
 
-fn next_backup(target: &BackupTarget, status: &BackupTargetStatus, zone: &TimeZone) -> Option<Timestamp> {
+/// When the target was created. A date in the future would put off every backup and every warning, so it counts as long ago.
+pub(super) fn creation_time(desired: &Desired<BackupTarget>) -> Option<Timestamp> {
+    let time = desired.object.metadata.creation_timestamp.as_ref()?;
+    Some(if is_future(time, desired.now) { Timestamp::UNIX_EPOCH } else { time.0 })
+}
+
+fn next_backup(
+    desired: &Desired<BackupTarget>,
+    status: &BackupTargetStatus,
+    zone: &TimeZone,
+) -> Option<Timestamp> {
+    let target = &desired.object;
     let Some(Time(last)) = status.last_requested_at else {
-        let created_at = target.metadata.creation_timestamp.as_ref()?.0;
+        let created_at = creation_time(desired)?;
         // After the restore of a home, its apps are still starting, and the person may have more to restore.
         return if target.spec.existing {
             next_scheduled(&target.spec.schedule, created_at, zone)

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use hearth_backends::saved_item::is_future;
 use hearth_engine::controller::{Blocked, Desired, Plan, Step, Wait, spec_hash};
 use hearth_engine::{Key, Object};
 use hearth_kinds::backup::{ItemPhase, Run, RunPhase};
@@ -93,7 +94,8 @@ pub(super) fn plan(
     let is_person_waiting = restores.iter().any(|it| is_running(it) && !it.is_routine);
     let interrupted = restores.iter().filter(|it| is_person_waiting && is_running(it) && it.is_routine);
     let superseded = restores.iter().filter(|it| observed.superseded.contains(&it.key));
-    let obsolete = outdated(&backups).chain(outdated(&restores)).chain(interrupted).chain(superseded);
+    let obsolete = outdated(&backups, desired.now).chain(outdated(&restores, desired.now));
+    let obsolete = obsolete.chain(interrupted).chain(superseded);
     let obsolete = Vec::from_iter(obsolete.filter(|it| !it.is_terminating).map(|it| it.key.clone()));
     if !obsolete.is_empty() {
         return step(TargetStep::Delete(obsolete));
@@ -112,9 +114,8 @@ pub(super) fn plan(
         let backup = Backup::new(&name(""), BackupSpec { target: target.clone(), ..BackupSpec::default() });
         return step(TargetStep::Create(Box::new(Object::from_typed(&backup))));
     }
-    status
-        .last_restore_test
-        .take_if(|test| test.result == TestResult::Failed && is_repaired_since(observed, &test.time));
+    // A test that has failed before a repair says nothing about the repository any more, so another one follows at once.
+    status.last_restore_test.take_if(|test| test.repaired);
     if !is_backing_up && !restores.iter().any(is_running) && is_test_due(desired, &status, &restores) {
         let spec = RestoreSpec {
             target: target.clone(),
@@ -171,27 +172,25 @@ fn plan_removal(runs: Vec<&RunObject>) -> Plan<TargetStep> {
 }
 
 /// `runs` begins with the newest. A failure stays until a later run has taken its place, or a person deletes it.
-fn outdated(runs: &[RunObject]) -> impl Iterator<Item = &RunObject> {
-    let finished = || runs.iter().filter(|it| it.run.is_finished());
+/// A routine run with a future date is outdated too, or it would count as the latest one once that date is reached.
+fn outdated(runs: &[RunObject], now: Timestamp) -> impl Iterator<Item = &RunObject> {
+    let is_misdated = move |it: &RunObject| {
+        it.is_routine && it.run.started_at.as_ref().is_some_and(|time| is_future(time, now))
+    };
+    let misdated = runs.iter().filter(move |it| it.run.is_finished() && is_misdated(it));
+    let finished = || runs.iter().filter(move |it| it.run.is_finished() && !is_misdated(it));
     let replaced =
         finished().filter(|it| it.is_routine).skip(1).filter(|it| it.run.phase == RunPhase::Failed);
-    replaced.chain(finished().filter(|it| it.run.phase == RunPhase::Succeeded).skip(MAX_FINISHED_RUNS))
-}
-
-/// A test that has failed before a repair says nothing about the repository any more, so another one follows at once.
-fn is_repaired_since(observed: &TargetObservation, time: &Time) -> bool {
-    let repairs =
-        observed.backups.iter().filter(|backup| backup.spec.repair).filter_map(|it| it.status.as_ref());
-    repairs
-        .map(|it| &it.run)
-        .any(|run| run.phase == RunPhase::Succeeded && run.started_at.as_ref() >= Some(time))
+    replaced
+        .chain(misdated)
+        .chain(finished().filter(|it| it.run.phase == RunPhase::Succeeded).skip(MAX_FINISHED_RUNS))
 }
 
 fn is_test_due(desired: &Desired<BackupTarget>, status: &BackupTargetStatus, restores: &[RunObject]) -> bool {
     let (spec, days) = (&desired.object.spec, desired.object.spec.restore_test.every_days);
-    let due = match (&status.last_restore_test, &desired.object.metadata.creation_timestamp) {
+    let due = match (&status.last_restore_test, history::creation_time(desired)) {
         (Some(test), _) => later(test.time.0, DAY * if test.result == TestResult::Failed { 1 } else { days }),
-        (None, created) => later(created.as_ref().map_or(Timestamp::MIN, |time| time.0), FIRST_TEST_DELAY),
+        (None, created) => later(created.unwrap_or(Timestamp::MIN), FIRST_TEST_DELAY),
     };
     // Once a backup or a test has found the target away, the test waits for a backup that reaches it.
     let has_missed_it = |since: &Time| {
@@ -229,12 +228,7 @@ fn find_problem(
     zone: &TimeZone,
 ) -> Option<(Reason, Text)> {
     let spec = &desired.object.spec;
-    let since = status.last_success.as_ref().map(|it| it.time.0).or(desired
-        .object
-        .metadata
-        .creation_timestamp
-        .as_ref()
-        .map(|it| it.0))?;
+    let since = status.last_success.as_ref().map(|it| it.time.0).or(history::creation_time(desired))?;
     let is_overdue = !spec.suspend
         && next_scheduled(&spec.schedule, since, zone).is_some_and(|due| later(due, DAY) < desired.now);
     let failure = status

@@ -3,7 +3,7 @@
 //! The server is a process with real restic. One target is on a USB disk, and one on the Disk that the folders move to and
 //! from. `home` has the machine, `days` what happens to it, and this file what must hold.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::{Duration, Instant};
 
 use serde_json::Value;
@@ -22,8 +22,10 @@ const KEPT_DAYS: usize = 3;
 struct Knowledge {
     /// The checksums of a folder's files by the name of each backup and the item.
     saved: BTreeMap<(String, String), String>,
-    /// The day and the snapshot of each complete backup by item, since the repository was last tampered with.
-    complete: BTreeMap<String, Vec<(u64, String)>>,
+    /// The directory that a folder had set as its path, by the name of each backup and the item.
+    paths: BTreeMap<(String, String), String>,
+    /// The date and the snapshot of each complete backup by item, since the repository was last tampered with.
+    complete: BTreeMap<String, Vec<(i64, String)>>,
     /// Hearth may not know yet, until its next backup.
     has_deleted_file: bool,
     has_deleted_snapshot: bool,
@@ -38,6 +40,8 @@ struct Story<'a> {
     random: SeededRandom,
     known: [Knowledge; 2],
     day: u64,
+    /// The date that the clock shows today, in days from the real date. All correct dates are in the past.
+    date: i64,
     /// How many backups were restored and compared.
     compared: usize,
 }
@@ -64,10 +68,10 @@ fn long_real_backups_come_back_with_new_seeds() {
 async fn live(server: &TestServer, seed: u64, days: u64) -> usize {
     println!("HEARTH_TEST_SEED={seed}");
     let (home, random) = (Home::set_up(server).await, SeededRandom::with_seed(seed));
-    let mut story = Story { home, random, known: Default::default(), day: 0, compared: 0 };
+    let mut story = Story { home, random, known: Default::default(), day: 0, date: 0, compared: 0 };
     for day in 0..days {
         story.day = day;
-        story.home.set_days_ago(days - day);
+        story.set_clock(-i64::try_from(days - day).unwrap());
         Box::pin(story.live_one_day()).await;
         story.check_promise();
     }
@@ -85,6 +89,10 @@ impl Story<'_> {
             for backup in safe {
                 let target = TARGETS.iter().position(|target| backup["target"] == *target).unwrap();
                 assert!(!self.home.shares_drive(name, target), "{name} is safe on its own drive: {item:#}");
+                let saved = (backup["backup"].as_str().unwrap().to_owned(), name.to_owned());
+                if let Some(path) = self.known[target].paths.get(&saved) {
+                    assert_eq!(*path, self.home.own_path(name), "{name} is safe with another path: {item:#}");
+                }
                 self.check_restores(target, name, (&backup["backup"], &backup["snapshot"]));
             }
         }
@@ -123,8 +131,9 @@ impl Story<'_> {
     fn check_retention(&self, target: usize) {
         let present = self.home.in_repository(target, "ls snapshots || true").unwrap();
         for (item, complete) in &self.known[target].complete {
-            let last_of_day = BTreeMap::from_iter(complete.iter().cloned());
-            for (day, snapshot) in last_of_day.iter().rev().take(KEPT_DAYS) {
+            let mut days = BTreeSet::new();
+            for (day, snapshot) in complete.iter().rev().filter(|(day, _)| days.insert(*day)).take(KEPT_DAYS)
+            {
                 assert!(
                     present.contains(snapshot),
                     "the complete backup of {item} from day {day} was removed"
@@ -140,6 +149,7 @@ impl Story<'_> {
         for (item, result) in items.map(|item| (item["item"].as_str().unwrap(), item)) {
             if FOLDERS.contains(&item) {
                 known.saved.insert((name.to_owned(), item.to_owned()), self.home.checksums(item));
+                known.paths.insert((name.to_owned(), item.to_owned()), self.home.own_path(item));
             }
             if result["phase"] == "Succeeded" && status["damage"].is_null() && !known.has_unread_damage {
                 let complete = known.complete.entry(item.to_owned()).or_default();
@@ -150,7 +160,20 @@ impl Story<'_> {
                     has_finding || !was_scrambled || complete.is_empty(),
                     "{item} was scrambled unnoticed: {status:#}"
                 );
-                complete.push((self.day, result["snapshot"].as_str().unwrap().to_owned()));
+                assert!(
+                    self.date <= 0 || status["futureDated"].is_object(),
+                    "the date is not reported: {status:#}"
+                );
+                if item == FOLDERS[0] && !has_finding {
+                    let choice = self
+                        .home
+                        .ask(&format!("hearth/v1/backup-targets/{}/choice?item={item}", TARGETS[target]));
+                    assert_eq!(
+                        choice["items"][0]["snapshot"], result["snapshot"],
+                        "not the newest: {choice:#}"
+                    );
+                }
+                complete.push((self.date, result["snapshot"].as_str().unwrap().to_owned()));
             }
             known.scrambled.retain(|it| it != item || result["phase"] != "Succeeded");
         }

@@ -20,7 +20,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(250);
 /// The target may first have to wake up.
 const TIMEOUT: Duration = Duration::from_secs(180);
 
-/// Accept that most files of an item have changed, or that backups have vanished.
+/// Accept that most files of an item have changed, or that backups have vanished or have a future date.
 ///
 /// Hearth ends its warning, and keeps the backup from before the change no longer than any other. Look at the files
 /// first. It applies to all targets, unless --target names one.
@@ -72,7 +72,16 @@ pub(super) fn list_findings(target: &BackupTarget) -> Vec<Finding> {
             vanished.snapshots
         ),
     });
-    changes.chain(vanished).collect()
+    let dated = status.future_dated.iter().map(|dated| Finding {
+        target: name.clone(),
+        id: dated.id.clone(),
+        items: Vec::new(),
+        text: format!(
+            "The backup {} is dated {:.0}, which is in the future; check the clock",
+            dated.backup, dated.time.0
+        ),
+    });
+    changes.chain(vanished).chain(dated).collect()
 }
 
 pub(super) async fn run(args: Accept, client: &Client, out: &Output) -> Outcome {

@@ -132,6 +132,7 @@ fn describe_flaws(items: &[SavedBackupItem]) -> String {
     let flaws = [
         items.iter().any(|it| it.is_damaged).then_some("damaged"),
         items.iter().any(|it| it.is_incomplete).then_some("incomplete"),
+        items.iter().any(|it| it.is_future_dated).then_some("dated in the future"),
         items.iter().any(|it| it.is_held).then_some("held: the last before most files changed"),
     ];
     Vec::from_iter(flaws.into_iter().flatten()).join(", ")

@@ -1,6 +1,7 @@
 /** What Hearth has found in the backups of a target. Each finding stays until it is repaired or an admin answers. */
 
 import { useQuery } from '@tanstack/react-query';
+import type { ReactNode } from 'react';
 import { acceptFindings, loadSavedBackups, startBackup, useTargets } from '../../api/backup-targets';
 import type { BackupTarget } from '../../api/resources';
 import { list } from '../../components/issue-words';
@@ -8,6 +9,7 @@ import { SheetButton } from '../../components/sheet-button';
 import { useAction } from '../../components/use-action';
 import { Row } from '../../kinds/app/updates/rows';
 import { capitalise } from '../../lib/field-name';
+import { fullDate } from '../../lib/format';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
@@ -27,7 +29,7 @@ type Finding<K extends keyof Status> = { target: BackupTarget } & { [P in K]-?: 
 type MassChange = NonNullable<Status['massChanges']>[number];
 
 export function Findings({ target, isBusy }: { target: BackupTarget; isBusy: boolean }) {
-  const { unusable, message, damage, vanished, massChanges = [] } = target.status ?? {};
+  const { unusable, message, damage, vanished, futureDated, massChanges = [] } = target.status ?? {};
   const firstOfEach = massChanges.filter((change) => massChanges.find(({ item }) => item === change.item) === change);
   return (
     <>
@@ -43,6 +45,7 @@ export function Findings({ target, isBusy }: { target: BackupTarget; isBusy: boo
       )}
       {damage && <DamageRow {...{ target, damage, isBusy }} />}
       {vanished && <VanishedRow key={vanished.id} {...{ target, vanished }} />}
+      {futureDated && <FutureDatedRow key={futureDated.id} {...{ target, futureDated }} />}
       {firstOfEach.map((first) => (
         <ChangeRow key={first.id} {...{ target, first }} />
       ))}
@@ -83,18 +86,39 @@ function DamageRow({ target, damage, isBusy }: Finding<'damage'> & { isBusy: boo
 
 function VanishedRow({ target, vanished: { id, since, items } }: Finding<'vanished'>) {
   const { nameOf } = useItems();
+  return (
+    <AcceptableRow {...{ target, id }} title={t.reasons.BackupsVanished?.title?.(targetName(target))} at={since}>
+      {items.length > 0 && t.issues.affects(list(items.map(nameOf)))} {texts.vanishedHint}
+    </AcceptableRow>
+  );
+}
+
+function FutureDatedRow({ target, futureDated: { id, time } }: Finding<'futureDated'>) {
+  return (
+    <AcceptableRow {...{ target, id }} title={t.reasons.BackupDatedInFuture?.title?.(targetName(target))}>
+      {texts.futureDated(fullDate(new Date(time)))}
+    </AcceptableRow>
+  );
+}
+
+interface AcceptableProps {
+  target: BackupTarget;
+  id: string;
+  title: string | undefined;
+  at?: string;
+  children: ReactNode;
+}
+
+function AcceptableRow({ target, id, title, at, children }: AcceptableProps) {
   const accept = useAction(() => acceptFindings(target, [id]));
   const action = (
     <Button unavailable={accept.unavailable} onClick={() => accept.run()}>
       {accept.isAsked ? t.shell.asked(texts.accept) : texts.accept}
     </Button>
   );
-  const title = t.reasons.BackupsVanished?.title?.(targetName(target));
   return (
-    <Row icon={<Mark name="need" />} title={title} at={since} actions={action}>
-      <p>
-        {items.length > 0 && t.issues.affects(list(items.map(nameOf)))} {texts.vanishedHint}
-      </p>
+    <Row icon={<Mark name="need" />} title={title} at={at} actions={action}>
+      <p>{children}</p>
       {accept.error && <Failure title={t.backups.failed} error={accept.error} />}
     </Row>
   );

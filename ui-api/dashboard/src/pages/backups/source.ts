@@ -8,7 +8,7 @@ import type { ItemNames } from './status';
 const texts = t.restores;
 
 type Maker = { machine?: string | null; installation: string; isOwn: boolean };
-type Source = Maker & Pick<RestoreSource, 'backup' | 'time'> & Partial<Pick<RestoreSource, 'passedOver'>>;
+type Source = Maker & Pick<RestoreSource, 'backup' | 'time'> & Partial<Pick<RestoreSource, 'passedOver' | 'isFutureDated'>>;
 
 /** `another server (hearth, 3f1c9a52)`. Two servers often have the same name. */
 export function makerOf({ machine, installation, isOwn }: Maker): string {
@@ -24,7 +24,8 @@ export function sourceNotes(items: { item: string; source?: Source | null }[], n
   return items.flatMap(({ item, source }) => {
     const other = source && source.backup !== first?.backup ? [describeSource(source)] : [];
     const newer = (source?.passedOver ?? []).map(({ cause, count }) => texts.passedOver(count, texts.causes[cause]));
-    return [...other, ...newer].map((line) => `${nameOf(item)}: ${line}`);
+    const clock = source?.isFutureDated ? [texts.flaws.isFutureDated] : [];
+    return [...other, ...clock, ...newer].map((line) => `${nameOf(item)}: ${line}`);
   });
 }
 
@@ -35,4 +36,4 @@ export function describeChanges(items: Pick<SavedItem, 'changes'>[]): string | u
 }
 
 export const flawsOf = (items: SavedItem[]) =>
-  (['isDamaged', 'isIncomplete', 'isHeld'] as const).filter((flaw) => items.some((item) => item[flaw]));
+  (['isDamaged', 'isIncomplete', 'isFutureDated', 'isHeld'] as const).filter((flaw) => items.some((item) => item[flaw]));

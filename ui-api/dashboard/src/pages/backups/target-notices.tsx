@@ -68,6 +68,7 @@ function MainNotice({ target, onOpen }: NoticeProps) {
     case 'BackupKeyUnconfirmed':
     case 'BackupDamaged':
     case 'BackupsVanished':
+    case 'BackupDatedInFuture':
     case 'FilesChanged':
       return null;
     case 'ApprovalRequired':

@@ -66,6 +66,10 @@ export const issues: Translation['issues'] = {
       effect: () =>
         'Hearth kopiert die Daten, wandelt sie für die neue Version um und setzt die App zurück, wenn das nicht klappt.',
     },
+    InstallAvailable: { title: () => 'Verfügbare Version installieren', effect: () => 'Hearth kopiert zuerst die Daten und setzt die App zurück, wenn das Update fehlschlägt.' },
+    UseFoundData: { title: () => 'Daten der Festplatte verwenden', effect: () => 'Die wiederhergestellten Daten bleiben 7 Tage erhalten. Wurde die App nach der letzten Sicherung aktualisiert, aktualisiere sie zuerst erneut.' },
+    KeepRestoredData: { title: () => 'Wiederhergestellte Daten behalten', effect: () => 'Die Daten von der Festplatte werden in 7 Tagen gelöscht.' },
+    Dismiss: { title: () => 'Ausblenden', effect: () => 'Die Dateien bleiben ohne Sicherung, wo sie sind.' },
     SkipVersion: {
       title: () => 'Diese Version überspringen',
       effect: () => 'Die App bleibt, wie sie ist, bis eine neuere Version erscheint.',

@@ -180,6 +180,11 @@ export const reasons: Translation['reasons'] = {
     state: 'konnte nicht heruntergeladen werden',
     advice: 'Wähle in der Konfiguration eine andere Version.',
   },
+  ImageGone: {
+    state: 'braucht ein Image, das es nicht mehr gibt',
+    title: (name) => `Das Image von ${name} ist nicht mehr verfügbar`,
+    advice: 'Installiere eine verfügbare Version, oder ändere das Image in der Konfiguration. Die Daten sind unverändert.',
+  },
   ImageNotPresent: {
     state: 'ist nicht auf diesem Server',
     title: (name) => `Lade das Image von ${name}`,
@@ -327,6 +332,11 @@ export const reasons: Translation['reasons'] = {
     advice:
       'Hearth hat sie nicht entfernt. Finde heraus, wer oder was es war, und akzeptiere es dann unter „Sicherungen“.',
   },
+  BackupDatedInFuture: {
+    state: 'hat eine Sicherung mit künftigem Datum',
+    title: (name) => `Eine Sicherung auf ${name} ist in die Zukunft datiert`,
+    advice: 'Prüfe die Uhr des Servers. Wenn sie jetzt stimmt, akzeptiere das Datum unter „Sicherungen“.',
+  },
   FilesChanged: {
     state: 'hat viele geänderte Dateien',
     title: (name) => `Die meisten Dateien von ${name} sind geändert oder verschwunden`,
@@ -404,6 +414,16 @@ export const reasons: Translation['reasons'] = {
     state: 'konnte nicht aktualisiert werden',
     title: (name) => `Das Update von ${name} hat nicht geklappt`,
     advice: 'Hearth hat die App auf die frühere Version und deren Daten zurückgesetzt. Du kannst sie weiter nutzen.',
+  },
+  FilesLeftBehind: {
+    state: 'hat Dateien im früheren Verzeichnis',
+    title: (name) => `Dateien von ${name} sind im früheren Verzeichnis geblieben`,
+    advice: 'Verschiebe die Dateien in den Ordner, oder stelle den Pfad zurück. Blende dies aus, wenn du sie nicht mehr brauchst.',
+  },
+  NewerDataFound: {
+    state: 'hat vielleicht neuere Daten',
+    title: (name) => `${name} hat vielleicht neuere Daten als die Sicherung`,
+    advice: 'Die App läuft mit der Sicherung. Die Daten, die noch auf ihrer Festplatte lagen, bleiben erhalten, bis du dich entscheidest.',
   },
   UpdateBlocked: {
     state: 'wurde nicht aktualisiert',

@@ -14,6 +14,7 @@ export const restores: Translation['restores'] = {
     OtherObject: 'von einer anderen App oder einem anderen Ordner dieses Namens',
     AfterMassChange: 'erstellt, nachdem die meisten Dateien geändert oder verschwunden waren',
     Damaged: 'beschädigt',
+    FutureDated: 'in die Zukunft datiert; prüfe die Uhr',
     Incomplete: 'viele Dateien fehlen',
   },
   changes: (added, changed, removed) =>
@@ -21,7 +22,7 @@ export const restores: Translation['restores'] = {
   flaws: {
     isDamaged: 'Beschädigt',
     isIncomplete: 'Unvollständig',
-    isHeld: 'Aufbewahrt: die letzte, bevor sich die meisten Dateien änderten',
+    isFutureDated: 'In die Zukunft datiert; prüfe die Uhr', isHeld: 'Aufbewahrt: die letzte, bevor sich die meisten Dateien änderten',
   },
   recommended: 'Empfohlen',
   diskAbsent: (disk, items) =>

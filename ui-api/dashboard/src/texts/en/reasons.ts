@@ -176,6 +176,11 @@ export const reasons: Record<string, ReasonWords> = {
       'Check the internet connection of the server, and the name of the download in the configuration. If it is private, sign in to its registry under Updates.',
   },
   ImageUnknown: { state: 'could not be downloaded', advice: 'Choose another version in its configuration.' },
+  ImageGone: {
+    state: 'needs an image that is gone',
+    title: (name) => `The image of ${name} is no longer available`,
+    advice: 'Install an available version, or change the image in its configuration. Its data is unchanged.',
+  },
   ImageNotPresent: {
     state: 'is not on this server',
     title: (name) => `Load the image of ${name}`,
@@ -311,6 +316,11 @@ export const reasons: Record<string, ReasonWords> = {
     title: (name) => `Backups have vanished from ${name}`,
     advice: 'Hearth has not removed them. Find out who or what did, then accept it under Backups.',
   },
+  BackupDatedInFuture: {
+    state: 'has a backup with a future date',
+    title: (name) => `A backup on ${name} is dated in the future`,
+    advice: 'Check the server’s clock. If it is correct now, accept the date under Backups.',
+  },
   FilesChanged: {
     state: 'has many changed files',
     title: (name) => `Most files of ${name} have changed or vanished`,
@@ -383,6 +393,16 @@ export const reasons: Record<string, ReasonWords> = {
     state: 'could not be updated',
     title: (name) => `The update of ${name} did not work`,
     advice: 'Hearth put the earlier version and its data back. You can keep using the app.',
+  },
+  FilesLeftBehind: {
+    state: 'has files in its former directory',
+    title: (name) => `Files of ${name} were left in its former directory`,
+    advice: 'Move the files into the folder, or change its path back. Dismiss this if you no longer need them.',
+  },
+  NewerDataFound: {
+    state: 'may have newer data',
+    title: (name) => `${name} may have newer data than its backup`,
+    advice: 'The app runs on the backup. The data that was still on its disk is kept until you choose one of them.',
   },
   UpdateBlocked: {
     state: 'was not updated',

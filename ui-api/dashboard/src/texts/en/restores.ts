@@ -12,11 +12,12 @@ export const restores = {
     OtherObject: 'of another app or folder with this name',
     AfterMassChange: 'made after most files had changed or vanished',
     Damaged: 'damaged',
+    FutureDated: 'dated in the future; check the clock',
     Incomplete: 'many files are missing',
   },
   changes: (added: number, changed: number, removed: number) =>
     `${number(added)} new, ${number(changed)} changed, ${number(removed)} removed`,
-  flaws: { isDamaged: 'Damaged', isIncomplete: 'Incomplete', isHeld: 'Kept: the last one before most files changed' },
+  flaws: { isDamaged: 'Damaged', isIncomplete: 'Incomplete', isFutureDated: 'Dated in the future; check the clock', isHeld: 'Kept: the last one before most files changed' },
   recommended: 'Recommended',
   diskAbsent: (disk: string, items: string) =>
     `The disk ${disk} is not plugged in. It is needed for ${items}. Plug it in, or say that it is lost.`,

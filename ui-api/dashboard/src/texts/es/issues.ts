@@ -56,6 +56,10 @@ export const issues: Translation['issues'] = {
       title: () => 'Convertir la base de datos',
       effect: () => 'Hearth copia los datos, los convierte para la nueva versión y vuelve atrás si falla.',
     },
+    InstallAvailable: { title: () => 'Instalar la versión disponible', effect: () => 'Hearth copia primero los datos y revierte la actualización si falla.' },
+    UseFoundData: { title: () => 'Usar los datos del disco', effect: () => 'Los datos restaurados se conservan 7 días. Si actualizaste la app tras su última copia, vuelve a actualizarla antes.' },
+    KeepRestoredData: { title: () => 'Mantener los datos restaurados', effect: () => 'Los datos del disco se eliminan dentro de 7 días.' },
+    Dismiss: { title: () => 'Descartar', effect: () => 'Los archivos se quedan donde están, sin copia de seguridad.' },
     SkipVersion: {
       title: () => 'Omitir esta versión',
       effect: () => 'La app se queda como está hasta que salga otra más nueva.',

@@ -178,6 +178,11 @@ export const reasons: Translation['reasons'] = {
       'Revisa la conexión a internet del servidor y el nombre de la descarga en la configuración. Si es privada, inicia sesión en su repositorio en «Actualizaciones».',
   },
   ImageUnknown: { state: 'no se pudo descargar', advice: 'Elige otra versión en su configuración.' },
+  ImageGone: {
+    state: 'necesita una imagen que ya no existe',
+    title: (name) => `La imagen de ${name} ya no está disponible`,
+    advice: 'Instala una versión disponible o cambia la imagen en su configuración. Sus datos no han cambiado.',
+  },
   ImageNotPresent: {
     state: 'no está en este servidor',
     title: (name) => `Carga la imagen de ${name}`,
@@ -319,6 +324,11 @@ export const reasons: Translation['reasons'] = {
     title: (name) => `Han desaparecido copias de ${name}`,
     advice: 'Hearth no las ha quitado. Averigua quién o qué lo hizo y luego acéptalo en Copias de seguridad.',
   },
+  BackupDatedInFuture: {
+    state: 'tiene una copia con fecha futura',
+    title: (name) => `Una copia en ${name} tiene fecha futura`,
+    advice: 'Comprueba el reloj del servidor. Si ahora es correcto, acepta la fecha en Copias de seguridad.',
+  },
   FilesChanged: {
     state: 'tiene muchos archivos cambiados',
     title: (name) => `La mayoría de los archivos de ${name} cambió o desapareció`,
@@ -394,6 +404,16 @@ export const reasons: Translation['reasons'] = {
     state: 'no se pudo actualizar',
     title: (name) => `La actualización de ${name} no funcionó`,
     advice: 'Hearth volvió a la versión anterior, con sus datos. Puedes seguir usando la app.',
+  },
+  FilesLeftBehind: {
+    state: 'tiene archivos en su directorio anterior',
+    title: (name) => `Hay archivos de ${name} en su directorio anterior`,
+    advice: 'Mueve los archivos a la carpeta o restablece su ruta. Descarta este aviso si ya no los necesitas.',
+  },
+  NewerDataFound: {
+    state: 'puede tener datos más recientes',
+    title: (name) => `${name} puede tener datos más recientes que su copia`,
+    advice: 'La app usa la copia de seguridad. Los datos que seguían en su disco se conservan hasta que elijas.',
   },
   UpdateBlocked: {
     state: 'no se actualizó',

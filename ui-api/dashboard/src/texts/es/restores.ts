@@ -14,6 +14,7 @@ export const restores: Translation['restores'] = {
     OtherObject: 'de otra app o carpeta con este nombre',
     AfterMassChange: 'de después de que cambiaran o desaparecieran casi todos los archivos',
     Damaged: 'con daños',
+    FutureDated: 'con fecha futura; comprueba el reloj',
     Incomplete: 'faltan muchos archivos',
   },
   changes: (added, changed, removed) =>
@@ -21,7 +22,7 @@ export const restores: Translation['restores'] = {
   flaws: {
     isDamaged: 'Dañada',
     isIncomplete: 'Incompleta',
-    isHeld: 'Conservada: la última antes de que cambiaran casi todos los archivos',
+    isFutureDated: 'Con fecha futura; comprueba el reloj', isHeld: 'Conservada: la última antes de que cambiaran casi todos los archivos',
   },
   recommended: 'Recomendada',
   diskAbsent: (disk, items) =>

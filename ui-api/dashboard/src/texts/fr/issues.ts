@@ -74,6 +74,10 @@ export const issues: Translation['issues'] = {
       effect: () =>
         'Hearth copie les données, les convertit pour la nouvelle version, et revient en arrière en cas d’échec.',
     },
+    InstallAvailable: { title: () => 'Installer la version disponible', effect: () => 'Hearth copie d’abord les données, et annule la mise à jour si elle échoue.' },
+    UseFoundData: { title: () => 'Utiliser les données du disque', effect: () => 'Les données restaurées sont conservées 7 jours. Si l’appli a été mise à jour après sa dernière sauvegarde, remettez-la d’abord à jour.' },
+    KeepRestoredData: { title: () => 'Garder les données restaurées', effect: () => 'Les données du disque seront supprimées dans 7 jours.' },
+    Dismiss: { title: () => 'Ignorer', effect: () => 'Les fichiers restent où ils sont, sans sauvegarde.' },
     SkipVersion: {
       title: () => 'Ignorer cette version',
       effect: () => 'L’appli reste telle quelle jusqu’à la sortie d’une version plus récente.',

@@ -175,6 +175,11 @@ export const reasons: Translation['reasons'] = {
       'Vérifiez la connexion Internet du serveur, et le nom du téléchargement dans la configuration. S’il est privé, connectez-vous à son registre dans l’onglet Mises à jour.',
   },
   ImageUnknown: { state: 'n’a pas pu se télécharger', advice: 'Choisissez une autre version dans sa configuration.' },
+  ImageGone: {
+    state: 'a besoin d’une image disparue',
+    title: (name) => `L’image ${de(name)} n’est plus disponible`,
+    advice: 'Installez une version disponible, ou changez l’image dans sa configuration. Ses données sont intactes.',
+  },
   ImageNotPresent: {
     state: 'n’est pas sur ce serveur',
     title: (name) => `Chargez l’image ${de(name)}`,
@@ -323,6 +328,11 @@ export const reasons: Translation['reasons'] = {
     title: (name) => `Des sauvegardes ont disparu sur ${name}`,
     advice: 'Hearth ne les a pas supprimées. Cherchez qui ou quoi l’a fait, puis acceptez dans Sauvegardes.',
   },
+  BackupDatedInFuture: {
+    state: 'a une sauvegarde datée dans le futur',
+    title: (name) => `Une sauvegarde sur ${name} est datée dans le futur`,
+    advice: 'Vérifiez l’horloge du serveur. Si elle est à l’heure, acceptez la date dans Sauvegardes.',
+  },
   FilesChanged: {
     state: 'a beaucoup de fichiers modifiés',
     title: (name) => `Dans ${name}, la plupart des fichiers ont changé ou disparu`,
@@ -398,6 +408,16 @@ export const reasons: Translation['reasons'] = {
     state: 'n’a pas pu se mettre à jour',
     title: (name) => `La mise à jour ${de(name)} n’a pas fonctionné`,
     advice: 'Hearth a rétabli la version précédente et ses données. Vous pouvez continuer à utiliser l’appli.',
+  },
+  FilesLeftBehind: {
+    state: 'a des fichiers dans son ancien répertoire',
+    title: (name) => `Des fichiers ${de(name)} sont restés dans son ancien répertoire`,
+    advice: 'Déplacez les fichiers dans le dossier, ou rétablissez son chemin. Ignorez ceci si vous n’en avez plus besoin.',
+  },
+  NewerDataFound: {
+    state: 'a peut-être des données plus récentes',
+    title: (name) => `${name} a peut-être des données plus récentes que sa sauvegarde`,
+    advice: 'L’appli utilise la sauvegarde. Les données restées sur son disque sont conservées jusqu’à votre choix.',
   },
   UpdateBlocked: {
     state: 'n’a pas reçu sa mise à jour',

@@ -13,6 +13,7 @@ export const restores: Translation['restores'] = {
     OtherObject: 'd’une autre appli ou d’un autre dossier du même nom',
     AfterMassChange: 'après la modification ou la disparition de la plupart des fichiers',
     Damaged: 'données endommagées',
+    FutureDated: 'date dans le futur, vérifiez l’horloge',
     Incomplete: 'beaucoup de fichiers manquent',
   },
   changes: (added, changed, removed) =>
@@ -20,7 +21,7 @@ export const restores: Translation['restores'] = {
   flaws: {
     isDamaged: 'Endommagée',
     isIncomplete: 'Incomplète',
-    isHeld: 'Conservée : la dernière avant la modification de la plupart des fichiers',
+    isFutureDated: 'Datée dans le futur, vérifiez l’horloge', isHeld: 'Conservée : la dernière avant la modification de la plupart des fichiers',
   },
   recommended: 'Recommandée',
   diskAbsent: (disk, items) =>

@@ -4,6 +4,7 @@ use hearth_api::update::{RollbackOptions, RollbackPlan, VersionChange};
 use hearth_controllers::apps::app::snapshot_for_rollback;
 use hearth_engine::controller::spec_hash;
 use hearth_kinds::app::{DataClass, RollbackRequest, UpdatePhase, UpdateTrigger};
+use hearth_kinds::snapshot::SnapshotReason;
 use hearth_kinds::{Revision, Snapshot};
 use hearth_meta::labels::ROLLBACK;
 use hearth_meta::{Problem, Reason, Text, Timestamp, text};
@@ -31,8 +32,11 @@ fn try_plan(
     let current = installed.current_revision().ok_or(text!(AppHasNotRun, "the app has not run yet"))?;
     let name = options.to.clone().map_or_else(|| default_target(installed, current), Ok)?;
     let named = find_snapshot(installed, &name);
+    // Nobody knows which version wrote the data on a surviving disk, so the current version stays.
+    let is_found = named.is_some_and(|snapshot| snapshot.spec.reason == SnapshotReason::FoundOnDisk);
     let target = installed.revision(named.map_or(&name, |snapshot| &snapshot.spec.revision));
     let target = target
+        .or(is_found.then_some(current))
         .ok_or_else(|| text!(NotKept, "{name} is not kept; {choices}", choices = choices(installed)))?;
     let mut change = VersionChange {
         from_version: installed.version_of(current),
@@ -65,6 +69,12 @@ fn try_plan(
         );
         change.problems.push(Problem::new("keepData", message));
     }
+    change.notes.extend(is_found.then(|| {
+        text!(
+            RollbackToFoundData,
+            "The current version runs on that data. If you updated the app after its last backup, update it again first."
+        )
+    }));
     let is_current = target == current && snapshot.is_none();
     if installed.unfinished_update().is_some() {
         change.notes.push(text!(

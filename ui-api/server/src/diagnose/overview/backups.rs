@@ -36,6 +36,8 @@ fn list_findings(object: &Object, objects: &Objects, caller: &Caller) -> Vec<Iss
         ];
         (change.id.as_str(), params(facts))
     });
+    let dated =
+        status.future_dated.iter().map(|dated| ("future", params([("backup", dated.backup.clone())])));
     let issue = |((id, params), (reason, message)): ((&str, Params), (Reason, Text))| {
         let reason = Diagnosis::Status(reason);
         Issue {
@@ -48,5 +50,5 @@ fn list_findings(object: &Object, objects: &Objects, caller: &Caller) -> Vec<Iss
             ..new_issue(reason, message)
         }
     };
-    damage.chain(vanished).chain(changes).zip(describe_findings(&status)).map(issue).collect()
+    damage.chain(vanished).chain(changes).chain(dated).zip(describe_findings(&status)).map(issue).collect()
 }

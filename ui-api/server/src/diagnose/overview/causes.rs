@@ -104,8 +104,9 @@ impl Objects {
             return Vec::new();
         }
         let blockers = object.common().blocked_by.clone();
-        // No dependent is the cause of a rejected spec.
-        if !blockers.is_empty() || reason_of(object) == Some(Reason::InvalidSpec) {
+        // No dependent is the cause of a rejected spec, or of a version that cannot be installed any more.
+        if !blockers.is_empty() || matches!(reason_of(object), Some(Reason::InvalidSpec | Reason::ImageGone))
+        {
             return blockers;
         }
         let dependents = self.by_owner.get(object.uid()).into_iter().flatten();

@@ -1,6 +1,7 @@
 //! Names a root cause. That is the reason of its status, unless people need a finer or a wider one.
 
 use hearth_api::overview::{Diagnosis, Params, Severity};
+use hearth_controllers::apps::image::is_unknown_image;
 use hearth_engine::Object;
 use hearth_kinds::container::{ContainerType, OUT_OF_MEMORY};
 use hearth_kinds::{App, Container, Folder, HOUSEHOLD, HostFile, Image, Share, Volume};
@@ -31,17 +32,18 @@ pub fn diagnose(object: &Object) -> Option<Diagnosis> {
         {
             Diagnosis::PortsUnguarded
         }
-        (_, "Container") if is_system(object) && needs_person(object) && !is_on_joined_machine(object) => {
+        (_, "Container") if is_proxy(object) && needs_person(object) && !is_on_joined_machine(object) => {
             Diagnosis::ProxyDown
         }
         (_, "Container") if is_out_of_memory(object) => Diagnosis::OutOfMemory,
-        (Reason::ImagePullFailed, _)
-            if message.contains("manifest unknown") || message.contains("not found") =>
-        {
-            Diagnosis::ImageUnknown
-        }
+        (Reason::ImagePullFailed, _) if is_unknown_image(message) => Diagnosis::ImageUnknown,
         (reason, _) => Diagnosis::Status(reason),
     })
+}
+
+/// Shared databases run in the same namespace.
+fn is_proxy(container: &Object) -> bool {
+    is_system(container) && container.name() == "caddy"
 }
 
 fn is_out_of_memory(container: &Object) -> bool {
@@ -99,6 +101,13 @@ pub(super) fn advice(diagnosis: Diagnosis, cause: Option<&ObjectRef>) -> String 
         Diagnosis::UpgradeFailed => "Install another version, or run `sudo /usr/lib/hearth/launcher retry`",
         Diagnosis::UpdateRolledBack | Diagnosis::UpdateBlocked => {
             "Try again with `hearth upgrade KIND/NAME`, or skip this version with `hearth rollback KIND/NAME`"
+        }
+        Diagnosis::FilesLeftBehind => {
+            "Move the files into the folder or change its path back. Dismiss this warning with `hearth set KIND/NAME \
+             'metadata.annotations[hearth.dev/accepted]=ANSWER'`"
+        }
+        Diagnosis::NewerDataFound => {
+            "Switch to that data with `hearth rollback KIND/NAME --to ANSWER`, or delete the snapshot if you do not need it"
         }
         Diagnosis::Status(Reason::DiskFull) => {
             "See what is large with `hearth disk`, and delete what you do not need"

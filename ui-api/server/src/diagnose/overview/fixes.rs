@@ -5,8 +5,8 @@ use std::collections::BTreeMap;
 use hearth_agent_client::approvals::Grant;
 use hearth_api::overview::{Action, Diagnosis, Fix, Input, View};
 use hearth_engine::Object;
-use hearth_kinds::{App, Container, Erasure};
-use hearth_meta::labels::{PAUSED_UNTIL, RECONCILE_REQUESTED_AT};
+use hearth_kinds::{App, Container, Erasure, Folder};
+use hearth_meta::labels::{ACCEPTED, PAUSED_UNTIL, RECONCILE_REQUESTED_AT};
 use hearth_meta::{ObjectRef, Reason, Text, Timestamp};
 use hearth_wire::{AccessRequest, Caller};
 use serde_json::{Value, json};
@@ -42,6 +42,10 @@ impl Situation<'_> {
             Diagnosis::UpdateRolledBack | Diagnosis::UpdateBlocked => {
                 vec![self.continue_update(), self.skip_version()]
             }
+            Diagnosis::FilesLeftBehind => vec![self.dismiss_former_paths()],
+            Diagnosis::NewerDataFound => {
+                vec![self.use_found_data(), self.accept("true", "KeepRestoredData", "Keep the restored data")]
+            }
             Diagnosis::DockerUnavailable
             | Diagnosis::NamesUnavailable
             | Diagnosis::SambaUnavailable
@@ -70,6 +74,7 @@ impl Situation<'_> {
             R::NasSignInRefused | R::NasShareMissing | R::NasProtocolTooOld | R::NasClientMissing => vec![self.retry()],
             R::NasUnreachable => Vec::new(),
             R::ImagePullFailed => vec![self.retry(), self.configure()],
+            R::ImageGone => vec![self.install_available(), self.configure()],
             R::JobFailed => vec![self.logs(), self.retry(), self.configure()],
             R::HealthCheckFailing | R::HealthDeadlineExceeded | R::Restarting | R::CrashLoopBackOff => vec![self.logs(), self.configure()],
             R::InvalidSpec | R::NameConflict | R::PortUnavailable | R::DeviceMissing | R::FolderMissing | R::DataNotWritable | R::ImageNotPresent => vec![self.configure()],
@@ -77,7 +82,7 @@ impl Situation<'_> {
             R::ConflictingWriters | R::ObserveOnly | R::NotManaged | R::DataMissing | R::DiskFull | R::UnsafePath
             | R::AgentUnavailable | R::AgentRefused
             | R::BackupKeyRequired | R::BackupKeyUnconfirmed | R::BackupFailed | R::BackupOverdue | R::RestoreFailed
-            | R::BackupDamaged | R::BackupsVanished | R::FilesChanged
+            | R::BackupDamaged | R::BackupsVanished | R::BackupDatedInFuture | R::FilesChanged
             | R::DiskMissing | R::DiskUnusable | R::DiskLocked | R::DiskKeyUnconfirmed | R::MirrorDegraded | R::MirrorFailing | R::MirrorDamaged | R::EraseFailed | R::FileSystemDamaged | R::DiskCheckFailed | R::ImportFailed
             | R::RestoreNeedsDisk | R::NetworkUnconfirmed | R::NetworkReverted | R::MoveFailed | R::CopyLeftBehind
             // Nothing is wrong, or it only takes time.
@@ -108,6 +113,34 @@ impl Situation<'_> {
             }
             _ => self.configure(),
         }
+    }
+
+    /// An update helps only if the tag holds another build, or a newer version is known.
+    fn install_available(&self) -> Option<Fix> {
+        let target = allowed(self.caller, "patch", &self.cause.key().reference(), "")?;
+        let status = self.cause.status_of::<App>();
+        let is_hopeless = status.is_some_and(|status| {
+            status.available.is_none()
+                && status.common.message.as_ref().and_then(Text::code) == Some("ImageGone")
+        });
+        let action = post(update_plan::path(&target, "update"), json!({}), None);
+        (!is_hopeless).then(|| Fix::new("InstallAvailable", "Install the available version", action))
+    }
+
+    fn use_found_data(&self) -> Option<Fix> {
+        let target = allowed(self.caller, "patch", &self.subject.key().reference(), "")?;
+        let action = post(update_plan::path(&target, "rollback"), json!({ "to": self.cause.name() }), None);
+        Some(Fix::new("UseFoundData", "Use the data from the disk", action))
+    }
+
+    fn dismiss_former_paths(&self) -> Option<Fix> {
+        self.accept(&self.cause.status_of::<Folder>()?.former_paths.last()?.id, "Dismiss", "Dismiss")
+    }
+
+    fn accept(&self, answer: &str, id: &str, title: &str) -> Option<Fix> {
+        let target = allowed(self.caller, "patch", &self.cause.key().reference(), "")?;
+        let body = json!({ "metadata": { "annotations": { ACCEPTED: answer } } });
+        Some(Fix::new(id, title, merge_patch(&target, body, None)))
     }
 
     /// A rollback to the Revision that runs. The digest keeps a late click from undoing another update.

@@ -44,6 +44,10 @@ pub(super) fn of(issue: &Issue) -> Text {
             text!(TitleUpdateUndone, "The update of {name} has failed and was undone")
         }
         D::UpdateBlocked => text!(TitleUpdateBlocked, "The update of {name} was not started"),
+        D::FilesLeftBehind => {
+            text!(TitleFilesLeftBehind, "Files of {name} were left in its former directory")
+        }
+        D::NewerDataFound => text!(TitleNewerDataFound, "{name} may have newer data than its backup"),
         D::Status(Reason::AgentUnavailable | Reason::AgentRefused) => {
             text!(TitleAgentAway, "Hearth cannot change the machine")
         }
@@ -126,6 +130,9 @@ fn of_storage(reason: Reason, name: &Text) -> Option<Text> {
         Reason::BackupsVanished => {
             text!(TitleBackupsVanished, "Backups have disappeared from {name}")
         }
+        Reason::BackupDatedInFuture => {
+            text!(TitleBackupDatedInFuture, "A backup on {name} is dated in the future")
+        }
         Reason::BackupOverdue => {
             text!(TitleBackupOverdue, "The backup to {name} is overdue")
         }
@@ -172,6 +179,7 @@ fn of_connections(reason: Reason, name: &Text) -> Option<Text> {
         Reason::NetworkReverted => {
             text!(TitleAddressReverted, "The server has its former address again")
         }
+        Reason::ImageGone => text!(TitleImageGone, "The image of {name} is no longer available"),
         Reason::ImagePullFailed => title_of_download(name),
         Reason::ImportFailed => text!(TitleImportFailed, "{name} could not move in"),
         Reason::MoveFailed => text!(TitleMoveFailed, "An app could not move to another machine"),

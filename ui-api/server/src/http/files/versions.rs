@@ -62,13 +62,17 @@ async fn search(
     for target in history::list_targets(share) {
         let answer = async {
             let mut history = History::load(share, target).await?;
-            history.snapshots.retain(|it| older_than.is_none_or(|time| it.time.0 < time));
+            let mut times = history.list_sort_times();
+            times.retain(|time| older_than.is_none_or(|limit| *time < limit));
+            history.snapshots.drain(..history.snapshots.len() - times.len());
             let files = history.find(&history.snapshots, at).await?;
             if files.len() < history.snapshots.len() {
-                searched_until =
-                    searched_until.max(history.snapshots[..files.len()].last().map(|it| it.time.0));
+                searched_until = searched_until.max(times[..files.len()].last().copied());
             }
-            found.extend(history.snapshots.into_iter().zip(files).filter_map(|(it, file)| Some((it, file?))));
+            let versions =
+                history.snapshots.into_iter().zip(files).map(|(it, file)| Some(describe((it, file?))));
+            found
+                .extend(times.into_iter().zip(versions).filter_map(|(time, version)| Some((time, version?))));
             Ok::<(), ApiError>(())
         };
         answers.push(answer.await.is_ok());
@@ -78,9 +82,9 @@ async fn search(
         return Err(unreachable());
     }
     // What other targets have from before then is part of the next answer.
-    found.retain(|(saved, _)| searched_until.is_none_or(|time| saved.time.0 >= time));
-    found.sort_by_key(|(saved, _)| std::cmp::Reverse(saved.time.0));
-    let items = found.into_iter().map(describe).collect();
+    found.retain(|(time, _)| searched_until.is_none_or(|limit| *time >= limit));
+    found.sort_by_key(|(time, _)| std::cmp::Reverse(*time));
+    let items = found.into_iter().map(|(_, version)| version).collect();
     Ok(FileVersions { items, older_than: searched_until.map(|time| time.to_string()), is_partial })
 }
 

@@ -5,17 +5,18 @@ use std::time::Duration;
 
 use hearth_backends::BackendError;
 use hearth_backends::repositories::{MAX_ENTRIES, SavedFile};
-use hearth_backends::saved_item::{ItemLabel, SavedItem};
+use hearth_backends::saved_item::{self, ItemLabel, SavedItem};
 use hearth_kinds::backup::FileChanges;
 use hearth_meta::Time;
 use serde::Deserialize;
 
 use super::diagnosis::Failure;
 use super::keys::TargetFiles;
+use super::record::now;
 use super::restic::{Call, Line, Restic, Summary};
 use super::upload::{
     AFTER_TAG, BACKUP_TAG, FAILED_HOOK_TAG, HELD_TAG, HOST_PREFIX, INCOMPLETE_TAG, ITEM_TAG, MACHINE_TAG,
-    UID_TAG,
+    SEQUENCE_TAG, SOURCE_TAG, UID_TAG,
 };
 
 /// The first call on a machine downloads the index of the repository.
@@ -96,7 +97,11 @@ pub(super) fn data_of(snapshot: &str, path: &str) -> Result<String, BackendError
 
 impl Snapshot {
     fn find_tag(&self, prefix: &str) -> Option<String> {
-        self.tags.iter().flatten().find_map(|tag| tag.strip_prefix(prefix)).map(str::to_owned)
+        self.list_tags(prefix).next()
+    }
+
+    fn list_tags(&self, prefix: &str) -> impl Iterator<Item = String> {
+        self.tags.iter().flatten().filter_map(move |tag| tag.strip_prefix(prefix)).map(str::to_owned)
     }
 
     fn find_home(&self) -> Option<String> {
@@ -120,6 +125,7 @@ impl Snapshot {
             uid: self.find_tag(UID_TAG),
             machine: self.find_tag(MACHINE_TAG),
             has_failed_hook: self.find_tag(FAILED_HOOK_TAG).is_some(),
+            sources: self.list_tags(SOURCE_TAG).collect(),
         })
     }
 }
@@ -145,12 +151,13 @@ pub(super) fn list(restic: &Restic<'_>) -> Result<Listing, Failure> {
         let item = describe(snapshot.find_label()?, &snapshot.id, &snapshot.time, &snapshot.summary)?;
         Some(SavedItem {
             is_incomplete: item.is_incomplete || incomplete.contains(&snapshot.id) || snapshot.is_repaired(),
+            sequence: snapshot.find_tag(SEQUENCE_TAG).and_then(|number| number.parse().ok()),
             changes: files_before.map(|count| count_changes(&item, &snapshot.summary, count)),
             ..item
         })
     };
     let mut items = Vec::from_iter(snapshots.iter().filter_map(item));
-    items.sort_by_key(|item| item.time.0);
+    saved_item::sort(&mut items, now().0);
     // A hold lasts while the newest snapshot of its item repeats it, so ending one deletes nothing.
     let newest = BTreeMap::from_iter(items.iter().map(|it| ((&it.label.home, &it.label.item), &it.snapshot)));
     let current = markers.iter().filter(|marker| newest.values().any(|id| **id == marker.subject));
@@ -173,6 +180,7 @@ pub(super) fn describe(label: ItemLabel, id: &str, time: &str, summary: &Summary
         label,
         snapshot: id.to_owned(),
         time: Time(instant),
+        sequence: None,
         bytes: if files == 0 { 0 } else { summary.total_bytes_processed },
         files,
         is_damaged: false,

@@ -31,6 +31,8 @@ pub(super) const BACKUP_TAG: &str = "backup=";
 pub(super) const ITEM_TAG: &str = "item=";
 pub(super) const UID_TAG: &str = "uid=";
 pub(super) const MACHINE_TAG: &str = "machine=";
+pub(super) const SEQUENCE_TAG: &str = "sequence=";
+pub(super) const SOURCE_TAG: &str = "source=";
 pub(super) const FAILED_HOOK_TAG: &str = "hook=failed";
 /// With the ID of a snapshot that lacks files, on a small snapshot that exists only to say so.
 pub(super) const INCOMPLETE_TAG: &str = "incomplete=";
@@ -88,9 +90,10 @@ impl Machine {
             restic.job.advance(0)?;
             view.add(format!("data/{path}").trim_end_matches('/'), directory)?;
         }
-        let (tags, uploader) = (format_tags(label)?, Some(name_uploader(&label.backup)));
         restic.job.advance(0)?;
         let before = file.load()?;
+        let sequence = before.known.next_sequence(&now());
+        let (tags, uploader) = (format_tags(label, sequence)?, Some(name_uploader(&label.backup)));
         file.update(|record| {
             record.known.begin_upload(label);
             record.is_unverified |= record.uploader.is_some() && record.uploader != uploader;
@@ -98,6 +101,7 @@ impl Machine {
         })?;
         let started_at = now().0.as_second();
         let (mut item, summary, mut report) = save(restic, label, &tags, &top)?;
+        item.sequence = Some(sequence);
         if let Source::Kept { unreadable, .. } = source {
             report.unreadable.extend_from_slice(unreadable);
         }
@@ -224,10 +228,10 @@ impl Upload<'_> {
         let Some(baseline) = baseline.filter(|_| !item.is_incomplete && !self.paths.is_empty()) else {
             return Ok((None, false));
         };
-        // restic has counted against the newest snapshot, whether or not that is good.
-        let is_of_item = |it: &SavedItem| it.label.is_same_item(&item.label);
-        let is_parent = !before.known.has_unfinished_uploads()
-            && before.known.list().into_iter().rfind(is_of_item).as_ref() == Some(&baseline);
+        // restic has counted against the snapshot with the latest past date, whether or not that is good.
+        let is_earlier = |it: &SavedItem| it.label.is_same_item(&item.label) && it.time <= item.time;
+        let parent = before.known.list().into_iter().filter(is_earlier).max_by_key(|it| it.time.0);
+        let is_parent = !before.known.has_unfinished_uploads() && parent.as_ref() == Some(&baseline);
         let touched = files_before.saturating_sub(self.summary.files_unmodified);
         if is_parent && touched < FEW_FILES && touched * 2 <= files_before {
             return Ok((None, false));
@@ -277,9 +281,13 @@ impl Upload<'_> {
     }
 }
 
-fn format_tags(label: &ItemLabel) -> Result<String, BackendError> {
-    let mut tags = format!("--tag={BACKUP_TAG}{},{ITEM_TAG}{}", label.backup, label.item);
-    for (prefix, value) in [(UID_TAG, &label.uid), (MACHINE_TAG, &label.machine)] {
+fn format_tags(label: &ItemLabel, sequence: i64) -> Result<String, BackendError> {
+    let mut tags =
+        format!("--tag={BACKUP_TAG}{},{ITEM_TAG}{},{SEQUENCE_TAG}{sequence}", label.backup, label.item);
+    let sources = label.sources.iter().map(|source| (SOURCE_TAG, Some(source)));
+    for (prefix, value) in
+        [(UID_TAG, label.uid.as_ref()), (MACHINE_TAG, label.machine.as_ref())].into_iter().chain(sources)
+    {
         if let Some(value) = value {
             check_dns_label(value).map_err(BackendError::Rejected)?;
             tags.push_str(&format!(",{prefix}{value}"));

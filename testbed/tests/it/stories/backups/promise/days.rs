@@ -33,9 +33,18 @@ impl Story<'_> {
         println!("day {}: {what}", self.day);
     }
 
+    /// On some days the clock is wrong: by a year, or by so little that the story later passes that date.
+    pub(super) fn set_clock(&mut self, date: i64) {
+        let error = if self.random.below(4) == 0 { *self.random.choose(&[400, -400, 3, -3]) } else { 0 };
+        // Whether today and tomorrow count as the future depends on the time of day.
+        self.date = if (0..2).contains(&(date + error)) { 2 } else { date + error };
+        self.log(&format!("the clock is off by {} days", self.date - date));
+        self.home.set_date(self.date);
+    }
+
     async fn change_files(&mut self) {
         let (item, number) = (*self.random.choose(&FOLDERS), self.random.below(1_000_000));
-        let script = match self.random.below(12) {
+        let script = match self.random.below(14) {
             0..=3 => {
                 format!("for n in 1 2 3; do seq {number} $(({number} + 900 * n)) > {number}-$n.txt; done")
             }
@@ -51,8 +60,16 @@ impl Story<'_> {
             // restic runs without the right to read that.
             7 | 8 => "if [ -e locked ]; then rm locked; else echo secret > locked; chmod 0 locked; fi".into(),
             9 => "if [ -e film ]; then rm film; else head -c 30000000 /dev/urandom > film; fi".into(),
+            10 | 11 => {
+                self.known.iter_mut().for_each(|known| known.scrambled.retain(|it| it != item));
+                self.home.change_path(item, number).await;
+                format!("for n in $(seq 12); do seq {number} $(({number} + 90 * n)) > $n.txt; done")
+            }
             _ => {
                 self.log(&format!("move {item}"));
+                if !self.home.own_path(item).is_empty() {
+                    self.known.iter_mut().for_each(|known| known.scrambled.retain(|it| it != item));
+                }
                 return self.home.move_folder(item).await;
             }
         };
@@ -90,7 +107,7 @@ impl Story<'_> {
         let Some(file) = files.lines().cycle().nth(number as usize) else { return };
         let known = &mut self.known[target];
         let script = if fault < 5 {
-            let is_backup = |(_, id): &(u64, String)| file.ends_with(id);
+            let is_backup = |(_, id): &(i64, String)| file.ends_with(id);
             known.has_deleted_snapshot |= known.complete.values().flatten().any(is_backup);
             known.has_deleted_file = true;
             format!("rm {file}")
@@ -146,7 +163,11 @@ impl Story<'_> {
             self.log("put back the key and the configuration");
             self.home.put_back_keys(target);
         }
-        let findings = status["massChanges"].as_array().into_iter().flatten().chain([&status["vanished"]]);
+        let findings = status["massChanges"]
+            .as_array()
+            .into_iter()
+            .flatten()
+            .chain([&status["vanished"], &status["futureDated"]]);
         let ids = Vec::from_iter(findings.filter_map(|finding| finding["id"].as_str()));
         if !ids.is_empty() {
             self.log(&format!("accept {ids:?}"));

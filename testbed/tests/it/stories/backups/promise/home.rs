@@ -114,8 +114,9 @@ impl<'a> Home<'a> {
         panic!("{plural}/{name} stays at {:#}", self.status(plural, name));
     }
 
-    pub(super) fn set_days_ago(&self, days: u64) {
-        self.shell(&format!("date -d '{days} days ago' '+%F 00:00:00' > date")).unwrap();
+    /// Sets the date of the next snapshots, in days from today.
+    pub(super) fn set_date(&self, days: i64) {
+        self.shell(&format!("date -d '{days} days' '+%F 00:00:00' > date")).unwrap();
     }
 
     pub(super) async fn declare_target(&self, target: usize, percent: u64, accepted: &str) {
@@ -164,16 +165,44 @@ impl<'a> Home<'a> {
     }
 
     async fn place_folder(&self, item: &str, disk: Option<&str>) {
+        self.declare_folder(item, &disk.map_or(json!({}), |disk| json!({ "storage": disk }))).await;
+    }
+
+    async fn declare_folder(&self, item: &str, spec: &Value) {
         let name = item.trim_start_matches("folder/");
-        let mut folder = object("Folder", name, &disk.map_or(json!({}), |disk| json!({ "storage": disk })));
+        let mut folder = object("Folder", name, spec);
         folder["metadata"]["namespace"] = "household".into();
         self.server.apply(&folder).await;
-        let is_there = |status: &Value| status["summary"] == "Ready" && status["storage"].as_str() == disk;
+        let is_there = |status: &Value| {
+            let has_path = match status["path"].as_str() {
+                Some(path) if spec["path"].is_null() => path.ends_with(name),
+                _ => status["path"] == spec["path"],
+            };
+            status["summary"] == "Ready" && status["storage"] == spec["storage"] && has_path
+        };
         self.wait("namespaces/household/folders", name, is_there).await;
     }
 
     pub(super) async fn move_folder(&self, item: &str) {
         self.place_folder(item, (!self.shares_drive(item, 1)).then_some(&self.disk)).await;
+    }
+
+    /// Gives a folder a new, empty directory on the Disk. The former one keeps its files, apart from the large one.
+    pub(super) async fn change_path(&self, item: &str, number: u64) {
+        let path = format!("/mnt/hearth-disks/{}/own-{number}", self.disk);
+        self.in_folder(item, &format!("rm -f film; mkdir {path}"));
+        self.declare_folder(item, &json!({ "path": path })).await;
+        assert!(
+            self.folder_status(item)["formerPaths"].is_array(),
+            "the files of {item} were left unnoticed"
+        );
+    }
+
+    /// Empty for a folder in the directory that Hearth creates.
+    pub(super) fn own_path(&self, item: &str) -> String {
+        let folder = self
+            .ask(&format!("apis/hearth.dev/v1/namespaces/household/folders/{}", &item["folder/".len()..]));
+        folder["spec"]["path"].as_str().unwrap_or_default().to_owned()
     }
 
     pub(super) fn shares_drive(&self, item: &str, target: usize) -> bool {

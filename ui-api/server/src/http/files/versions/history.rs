@@ -9,10 +9,11 @@ use hearth_backends::files::{FilePath, FileRef};
 use hearth_backends::repositories::{SavedFile, Target};
 use hearth_backends::saved_item::{SavedItem, Series};
 use hearth_backends::{BackendError, Repositories};
-use hearth_controllers::operations::backups::{find_series, find_target};
+use hearth_controllers::operations::backups::{find_series, find_target, sources};
 use hearth_engine::Query;
 use hearth_kinds::BackupTarget;
 use hearth_kinds::backup::Item;
+use hearth_meta::{SignedDuration, Timestamp};
 use hearth_wire::ApiError;
 
 use crate::http::files::share::OpenShare;
@@ -64,10 +65,12 @@ pub(super) fn list_targets(share: &OpenShare) -> Vec<String> {
     targets.iter().map(|it| it.name().to_owned()).collect()
 }
 
-/// Keeps the snapshots of this very Folder. `all` is sorted by time, and the result begins with the newest.
-fn select(all: &[SavedItem], series: &Series) -> Vec<SavedItem> {
-    // A Folder that came back with its home has kept its UID, so what the old machine saved of it is its own too.
-    let is_own = |it: &SavedItem| series.contains(it) || it.label.uid.is_some() && it.label.uid == series.uid;
+/// Keeps the snapshots of this very Folder. `all` begins with the oldest, and the result with the newest.
+fn select(all: &[SavedItem], series: &Series, uids: &[&str]) -> Vec<SavedItem> {
+    // A restored Folder has kept its UID or recorded it, so what the old machine saved of it is its own too.
+    let is_own = |it: &SavedItem| {
+        series.contains(it) || it.label.uid.as_deref().is_some_and(|uid| uids.contains(&uid))
+    };
     let of_item = Vec::from_iter(all.iter().rev().filter(|it| it.label.item == series.item));
     // A Restore names the backup and not the snapshot, so the name must lead to this snapshot and never to a stranger's.
     let is_offered = |it: &&&SavedItem| {
@@ -87,8 +90,20 @@ impl History {
         let (_, target) = find_target(share.store(), &target_name).map_err(|_| unreachable())?;
         let repositories = share.backends.repositories.clone();
         let all = repositories.list(&target).await.map_err(|error| hide(&error))?;
-        let snapshots = series.map(|series| select(&all, &series)).unwrap_or_default();
+        let uids = Vec::from_iter(sources::list_uids(&share.folder));
+        let snapshots = series.map(|series| select(&all, &series, &uids)).unwrap_or_default();
         Ok(Self { repositories, target_name, target, snapshots })
+    }
+
+    /// A strictly decreasing time for each snapshot, by which the histories of all targets are merged and paged. No
+    /// backup was made after its successor, whatever its date says.
+    pub(super) fn list_sort_times(&self) -> Vec<Timestamp> {
+        let cap = |successor: &mut Timestamp, saved: &SavedItem| {
+            *successor =
+                saved.time.0.min(successor.checked_sub(SignedDuration::from_nanos(1)).unwrap_or(*successor));
+            Some(*successor)
+        };
+        self.snapshots.iter().scan(Timestamp::MAX, cap).collect()
     }
 
     /// A snapshot of anything else looks like one that does not exist.
@@ -159,6 +174,7 @@ mod tests {
         let all = [
             ("of a removed person", 1, "new", Some("former"), "a"),
             ("without a UID, from before the folder", 2, "new", None, "b"),
+            ("before a restore", 2, "old", Some("restored"), "g"),
             ("old machine", 3, "old", Some("ben"), "c"),
             ("without a UID, of another machine", 11, "old", None, "d"),
             ("without a UID", 12, "new", None, "e"),
@@ -169,10 +185,10 @@ mod tests {
         let since = serde_json::from_value(json!("2026-01-10T00:00:00Z")).unwrap();
         let series =
             Series { home: "new".into(), item: "folder/ben/files".into(), uid: Some("ben".into()), since };
-        let offered = super::select(&all.map(saved), &series);
+        let offered = super::select(&all.map(saved), &series, &["ben", "restored"]);
         assert_eq!(
             Vec::from_iter(offered.iter().map(|it| &it.snapshot)),
-            ["newest", "without a UID", "old machine"]
+            ["newest", "without a UID", "old machine", "before a restore"]
         );
     }
 }
