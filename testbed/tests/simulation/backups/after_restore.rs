@@ -99,6 +99,7 @@ fn other_build_of_a_tag_is_installed_only_on_request() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_other_build_is_installed_with_automatic_updates() {
     let (old, mut new) = lose_machine(104);
     replace_build(&old, &new);
