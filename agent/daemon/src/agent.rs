@@ -73,11 +73,14 @@ pub(crate) fn connect_backends(config: &Config) -> anyhow::Result<(Backends, Arc
     let folders = folders.without_system_directories();
     let volumes = Arc::new(volumes.with_mounts_of(&folders).with_engine(docker.clone()));
     let state_dir = config.agent_dir().join("backups");
+    let tunnel =
+        hearth_linux::LinuxTunnel::new(&config.name_prefix, config.agent_dir().join("wireguard.key"));
     let backups = Arc::new(hearth_linux::LinuxBackups::new(
         state_dir,
         &config.name_prefix,
         (*volumes).clone(),
         folders.clone(),
+        Some(tunnel.clone()),
     ));
     let disks =
         Arc::new(hearth_linux::LinuxDisks::new(config.agent_dir().join("disks"), config.data_dir.clone()));
@@ -121,10 +124,7 @@ pub(crate) fn connect_backends(config: &Config) -> anyhow::Result<(Backends, Arc
             &config.name_prefix,
             hearth_avahi::interface_addresses,
         )),
-        tunnel: Arc::new(hearth_linux::LinuxTunnel::new(
-            &config.name_prefix,
-            config.agent_dir().join("wireguard.key"),
-        )),
+        tunnel: Arc::new(tunnel),
         relay_link: Arc::new(hearth_linux::LinuxRelayLink::new(
             &config.name_prefix,
             config.agent_dir().join("relay-link.key"),

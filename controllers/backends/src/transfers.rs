@@ -1,7 +1,8 @@
 //! The long work of backups and restores.
 //!
 //! An item in a repository has its data in `data/`, and in `hearth/backup.json` a description, which the backend does not
-//! read. The home also has `hearth/accounts.json` with password hashes, which no call returns.
+//! read. The home also has `hearth/accounts.json` with password hashes and, if the machine has one, the private key of the
+//! VPN in `hearth/wireguard.key`. No call returns either.
 
 use std::collections::BTreeMap;
 
@@ -80,6 +81,9 @@ pub enum Work {
     /// Gives people their passwords back, if their account exists for the same User and has none.
     /// `restore` is the UID of the Restore, which needs an approval.
     RestorePasswords { from: Saved, restore: String },
+    /// Gives the VPN the private key from the backup, if that has one. An existing key is replaced only with `may_replace`,
+    /// and never while the tunnel has peers. `restore` is the UID of the Restore, which needs an approval.
+    RestoreVpnKey { from: Saved, restore: String, may_replace: bool },
     /// Fills [`BackupTree::Fetched`] with these data directories, for a joined machine.
     Fetch { from: Saved, paths: Vec<String> },
     /// Fills [`BackupTree::Fetched`] with the files that are missing in a [`BackupTree::Kept`], or differ there.
@@ -109,6 +113,7 @@ impl Work {
             Self::RemoveDownload => "remove-download",
             Self::RestoreFiles { .. } => "restore-files",
             Self::RestorePasswords { .. } => "restore-passwords",
+            Self::RestoreVpnKey { .. } => "restore-vpn-key",
             Self::Fetch { .. } => "fetch",
             Self::FetchFiles { .. } => "fetch-files",
             Self::AcceptDownload { .. } => "accept-download",
@@ -129,7 +134,8 @@ impl Work {
             | Self::Fetch { from, .. }
             | Self::FetchFiles { from, .. }
             | Self::RestoreFiles { from, .. }
-            | Self::RestorePasswords { from, .. } => Some(&from.target),
+            | Self::RestorePasswords { from, .. }
+            | Self::RestoreVpnKey { from, .. } => Some(&from.target),
             Self::Copy { .. }
             | Self::RemoveCopies { .. }
             | Self::DescribeAgain { .. }

@@ -3,6 +3,7 @@
 //! - `target` connects a BackupTarget, schedules its Backups and restore tests, and says whether the home is safe.
 //! - `backup` and `restore` are procedures: series of phases whose items `procedure` takes in turn.
 //! - `description` is what an item holds besides its data, and `home` which objects belong to the item `home`.
+//! - `access` saves VPN devices and share links with the home, and restores them disabled.
 //! - `choice` says which backup a restore takes, and `missing_files` keeps what still waits for one out of backups.
 //! - `sources` identifies the directories and the former Folders that an item's backups are made from.
 //! - `joined`, `relay`, `lost` and `recovery` are for items on other machines than the first, and `network` for another NAS.
@@ -24,6 +25,7 @@ use crate::support::machines::Machines;
 use crate::support::naming::Naming;
 use crate::support::typed::ResourceExt;
 
+mod access;
 mod backup;
 pub mod choice;
 mod description;
@@ -41,7 +43,7 @@ pub mod sources;
 mod target;
 mod waits;
 
-pub use home::request_reconcile;
+pub use home::{dismiss_checklist, read_checklist, request_reconcile};
 pub use joined::find_outage;
 pub use lost::{LostItem, list_lost};
 pub use network::{Inclusion, find_inclusion};

@@ -58,6 +58,10 @@ pub struct RemoteDeviceSpec {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
     pub expires_at: Option<Time>,
+    /// Whether it was restored from a backup and cannot connect until it is re-enabled with `hearth remote enable`. Only
+    /// Hearth changes this field.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub disabled: bool,
 }
 
 /// Observed state of a RemoteDevice.
@@ -90,7 +94,7 @@ pub enum DeviceState {
     Pairing,
     /// It can.
     Active,
-    /// It cannot while its person is disabled, its time is over or remote access is off.
+    /// It cannot while it or its user is disabled, it has expired, or remote access is off.
     Suspended,
     /// It never will; remove it and add it again.
     Invalid,
@@ -180,12 +184,24 @@ fn check_new(new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option<
     }
 }
 
+/// Re-enabling needs the same password confirmation as adding a device, so an ordinary update must not do it.
+fn check_request(new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option<String> {
+    let is_disabled = |device: &Value| device["spec"]["disabled"] == true;
+    if is_disabled(new) != old.is_some_and(is_disabled) {
+        return Some(
+            "only Hearth changes spec.disabled; re-enable a device with `hearth remote enable`".into(),
+        );
+    }
+    check_new(new, old, list)
+}
+
 const MEMBER_RULES: MemberRules = MemberRules::new(&[
     COMMON,
     PAUSE_AND_OWNERS,
     Decision::of([Right::Change; 3], &["spec.displayName", "spec.number", "spec.publicKey"]),
     // Its person must neither extend nor remove the time that an admin has given it.
     Decision::of([Right::Nothing; 3], &["spec.expiresAt"]),
+    Decision::of([Right::Nothing; 3], &["spec.disabled"]),
 ]);
 
 impl Kind for RemoteDevice {
@@ -193,7 +209,7 @@ impl Kind for RemoteDevice {
     const PLACEMENT: Placement = Placement::Agent { status_fields: &["connection", "lastSeenAt"] };
     const NOT_EXPORTED: Option<&'static str> =
         Some("a device only works with the machine that it was added to; add it again");
-    const GATE: Option<Gate> = Some(check_new);
+    const GATE: Option<Gate> = Some(check_request);
 
     fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {
         let name = new.metadata.name.as_deref().and_then(|name| check_dns_label(name).err());

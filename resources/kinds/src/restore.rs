@@ -10,6 +10,27 @@ use crate::backup::{Item, Run};
 use crate::kind::{Kind, Locality, Placement, Rights};
 
 pub const MAX_PATHS: usize = 1000;
+/// Annotation on the Namespace `system`: the [`ChecklistRecord`] as JSON, until the checklist is dismissed.
+pub const CHECKLIST: &str = "hearth.dev/restore-checklist";
+
+/// What the checklist after a restore needs to know about the backup. The rest follows from the current objects.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+pub struct ChecklistRecord {
+    /// The name of the latest Restore of the whole server.
+    pub restore: String,
+    pub restored_at: Option<hearth_meta::Time>,
+    /// Whether the backup came from another installation.
+    pub is_new_server: bool,
+    /// The hostname of that installation, as a DNS label.
+    pub hostname: Option<String>,
+    /// The names of the API tokens that the backed-up server had.
+    pub tokens: Vec<String>,
+    /// The VPN devices that could not be restored, each as `NAMESPACE/NAME`.
+    pub lost_devices: Vec<String>,
+    /// Whether the backup was made by a version that saved neither VPN devices nor share links.
+    pub lacks_access: bool,
+}
 
 /// A restore from a BackupTarget. It is carried out once.
 #[derive(CustomResource, Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]

@@ -1,6 +1,7 @@
 //! `ShareLink`: a file or a folder that somebody without an account may download, or a folder into which they may upload.
 //!
-//! Only the server creates one, for a person whose right it has checked, and nobody changes it afterwards.
+//! Only the server creates one, for a person whose right it has checked, and nobody changes it afterwards. The
+//! exception is a link that was restored from a backup, which the server re-enables after the same check.
 
 use hearth_meta::name::check_dns_label;
 use hearth_meta::resource::{Gate, ListObjects};
@@ -68,6 +69,9 @@ pub struct ShareLinkSpec {
     /// The salt and the Argon2id hash of the password. The API never returns it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub password_hash: Option<String>,
+    /// Whether it was restored from a backup and does not work until it is re-enabled with `hearth link enable`.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub disabled: bool,
 }
 
 /// What the visitors of a link may do.
@@ -131,21 +135,24 @@ fn default(new: &mut Value, old: Option<&Value>) {
     }
 }
 
-/// The author of a manifest would choose both its person and its secret.
-fn refuse_creation(_new: &Value, old: Option<&Value>, _list: ListObjects<'_>) -> Option<String> {
-    old.is_none()
-        .then(|| "a link cannot be declared; create it in Files, or with `hearth link create`".into())
+/// The author of a manifest would choose both its person and its secret. An ordinary update that re-enables a link would
+/// skip the check of that person's permissions.
+fn check_request(new: &Value, old: Option<&Value>, _list: ListObjects<'_>) -> Option<String> {
+    let Some(old) = old else {
+        return Some("a link cannot be declared; create it in Files, or with `hearth link create`".into());
+    };
+    (old["spec"]["disabled"] == true && new["spec"]["disabled"] != true)
+        .then(|| "only Hearth changes spec.disabled; re-enable a link with `hearth link enable`".into())
 }
 
 impl Kind for ShareLink {
     /// Members create and revoke theirs at the paths for links.
     const RIGHTS: Rights = Rights::Read;
     const PLACEMENT: Placement = Placement::Server;
-    /// It also keeps them out of the backup of the home, from which a revoked link would return.
     const NOT_EXPORTED: Option<&'static str> =
         Some("the server does not keep their secrets; create new ones with `hearth link create`");
     const HAS_FINALIZER: bool = false;
-    const GATE: Option<Gate> = Some(refuse_creation);
+    const GATE: Option<Gate> = Some(check_request);
 
     fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {
         let spec = &new.spec;
@@ -155,7 +162,11 @@ impl Kind for ShareLink {
             _ if is_upload => Some("must be between 1 byte and 1 TB"),
             _ => Some("is only for a link for uploads; remove it"),
         };
-        let is_changed = old.is_some_and(|old| old.spec != *spec);
+        let is_reenabled = |old: &ShareLinkSpec| {
+            old.disabled
+                && ShareLinkSpec { disabled: false, binding: spec.binding.clone(), ..old.clone() } == *spec
+        };
+        let is_changed = old.is_some_and(|old| old.spec != *spec && !is_reenabled(&old.spec));
         let problems = [
             ("spec", is_changed.then_some("is immutable; revoke the link, and create another")),
             ("spec.access", (is_upload && !spec.is_folder).then_some("can be Upload only for a folder")),

@@ -17,6 +17,8 @@ use crate::kind::{Kind, Placement, Rights};
 
 /// Matches all namespaces in `spec.namespaces`.
 pub const ALL_NAMESPACES: &str = "*";
+/// Annotation on a Token: it is the session of this browser or program, and not an API token.
+pub const BROWSER: &str = "hearth.dev/browser";
 /// Fields that the API never returns.
 pub(crate) const WRITE_ONLY_FIELDS: [&str; 1] = ["spec.sha256"];
 /// User names reserved for admins, so that the history of changes cannot be faked.

@@ -29,6 +29,7 @@ mod network;
 mod new_machine;
 mod retention;
 mod unreported;
+mod vpn;
 
 type Running = hearth_simulation::Simulation;
 

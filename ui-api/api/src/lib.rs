@@ -26,6 +26,7 @@ pub mod people;
 pub mod phones;
 pub mod problems;
 pub mod recover;
+pub mod restore_checklist;
 pub mod safety;
 pub mod schema;
 mod kind_schema;

@@ -60,6 +60,7 @@ fn responses() -> SchemaGenerator {
     responses.subschema_for::<backups::SavedBackup>();
     responses.subschema_for::<backups::SavedDirectory>();
     responses.subschema_for::<backups::SetupProgress>();
+    responses.subschema_for::<crate::restore_checklist::RestoreChecklist>();
     responses.subschema_for::<crate::safety::Safety>();
     responses.subschema_for::<crate::safety::PlaceSafety>();
     responses.subschema_for::<crate::machine_recovery::MachineRecovery>();

@@ -73,6 +73,7 @@ mod orphans;
 mod overview;
 mod recover;
 mod refusals;
+mod restore_checklist;
 mod resync;
 mod sleep;
 mod storage;

@@ -94,11 +94,13 @@ fn backends_of_host(
     let volumes = hearth_linux::LinuxVolumes::new(instances(&config.data_dir))?.with_mounts_of(&folders);
     let volumes = Arc::new(volumes.with_engine(Arc::new(docker.clone())));
     let state_dir = config.data_dir.join("backups");
+    let tunnel = hearth_linux::LinuxTunnel::new(&config.name_prefix, config.data_dir.join("wireguard.key"));
     let backups = Arc::new(hearth_linux::LinuxBackups::new(
         state_dir,
         &config.name_prefix,
         (*volumes).clone(),
         folders.clone(),
+        Some(tunnel.clone()),
     ));
     let disks =
         Arc::new(hearth_linux::LinuxDisks::new(config.data_dir.join("disks"), config.data_dir.clone()));
@@ -142,10 +144,7 @@ fn backends_of_host(
         accounts: Arc::new(hearth_linux::LinuxAccounts::new(&config.data_dir)),
         shares: Arc::new(hearth_linux::Samba),
         host,
-        tunnel: Arc::new(hearth_linux::LinuxTunnel::new(
-            &config.name_prefix,
-            config.data_dir.join("wireguard.key"),
-        )),
+        tunnel: Arc::new(tunnel),
         relay_link: Arc::new(hearth_linux::LinuxRelayLink::new(
             &config.name_prefix,
             config.data_dir.join("relay-link.key"),

@@ -74,6 +74,8 @@ struct StoredItem {
     description: String,
     directories: Directories,
     passwords: Vec<(String, String, String)>,
+    #[serde(default)]
+    vpn_key: Option<String>,
 }
 
 impl BackupState {

@@ -18,7 +18,10 @@ use crate::uplink::SampleLine;
 #[serde(default)]
 pub struct RemoteState {
     pub tunnel: Option<ObservedTunnel>,
+    /// It stands for the whole key pair.
     pub public_key: String,
+    /// Whether the key has been created or restored.
+    pub has_key: bool,
     /// Where peers connect from, by their address in the tunnel.
     pub endpoints: BTreeMap<Ipv4Addr, IpAddr>,
     /// The rules as they are printed for debugging.
@@ -37,6 +40,7 @@ impl Default for RemoteState {
         Self {
             tunnel: None,
             public_key: format!("{}=", "A".repeat(43)),
+            has_key: false,
             endpoints: BTreeMap::new(),
             rules: None,
             watch: None,
@@ -44,6 +48,20 @@ impl Default for RemoteState {
             exposure_watch: None,
             answers: UplinkAnswers { facts: SampleLine::PublicAddress.facts(), is_forwarded: true },
             line: None,
+        }
+    }
+}
+
+impl RemoteState {
+    pub(crate) fn export_key(&self) -> Option<String> {
+        self.has_key.then(|| self.public_key.clone())
+    }
+
+    pub(crate) fn import_key(&mut self, key: String, may_replace: bool) {
+        let has_peers = self.tunnel.as_ref().is_some_and(|tunnel| !tunnel.peers.is_empty());
+        if !self.has_key || may_replace && !has_peers {
+            self.tunnel.iter_mut().for_each(|tunnel| tunnel.public_key = Some(key.clone()));
+            (self.public_key, self.has_key) = (key, true);
         }
     }
 }
@@ -74,6 +92,7 @@ impl Tunnel for Machine {
 
     async fn start(&self, settings: &TunnelSettings) -> Result<(), BackendError> {
         self.call(Op::StartTunnel, "", |State { remote, .. }| {
+            remote.has_key = true;
             let tunnel = remote.tunnel.get_or_insert_default();
             (tunnel.settings, tunnel.public_key) = (Some(settings.clone()), Some(remote.public_key.clone()));
             Ok(())

@@ -1,4 +1,4 @@
-//! Backups for a caller that must not learn password hashes.
+//! Backups for a caller that must not learn password hashes or the private key of the VPN.
 //!
 //! They go only to an approved place, under a key that the caller sees only until a person has confirmed it. What else
 //! the caller asks for concerns data that it can read and change anyway.
@@ -9,7 +9,8 @@ use hearth_backends::BackendError;
 use hearth_backends::folders::{FolderRef, FolderState};
 use hearth_backends::repositories::{RepositoriesRequest, Target};
 use hearth_backends::transfers::{BackupTree, Destination, Source, TransfersRequest, Work};
-use hearth_kinds::{BackupTarget, Restore};
+use hearth_engine::Query;
+use hearth_kinds::{BackupTarget, RemoteDevice, Restore};
 
 use crate::Agent;
 use crate::gate::proxy;
@@ -54,7 +55,10 @@ pub(super) async fn check_transfers(agent: &Agent, request: &TransfersRequest) -
         | Work::RestoreFiles { into: Destination::DataDir(data_dir), .. } => {
             check_instance(&data_dir.instance)
         }
-        Work::RestorePasswords { restore, .. } => {
+        Work::RestoreVpnKey { may_replace: true, .. } if has_enabled_device(agent) => {
+            Err(BackendError::Rejected("the VPN key is not replaced, because devices use it".into()))
+        }
+        Work::RestorePasswords { restore, .. } | Work::RestoreVpnKey { restore, .. } => {
             let is_its_restore = |it: Restore| it.spec.is_whole_home() && Some(it.spec.target) == target;
             let object = agent
                 .store
@@ -76,6 +80,11 @@ pub(super) async fn check_transfers(agent: &Agent, request: &TransfersRequest) -
         | Work::DescribeAgain { .. }
         | Work::RemoveDownload => Ok(()),
     }
+}
+
+fn has_enabled_device(agent: &Agent) -> bool {
+    let devices = agent.store.list(&Query::of::<RemoteDevice>()).items;
+    devices.iter().any(|device| device.spec_of::<RemoteDevice>().is_none_or(|spec| !spec.disabled))
 }
 
 /// What is fetched comes only from `data/` of an item, which has no password hashes.

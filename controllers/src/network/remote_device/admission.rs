@@ -111,6 +111,11 @@ pub(super) fn decide(
             DeviceState::Invalid,
             text!(DeviceOutdated, "The server has another key or network than when it was added"),
         )
+    } else if device.spec.disabled {
+        (
+            DeviceState::Suspended,
+            text!(DeviceDisabledByRestore, "Restored from a backup, and disabled until you re-enable it"),
+        )
     } else if namespace != HOUSEHOLD && !person.as_ref().is_some_and(User::is_active) {
         (DeviceState::Suspended, text!(DevicePersonDisabled, "Its person is disabled"))
     } else if device.spec.expires_at.as_ref().is_some_and(|time| time.0 <= now) {

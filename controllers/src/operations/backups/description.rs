@@ -31,6 +31,19 @@ pub(super) struct Description {
     pub(super) items: Vec<String>,
     /// The images that the data belongs to, for people who restore without Hearth.
     pub(super) images: Vec<RevisionImage>,
+    /// Only the home has it, and only if a release that saves it made the backup.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) access: Option<SavedAccess>,
+}
+
+/// The access to the server that may have been revoked after the backup.
+#[derive(Default, Serialize, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+pub(super) struct SavedAccess {
+    /// RemoteDevices and ShareLinks, with the parts of their status that cannot be observed again.
+    pub(super) objects: Vec<Object>,
+    /// Only the names of the API tokens, which are never restored.
+    pub(super) tokens: Vec<String>,
 }
 
 #[derive(Serialize, Deserialize)]
@@ -162,6 +175,7 @@ mod tests {
         let folder = read_released(release, "folder+documents").find::<hearth_kinds::Folder>().unwrap();
         assert_eq!(folder.spec.storage.as_deref(), Some("tank"));
         let home = read_released(release, "home");
+        assert!(home.access.is_none());
         assert!(home.items.contains(&"folder/anna/files".to_owned()));
         assert!(home.find::<hearth_kinds::User>().is_ok() && home.find::<hearth_kinds::Disk>().is_ok());
     }

@@ -1,7 +1,8 @@
 //! The item `home`: all that people have declared besides apps, the server's own files, and people's passwords.
 //!
 //! A restore adds those objects to the running store, so it needs no restart and is never mistaken for an older copy.
-//! Tokens and sessions are left out, since one that was revoked after the backup must not return.
+//! Tokens and sessions are left out, since one that was revoked after the backup must not return. VPN devices
+//! and share links return disabled for the same reason; see [`access`].
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -12,6 +13,7 @@ use hearth_engine::{Key, Object, Query, Store, WriteError};
 use hearth_kinds::backup::{ItemStatus, Run};
 use hearth_kinds::core::{Event, Namespace, Secret};
 use hearth_kinds::registry::Entry;
+use hearth_kinds::restore::{CHECKLIST, ChecklistRecord};
 use hearth_kinds::{
     App, BackupTarget, Container, DatabaseServer, Disk, Folder, HomeNetwork, Image, Restore, SYSTEM, Share,
     Token, User, Volume,
@@ -23,7 +25,7 @@ use super::backup::item_of;
 use super::description::{Description, portable};
 use super::procedure::{Halt, Phase, write_options};
 use super::restore::relocate;
-use super::{Home, missing_files, network};
+use super::{Home, access, missing_files, network};
 use crate::support::naming::dns_label;
 use crate::support::typed::ResourceExt;
 
@@ -48,7 +50,9 @@ pub(super) async fn describe(home: &Home) -> Result<Description, String> {
             target.metadata.annotations.get_or_insert_default().insert(REPOSITORY_ID.into(), id);
         }
     }
-    Ok(Description::new(&objects, home.files.load()?))
+    let mut description = Description::new(&objects, home.files.load()?);
+    description.access = Some(access::describe(&home.store));
+    Ok(description)
 }
 
 /// It asks the machine, since a run can begin between the entry of a key and the target's next status.
@@ -93,6 +97,8 @@ pub(super) async fn restore(
     let repository = read_repository_id(home, own_target.uid()).await?;
     let source = phase.item.source.as_ref().filter(|it| !it.is_own);
     annotate_system(store, RETURNING_HOME, source.map(|it| it.installation.clone())).await?;
+    // Before the RemoteAccess, which would otherwise start the VPN with a new key.
+    access::restore_key(request, &from, &description, phase).await?;
     for object in &objects {
         let written = match store.get(&object.key()) {
             _ if is_target_of(object, repository.as_deref()) => {
@@ -115,6 +121,7 @@ pub(super) async fn restore(
         }
     }
     record_disks(store, &objects).await?;
+    access::restore(request, &description, phase).await?;
     let users =
         Vec::from_iter(objects.iter().filter(|it| it.is::<User>() && store.by_uid(it.uid()).is_some()));
     let has_account = |user: &&Object| store.by_uid(user.uid()).is_none_or(|user| is_settled(&user));
@@ -203,7 +210,22 @@ fn read_system(store: &Store, annotation: &str) -> Option<String> {
     store.get(&Key::of::<Namespace>("", SYSTEM))?.annotation(annotation).map(str::to_owned)
 }
 
-async fn annotate_system(store: &Store, name: &'static str, value: Option<String>) -> Result<(), WriteError> {
+/// What the last restore of the home has recorded for its checklist, unless that was dismissed.
+pub fn read_checklist(store: &Store) -> Option<ChecklistRecord> {
+    serde_json::from_str(&read_system(store, CHECKLIST)?).ok()
+}
+
+/// # Errors
+/// If the store cannot be written.
+pub async fn dismiss_checklist(store: &Store) -> Result<(), WriteError> {
+    annotate_system(store, CHECKLIST, None).await
+}
+
+pub(super) async fn annotate_system(
+    store: &Store,
+    name: &'static str,
+    value: Option<String>,
+) -> Result<(), WriteError> {
     if read_system(store, name) == value {
         return Ok(());
     }

@@ -12,6 +12,7 @@ use crate::wait::progress;
 
 mod accept;
 mod add;
+mod checklist;
 mod drive;
 mod include;
 mod key;
@@ -56,6 +57,7 @@ enum BackupCommand {
     Accept(accept::Accept),
     Show(show::Show),
     Restore(restore::Restore),
+    Checklist(checklist::Checklist),
     GiveUp(restore::GiveUp),
     Offer(space::Offer),
     Code(space::Code),
@@ -88,6 +90,7 @@ where
         BackupCommand::Accept(args) => accept::run(args, &connect().await?, out).await,
         BackupCommand::Show(args) => show::run(args, &patient(connect().await?), out).await,
         BackupCommand::Restore(args) => restore::run(args, &patient(connect().await?), out).await,
+        BackupCommand::Checklist(args) => checklist::run(args, &connect().await?, out).await,
         BackupCommand::GiveUp(args) => restore::give_up(args, &connect().await?, out).await,
     }
 }

@@ -37,6 +37,12 @@ enum LinkCommand {
     Create(Create),
     /// List your links; admins see those of everybody.
     List,
+    /// Re-enable links that were restored from a backup. Their addresses then work again.
+    Enable {
+        /// Their names in `hearth link list`.
+        #[arg(required = true, value_name = "NAME")]
+        names: Vec<String>,
+    },
     /// Revoke links, which also ends their running transfers.
     Revoke {
         /// Their names in `hearth link list`.
@@ -76,6 +82,7 @@ pub(super) async fn run(args: Link, client: &Client, out: &Output) -> Outcome {
     match args.command {
         LinkCommand::Create(args) => create(args, client, out).await?,
         LinkCommand::List => list(client, out).await?,
+        LinkCommand::Enable { names } => enable(&names, client, out).await?,
         LinkCommand::Revoke { names, dry_run } => revoke(&names, dry_run, client, out).await?,
     }
     Ok(Exit::Done)
@@ -135,7 +142,12 @@ async fn list(client: &Client, out: &Output) -> Result<(), Failure> {
             metadata.name.unwrap_or_default(),
             metadata.namespace.unwrap_or_default(),
             format!("{}/{}", spec.share, spec.path),
-            format!("{:?}{}", spec.access, if spec.has_password { ", with password" } else { "" }),
+            format!(
+                "{:?}{}{}",
+                spec.access,
+                if spec.has_password { ", with password" } else { "" },
+                if spec.disabled { " (disabled)" } else { "" }
+            ),
             match spec.expires_at {
                 Some(end) if end.0 <= client.now() => "expired".to_owned(),
                 Some(end) => end.0.to_string(),
@@ -153,13 +165,30 @@ async fn list(client: &Client, out: &Output) -> Result<(), Failure> {
     Ok(())
 }
 
+fn find<'a>(links: &'a [ShareLink], name: &str) -> Result<&'a ShareLink, Failure> {
+    links.iter().find(|link| link.metadata.name.as_deref() == Some(name)).ok_or_else(|| {
+        Failure::new(Exit::NotFound, format!("there is no link {name}"))
+            .hint("`hearth link list` shows their names")
+    })
+}
+
+async fn enable(names: &[String], client: &Client, out: &Output) -> Result<(), Failure> {
+    let links = load(client).await?.into_iter().map(parse_link).collect::<Result<Vec<_>, _>>()?;
+    for name in names {
+        let link = find(&links, name)?;
+        let namespace = link.metadata.namespace.as_deref().unwrap_or_default();
+        let path = format!("/hearth/v1/links/{}/{}/enable", encode(namespace), encode(name));
+        client.send(Method::POST, &path, JSON, &json!({})).await?;
+        out.record(&Target::new(find_kind("sharelink")?, namespace, name), "enabled");
+        out.note(&format!("{name} to {} is enabled", link.spec.title()));
+    }
+    Ok(())
+}
+
 async fn revoke(names: &[String], is_dry_run: bool, client: &Client, out: &Output) -> Result<(), Failure> {
     let links = load(client).await?.into_iter().map(parse_link).collect::<Result<Vec<_>, _>>()?;
     for name in names {
-        let link = links.iter().find(|link| link.metadata.name.as_ref() == Some(name)).ok_or_else(|| {
-            Failure::new(Exit::NotFound, format!("there is no link {name}"))
-                .hint("`hearth link list` shows their names")
-        })?;
+        let link = find(&links, name)?;
         let namespace = link.metadata.namespace.as_deref().unwrap_or_default();
         if !is_dry_run {
             let path = format!("/hearth/v1/links/{}/{}", encode(namespace), encode(name));

@@ -46,6 +46,7 @@ enum RemoteCommand {
         dry_run: bool,
     },
     Add(device::Add),
+    Enable(device::Enable),
     Ipv6(ipv6::Ipv6Args),
     Relay(relay::RelayArgs),
     Tailscale(Tailscale),
@@ -92,6 +93,7 @@ async fn find(client: &Client) -> Result<Option<RemoteAccess>, Failure> {
 pub(super) async fn run(args: RemoteArgs, client: &Client, out: &Output) -> Outcome {
     match &args.command {
         Some(RemoteCommand::Add(args)) => return device::add(args, client, out).await,
+        Some(RemoteCommand::Enable(args)) => return device::enable(args, client, out).await,
         Some(RemoteCommand::Line(args)) => return line::run(args, client, out).await,
         _ => {}
     }
@@ -118,7 +120,7 @@ pub(super) async fn run(args: RemoteArgs, client: &Client, out: &Output) -> Outc
         }
         Some(RemoteCommand::Ipv6(args)) => spec.ipv6 = args.change(spec.ipv6),
         Some(RemoteCommand::Relay(args)) => return Box::pin(change_relay(&args, stored, client, out)).await,
-        None | Some(RemoteCommand::Add(_) | RemoteCommand::Line(_)) => {
+        None | Some(RemoteCommand::Add(_) | RemoteCommand::Enable(_) | RemoteCommand::Line(_)) => {
             let off =
                 || Failure::new(Exit::NotFound, "remote access is off").hint("see `hearth remote --help`");
             return Ok(show(&stored.ok_or_else(off)?, out));

@@ -36,3 +36,25 @@ async fn every_answer_names_backup_and_machine() {
     assert!(output.exit == Exit::NotFound && output.stderr.contains("installation other"), "{output:?}");
     server.running.stop().await;
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn restore_of_whole_server_ends_with_checklist() {
+    let server = FullServer::start().await;
+    let target = "apiVersion: hearth.dev/v1\nkind: BackupTarget\nmetadata: { name: nas }\nspec: { folder: /mnt/nas, suspend: true }\n";
+    server.apply(target, &[]).await;
+    for (line, exit, expected) in [
+        ("backup checklist", Exit::Done, "Nothing is left to do"),
+        ("backup now", Exit::Done, "home: done"),
+        ("backup restore home", Exit::Done, "now exists twice"),
+        ("backup checklist", Exit::Done, "now exists twice"),
+        ("backup checklist --dismiss", Exit::Done, "Nothing is left to do"),
+        ("remote enable anna/phone", Exit::NotFound, "anna has no VPN device phone"),
+        ("remote enable anna/", Exit::Usage, "USER/NAME"),
+        ("link enable link-1", Exit::NotFound, "there is no link link-1"),
+    ] {
+        let output = server.run(&Vec::from_iter(line.split(' '))).await;
+        let text = format!("{}{}", output.stdout, output.stderr);
+        assert!(output.exit == exit && text.contains(expected), "{line}: {output:?}");
+    }
+    server.running.stop().await;
+}

@@ -146,7 +146,12 @@ fn member_rules(namespace: &str) -> Vec<Rule> {
 fn overview_rule() -> Rule {
     Rule {
         verbs: vec!["get"],
-        paths: vec![crate::paths::OVERVIEW, crate::paths::PROBLEMS, crate::paths::SHARE_CONNECTIONS],
+        paths: vec![
+            crate::paths::OVERVIEW,
+            crate::paths::PROBLEMS,
+            crate::paths::RESTORE_CHECKLIST,
+            crate::paths::SHARE_CONNECTIONS,
+        ],
         ..Rule::default()
     }
 }

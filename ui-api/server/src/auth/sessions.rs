@@ -17,6 +17,7 @@ use hearth_api::people::Session;
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Clock, Object, Query, Store, WriteError, WriteOptions};
 use hearth_kinds::Token;
+use hearth_kinds::token::BROWSER;
 use hearth_meta::Timestamp;
 use hearth_wire::{ApiError, Caller};
 use serde_json::{Value, json};
@@ -29,8 +30,6 @@ use crate::credentials::{generate_token, hash_token};
 const SESSION_LIFETIME: Duration = Duration::from_secs(90 * 24 * 60 * 60);
 /// Sessions per user; a further one ends the one that was unused the longest.
 const MAX_SESSIONS: usize = 50;
-/// Annotation on a Token: it is the session of this browser or program.
-const BROWSER: &str = "hearth.dev/browser";
 const COMMAND_LINE: &str = "Command line";
 /// What lets its holder in after the session has ended. So a browser, which may be unattended, must confirm the password.
 pub(crate) const NEEDS_PASSWORD: &[(&str, &str)] = &[(

@@ -19,8 +19,8 @@ use super::state::{ProbeState, ServerAuthorizer};
 use super::{
     app_updates, approvals, backup, backup_targets, connection_close, dashboard, diff, doctor, drift, export,
     former_names, history, install, logs, manifests, monitoring, new_token, notifications, oidc_clients,
-    orphans, overview, packages, pause_warnings, recover, request_limits, resync, shares, support, usage,
-    usage_history,
+    orphans, overview, packages, pause_warnings, recover, request_limits, restore_checklist, resync, shares,
+    support, usage, usage_history,
 };
 use crate::auth::app_sessions::{check, codes};
 use crate::auth::authentication::{self, Authenticator};
@@ -87,6 +87,11 @@ pub(super) fn router(
         .route(
             "/api/v1/namespaces/{namespace}/pods/{name}/exec",
             exec.layer(Extension(authenticator.limits.clone())),
+        )
+        // An ordinary update would skip the password that a new device needs.
+        .route(
+            "/hearth/v1/devices/{namespace}/{name}/enable",
+            post(restore_checklist::enable_device).layer(Extension(store.clone())),
         )
         .layer(Extension(authenticator.oidc.clone()))
         .with_state(authorizer.clone())
@@ -221,6 +226,7 @@ fn own_endpoints() -> Router<ServerAuthorizer> {
         .route("/hearth/v1/backup-targets/{name}/key", post(backup_targets::enter_key))
         .route("/hearth/v1/backup-targets/{name}/key/show", post(backup_targets::show_key))
         .route("/hearth/v1/backup-targets/{name}/key/confirm", post(backup_targets::confirm_key))
+        .route(paths::RESTORE_CHECKLIST, get(restore_checklist::show).delete(restore_checklist::dismiss))
         .route("/hearth/v1/machines/{name}/recover", post(super::machine_recovery::recover))
         // The object has only the hash of the code's password.
         .route("/hearth/v1/backup-spaces/{name}/code", post(super::backup_spaces::create_code))

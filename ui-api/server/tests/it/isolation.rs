@@ -177,6 +177,9 @@ fn own_tries(kind: &Kind, namespace: &str, name: &str, whole: &Value) -> Vec<Try
         let body = json!({ "path": "a", "version": "a" });
         tries.push(with(Method::POST, format!("/hearth/v1/files/{name}/versions/restore"), JSON, &body));
         tries.push(one(Method::DELETE, format!("/hearth/v1/links/{namespace}/{name}")));
+        for kind in ["links", "devices"] {
+            tries.push(one(Method::POST, format!("/hearth/v1/{kind}/{namespace}/{name}/enable")));
+        }
         tries.push(with(Method::POST, format!("/hearth/v1/files/{name}/links"), JSON, &json!({})));
     }
     tries.push(one(Method::POST, format!("/hearth/v1/notifications/{namespace}/{name}/test")));

@@ -27,6 +27,7 @@ mod phones;
 mod photos;
 mod random_member;
 mod member_settings;
+mod restore_checklist;
 mod second_factor;
 mod share_links;
 mod versions;

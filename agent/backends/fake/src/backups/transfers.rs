@@ -130,6 +130,10 @@ fn execute(state: &mut State, work: &Work) -> Result<Transfer, BackendError> {
         Work::RestorePasswords { from, .. } => state
             .accounts
             .import_passwords(&state.backups.open(&from.target)?.find(&from.snapshot)?.passwords),
+        Work::RestoreVpnKey { from, may_replace, .. } => {
+            let key = state.backups.open(&from.target)?.find(&from.snapshot)?.vpn_key.clone();
+            key.into_iter().for_each(|key| state.remote.import_key(key, *may_replace));
+        }
     }
     Ok(Transfer::Done(report))
 }
@@ -190,7 +194,14 @@ fn upload(
     };
     let saved = findings::finish_upload(state, target, saved, &directories)?;
     let changes = saved.changes;
-    state.backups.open(target)?.items.push(StoredItem { saved, description, directories, passwords });
+    let vpn_key = state.remote.export_key().filter(|_| matches!(source, Source::Home { .. }));
+    state.backups.open(target)?.items.push(StoredItem {
+        saved,
+        description,
+        directories,
+        passwords,
+        vpn_key,
+    });
     Ok(Transfer::Done(Report {
         snapshot: Some(snapshot),
         bytes,

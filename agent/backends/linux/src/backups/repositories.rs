@@ -26,6 +26,7 @@ use hearth_trees::job::Job;
 use hearth_trees::lanes::{Lanes, Polled};
 
 use crate::base::blocking::run_blocking;
+use crate::network::tunnel::LinuxTunnel;
 use crate::storage::folders::LinuxFolders;
 use crate::storage::volumes::LinuxVolumes;
 use crate::storage::volumes::snapshots::CopyResult;
@@ -73,6 +74,8 @@ struct Machine {
     state_dir: PathBuf,
     volumes: LinuxVolumes,
     folders: LinuxFolders,
+    /// Its private key is part of the item `home`.
+    tunnel: Option<LinuxTunnel>,
     views: Views,
     /// The local repositories whose ID was last found to be right, by the UIDs of their targets.
     verified: Mutex<BTreeMap<String, target::RepositoryStamp>>,
@@ -80,9 +83,15 @@ struct Machine {
 
 impl LinuxBackups {
     /// `state_dir` gets the keys, so only root may read it. `name_prefix` keeps the mounts of two servers apart.
-    pub fn new(state_dir: PathBuf, name_prefix: &str, volumes: LinuxVolumes, folders: LinuxFolders) -> Self {
+    pub fn new(
+        state_dir: PathBuf,
+        name_prefix: &str,
+        volumes: LinuxVolumes,
+        folders: LinuxFolders,
+        tunnel: Option<LinuxTunnel>,
+    ) -> Self {
         let views = Views::new(Path::new("/run/hearth-backups").join(name_prefix));
-        let machine = Machine { state_dir, volumes, folders, views, verified: Mutex::default() };
+        let machine = Machine { state_dir, volumes, folders, tunnel, views, verified: Mutex::default() };
         Self { machine: Arc::new(machine), lanes: Arc::default() }
     }
 
@@ -259,6 +268,9 @@ impl Machine {
                 report = self.fetch_files(restic, &from.snapshot, (owner, path), selection)?
             }
             Work::RestorePasswords { from, .. } => self.restore_passwords(restic, &from.snapshot)?,
+            Work::RestoreVpnKey { from, may_replace, .. } => {
+                self.restore_vpn_key(restic, &from.snapshot, *may_replace)?
+            }
             _ => return Err(Failure::Other(format!("{} restores nothing", work.name()))),
         }
         Ok(report)

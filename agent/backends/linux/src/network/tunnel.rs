@@ -11,12 +11,13 @@ use std::sync::{Arc, Mutex, PoisonError};
 use async_trait::async_trait;
 use hearth_backends::tunnel::{ObservedTunnel, Peer, TunnelRules, TunnelSettings};
 use hearth_backends::{BackendError, Tunnel};
+use hearth_kinds::remote_device::is_key;
 use serde_json::Value;
 
 use super::interface_filter::Filter;
 use super::wireguard;
 use crate::base::blocking::run_blocking;
-use crate::base::program;
+use crate::base::{private_files, program};
 
 pub mod client;
 mod resolver;
@@ -40,6 +41,31 @@ impl LinuxTunnel {
     pub fn new(name_prefix: &str, key_file: PathBuf) -> Self {
         let name = wireguard::interface_name("wg", name_prefix);
         Self(Arc::new(Mutex::new(Interface { filter: Filter::new(&name), name, key_file })))
+    }
+
+    /// Returns the private key for a backup, or `None` if the VPN was never turned on.
+    pub(crate) fn export_key(&self) -> Result<Option<String>, BackendError> {
+        private_files::load(&self.0.lock().unwrap_or_else(PoisonError::into_inner).key_file)
+    }
+
+    /// Installs the private key from a backup. An existing key is replaced only with `may_replace`, and never while the
+    /// tunnel has peers.
+    pub(crate) fn import_key(&self, key: &str, may_replace: bool) -> Result<(), BackendError> {
+        // A repository may hold anything, and `wg` would quote an invalid key in its error.
+        if !is_key(key.trim()) {
+            return Err(BackendError::Rejected("the VPN key in the backup is damaged".into()));
+        }
+        let interface = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let tunnel = interface.inspect()?;
+        let has_peers = tunnel.as_ref().is_some_and(|tunnel| !tunnel.peers.is_empty());
+        if has_peers || !may_replace && private_files::load(&interface.key_file)?.is_some() {
+            return Ok(());
+        }
+        private_files::save(&interface.key_file, key, 0o600)?;
+        if tunnel.is_some() {
+            program::run(&["wg", "set", &interface.name, "private-key", "/dev/stdin"], key)?;
+        }
+        Ok(())
     }
 
     async fn with<T: Send + 'static>(

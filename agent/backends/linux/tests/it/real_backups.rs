@@ -18,7 +18,7 @@ use hearth_backends::transfers::{Destination, Report, Saved, Selection, Source, 
 use hearth_backends::volumes::DataDir;
 use hearth_contracts::backups::{self, BackupFixture, complete, finish};
 use hearth_kinds::backup_target::{Location, Retention};
-use hearth_linux::{LinuxBackups, LinuxFolders, LinuxRelay, LinuxVolumes};
+use hearth_linux::{LinuxBackups, LinuxFolders, LinuxRelay, LinuxTunnel, LinuxVolumes};
 use serde_json::Value;
 use tempfile::TempDir;
 
@@ -31,6 +31,7 @@ mod network;
 mod pruning;
 mod state;
 mod targets;
+mod vpn_key;
 
 /// Prints everything about a tree that a restore keeps.
 const DESCRIBE: &str = r#"describe() (cd "$1"; find . -mindepth 1 -printf '%p %y %m %U:%G %l %T@ %n\n' | sort; find . -type f -exec md5sum {} + | sort)"#;
@@ -52,8 +53,9 @@ impl Fixture {
         let (path, prefix) = (directory.path(), directory.path().file_name().unwrap().to_str().unwrap());
         let volumes = LinuxVolumes::new(path.join("instances")).unwrap();
         let folders = LinuxFolders::new(path.into(), path.join("mounts"));
+        let tunnel = Some(LinuxTunnel::new(&prefix.replace("backups", ""), path.join("wireguard.key")));
         let backups =
-            Arc::new(LinuxBackups::new(path.join("state"), prefix, volumes.clone(), folders.clone()));
+            Arc::new(LinuxBackups::new(path.join("state"), prefix, volumes.clone(), folders.clone(), tunnel));
         Backends {
             repositories: backups.clone(),
             transfers: backups,

@@ -221,6 +221,33 @@ async fn home_needs_an_approval_unless_the_machine_is_new() {
 }
 
 #[tokio::test]
+async fn vpn_key_needs_approved_restore_and_no_device_in_use() {
+    let directory = TempDir::new().unwrap();
+    let agent = start(&directory, false).await;
+    approve(&agent, &*declare(&agent, "BackupTarget", "nas", json!({ "folder": "/mnt/nas" })).await).await;
+    let request = declare(&agent, "Restore", "move", json!({ "target": "nas", "item": "home" })).await;
+    let restore = async |uid: &str, may_replace| {
+        transfer(&agent, Work::RestoreVpnKey { from: saved(), restore: uid.into(), may_replace }).await
+    };
+    assert_eq!([restore("move", true).await, restore("nas", true).await], ["needs approval", "refused"]);
+    approve(&agent, &request).await;
+
+    let options = WriteOptions::controller("test");
+    let namespace =
+        json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": { "name": "anna", "uid": "anna" } });
+    agent.store.mirror(Object::from_typed(&namespace), &options).await.unwrap();
+    for (is_disabled, expected) in [(true, "allowed"), (false, "refused")] {
+        let device = json!({
+            "apiVersion": "hearth.dev/v1", "kind": "RemoteDevice",
+            "metadata": { "name": "phone", "namespace": "anna", "uid": "phone" },
+            "spec": { "publicKey": format!("{}=", "A".repeat(43)), "number": 2, "disabled": is_disabled },
+        });
+        agent.store.mirror(Object::from_typed(&device), &options).await.unwrap();
+        assert_eq!([restore("move", true).await, restore("move", false).await], [expected, "allowed"]);
+    }
+}
+
+#[tokio::test]
 async fn disks_and_moves_need_what_was_approved() {
     let directory = TempDir::new().unwrap();
     let agent = start(&directory, true).await;

@@ -14,7 +14,7 @@ use serde_json::json;
 
 use super::add::{PlaceOptions, Tested, wait_until_tested};
 use super::run::{follow, start};
-use super::{KINDS_PATH, TargetChoice, key, lost_disk, parse_item, show};
+use super::{KINDS_PATH, TargetChoice, checklist, key, lost_disk, parse_item, show};
 use crate::client::{Client, JSON, MERGE_PATCH};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, prompt};
@@ -125,7 +125,8 @@ pub(super) async fn run(mut args: Restore, client: &Client, out: &Output) -> Out
     if !args.dry_run
         && let Some(name) = lost_disk::continue_waiting(&spec, client, out).await?
     {
-        return follow(("Restore", &name), args.no_wait, client, out).await;
+        let outcome = follow(("Restore", &name), args.no_wait, client, out).await;
+        return conclude(outcome, &spec, args.no_wait, client, out).await;
     }
     let replaces_app =
         matches!(args.item, Item::App { .. }) && spec.paths.is_empty() && spec.r#as.is_none() && !spec.test;
@@ -138,7 +139,22 @@ pub(super) async fn run(mut args: Restore, client: &Client, out: &Output) -> Out
         out.add_fields(json!({ "spec": spec }));
         return Ok(Exit::Done);
     }
-    start(("Restore", "restore-"), json!(spec), args.no_wait, client, out).await
+    let outcome = start(("Restore", "restore-"), json!(spec), args.no_wait, client, out).await;
+    conclude(outcome, &spec, args.no_wait, client, out).await
+}
+
+/// The restore of a whole server ends with its checklist, also if some items have failed.
+async fn conclude(
+    outcome: Outcome,
+    spec: &RestoreSpec,
+    no_wait: bool,
+    client: &Client,
+    out: &Output,
+) -> Outcome {
+    if spec.is_whole_home() && !no_wait {
+        checklist::show_after_restore(client, out).await;
+    }
+    outcome
 }
 
 /// Says what would be restored, asks where that is due, and returns the snapshots.

@@ -1,4 +1,4 @@
-//! `hearth remote add`. The private key is made here, and only printed.
+//! `hearth remote add` and `enable`. The private key is made here, and only printed.
 
 use std::time::Duration;
 
@@ -19,7 +19,7 @@ use super::POLL_INTERVAL;
 use crate::client::{Client, JSON, parse_answer};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
-use crate::resource::{Target, find_kind};
+use crate::resource::{Target, encode, find_kind};
 
 const TIMEOUT: Duration = Duration::from_secs(PAIRING_SECONDS.unsigned_abs() + 10);
 
@@ -143,6 +143,31 @@ pub(super) async fn add(args: &Add, client: &Client, out: &Output) -> Outcome {
     client.send(Method::DELETE, &target.path(), JSON, &json!({})).await?;
     Err(Failure::new(Exit::TimedOut, format!("{} has not connected, so it was removed again", args.name))
         .hint("check with `hearth remote` that the router forwards the port, and try it from outside your home's network"))
+}
+
+/// Re-enable VPN devices that were restored from a backup.
+///
+/// They then connect with the settings that they already have. `hearth backup checklist` lists them.
+#[derive(Debug, Args)]
+#[command(after_help = "Examples:\n  hearth remote enable anna/phone ben/laptop")]
+pub(super) struct Enable {
+    /// The devices, each as USER/NAME, or as NAME in the current namespace.
+    #[arg(required = true, value_name = "DEVICE")]
+    devices: Vec<String>,
+}
+
+pub(super) async fn enable(args: &Enable, client: &Client, out: &Output) -> Outcome {
+    for device in &args.devices {
+        let (namespace, name) = device.split_once('/').unwrap_or((client.namespace(), device));
+        if namespace.is_empty() || name.is_empty() {
+            return Err(Failure::usage(format!("{device:?} is not a device")).hint("write it as USER/NAME"));
+        }
+        let path = format!("/hearth/v1/devices/{}/{}/enable", encode(namespace), encode(name));
+        client.send(Method::POST, &path, JSON, &json!({})).await?;
+        out.record(&Target::new(find_kind("remotedevice")?, namespace, name), "enabled");
+        out.note(&format!("{namespace}/{name} is enabled"));
+    }
+    Ok(Exit::Done)
 }
 
 #[cfg(test)]

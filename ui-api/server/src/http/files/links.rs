@@ -1,6 +1,7 @@
 //! Links to files for people without an account.
 //!
 //! - `manage`: a person creates and revokes theirs. `validity`: whether a link works at this moment.
+//! - `restored`: lists and re-enables the links that were restored from a backup.
 //! - `page`: what a visitor's browser loads. `visits`: how it exchanges the secret for a cookie, and what that admits.
 //! - `upload`: receives the files of visitors. `password`: hashes and checks the optional password.
 //!
@@ -30,6 +31,7 @@ use crate::http::state::ServerAuthorizer;
 mod manage;
 pub(in crate::http) mod page;
 mod password;
+pub(in crate::http) mod restored;
 mod upload;
 pub(in crate::http) mod validity;
 pub(super) mod visits;
@@ -78,6 +80,7 @@ impl ShareLinks {
         Router::new()
             .route(&format!("{PATH}/{{share}}/links"), get(manage::show_options).post(manage::create))
             .route("/hearth/v1/links/{namespace}/{name}", delete(manage::revoke))
+            .route("/hearth/v1/links/{namespace}/{name}/enable", post(restored::enable))
             .layer(Extension(self.clone()))
     }
 

@@ -50,11 +50,11 @@ fn secret_of(link: &Value) -> &str {
     link["url"].as_str().unwrap().split_once("/link#").unwrap().1
 }
 
-async fn begin(home: &Household, link: &Value, password: Option<&str>) -> Answer {
+pub(super) async fn begin(home: &Household, link: &Value, password: Option<&str>) -> Answer {
     home.submit("visits", json!({ "secret": secret_of(link), "password": password })).await
 }
 
-async fn create(client: &ApiClient, share: &str, request: Value) -> Answer {
+pub(super) async fn create(client: &ApiClient, share: &str, request: Value) -> Answer {
     client.post(&format!("/hearth/v1/files/{share}/links"), &request).await
 }
 
@@ -62,7 +62,7 @@ async fn delete(client: &ApiClient, path: &str) -> Answer {
     client.send(Method::DELETE, path, &[], "").await
 }
 
-async fn store_file(anna: &ApiClient, path: &str, content: &str) {
+pub(super) async fn store_file(anna: &ApiClient, path: &str, content: &str) {
     let path = format!("/hearth/v1/files/anna/upload?path={path}&bytes={}&modified=1", content.len());
     ok(anna.send(Method::PUT, &path, &[], content.to_owned()).await);
 }

@@ -48,7 +48,7 @@ async fn add_lasting(home: &Household) -> ApiClient {
 }
 
 /// A session of a browser as a bearer token, which must not free it from the password.
-async fn browser(home: &Household) -> ApiClient {
+pub(super) async fn browser(home: &Household) -> ApiClient {
     let answer = home.submit("session", json!({ "user": "ana", "password": PASSWORD })).await;
     let cookie = answer.headers["set-cookie"].to_str().unwrap().split(['=', ';']).nth(1).unwrap();
     home.client(Some(&format!("{cookie}.{}", answer.body["key"].as_str().unwrap()))).await

@@ -260,6 +260,19 @@ pub(super) fn browse(restic: &Restic<'_>, snapshot: &str, path: &str) -> Result<
     Ok(files)
 }
 
+/// Whether an item has this file of Hearth's own.
+pub(super) fn contains(restic: &Restic<'_>, snapshot: &str, file: &str) -> Result<bool, Failure> {
+    data_of(snapshot, "")?;
+    let (path, mut is_found) = (format!("/{file}"), false);
+    restic.run(&Call::new(&["ls", "--no-lock", snapshot, &path]).within(READ_TIME), |line| {
+        if let Line::Text(text) = line {
+            is_found |= serde_json::from_slice::<Node>(text).is_ok_and(|node| node.path == path);
+        }
+        Ok(())
+    })?;
+    Ok(is_found)
+}
+
 /// A file of Hearth's own in an item.
 pub(super) fn read(restic: &Restic<'_>, snapshot: &str, file: &str) -> Result<String, Failure> {
     data_of(snapshot, "")?;

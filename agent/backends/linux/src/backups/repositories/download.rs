@@ -25,7 +25,7 @@ use super::keys::TargetFiles;
 use super::lossy_names::{find_all, is_lossy, pattern};
 use super::merge::{Merge, make_harmless};
 use super::restic::{Call, Ending, Line, Message, Restic};
-use super::upload::{DESCRIPTION, PASSWORDS, note_unreadable};
+use super::upload::{DESCRIPTION, PASSWORDS, VPN_KEY, note_unreadable};
 use super::view::Access;
 use crate::people::accounts::hashes::{self, SavedPassword};
 
@@ -206,6 +206,21 @@ impl Machine {
         // All are tried.
         let results = Vec::from_iter(saved.iter().map(|password| hashes::import(password, &scratch)));
         Ok(results.into_iter().collect::<Result<(), _>>()?)
+    }
+
+    /// A backup has no key if the VPN was never turned on, or if an earlier release made it.
+    pub(super) fn restore_vpn_key(
+        &self,
+        restic: &Restic<'_>,
+        snapshot: &str,
+        may_replace: bool,
+    ) -> Result<(), Failure> {
+        match &self.tunnel {
+            Some(tunnel) if catalog::contains(restic, snapshot, VPN_KEY)? => {
+                Ok(tunnel.import_key(&catalog::read(restic, snapshot, VPN_KEY)?, may_replace)?)
+            }
+            _ => Ok(()),
+        }
     }
 
     pub(super) fn remove_staging(&self) -> Result<(), BackendError> {

@@ -1,6 +1,8 @@
 //! Saves items in a repository. Each item is one snapshot of restic.
 
 use std::fs;
+use std::io::Write as _;
+use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::Path;
 use std::time::Duration;
 
@@ -26,6 +28,7 @@ use crate::storage::folders::system_directories::find_inner_path;
 
 pub(super) const DESCRIPTION: &str = "hearth/backup.json";
 pub(super) const PASSWORDS: &str = "hearth/accounts.json";
+pub(super) const VPN_KEY: &str = "hearth/wireguard.key";
 pub(super) const HOST_PREFIX: &str = "hearth-";
 pub(super) const BACKUP_TAG: &str = "backup=";
 pub(super) const ITEM_TAG: &str = "item=";
@@ -83,7 +86,7 @@ impl Machine {
         fs::create_dir(top.join("hearth")).and(fs::create_dir(top.join("data")))?;
         fs::write(top.join(DESCRIPTION), &description)?;
         if matches!(source, Source::Home { .. }) {
-            fs::write(top.join(PASSWORDS), serde_json::json!(hashes::export()?).to_string())?;
+            self.write_credentials(&top)?;
         }
         for (directory, path) in &directories {
             check_source(directory, restic)?;
@@ -129,6 +132,19 @@ impl Machine {
             catalog::mark_incomplete(restic, &file.0, &item)?;
         }
         Ok(Transfer::Done(Report { changes: item.changes, ..report }))
+    }
+
+    /// Adds what only root may read. It is outside `data/`, which is all that callers can list or restore.
+    fn write_credentials(&self, top: &Path) -> Result<(), Failure> {
+        fs::write(top.join(PASSWORDS), serde_json::json!(hashes::export()?).to_string())?;
+        if let Some(tunnel) = &self.tunnel
+            && let Some(key) = tunnel.export_key()?
+        {
+            let mut file =
+                fs::File::options().write(true).create_new(true).mode(0o600).open(top.join(VPN_KEY))?;
+            file.write_all(key.as_bytes())?;
+        }
+        Ok(())
     }
 
     /// The description and the directories. `None` if the sealed copy is lost.

@@ -98,7 +98,7 @@ async fn open_target(fixture: &Fixture, record: &TempDir) -> (Arc<LinuxBackups>,
     plug_in(fixture, record, "usb", &usb["spec"]["disk"]["uuid"]);
     let folders = LinuxFolders::new(data.clone(), "/run/hearth-folders/test".into());
     let volumes = LinuxVolumes::new(data.join("instances")).unwrap().with_mounts_of(&folders);
-    let backups = Arc::new(LinuxBackups::new(data.join("agent/backups"), "test", volumes, folders));
+    let backups = Arc::new(LinuxBackups::new(data.join("agent/backups"), "test", volumes, folders, None));
     let location = serde_json::from_value(json!({ "disk": usb["spec"]["disk"] })).unwrap();
     let uid = text(&usb["metadata"]["uid"]);
     let target =

@@ -116,6 +116,7 @@ impl<'a> Sources<'a> {
         let describe = |object: &Arc<Object>| {
             let link = object.typed::<ShareLink>().ok()?;
             let way = self.checked_by_server(WayInKind::ShareLink, object.name(), link.spec.title());
+            let way = if link.spec.disabled { WayIn { state: WayInState::Suspended, ..way } } else { way };
             let is_current = !object.is_terminating() && link.spec.expires_at.is_none_or(|end| end.0 > now);
             let last_used_at = link.status.and_then(|status| status.last_visit_at);
             is_current.then_some(WayIn { created_at: link.metadata.creation_timestamp, last_used_at, ..way })

@@ -1,5 +1,7 @@
 //! How people create and revoke their links. They read them as ShareLinks, which they may not write.
 
+use std::sync::Arc;
+
 use axum::body::Bytes;
 use axum::extract::Path;
 use axum::http::StatusCode;
@@ -33,7 +35,7 @@ fn right_to_change(person: &str) -> AccessRequest {
 }
 
 /// The gate of the kind refuses every creation that comes as a request of the API.
-fn write_options(caller: &Caller) -> WriteOptions {
+pub(super) fn write_options(caller: &Caller) -> WriteOptions {
     WriteOptions { source: "links".into(), ..sessions::write_options(caller) }
 }
 
@@ -42,7 +44,7 @@ fn forbidden(message: &str) -> ApiError {
 }
 
 /// The caller's person. A caller without one has opened the Share as root or with an admin token, and names somebody.
-fn find_person(store: &Store, caller: &Caller, named: Option<&str>) -> Result<Person, ApiError> {
+pub(super) fn find_person(store: &Store, caller: &Caller, named: Option<&str>) -> Result<Person, ApiError> {
     let person = match (uid_of_caller(caller), named) {
         (Some(uid), _) => Person::find_by_uid(store, uid)
             .filter(|own| named.is_none_or(|name| name == own.name()))
@@ -56,6 +58,31 @@ fn find_person(store: &Store, caller: &Caller, named: Option<&str>) -> Result<Pe
     };
     caller.check(&right_to_change(person.name()))?;
     Ok(person)
+}
+
+pub(super) fn check_may_link(person: &Person, share: &OpenShare, access: LinkAccess) -> Result<(), ApiError> {
+    if may_link(person, share.object(), access) {
+        return Ok(());
+    }
+    Err(forbidden(if may_link(person, share.object(), LinkAccess::Download) {
+        "a link for uploads needs the right to change the folder"
+    } else {
+        "only its owner and those whom an admin has allowed can link this folder; see `hearth share --help`"
+    }))
+}
+
+/// Finds a link that the caller may change.
+pub(super) fn find_link(
+    store: &Store,
+    caller: &Caller,
+    namespace: &str,
+    name: &str,
+) -> Result<Arc<Object>, ApiError> {
+    caller.check(&right_to_change(namespace))?;
+    store.get(&Key::of::<ShareLink>(namespace, name)).ok_or_else(|| {
+        let message = format!("{namespace} has no link {name}; `hearth link list` shows them");
+        ApiError::new(StatusCode::NOT_FOUND, "NotFound", message)
+    })
 }
 
 /// `GET /hearth/v1/files/SHARE/links`
@@ -93,13 +120,7 @@ pub(super) async fn create(
     let request: LinkRequest = serde_json::from_slice(&body)
         .map_err(|error| ApiError::bad_request(format!("the body is no request for a link: {error}")))?;
     let person = find_person(&links.store, share.caller(), request.person.as_deref())?;
-    if !may_link(&person, share.object(), request.access) {
-        return Err(forbidden(if may_link(&person, share.object(), LinkAccess::Download) {
-            "a link for uploads needs the right to change the folder"
-        } else {
-            "only its owner and those whom an admin has allowed can link this folder; see `hearth share --help`"
-        }));
-    }
+    check_may_link(&person, &share, request.access)?;
     let expires_at = find_end(&request, links.store.clock().now())?;
     let file = share.get(&share.locate(&request.path, false)?).await?;
     let password_hash = match &request.password {
@@ -120,6 +141,7 @@ pub(super) async fn create(
         binding: binding(&person, share.object(), &share.folder),
         sha256: hash_token(&secret),
         password_hash,
+        disabled: false,
     };
     let (mut link, namespace) = (ShareLink::new(&name, spec), person.name().to_owned());
     link.metadata.namespace = Some(namespace.clone());
@@ -160,11 +182,7 @@ pub(super) async fn revoke(
     Extension(caller): Extension<Caller>,
     Path((namespace, name)): Path<(String, String)>,
 ) -> Result<StatusCode, ApiError> {
-    caller.check(&right_to_change(&namespace))?;
-    let link = links.store.get(&Key::of::<ShareLink>(&namespace, &name)).ok_or_else(|| {
-        let message = format!("{namespace} has no link {name}; `hearth link list` shows them");
-        ApiError::new(StatusCode::NOT_FOUND, "NotFound", message)
-    })?;
+    let link = find_link(&links.store, &caller, &namespace, &name)?;
     sessions::remove_object(&links.store, &link, &write_options(&caller)).await?;
     Ok(StatusCode::NO_CONTENT)
 }

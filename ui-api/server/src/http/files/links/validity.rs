@@ -31,6 +31,8 @@ pub(in crate::http) enum Refusal {
     /// Visitors do not learn whether its person has revoked it or has lost their right.
     Revoked,
     Expired,
+    /// It was restored from a backup, and has not been re-enabled.
+    Disabled,
     /// The store cannot be trusted or read, which ends no link.
     Unavailable,
 }
@@ -40,6 +42,11 @@ impl From<Refusal> for ApiError {
         let (status, reason, message) = match refusal {
             Refusal::Revoked => (StatusCode::GONE, "LinkRevoked", "this link was revoked; ask for a new one"),
             Refusal::Expired => (StatusCode::GONE, "LinkExpired", "this link has expired; ask for a new one"),
+            Refusal::Disabled => (
+                StatusCode::FORBIDDEN,
+                "LinkDisabled",
+                "this link is disabled because the server was restored from a backup; ask the sender to re-enable it",
+            ),
             Refusal::Unavailable => (
                 StatusCode::SERVICE_UNAVAILABLE,
                 "ServiceUnavailable",
@@ -71,6 +78,14 @@ pub(super) fn may_link(person: &Person, share: &Object, access: LinkAccess) -> b
 
 fn find_person(store: &Store, link: &Object) -> Result<Person, Refusal> {
     let spec = link.spec_of::<ShareLink>().ok_or(Refusal::Unavailable)?;
+    // Its binding is that of the backed-up server. Its permissions are checked when it is re-enabled.
+    if spec.disabled {
+        return Err(if has_expired(store, link, SignedDuration::ZERO) {
+            Refusal::Expired
+        } else {
+            Refusal::Disabled
+        });
+    }
     let person = Person::find(store, &link.key().namespace).ok_or(Refusal::Revoked)?;
     let share = find_share(store, &spec.share).ok_or(Refusal::Revoked)?;
     let declared = share.read::<Share>().map_err(|_| Refusal::Unavailable)?;
@@ -81,7 +96,7 @@ fn find_person(store: &Store, link: &Object) -> Result<Person, Refusal> {
     works.then_some(person).ok_or(Refusal::Revoked)
 }
 
-fn has_expired(store: &Store, link: &Object, since: SignedDuration) -> bool {
+pub(super) fn has_expired(store: &Store, link: &Object, since: SignedDuration) -> bool {
     let end = link.spec_of::<ShareLink>().and_then(|spec| spec.expires_at.as_ref());
     end.is_some_and(|end| store.clock().now().duration_since(end.0) >= since)
 }

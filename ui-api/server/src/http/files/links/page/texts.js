@@ -32,6 +32,10 @@ const en = {
   arrived: 'Arrived',
   refusals: {
     LinkExpired: ['This link has expired', 'Ask the sender for a new link.'],
+    LinkDisabled: [
+      'This link is disabled',
+      'The server was restored from a backup. Ask the sender to re-enable the link.',
+    ],
     LinkRevoked: ['This link was revoked', 'Ask the sender for a new link.'],
     LinkIncomplete: ['This link is incomplete', 'Copy the whole address, including what follows the #.'],
     NotFound: ['This was moved or deleted', 'Ask the sender for a new link.'],
@@ -75,6 +79,10 @@ const de = {
   arrived: 'Angekommen',
   refusals: {
     LinkExpired: ['Dieser Link ist abgelaufen', 'Bitte um einen neuen Link.'],
+    LinkDisabled: [
+      'Dieser Link ist deaktiviert',
+      'Der Server wurde aus einer Sicherung wiederhergestellt. Bitte die Person, die den Link geschickt hat, ihn wieder zu aktivieren.',
+    ],
     LinkRevoked: ['Dieser Link wurde widerrufen', 'Bitte um einen neuen Link.'],
     LinkIncomplete: ['Dieser Link ist unvollständig', 'Kopiere die ganze Adresse, auch den Teil nach dem #.'],
     NotFound: ['Das wurde verschoben oder gelöscht', 'Bitte um einen neuen Link.'],
@@ -118,6 +126,10 @@ const es = {
   arrived: 'Recibido',
   refusals: {
     LinkExpired: ['Este enlace ha caducado', 'Pide un enlace nuevo a quien te lo envió.'],
+    LinkDisabled: [
+      'Este enlace está desactivado',
+      'El servidor se restauró desde una copia de seguridad. Pide a quien te lo envió que lo reactive.',
+    ],
     LinkRevoked: ['Este enlace se ha revocado', 'Pide un enlace nuevo a quien te lo envió.'],
     LinkIncomplete: ['Este enlace está incompleto', 'Copia la dirección entera, incluido lo que sigue a #.'],
     NotFound: ['Esto se ha movido o eliminado', 'Pide un enlace nuevo a quien te lo envió.'],
@@ -161,6 +173,10 @@ const fr = {
   arrived: 'Reçu',
   refusals: {
     LinkExpired: ['Ce lien a expiré', 'Demandez un nouveau lien à l’expéditeur.'],
+    LinkDisabled: [
+      'Ce lien est désactivé',
+      'Le serveur a été restauré depuis une sauvegarde. Demandez à l’expéditeur de réactiver le lien.',
+    ],
     LinkRevoked: ['Ce lien a été révoqué', 'Demandez un nouveau lien à l’expéditeur.'],
     LinkIncomplete: ['Ce lien est incomplet', 'Copiez l’adresse entière, y compris ce qui suit le #.'],
     NotFound: ['Ceci a été déplacé ou supprimé', 'Demandez un nouveau lien à l’expéditeur.'],
