@@ -81,3 +81,36 @@ test('a relative uploads and downloads through links', async ({ browser, ownHome
   await expect(phone.getByRole('button', { name: /\.png/ })).toHaveCount(2);
   await phone.context().close();
 });
+
+test('a restored link works once it is re-enabled', { tag: '@long' }, async ({ browser, ownHome, newPerson }) => {
+  const { server } = await ownHome();
+  const page = await newPerson(server, 'ben');
+  await page.goto('/files/ben');
+  await expect(page.getByText(t.files.empty)).toBeVisible();
+  await button(page, t.files.newFolder).click();
+  await page.getByRole('textbox', { name: t.files.name }).fill('Trip');
+  await page.keyboard.press('Enter');
+  const url = await createLink(page, async () => {});
+  await server.cli('backup', 'add', 'vault', '--folder', '/mnt/vault', '-o', 'json');
+  await server.cli('backup', 'now');
+  await server.cli('link', 'revoke', (await server.cli('link', 'list')).match(/link-\w+/)?.[0] ?? '');
+  await server.cli('backup', 'restore', 'home');
+
+  const visitor = await (await newDevice(browser, server.url)).newPage();
+  await visitor.goto(url);
+  await expect(heading(visitor)).toHaveText('This link is disabled');
+
+  const texts = t.restores.checklist;
+  await page.goto('/');
+  await page.getByRole('link', { name: texts.open }).click();
+  const link = page.getByRole('checkbox', { name: 'ben/Trip' });
+  await expect(link).not.toBeChecked();
+  await expectAccessible(page);
+  await link.check();
+  await button(page, texts.enable).click();
+  await page.getByRole('dialog').getByRole('button', { name: texts.enable }).click();
+  await expect(page.getByText(texts.empty)).toBeVisible();
+  await visitor.reload();
+  await expect(heading(visitor)).toHaveText('Trip');
+  await visitor.context().close();
+});

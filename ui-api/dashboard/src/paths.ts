@@ -33,6 +33,7 @@ export const paths = {
   shares: '/shares',
   backups: '/backups',
   newBackupTarget: '/backups?add=true',
+  restoreChecklist: '/restore-checklist',
   disks: '/disks',
   addresses: '/names',
   reach: '/names?reach=true',

@@ -72,6 +72,7 @@ const pages = [
   page(paths.backups, () => import('./pages/backups/backups')),
   page(`${paths.backups}/$name/key`, () => import('./pages/backups/key-page')),
   page(`${paths.backups}/$name/restore`, () => import('./pages/backups/timeline')),
+  page(paths.restoreChecklist, () => import('./pages/backups/checklist')),
   page(paths.disks, () => import('./pages/disks/disks')),
   page(`${paths.disks}/$name/key`, () => import('./pages/disks/key-page')),
   page(paths.addresses, () => import('./pages/addresses/addresses')),

@@ -5,7 +5,7 @@ import { openedBundle } from './bundle';
 import { request } from './client';
 import type { components } from './generated/kinds';
 import { useObjects } from './live';
-import { collectionPath, objectPath, type Resource } from './resources';
+import { collectionPath, type Metadata, objectPath, type Resource } from './resources';
 
 type Kind = components['schemas']['Sharelink'];
 export type ShareLink = Resource<Omit<Kind['spec'], 'sha256' | 'passwordHash'>, NonNullable<Kind['status']>>;
@@ -38,7 +38,11 @@ export async function createLink(share: string, body: Partial<Requests['LinkRequ
   return link.isOnInternet ? link : { ...link, url: `${location.origin}${pathname}${hash}` };
 }
 
-export function revokeLink({ metadata: { namespace = '', name } }: ShareLink): Promise<void> {
+export function revokeLink({
+  metadata: { namespace = '', name },
+}: {
+  metadata: Pick<Metadata, 'name' | 'namespace'>;
+}): Promise<void> {
   return request(`/hearth/v1/links/${encodeURIComponent(namespace)}/${encodeURIComponent(name)}`, { method: 'DELETE' });
 }
 

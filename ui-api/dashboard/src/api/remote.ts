@@ -4,7 +4,7 @@ import { codeOf } from '../texts/server';
 import { confirmPassword } from './account';
 import { request } from './client';
 import { useObjects } from './live';
-import { collectionPath, objectPath, type RemoteAccess, type RemoteDevice } from './resources';
+import { collectionPath, type Metadata, objectPath, type RemoteAccess, type RemoteDevice } from './resources';
 
 type Spec = RemoteAccess['spec'];
 /** `null` turns a part off. */
@@ -82,6 +82,6 @@ export async function addDevice(
   return request(collectionPath('remotedevices', namespace), { method: 'POST', body, confirmation });
 }
 
-export function removeDevice({ metadata }: RemoteDevice): Promise<unknown> {
+export function removeDevice({ metadata }: { metadata: Pick<Metadata, 'name' | 'namespace'> }): Promise<unknown> {
   return request(objectPath('remotedevices', metadata), { method: 'DELETE' });
 }

@@ -9,6 +9,7 @@ import { LinksExposure } from '../../components/links-exposure';
 import { useAction, useConnectionReason } from '../../components/use-action';
 import { useNow } from '../../lib/clock';
 import { bytes, fullDate } from '../../lib/format';
+import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Facts } from '../../ui/facts';
@@ -81,6 +82,11 @@ function LinkRow({ link, onRevoke }: { link: ShareLink; onRevoke: () => void }) 
       <td data-label={texts.purpose}>
         <div>
           {texts[spec.access ?? 'Download']}
+          {spec.disabled && (
+            <p className="small">
+              <a href={paths.restoreChecklist}>{t.restores.checklist.disabled}</a>
+            </p>
+          )}
           {spec.hasPassword && <p className="small soft">{texts.withPassword}</p>}
           {spec.access === 'Upload' && (
             <p className="small soft">{texts.received(bytes(status?.receivedBytes ?? 0), bytes(spec.maxBytes ?? 0))}</p>

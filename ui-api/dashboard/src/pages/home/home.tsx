@@ -18,6 +18,7 @@ import { DiskSpace } from '../health/disk-space';
 import { Glance } from '../usage/glance';
 import { AppRequests } from './app-requests';
 import { BackupLine } from './backup-line';
+import { ChecklistLine } from './checklist-line';
 import { BackupPointer, ISSUES_ID, Pointers } from './pointers';
 import { SetupReminders } from './setup-reminders';
 import { FilesLine, InviteLine } from './suggestions';
@@ -73,6 +74,7 @@ export default function HomePage() {
             {fullDisk && <DiskSpace machine={fullDisk.params.machine} rows={5} />}
           </section>
         )}
+        <ChecklistLine />
         {canVisit(paths.backups) && <BackupLine now={now} />}
         {!openedBundle() && <AppRequests requests={appRequests} apps={home.apps} onInstall={setWanted} />}
         <SetupReminders apps={home.apps} />

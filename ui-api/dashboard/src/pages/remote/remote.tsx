@@ -123,6 +123,7 @@ function DeviceRow({ device, namespace }: { device: RemoteDevice; namespace: str
           {(status?.state !== 'Active' || isOutdated(device)) && status?.message && `${status.message}. `}
           {status?.lastSeenAt && texts.devices.lastSeen} {status?.lastSeenAt && <Time at={status.lastSeenAt} />}
         </p>
+        {spec.disabled && <a href={paths.restoreChecklist}>{t.restores.checklist.open}</a>}
       </div>
       <RemoveButton
         label={texts.devices.remove}
