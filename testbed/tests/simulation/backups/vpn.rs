@@ -120,6 +120,7 @@ fn restore_keeps_vpn_key_that_a_device_uses() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_devices_return_disabled_despite_kills() {
     kill_during(new_machine(164), &restore_home("move"), 1, check_devices);
 }

@@ -23,8 +23,9 @@ fn restore_key(from: &Saved, may_replace: bool) -> Work {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn vpn_key_returns_but_replaces_none_in_use() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     let target = fixture.open_quick_folder().await;
     let without_key = save_home(&fixture, &target).await;
     fixture.shell(&format!("echo {KEY} >wireguard.key"));
@@ -50,8 +51,9 @@ async fn vpn_key_returns_but_replaces_none_in_use() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn hostile_server_cannot_read_vpn_key_from_backup() {
-    let Some(fixture) = Fixture::new() else { return };
+    let fixture = Fixture::new();
     let target = fixture.open_quick_folder().await;
     fixture.fill_photos("true").await;
     fixture.shell(&format!("echo {KEY} >wireguard.key"));
