@@ -62,7 +62,9 @@ async fn serve(config: Config) -> anyhow::Result<()> {
         agent.backends.drive_sleep.clone(),
         |error| tracing::warn!(%error, "cannot set when hard disks sleep"),
     ));
-    hearth_linux::people::shares::Upkeep::new(config.folder_mounts()).start();
+    hearth_linux::people::shares::Upkeep::new(config.folder_mounts())
+        .with_state_in(&config.agent_dir())
+        .start();
     if (config.launches_server || agent.link.is_joined())
         && let Err(error) = hearth_linux::LinuxAccounts::forbid_ssh_passwords().await
     {

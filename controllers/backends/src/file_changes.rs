@@ -6,7 +6,8 @@ use crate::BackendError;
 use crate::files::{FilePath, FileRef};
 
 /// What is new gets the owner and the mode of its directory, as through Samba. No method replaces anything: a taken name
-/// is a [`BackendError::Conflict`].
+/// is a [`BackendError::Conflict`]. A write that would cause a recycle bin to be purged fails with
+/// [`DISK_FULL`](crate::files::DISK_FULL).
 #[backend(Disk)]
 pub trait FileChanges: Send + Sync {
     /// Also creates the directories above it. It succeeds if the directory exists.
@@ -25,9 +26,20 @@ pub trait FileChanges: Send + Sync {
     #[write(FinishUpload, remote = FinishUpload)]
     async fn finish(&self, upload: &FileRef, to: &FilePath, modified: i64) -> Result<(), BackendError>;
 
-    /// What moves to the [`TRASH`](crate::files::TRASH) counts as deleted at this moment.
-    #[write(RenameSharedFile, remote = RenameSharedFile)]
-    async fn rename(&self, from: &FileRef, to: &FilePath) -> Result<(), BackendError>;
+    /// Renames within a file system, also between Shares. Otherwise it copies, verifies the copy, and then deletes those
+    /// originals that are unchanged. Returns how many entries stay behind.
+    #[write(MoveSharedFile, remote = MoveSharedFile)]
+    async fn move_to(&self, from: &FileRef, to: &FileRef) -> Result<u64, BackendError>;
+
+    /// Moves an entry to the [`TRASH`](crate::files::TRASH), and returns its new path. Fails with
+    /// [`BIN_FULL`](crate::files::recycling::BIN_FULL) if the bin would not keep it.
+    #[write(RecycleSharedFile, remote = RecycleSharedFile)]
+    async fn recycle(&self, at: &FileRef) -> Result<FilePath, BackendError>;
+
+    /// Moves an entry from the bin back to its original path, and returns its new path. A directory is merged with one that
+    /// has its place. Of two files, both are kept.
+    #[write(RestoreSharedFile, remote = RestoreSharedFile)]
+    async fn restore(&self, at: &FileRef) -> Result<FilePath, BackendError>;
 
     /// The copy appears whole or not at all, and a change of the original meanwhile is a conflict. Returns how many links and special files it lacks.
     #[write(CopySharedFile, remote = CopySharedFile)]
@@ -36,8 +48,4 @@ pub trait FileChanges: Send + Sync {
     /// Deletes for good, with all that is in it.
     #[write(RemoveSharedFile, remote = RemoveSharedFile)]
     async fn remove(&self, at: &FileRef) -> Result<(), BackendError>;
-
-    /// Leaves a directory that has anything in it, also what no listing shows.
-    #[write(RemoveEmptySharedDirectory, remote = RemoveEmptySharedDirectory)]
-    async fn remove_if_empty(&self, at: &FileRef) -> Result<(), BackendError>;
 }

@@ -15,6 +15,7 @@ use crate::volumes::DataDir;
 mod listing;
 mod path;
 mod pictures;
+pub mod recycling;
 
 pub use listing::{Listing, Order, Page};
 pub use path::{FilePath, MAX_NAME_BYTES, TRASH, UPLOADS};
@@ -24,7 +25,8 @@ pub use pictures::{MAX_PHOTO_BYTES, PICTURE_PROGRAMS, PictureRequest, Program, R
 pub const BLOCK_BYTES: usize = 1 << 20;
 pub const MAX_FOUND: usize = 200;
 /// The message of the [`BackendError::Failed`] about a disk without room.
-pub const DISK_FULL: &str = "the disk is full; empty the trash, or delete files for good";
+pub const DISK_FULL: &str = "the disk has too little free space (Hearth leaves up to 10% free while recycle bins hold \
+                             files); empty the recycle bins on this disk, or delete files permanently";
 
 #[backend(Disk)]
 pub trait Files: Send + Sync {
@@ -46,6 +48,18 @@ pub trait Files: Send + Sync {
     /// The space of the file system that holds the shared directory.
     #[read(ReadSharedSpace, remote = SharedSpace)]
     async fn shared_space(&self, at: &FileRef) -> Result<Space, BackendError>;
+
+    /// Whether a recycle bin on the shared directory's file system holds files that a purge would remove.
+    #[read(FindDeletedFiles, remote = HasDeletedFiles)]
+    async fn has_deleted_files(&self, at: &FileRef) -> Result<bool, BackendError>;
+
+    /// The early purges of all recycle bins in the last 30 days, oldest first. It reads no data disk.
+    #[read(ListPurges, remote = Purges)]
+    async fn list_purges(&self) -> Result<Vec<recycling::Purge>, BackendError>;
+
+    /// The identity of a shared file or directory, which is the same through every Share. `None` if it is absent.
+    #[read(IdentifySharedFile, remote = IdentifySharedFile)]
+    async fn identify(&self, at: &FileRef) -> Result<Option<FileId>, BackendError>;
 
     /// An upright JPEG file, which a program makes in a sandbox. Returns [`BackendError::Rejected`] if the file is the
     /// cause of a failure, and [`BackendError::Conflict`] if it has another version.
@@ -121,6 +135,12 @@ pub struct FileInfo {
     pub version: String,
 }
 
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FileId {
+    pub device: u64,
+    pub inode: u64,
+}
+
 /// A part of a file, of at most [`BLOCK_BYTES`].
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Block {
@@ -162,6 +182,10 @@ pub fn not_found(path: &FilePath) -> BackendError {
 
 pub fn name_taken(name: &str) -> BackendError {
     BackendError::Conflict(format!("{name:?} exists already; choose another name"))
+}
+
+pub fn into_itself() -> BackendError {
+    BackendError::Rejected("a folder cannot go into itself; choose another place".into())
 }
 
 pub fn changed_meanwhile(path: &FilePath) -> BackendError {

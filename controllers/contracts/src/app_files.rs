@@ -68,7 +68,9 @@ async fn refuses_all_else(files: &(impl FileChanges + TextFiles)) {
         files.replace_text(&replacement(at("app.ini"), b"third", &too_large)).await,
         files.load_text(&crate::shared_files::at("app.ini")).await.map(drop),
         files.create_directory(&at("new")).await,
-        files.rename(&at("app.ini"), &at("other.ini").path).await,
+        files.move_to(&at("app.ini"), &at("other.ini")).await.map(drop),
+        files.recycle(&at("app.ini")).await.map(drop),
+        files.restore(&at("#recycle/Last 30 days/app.ini")).await.map(drop),
         files.copy(&at("app.ini"), &at("other.ini")).await.map(drop),
         files.remove(&at("app.ini")).await,
     ] {

@@ -1,6 +1,8 @@
 //! Contract tests of people's files.
 
-use hearth_backends::files::{Block, FilePath, FileRef, FileTop, Order, Page, PictureRequest, Rendition};
+use hearth_backends::files::{
+    Block, FilePath, FileRef, FileTop, Order, Page, PictureRequest, Rendition, into_itself,
+};
 use hearth_backends::folders::FolderRef;
 use hearth_backends::{BackendError, FileChanges, Files, Folders};
 
@@ -36,7 +38,28 @@ pub async fn run_tests(folders: &dyn Folders, files: &(impl Files + FileChanges)
     assert!((1..=space.total_bytes).contains(&space.free_bytes), "{space:?}");
     upload_continues_and_appears_whole(files).await;
     changes_replace_nothing(files).await;
+    deleted_files_return_under_their_names(files).await;
     file_that_is_no_picture_is_rejected(files).await;
+}
+
+async fn deleted_files_return_under_their_names(files: &(impl Files + FileChanges)) {
+    for name in ["twice", "Copy #1 of twice", &"n".repeat(250)] {
+        let mut deleted = Vec::new();
+        for _ in 0..2 {
+            assert_eq!(upload(files, name, b"content").await, Ok(()));
+            assert_ne!(files.identify(&at(name)).await, files.identify(&at("Film 10")).await);
+            deleted.push(files.recycle(&at(name)).await.expect("the bin keeps it"));
+            assert_eq!(files.identify(&at(name)).await, Ok(None));
+        }
+        assert_eq!(files.has_deleted_files(&at("")).await, Ok(true));
+        for path in deleted {
+            assert_eq!(files.restore(&at(path.as_str())).await, Ok(at(name).path));
+            assert_eq!(files.remove(&at(name)).await, Ok(()));
+        }
+    }
+    assert!(matches!(files.restore(&at("Film 10")).await, Err(BackendError::Rejected(_))));
+    assert!(matches!(files.recycle(&at("")).await, Err(BackendError::Rejected(_))));
+    assert_eq!(files.list_purges().await, Ok(Vec::new()));
 }
 
 /// A machine without the programs must name them instead.
@@ -88,24 +111,18 @@ async fn changes_replace_nothing(files: &(impl Files + FileChanges)) {
     assert_eq!(names(files, "", Order::Name).await, ["old", "film 2", "Film 10"]);
     assert_eq!(names(files, "", Order::Size).await, ["old", "Film 10", "film 2"]);
     for result in [
-        files.rename(&at("film 2"), &at("Film 10").path).await,
+        files.move_to(&at("film 2"), &at("Film 10")).await.map(drop),
         files.copy(&at("film 2"), &at("Film 10")).await.map(drop),
         files.create_directory(&at("Film 10/inner")).await,
         upload(files, "Film 10", b"other").await,
     ] {
         assert!(matches!(result, Err(BackendError::Conflict(_))), "{result:?}");
     }
-    assert!(matches!(
-        files.rename(&at("old"), &at("old/summer/old").path).await,
-        Err(BackendError::Rejected(_))
-    ));
-    assert_eq!(files.rename(&at("film 2"), &at("old/summer/film 2").path).await, Ok(()));
+    assert_eq!(files.move_to(&at("old"), &at("old/summer/old")).await, Err(into_itself()));
+    assert_eq!(files.copy(&at("old"), &at("old/summer/old")).await, Err(into_itself()));
+    assert_eq!(files.move_to(&at("film 2"), &at("old/summer/film 2")).await, Ok(0));
     assert_eq!(files.copy(&at("old"), &at("new")).await, Ok(0));
     assert_eq!(files.remove(&at("old/summer/film 2")).await, Ok(()));
-    for (path, rest) in [("old", &["summer"][..]), ("old/summer", &[])] {
-        assert_eq!(files.remove_if_empty(&at(path)).await, Ok(()));
-        assert_eq!(names(files, "old", Order::Name).await, rest);
-    }
     for _ in 0..2 {
         assert_eq!(files.remove(&at("old")).await, Ok(()));
     }

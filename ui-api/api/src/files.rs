@@ -89,6 +89,18 @@ pub struct FilePage {
     /// The Debian packages without which some of these files have no thumbnail or preview.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub missing_programs: Vec<String>,
+    /// In the recycle bin: the files that were purged early in the last 30 days, because the disk was low on space.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub purged: Option<PurgedFiles>,
+}
+
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct PurgedFiles {
+    pub files: u64,
+    pub bytes: u64,
+    /// The time of the latest purge, in seconds since 1970.
+    pub last_at: i64,
 }
 
 /// `GET /hearth/v1/files/SHARE/search`
@@ -145,6 +157,9 @@ pub struct FileTransfer {
     pub to_share: Option<String>,
     #[serde(default)]
     pub if_exists: IfExists,
+    /// Confirms that a replaced file is deleted permanently if the recycle bin would not keep it.
+    #[serde(default)]
+    pub permanently: bool,
 }
 
 /// The body of `POST /hearth/v1/files/SHARE/delete`.
@@ -155,7 +170,7 @@ pub struct FileDeletion {
     /// Whether the path is one in the trash. An empty one is then the whole trash.
     #[serde(default)]
     pub trash: bool,
-    /// Required in the trash, and in a Share that has none.
+    /// Required in the recycle bin, in a Share that has none, and on a disk that is too full for the bin to keep the file.
     #[serde(default)]
     pub permanently: bool,
 }
@@ -166,7 +181,8 @@ pub struct FileDeletion {
 pub struct FileChange {
     /// The new path. After a deletion it is the one in the trash, or `None` if that was final.
     pub path: Option<String>,
-    /// The number of links and special files that were not copied.
+    /// After a copy, the number of symlinks and special files that were left out. After a move to another disk, the number of
+    /// entries that stay at the old place, because they are special files or have changed meanwhile.
     pub skipped: u64,
 }
 

@@ -322,3 +322,33 @@ test('a member gets a deleted file back from a backup', async ({ ownHome, newPer
   await page.keyboard.press('Escape');
   await expect(button(page, 'notes.txt')).toBeVisible();
 });
+
+test('a nearly full disk asks before a file is lost', { tag: '@long' }, async ({ ownHome, newPerson }) => {
+  const page = await newPerson((await ownHome()).server, 'ben');
+  await openOwnFolder(page);
+  await upload(page, [file('a.txt', 'old')]);
+  await expect(button(page, 'a.txt')).toBeVisible();
+  const json = { kind: 'Status', code: 507, reason: 'RecycleBinFull', message: 'the disk is nearly full' };
+  await page.route(/\/delete\?|ifExists=Replace/, (route) => {
+    const isConfirmed = /permanently(=|":)true/.test(route.request().url() + route.request().postData());
+    return isConfirmed ? route.continue() : route.fulfill({ status: 507, json });
+  });
+
+  await upload(page, [file('a.txt', 'newer')]);
+  await button(page, t.files.choices.Replace).click();
+  await expect(uploads(page)).toContainText(t.files.problems.RecycleBinFull);
+  await button(page, t.files.choices.ReplacePermanently).click();
+  await expect(uploads(page)).toContainText(t.files.uploads.finished(1, 1));
+  await uploads(page).getByRole('button', { name: t.shell.close }).click();
+
+  await select(page, 'a.txt');
+  await button(page, t.files.delete).click();
+  await expect(page.getByRole('dialog')).toContainText(t.files.problems.RecycleBinFull);
+  await page.getByRole('dialog').getByRole('button', { name: t.files.erase }).click();
+  await expect(page.getByText(t.files.done.erase(1))).toBeVisible();
+
+  const purged = { files: 3, bytes: 9000, lastAt: 1_700_000_000 };
+  await page.route(/entries\?.*trash/, (route) => route.fulfill({ json: { items: [], total: 0, skipped: 0, purged } }));
+  await link(page, t.files.trash).click();
+  await expect(page.getByRole('note')).toContainText(t.files.items(3));
+});

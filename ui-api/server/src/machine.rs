@@ -216,7 +216,9 @@ pub(crate) fn finish_deletions(config: &Config) {
 /// Empties recycle bins in the background, unless the agent does.
 pub(crate) fn start_share_upkeep(config: &Config) {
     if !config.fake && config.agent.is_none() {
-        hearth_linux::people::shares::Upkeep::new(folder_mounts(config)).start();
+        hearth_linux::people::shares::Upkeep::new(folder_mounts(config))
+            .with_state_in(&config.data_dir)
+            .start();
     }
 }
 

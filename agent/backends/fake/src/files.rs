@@ -4,13 +4,15 @@
 //! Those keep texts. Other content is kept as a text with one character for each byte.
 
 use std::collections::BTreeMap;
+use std::hash::{BuildHasher as _, BuildHasherDefault, DefaultHasher};
 
 use async_trait::async_trait;
 use hearth_backends::file_systems::Space;
+use hearth_backends::files::recycling::Purge;
 use hearth_backends::files::{
-    BLOCK_BYTES, Block, DISK_FULL, FileInfo, FilePath, FileRef, FileTop, Listing, MAX_FOUND, Page,
-    PictureRequest, SearchResult, changed_meanwhile, check_upload, data_not_available, matcher, name_taken,
-    not_available, not_decoded, not_found,
+    BLOCK_BYTES, Block, DISK_FULL, FileId, FileInfo, FilePath, FileRef, FileTop, Listing, MAX_FOUND, Page,
+    PictureRequest, SearchResult, TRASH, changed_meanwhile, check_upload, data_not_available, into_itself,
+    matcher, name_taken, not_available, not_decoded, not_found,
 };
 use hearth_backends::text_files::{Content, TextReplacement, TextVersions, check_size};
 use hearth_backends::volumes::DataDirState;
@@ -23,6 +25,7 @@ use crate::state::fingerprint;
 use crate::volumes::{Disk, Node, check_data_dir, host_path};
 
 mod pictures;
+mod recycling;
 
 /// Begins content that is not UTF-8.
 const BINARY: char = '\u{f8ff}';
@@ -106,6 +109,9 @@ impl SharedFolders {
         if self.describe(&new, "").is_some() {
             return Err(name_taken(to.path.name()));
         }
+        if rest(&new, &old).is_some() {
+            return Err(into_itself());
+        }
         let moved = |path: &String| Some(format!("{new}{}", rest(path, &old)?));
         self.directories.extend(Vec::from_iter(self.directories.iter().filter_map(moved)));
         self.files.extend(Vec::from_iter(
@@ -114,6 +120,10 @@ impl SharedFolders {
         self.modified
             .extend(Vec::from_iter(self.modified.iter().filter_map(|(path, it)| Some((moved(path)?, *it)))));
         Ok(())
+    }
+
+    fn rename(&mut self, from: &FileRef, to: &FileRef) -> Result<(), BackendError> {
+        self.duplicate(from, to).and_then(|()| self.delete(from))
     }
 
     fn delete(&mut self, at: &FileRef) -> Result<(), BackendError> {
@@ -245,6 +255,23 @@ impl Files for Machine {
         self.read_files(at, |_, _| Ok(Space { free_bytes: DISK_BYTES / 2, total_bytes: DISK_BYTES }))
     }
 
+    async fn has_deleted_files(&self, at: &FileRef) -> Result<bool, BackendError> {
+        at.shared()?;
+        self.read_files(at, |folders, _| Ok(folders.files.keys().any(|path| path.contains(TRASH))))
+    }
+
+    async fn list_purges(&self) -> Result<Vec<Purge>, BackendError> {
+        self.check_reachable(Backend::Disk).map(|()| Vec::new())
+    }
+
+    async fn identify(&self, at: &FileRef) -> Result<Option<FileId>, BackendError> {
+        at.shared()?;
+        self.read_files(at, |folders, path| {
+            let inode = BuildHasherDefault::<DefaultHasher>::default().hash_one(path);
+            Ok(folders.describe(path, "").map(|_| FileId { device: 1, inode }))
+        })
+    }
+
     async fn render(&self, request: &PictureRequest) -> Result<Vec<u8>, BackendError> {
         let PictureRequest { file, version, .. } = request;
         let block = Block { file: file.clone(), version: version.clone(), offset: 0, bytes: BLOCK_BYTES };
@@ -289,21 +316,25 @@ impl FileChanges for Machine {
 
     async fn finish(&self, upload: &FileRef, to: &FilePath, modified: i64) -> Result<(), BackendError> {
         check_upload(&upload.path)?;
-        self.change_files(|folders, _| {
-            let to = upload.at(to.clone());
-            folders.duplicate(upload, &to)?;
+        self.call(Op::FinishUpload, to.as_str(), |state| {
+            let (folders, to) = (&mut state.disk.shared, upload.at(to.clone()));
+            folders.rename(upload, &to)?;
             folders.modified.insert(folders.locate(&to)?, modified);
-            folders.delete(upload)
+            Ok(())
         })
+        .await
     }
 
-    async fn rename(&self, from: &FileRef, to: &FilePath) -> Result<(), BackendError> {
-        if to.below(&from.path).is_some_and(|rest| !rest.is_empty()) {
-            return Err(BackendError::Rejected("a folder cannot be moved into itself".into()));
-        }
-        self.change_files(|folders, _| {
-            folders.duplicate(from, &from.at(to.clone())).and_then(|()| folders.delete(from))
-        })
+    async fn move_to(&self, from: &FileRef, to: &FileRef) -> Result<u64, BackendError> {
+        self.change_files(|folders, _| folders.rename(from, to).map(|()| 0))
+    }
+
+    async fn recycle(&self, at: &FileRef) -> Result<FilePath, BackendError> {
+        self.change_files(|folders, now| folders.recycle(at, now))
+    }
+
+    async fn restore(&self, at: &FileRef) -> Result<FilePath, BackendError> {
+        self.change_files(|folders, now| folders.restore(at, now))
     }
 
     async fn copy(&self, from: &FileRef, to: &FileRef) -> Result<u64, BackendError> {
@@ -312,15 +343,6 @@ impl FileChanges for Machine {
 
     async fn remove(&self, at: &FileRef) -> Result<(), BackendError> {
         self.change_files(|folders, _| folders.delete(at))
-    }
-
-    async fn remove_if_empty(&self, at: &FileRef) -> Result<(), BackendError> {
-        self.change_files(|folders, _| {
-            let top = folders.locate(at)?;
-            let inside =
-                folders.directories.iter().chain(folders.files.keys()).filter(|it| rest(it, &top).is_some());
-            if inside.eq([&top]) && folders.directories.contains(&top) { folders.delete(at) } else { Ok(()) }
-        })
     }
 }
 

@@ -8,4 +8,5 @@ pub(crate) mod transient;
 pub(crate) mod mounts;
 pub(crate) mod remote;
 pub(crate) mod hardware;
+pub(crate) mod room;
 pub(crate) mod samba;

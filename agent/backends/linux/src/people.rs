@@ -2,4 +2,5 @@
 
 pub(crate) mod accounts;
 pub(crate) mod files;
+pub(crate) mod purges;
 pub mod shares;

@@ -149,6 +149,11 @@ async fn refuses_forged_calls_about_files_and_the_machine() {
         call("RemoveSharedFile", "../music"),
         call("RemoveSharedFile", "/etc"),
         call("SharedSpace", "/etc"),
+        call("HasDeletedFiles", "/etc"),
+        call("IdentifySharedFile", "../music"),
+        call("RecycleSharedFile", "../music"),
+        call("RestoreSharedFile", "#recycle/Last 30 days/../../../music"),
+        json!({ "MoveSharedFile": { "from": call("at", "new")["at"], "to": call("at", "../music")["at"] } }),
         // Only the agent's controllers do these, after they have checked the object and its approval.
         json!({ "BeginTrial": { "uid": MARKER, "change": change } }),
         json!({ "SetHostName": "other" }),

@@ -15,13 +15,15 @@ use super::{BLOCK_BYTES, FileId, Kind, Space, charge, lock, rename_durably};
 const MAX_FILE_BYTES: u64 = 256 << 20;
 /// Locks do not count towards the quota, so they have limits of their own.
 const MAX_LOCKS: usize = 1000;
-/// The home's own data keeps a tenth of the disk, or this much if that is less.
-const RESERVED_BYTES: u64 = 10 << 30;
+/// The home's own data keeps a tenth of the disk, or this much if that is less. Below that, recycle bins are purged.
+const RESERVED_BYTES: u64 = 20 << 30;
 
 /// Whether the disk keeps its reserve after it has taken these bytes, and a tenth of its inodes: ext4 has one for four
 /// blocks, so small files use those up first. A disk without a limit of files reports none.
 pub(super) fn leaves_reserves(disk: &StatVfs, bytes: u64) -> bool {
-    disk.f_bavail * disk.f_frsize >= RESERVED_BYTES.min(disk.f_blocks * disk.f_frsize / 10) + bytes
+    let total_bytes = disk.f_blocks * disk.f_frsize;
+    let metadata_bytes = total_bytes / 10_000;
+    disk.f_bavail * disk.f_frsize >= RESERVED_BYTES.min(total_bytes / 10) + metadata_bytes + bytes
         && disk.f_favail >= disk.f_files / 10
 }
 

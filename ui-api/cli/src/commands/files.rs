@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::{Args, Subcommand};
-use hearth_api::files::{FileEntry, FilePage, FileShares, FileUpload, FoundFiles, PATH};
+use hearth_api::files::{FileEntry, FilePage, FileShares, FileUpload, FoundFiles, PATH, PurgedFiles};
 use hearth_api::shares::ShareRight;
 use http::Method;
 use serde_json::{Value, json};
@@ -73,9 +73,12 @@ enum FilesCommand {
     Delete {
         /// A share and a path in it.
         path: String,
-        /// Do not keep it in the recycle bin.
+        /// Do not keep it in the recycle bin. A nearly full disk requires this.
         #[arg(long)]
         permanently: bool,
+        /// The path is in the recycle bin. With only a share, this empties its bin.
+        #[arg(long, requires = "permanently")]
+        trash: bool,
         /// Only show what would be deleted; change nothing.
         #[arg(long)]
         dry_run: bool,
@@ -125,12 +128,17 @@ pub(super) async fn run(args: Files, client: &Client, out: &Output) -> Outcome {
         }
         Some(FilesCommand::Move(it)) => change("move", &it.path, transfer(&it), client, out).await?,
         Some(FilesCommand::Copy(it)) => change("copy", &it.path, transfer(&it), client, out).await?,
-        Some(FilesCommand::Delete { path, dry_run: true, .. }) => {
+        Some(FilesCommand::Delete { path, dry_run: true, trash, .. }) => {
             out.note("this would be deleted:");
-            print(Vec::from_iter(find(&path, client, out).await?), out);
+            let entries = match find(&path, trash, client, out).await? {
+                None if trash => list(&path, None, true, client, out).await?,
+                entry => Vec::from_iter(entry),
+            };
+            print(entries, out);
         }
-        Some(FilesCommand::Delete { path, permanently, .. }) => {
-            change("delete", &path, json!({ "permanently": permanently }), client, out).await?;
+        Some(FilesCommand::Delete { path, permanently, trash, .. }) => {
+            change("delete", &path, json!({ "permanently": permanently, "trash": trash }), client, out)
+                .await?;
         }
         Some(FilesCommand::Restore { path }) => change("restore", &path, json!({}), client, out).await?,
         Some(FilesCommand::Versions(args)) => versions::run(args, client, out).await?,
@@ -177,19 +185,23 @@ async fn list(
         let page = client
             .get(&format!("{}&trash={trash}&limit=1000&offset={}", url(path, "entries"), all.len()))
             .await?;
-        let FilePage { items, total, .. } = parse_answer(&page)?;
+        let FilePage { items, total, purged, .. } = parse_answer(&page)?;
         let is_last = items.is_empty() || all.len() + items.len() >= total;
         all.extend(items);
         if is_last {
+            if let Some(PurgedFiles { files, bytes, .. }) = purged {
+                let size = size_of(bytes);
+                out.note(&format!("the disk was low on space, so files were purged early: {files} ({size})"));
+            }
             return Ok(all);
         }
     }
 }
 
 /// `None` for the top of a share.
-async fn find(path: &str, client: &Client, out: &Output) -> Result<Option<FileEntry>, Failure> {
+async fn find(path: &str, trash: bool, client: &Client, out: &Output) -> Result<Option<FileEntry>, Failure> {
     let Some((parent, _)) = path.trim_matches('/').rsplit_once('/') else { return Ok(None) };
-    let entry = list(parent, None, false, client, out).await?.into_iter().find(|it| it.path == split(path).1);
+    let entry = list(parent, None, trash, client, out).await?.into_iter().find(|it| it.path == split(path).1);
     entry.map(Some).ok_or_else(|| Failure::new(Exit::NotFound, format!("{path} does not exist")))
 }
 
@@ -223,9 +235,12 @@ async fn change(
     out.line(&match (verb, answer["path"].as_str()) {
         ("delete", Some(kept)) => format!("{path} is in the recycle bin as {kept}"),
         (_, Some(new)) => format!("{path} is at {new}"),
+        (_, None) if split(path).1.is_empty() => format!("the recycle bin of {path} is empty"),
         (_, None) => format!("{path} is deleted"),
     });
-    if answer["skipped"] != 0 {
+    if answer["skipped"] != 0 && verb == "move" {
+        out.note(&format!("{} special or changed files stay in {path}", answer["skipped"]));
+    } else if answer["skipped"] != 0 {
         out.note(&format!("{} links or special files were left out", answer["skipped"]));
     }
     out.answer(answer);
@@ -263,7 +278,7 @@ async fn upload(path: &Path, folder: &str, client: &Client, out: &Output) -> Res
 }
 
 async fn download(path: &str, file: &Path, client: &Client, out: &Output) -> Result<(), Failure> {
-    let is_folder = find(path, client, out).await?.is_none_or(|it| it.is_folder);
+    let is_folder = find(path, false, client, out).await?.is_none_or(|it| it.is_folder);
     let mut sink = File::create_new(file).map_err(|error| local_failure(file, &error))?;
     let received =
         client.download(&url(path, if is_folder { "archive" } else { "content" }), &mut sink).await;

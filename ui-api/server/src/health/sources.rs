@@ -307,6 +307,9 @@ fn assess_machine(check: &Check) -> Option<Assessment> {
     use CheckStatus::{Failure, Warning};
     use Severity::{Error, Info};
     Some(match (check.name.as_str(), check.status) {
+        ("recycle-bin", Warning) => {
+            (Severity::Warning, text!(TitleBinPurged, "Files were purged early from a recycle bin"), &[])
+        }
         ("memory", Warning) => {
             (Severity::Warning, text!(TitleMemoryShort, "The machine is short of memory"), &[])
         }

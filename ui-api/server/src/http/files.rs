@@ -8,8 +8,9 @@ use axum::http::request::Parts;
 use axum::http::{HeaderMap, StatusCode};
 use axum::routing::{MethodRouter, get, post};
 use axum::{Extension, Json, Router};
-use hearth_api::files::{FileEntry, FilePage, FileShares, FoundFiles, PATH};
+use hearth_api::files::{FileEntry, FilePage, FileShares, FoundFiles, PATH, PurgedFiles};
 use hearth_backends::BackendError;
+use hearth_backends::files::recycling::BIN_FULL;
 use hearth_backends::files::{DISK_FULL, FileInfo, FilePath, Listing, MAX_FOUND, Order, Page, not_found};
 use hearth_wire::{ApiError, Caller};
 use serde::Deserialize;
@@ -36,7 +37,7 @@ mod upload;
 mod versions;
 
 use dates::{Dates, TakenAt};
-use share::Readable;
+use share::{OpenShare, Readable};
 
 const DEFAULT_PAGE: usize = 100;
 const MAX_SEARCH_BYTES: usize = 255;
@@ -47,9 +48,10 @@ pub(super) fn routes(
     links: &links::ShareLinks,
     data_dir: &Path,
 ) -> (Router<ServerAuthorizer>, Router) {
-    let pictures = Extension(thumbnails::Thumbnails::new(data_dir));
+    let cache_dir = &cache::prepare_directory(data_dir);
+    let pictures = Extension(thumbnails::Thumbnails::new(cache_dir));
     let entries: MethodRouter<ServerAuthorizer> =
-        get(list).layer(Extension(Dates::new(data_dir, load_local_time_zone())));
+        get(list).layer(Extension(Dates::new(cache_dir, load_local_time_zone())));
     let thumbnail: MethodRouter<ServerAuthorizer> = get(thumbnails::show).layer(pictures.clone());
     let preview: MethodRouter<ServerAuthorizer> = get(thumbnails::show_preview).layer(pictures);
     let visits = links.visitor_routes([entries.clone(), thumbnail.clone(), preview.clone()]);
@@ -95,6 +97,9 @@ fn refusal(error: BackendError) -> ApiError {
         BackendError::Conflict(_) => (StatusCode::CONFLICT, "AlreadyExists"),
         BackendError::Failed(message) if message == DISK_FULL => {
             (StatusCode::INSUFFICIENT_STORAGE, "DiskFull")
+        }
+        BackendError::Failed(message) if message == BIN_FULL => {
+            (StatusCode::INSUFFICIENT_STORAGE, "RecycleBinFull")
         }
         _ => (StatusCode::SERVICE_UNAVAILABLE, "ServiceUnavailable"),
     };
@@ -150,7 +155,21 @@ async fn list(
         FileEntry { taken_at, has_thumbnail: entry.has_thumbnail && !lacks_program, ..entry }
     };
     let items = listing.entries.into_iter().map(describe).collect();
-    Ok(Json(FilePage { items, total: listing.total, skipped: listing.skipped, missing_programs }))
+    let purged = if query.trash { find_purged(&share).await } else { None };
+    Ok(Json(FilePage { items, total: listing.total, skipped: listing.skipped, missing_programs, purged }))
+}
+
+/// The bin is listed even if its purges cannot be read, which Health reports.
+async fn find_purged(share: &OpenShare) -> Option<PurgedFiles> {
+    let top = share.locate("", true).ok()?;
+    let mount = top.shared().map(|(folder, subfolder)| folder.mount_name(subfolder)).ok()?;
+    let mut purges = share.backends.files.list_purges().await.ok()?;
+    purges.retain(|purge| purge.mount == mount);
+    Some(PurgedFiles {
+        last_at: purges.last()?.at,
+        files: purges.iter().map(|purge| purge.files).sum(),
+        bytes: purges.iter().map(|purge| purge.bytes).sum(),
+    })
 }
 
 async fn search(

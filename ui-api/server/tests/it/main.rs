@@ -2,6 +2,8 @@
 #![allow(clippy::unwrap_used, reason = "everything here is a test")]
 
 pub(crate) mod test_server;
+#[path = "../../../../agent/backends/linux/tests/it/private_host.rs"]
+mod private_host;
 mod authentication;
 mod roles;
 mod recorded_routes;

@@ -19,6 +19,7 @@ use tempfile::TempDir;
 use super::test_server::{Answer, ApiClient, client};
 
 mod files;
+mod real_files;
 mod machine;
 mod hosted;
 mod internet;
@@ -58,10 +59,15 @@ impl Household {
     }
 
     async fn serve_with(folder: TempDir, machine: Machine, options: ServeOptions) -> Self {
+        let backends = Backends::of(machine.clone());
+        Box::pin(Self::serve_on(folder, machine, options, backends)).await
+    }
+
+    async fn serve_on(folder: TempDir, machine: Machine, options: ServeOptions, backends: Backends) -> Self {
         let (data_dir, listen) = (Some(folder.path().to_owned()), Some("127.0.0.1:0".into()));
         let config = Config::resolve(ServeOptions { data_dir, listen, fake: Some(true), ..options }).unwrap();
         let clock: Arc<dyn Clock> = Arc::new(SystemClock::start());
-        let running = RunningServer::start_with(&config, clock, Backends::of(machine.clone())).await.unwrap();
+        let running = RunningServer::start_with(&config, clock, backends).await.unwrap();
         let root =
             ApiClient { client: client(Kubeconfig::read_from(running.server.kubeconfig()).unwrap()).await };
         Self { running, machine, root, folder }

@@ -157,6 +157,9 @@ fn remove_mounts(paths: &[&PathBuf]) -> Result<(), BackendError> {
         }
         match rustix::fs::rmdir(host_path(path)) {
             Err(Errno::NOENT) => Ok(()),
+            // The agent's namespace keeps its copy of a mount that has received another mount. Removing the mount point
+            // from the host's namespace detaches that copy.
+            Err(Errno::BUSY) => run("rmdir", &[], path),
             other => other.map_write_error("remove", path),
         }
     })

@@ -7,8 +7,10 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use hearth_backends::file_systems::Space;
+use hearth_backends::files::recycling::Purge;
 use hearth_backends::files::{
-    Block, FileInfo, FilePath, FileRef, FileTop, Listing, Page, PictureRequest, SearchResult, not_available,
+    Block, FileId, FileInfo, FilePath, FileRef, FileTop, Listing, Page, PictureRequest, SearchResult,
+    not_available,
 };
 use hearth_backends::text_files::{TextReplacement, TextVersions};
 use hearth_backends::{BackendError, FileChanges, Files, TextFiles};
@@ -16,18 +18,26 @@ use tokio::sync::Semaphore;
 
 use crate::base::blocking::run_blocking;
 use crate::base::remote::Remote;
+use crate::base::room;
+use crate::people::purges::PurgeLog;
 use crate::storage::folders::LinuxFolders;
 use crate::storage::volumes::{Disk, LinuxVolumes};
 
 mod change;
 mod copy;
 mod edit;
+mod original;
+mod permissions;
 mod pictures;
 mod read;
+pub(crate) mod recycle;
+mod rename;
 mod top;
 
 pub(crate) use change::remove_abandoned;
-use top::Top;
+use copy::Purpose;
+pub(crate) use rename::remove_scratch_mount;
+use top::{FileResultExt as _, Top};
 
 /// The agent has few threads, and a sign-in must find one while a disk hangs.
 const MAX_CALLS: usize = 4;
@@ -130,6 +140,20 @@ impl LinuxFiles {
             .await
     }
 
+    /// Like [`LinuxFiles::run`], for work between two shared directories.
+    async fn run_between<T: Send + 'static>(
+        &self,
+        slots: &Slots,
+        (from, to): (&FileRef, &FileRef),
+        work: impl FnOnce((&Top, &FilePath), (&Top, &FilePath)) -> Result<T, BackendError> + Send + 'static,
+    ) -> Result<T, BackendError> {
+        let (source, destination) = (self.find_remote(from).await?, self.find_remote(to).await?);
+        let (folders, to) = (self.folders.clone(), to.clone());
+        let work =
+            move |top: &Top, path: &FilePath| work((top, path), (&Top::open(&folders, &to)?, &to.path));
+        self.run_on(source.or(destination), slots, from, work).await
+    }
+
     async fn find_remote(&self, at: &FileRef) -> Result<Option<Remote>, BackendError> {
         let (folder, subfolder) = at.shared()?;
         Remote::find(self.folders.mounts.path(&folder.mount_name(subfolder)))
@@ -162,6 +186,22 @@ impl Files for LinuxFiles {
         self.run_read(&self.calls, at, |top, _| top.space()).await
     }
 
+    async fn has_deleted_files(&self, at: &FileRef) -> Result<bool, BackendError> {
+        self.run(&self.calls, at, |top, _| {
+            room::has_deleted_files(top.directory.fd()).about("the recycle bin")
+        })
+        .await
+    }
+
+    async fn list_purges(&self) -> Result<Vec<Purge>, BackendError> {
+        let log = PurgeLog::new(&self.folders.mounts.path(""));
+        run_blocking(move || log.load()).await
+    }
+
+    async fn identify(&self, at: &FileRef) -> Result<Option<FileId>, BackendError> {
+        self.run(&self.calls, at, read::identify).await
+    }
+
     async fn render(&self, request: &PictureRequest) -> Result<Vec<u8>, BackendError> {
         let owned = request.clone();
         self.run_read(&self.pictures, &request.file, move |top, _| pictures::render(top, &owned)).await
@@ -180,7 +220,7 @@ impl Files for LinuxFiles {
 #[async_trait]
 impl FileChanges for LinuxFiles {
     async fn create_directory(&self, at: &FileRef) -> Result<(), BackendError> {
-        self.run(&self.calls, at, |top, path| change::create_directory(top, path).map(drop)).await
+        self.run(&self.calls, at, change::create_folder).await
     }
 
     async fn write(&self, at: &FileRef, offset: u64, bytes: Vec<u8>) -> Result<(), BackendError> {
@@ -196,26 +236,44 @@ impl FileChanges for LinuxFiles {
         self.run(&self.calls, upload, move |top, path| change::finish(top, path, &to, modified)).await
     }
 
-    async fn rename(&self, from: &FileRef, to: &FilePath) -> Result<(), BackendError> {
-        let to = to.clone();
-        self.run(&self.calls, from, move |top, path| change::rename(top, path, &to)).await
+    async fn move_to(&self, from: &FileRef, to: &FileRef) -> Result<u64, BackendError> {
+        let mounts = self.folders.mounts.clone();
+        // A rename does not wait behind long copies.
+        let renaming = self.run_between(&self.calls, (from, to), move |source, target| {
+            let is_renamed = rename::rename(&mounts, source, target)?;
+            if is_renamed {
+                permissions::adapt(source.0, target.0, target.1);
+            }
+            Ok(is_renamed)
+        });
+        if renaming.await? {
+            return Ok(0);
+        }
+        let copying = self.run_between(&self.slow_calls, (from, to), |source, target| {
+            copy::copy(source, target, Purpose::Move)
+                .inspect(|_| permissions::adapt(source.0, target.0, target.1))
+        });
+        copying.await
+    }
+
+    async fn recycle(&self, at: &FileRef) -> Result<FilePath, BackendError> {
+        self.run(&self.calls, at, recycle::recycle).await
+    }
+
+    async fn restore(&self, at: &FileRef) -> Result<FilePath, BackendError> {
+        self.run(&self.calls, at, recycle::restore).await
     }
 
     async fn copy(&self, from: &FileRef, to: &FileRef) -> Result<u64, BackendError> {
-        let (source, destination) = (self.find_remote(from).await?, self.find_remote(to).await?);
-        let (folders, to) = (self.folders.clone(), to.clone());
-        let copy =
-            move |top: &Top, path: &FilePath| copy::copy((top, path), (&Top::open(&folders, &to)?, &to.path));
-        self.run_on(source.or(destination), &self.slow_calls, from, copy).await
+        self.run_between(&self.slow_calls, (from, to), |source, target| {
+            copy::copy(source, target, Purpose::Copy)
+        })
+        .await
     }
 
     async fn remove(&self, at: &FileRef) -> Result<(), BackendError> {
         let is_tree = self.inspect(at).await?.is_some_and(|it| it.is_directory);
         self.run(if is_tree { &self.slow_calls } else { &self.calls }, at, change::remove).await
-    }
-
-    async fn remove_if_empty(&self, at: &FileRef) -> Result<(), BackendError> {
-        self.run(&self.calls, at, change::remove_if_empty).await
     }
 }
 

@@ -19,6 +19,7 @@ use rustix::io::Errno;
 use crate::base::blocking::run_blocking;
 use crate::base::hardware::table::MountTable;
 use crate::base::remote::{self, Answer};
+use crate::base::room::space_of;
 use crate::storage::remapping::bindfs;
 use crate::storage::remapping::devices::is_lost;
 
@@ -54,16 +55,6 @@ impl FileSystems for LinuxFileSystems {
             open_root(pid, &id).map(|_| paths)
         })
         .await
-    }
-}
-
-pub(crate) fn space_of(found: &StatVfs) -> Space {
-    // Without free inodes no file can be created. File systems without a limit report 0 of 0.
-    let has_inodes = found.f_files == 0 || found.f_favail > 0;
-    let free_blocks = if has_inodes { found.f_bavail } else { 0 };
-    Space {
-        free_bytes: free_blocks.saturating_mul(found.f_frsize),
-        total_bytes: found.f_blocks.saturating_mul(found.f_frsize),
     }
 }
 

@@ -17,6 +17,8 @@ export interface Transfer {
   path: string;
   file: File;
   ifExists: IfExists;
+  /** Whether the user has confirmed that a replaced file may be deleted permanently. */
+  permanently?: boolean;
 }
 
 const SMALLEST_PIECE = 2 ** 20;
@@ -47,6 +49,7 @@ const loadProgress = (transfer: Transfer, cancelled: AbortSignal) =>
   request<Answer>(urlOf(transfer), { signal: AbortSignal.any([cancelled, AbortSignal.timeout(SILENCE_MILLISECONDS)]) });
 
 export const isNameTaken = (error: unknown) => error instanceof RequestError && error.reason === 'AlreadyExists';
+export const isBinFull = (error: unknown) => error instanceof RequestError && error.reason === 'RecycleBinFull';
 
 const isTemporary = (error: unknown) =>
   !(error instanceof RequestError) || [0, 408, 429, 502, 503, 504].includes(error.status);
@@ -56,12 +59,12 @@ export async function sendFile(
   signal: AbortSignal,
   report: (progress: { sentBytes?: number; isInterrupted: boolean }) => void,
 ): Promise<void> {
-  const { file, ifExists } = transfer;
+  const { file, ifExists, permanently } = transfer;
   let offset = file.size > SMALLEST_PIECE ? undefined : 0;
   let [pieceBytes, failures, conflicts] = [SMALLEST_PIECE, 0, 0];
   let isFirstAttempt = true;
   const put = (start: number, piece: Blob, more = {}) =>
-    putBytes<Answer>(urlOf(transfer, { offset: start, ifExists, ...more }), piece, signal, (bytes) =>
+    putBytes<Answer>(urlOf(transfer, { offset: start, ifExists, permanently, ...more }), piece, signal, (bytes) =>
       report({ sentBytes: start + bytes, isInterrupted: false }),
     );
   for (;;) {

@@ -1,7 +1,7 @@
 /** The uploads of this tab. They live outside React, so that they continue on other pages. */
 import { useSyncExternalStore } from 'react';
 import { createDirectory, type IfExists } from '../files';
-import { discardPart, isNameTaken, sendFile } from './send-file';
+import { discardPart, isBinFull, isNameTaken, sendFile } from './send-file';
 
 export interface Upload {
   id: number;
@@ -10,13 +10,16 @@ export interface Upload {
   /** An empty folder has none. */
   file?: File;
   ifExists: IfExists;
+  permanently?: boolean;
+  /** Whether the recycle bin would not keep the file that this one replaces. */
+  isBinFull?: boolean;
   state: 'queued' | 'sending' | 'nameTaken' | 'failed' | 'skipped' | 'done';
   sentBytes: number;
   isInterrupted?: boolean;
   error?: unknown;
 }
 
-export type NameChoice = 'KeepBoth' | 'Replace' | 'Skip';
+export type NameChoice = 'KeepBoth' | 'Replace' | 'ReplacePermanently' | 'Skip';
 
 const AT_ONCE = 3;
 /** Thousands of small files must not render the panel thousands of times. */
@@ -76,6 +79,7 @@ async function run(upload: Upload): Promise<void> {
     upload.state = 'done';
   } catch (error) {
     if (controller.signal.aborted) applyChoice(upload, 'Skip');
+    else if (isBinFull(error)) Object.assign(upload, { state: 'nameTaken', isBinFull: true });
     else if (!isNameTaken(error) || upload.ifExists !== 'Refuse') Object.assign(upload, { state: 'failed', error });
     else if (choiceForAll) applyChoice(upload, choiceForAll);
     else upload.state = 'nameTaken';
@@ -88,7 +92,9 @@ function applyChoice(upload: Upload, choice: NameChoice): void {
   const { file, sentBytes } = upload;
   const mayHavePart = sentBytes > 0 || running.get(upload)?.signal.aborted;
   if (choice === 'Skip' && file && mayHavePart) discardPart({ ...upload, file });
-  Object.assign(upload, choice === 'Skip' ? { state: 'skipped' } : { state: 'queued', ifExists: choice });
+  const permanently = choice === 'ReplacePermanently';
+  const again = { state: 'queued', ifExists: permanently ? 'Replace' : choice, permanently };
+  Object.assign(upload, choice === 'Skip' ? { state: 'skipped' } : again);
 }
 
 export function addUploads(share: string, items: Pick<Upload, 'path' | 'file'>[]): void {

@@ -2,6 +2,7 @@
 import { useDebouncedValue, useLocalStorage } from '@mantine/hooks';
 import { lazy, Suspense, useState } from 'react';
 import { type FilePlace, nameOf, type Sorting } from '../../api/files';
+import { fullDate } from '../../lib/format';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Choice } from '../../ui/field';
@@ -93,6 +94,9 @@ export function Contents({ folder, place, title }: { folder: OpenFolder; place: 
         )}
         <Choice label={texts.view} options={VIEWS} value={view} onChange={setView} />
       </div>
+      {listing.purged && (
+        <p role="note">{texts.purged(listing.purged.files, fullDate(new Date(listing.purged.lastAt * 1000), false))}</p>
+      )}
       <MissingPrograms names={listing.missingPrograms} />
       <SelectionBar {...shown} {...{ selection, clipboard }} total={text ? undefined : listing.total}>
         {!opened.path && <TaskOutcome tasks={tasks} />}

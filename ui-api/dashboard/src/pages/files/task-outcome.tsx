@@ -25,7 +25,7 @@ export function TaskOutcome({ tasks: { progress, outcome, dismiss } }: { tasks: 
       {failures.length > SHOWN_FAILURES && <p>{texts.moreFailed(failures.length - SHOWN_FAILURES)}</p>}
       <div className="acts">
         <p role="status">
-          {progress ?? outcome?.message} {skipped > 0 && texts.notCopied(skipped)}
+          {progress ?? outcome?.message} {skipped > 0 && (outcome?.isMove ? texts.notMoved : texts.notCopied)(skipped)}
         </p>
         {outcome?.offers.map(({ label, run }) => (
           <Button key={label} onClick={run}>

@@ -15,7 +15,7 @@ const LinkSheet = lazy(() => import('./link-sheet').then(({ LinkSheet }) => ({ d
 
 export function TaskSheet({ folder, place, tasks }: Workplace) {
   if (!tasks.question) return null;
-  const { kind, paths, isFolder = false } = tasks.question;
+  const { kind, paths, isFolder = false, isBinFull, confirm } = tasks.question;
   const onClose = () => tasks.ask(undefined);
   const what = paths.length === 1 ? texts.quoted(nameOf(paths.join())) : texts.items(paths.length);
   if (kind === 'newFolder' || kind === 'rename') return <NameSheet {...{ place, tasks, onClose }} renamed={paths[0]} />;
@@ -27,18 +27,24 @@ export function TaskSheet({ folder, place, tasks }: Workplace) {
         <LinkSheet share={place.share} path={paths.join()} {...{ isFolder, onClose }} />
       </Suspense>
     );
-  if (kind !== 'erase') {
+  if (kind === 'move' || kind === 'copy') {
     const onChoose = (goal: FilePlace) => void tasks.transfer(kind, paths, goal);
     return <FolderPicker verb={kind} start={place} {...{ tasks, paths, what, onChoose, onClose }} />;
   }
   const isWholeTrash = paths[0] === '';
+  const [title, action] =
+    kind === 'replace'
+      ? [texts.replaceTitle(what), texts.choices.ReplacePermanently]
+      : isWholeTrash
+        ? [texts.emptyTrashTitle(folder.title), texts.emptyTrash]
+        : [texts.eraseTitle(what), texts.erase];
   const foot = (
     <>
       <Button look="plain" data-autofocus onClick={onClose}>
         {texts.keep}
       </Button>
-      <Button look="risk" unavailable={tasks.unavailable} onClick={() => void tasks.erase(paths)}>
-        {isWholeTrash ? texts.emptyTrash : texts.erase}
+      <Button look="risk" unavailable={tasks.unavailable} onClick={confirm ?? (() => void tasks.erase(paths))}>
+        {action}
       </Button>
     </>
   );
@@ -46,9 +52,10 @@ export function TaskSheet({ folder, place, tasks }: Workplace) {
     <Sheet
       isOpen
       onClose={onClose}
-      title={isWholeTrash ? texts.emptyTrashTitle(folder.title) : texts.eraseTitle(what)}
+      title={title}
       foot={foot}
     >
+      {(isBinFull || kind === 'replace') && <p>{texts.problems.RecycleBinFull}</p>}
       <p>{texts.eraseHint}</p>
       {paths.length > 1 && <p className="small soft file-words">{paths.map(nameOf).join(', ')}</p>}
     </Sheet>

@@ -8,6 +8,7 @@ import {
   chooseForName,
   clearUploads,
   isUnfinished,
+  type NameChoice,
   retryUploads,
   type Upload,
   useUploads,
@@ -85,12 +86,15 @@ function useFreshListings(lastDone: number | undefined, isBusy: boolean): void {
 function NameQuestion({ upload, isAlone }: { upload: Upload; isAlone: boolean }) {
   const choicesIn = useNameChoices();
   const [isForAll, setForAll] = useState(false);
+  const choices: NameChoice[] = upload.isBinFull ? ['KeepBoth', 'ReplacePermanently'] : choicesIn(upload.share);
   return (
     <>
-      <p role="alert">{texts.taken(nameOf(upload.path))}</p>
+      <p role="alert">
+        {texts.taken(nameOf(upload.path))} {upload.isBinFull && t.files.problems.RecycleBinFull}
+      </p>
       {!isAlone && <Tick label={texts.forAll} checked={isForAll} onChange={setForAll} />}
       <div className="acts">
-        {[...choicesIn(upload.share), 'Skip' as const].map((choice) => (
+        {[...choices, 'Skip' as const].map((choice) => (
           <Button key={choice} onClick={() => chooseForName(upload, choice, isForAll)}>
             {t.files.choices[choice]}
           </Button>

@@ -12,7 +12,7 @@ export function useEntries(place: FilePlace, sorting: Sorting, text: string) {
     return pairs && [...new Map(pairs).values()];
   }, [pages]);
   const { error, refetch, isFetching } = text ? found : listing;
-  const { total = 0, skipped = 0 } = pages?.at(-1) ?? {};
+  const { total = 0, skipped = 0, purged } = pages?.at(-1) ?? {};
   return {
     entries: text ? found.data?.items : listed,
     error,
@@ -20,6 +20,7 @@ export function useEntries(place: FilePlace, sorting: Sorting, text: string) {
     isFetching,
     total,
     skipped,
+    purged,
     missingPrograms: [...new Set(pages?.flatMap(({ missingPrograms }) => missingPrograms ?? []))],
     mayFindMore: text !== '' && found.data?.isComplete === false,
     loadMore: !text && listing.hasNextPage ? () => void listing.fetchNextPage({ cancelRefetch: false }) : undefined,

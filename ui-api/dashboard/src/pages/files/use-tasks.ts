@@ -14,7 +14,7 @@ import {
   transferFile,
   useNameChoices,
 } from '../../api/files';
-import { isNameTaken } from '../../api/files/send-file';
+import { isBinFull, isNameTaken } from '../../api/files/send-file';
 import { useConnectionReason } from '../../components/use-action';
 import { t } from '../../texts/texts';
 
@@ -22,16 +22,21 @@ const texts = t.files;
 
 /** For `erase`, the empty path is the whole trash. */
 export interface Question {
-  kind: 'newFolder' | 'rename' | 'move' | 'copy' | 'erase' | 'link' | 'versions';
+  kind: 'newFolder' | 'rename' | 'move' | 'copy' | 'erase' | 'replace' | 'link' | 'versions';
   paths: string[];
   /** Whether the first of them is a folder. */
   isFolder?: boolean;
+  /** Whether `erase` is asked because the disk is too full for the recycle bin to keep them. */
+  isBinFull?: boolean;
+  /** Carries out a confirmed `replace`. */
+  confirm?: () => void;
 }
 
 interface TransferOptions {
   /** The Share that has the paths, if it is not the open one. */
   from?: string;
   ifExists?: IfExists;
+  permanently?: boolean;
 }
 
 interface Result {
@@ -41,8 +46,12 @@ interface Result {
 
 export interface Outcome extends Result {
   message: string;
+  isMove: boolean;
   offers: { label: string; run: () => void }[];
 }
+
+const failedPaths = ({ failures }: Result, matches: (error: unknown) => boolean) =>
+  failures.filter(({ error }) => matches(error)).map(({ path }) => path);
 
 export type Tasks = ReturnType<typeof useTasks>;
 
@@ -61,6 +70,7 @@ export function useTasks(place: FilePlace, onChanged: () => void) {
     change: (path: string) => Promise<FileChange>,
     message: (count: number) => string,
     offers: (result: Result) => Outcome['offers'] = () => [],
+    followUp?: (result: Result) => Question | undefined,
   ): Promise<boolean> {
     const result: Result = { changes: [], failures: [] };
     ask(undefined);
@@ -78,8 +88,11 @@ export function useTasks(place: FilePlace, onChanged: () => void) {
     setOutcome({
       ...result,
       message: result.changes.length ? message(result.changes.length) : '',
+      isMove: message === texts.done.move || message === texts.done.moveBack,
       offers: offers(result),
     });
+    const next = followUp?.(result);
+    if (next) ask(next);
     return result.failures.length === 0 && result.changes.every(({ skipped }) => !skipped);
   }
 
@@ -95,22 +108,20 @@ export function useTasks(place: FilePlace, onChanged: () => void) {
       paths,
       (path) => deleteFile({ ...place, path }, false),
       texts.done.trash,
-      ({ changes, failures }) => {
+      ({ changes }) => {
         const inTrash = changes.flatMap(({ path }) => path ?? []);
-        const withoutRoom = failures.filter(({ error }) => isStatus(error, 507)).map(({ path }) => path);
-        return [
-          ...(inTrash.length ? [{ label: texts.undo, run: () => void restore(inTrash) }] : []),
-          ...(withoutRoom.length
-            ? [{ label: texts.erase, run: () => ask({ kind: 'erase', paths: withoutRoom }) }]
-            : []),
-        ];
+        return inTrash.length ? [{ label: texts.undo, run: () => void restore(inTrash) }] : [];
+      },
+      (result) => {
+        const withoutRoom = failedPaths(result, (error) => isStatus(error, 507));
+        return withoutRoom.length ? { kind: 'erase', paths: withoutRoom, isBinFull: true } : undefined;
       },
     );
-  /** `origins` has the former path of each entry, by its present one. */
-  const moveBack = (share: string, origins: Map<string, string>) =>
+  /** `origins` has the former path in `toShare` of each entry, by its present one. */
+  const moveBack = (share: string, toShare: string, origins: Map<string, string>) =>
     runEach(
       [...origins.keys()],
-      (path) => transferFile(share, 'move', { path, to: origins.get(path) ?? path, ifExists: 'Refuse' }),
+      (path) => transferFile(share, 'move', { path, to: origins.get(path) ?? path, toShare, ifExists: 'Refuse' }),
       texts.done.moveBack,
     );
   function transfer(
@@ -119,28 +130,34 @@ export function useTasks(place: FilePlace, onChanged: () => void) {
     goal: FilePlace,
     options: TransferOptions = {},
   ): Promise<boolean> {
-    const { from = place.share, ifExists = 'Refuse' } = options;
-    // Moving back would bring no replaced file back, and would copy everything again between two Shares.
-    const canUndo = verb === 'move' && goal.share === from && ifExists !== 'Replace';
+    const { from = place.share, ifExists = 'Refuse', permanently = false } = options;
+    // Moving back would bring no replaced file back.
+    const canUndo = verb === 'move' && ifExists !== 'Replace';
     const origins = new Map<string, string>();
     const change = async (path: string) => {
       const to = joinPath(goal.path, nameOf(path));
       const isDuplicate = verb === 'copy' && goal.share === from && to === path;
       const body = { path, to, toShare: goal.share, ifExists: isDuplicate ? 'KeepBoth' : ifExists } as const;
-      const done = await transferFile(from, verb, body);
-      if (canUndo && done.path && done.path !== path) origins.set(done.path, path);
+      const done = await transferFile(from, verb, { ...body, permanently });
+      const hasMoved = done.path !== path || goal.share !== from;
+      if (canUndo && done.path && hasMoved && !done.skipped) origins.set(done.path, path);
       return done;
     };
-    return runEach(paths, change, texts.done[verb], ({ failures }) => {
-      const taken = failures.filter(({ error }) => isNameTaken(error)).map(({ path }) => path);
+    const offers = (result: Result) => {
+      const taken = failedPaths(result, (error) => isNameTaken(error) || isBinFull(error));
       const choices = choicesIn(goal.share).filter((choice) => taken.length > 0 && choice !== ifExists);
       return [
-        ...(origins.size > 0 ? [{ label: texts.undo, run: () => void moveBack(from, origins) }] : []),
+        ...(origins.size > 0 ? [{ label: texts.undo, run: () => void moveBack(goal.share, from, origins) }] : []),
         ...choices.map((choice) => ({
           label: texts.choices[choice],
           run: () => void transfer(verb, taken, goal, { from, ifExists: choice }),
         })),
       ];
+    };
+    return runEach(paths, change, texts.done[verb], offers, (result) => {
+      const unkept = failedPaths(result, isBinFull);
+      const confirm = () => void transfer(verb, unkept, goal, { from, ifExists, permanently: true });
+      return unkept.length ? { kind: 'replace', paths: unkept, confirm } : undefined;
     });
   }
   const unavailable = offline || (progress !== undefined && texts.working);

@@ -46,6 +46,7 @@ export const files: Translation['files'] = {
   showMore: 'Mehr anzeigen',
   notListed: (count) => `Verknüpfungen, Spezialdateien und unlesbare Namen werden nicht angezeigt (${count}).`,
   notCopied: (count) => `Verknüpfungen und Spezialdateien wurden ausgelassen (${count}).`,
+  notMoved: (count) => `Spezialdateien und inzwischen geänderte Dateien sind im ursprünglichen Ordner geblieben (${count}).`,
   items,
   quoted: (name) => `„${name}“`,
   select: (name) => `${name} auswählen`,
@@ -88,6 +89,8 @@ export const files: Translation['files'] = {
   alreadyHere: 'Wähle einen anderen Ordner als den jetzigen.',
   trash: 'Papierkorb',
   trashHint: 'Gelöschte Dateien liegen hier in den Ordnern, in denen sie waren.',
+  purged: (count, date) =>
+    `Der Speicherplatz war knapp. Vorzeitig aus diesem Papierkorb gelöscht: ${items(count)}, zuletzt am ${date}.`,
   trashEmpty: 'Der Papierkorb ist leer.',
   trashEmptied: 'Papierkorb geleert.',
   emptyTrash: 'Papierkorb leeren',
@@ -95,6 +98,7 @@ export const files: Translation['files'] = {
   restore: 'Wiederherstellen',
   erase: 'Endgültig löschen',
   eraseTitle: (what) => `${what} endgültig löschen?`,
+  replaceTitle: (what) => `${what} endgültig ersetzen?`,
   eraseHint: 'Das lässt sich nicht rückgängig machen. Nur Kopien in Sicherungen bleiben.',
   keep: 'Behalten',
   working: 'Hearth arbeitet noch daran.',
@@ -112,6 +116,7 @@ export const files: Translation['files'] = {
   choices: {
     KeepBoth: 'Beide behalten',
     Replace: 'Ersetzen',
+    ReplacePermanently: 'Endgültig ersetzen',
     Skip: 'Überspringen',
   },
   previous: 'Zurück',
@@ -154,7 +159,8 @@ export const files: Translation['files'] = {
     NotFound: 'Das ist nicht mehr da. Vielleicht hat es jemand verschoben oder gelöscht.',
     AlreadyExists: 'Eine andere Datei oder ein Ordner dort hat schon diesen Namen.',
     Conflict: 'Das wurde gleichzeitig geändert. Versuche es noch einmal.',
-    DiskFull: 'Auf der Festplatte ist zu wenig Platz. Leere den Papierkorb oder lösche Dateien endgültig.',
+    DiskFull: 'Es ist nicht genug Speicherplatz frei. Bis zu 10 % bleiben frei, solange ein Papierkorb auf der Festplatte Dateien enthält. Leere die Papierkörbe oder lösche Dateien endgültig.',
+    RecycleBinFull: 'Die Festplatte ist fast voll, daher kann der Papierkorb gelöschte oder ersetzte Dateien nicht aufbewahren.',
     ServiceUnavailable:
       'Der Ordner ist nicht verfügbar. Prüfe, ob seine Festplatte angeschlossen ist, und versuche es noch einmal.',
     TooManyRequests: 'Der Server ist beschäftigt. Versuche es gleich noch einmal.',

@@ -109,6 +109,7 @@ export const pages: Translation['pages'] = {
       disk: 'Platz für Daten',
       'data-disk': 'Platz auf anderen Festplatten',
       'disk-forecast': 'Wie lange der Platz reicht',
+      'recycle-bin': 'Papierkörbe',
       'disk-writes': 'Schreiben von Daten',
       'data-disk-writes': 'Schreiben auf andere Festplatten',
       'system-disk-writes': 'Schreiben ins System',

@@ -40,6 +40,7 @@ export const issues = {
     restart: 'Restart it in the settings when nobody needs it.',
     'data-disk': 'Delete files there that nobody needs, or move them to a larger disk.',
     'disk-forecast': 'See under Usage which app writes so much, or get a larger disk.',
+    'recycle-bin': 'Free some space on that disk. If you still need one of the files, restore it from a backup.',
     drive: 'Make sure that everything is backed up, then replace the disk.',
     pool: 'Make sure that everything is backed up, then connect or replace the missing disk.',
     memory: 'See under Usage which apps need the most, and stop one.',

@@ -119,6 +119,7 @@ export const pages = {
       disk: 'Space for data',
       'data-disk': 'Space on other disks',
       'disk-forecast': 'How long the space lasts',
+      'recycle-bin': 'Recycle bins',
       'disk-writes': 'Writing data',
       'data-disk-writes': 'Writing to other disks',
       'system-disk-writes': 'Writing to the system',

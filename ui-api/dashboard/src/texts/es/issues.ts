@@ -32,6 +32,7 @@ export const issues: Translation['issues'] = {
     restart: 'Reinícialo en los ajustes cuando nadie lo necesite.',
     'data-disk': 'Elimina de allí los archivos que nadie necesite, o muévelos a un disco más grande.',
     'disk-forecast': 'Mira en Uso qué app escribe tanto, o consigue un disco más grande.',
+    'recycle-bin': 'Libera espacio en ese disco. Si aún necesitas alguno de los archivos, restáuralo desde una copia de seguridad.',
     drive: 'Asegúrate de que hay copia de seguridad de todo y luego reemplaza el disco.',
     pool: 'Asegúrate de que hay copia de seguridad de todo y luego conecta o reemplaza el disco que falta.',
     memory: 'Mira en Uso qué apps necesitan más memoria y detén una.',

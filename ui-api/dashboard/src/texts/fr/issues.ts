@@ -40,6 +40,7 @@ export const issues: Translation['issues'] = {
     restart: 'Redémarrez-le dans les réglages quand personne n’en a besoin.',
     'data-disk': 'Supprimez-y les fichiers dont personne n’a besoin, ou déplacez-les vers un disque plus grand.',
     'disk-forecast': 'Regardez dans Utilisation quelle appli écrit autant, ou prenez un disque plus grand.',
+    'recycle-bin': 'Libérez de l’espace sur ce disque. Si vous avez encore besoin d’un des fichiers, restaurez-le depuis une sauvegarde.',
     drive: 'Vérifiez que tout est sauvegardé, puis remplacez le disque physique.',
     pool: 'Vérifiez que tout est sauvegardé, puis branchez ou remplacez le disque manquant.',
     memory: 'Regardez dans Utilisation quelles applis en demandent le plus, et arrêtez-en une.',

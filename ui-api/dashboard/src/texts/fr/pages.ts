@@ -110,6 +110,7 @@ export const pages: Translation['pages'] = {
       disk: 'Espace pour les données',
       'data-disk': 'Espace sur les autres disques',
       'disk-forecast': 'Temps avant que l’espace manque',
+      'recycle-bin': 'Corbeilles',
       'disk-writes': 'Écriture des données',
       'data-disk-writes': 'Écriture sur les autres disques',
       'system-disk-writes': 'Écriture sur le système',

@@ -61,6 +61,7 @@ pub async fn check_server(parts: &ServerParts<'_>) -> Vec<Check> {
             super::updates::check_updates(store, &*backends.releases)
         );
         checks.extend([disks, drives, vitals, updates].concat());
+        checks.extend(super::recycle_bins::check_purges(store, &*backends.files).await);
     }
     if let Some(machine) = machine {
         checks.extend(super::backups::check_backups(store, machine).await);

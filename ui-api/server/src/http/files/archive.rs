@@ -39,7 +39,7 @@ impl Write for Output {
 }
 
 /// All entries of a directory. If it changes between two pages, one could be missed, so that is an error.
-pub(super) async fn list_all(share: &OpenShare, at: &FileRef) -> Result<Vec<FileInfo>, ApiError> {
+async fn list_all(share: &OpenShare, at: &FileRef) -> Result<Vec<FileInfo>, ApiError> {
     let (mut all, mut total) = (Vec::new(), None);
     loop {
         let page = Page { offset: all.len(), limit: Page::MAX_ENTRIES, ..Page::default() };

@@ -1,17 +1,30 @@
 //! [`Cache`]: what was made of people's files, and can be made again.
 //!
 //! Each value is kept in one of a fixed number of files, chosen by the hash of its key. So they need neither a list nor a
-//! clean-up. A file begins with the checksum of key and value, so one that is half written counts as absent.
+//! clean-up. A value is encrypted with its key, which is stored nowhere, and one that is half written counts as absent.
 
 use std::io::Write as _;
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 
 use hearth_engine::private_file;
+use ring::aead::{Aad, CHACHA20_POLY1305, LessSafeKey, NONCE_LEN, Nonce, UnboundKey};
 use sha2::{Digest, Sha256};
 
 /// The files among which a value may be. With one, the photos of a large folder would keep displacing each other.
 const CHOICES: usize = 4;
-const CHECKSUM_BYTES: usize = 32;
+const ENCRYPTED_DIR: &str = "encrypted";
+
+/// Returns the directory for all caches, and deletes the unencrypted pictures that earlier releases have kept beside it.
+pub(super) fn prepare_directory(data_dir: &Path) -> PathBuf {
+    let directory = data_dir.join("thumbnails");
+    let entries = std::fs::read_dir(&directory).into_iter().flatten().flatten();
+    for path in entries.filter(|entry| entry.file_name() != ENCRYPTED_DIR).map(|entry| entry.path()) {
+        if let Err(error) = std::fs::remove_file(&path).or_else(|_| std::fs::remove_dir_all(&path)) {
+            tracing::warn!(%error, path = %path.display(), "cannot delete old thumbnails");
+        }
+    }
+    directory.join(ENCRYPTED_DIR)
+}
 
 #[derive(Clone)]
 pub(super) struct Cache {
@@ -41,8 +54,7 @@ impl Cache {
             std::fs::create_dir_all(directory)?;
             let mut file = private_file::open(slot)?;
             file.set_len(0)?;
-            file.write_all(&checksum(&key, &value))?;
-            file.write_all(&value)
+            file.write_all(&seal(&key, value).ok_or(std::io::ErrorKind::Other)?)
         };
         drop(tokio::task::spawn_blocking(save).await);
     }
@@ -56,14 +68,26 @@ impl Cache {
     }
 }
 
-fn checksum(key: &str, value: &[u8]) -> [u8; CHECKSUM_BYTES] {
-    Sha256::new().chain_update(Sha256::digest(key)).chain_update(value).finalize().into()
+fn cipher(key: &str) -> Option<LessSafeKey> {
+    // The prefix makes it independent of the hash that chooses the slots.
+    let secret = Sha256::new().chain_update("encryption ").chain_update(key).finalize();
+    UnboundKey::new(&CHACHA20_POLY1305, &secret).ok().map(LessSafeKey::new)
 }
 
-fn read(slot: &std::path::Path, key: &str) -> Option<Vec<u8>> {
-    let content = std::fs::read(slot).ok()?;
-    let (sum, value) = content.split_at_checked(CHECKSUM_BYTES)?;
-    (sum == checksum(key, value)).then(|| value.to_vec())
+fn seal(key: &str, mut value: Vec<u8>) -> Option<Vec<u8>> {
+    let mut nonce = [0; NONCE_LEN];
+    getrandom::fill(&mut nonce).ok()?;
+    cipher(key)?
+        .seal_in_place_append_tag(Nonce::assume_unique_for_key(nonce), Aad::empty(), &mut value)
+        .ok()?;
+    Some([&nonce[..], &value].concat())
+}
+
+fn read(slot: &Path, key: &str) -> Option<Vec<u8>> {
+    let mut content = std::fs::read(slot).ok()?;
+    let (nonce, sealed) = content.split_at_mut_checked(NONCE_LEN)?;
+    let nonce = Nonce::try_assume_unique_for_key(nonce).ok()?;
+    cipher(key)?.open_in_place(nonce, Aad::empty(), sealed).ok().map(|value| value.to_vec())
 }
 
 #[cfg(test)]

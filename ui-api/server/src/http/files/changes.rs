@@ -6,12 +6,11 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use hearth_api::files::{FileChange, FileDeletion, FileRequest, FileTransfer, IfExists};
 use hearth_backends::BackendError;
-use hearth_backends::files::{FilePath, FileRef, name_taken};
+use hearth_backends::files::{FilePath, FileRef, not_found};
 use hearth_wire::ApiError;
 use serde::de::DeserializeOwned;
 
-use super::archive::list_all;
-use super::place::{Place, move_to_trash, original_name};
+use super::place::{Place, check_replaceable};
 use super::refusal;
 use super::share::OpenShare;
 use crate::http::state::ServerAuthorizer;
@@ -64,7 +63,8 @@ pub(super) async fn delete(share: OpenShare, body: Bytes) -> Changed {
     if trash || !share.has_trash {
         return Err(ApiError::bad_request("this deletion would be final; confirm it with `permanently`"));
     }
-    changed(move_to_trash(&share, &at).await?.below(&FilePath::trash()).unwrap_or_default(), 0)
+    let kept = share.backends.file_changes.recycle(&at).await.map_err(refusal)?;
+    changed(kept.below(&FilePath::trash()).unwrap_or_default(), 0)
 }
 
 /// `POST /hearth/v1/files/SHARE/restore`. A folder is merged with one that has its place; of two files, both are kept.
@@ -72,38 +72,8 @@ pub(super) async fn restore(share: OpenShare, body: Bytes) -> Changed {
     share.check_writable()?;
     let path = parse::<FileRequest>(&body)?.path;
     check_named(&super::share::parse(&path)?)?;
-    let (changes, mut waiting, mut result) = (&share.backends.file_changes, vec![path], None);
-    let mut merged = Vec::new();
-    while let Some(path) = waiting.pop() {
-        let from = share.locate(&path, true)?;
-        let mut to = share.locate(&Vec::from_iter(path.split('/').map(original_name)).join("/"), false)?;
-        let is_directory = share.get(&from).await?.is_directory;
-        if is_directory && share.find(&to).await?.is_none_or(|it| it.is_directory) {
-            // Directories in the bin may belong to root, so new ones take their places.
-            changes.create_directory(&to).await.map_err(refusal)?;
-            waiting
-                .extend(list_all(&share, &from).await?.into_iter().map(|it| format!("{path}/{}", it.name)));
-            merged.push(from);
-        } else {
-            changes.create_directory(&to.at(to.path.parent().unwrap_or_default())).await.map_err(refusal)?;
-            to = Place::find(&share, &to, IfExists::KeepBoth, is_directory).await?.first;
-            changes.rename(&from, &to.path).await.map_err(refusal)?;
-        }
-        result.get_or_insert(to.path);
-    }
-    let skipped = remove_emptied(&share, merged).await.map_err(refusal)?;
-    changed(result.unwrap_or_default().as_str(), skipped)
-}
-
-/// Directories come before those in them. Returns how many links and special files stay in the trash.
-async fn remove_emptied(share: &OpenShare, directories: Vec<FileRef>) -> Result<u64, BackendError> {
-    let mut skipped = 0;
-    for directory in directories.iter().rev() {
-        let rest = share.backends.files.list(directory, Default::default()).await?.unwrap_or_default();
-        skipped += rest.skipped as u64;
-        share.backends.file_changes.remove_if_empty(directory).await?;
-    }
-    Ok(skipped)
+    let restored = share.backends.file_changes.restore(&share.locate(&path, true)?).await;
+    changed(restored.map_err(refusal)?.as_str(), 0)
 }
 
 /// `POST /hearth/v1/files/SHARE/copy`
@@ -127,10 +97,8 @@ pub(super) async fn move_file(
     moved.await.map_err(|error| ApiError::internal(error.to_string()))?
 }
 
-/// The path from the top of the Folder. Two Shares may show the same file.
-fn path_in_folder(at: &FileRef) -> Result<FilePath, ApiError> {
-    let (_, subfolder) = at.shared().map_err(refusal)?;
-    FilePath::default().join(subfolder).and_then(|top| top.join(at.path.as_str())).map_err(refusal)
+fn parent_of(at: &FileRef) -> FileRef {
+    at.at(at.path.parent().unwrap_or_default())
 }
 
 async fn transfer(
@@ -145,40 +113,30 @@ async fn transfer(
     let (from, to) = (share.locate(&request.path, false)?, target.locate(&request.to, false)?);
     check_named(&from.path).and(check_new(&to.path))?;
     let (source, changes) = (share.get(&from).await?, &share.backends.file_changes);
-    let is_one_folder = share.folder.uid() == target.folder.uid();
-    match path_in_folder(&to)?.below(&path_in_folder(&from)?).filter(|_| is_one_folder) {
-        Some("") if moves => return changed(to.path.as_str(), 0),
-        Some("") if request.if_exists == IfExists::Replace => return Err(refusal(name_taken(&source.name))),
-        Some("") | None => {}
-        Some(_) => return Err(ApiError::bad_request("a folder cannot go into itself; choose another place")),
+    // Two Shares may show the same file, and on a disk that ignores case so may two names.
+    let id = share.identify(&from).await?.ok_or_else(|| refusal(not_found(&from.path)))?;
+    let existing = target.identify(&to).await?;
+    let is_itself = existing == Some(id);
+    if is_itself
+        && moves
+        && from.path.name() == to.path.name()
+        && share.identify(&parent_of(&from)).await? == target.identify(&parent_of(&to)).await?
+    {
+        return changed(to.path.as_str(), 0);
     }
-    let existing = target.find(&to).await?;
-    // On a disk that ignores case, another spelling finds the file itself.
-    let is_itself = existing.as_ref().is_some_and(|it| it.version == source.version && is_one_folder)
-        && from.path.as_str().to_lowercase() == to.path.as_str().to_lowercase();
-    let if_exists = if is_itself && request.if_exists == IfExists::Replace {
-        IfExists::Refuse
-    } else {
-        request.if_exists
+    let if_exists = match request.if_exists {
+        IfExists::Replace if is_itself => IfExists::Refuse,
+        other => other,
     };
     let place = Place::find(&target, &to, if_exists, source.is_directory).await?;
-    if moves && share.name() == target.name() {
-        changes.rename(&from, &place.first.path).await.map_err(refusal)?;
-        return changed(place.settle(&target).await?.as_str(), 0);
+    if place.replaces() && !request.permanently {
+        let is_rename = moves && existing.is_some_and(|existing| existing.device == id.device);
+        check_replaceable(&target, &to, (!is_rename).then_some(source.bytes)).await?;
     }
-    let skipped = changes.copy(&from, &place.first).await.map_err(copy_refusal)?;
-    let path = place.settle(&target).await?;
-    // Files may have been added to a folder during its copy, so without a trash its original stays.
-    if moves && share.has_trash {
-        move_to_trash(&share, &from).await?;
-    } else if moves && !source.is_directory && share.get(&from).await?.version == source.version {
-        changes.remove(&from).await.map_err(refusal)?;
-    } else if moves {
-        let message =
-            "it was copied, but the original stays because its folder has no trash; delete it yourself";
-        return Err(ApiError::bad_request(message));
-    }
-    changed(path.as_str(), skipped)
+    let transferring =
+        if moves { changes.move_to(&from, &place.first) } else { changes.copy(&from, &place.first) };
+    let skipped = transferring.await.map_err(copy_refusal)?;
+    changed(place.settle(&target, request.permanently).await?.as_str(), skipped)
 }
 
 /// The place of a copy was free, so a conflict is a change meanwhile.

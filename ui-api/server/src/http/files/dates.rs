@@ -50,8 +50,8 @@ pub(super) struct Dates {
 }
 
 impl Dates {
-    pub(super) fn new(data_dir: &Path, zone: TimeZone) -> Self {
-        let cache = Cache::new(data_dir.join("thumbnails/dates"), FOLDER_SLOTS);
+    pub(super) fn new(cache_dir: &Path, zone: TimeZone) -> Self {
+        let cache = Cache::new(cache_dir.join("dates"), FOLDER_SLOTS);
         Self { cache, zone, readers: Arc::new(Semaphore::new(MAX_READERS)) }
     }
 

@@ -12,7 +12,7 @@ use axum::http::request::Parts;
 use hearth_api::files::{FileShare, parse_app_share};
 use hearth_api::shares::ShareRight;
 use hearth_backends::Backends;
-use hearth_backends::files::{FileInfo, FilePath, FileRef, FileTop, not_available, not_found};
+use hearth_backends::files::{FileId, FileInfo, FilePath, FileRef, FileTop, not_available, not_found};
 use hearth_backends::folders::FolderRef;
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::paths::split_reference;
@@ -283,6 +283,11 @@ impl OpenShare {
 
     pub(super) async fn find(&self, at: &FileRef) -> Result<Option<FileInfo>, ApiError> {
         self.backends.files.inspect(at).await.map_err(refusal)
+    }
+
+    /// Unlike [`OpenShare::find`], it also finds symlinks and special files.
+    pub(super) async fn identify(&self, at: &FileRef) -> Result<Option<FileId>, ApiError> {
+        self.backends.files.identify(at).await.map_err(refusal)
     }
 
     pub(super) async fn get(&self, at: &FileRef) -> Result<FileInfo, ApiError> {

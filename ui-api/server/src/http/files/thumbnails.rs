@@ -13,8 +13,9 @@ use axum::response::{IntoResponse, Response};
 use futures::TryStreamExt as _;
 use hearth_api::files::FilePreview;
 use hearth_backends::BackendError;
-use hearth_backends::files::{FileInfo, FileRef, PictureRequest, Rendition};
+use hearth_backends::files::{Block, FileInfo, FileRef, PictureRequest, Rendition};
 use hearth_wire::ApiError;
+use sha2::{Digest as _, Sha256};
 use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 
 use super::cache::Cache;
@@ -34,6 +35,7 @@ const MAX_DECODERS: usize = 4;
 const MAX_PROGRAMS: usize = 2;
 /// A failure counts until the end of its day, since an update or an idle machine may succeed.
 const SECONDS_OF_A_DAY: i64 = 24 * 60 * 60;
+const SECRET_BYTES: usize = 4096;
 
 /// A JPEG file, or why the original has none.
 type Picture = Result<Vec<u8>, String>;
@@ -70,11 +72,11 @@ impl Turns {
 }
 
 impl Thumbnails {
-    pub(super) fn new(data_dir: &Path) -> Self {
+    pub(super) fn new(cache_dir: &Path) -> Self {
         let processors = std::thread::available_parallelism().map_or(1, usize::from);
         Self {
-            thumbnails: Cache::new(data_dir.join("thumbnails"), THUMBNAIL_SLOTS),
-            previews: Cache::new(data_dir.join("thumbnails/previews"), PREVIEW_SLOTS),
+            thumbnails: Cache::new(cache_dir.join("thumbnails"), THUMBNAIL_SLOTS),
+            previews: Cache::new(cache_dir.join("previews"), PREVIEW_SLOTS),
             decoders: Turns::new(processors.min(MAX_DECODERS)),
             programs: Turns::new(MAX_PROGRAMS),
         }
@@ -104,7 +106,7 @@ impl Thumbnails {
         file: FileInfo,
         decoder: Decoder,
     ) -> Result<Picture, ApiError> {
-        let key = format!("{at:?} {} {decoder:?}", file.version);
+        let key = format!("{at:?} {} {decoder:?} {}", file.version, read_secret(&share, &at, &file).await?);
         let failure_key = format!("{key} {}", share.store().clock().now().as_second() / SECONDS_OF_A_DAY);
         let (cache, turns) = match decoder {
             Decoder::Server => (self.thumbnails.clone(), self.decoders),
@@ -129,6 +131,15 @@ impl Thumbnails {
         });
         task.await.map_err(|error| ApiError::internal(error.to_string()))?
     }
+}
+
+/// A hash of a part of the original. As a part of the cache's key, it makes the picture unreadable without that file: after
+/// the file is deleted, and while its disk is locked.
+async fn read_secret(share: &OpenShare, at: &FileRef, file: &FileInfo) -> Result<String, ApiError> {
+    // The beginning of a photo is a header that could be guessed.
+    let offset = file.bytes.saturating_sub(SECRET_BYTES as u64) / 2;
+    let block = Block { file: at.clone(), version: file.version.clone(), offset, bytes: SECRET_BYTES };
+    Ok(format!("{:?}", Sha256::digest(share.backends.files.read(&block).await.map_err(refusal)?).as_slice()))
 }
 
 /// The places of one picture and of its failure.

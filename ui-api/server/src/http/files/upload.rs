@@ -11,7 +11,7 @@ use axum::http::StatusCode;
 use futures::{StreamExt as _, TryFutureExt as _};
 use hearth_api::files::{FileUpload, IfExists};
 use hearth_backends::BackendError;
-use hearth_backends::files::{BLOCK_BYTES, FileInfo, FilePath, FileRef, name_taken};
+use hearth_backends::files::{BLOCK_BYTES, DISK_FULL, FileInfo, FilePath, FileRef, name_taken};
 use hearth_wire::ApiError;
 use serde::Deserialize;
 use tokio::sync::{mpsc, watch};
@@ -45,6 +45,9 @@ pub(super) struct UploadQuery {
     /// A browser repeats a request by itself after a reset, and would send all of the file again.
     #[serde(default)]
     only_if_new: bool,
+    /// Confirms that a replaced file is deleted permanently if the recycle bin would not keep it.
+    #[serde(default)]
+    permanently: bool,
 }
 
 impl UploadQuery {
@@ -73,16 +76,18 @@ impl UploadQuery {
         })
     }
 
-    /// A file that cannot fit must not fill the disk for all others. If the room is unknown, the writing decides.
+    /// A file must neither fill the disk for all others nor cause a purge of the recycle bins. If the room is unknown, the
+    /// writing decides.
     async fn lacks_room(&self, share: &OpenShare, unfinished: &FileRef) -> bool {
         let files = &share.backends.files;
         let Ok(space) = files.shared_space(unfinished).await else { return false };
-        // Some network file systems report no size at all.
-        if space.total_bytes == 0 || self.bytes <= space.free_bytes {
+        if !space.risks_purge(self.bytes) {
             return false;
         }
         let Ok(part) = files.inspect(unfinished).await else { return false };
-        self.bytes.saturating_sub(part.map_or(0, |it| it.bytes)) > space.free_bytes
+        let rest = self.bytes.saturating_sub(part.map_or(0, |it| it.bytes));
+        rest > space.free_bytes
+            || rest > 0 && space.risks_purge(rest) && files.has_deleted_files(unfinished).await == Ok(true)
     }
 }
 
@@ -161,7 +166,6 @@ async fn store(
     match &existing {
         Some(file) if query.is_same(file) => return Ok(query.complete(&target.path)),
         Some(file) if query.if_exists == IfExists::Refuse => return Err(refusal(name_taken(&file.name))),
-        Some(_) if query.if_exists == IfExists::Replace => check_replaceable(share)?,
         _ => {}
     }
     if query.only_if_new && progress::load(share, &unfinished).await.map_err(refusal_to_continue)? > 0 {
@@ -173,6 +177,9 @@ async fn store(
     }
     if query.lacks_room(share, &unfinished).await {
         return Err(no_room());
+    }
+    if existing.is_some() && query.if_exists == IfExists::Replace && !query.permanently {
+        check_replaceable(share, &target, Some(query.bytes.saturating_sub(query.offset))).await?;
     }
     let (written, ends) = watch::channel(query.offset);
     let save = |bytes| progress::save(share, &unfinished, bytes).map_err(refusal);
@@ -196,7 +203,7 @@ async fn store(
     let place = Place::find(share, &target, query.if_exists, false).await?;
     progress::remove(share, &unfinished).await.map_err(refusal)?;
     changes.finish(&unfinished, &place.first.path, query.modified).await.map_err(refusal)?;
-    Ok(query.complete(&place.settle(share).await?))
+    Ok(query.complete(&place.settle(share, query.permanently).await?))
 }
 
 /// Writes the blocks and reports each new end. Returns the last one, and why it stopped if it can continue from there.
@@ -229,8 +236,7 @@ async fn write_blocks(
 }
 
 fn no_room() -> ApiError {
-    let message = "the disk has too little room for this file; empty the trash, or delete files for good";
-    ApiError::new(StatusCode::INSUFFICIENT_STORAGE, "DiskFull", message)
+    refusal(BackendError::Failed(DISK_FULL.into()))
 }
 
 fn refusal_to_continue(error: BackendError) -> ApiError {

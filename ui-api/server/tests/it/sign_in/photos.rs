@@ -1,10 +1,13 @@
 //! Photos and films: their pictures, the programs that make those, and the dates at which they were taken.
 
+use std::sync::Arc;
+
 use axum::http::Method;
 use exif::experimental::Writer;
 use exif::{Field, In, Tag, Value};
 use hearth_backends::BackendError;
-use hearth_fake::Op;
+use hearth_engine::SystemClock;
+use hearth_fake::{Machine, Op};
 use serde_json::json;
 
 use super::files::join;
@@ -74,6 +77,24 @@ async fn pictures_and_bad_files_cost_a_program_only_once() {
     home.machine.clear_planned_faults();
     upload(&anna, "bad.heic", 2, HEIC).await;
     assert_eq!(get("thumbnail?path=bad.heic").await.code, 200);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn stored_thumbnail_is_useless_without_its_photo() {
+    let folder = tempfile::tempdir().unwrap();
+    let cache = folder.path().join("thumbnails");
+    std::fs::create_dir_all(cache.join("previews")).unwrap();
+    for unencrypted in ["17", "previews/3"] {
+        std::fs::write(cache.join(unencrypted), "from an earlier release").unwrap();
+    }
+    let home = Household::serve(folder, Machine::new(Arc::new(SystemClock::start()))).await;
+    let anna = join(&home, "anna", "Member").await;
+    upload(&anna, "a.heic", 1, HEIC).await;
+    assert_eq!(anna.get(&format!("{FILES}/thumbnail?path=a.heic")).await.code, 200);
+    assert_eq!(std::fs::read_dir(&cache).unwrap().count(), 1);
+    let slot = std::fs::read_dir(cache.join("encrypted/thumbnails")).unwrap().next().unwrap().unwrap();
+    let stored = std::fs::read(slot.path()).unwrap();
+    assert!(stored.len() > 50 && !stored.windows(4).any(|bytes| bytes == b"\xff\xd8\xff\xdb"));
 }
 
 #[tokio::test(flavor = "multi_thread")]

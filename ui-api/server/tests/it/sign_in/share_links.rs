@@ -1,8 +1,10 @@
 //! Links for people without an account: what they reach, and that they end with their person's right.
 
 use axum::http::{Method, Request};
+use hearth_backends::BackendError;
 use hearth_backends::files::BLOCK_BYTES;
 use hearth_engine::{Key, Query};
+use hearth_fake::Op;
 use hearth_kinds::ShareLink;
 use http_body_util::BodyExt as _;
 use serde_json::{Value, json};
@@ -80,6 +82,25 @@ async fn start() -> (Household, ApiClient) {
 
 fn count_links(home: &Household) -> usize {
     home.running.store.list(&Query::of::<ShareLink>()).items.len()
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn refused_uploads_do_not_use_up_a_link() {
+    let (home, anna) = start().await;
+    let link = ok(create(&anna, "anna", json!({ "path": "trip", "access": "Upload", "maxBytes": 10 })).await);
+    let visitor = Visitor::open(&home, &link, None).await;
+    let rename = async |path: &str, to: &str| {
+        ok(anna.post("/hearth/v1/files/anna/move", &json!({ "path": path, "to": to })).await)
+    };
+    rename("trip", "journey").await;
+    for _ in 0..2 {
+        assert_eq!(visitor.upload("photo", "123456").await.code, 404);
+    }
+    rename("journey", "trip").await;
+    home.machine.fail_next(Op::FinishUpload, BackendError::Rejected("the disk refuses the name".into()));
+    assert_eq!(visitor.upload("photo", "123456").await.code, 400);
+    ok(visitor.upload("photo", "123456").await);
+    assert_eq!(visitor.upload("second", "123456").await.body["reason"], "LinkFull");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -10,11 +10,12 @@ use std::os::fd::AsFd as _;
 use std::os::unix::fs::FileExt as _;
 
 use hearth_trees::job::Job;
-use hearth_trees::{pass, walk};
+use hearth_trees::walk;
 use rustix::fs::FallocateFlags;
 
 use super::ledger::{Ledger, Written};
 use super::wire::{self, Wire};
+use crate::base::room;
 
 /// Close to the page of a database, and large enough for the hash to use vector instructions.
 const BLOCK_BYTES: usize = 16 << 10;
@@ -148,7 +149,7 @@ pub(super) fn receive(
             wire::DATA => {
                 let (checksum, bytes) =
                     (wire.read_number()?, wire.read_bytes(at_most(PIECE_BYTES) as usize)?);
-                pass::check_room(file.as_fd(), bytes.len() as u64)?;
+                room::check_copy(file.as_fd(), bytes.len() as u64)?;
                 file.write_all_at(bytes, offset)?;
                 ledger.add_written(path, Written { offset, length: bytes.len(), checksum })?;
             }

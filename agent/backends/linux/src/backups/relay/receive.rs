@@ -21,6 +21,7 @@ use rustix::fs::{AtFlags, FileType, Mode, OFlags, Statx};
 use super::content;
 use super::ledger::{Ledger, receipt};
 use super::wire::{self, Wire, invalid};
+use crate::base::room;
 
 const SETUID_AND_SETGID: u32 = 0o6000;
 
@@ -67,7 +68,7 @@ pub(super) fn run(
     let present = if is_measured { walk::survey(top.fd())?.0.disk_bytes } else { 0 };
     wire.check_format()?;
     let missing_bytes = wire.read_at_most(i64::MAX.cast_unsigned())?.saturating_sub(present);
-    let received = pass::check_room(top.fd(), missing_bytes).and_then(|()| {
+    let received = room::check_copy(top.fd(), missing_bytes).and_then(|()| {
         let top = walk::open_dir(top.fd(), b".")?;
         let levels = vec![Level::open(top.try_clone()?, b".".to_vec())?];
         let mut receiver = Receiver {
@@ -262,7 +263,7 @@ fn clear(parent: &File, name: &CStr) -> io::Result<()> {
     if walk::unless_deleted(walk::stat(parent.as_fd(), name))?.is_some() {
         pass::delete(parent, name)?;
     }
-    pass::check_room(parent.as_fd(), 0)
+    room::check_copy(parent.as_fd(), 0)
 }
 
 /// Another name of the copy may belong to another original by now.

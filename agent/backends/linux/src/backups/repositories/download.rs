@@ -27,6 +27,7 @@ use super::merge::{Merge, make_harmless};
 use super::restic::{Call, Ending, Line, Message, Restic};
 use super::upload::{DESCRIPTION, PASSWORDS, VPN_KEY, note_unreadable};
 use super::view::Access;
+use crate::base::room;
 use crate::people::accounts::hashes::{self, SavedPassword};
 
 /// Beside the directories of the targets.
@@ -107,6 +108,8 @@ impl Machine {
         let attributes = ["--sparse", "--include-xattr=user.*", "--include-xattr=system.posix_acl_*"];
         call.arguments.extend(attributes.map(str::to_owned));
         let mut errors = Vec::new();
+        let spare_bins = || room::spare_bins_from_program(into.fd(), 0).map_err(|_| no_room_beside_bins());
+        spare_bins()?;
         let ending = restic.run(&call, |line| match line {
             Line::Message(error) if error.message_type == "error" => {
                 note_unreadable(report, error);
@@ -117,9 +120,10 @@ impl Machine {
             Line::Message(_) if free_bytes(into)? < reserve => Err(no_room()),
             Line::Message(summary) if summary.message_type == "summary" => {
                 report.bytes += summary.total_bytes;
-                Ok(())
+                spare_bins()
             }
-            _ => Ok(()),
+            Line::Message(_) => spare_bins(),
+            Line::Text(_) => Ok(()),
         })?;
         if ending == Ending::Incomplete && errors.is_empty() {
             return Err(Failure::Other("restic could not restore some files".into()));
@@ -386,6 +390,13 @@ fn check_error(error: &Message, earlier_errors: usize) -> Result<String, Failure
 fn no_room() -> Failure {
     Failure::Other(
         "The disk of this machine has no room for the restored data; free some, and restore again".into(),
+    )
+}
+
+fn no_room_beside_bins() -> Failure {
+    Failure::Other(
+        "Restoring this data would purge the recycle bins on the disk; free some space or empty the bins, and restore again"
+            .into(),
     )
 }
 

@@ -7,6 +7,7 @@ use std::fs::File;
 use std::io::{self, Read as _};
 use std::os::fd::{AsFd as _, BorrowedFd};
 
+use crate::base::room;
 use hearth_trees::job::Job;
 use hearth_trees::walk::{self, file_type};
 use hearth_trees::{entry, write};
@@ -145,6 +146,7 @@ impl Merge<'_> {
 
     fn copy(&self, from: BorrowedFd<'_>, into: BorrowedFd<'_>, name: &CStr, stat: &Statx) -> io::Result<()> {
         walk::unless_deleted(rustix::fs::unlinkat(into, UNFINISHED, AtFlags::empty()).map_err(Into::into))?;
+        room::spare_bins(into, stat.stx_blocks * 512)?;
         let copied = entry::copy((from, name, stat), (into, UNFINISHED.to_bytes()), self.job);
         let synced = copied.and_then(|file| file.map_or(Ok(()), |file| file.sync_all()));
         synced.inspect_err(|_| _ = rustix::fs::unlinkat(into, UNFINISHED, AtFlags::empty()))

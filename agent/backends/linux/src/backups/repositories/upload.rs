@@ -1,7 +1,8 @@
 //! Saves items in a repository. Each item is one snapshot of restic.
 
-use std::fs;
+use std::fs::{self, File};
 use std::io::Write as _;
+use std::os::fd::AsFd as _;
 use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::Path;
 use std::time::Duration;
@@ -15,6 +16,7 @@ use hearth_kinds::backup::Item;
 use hearth_kinds::backup_target::MassChange;
 use hearth_meta::name::{check_dns_label, check_dns_subdomain};
 use hearth_trees::directory::Directory;
+use hearth_trees::walk;
 
 use super::changes::{Comparison, Loss, Outcome};
 use super::diagnosis::{Failure, shorten};
@@ -22,6 +24,7 @@ use super::record::{Record, RecordFile, name_uploader, now};
 use super::restic::{Call, Ending, Line, Message, Restic, Summary};
 use super::{Machine, catalog};
 use crate::base::mounts::list_mounts;
+use crate::base::room;
 use crate::people::accounts::hashes;
 use crate::storage::disks::parts::{self, Reading};
 use crate::storage::folders::system_directories::find_inner_path;
@@ -199,7 +202,13 @@ fn save(
     let host = format!("--host={HOST_PREFIX}{}", label.home);
     let call = Call { directory: Some(top), ..Call::new(&["backup", &host, tags, "data", "hearth"]) };
     let (mut report, mut saved, mut has_harmless_errors) = (Report::default(), None, false);
+    let disk = restic.local_path.as_ref().and_then(|path| File::open(path).ok());
+    let disk = disk.filter(|disk| !walk::is_network(disk.as_fd()));
+    spare_bins(disk.as_ref())?;
     let ending = restic.run(&call.within(UPLOAD_PATIENCE), |line| {
+        if matches!(&line, Line::Message(message) if message.message_type == "status") {
+            spare_bins(disk.as_ref())?;
+        }
         match line {
             Line::Message(last) if last.message_type == "summary" => {
                 (report.snapshot, report.added_bytes) = (last.snapshot_id.clone(), last.data_added_packed);
@@ -222,6 +231,19 @@ fn save(
         .filter(|_| is_explained)
         .ok_or_else(|| Failure::Other("restic saved no complete snapshot".into()))?;
     Ok((item, summary, report))
+}
+
+/// Stops a backup to a local disk before it causes the recycle bins there to be purged.
+fn spare_bins(disk: Option<&File>) -> Result<(), Failure> {
+    /// About the size of one of restic's packs.
+    const PACK_BYTES: u64 = 16 << 20;
+    match disk.map(|disk| room::spare_bins_from_program(disk.as_fd(), PACK_BYTES)) {
+        Some(Err(error)) if error.kind() == std::io::ErrorKind::StorageFull => Err(Failure::Other(
+            "The backup would purge the recycle bins on the target's disk; free some space there, or empty the bins"
+                .into(),
+        )),
+        _ => Ok(()),
+    }
 }
 
 /// An item that was just saved, while its files can still be read.

@@ -55,6 +55,19 @@ impl MountTable {
         self.find(&entry.point).is_some_and(|found| found.id == entry.id)
     }
 
+    /// The directories of a bind mount that another mount covers at their original place, as paths from its top. The bind
+    /// mount still shows what is underneath.
+    pub(crate) fn find_covered(&self, bind: &Entry) -> Vec<PathBuf> {
+        let parents = Vec::from_iter(self.0.iter().filter(|entry| entry.device == bind.device));
+        let covered = |mount: &Entry| {
+            let parent = parents.iter().find(|parent| parent.id == mount.parent && parent.id != mount.id)?;
+            let directory = parent.root.join(mount.point.strip_prefix(&parent.point).ok()?);
+            let shows_itself = mount.device == bind.device && mount.root == directory;
+            directory.strip_prefix(&bind.root).ok().filter(|_| !shows_itself).map(Path::to_owned)
+        };
+        self.0.iter().filter_map(covered).collect()
+    }
+
     /// A mount point above this path that `/etc/fstab` names and that is bare.
     pub(crate) fn find_unmounted(&self, path: &Path) -> Option<String> {
         let fstab = std::fs::read_to_string("/etc/fstab").unwrap_or_default();

@@ -1,6 +1,6 @@
 //! Creates, writes, renames and removes files.
 
-use std::ffi::{CStr, CString};
+use std::ffi::CString;
 use std::num::NonZeroU64;
 use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
 use std::os::unix::fs::FileExt as _;
@@ -10,14 +10,13 @@ use hearth_backends::BackendError;
 use hearth_backends::files::{FilePath, TRASH, UPLOADS, changed_meanwhile, check_upload, name_taken};
 use hearth_trees::directory::Directory;
 use hearth_trees::live;
-use rustix::fs::{
-    Advice, AtFlags, FileType, Gid, Mode, OFlags, RenameFlags, Stat, Timespec, Timestamps, UTIME_NOW,
-    UTIME_OMIT, Uid,
-};
+use rustix::fs::{Advice, FileType, Gid, Mode, OFlags, RenameFlags, Stat, Timespec, Timestamps, Uid};
 use rustix::io::Errno;
 
 use super::top::{FileResultExt as _, Top, open_file, stat_entry};
 
+/// The space that a new entry needs, apart from its content.
+pub(super) const ENTRY_BYTES: u64 = 4096;
 /// An upload that has not grown for so long is removed.
 const ABANDONED_AFTER: Duration = Duration::from_hours(7 * 24);
 
@@ -33,6 +32,15 @@ pub(super) fn set_modified(file: impl AsFd, seconds: i64) -> Result<(), Errno> {
     rustix::fs::futimens(file, &Timestamps { last_access: time, last_modification: time })
 }
 
+/// Creates a directory for a user, unless it exists.
+pub(super) fn create_folder(top: &Top, path: &FilePath) -> Result<(), BackendError> {
+    top.check_uncovered(path)?;
+    if top.find_directory(path)?.is_none() {
+        top.spare_bins(ENTRY_BYTES * path.names().count() as u64)?;
+    }
+    create_directory(top, path).map(drop)
+}
+
 pub(super) fn create_directory(top: &Top, path: &FilePath) -> Result<OwnedFd, BackendError> {
     if let Some(directory) = top.find_directory(path)? {
         return Ok(directory);
@@ -45,11 +53,7 @@ pub(super) fn create_directory(top: &Top, path: &FilePath) -> Result<OwnedFd, Ba
     let directory = live::enter(&parent, name).about(name)?.ok_or_else(|| name_taken(name))?;
     // Only root enters the bin and the uploads.
     if is_new && ![TRASH, UPLOADS].contains(&path.as_str()) {
-        match path.below(&FilePath::trash()) {
-            // As Samba creates them, which is how the bin's upkeep recognizes them.
-            Some(_) => drop(rustix::fs::fchmod(&directory, Mode::from_raw_mode(0o777))),
-            None => inherit(&directory, &rustix::fs::fstat(&parent).about(name)?, FileType::Directory),
-        }
+        inherit(&directory, &rustix::fs::fstat(&parent).about(name)?, FileType::Directory);
         rustix::fs::fsync(&parent).about(name)?;
     }
     Ok(directory)
@@ -57,6 +61,7 @@ pub(super) fn create_directory(top: &Top, path: &FilePath) -> Result<OwnedFd, Ba
 
 pub(super) fn write(top: &Top, path: &FilePath, offset: u64, bytes: &[u8]) -> Result<(), BackendError> {
     check_upload(path)?;
+    top.spare_bins(bytes.len() as u64)?;
     let uploads = create_directory(top, &FilePath::uploads())?;
     let flags = if offset == 0 { OFlags::WRONLY | OFlags::CREATE } else { OFlags::WRONLY };
     let (file, stat) = match open_file(&uploads, path.name(), flags) {
@@ -84,6 +89,7 @@ pub(super) fn flush(top: &Top, upload: &FilePath) -> Result<(), BackendError> {
 
 pub(super) fn finish(top: &Top, upload: &FilePath, to: &FilePath, modified: i64) -> Result<(), BackendError> {
     check_upload(upload)?;
+    top.check_uncovered(to)?;
     let (uploads, parent, name) = (top.open_parent(upload)?, top.open_parent(to)?, to.name());
     let (file, stat) = open_file(&uploads, upload.name(), OFlags::WRONLY).about(name)?;
     if stat.st_nlink > 1 {
@@ -95,24 +101,6 @@ pub(super) fn finish(top: &Top, upload: &FilePath, to: &FilePath, modified: i64)
     move_entry((&uploads, upload.name()), (&parent, name))
 }
 
-pub(super) fn rename(top: &Top, from: &FilePath, to: &FilePath) -> Result<(), BackendError> {
-    let (source, target) = (top.open_parent(from)?, top.open_parent(to)?);
-    if to.below(&FilePath::trash()).is_some() {
-        // The bin keeps each file by its own times, which moving its directory would leave as they were.
-        let [now, unchanged] = [UTIME_NOW, UTIME_OMIT].map(|tv_nsec| Timespec { tv_sec: 0, tv_nsec });
-        let times = Timestamps { last_access: now, last_modification: unchanged };
-        let touch = &mut |parent: BorrowedFd<'_>, name: &CStr| {
-            match rustix::fs::utimensat(parent, name, &times, AtFlags::SYMLINK_NOFOLLOW) {
-                // An immutable file cannot be removed from the bin either.
-                Err(Errno::NOENT | Errno::PERM) => Ok(()),
-                other => other,
-            }
-        };
-        live::visit(source.as_fd(), &c_name(from), 0, touch).about(from.name())?;
-    }
-    move_entry((&source, from.name()), (&target, to.name()))
-}
-
 pub(super) fn c_name(path: &FilePath) -> CString {
     CString::new(path.name()).unwrap_or_default()
 }
@@ -122,27 +110,25 @@ pub(super) fn move_entry(
     (from, old): (&OwnedFd, &str),
     (to, new): (&OwnedFd, &str),
 ) -> Result<(), BackendError> {
-    let renamed = match rustix::fs::renameat_with(from, old, to, new, RenameFlags::NOREPLACE) {
-        // mergerfs and NFS lack the flag.
-        Err(Errno::INVAL) if stat_entry(to, new).about(new)?.is_some() => Err(Errno::EXIST),
-        Err(Errno::INVAL) => rustix::fs::renameat(from, old, to, new),
-        other => other,
-    };
+    let renamed = rename_new((from, old.as_bytes()), (to, new.as_bytes()));
     renamed.about(if renamed == Err(Errno::NOENT) { old } else { new })?;
     rustix::fs::fsync(to).about(new)
+}
+
+/// Fails with `EXIST` if the new name is taken.
+pub(super) fn rename_new((from, old): (&OwnedFd, &[u8]), (to, new): (&OwnedFd, &[u8])) -> Result<(), Errno> {
+    match rustix::fs::renameat_with(from, old, to, new, RenameFlags::NOREPLACE) {
+        // mergerfs and NFS lack the flag.
+        Err(Errno::INVAL) if stat_entry(to, new)?.is_some() => Err(Errno::EXIST),
+        Err(Errno::INVAL) => rustix::fs::renameat(from, old, to, new),
+        other => other,
+    }
 }
 
 pub(super) fn remove(top: &Top, path: &FilePath) -> Result<(), BackendError> {
     match top.open_parent(path) {
         Err(BackendError::NotFound(_)) => Ok(()),
         parent => Directory::from_open(parent?, "".into()).delete(path.name()),
-    }
-}
-
-pub(super) fn remove_if_empty(top: &Top, path: &FilePath) -> Result<(), BackendError> {
-    match rustix::fs::unlinkat(top.open_parent(path)?, path.name(), AtFlags::REMOVEDIR) {
-        Err(Errno::NOTEMPTY | Errno::EXIST | Errno::NOENT | Errno::NOTDIR) => Ok(()),
-        other => other.about(path.name()),
     }
 }
 
@@ -154,7 +140,7 @@ pub(crate) fn remove_abandoned(share: BorrowedFd<'_>, now: SystemTime) -> Result
     for entry in uploads.entries()? {
         let stat = stat_entry(uploads.fd(), &entry.name).about(UPLOADS)?;
         if let Ok(name) = entry.name.to_str()
-            && stat.is_some_and(|stat| stat.st_ctime < limit)
+            && (stat.is_some_and(|stat| stat.st_ctime < limit) || super::copy::is_interrupted(name))
         {
             uploads.delete(name)?;
         }

@@ -17,6 +17,7 @@ use rustix::io::Errno;
 use sha2::{Digest as _, Sha256};
 
 use super::top::{FileResultExt as _, Top, open_file, open_for_reading};
+use crate::base::room;
 use crate::storage::volumes::Disk;
 
 /// The names of both versions until they are complete. One edit is made at a time.
@@ -64,6 +65,7 @@ pub(super) fn replace(disk: &Disk, change: &TextReplacement) -> Result<(), Backe
     let edits = disk.ensure_edits(instance)?;
     let clear = || [UNFINISHED_NEW, UNFINISHED_FORMER].into_iter().try_for_each(|it| edits.delete(it));
     let switch = || {
+        room::spare_bins(edits.fd(), (old.0.len() + new.0.len()) as u64).about(name)?;
         write_both(&edits, &original, new).about(name)?;
         // The app may have written while the disk was flushed.
         if read(&parent, name, &at.path)?.content != *old {

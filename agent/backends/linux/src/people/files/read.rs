@@ -7,12 +7,12 @@ use std::time::{Duration, Instant};
 
 use hearth_backends::BackendError;
 use hearth_backends::files::{
-    BLOCK_BYTES, Block, FileInfo, FilePath, Listing, MAX_FOUND, Order, Page, SearchResult, changed_meanwhile,
-    matcher,
+    BLOCK_BYTES, Block, FileId, FileInfo, FilePath, Listing, MAX_FOUND, Order, Page, SearchResult,
+    changed_meanwhile, matcher,
 };
 use rustix::fs::{Dir, FileType, Stat};
 
-use super::top::{FileResultExt as _, Top, open_for_reading, stat_entry};
+use super::top::{FileResultExt as _, Top, id_of, open_for_reading, stat_entry};
 
 /// All names of a directory are in memory while they are sorted.
 const MAX_ENTRIES: usize = 250_000;
@@ -100,6 +100,12 @@ pub(super) fn search(top: &Top, start: &FilePath, text: &str) -> Result<SearchRe
 pub(super) fn inspect(top: &Top, path: &FilePath) -> Result<Option<FileInfo>, BackendError> {
     let Some(parent) = top.find_directory(&path.parent().unwrap_or_default())? else { return Ok(None) };
     find_entry(&parent, if path.name().is_empty() { "." } else { path.name() })
+}
+
+pub(super) fn identify(top: &Top, path: &FilePath) -> Result<Option<FileId>, BackendError> {
+    let Some(parent) = top.find_directory(&path.parent().unwrap_or_default())? else { return Ok(None) };
+    let name = if path.name().is_empty() { "." } else { path.name() };
+    Ok(stat_entry(&parent, name).about(name)?.as_ref().map(id_of))
 }
 
 pub(super) fn read(top: &Top, block: &Block) -> Result<Vec<u8>, BackendError> {

@@ -1,24 +1,28 @@
 //! [`Top`]: the open top of a shared directory or a data directory, from which every path is followed.
 
 use std::fs::File;
+use std::io::ErrorKind;
 use std::os::fd::{AsFd, AsRawFd as _, OwnedFd};
+use std::path::Path;
 
 use hearth_backends::BackendError;
 use hearth_backends::file_systems::Space;
-use hearth_backends::files::{DISK_FULL, FilePath, FileRef, name_taken, not_available, not_found};
+use hearth_backends::files::{DISK_FULL, FileId, FilePath, FileRef, name_taken, not_available, not_found};
 use hearth_backends::folders::SHARE_MOUNT_PREFIX;
 use hearth_trees::directory::Directory;
 use hearth_trees::live;
 use rustix::fs::{AtFlags, FileType, Mode, OFlags, Stat};
 use rustix::io::Errno;
 
+use crate::base::hardware::table::MountTable;
+use crate::base::room::{self, space_of};
 use crate::base::transient::host_path;
-use crate::storage::file_systems::space_of;
 use crate::storage::folders::LinuxFolders;
 use crate::storage::volumes::Disk;
 
 pub(super) struct Top {
-    directory: Directory,
+    /// For a share, its path is the mount point on the host.
+    pub(super) directory: Directory,
     /// Keeps a move to another disk from switching during the call.
     _lock: Option<Directory>,
 }
@@ -34,8 +38,9 @@ impl Top {
         let lock = folder.path.is_none().then(|| folders.open_for_backup(folder)).transpose();
         let lock = lock.map_err(|_| not_available())?;
         let mount_name = format!("{SHARE_MOUNT_PREFIX}{}", folder.mount_name(subfolder));
-        let path = host_path(&folders.mounts.path(&mount_name));
-        let directory = Directory::open_root(&path).map_err(|_| not_available())?;
+        let point = folders.mounts.path(&mount_name);
+        let path = host_path(&point);
+        let directory = Directory::open_root(&path).map_err(|_| not_available())?.named(point);
         // A mount point on which nothing is mounted is an empty directory of the tmpfs above.
         let above = path.parent().and_then(|above| rustix::fs::stat(above).ok()).ok_or_else(not_available)?;
         match directory.stat()?.st_dev == above.st_dev {
@@ -47,6 +52,29 @@ impl Top {
     pub(super) fn open_data(disk: &Disk, at: &FileRef) -> Result<Self, BackendError> {
         let (data_dir, marker) = at.of_app()?;
         Ok(Self { directory: disk.open_with_marker(data_dir, marker)?, _lock: None })
+    }
+
+    /// The same directory on another mount. It is valid only while the original `Top` is held.
+    pub(super) fn reopened(directory: Directory) -> Self {
+        Self { directory, _lock: None }
+    }
+
+    /// Fails if writing this much could cause a recycle bin to be purged.
+    pub(super) fn spare_bins(&self, bytes: u64) -> Result<(), BackendError> {
+        room::spare_bins(self.directory.fd(), bytes).about("the folder")
+    }
+
+    /// Refuses a path on which another file system is mounted, since a new file would be hidden underneath that mount.
+    pub(super) fn check_uncovered(&self, path: &FilePath) -> Result<(), BackendError> {
+        let table = MountTable::load()?;
+        let covered = table.find(self.directory.path()).map(|mount| table.find_covered(mount));
+        match covered.iter().flatten().find(|covered| Path::new(path.as_str()).starts_with(covered)) {
+            Some(covered) => Err(BackendError::Rejected(format!(
+                "another file system is mounted at {:?}; unmount it, or share it as a separate folder",
+                Path::new("/").join(covered)
+            ))),
+            None => Ok(()),
+        }
     }
 
     pub(super) fn space(&self) -> Result<Space, BackendError> {
@@ -75,6 +103,10 @@ pub(super) fn stat_entry(parent: impl AsFd, name: impl rustix::path::Arg) -> Res
         Err(Errno::NOENT) => Ok(None),
         other => other.map(Some),
     }
+}
+
+pub(super) fn id_of(stat: &Stat) -> FileId {
+    FileId { device: stat.st_dev, inode: stat.st_ino }
 }
 
 /// Opens a regular file. Anything else counts as absent.
@@ -118,9 +150,14 @@ impl<T, E: Into<std::io::Error>> FileResultExt<T> for Result<T, E> {
                 BackendError::NotFound(format!("{name:?} does not exist"))
             }
             Some(Errno::EXIST | Errno::NOTEMPTY | Errno::ISDIR) => name_taken(name),
-            Some(Errno::NOSPC | Errno::DQUOT) => BackendError::Failed(DISK_FULL.into()),
+            _ if matches!(error.kind(), ErrorKind::StorageFull | ErrorKind::QuotaExceeded) => {
+                BackendError::Failed(DISK_FULL.into())
+            }
             Some(Errno::INVAL | Errno::NAMETOOLONG | Errno::ILSEQ) => BackendError::Rejected(format!(
                 "this disk cannot store {name:?} there; choose another name or place"
+            )),
+            Some(Errno::BUSY) => BackendError::Rejected(format!(
+                "{name:?} is in use, or is a mount point or a separate Folder; move or delete its contents instead"
             )),
             Some(Errno::FBIG) => {
                 BackendError::Rejected(format!("{name:?} is too large for the file system of this disk"))

@@ -7,28 +7,47 @@ use std::ffi::CStr;
 use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
+use hearth_backends::files::recycling::HEADROOM_BYTES;
 use hearth_trees::live;
 use rustix::fs::{AtFlags, FileType, Gid, Mode, Stat, Uid, XattrFlags};
 use rustix::io::Errno;
 
+use crate::base::room::{FileSystemId, freed_bytes, space_of};
+use crate::people::files::recycle::{CREATED_IN_BIN, DELETED_WHOLE, has_mark};
+
 pub(super) const PATH: &str = hearth_backends::files::TRASH;
 const RETENTION: Duration = Duration::from_secs(30 * 24 * 3600);
 
-/// A disk is short of space when less than a tenth of it is free, and less than this.
-const ENOUGH_FREE_BYTES: u64 = 20 << 30;
-
 /// Samba creates a directory before it moves a file there, and deletes the file for good if that fails.
 const NEW_DIRECTORY: Duration = Duration::from_secs(60);
-
-/// Marks a directory that Samba created in a bin, once its owner no longer shows that.
-const CREATED_IN_BIN: &str = "user.hearth.recycled";
 
 pub(super) struct Bin {
     directory: OwnedFd,
     /// The shared directory, whose owner and mode the directories in the bin get.
     share: Stat,
     has_modes: bool,
+    /// The same for all bins of a disk.
+    pub(super) disk: FileSystemId,
 }
+
+/// What was removed from a bin.
+#[derive(Clone, Copy, Default)]
+pub(super) struct Removed {
+    pub(super) files: u64,
+    pub(super) bytes: u64,
+}
+
+/// Where a walk is.
+#[derive(Clone, Copy)]
+struct Position {
+    depth: usize,
+    /// No file here counts as deleted before this time.
+    since: SystemTime,
+    /// Whether it is in a directory that Files has deleted, which must return exactly as it was.
+    is_in_deleted: bool,
+}
+
+const TOP: Position = Position { depth: 0, since: UNIX_EPOCH, is_in_deleted: false };
 
 /// A file in a bin, or a link.
 struct Deleted<'a> {
@@ -54,50 +73,69 @@ impl Bin {
             let _ = rustix::fs::fchmod(&directory, Mode::RWXU);
         }
         let has_modes = is_closed(rustix::fs::fstat(&directory)?);
-        Ok(Some(Self { directory, share: rustix::fs::fstat(share)?, has_modes }))
-    }
-
-    /// The same for all bins of a disk.
-    pub(super) fn disk(&self) -> impl Ord + use<> {
-        self.share.st_dev
+        let (share, disk) = (rustix::fs::fstat(share)?, FileSystemId::of(share)?);
+        Ok(Some(Self { directory, share, has_modes, disk }))
     }
 
     /// Returns how many files it removed.
     pub(super) fn remove_expired(&self, now: SystemTime) -> Result<u64, Errno> {
-        self.remove_until(now.checked_sub(RETENTION).unwrap_or(UNIX_EPOCH), now)
+        let mut removed = Removed::default();
+        self.remove_until(now.checked_sub(RETENTION).unwrap_or(UNIX_EPOCH), now, &mut removed)?;
+        Ok(removed.files)
     }
 
-    fn remove_until(&self, until: SystemTime, now: SystemTime) -> Result<u64, Errno> {
-        let mut removed = 0;
-        self.walk(self.directory.as_fd(), (0, UNIX_EPOCH), now, &mut |file| {
+    /// Counts in `removed`, so that the count is also known after a failure.
+    pub(super) fn remove_until(
+        &self,
+        until: SystemTime,
+        now: SystemTime,
+        removed: &mut Removed,
+    ) -> Result<(), Errno> {
+        let mut remove = |file: Deleted<'_>| {
             // One immutable file must not keep the others.
-            if file.at <= until && rustix::fs::unlinkat(file.parent, file.name, AtFlags::empty()).is_ok() {
-                removed += 1;
+            let is_removed =
+                file.at <= until && rustix::fs::unlinkat(file.parent, file.name, AtFlags::empty()).is_ok();
+            if is_removed {
+                *removed = Removed { files: removed.files + 1, bytes: removed.bytes + file.bytes };
             }
-        })?;
-        Ok(removed)
+            is_removed
+        };
+        self.walk(self.directory.as_fd(), TOP, now, &mut remove).map(drop)
     }
 
-    /// Visits every file, and tidies the directories. No file in `directory` counts as deleted before `since`.
+    /// Visits every file, and tidies the directories. Both it and `visit` return whether they have removed a file.
     fn walk(
         &self,
         directory: BorrowedFd<'_>,
-        (depth, since): (usize, SystemTime),
+        position: Position,
         now: SystemTime,
-        visit: &mut dyn FnMut(Deleted<'_>),
-    ) -> Result<(), Errno> {
+        visit: &mut dyn FnMut(Deleted<'_>) -> bool,
+    ) -> Result<bool, Errno> {
+        let is_older = |time, limit| now.duration_since(time).is_ok_and(|age| age > limit);
+        let mut has_removed = false;
         for entry in live::list(directory)? {
             let name = entry.name();
-            if let Some(inner) = entry.enter(directory, depth)? {
+            if let Some(inner) = entry.enter(directory, position.depth)? {
                 let stat = rustix::fs::fstat(&inner)?;
+                let is_in_deleted = position.is_in_deleted || has_mark(&inner, DELETED_WHOLE);
                 // Moving a whole directory into the bin changes no time of its files.
-                let is_moved_in = self.has_modes && !self.adopt_if_created_here(&inner, &stat);
-                let since = if is_moved_in { since.max(time(stat.st_ctime, 0_u8)) } else { since };
-                self.walk(inner.as_fd(), (depth + 1, since), now, visit)?;
-                if now.duration_since(time(stat.st_mtime, 0_u8)).is_ok_and(|age| age > NEW_DIRECTORY) {
+                let is_moved_in =
+                    is_in_deleted || self.has_modes && !self.adopt_if_created_here(&inner, &stat);
+                let changed = if is_moved_in { time(stat.st_ctime, 0_u8) } else { UNIX_EPOCH };
+                let below =
+                    Position { depth: position.depth + 1, since: position.since.max(changed), is_in_deleted };
+                let has_lost_files = self.walk(inner.as_fd(), below, now, visit)?;
+                // A directory that was deleted while it was empty is kept like a file.
+                let is_obsolete = if is_moved_in {
+                    has_lost_files || is_older(below.since, RETENTION)
+                } else {
+                    is_older(time(stat.st_mtime, 0_u8), NEW_DIRECTORY)
+                };
+                if is_obsolete {
                     // This fails unless it is empty.
                     let _ = rustix::fs::unlinkat(directory, name, AtFlags::REMOVEDIR);
                 }
+                has_removed |= has_lost_files;
                 continue;
             }
             let stat = match rustix::fs::statat(directory, name, AtFlags::SYMLINK_NOFOLLOW) {
@@ -105,18 +143,17 @@ impl Bin {
                 other => other?,
             };
             if FileType::from_raw_mode(stat.st_mode) != FileType::Directory {
-                let blocks = if stat.st_nlink > 1 { 0 } else { i128::from(stat.st_blocks) };
-                let bytes = u64::try_from(blocks * 512).unwrap_or_default();
-                visit(Deleted { parent: directory, name, at: deletion_time(&stat).max(since), bytes });
+                let at = deletion_time(&stat).max(position.since);
+                has_removed |= visit(Deleted { parent: directory, name, at, bytes: freed_bytes(&stat) });
             }
         }
-        Ok(())
+        Ok(has_removed)
     }
 
     /// Returns whether Samba created the directory in a bin. Such a one gets the owner and mode of the share, so that
     /// apps can use it when somebody moves it back.
     fn adopt_if_created_here(&self, directory: &OwnedFd, stat: &Stat) -> bool {
-        if rustix::fs::fgetxattr(directory, CREATED_IN_BIN, &mut [0_u8; 0][..]).is_ok() {
+        if has_mark(directory, CREATED_IN_BIN) {
             return true;
         }
         let is_new = stat.st_uid == 0 && stat.st_mode & 0o777 == 0o777;
@@ -129,19 +166,20 @@ impl Bin {
     }
 }
 
-/// Removes the files that were deleted first from the bins of one disk, until it is no longer short of space. Returns
-/// how many it removed.
-pub(super) fn make_room(bins: &[Bin], now: SystemTime) -> Result<u64, Errno> {
-    let Some(first) = bins.first() else { return Ok(0) };
+/// If a disk is short of space, returns the deletion time up to which the files in its bins have to be purged.
+pub(super) fn find_purge_limit(bins: &[&Bin], now: SystemTime) -> Result<Option<SystemTime>, Errno> {
+    let Some(first) = bins.first().filter(|bin| !bin.disk.is_purge_postponed()) else { return Ok(None) };
     let disk = rustix::fs::fstatvfs(&first.directory)?;
-    let enough = (disk.f_blocks.saturating_mul(disk.f_frsize) / 10).min(ENOUGH_FREE_BYTES);
-    let mut missing = enough.saturating_sub(disk.f_bavail.saturating_mul(disk.f_frsize));
-    if missing == 0 {
-        return Ok(0);
+    let (threshold, free) = (space_of(&disk).purge_threshold(), disk.f_bavail.saturating_mul(disk.f_frsize));
+    if free >= threshold {
+        return Ok(None);
     }
-    let mut files = Vec::new();
+    let (mut missing, mut files) = (threshold + HEADROOM_BYTES - free, Vec::new());
     for bin in bins {
-        bin.walk(bin.directory.as_fd(), (0, UNIX_EPOCH), now, &mut |file| files.push((file.at, file.bytes)))?;
+        bin.walk(bin.directory.as_fd(), TOP, now, &mut |file| {
+            files.push((file.at, file.bytes));
+            false
+        })?;
     }
     files.retain(|(_, bytes)| *bytes > 0);
     files.sort_unstable();
@@ -149,8 +187,7 @@ pub(super) fn make_room(bins: &[Bin], now: SystemTime) -> Result<u64, Errno> {
         missing = missing.saturating_sub(*bytes);
         missing == 0
     });
-    let Some((until, _)) = last_needed.or(files.last()) else { return Ok(0) };
-    bins.iter().map(|bin| bin.remove_until(*until, now)).sum()
+    Ok(last_needed.or(files.last()).map(|(until, _)| *until))
 }
 
 /// Moving a file sets its change time, which no program can set back. FAT reports the modification time in its place, so

@@ -2,24 +2,37 @@
 //!
 //! It is no step of a controller, because a step is recorded first and a bin must be emptied on a full disk too.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use std::time::{Duration, SystemTime};
+use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 
 use hearth_backends::BackendError;
+use hearth_backends::files::recycling::Purge;
 use hearth_backends::folders::SHARE_MOUNT_PREFIX;
 use hearth_trees::directory::Directory;
 
 use super::announcement;
 use super::discovery::Discovery;
 use super::names::Conversions;
-use super::recycle_bin::{self, Bin};
+use super::recycle_bin::{self, Bin, Removed};
 use crate::base::program;
 use crate::base::transient::host_path;
+use crate::people::files::{self, recycle};
+use crate::people::purges::PurgeLog;
 
-/// Somebody who deletes files to make room waits this long for it. A pass reads no bin while there is enough space.
+/// Somebody who deletes files to make room waits this long for it. A pass reads no bin of an unchanged disk.
 const INTERVAL: Duration = Duration::from_secs(5);
 /// How often all files in the bins are read.
 const EXPIRY_INTERVAL: Duration = Duration::from_secs(600);
+/// A large bin is searched for obstacles less often, so that this takes at most one part in this many of the time.
+const SEARCH_TIME_SHARE: u32 = 100;
+
+/// The last search of a bin for files that are in Samba's way.
+struct Search {
+    /// The free blocks and inodes of the disk. An obstacle matters only once a new file or directory exists.
+    usage: (u64, u64),
+    next_at: Instant,
+}
 
 pub struct Upkeep {
     mount_dir: PathBuf,
@@ -27,12 +40,27 @@ pub struct Upkeep {
     last_expiry: Option<SystemTime>,
     /// The mounts whose disks were in use at the last pass.
     in_use: Vec<PathBuf>,
+    purges: PurgeLog,
+    searches: BTreeMap<PathBuf, Search>,
 }
 
 impl Upkeep {
     /// For the shares of the folders that are mounted in `mount_dir`.
     pub fn new(mount_dir: PathBuf) -> Self {
-        Self { mount_dir, conversions: Conversions::default(), last_expiry: None, in_use: Vec::new() }
+        Self {
+            purges: PurgeLog::new(&mount_dir),
+            mount_dir,
+            conversions: Conversions::default(),
+            last_expiry: None,
+            in_use: Vec::new(),
+            searches: BTreeMap::new(),
+        }
+    }
+
+    /// Keeps the record of early purges in this directory too, so that it outlasts a reboot.
+    pub fn with_state_in(mut self, directory: &Path) -> Self {
+        self.purges.keep_copy_in(directory);
+        self
     }
 
     /// Runs in the background until the process ends.
@@ -40,6 +68,9 @@ impl Upkeep {
         std::thread::spawn(move || {
             let mut reported = Vec::new();
             let mut discovery = Discovery::default();
+            if let Err(error) = files::remove_scratch_mount(&self.mount_dir) {
+                tracing::warn!(%error, "cannot remove the mount of an interrupted move");
+            }
             loop {
                 std::thread::sleep(INTERVAL);
                 discovery.run_once();
@@ -61,6 +92,14 @@ impl Upkeep {
             self.last_expiry = None;
         }
         let mut errors = self.empty_bins(&in_use, now);
+        self.searches.retain(|mount, _| mounts.contains(mount));
+        for mount in &in_use {
+            let failed = |error| format!("cannot tidy the recycle bin of {}: {error}", mount.display());
+            errors.extend(self.set_aside_obstacles(mount).err().map(failed).map(BackendError::Failed));
+        }
+        if !mounts.is_empty() {
+            errors.extend(self.purges.maintain(seconds(now)).err());
+        }
         self.in_use = in_use;
         errors.extend(announcement::renew_if_requested().err());
         if !mounts.is_empty() && program::is_installed("smbd") {
@@ -97,17 +136,14 @@ impl Upkeep {
         let (mut bins, mut errors) = (Vec::new(), Vec::new());
         for mount in mounts {
             if is_due && let Ok(share) = Directory::open_root(&host_path(mount)) {
-                errors.extend(
-                    crate::people::files::remove_abandoned(share.fd(), now)
-                        .err()
-                        .map(|it| it.message().to_owned()),
-                );
+                errors
+                    .extend(files::remove_abandoned(share.fd(), now).err().map(|it| it.message().to_owned()));
             }
             let opened = Directory::open_root(&host_path(mount)).and_then(|share| Bin::open(share.fd()));
             let expired = opened.and_then(|bin| {
                 let Some(bin) = bin else { return Ok(0) };
                 let removed = if is_due { bin.remove_expired(now) } else { Ok(0) };
-                bins.push(bin);
+                bins.push((mount.as_path(), bin));
                 removed
             });
             match expired {
@@ -120,14 +156,56 @@ impl Upkeep {
                 }
             }
         }
-        bins.sort_by_key(Bin::disk);
-        for bins in bins.chunk_by(|a, b| a.disk() == b.disk()) {
-            match recycle_bin::make_room(bins, now) {
-                Ok(0) => {}
-                Ok(files) => tracing::info!(files, "removed files from recycle bins, because space is short"),
-                Err(error) => errors.push(format!("cannot make room in a recycle bin: {error}")),
-            }
+        bins.sort_by_key(|(_, bin)| bin.disk);
+        for bins in bins.chunk_by(|(_, a), (_, b)| a.disk == b.disk) {
+            errors.extend(self.purge_if_needed(bins, now));
         }
         errors.into_iter().map(BackendError::Failed).collect()
     }
+
+    /// Purges the oldest files from the bins of one disk, if it is short of space. Returns what failed.
+    fn purge_if_needed(&self, bins: &[(&Path, Bin)], now: SystemTime) -> Vec<String> {
+        let failed = |error| format!("cannot make room in a recycle bin: {error}");
+        let until = match recycle_bin::find_purge_limit(&Vec::from_iter(bins.iter().map(|(_, bin)| bin)), now)
+        {
+            Ok(Some(until)) => until,
+            other => return other.err().map(failed).into_iter().collect(),
+        };
+        let mut errors = Vec::new();
+        for (path, bin) in bins {
+            let mut removed = Removed::default();
+            errors.extend(bin.remove_until(until, now, &mut removed).err().map(failed));
+            let (Removed { files, bytes }, name) =
+                (removed, path.file_name().unwrap_or_default().to_string_lossy());
+            if files > 0 {
+                let mount = name.strip_prefix(SHARE_MOUNT_PREFIX).unwrap_or(&name).to_owned();
+                tracing::warn!(
+                    files,
+                    bytes,
+                    mount,
+                    "purged files from a recycle bin, because space is short"
+                );
+                let recorded = self.purges.add(Purge { mount, at: seconds(now), files, bytes });
+                errors.extend(recorded.err().map(|error| error.message().to_owned()));
+            }
+        }
+        errors
+    }
+
+    fn set_aside_obstacles(&mut self, mount: &Path) -> Result<(), rustix::io::Errno> {
+        let share = Directory::open_root(&host_path(mount))?;
+        let (disk, began_at) = (rustix::fs::fstatvfs(share.fd())?, Instant::now());
+        let usage = (disk.f_bfree, disk.f_ffree);
+        if self.searches.get(mount).is_some_and(|last| last.usage == usage || began_at < last.next_at) {
+            return Ok(());
+        }
+        let result = recycle::set_aside_obstacles(share.fd());
+        let next_at = began_at + (began_at.elapsed() * SEARCH_TIME_SHARE).min(EXPIRY_INTERVAL);
+        self.searches.insert(mount.to_owned(), Search { usage, next_at });
+        result
+    }
+}
+
+fn seconds(time: SystemTime) -> i64 {
+    time.duration_since(UNIX_EPOCH).unwrap_or_default().as_secs().cast_signed()
 }

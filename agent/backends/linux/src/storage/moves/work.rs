@@ -15,6 +15,7 @@ use hearth_trees::{pass, walk};
 use rustix::fs::FlockOperation;
 
 use super::{network, users};
+use crate::base::room;
 use crate::base::samba::disconnect;
 use crate::storage::disks;
 use crate::storage::disks::parts;
@@ -206,7 +207,7 @@ impl Move<'_> {
         }
         self.job.set_total(total, 1);
         self.job.advance(copied).map_err(|error| failed(&error, to))?;
-        pass::check_room(target.fd(), missing).map_err(|error| match error.kind() {
+        room::check_copy(target.fd(), missing).map_err(|error| match error.kind() {
             ErrorKind::StorageFull => BackendError::Failed(format!(
                 "{to} has no room for {} and a reserve; free some space, or choose another disk",
                 rounded_up(missing)

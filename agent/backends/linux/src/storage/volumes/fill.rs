@@ -8,10 +8,11 @@ use hearth_backends::volumes::DataDir;
 use hearth_trees::directory::{Directory, flush};
 use hearth_trees::job::Job;
 use hearth_trees::verified::Use;
-use hearth_trees::{pass, verified, walk};
+use hearth_trees::{verified, walk};
 use rustix::fs::XattrFlags;
 
 use super::Disk;
+use crate::base::room;
 use crate::storage::id_map::IdMap;
 
 /// In the instance's directory. After an interruption, the copy in it is continued.
@@ -63,7 +64,7 @@ fn copy_tree(original: &Directory, copy: &Directory, job: &Job) -> io::Result<()
     let ((all, _), (done, _)) = (walk::survey(original.fd())?, walk::survey(copy.fd())?);
     job.set_total(all.content_bytes, 1);
     job.advance(done.content_bytes)?;
-    pass::check_room(copy.fd(), all.disk_bytes.saturating_sub(done.disk_bytes)).map_err(
+    room::check_copy(copy.fd(), all.disk_bytes.saturating_sub(done.disk_bytes)).map_err(
         |error| match error.kind() {
             ErrorKind::StorageFull => {
                 io::Error::other(format!("the disk has no room for {}", rounded_up(all.disk_bytes)))

@@ -1,12 +1,14 @@
 //! People's files on a real disk, with the links that an app can put among them.
 
 use std::io::Write as _;
+use std::process::Command;
 use std::sync::atomic::{AtomicBool, Ordering};
 
-use hearth_backends::files::{Block, Page, TRASH};
-use hearth_backends::{FileChanges, Files};
+use hearth_backends::files::{Block, FileRef, FileTop, Page, TRASH};
+use hearth_backends::folders::FolderRef;
+use hearth_backends::{FileChanges, Files, Folders};
 use hearth_contracts::shared_files::{self, at, upload};
-use hearth_linux::LinuxFiles;
+use hearth_linux::{LinuxFiles, LinuxFolders};
 use rustix::fs::{CWD, RenameFlags, renameat_with};
 
 use super::Fixture;
@@ -38,7 +40,7 @@ async fn files_keep_their_contract_and_follow_no_link() {
     }
     assert!(upload(&files, "link/new", b"x").await.is_err());
     assert!(files.create_directory(&at("link/new")).await.is_err());
-    assert!(files.rename(&at("link/key"), &at("taken").path).await.is_err());
+    assert!(files.move_to(&at("link/key"), &at("taken")).await.is_err());
     assert_eq!(files.copy(&at("new"), &at("copy")).await, Ok(2));
     for path in ["link/key", "new", "link"] {
         assert_eq!(files.remove(&at(path)).await, Ok(()));
@@ -75,8 +77,7 @@ async fn files_of_a_deleted_folder_count_as_deleted_now() {
     let accessed =
         |path: &str| std::fs::metadata(fixture.path(&format!("{MOVIES}/{path}/summer/film 2"))).unwrap();
     let before = accessed("new");
-    assert_eq!(files.create_directory(&at(TRASH)).await, Ok(()));
-    assert_eq!(files.rename(&at("new"), &at(&format!("{TRASH}/new")).path).await, Ok(()));
+    assert_eq!(files.recycle(&at("new")).await, Ok(at(&format!("{TRASH}/new")).path));
     let after = accessed(&format!("{TRASH}/new"));
     assert_eq!(after.modified().unwrap(), before.modified().unwrap());
     assert!(after.accessed().unwrap() > before.accessed().unwrap());
@@ -102,4 +103,49 @@ async fn file_that_still_grows_is_not_copied() {
     IS_DONE.store(true, Ordering::Relaxed);
     writing.join().unwrap();
     assert_eq!(files.copy(&at("new"), &at("copy")).await, Ok(0));
+}
+
+/// Runs the part after `--` in the host's mount namespace, as a transient unit does.
+const SYSTEMD_RUN: &str = r#"#!/bin/sh
+while [ "$1" != -- ]; do shift; done; shift; exec nsenter --target 1 --mount "$@""#;
+
+#[tokio::test]
+#[allow(clippy::disallowed_methods, reason = "the test starts itself")]
+#[ignore = "needs the real machine"]
+async fn sandboxed_agent_unmounts_folder_with_inner_mount() {
+    if !crate::private_host::enter(&[]) {
+        return;
+    }
+    let shell = |script: &str| assert!(Command::new("sh").args(["-ec", script]).status().unwrap().success());
+    if std::env::var_os("HEARTH_SANDBOXED").is_none() {
+        std::fs::write("/run/systemd-run", SYSTEMD_RUN).unwrap();
+        let (program, test) = (std::env::current_exe().unwrap(), std::thread::current());
+        return shell(&format!(
+            "mount --make-rshared /; mount -t tmpfs bin /usr/local/bin; install /run/systemd-run /usr/local/bin
+             mkdir /run/disk; mount -t tmpfs disk /run/disk; mkdir -p /run/disk/data /run/disk/a/card /run/disk/b
+             HEARTH_SANDBOXED=1 unshare --mount --propagation slave {} --exact {} --include-ignored --nocapture",
+            program.display(),
+            test.name().unwrap()
+        ));
+    }
+    let folders = LinuxFolders::new("/run/disk/data".into(), "/run/mounts".into());
+    let [a, b] = ["a", "b"].map(|name| FolderRef {
+        namespace: "household".into(),
+        name: name.into(),
+        path: Some(format!("/run/disk/{name}")),
+    });
+    for folder in [&a, &b] {
+        assert_eq!((folders.protect(folder).await, folders.mount(folder, "").await), (Ok(()), Ok(())));
+    }
+    // The agent also renames between two Folders from its own namespace.
+    let place = |folder: &FolderRef| FileRef {
+        top: FileTop::Shared { folder: folder.clone(), subfolder: String::new() },
+        path: at("photo").path,
+    };
+    shell("touch /run/disk/a/photo; ln /run/disk/a/photo /run/disk/same");
+    assert_eq!(LinuxFiles::new(folders.clone()).move_to(&place(&a), &place(&b)).await, Ok(0));
+    shell("test /run/disk/b/photo -ef /run/disk/same; test ! -e /run/mounts/rename");
+
+    shell("nsenter --target 1 --mount mount -t tmpfs card /run/disk/a/card");
+    assert_eq!(folders.unmount(&a, "").await, Ok(()));
 }

@@ -57,6 +57,25 @@ async fn deleted_file_can_be_restored_for_30_days() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
+async fn earlier_deletion_does_not_make_samba_skip_the_bin() {
+    if !private_host::enter(&["--smbd"]) {
+        return;
+    }
+    let (fixture, long) = (sharing().await, "n".repeat(250));
+    anna(&format!(
+        "put /etc/hostname Italy; del Italy; mkdir Italy; put /etc/hostname Italy/photo; \
+         put /etc/hostname {long}; del {long}; put /etc/hostname {long}"
+    ));
+    run_upkeep_after(0);
+    anna(&format!("del Italy/photo; del {long}"));
+    assert_eq!(
+        files_in_bin(&fixture),
+        format!("Copy #1 (long name)/{long},Copy #1 of Italy,Italy/photo,{long}")
+    );
+}
+
+#[tokio::test]
 #[ignore = "long, and needs the real machine"]
 async fn long_full_disk_loses_the_first_deleted_files() {
     if !private_host::enter(&["--smbd"]) {

@@ -36,8 +36,6 @@ const MAX_NAME_BYTES: usize = 240;
 const MAX_RUNNING_PER_LINK: u64 = 4;
 const MAX_RUNNING: u64 = 16;
 const RETRY: Duration = Duration::from_secs(5);
-/// Below a tenth of the disk and this much, the recycle bins are emptied. A visitor must not cause that.
-const KEPT_FREE_BYTES: u64 = 20 << 30;
 const CHECK_ROOM_EVERY_BYTES: u64 = 4 << 20;
 /// What all running uploads together can write between two checks of the room.
 const UNCHECKED_BYTES: u64 = MAX_RUNNING * CHECK_ROOM_EVERY_BYTES;
@@ -137,9 +135,9 @@ fn conceal_backend(error: BackendError) -> ApiError {
     }
 }
 
-/// A disk that reports no size has no room.
-fn has_room(Space { free_bytes, total_bytes }: Space, bytes: u64) -> bool {
-    free_bytes.saturating_sub(bytes) > (total_bytes / 10).min(KEPT_FREE_BYTES) + UNCHECKED_BYTES
+/// A visitor never takes a disk below the threshold at which bins are purged. A disk that reports no size has no room.
+fn has_room(space: Space, bytes: u64) -> bool {
+    space.free_bytes.saturating_sub(bytes) > space.purge_threshold() + UNCHECKED_BYTES
 }
 
 /// `PUT /hearth/v1/visits/ID/upload`
@@ -169,6 +167,17 @@ async fn store(
     let (stem, ending) = query.name.split_at(query.name.rfind('.').unwrap_or(query.name.len()));
     let locate = |name: &str| share.locate(name, false).map_err(|_| invalid_name());
     let places = [locate(&query.name)?, locate(&format!("{stem} ({}){ending}", random_hex(4)?))?];
+    let folder = places[0].at(places[0].path.parent().unwrap_or_default());
+    if !share
+        .backends
+        .files
+        .inspect(&folder)
+        .await
+        .map_err(conceal_backend)?
+        .is_some_and(|it| it.is_directory)
+    {
+        return Err(conceal(StatusCode::NOT_FOUND));
+    }
     let part = FilePath::uploads().join(&format!("link-{}", random_hex(16)?)).map_err(conceal_backend)?;
     let (part, _reservation) = (places[0].at(part), links.uploads.reserve(&links.store, visit, query.bytes)?);
     let stored = async {
@@ -229,6 +238,16 @@ async fn finish(
         Err(BackendError::Conflict(_)) => changes.finish(part, &other.path, modified).await,
         finished => finished,
     };
+    // Without a response from the disk, the file may have arrived.
+    if finished.as_ref().is_err_and(|error| !matches!(error, BackendError::Unavailable(_))) {
+        let uncount = move |status: &mut ShareLinkStatus| {
+            status.received_files = status.received_files.saturating_sub(1);
+            status.received_bytes = status.received_bytes.saturating_sub(bytes);
+        };
+        if let Err(error) = change_status(&links.store, &visit.link, uncount).await {
+            tracing::warn!(%error, "a refused upload still counts against its share link");
+        }
+    }
     finished.map_err(conceal_backend)
 }
 

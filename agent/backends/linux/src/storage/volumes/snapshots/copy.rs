@@ -29,6 +29,7 @@ use serde::{Deserialize, Serialize};
 use super::copy_failed;
 use super::take::can_clone;
 use crate::base::kernel::boot_id;
+use crate::base::room;
 use crate::storage::volumes::Disk;
 
 pub(crate) const COPY_DIR: &str = ".hearth-copy";
@@ -188,7 +189,7 @@ impl ChangedSince<'_> {
     }
 
     fn check_room(&self, disk: BorrowedFd<'_>, bytes: u64) -> io::Result<()> {
-        if self.shares_blocks { Ok(()) } else { pass::check_room(disk, bytes) }
+        if self.shares_blocks { Ok(()) } else { room::check_copy(disk, bytes) }
     }
 
     fn run(&mut self, original: &Directory, copy: &Directory) -> io::Result<()> {

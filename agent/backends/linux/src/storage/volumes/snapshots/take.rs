@@ -11,7 +11,6 @@ use hearth_backends::snapshots::{Creation, Estimate, NewSnapshot, ObservedSnapsh
 use hearth_backends::volumes::DataDir;
 use hearth_kinds::snapshot::SnapshotMethod;
 use hearth_trees::directory::Directory;
-use hearth_trees::error::ReadResultExt;
 use hearth_trees::job::Job;
 use hearth_trees::walk::{self, Size};
 use hearth_trees::write::TreeWriter;
@@ -19,6 +18,7 @@ use rustix::fs::{Mode, OFlags};
 
 use super::manifest::{COMPLETE, Manifest, SavedDir};
 use super::{archive, copy_failed};
+use crate::base::room;
 use crate::storage::volumes::Disk;
 
 /// Stays free, so that the store can still record what happens.
@@ -148,8 +148,9 @@ pub(super) fn estimate(
     copies: u64,
     can_clone: bool,
 ) -> Result<Estimate, BackendError> {
-    let space = rustix::fs::fstatvfs(destination.fd()).map_read_error("measure", destination.path())?;
-    let free_bytes = space.f_bavail.saturating_mul(space.f_frsize);
+    let free_bytes = room::usable_bytes(destination.fd()).map_err(|error| {
+        BackendError::Unavailable(format!("cannot measure {}: {error}", destination.path().display()))
+    })?;
     let mut estimate = Estimate { data_bytes: 0, needed_bytes: RESERVE_BYTES, free_bytes };
     for size in sizes {
         estimate.data_bytes += size.content_bytes;
