@@ -27,7 +27,7 @@ export default defineConfig({
     },
   ],
   globalSetup: './e2e/steady-network.ts',
-  // `testbed/benches` names the benchmarks that need a browser.
+  // `testbed/benches` names the benchmarks that need a browser, and `npm run screenshots` its script.
   testMatch: process.env.HEARTH_BENCHMARK ?? '*.e2e.ts',
   workers: 2,
   timeout: 6 * PATIENCE,

@@ -30,7 +30,7 @@ build_pages() (
         as_owner cp package-lock.json node_modules/.hearth-lock
     fi
     local changed
-    changed=$(find src public scripts "$REPO/docs" index.html ./*.json ./*.ts -newer dist/index.html -print -quit 2>/dev/null || echo new)
+    changed=$(find src public manual scripts "$REPO/docs" index.html ./*.json ./*.ts -newer dist/index.html -print -quit 2>/dev/null || echo new)
     [ -n "$changed" ] || return 0
     quietly npm-build as_owner npm run build && return
     # A build that exceeds its budget has written the page, which would look up to date next time.

@@ -1,42 +1,81 @@
-/** The manual, as the server itself serves it. */
-import { expectAccessible } from './accessibility';
-import { expect, heading, newDevice, test } from './browser';
+/** The manual, as the server itself serves it. The fixtures fail a test on any violation of its content security policy. */
+import type { Page } from '@playwright/test';
+import { expectAccessible, expectToFit } from './accessibility';
+import { expect, heading, newDevice, PHONE, test } from './browser';
 import { t } from './texts';
 
-test('the manual opens from the dashboard, and its links lead on', async ({ page }) => {
+const sidebar = (page: Page) => page.getByRole('navigation', { name: 'Contents' });
+const searchField = (page: Page) => page.getByRole('searchbox');
+const results = (page: Page) => page.getByRole('search').getByRole('link');
+
+test('the manual opens from the dashboard and has a sidebar', async ({ page }) => {
   await page.goto('/settings');
   const opened = page.context().waitForEvent('page');
   await page.getByRole('link', { name: t.shell.manual }).click();
   const manual = await opened;
-  await manual.getByRole('link', { name: 'Reasons' }).click();
-  await expect(manual.getByRole('cell', { name: 'ImagePullFailed' })).toBeVisible();
-  await manual.getByRole('link', { name: 'Manual' }).click();
-  await manual.getByRole('link', { name: 'Back up', exact: true }).click();
-  await manual.getByRole('link', { name: 'an approval' }).click();
-  await expect(manual.getByRole('heading', { name: 'Approvals', exact: true })).toBeInViewport();
-  await expectAccessible(manual);
-  await manual.emulateMedia({ colorScheme: 'dark' });
-  await expectAccessible(manual, 'color-contrast');
+  await expect(manual.getByRole('main').getByRole('img')).toHaveJSProperty('naturalWidth', 1280);
+  await sidebar(manual).getByText('Reference', { exact: true }).click();
+  await sidebar(manual).getByRole('link', { name: 'Status reasons' }).click();
+  await expect(manual.getByRole('cell', { name: 'ImagePullFailed', exact: true })).toBeVisible();
+  await expect(sidebar(manual).locator('[aria-current=page]')).toHaveText('Status reasons');
+  await sidebar(manual).getByRole('link', { name: 'CLI commands' }).click();
+  await sidebar(manual).getByRole('link', { name: 'Exit codes' }).click();
+  await expect(manual.getByRole('heading', { name: 'Exit codes' })).toBeInViewport();
 });
 
-test('somebody who cannot sign in can read the manual', async ({ browser, server }) => {
+test('the search works by keyboard, without signing in', async ({ browser, server }) => {
   const page = await (await newDevice(browser, server.url)).newPage();
   await page.goto('/manual');
-  await page.getByRole('link', { name: 'Troubleshooting' }).click();
-  await expect(heading(page)).toHaveText('Find out what is wrong');
+  await page.keyboard.press('/');
+  await expect(searchField(page)).toBeFocused();
+  await page.keyboard.insertText('How do I set up Time Machine for my Mac?');
+  await expect(results(page).first()).toContainText('Time Machine');
+  await expectAccessible(page);
+  await page.emulateMedia({ colorScheme: 'dark' });
+  await expectAccessible(page, 'color-contrast');
+  await page.keyboard.press('Escape');
+  await expect(results(page)).toHaveCount(0);
+  await page.keyboard.press('ArrowDown');
+  await expect(results(page).first()).toBeFocused();
+  await page.keyboard.press('Enter');
+  await expect(page).toHaveURL(/\/manual\/users\/smb\.html/);
   await page.context().close();
 });
 
-test('links to the pages of earlier releases lead to their content', async ({ page }) => {
-  const headings = {
-    'backup-and-recovery': 'Save and repair the configuration of Hearth',
-    readiness: 'When an app counts as ready',
-    sizes: 'The size of a home',
-    'time-zone': 'Show the right time in an app',
-    usage: 'See what is busy',
-  };
-  for (const [former, name] of Object.entries(headings)) {
-    await page.goto(`/manual/${former}.html`, { waitUntil: 'commit' });
-    await expect(page.getByRole('heading', { name })).toBeInViewport();
-  }
+test('the search recovers from a failure and shows only text', async ({ page }) => {
+  const markup = '<img src=x> sample';
+  const sections = [{ anchor: '', heading: markup, text: markup }];
+  await page.route('**/search.json', (route) => route.abort());
+  await page.goto('/manual');
+  await searchField(page).fill('sam');
+  await expect(page.getByRole('status')).toContainText('could not be loaded');
+  await page.route('**/search.json', (route) => route.fulfill({ json: [{ url: '/manual', title: markup, sections }] }));
+  await searchField(page).fill('sample');
+  await expect(results(page)).toHaveText([`${markup} ${markup}`]);
+  await searchField(page).fill('<b>zzz</b>');
+  await expect(page.getByRole('status')).toContainText('No results for “<b>zzz</b>”');
+});
+
+test('on a phone, the sidebar opens from a button', async ({ page }) => {
+  await page.setViewportSize(PHONE);
+  await page.goto('/manual/reference/compose.html');
+  await expect(sidebar(page)).toBeHidden();
+  await expectToFit(page);
+  await page.getByRole('button', { name: 'Menu' }).click();
+  await sidebar(page).locator('[aria-current=page] + ul').getByRole('link').last().click();
+  await expect(sidebar(page)).toBeHidden();
+  await expect(page.getByRole('heading', { level: 2 }).last()).toBeInViewport();
+  await searchField(page).fill('ImagePullFailed');
+  await expect(results(page).first()).toBeInViewport();
+  await expectToFit(page, 'with search results');
+});
+
+test('URLs of earlier releases redirect and keep the anchor', async ({ page }) => {
+  await page.goto('/manual/back-up.html#hooks', { waitUntil: 'commit' });
+  await expect(page).toHaveURL('/manual/backup/setup.html#hooks');
+  await expect(heading(page)).toBeAttached();
+  // This page became a section of another one.
+  await page.goto('/manual/readiness.html', { waitUntil: 'commit' });
+  await expect(page).toHaveURL(/\/manual\/apps\/.+#/);
+  await expect(page.getByRole('main').locator(':target')).toBeInViewport();
 });

@@ -46,7 +46,10 @@ for (const code of new Set(translations.map(languageOf))) {
 }
 const all = readdirSync(dist, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
 const paths = all.map((entry) => `${entry.parentPath}/${entry.name}`).filter((path) => !path.endsWith('.gz'));
-results.push(['everything, uncompressed', paths.reduce((total, path) => total + statSync(path).size, 0) / 1024, 4700]);
+const isManual = (path) => path.includes('/dist/manual/');
+const totalSize = (files) => files.reduce((total, path) => total + statSync(path).size, 0) / 1024;
+results.push(['dashboard, uncompressed', totalSize(paths.filter((path) => !isManual(path))), 3700]);
+results.push(['manual, uncompressed', totalSize(paths.filter(isManual)), 3100]);
 
 let failed = false;
 for (const [name, size, limit] of results) {
@@ -58,6 +61,6 @@ if (failed) process.exit(1);
 
 rmSync(new URL('.vite', dist), { recursive: true });
 // Browsers accept brotli only over https, and most open the dashboard without.
-for (const path of paths.filter((path) => /\.(js|css|svg)$|\/manual\//.test(path))) {
+for (const path of paths.filter((path) => /\.(js|css|svg)$/.test(path) || (isManual(path) && !path.endsWith('.png')))) {
   writeFileSync(`${path}.gz`, gzipSync(readFileSync(path), { level: 9 }));
 }

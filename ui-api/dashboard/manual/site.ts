@@ -1,0 +1,48 @@
+/** Collects the generated files of the manual: pages, redirects, images and the text for the search. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { pageHtml, redirectHtml } from './layout.ts';
+import { DOCS, parseArticle, parseContents, urlOf } from './markdown.ts';
+import type { SearchPage } from './search.ts';
+
+const INDEX = 'README.md';
+/** These folders mention almost every term, so the search ranks them below the guides. */
+const BACKGROUND = /^(reference|develop)\//;
+
+export const readDoc = (path: string) => readFileSync(new URL(path, DOCS), 'utf8');
+export const listDocs = (pattern: RegExp) =>
+  readdirSync(DOCS, { recursive: true, encoding: 'utf8' })
+    .filter((path) => pattern.test(path))
+    .sort();
+export const readContents = () => parseContents(readDoc(INDEX));
+/** Maps the page names of earlier releases to the current path of their content. */
+export const readRedirects = (): Record<string, string> => JSON.parse(readDoc('redirects.json'));
+
+/** The content of each file, by its path below `/manual/`. */
+export function siteFiles(): Map<string, string | Uint8Array> {
+  const files = new Map<string, string | Uint8Array>();
+  const add = (path: string, content: string | Uint8Array) => {
+    const name = urlOf(path).slice('/manual/'.length);
+    if (files.has(name)) throw new Error(`docs/redirects.json redirects ${name}, which is a page; remove that entry`);
+    files.set(name, content);
+  };
+  const contents = readContents();
+  const searchPages: SearchPage[] = [];
+  for (const path of listDocs(/\.md$/)) {
+    const article = parseArticle(path, readDoc(path));
+    add(path, pageHtml(path, article, contents));
+    if (path === INDEX) continue;
+    const entry = contents.flatMap(({ pages }) => pages).find((page) => page.path === path);
+    searchPages.push({
+      url: urlOf(path),
+      title: article.title,
+      label: entry?.label ?? '',
+      summary: entry?.summary ?? '',
+      isBackground: BACKGROUND.test(path),
+      sections: article.sections.map(({ anchor, heading, text }) => ({ anchor, heading, text })),
+    });
+  }
+  for (const [former, path] of Object.entries(readRedirects())) add(`${former}.md`, redirectHtml(path));
+  for (const path of listDocs(/\.(png|svg)$/)) add(path, readFileSync(new URL(path, DOCS)));
+  add('search.json', JSON.stringify(searchPages));
+  return files;
+}

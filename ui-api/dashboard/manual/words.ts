@@ -1,0 +1,79 @@
+/** Splits English text into search terms. Pages and queries use the same rules. */
+import { stemmer } from 'stemmer';
+
+export const WORD = /[\p{L}\p{N}]+/gu;
+
+/** Words that form a question but say nothing about its topic. */
+const STOP_WORDS = new Set(
+  `a about actually already also am an and any anybody anyone are aren as at be been best but by can cannot could
+  currently d did didn do does doesn don easiest easy for from get go goes going good got had has have he hello
+  her hi him his how i if in into is isn it its just know like ll looking m me my need no not of on or our please
+  possible re really recommend s she should simple so some somehow something still t than thanks that the their
+  them then there these they thing things this those to trying us ve very want was way we were what when where
+  whether which who why will with won would you your`.split(/\s+/),
+);
+
+/** Terms that people write as one word or as two. */
+const COMPOUNDS: [RegExp, string][] = [
+  [/\bback(?:s|ed|ing)?[ -]up\b/g, 'backup'],
+  [/\bset(?:s|ting)?[ -]up\b/g, 'setup'],
+  [/\broll(?:s|ed|ing)?[ -]back\b/g, 'rollback'],
+  [/\b(?:log(?:s|ged|ging)?|sign(?:s|ed|ing)?)[ -]in\b/g, 'login'],
+  [/\boff[ -]site\b/g, 'offsite'],
+  [/\be-mail/g, 'email'],
+  [/\bfile system/g, 'filesystem'],
+  [/\btime zone/g, 'timezone'],
+  [/\bcg-nat\b/g, 'cgnat'],
+];
+
+/** A query for one of these words also finds the others in its group. */
+const SYNONYMS = [
+  'app application',
+  'disk drive hdd ssd',
+  'delete remove uninstall',
+  'update upgrade',
+  'restart reboot',
+  'restore recover',
+  'rollback revert undo downgrade',
+  'migrate move transfer',
+  'https ssl tls',
+  'certificate cert',
+  'smb samba cifs',
+  '2fa mfa totp',
+  'sso oidc openid oauth',
+  'ddns dyndns',
+  'memory ram',
+  'cpu processor',
+  'notification notify alert',
+  'email mail smtp',
+  'photo picture',
+  'video movie',
+  'folder directory',
+  'machine node',
+  'configuration config',
+  'automatic auto',
+  'database db',
+  'postgresql postgres',
+  'terminal shell console',
+  'fail die dead broken',
+  'trash recycle',
+].map((group) => group.split(' ').map((word) => stemmer(word)));
+
+export function splitWords(text: string): string[] {
+  const joined = COMPOUNDS.reduce((result, [pattern, word]) => result.replace(pattern, word), text.toLowerCase());
+  return joined.match(WORD) ?? [];
+}
+
+export const isStopWord = (word: string) => STOP_WORDS.has(word);
+
+const stems = new Map<string, string>();
+
+/** Cached, because the manual repeats a few thousand words many times. */
+export function stemOf(word: string): string {
+  const stem = stems.get(word) ?? stemmer(word);
+  stems.set(word, stem);
+  return stem;
+}
+
+export const synonymsOf = (stem: string) =>
+  SYNONYMS.find((group) => group.includes(stem))?.filter((other) => other !== stem) ?? [];
