@@ -1,5 +1,5 @@
 //! What the server may ask of the backends. The backends check names and paths for every caller; this module adds the
-//! limits that only a caller without root needs. `docs/compromised-server.md` has the reasons.
+//! limits that only a caller without root needs. `docs/develop/threat-model.md` has the reasons.
 
 use std::sync::Arc;
 

@@ -1,4 +1,4 @@
-//! The agent of a relay: a rented machine that lends a home its public address (see `docs/relay.md`).
+//! The agent of a relay: a rented machine that lends a home its public address (see `docs/network/relay.md`).
 //!
 //! It has no store, no server and no port of its own. It keeps the code with which it has joined in a file, and the
 //! kernel as that code says. The kernel goes on forwarding while the agent is stopped or upgraded.

@@ -1,4 +1,4 @@
-//! Upgrades and downgrades of Hearth itself, as a recorded transaction (see `docs/upgrade-hearth.md`).
+//! Upgrades and downgrades of Hearth itself, as a recorded transaction (see `docs/operate/upgrade.md`).
 //!
 //! The agent only exits when it is `replaced`. The launcher does the rest with the last version that worked: [`prepare()`]
 //! before every start, and [`watch()`] beside an agent on trial. The decisions are in `plan` and `trial`.

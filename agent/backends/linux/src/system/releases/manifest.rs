@@ -1,4 +1,4 @@
-//! The signed list of releases (see `docs/releasing.md`), and which of them a machine is offered.
+//! The signed list of releases (see `docs/develop/releasing.md`), and which of them a machine is offered.
 
 use base64::Engine;
 use base64::engine::general_purpose::STANDARD;
