@@ -246,6 +246,7 @@ async fn moves_and_undo_keep_every_file() {
     move_to_another_disk_leaves_no_duplicate(&home).await;
     move_between_nested_folders_keeps_the_file(&home).await;
     undo_restores_the_exact_tree(&mut home).await;
+    copy_that_a_crash_has_interrupted_is_removed(&mut home);
     upload_never_lands_under_a_mount(&home).await;
 }
 
@@ -310,6 +311,16 @@ async fn undo_restores_the_exact_tree(home: &mut Home) {
     home.run_upkeep_after(24 * 3600);
     assert_eq!(ok(home.change("anna", "restore", json!({ "path": deleted["path"] })).await)["path"], "album");
     assert_eq!(scan(&path_in("anna", "album")), before);
+}
+
+fn copy_that_a_crash_has_interrupted_is_removed(home: &mut Home) {
+    let unfinished = path_in("usb", "#recycle/.unfinished");
+    shell(
+        r#"cd "$1"; mkdir copy-dead-process; touch copy-dead-process/part upload"#,
+        &[unfinished.to_str().unwrap()],
+    );
+    home.run_upkeep_after(2 * 24 * 3600);
+    assert_eq!(shell(r#"ls "$1""#, &[unfinished.to_str().unwrap()]), "upload");
 }
 
 async fn upload_never_lands_under_a_mount(home: &Home) {
