@@ -1,6 +1,7 @@
 //! What all controllers share.
 
 pub mod naming;
+pub(crate) mod access;
 pub(crate) mod typed;
 pub mod runs;
 pub(crate) mod errors;

@@ -17,6 +17,8 @@
 //! - **Reconciles are level-triggered.** Compare desired and observed state. Do not depend on what triggered
 //!   the reconcile, and keep no progress in memory.
 //! - **`diff`, `plan` and `status` are pure.** `hearth diff`, previews and unit tests call them too.
+//! - **Restrictions never wait.** Whatever narrows access is also returned by [`Controller::restriction`], so that
+//!   no pause delays it.
 //! - **Plans remove first, then create.** If nothing can be done yet, return a [`Wait`] that names what it
 //!   waits for.
 
@@ -111,6 +113,17 @@ pub trait Controller: Send + Sync + 'static {
 
     /// Decides what to do next. Only the first step is carried out; then the engine observes and plans again.
     fn plan(&self, desired: &Self::Subject, observed: &Self::Observed) -> Plan<Self::Step>;
+
+    /// The next step that takes away access which the desired state no longer allows, such as a permission, a public
+    /// hostname or a grant. It must not depend on other steps, and `plan` must not undo it. If a change both narrows and
+    /// widens access, return only the part that narrows it.
+    ///
+    /// The engine runs it whenever the plan cannot proceed at once, including during a pause. There is no default, so
+    /// that every controller has to state whether it guards any access.
+    ///
+    /// It is not applied to drift, which a pause or the drift policy may protect. In a set, [`Desired::is_held`] marks
+    /// the objects with such drift.
+    fn restriction(&self, desired: &Self::Subject, observed: &Self::Observed) -> Option<Self::Step>;
 
     /// Steps to show for a spec that is not saved yet. Override it if `plan` stops at a dependency that does
     /// not exist before the save.

@@ -42,6 +42,7 @@ mod backoff;
 pub(crate) mod classify;
 mod drift;
 mod repairs;
+mod restrictions;
 mod initial_list;
 mod deferral;
 mod desired;

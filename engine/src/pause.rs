@@ -1,7 +1,8 @@
 //! Pauses: until when nothing is repaired, for one object, a namespace or everything.
 //!
 //! A pause is an annotation with an end time. So it survives restarts, ends by itself and can be set with any
-//! client. Paused objects are still observed, and their status is updated.
+//! client. Paused objects are still observed, and their status is updated. Steps that take access away still run,
+//! see [`crate::controller::Controller::restriction`].
 //!
 //! A pause of the Namespace `system` pauses everything, so that needs no further object or verb.
 

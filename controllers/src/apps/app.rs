@@ -6,6 +6,7 @@
 //! - **Triggered by** changes of the App, its children, its Disk and the MailServer, and by a backup or a restore that needs it stopped (`hold`).
 //! - **Updates** in a transaction that puts back the old version and its data if the new one fails (`update`). It
 //!   deletes data only if the App itself is deleted with `dataPolicy: Delete`.
+//! - **Never** starts a new app empty while a deleted app of the same name has left data, unless a user decides so (`kept_data`).
 //! - **On an invalid compose file** the status shows `InvalidSpec` with every problem, and the app keeps
 //!   running as it was last admitted. Otherwise the status shows the worst problem of the children.
 
@@ -26,6 +27,7 @@ use hearth_kinds::{
 use hearth_meta::labels;
 
 use crate::network::route::app_access::has_new_host;
+use crate::support::machines::Machines;
 use crate::support::silence::Silence;
 use update::observe::NotesByApp;
 
@@ -60,6 +62,8 @@ mod renamed_folders;
 mod step;
 mod plan;
 mod stop;
+mod restriction;
+mod kept_data;
 mod restart;
 pub(crate) mod storage;
 mod update;
@@ -74,6 +78,7 @@ pub use callers::trigger_remote_callers;
 pub(crate) use children::matches_declared;
 pub use databases::database_directory;
 pub use grants::has_revoked;
+pub use kept_data::{has_kept_data, is_of_earlier_user};
 pub use observe::AppObservation;
 pub(crate) use record::owner;
 pub use record::{RECORD, Record};
@@ -94,6 +99,8 @@ pub struct AppController {
     snapshots: Arc<dyn Snapshots>,
     moves: Arc<dyn Moves>,
     volumes: Arc<dyn Volumes>,
+    /// A new app searches all of them for kept data.
+    machines: Arc<dyn Machines>,
     settings: AppSettings,
     findings: Findings,
     notes: NotesByApp,
@@ -108,6 +115,7 @@ impl AppController {
             snapshots: backends.snapshots.clone(),
             moves: backends.moves.clone(),
             volumes: backends.volumes.clone(),
+            machines: Arc::new(backends.clone()),
             findings: Findings::default(),
             notes: NotesByApp::default(),
             settings: AppSettings::default(),
@@ -122,6 +130,11 @@ impl AppController {
     #[must_use]
     pub fn with_packages(self, packages: Arc<dyn InstanceFiles>) -> Self {
         Self { packages, ..self }
+    }
+
+    #[must_use]
+    pub fn with_machines(self, machines: Arc<dyn Machines>) -> Self {
+        Self { machines, ..self }
     }
 
     #[must_use]
@@ -176,7 +189,10 @@ impl Controller for AppController {
     }
 
     async fn observe(&self, desired: &Desired<App>) -> Result<AppObservation, Unavailable> {
-        self.observe_app(desired).await.inspect_err(|_| self.notes.forget(desired.uid()))
+        let mut observed =
+            self.observe_app(desired).await.inspect_err(|_| self.notes.forget(desired.uid()))?;
+        observed.kept_data = self.find_kept_data(desired, &observed).await?;
+        Ok(observed)
     }
 
     fn desired_hash(&self, desired: &Desired<App>, observed: &AppObservation) -> Option<String> {
@@ -193,6 +209,10 @@ impl Controller for AppController {
 
     fn preview(&self, desired: &Desired<App>, observed: &AppObservation) -> Vec<AppStep> {
         plan::preview(desired, observed)
+    }
+
+    fn restriction(&self, desired: &Desired<App>, observed: &AppObservation) -> Option<AppStep> {
+        restriction::plan(desired, observed)
     }
 
     async fn act(&self, step: &AppStep, desired: &Desired<App>, cx: &StepContext) -> Result<(), StepError> {

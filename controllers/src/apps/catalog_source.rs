@@ -109,6 +109,10 @@ impl Controller for CatalogSourceController {
         }
     }
 
+    fn restriction(&self, _: &Desired<CatalogSource>, _: &Self::Observed) -> Option<Self::Step> {
+        None
+    }
+
     async fn act(
         &self,
         step: &Self::Step,

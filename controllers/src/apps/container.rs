@@ -56,6 +56,7 @@ mod sandbox;
 mod deviations;
 mod accept_change;
 mod plan;
+mod restriction;
 mod act;
 mod status;
 mod replicas;
@@ -142,7 +143,9 @@ impl Controller for ContainerController {
     }
 
     fn desired_hash(&self, desired: &Desired<Container>, observed: &ContainerObservation) -> Option<String> {
-        Some(diff::desired_hash(desired, observed))
+        let hash = diff::desired_hash(desired, observed);
+        // A revocation is a new desired state, even for a container that was started by hand.
+        Some(if restriction::is_revoked(desired) { format!("{hash} revoked") } else { hash })
     }
 
     fn is_diff_complete(&self, desired: &Desired<Container>, observed: &ContainerObservation) -> bool {
@@ -164,6 +167,14 @@ impl Controller for ContainerController {
 
     fn preview(&self, desired: &Desired<Container>, observed: &ContainerObservation) -> Vec<ContainerStep> {
         ContainerStep::for_container(desired, plan::preview(desired, observed))
+    }
+
+    fn restriction(
+        &self,
+        desired: &Desired<Container>,
+        observed: &ContainerObservation,
+    ) -> Option<ContainerStep> {
+        ContainerStep::for_container(desired, Vec::from_iter(restriction::plan(desired, observed))).pop()
     }
 
     async fn act(

@@ -173,6 +173,10 @@ impl Controller for ImageController {
         plan(desired, observed)
     }
 
+    fn restriction(&self, _: &Desired<Image>, _: &ImageObservation) -> Option<ImageStep> {
+        None
+    }
+
     async fn act(
         &self,
         step: &ImageStep,

@@ -127,6 +127,10 @@ impl Controller for MailServerController {
         problem.map_or_else(Plan::nothing, |problem| Plan::wait(Wait::new(Reason::SecretNotFound, problem)))
     }
 
+    fn restriction(&self, _: &Desired<MailServer>, _: &MailObservation) -> Option<MailStep> {
+        None
+    }
+
     async fn act(&self, _: &MailStep, _: &Desired<MailServer>, _: &StepContext) -> Result<(), StepError> {
         Ok(())
     }

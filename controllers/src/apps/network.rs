@@ -231,6 +231,13 @@ impl Controller for NetworkController {
         plan(desired, observed)
     }
 
+    /// Removes a network that must no longer lead to the internet.
+    fn restriction(&self, desired: &Desired<Network>, observed: &NetworkObservation) -> Option<NetworkStep> {
+        let network = observed.network.as_ref().filter(|_| observed.ownership == Ownership::Current)?;
+        let is_too_open = desired.object.spec.internal && !network.internal;
+        plan(desired, observed).steps.into_iter().next().filter(|_| is_too_open)
+    }
+
     async fn act(
         &self,
         step: &NetworkStep,

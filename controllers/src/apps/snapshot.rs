@@ -198,6 +198,10 @@ impl Controller for SnapshotController {
         plan::plan(desired, observed)
     }
 
+    fn restriction(&self, _: &Desired<Snapshot>, _: &SnapshotObservation) -> Option<SnapshotStep> {
+        None
+    }
+
     async fn act(
         &self,
         step: &SnapshotStep,

@@ -160,6 +160,10 @@ impl Controller for VolumeController {
         plan(desired, observed)
     }
 
+    fn restriction(&self, _: &Desired<Volume>, _: &VolumeObservation) -> Option<VolumeStep> {
+        None
+    }
+
     async fn act(
         &self,
         step: &VolumeStep,

@@ -120,6 +120,13 @@ impl<K: HostKind> Controller for HostController<K> {
         observed.as_ref().map_or_else(Plan::nothing, |observed| K::plan(desired, observed))
     }
 
+    /// Of the allowed units, only Samba gives access to anything.
+    fn restriction(&self, desired: &Desired<K>, observed: &Self::Observed) -> Option<HostStep> {
+        let stops_samba =
+            |step: &HostStep| matches!(step, HostStep::Disable(unit) if unit.name() == "smbd.service");
+        self.plan(desired, observed).steps.into_iter().find(stops_samba)
+    }
+
     async fn act(&self, step: &HostStep, _: &Desired<K>, _: &StepContext) -> Result<(), StepError> {
         match step {
             HostStep::Write(file) => self.config.write_file(*file).await,

@@ -102,6 +102,10 @@ impl Controller for MachineController {
         if desired.deleting { Plan::nothing() } else { Plan::steps(steps(&desired.object.spec, observed)) }
     }
 
+    fn restriction(&self, _: &Desired<Machine>, _: &SystemSettings) -> Option<MachineStep> {
+        None
+    }
+
     async fn act(&self, step: &MachineStep, _: &Desired<Machine>, _: &StepContext) -> Result<(), StepError> {
         match step {
             MachineStep::SetName(name) => self.system.set_host_name(name).await,

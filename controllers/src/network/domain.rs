@@ -213,6 +213,11 @@ impl Controller for DomainController {
         if desired.deleting { Plan::nothing() } else { plan(desired, observed) }
     }
 
+    /// Removes the DNS records of a hostname that is no longer public.
+    fn restriction(&self, desired: &Desired<Domain>, observed: &DomainObservation) -> Option<DomainStep> {
+        unused_records::check(desired, observed).filter(|_| !desired.deleting)?.step
+    }
+
     async fn act(
         &self,
         step: &DomainStep,

@@ -327,6 +327,11 @@ impl Controller for ExposureController {
         }
     }
 
+    /// The proxy, the relay and the DNS records follow the Exposures directly, and have their own restrictions.
+    fn restriction(&self, _: &[Desired<Exposure>], _: &ExposureObservation) -> Option<WatchAddress> {
+        None
+    }
+
     async fn act(
         &self,
         step: &WatchAddress,

@@ -209,6 +209,12 @@ impl Controller for HomeNetworkController {
         }
     }
 
+    /// The current rules cannot be read back, so every write that guards a port counts as a restriction.
+    fn restriction(&self, desired: &Desired<HomeNetwork>, observed: &HomeObservation) -> Option<WriteFilter> {
+        let guards_something = !observed.filter.is_empty() || observed.filter.remote_proxy.is_some();
+        self.plan(desired, observed).steps.pop().filter(|_| guards_something)
+    }
+
     async fn act(
         &self,
         step: &WriteFilter,

@@ -75,6 +75,10 @@ impl Controller for MdnsNameController {
         plan(desired, observed)
     }
 
+    fn restriction(&self, _: &[Desired<MdnsName>], _: &ObservedNames) -> Option<MdnsNameStep> {
+        None
+    }
+
     async fn act(
         &self,
         step: &MdnsNameStep,

@@ -93,6 +93,10 @@ impl Controller for NetworkChangeController {
         }
     }
 
+    fn restriction(&self, _: &Desired<NetworkChange>, _: &ChangeObservation) -> Option<ChangeStep> {
+        None
+    }
+
     async fn act(
         &self,
         step: &ChangeStep,

@@ -195,6 +195,32 @@ impl Controller for RemoteAccessController {
         plan(if desired.deleting { &turned_off } else { &desired.object.spec }, observed, desired.now)
     }
 
+    fn restriction(
+        &self,
+        desired: &Desired<RemoteAccess>,
+        observed: &RemoteObservation,
+    ) -> Option<RemoteStep> {
+        let turned_off = RemoteAccessSpec::default();
+        let spec = if desired.deleting { &turned_off } else { &desired.object.spec };
+        let needs = [
+            relay::plan(spec.relay.as_ref(), &observed.relay),
+            wireguard::plan(spec.wireguard.as_ref(), observed),
+            tailscale::plan(spec.tailscale.as_ref(), observed, desired.now),
+        ];
+        let closing = needs.into_iter().find_map(|need| match need {
+            Need::Step(
+                step @ (RemoteStep::RestrictLink(_)
+                | RemoteStep::RemoveLink
+                | RemoteStep::Stop
+                | RemoteStep::Leave),
+            ) => Some(step),
+            _ => None,
+        });
+        closing
+            .or_else(|| wireguard::close_forwarded_port(spec.wireguard.as_ref(), &observed.wireguard))
+            .or_else(|| ipv6::close_pinholes(spec.ipv6.as_ref(), &observed.ipv6))
+    }
+
     async fn act(
         &self,
         step: &RemoteStep,
@@ -293,10 +319,6 @@ impl Step for RemoteStep {
                 text!(Ipv6PortsReleased, "Stopped asking the router to open ports for IPv6"),
             ),
         }
-    }
-
-    fn revokes_access(&self) -> bool {
-        matches!(self, Self::RestrictLink(_) | Self::RemoveLink)
     }
 
     /// These wait for a router or a login server.

@@ -53,8 +53,6 @@ pub struct DeviceObservation {
 pub struct WritePeers {
     peers: BTreeMap<String, Ipv4Addr>,
     rules: TunnelRules,
-    /// It removes a peer, and adds none.
-    only_revokes: bool,
 }
 
 fn has_ports(container: &Object) -> bool {
@@ -96,7 +94,7 @@ impl RemoteDeviceController {
         let leftover = (!devices.is_empty()).then(|| settings.map_or(Ipv4Addr::UNSPECIFIED, |it| it.address));
         let address = access.and_then(|it| it.spec.wireguard?.address(1)).or(leftover);
         if let Some(address) = address.filter(|_| tunnel.is_some()) {
-            // Removals are written first and alone, because that step waits for nothing.
+            // Removals are written first and alone, so that they are a restriction.
             let only_revokes = peers.keys().any(|key| !desired.contains_key(key));
             desired.retain(|key, _| !only_revokes || peers.contains_key(key));
             let with_shares =
@@ -109,7 +107,7 @@ impl RemoteDeviceController {
                 .eq(desired.iter().map(|(key, it)| (key, Some(*it))));
             let is_written = has_peers
                 && (peers.is_empty() || self.tunnel.has_rules(&rules).await.map_err(unavailable)?);
-            step = (!is_written).then_some(WritePeers { peers: desired, rules, only_revokes });
+            step = (!is_written).then_some(WritePeers { peers: desired, rules });
         }
         Ok(DeviceObservation { admissions, keys: peers.into_keys().collect(), step })
     }
@@ -174,6 +172,10 @@ impl Controller for RemoteDeviceController {
         }
     }
 
+    fn restriction(&self, _: &[Desired<RemoteDevice>], observed: &DeviceObservation) -> Option<WritePeers> {
+        observed.step.clone().filter(|step| step.peers.keys().all(|key| observed.keys.contains(key)))
+    }
+
     async fn act(
         &self,
         step: &WritePeers,
@@ -221,10 +223,6 @@ impl Controller for RemoteDeviceController {
 impl Step for WritePeers {
     fn description(&self) -> Text {
         text!(UpdatePeers, "Update who may connect")
-    }
-
-    fn revokes_access(&self) -> bool {
-        self.only_revokes
     }
 
     fn event(&self) -> (&'static str, Text) {

@@ -8,7 +8,7 @@
 //! - **Triggered by** changes of Routes, Exposures and the Domain, of the addresses and permissions of apps, and of the proxy's own
 //!   Container, which starts without routes.
 //! - **Never** writes a configuration that is already in place, because reloading may close connections, or
-//!   changes a route that is paused, unless that leads to a device at one of Hearth's own addresses.
+//!   changes a route that is paused, except to take access away (`restriction`).
 //! - **When another program has a port**, only that port is left out, and the status says so.
 //! - **When the proxy does not answer** the status shows `BackendUnavailable`. The proxy keeps serving its
 //!   last routes.
@@ -44,6 +44,7 @@ mod listeners;
 mod plan;
 mod proxy_start;
 pub mod remote;
+mod restriction;
 mod splash;
 mod status;
 
@@ -93,6 +94,8 @@ pub enum RouteStep {
     Reset { problem: String, routes: Vec<ProxyRoute>, listeners: Listeners },
     /// Replaces the routes if they still have this etag.
     Update { routes: Vec<ProxyRoute>, listeners: Listeners, etag: String, change: Text },
+    /// One of the other steps, when it takes access away. No Route is ready while it fails.
+    Restrict(Box<RouteStep>),
 }
 
 impl RouteController {
@@ -315,13 +318,18 @@ impl Controller for RouteController {
         plan(desired, observed)
     }
 
+    fn restriction(&self, desired: &[Desired<Route>], observed: &RouteObservation) -> Option<RouteStep> {
+        restriction::plan(desired, observed)
+    }
+
     async fn act(
         &self,
         step: &RouteStep,
-        _desired: &[Desired<Route>],
-        _cx: &StepContext,
+        desired: &[Desired<Route>],
+        cx: &StepContext,
     ) -> Result<(), StepError> {
         match step {
+            RouteStep::Restrict(write) => return self.act(write, desired, cx).await,
             RouteStep::Reset { routes, listeners, .. } => self.proxy.reset(routes, listeners).await,
             RouteStep::Update { routes, listeners, etag, .. } => {
                 self.proxy.write(routes, listeners, etag).await
@@ -349,6 +357,7 @@ fn route_id(desired: &Desired<Route>) -> String {
 impl Step for RouteStep {
     fn description(&self) -> Text {
         match self {
+            Self::Restrict(write) => write.description(),
             Self::Reset { .. } => text!(ResetProxy, "Reset proxy configuration"),
             Self::Update { .. } => text!(UpdateRoutes, "Update proxy routes"),
         }
@@ -356,6 +365,7 @@ impl Step for RouteStep {
 
     fn event(&self) -> (&'static str, Text) {
         match self {
+            Self::Restrict(write) => write.event(),
             Self::Reset { problem, .. } => (
                 "ProxyReset",
                 text!(ProxyReset, "Reset proxy configuration ({problem})", problem = Text::detail(problem)),

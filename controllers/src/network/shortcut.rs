@@ -25,6 +25,7 @@ use hearth_kinds::{
 use hearth_meta::{ObjectMeta, OwnerReference, Reason, Summary, Text, labels, text};
 
 use crate::network::{home, own_addresses};
+use crate::support::access::restrict_route;
 use crate::support::naming::child_name;
 use crate::support::ready::ready_condition;
 use crate::support::triggers::{all_keys, fingerprinted};
@@ -238,6 +239,22 @@ impl Controller for ShortcutController {
 
     fn plan(&self, desired: &Desired<Shortcut>, observed: &ShortcutObservation) -> Plan<ShortcutStep> {
         if desired.deleting { Plan::nothing() } else { plan(desired, observed) }
+    }
+
+    fn restriction(
+        &self,
+        desired: &Desired<Shortcut>,
+        observed: &ShortcutObservation,
+    ) -> Option<ShortcutStep> {
+        // The garbage collector removes the Route of a deleted Shortcut.
+        let route = observed.find("Route").filter(|route| !route.is_terminating() && !desired.deleting)?;
+        let spec = &desired.object.spec;
+        if spec.host().zip(spec.device()).is_none() {
+            return Some(ShortcutStep::Delete(route.key()));
+        }
+        let restricted = restrict_route(route.spec_of::<Route>()?, spec.access.as_ref(), &spec.host_names)?;
+        let route = route.with_spec::<Route>(|spec| *spec = restricted).ok()?;
+        Some(ShortcutStep::Apply(Box::new(route)))
     }
 
     async fn act(

@@ -174,6 +174,19 @@ impl Controller for BackupSpaceController {
         plan(desired, observed)
     }
 
+    fn restriction(&self, desired: &Desired<BackupSpace>, observed: &SpaceObservation) -> Option<SpaceStep> {
+        let receiver = observed.receiver.as_ref()?;
+        if desired.deleting || observed.missing_approval.is_some() {
+            return Some(SpaceStep::Stop);
+        }
+        let password_sha256 = desired.object.spec.password_sha256.clone();
+        let running = receiver.settings.clone().filter(|it| it.password_sha256 != password_sha256)?;
+        Some(match observed.missing_disk {
+            Some(_) => SpaceStep::Stop,
+            None => SpaceStep::Start(ReceiverSettings { password_sha256, ..running }),
+        })
+    }
+
     async fn act(
         &self,
         step: &SpaceStep,

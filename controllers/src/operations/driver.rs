@@ -182,6 +182,10 @@ impl<O: Operation> Controller for Driver<O> {
         }
     }
 
+    fn restriction(&self, _: &Desired<O::Kind>, _: &Self::Observed) -> Option<Self::Step> {
+        None
+    }
+
     async fn act(
         &self,
         step: &Self::Step,

@@ -242,6 +242,10 @@ impl Controller for ShareController {
         plan::plan(desired, observed)
     }
 
+    fn restriction(&self, desired: &Desired<Share>, observed: &ShareObservation) -> Option<ShareStep> {
+        plan::restriction(desired, observed)
+    }
+
     async fn act(
         &self,
         step: &ShareStep,
@@ -249,7 +253,7 @@ impl Controller for ShareController {
         _cx: &StepContext,
     ) -> Result<(), StepError> {
         match step {
-            ShareStep::Write { name, config, .. } => self.shares.write(name, config).await,
+            ShareStep::Write { name, config } => self.shares.write(name, config).await,
             ShareStep::Remove { name, uid } => self.shares.remove(name, uid).await,
         }
         .map_err(step_error)

@@ -128,6 +128,11 @@ impl Controller for UserController {
         }
     }
 
+    fn restriction(&self, desired: &Desired<User>, observed: &UserObservation) -> Option<UserStep> {
+        let of_account = observed.account.present().and_then(|it| plan::restriction(&desired.object, it));
+        of_account.or_else(|| teardown::delete_devices(observed).find(|_| desired.deleting))
+    }
+
     async fn act(
         &self,
         step: &UserStep,

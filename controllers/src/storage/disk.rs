@@ -189,6 +189,10 @@ impl Controller for DiskController {
         plan::plan(desired, observed)
     }
 
+    fn restriction(&self, _: &Desired<Disk>, _: &DiskObservation) -> Option<DiskStep> {
+        None
+    }
+
     async fn act(&self, step: &DiskStep, desired: &Desired<Disk>, _: &StepContext) -> Result<(), StepError> {
         let disk = disk_ref(&desired.object);
         match step {

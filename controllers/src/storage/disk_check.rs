@@ -141,6 +141,10 @@ impl Controller for DiskCheckController {
         }
     }
 
+    fn restriction(&self, _: &Desired<DiskCheck>, _: &CheckObservation) -> Option<Advance> {
+        None
+    }
+
     async fn act(
         &self,
         step: &Advance,

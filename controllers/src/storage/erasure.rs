@@ -109,6 +109,10 @@ impl Controller for ErasureController {
         }
     }
 
+    fn restriction(&self, _: &Desired<Erasure>, _: &ErasureObservation) -> Option<Erase> {
+        None
+    }
+
     async fn act(&self, _: &Erase, desired: &Desired<Erasure>, _: &StepContext) -> Result<(), StepError> {
         let spec = &desired.object.spec;
         let in_use = needed_file_systems(&self.store, spec.replacement.then_some(&spec.uuid));

@@ -194,6 +194,10 @@ impl Controller for FolderController {
         plan::plan(desired, observed)
     }
 
+    fn restriction(&self, _: &Desired<Folder>, _: &FolderObservation) -> Option<FolderStep> {
+        None
+    }
+
     async fn act(
         &self,
         step: &FolderStep,

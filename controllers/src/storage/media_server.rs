@@ -128,6 +128,19 @@ impl Controller for MediaServerController {
         }
     }
 
+    fn restriction(&self, desired: &Desired<MediaServer>, observed: &MediaObservation) -> Option<MediaStep> {
+        let offered = desired.object.status.as_ref().map_or(&[][..], |status| &status.folders);
+        let is_allowed =
+            !desired.deleting && offered.iter().all(|it| desired.object.spec.folders.contains(it));
+        let must_stop = match observed.state {
+            DlnaState::Current => desired.deleting,
+            // Without a status, the folders that it offers are unknown.
+            DlnaState::Outdated => !is_allowed || offered.is_empty(),
+            DlnaState::NotInstalled | DlnaState::Stopped => false,
+        };
+        must_stop.then_some(MediaStep::Stop)
+    }
+
     async fn act(
         &self,
         step: &MediaStep,
@@ -153,8 +166,10 @@ impl Controller for MediaServerController {
             vec![ready_condition(observed.map(|_| common.summary == Some(Summary::Ready)), &common)];
         let folders = match observed {
             Ok(MediaObservation { state: DlnaState::Current, available, .. }) => available.folders.clone(),
+            Ok(MediaObservation { state: DlnaState::Outdated, .. }) | Err(_) => {
+                desired.object.status.clone().unwrap_or_default().folders
+            }
             Ok(_) => Vec::new(),
-            Err(_) => desired.object.status.clone().unwrap_or_default().folders,
         };
         StatusReport { status: MediaServerStatus { common, folders }, conditions }
     }

@@ -43,12 +43,6 @@ pub trait Step: Clone + Debug + PartialEq + Send + Sync + 'static {
         false
     }
 
-    /// Whether it takes access away from a person and can be undone. Unless it repairs drift, it then waits neither
-    /// for a pause nor for the backends of other controllers.
-    fn revokes_access(&self) -> bool {
-        false
-    }
-
     /// Whether it is unsafe to repeat after an interruption. The object then waits for a new spec, or for a
     /// person to request a reconcile.
     fn needs_confirmation(&self) -> bool {

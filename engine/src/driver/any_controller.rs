@@ -30,6 +30,7 @@ pub(super) trait AnyController: Send + Sync {
     fn diff(&self, desired: &AnyDesired, observed: &AnyObserved) -> Comparison;
     /// The plan with only its first step, since no other is carried out.
     fn plan(&self, desired: &[AnyDesired], observed: &AnyObserved) -> Plan<AnyStep>;
+    fn restriction(&self, desired: &[AnyDesired], observed: &AnyObserved) -> Option<AnyStep>;
     fn preview(&self, desired: &AnyDesired, observed: &AnyObserved) -> Vec<PreviewedStep>;
     async fn act(&self, step: &AnyStep, desired: &[AnyDesired], cx: &StepContext) -> Result<(), StepError>;
     fn status(
@@ -83,6 +84,11 @@ impl<C: Controller> AnyController for C {
         let Plan { steps, wait, blocked, holds_slot } =
             Controller::plan(self, Subject::of(&all_typed::<C>(desired)), observed.typed());
         Plan { steps: Vec::from_iter(steps.into_iter().next().map(AnyStep::new)), wait, blocked, holds_slot }
+    }
+
+    fn restriction(&self, desired: &[AnyDesired], observed: &AnyObserved) -> Option<AnyStep> {
+        Controller::restriction(self, Subject::of(&all_typed::<C>(desired)), observed.typed())
+            .map(AnyStep::new)
     }
 
     fn preview(&self, desired: &AnyDesired, observed: &AnyObserved) -> Vec<PreviewedStep> {

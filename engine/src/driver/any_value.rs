@@ -143,7 +143,6 @@ pub(super) trait StepMethods: Any + Send + Sync {
     fn event(&self) -> (&'static str, Text);
     fn is_slow(&self) -> bool;
     fn timeout(&self) -> Duration;
-    fn revokes_access(&self) -> bool;
     fn needs_confirmation(&self) -> bool;
 }
 
@@ -166,10 +165,6 @@ impl<S: Step> StepMethods for S {
 
     fn timeout(&self) -> Duration {
         Step::timeout(self)
-    }
-
-    fn revokes_access(&self) -> bool {
-        Step::revokes_access(self)
     }
 
     fn needs_confirmation(&self) -> bool {

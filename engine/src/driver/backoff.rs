@@ -86,6 +86,11 @@ impl<S: Clone + PartialEq> Retries<S> {
         (failed == step).then(|| (error.clone(), *retry))
     }
 
+    /// Whether this is the step that failed last.
+    pub(super) fn has_failed(&self, key: &Key, step: &S) -> bool {
+        self.failed.get(key).is_some_and(|(failed, _)| failed == step)
+    }
+
     /// Records a failed observation. One before the next attempt is due counts as the same failure.
     pub(super) fn observation_failed(&mut self, key: &Key, clock: &dyn Clock) -> Retry {
         match self.observations.retries.get(key) {

@@ -1,5 +1,5 @@
 //! Reasons not to carry out the next step now: a pause, a drift policy, conflicting writers, or a recent
-//! failure.
+//! failure. Only the last applies to a restriction, see `restrictions`.
 
 use hearth_meta::labels::{PAUSED_UNTIL, RECONCILE_REQUESTED_AT};
 use hearth_meta::{FieldDiff, Reason, Text, Timestamp, text};
@@ -26,9 +26,7 @@ impl ControllerRunner {
             let message = Text::detail(cause);
             return Some(Outcome::Blocked(Blocked { reason: Reason::ObserveOnly, message }));
         }
-        let is_urgent =
-            step.revokes_access() && assessments.iter().all(|found| found.sync_state != SyncState::Drifted);
-        if !is_urgent && let Some(outcome) = self.initial_list_pending() {
+        if let Some(outcome) = self.initial_list_pending() {
             return Some(outcome);
         }
         let mut deferral = None;
@@ -43,10 +41,13 @@ impl ControllerRunner {
             }
             deferral = deferral.or(outcome);
         }
-        deferral.filter(|_| !is_urgent).or_else(|| {
-            let (error, retry) = lock(&self.retries).pending_retry(key, step, self.clock.elapsed())?;
-            Some(Outcome::Failed { step: step.clone(), error, attempts: retry.attempts, next_try: retry.at })
-        })
+        deferral.or_else(|| self.retry_deferral(key, step))
+    }
+
+    /// The failure of this step, until its next attempt is due.
+    pub(super) fn retry_deferral(&self, key: &Key, step: &AnyStep) -> Option<Outcome<AnyStep>> {
+        let (error, retry) = lock(&self.retries).pending_retry(key, step, self.clock.elapsed())?;
+        Some(Outcome::Failed { step: step.clone(), error, attempts: retry.attempts, next_try: retry.at })
     }
 
     /// Marks the objects of a set whose changes are deferred, so that a step on the others leaves them as they

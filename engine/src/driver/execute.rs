@@ -25,6 +25,8 @@ pub(super) struct StepHistory<S> {
     pub(super) succeeded: Vec<S>,
     /// The slow step that failed.
     pub(super) failed: Option<(S, StepError)>,
+    /// Whether a step of the plan failed while a restriction was pending.
+    pub(super) has_plan_failed: bool,
 }
 
 /// What follows an observation.
@@ -81,6 +83,18 @@ impl ControllerRunner {
             self.slow_steps.cancel(key).await;
             return NextAction::WaitForSlot(Outcome::Waiting(wait));
         }
+        self.run(key, desired, assessments, step, history).await
+    }
+
+    /// Carries out a step that nothing defers.
+    pub(super) async fn run(
+        &self,
+        key: &Key,
+        desired: &[AnyDesired],
+        assessments: &[Assessment],
+        step: AnyStep,
+        history: &mut StepHistory<AnyStep>,
+    ) -> NextAction<AnyStep> {
         if step.is_slow() {
             self.run_slow_step(key, desired, assessments, step, &history.succeeded).await
         } else {
@@ -144,7 +158,7 @@ impl ControllerRunner {
         self.record_failure(key, step, StepError::new(Reason::StepHadNoEffect, message))
     }
 
-    fn record_failure(&self, key: &Key, step: AnyStep, error: StepError) -> Outcome<AnyStep> {
+    pub(super) fn record_failure(&self, key: &Key, step: AnyStep, error: StepError) -> Outcome<AnyStep> {
         let retry = lock(&self.retries).step_failed(key, step.clone(), error.clone(), &*self.clock);
         self.counters.failed(&error.message);
         let attempts = retry.attempts;

@@ -122,7 +122,7 @@ impl ControllerRunner {
 
     /// Observes, plans and acts until there is nothing more to do now. `None` if the object does not exist.
     async fn converge(&self, key: &Key) -> Option<ReconcileResult> {
-        let mut history = StepHistory { succeeded: Vec::new(), failed: None };
+        let mut history = StepHistory { succeeded: Vec::new(), failed: None, has_plan_failed: false };
         loop {
             let mut desired = match self.desired(key) {
                 Ok(desired) if desired.is_empty() && !self.is_set => return None,
@@ -148,7 +148,7 @@ impl ControllerRunner {
             let holds_slot = plan.holds_slot;
             let mut starts_slow_step = false;
             let (outcome, is_queued) =
-                match self.execute(key, &desired, &assessments, plan, &mut history).await {
+                match self.advance(key, &desired, (&observed, &assessments), plan, &mut history).await {
                     NextAction::ObserveAgain => {
                         self.quiet.record_change(self.clock.elapsed());
                         continue;

@@ -8,16 +8,18 @@
 //! - *Adopted lineages*: resources that another store created belong to this one if their object was taken over.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::sync::Arc;
 
 use sqlx::SqliteConnection;
 use tokio::sync::oneshot;
 
 use super::error::WriteError;
 use super::meta::Metadata;
+use super::stage::Write;
 use super::state::State;
 use super::writer::Request;
-use super::{Inner, Store, meta};
-use crate::object::Key;
+use super::{Inner, Store, WriteOptions, meta};
+use crate::object::{Key, Object};
 
 /// Prefix of the metadata keys of reserved UIDs.
 const UID_PREFIX: &str = "uid of ";
@@ -182,6 +184,22 @@ impl Store {
     pub async fn reserve_uids(&self, uids: Vec<(Key, String)>) -> Result<(), WriteError> {
         let reserve = |(key, uid)| RecoveryChange::ReserveUid(key, uid);
         self.change_recovery(uids.into_iter().map(reserve).collect()).await
+    }
+
+    /// Gives a new object the UID of an earlier one, so that it owns what that one left behind. The object is edited,
+    /// deleted and created again atomically, without finalizers running and without its status.
+    ///
+    /// # Errors
+    /// [`WriteError::NotFound`] unless the object has the UID `from`, or [`WriteError::Conflict`] if `to` is in use.
+    pub async fn replace_uid(
+        &self,
+        key: &Key,
+        (from, to): (&str, &str),
+        options: &WriteOptions,
+        change: impl Fn(&Object) -> Result<Object, WriteError> + Send + Sync + 'static,
+    ) -> Result<Arc<Object>, WriteError> {
+        let (key, from, to) = (key.clone(), from.to_owned(), to.to_owned());
+        self.write(Write::ReplaceUid { key, from, to, change: Arc::new(change) }, options).await
     }
 
     /// Releases a reserved UID: the external resources of its object are orphans from now on.

@@ -107,6 +107,9 @@ impl<'a> Stage<'a> {
                 let new = change(&old)?;
                 self.update(&old, new, options)
             }
+            Write::ReplaceUid { key, from, to, change } => {
+                self.replace_uid(&key, (&from, &to), &change, options)
+            }
             Write::UpdateStatus { key, change } => self.update_status(&key, change, options),
             Write::AssignNode { key, uid, node } => self.assign_node((&key, &uid), &node, options),
             Write::Delete { deletion, policy } => self.delete(&deletion, policy, options),

@@ -279,6 +279,19 @@ impl Controller for Lamps {
         plan
     }
 
+    /// Painting a lamp black stands for taking access away.
+    fn restriction(&self, desired: &Desired<Lamp>, observed: &Self::Observed) -> Option<LampStep> {
+        let bulb = observed.get(desired.name())?;
+        (desired.object.spec.color == "black" && bulb.color != "black").then(|| LampStep {
+            verb: "Darken",
+            name: desired.name().to_owned(),
+            color: "black".to_owned(),
+            is_slow: false,
+            needs_confirmation: false,
+            has_long_timeout: false,
+        })
+    }
+
     async fn act(
         &self,
         step: &LampStep,
@@ -431,6 +444,15 @@ impl Controller for Signs {
         let signs: BTreeMap<_, _> =
             desired.iter().filter_map(|sign| Some((sign.name().to_owned(), text(sign)?))).collect();
         if signs == *observed { Plan::nothing() } else { Plan::steps(vec![WriteSigns(signs)]) }
+    }
+
+    /// The text `closed` stands for taking access away.
+    fn restriction(&self, desired: &[Desired<Sign>], observed: &Self::Observed) -> Option<WriteSigns> {
+        let mut signs = observed.clone();
+        for sign in desired.iter().filter(|sign| !sign.is_held && sign.object.spec.text == "closed") {
+            signs.insert(sign.name().to_owned(), "closed".to_owned());
+        }
+        (signs != *observed).then_some(WriteSigns(signs))
     }
 
     async fn act(&self, step: &WriteSigns, _: &[Desired<Sign>], _: &StepContext) -> Result<(), StepError> {

@@ -41,7 +41,7 @@ pub use pages::{AppPage, MAX_PAGES, PageStatus};
 pub use replicas::{ReplicaCounts, refuse_for_replicas};
 pub(crate) use slug::slug_claim;
 use slug::{allocate, claims};
-pub use status::{AppStatus, ImageUpdate, ServiceStatus};
+pub use status::{AppStatus, ImageUpdate, KeptData, ServiceStatus};
 pub(crate) use updates::parse_time_of_day;
 pub use updates::{
     AvailableUpdate, ImagePullSecret, RollbackRequest, UpdateCheck, UpdateHazard, UpdatePhase, UpdatePolicy,

@@ -20,6 +20,14 @@ pub const PACKAGE_ORIGIN: &str = "hearth.dev/package-origin";
 pub const IMPORTED_BY: &str = "hearth.dev/imported-by";
 /// Annotation on an App: keeps it stopped until this time, with its shared databases dumped, so that its data can be copied.
 pub const EXPORTING_UNTIL: &str = "hearth.dev/exporting-until";
+/// Annotation on a new App: the ID of the kept data that it continues with. See `status.keptData`.
+pub const USE_KEPT_DATA: &str = "hearth.dev/use-kept-data";
+/// Annotation on a new App: the IDs of the kept data that it does not use, separated by commas, or `all`.
+pub const IGNORE_KEPT_DATA: &str = "hearth.dev/ignore-kept-data";
+/// Annotation on a joined Machine: the deleted apps whose data it keeps, as `NAMESPACE/NAME=UID`, separated by commas.
+pub const KEPT_APPS: &str = "hearth.dev/kept-apps";
+/// Label on a Container: it is stopped because it has access that its App no longer has.
+pub const ACCESS_REVOKED: &str = "hearth.dev/access-revoked";
 /// Label on a Package: name of its CatalogSource.
 pub const CATALOG_SOURCE: &str = "hearth.dev/catalog-source";
 /// Annotation on a Package: the package under which the Store lists the same app.
@@ -131,7 +139,7 @@ pub fn is_user_request(annotation: &str) -> bool {
     [ACCEPTED, EXPORTING_UNTIL, PAUSED_UNTIL, PUT_BACK_AT, RECONCILE_REQUESTED_AT, RESTART_REQUESTED_AT]
         .contains(&annotation)
         || updates.contains(&annotation)
-        || [LAST_COMMAND, LAST_EDIT].contains(&annotation)
+        || [IGNORE_KEPT_DATA, LAST_COMMAND, LAST_EDIT, USE_KEPT_DATA].contains(&annotation)
         || annotation
             .strip_prefix(GROUP)
             .and_then(|rest| rest.strip_prefix('/'))

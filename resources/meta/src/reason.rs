@@ -118,6 +118,8 @@ reasons! {
     NotManaged was "NotOurs": NeedsInput, "Rename one of the two, or remove the other if nothing needs it; `hearth configuration status` lists what can be adopted";
     /// The data directory, or the marker that identifies it, is missing. The disk may not be mounted.
     DataMissing was "MarkerMissing": NeedsInput, "Mount the disk or restore the data; `hearth configuration status` shows how to adopt another directory. To start without the data, remove what is in its place, then use `hearth delete KIND/NAME`: the app creates it again";
+    /// A deleted app of the same name left its data. The new app does not start until you choose whether to use that data.
+    KeptDataFound: NeedsInput, "Continue with the data using `hearth kept-data KIND/NAME --use`, or start without it using `hearth kept-data KIND/NAME --start-fresh`";
     /// The user of a service cannot write to its data directory.
     DataNotWritable: NeedsInput, "Run the command in the message, or set `user` of the service to the owner of the data. If the service only reads the data, mount it with `:ro`";
     /// The disk that holds the data is nearly full.

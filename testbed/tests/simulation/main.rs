@@ -7,6 +7,7 @@
 //! - `updates`: updates and rollbacks lose no data, whatever interrupts them.
 //! - `backups`: backups and restores lose no data, whatever interrupts them.
 //! - `moving_in`: of an original and its App, exactly one runs in the end. `shared_databases`: servers follow their users.
+//! - `restrictions`: no pause delays a change that takes access away. `kept_data`: no app starts empty next to its data.
 //! - `readiness`: an app is ready when it works, and what has a deadline.
 //! - `split_mode`: server and agent as two processes, each of which dies alone, with messages that get lost.
 //! - `machines`: several machines, which are cut off and crash. `moving_apps`: an app moves between them and loses no write.
@@ -41,6 +42,10 @@ mod domain;
 mod remote;
 #[cfg(test)]
 mod relay;
+#[cfg(test)]
+mod restrictions;
+#[cfg(test)]
+mod kept_data;
 mod line;
 mod edits;
 mod expectations;

@@ -42,6 +42,7 @@ mod explain;
 mod export;
 mod expose;
 mod files;
+mod kept_data;
 mod link;
 mod get;
 mod machine;
@@ -270,6 +271,7 @@ enum Remote {
     Files(files::Files),
     Link(link::Link),
     Machine(machine::Machine),
+    KeptData(kept_data::KeptData),
     Pause(pause::Pause),
     Resume(pause::Resume),
     Reconcile(reconcile::Reconcile),
@@ -436,6 +438,7 @@ async fn run_remote(verb: Remote, client: &Client, out: &Output) -> Outcome {
         Remote::Machine(args) => machine::run(args, client, out).await,
         Remote::Link(args) => link::run(args, client, out).await,
         Remote::Share(args) => share::run(args, client, out).await,
+        Remote::KeptData(args) => kept_data::run(args, client, out).await,
         Remote::Pause(args) => pause::pause(args, client, out).await,
         Remote::Resume(args) => pause::resume(args, client, out).await,
         Remote::Reconcile(args) => reconcile::run(args, client, out).await,

@@ -215,6 +215,8 @@ async fn watch_once(
         let Some(event) = event else { return Ok(None) };
         let object = match event["type"].as_str() {
             Some("ADDED" | "MODIFIED") => Some(&event["object"]),
+            // An app that takes over kept data is replaced without being deleted first, so it is read again.
+            Some("DELETED") if event["object"]["metadata"]["deletionTimestamp"].is_null() => return Ok(None),
             Some("DELETED") => None,
             Some("BOOKMARK") => continue,
             _ => return Ok(None),

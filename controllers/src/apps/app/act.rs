@@ -30,6 +30,7 @@ impl AppController {
             return Ok(());
         }
         match step {
+            AppStep::UseKeptData { id } => self.use_kept_data(desired, id).await,
             AppStep::Move(work) => self.move_data(work, desired.uid(), cx).await,
             AppStep::SaveFiles | AppStep::SaveRecord { .. } => {
                 let observed = self.observe_again(desired).await?;
@@ -159,6 +160,7 @@ impl AppController {
         let Some(mut files) = self.files.load_files(desired.uid()).await.map_err(step_error)? else {
             return Ok(());
         };
+        self.note_kept_data(desired).await.map_err(write_failed)?;
         let children = list_children(&self.store, desired);
         let record = deletion_record(&desired.object, self.store.lineage(), &children);
         files.insert(RECORD.to_owned(), record);
@@ -221,7 +223,7 @@ pub(crate) fn with_declared_fields(stored: &Object, declared: &Object) -> Object
     new
 }
 
-fn write_failed(error: WriteError) -> StepError {
+pub(super) fn write_failed(error: WriteError) -> StepError {
     let reason = match &error {
         WriteError::Invalid(_) => Reason::InvalidSpec,
         _ => Reason::StepFailed,

@@ -77,7 +77,20 @@ pub fn has_revoked(container: &ContainerSpec, app: &AppSpec) -> bool {
             || app.data.iter().any(|data| data.folder.as_ref() == Some(&mount.folder))
     };
     let has_port = |port: &PublishedPort| {
-        granted.host_network || granted.ports.iter().any(|grant| i32::from(grant.host_port) == port.host_port)
+        let is_same = |grant: &&PortGrant| {
+            (i32::from(grant.host_port), grant.protocol) == (port.host_port, port.protocol)
+        };
+        let allows = |grant: &PortGrant| {
+            let is_filtered =
+                container.home_ports.contains(&HostPort { port: grant.host_port, protocol: grant.protocol });
+            (port.host_ip.is_some() || !grant.is_lan_only())
+                && (is_filtered || grant.reach != Some(PortReach::Home))
+        };
+        let mut grants = granted.ports.iter().filter(is_same).peekable();
+        match grants.peek() {
+            Some(_) => grants.any(allows),
+            None => granted.host_network,
+        }
     };
     let has_capability = |name: &String| {
         !GRANTABLE_CAPABILITIES.contains(&name.as_str())

@@ -20,6 +20,7 @@ use super::admission::{admit_app, inline_files};
 use super::children::Children;
 use super::databases::Unsaved;
 use super::image_volumes::image_mounts;
+use super::kept_data::KeptCopies;
 use super::moving::Moving;
 use super::record::{RECORD, belongs_to_existing_app, has_same_source, read_app, reconcile_request, record};
 use super::render::Rendering;
@@ -67,6 +68,8 @@ pub struct AppObservation {
     pub(super) preparing_for: Option<String>,
     pub(super) storage: StorageObservation,
     pub(super) moving: Moving,
+    /// Empty unless the app is new.
+    pub(super) kept_data: KeptCopies,
 }
 
 /// An admitted source.
@@ -252,6 +255,7 @@ pub(super) fn evaluate(
         preparing_for: None,
         storage: StorageObservation::default(),
         moving: Moving::default(),
+        kept_data: KeptCopies::default(),
     };
     if desired.deleting {
         return without_source;

@@ -1,6 +1,6 @@
 //! Plans the child objects of an app, one step at a time.
 //!
-//! In this order: apply who may open it and stop what should be stopped, whatever else is wrong;
+//! In this order: settle what happens to the kept data of a deleted app; apply who may open it and stop what should be stopped, whatever else is wrong;
 //! keep the app stopped for its disk, a backup or a restore; restart it; advance an update; save the app's files; delete unused
 //! images, which cancels their pull; create the network and a page that says the app is starting; wait for
 //! every image; change the containers; switch the address to the app; save the recovery record; move its data.
@@ -20,9 +20,11 @@ use super::record::RECORD;
 use super::renamed_folders::abandoned_data;
 use super::render::{Rendering, versioned_spec};
 use super::step::{AppStep, delete};
-use super::stop::{stop, stop_revoked};
+use super::stop::stop;
 use super::update::images::needed_images;
-use super::{data_folders, databases, hold, hooks, local_name, restart, storage, teardown, update};
+use super::{
+    data_folders, databases, hold, hooks, kept_data, local_name, restart, storage, teardown, update,
+};
 use crate::apps::image::History;
 use crate::support::typed::ResourceExt;
 
@@ -106,12 +108,8 @@ pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Plan<Ap
         return storage::plan_deletion(desired, observed)
             .unwrap_or_else(|| teardown::plan(desired, observed));
     }
-    let mut plan = plan_app(desired, observed);
-    if plan.steps.is_empty() {
-        // While the app waits for an image or a decision, its old containers must not keep what was taken away.
-        let stops = stop_revoked(desired, &observed.children);
-        plan = if stops.is_empty() { plan } else { Plan::steps(stops) };
-    }
+    let mut plan =
+        kept_data::plan(desired, &observed.kept_data).unwrap_or_else(|| plan_app(desired, observed));
     plan.steps = merge_applies(plan.steps);
     plan
 }

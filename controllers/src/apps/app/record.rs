@@ -127,7 +127,7 @@ pub(super) fn record(app: &App, lineage: &str, children: &[Arc<Object>]) -> Vec<
     });
     let annotations = app.metadata.annotations.iter().flatten();
     // The first shows whether the copy of a package is current; the second restores the link to the manifest
-    // file; the others name the installed package.
+    // file; the next three name the installed package; the last says which earlier data this app has replaced.
     let kept = annotations.filter(|(name, _)| {
         [
             labels::RECONCILE_REQUESTED_AT,
@@ -135,6 +135,7 @@ pub(super) fn record(app: &App, lineage: &str, children: &[Arc<Object>]) -> Vec<
             labels::PACKAGE_VERSION,
             labels::PACKAGE_DIGEST,
             labels::PACKAGE_ORIGIN,
+            labels::IGNORE_KEPT_DATA,
         ]
         .contains(&name.as_str())
     });

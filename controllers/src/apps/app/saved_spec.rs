@@ -19,6 +19,7 @@ pub(super) fn confine(saved: &mut AppSpec, app: &App) {
         Some(AppPage { service: earlier.service.clone(), port: earlier.port, ..page.clone() })
     };
     saved.pages = current.pages.iter().filter_map(as_it_was).collect();
+    saved.host_names.retain(|name| current.host_names.contains(name));
     if !may_be_forged(app) {
         return;
     }

@@ -94,6 +94,7 @@ pub(super) fn report(
     if observed.settings.is_hosted && status.domain_url.is_some() {
         status.url.clone_from(&status.domain_url);
     }
+    status.kept_data = observed.kept_data.report();
     status.stopped_for = hold::stopped_for(observed);
     status.restarted_for = restart::answer(&desired.object, observed).or(status.restarted_for);
     update::report::add_to_status(&mut status, observed);

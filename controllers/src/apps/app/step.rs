@@ -15,6 +15,8 @@ const MEASURE_TIMEOUT: Duration = Duration::from_hours(6);
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum AppStep {
+    /// Gives the app the UID of a deleted app, and with it that app's data.
+    UseKeptData { id: String },
     /// Writes the app's files into its instance folder.
     SaveFiles,
     /// Writes the list of children into the recovery record. The hash makes a new record a new step.
@@ -57,6 +59,7 @@ fn names(children: &[Object]) -> String {
 impl Step for AppStep {
     fn description(&self) -> Text {
         match self {
+            Self::UseKeptData { .. } => text!(UseKeptData, "Reattach the data of the deleted app"),
             Self::SaveFiles => text!(SaveAppFiles, "Save the app's files"),
             Self::SaveRecord { .. } => text!(RecordApp, "Record the app's resources for recovery"),
             Self::RecordDeletion => text!(RecordAppDeletion, "Record the deletion of the app"),
@@ -98,6 +101,9 @@ impl Step for AppStep {
 
     fn event(&self) -> (&'static str, Text) {
         match self {
+            Self::UseKeptData { .. } => {
+                ("DataReattached", text!(KeptDataUsed, "Reattached the data of the deleted app"))
+            }
             Self::SaveFiles => ("FilesSaved", text!(AppFilesSaved, "Saved the app's files")),
             Self::SaveRecord { .. } => {
                 ("Recorded", text!(AppRecorded, "Recorded the app's resources for recovery"))

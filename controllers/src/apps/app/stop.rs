@@ -6,7 +6,6 @@ use hearth_kinds::{App, Container, ContainerSpec, Power, Route, RouteSpec};
 
 use super::children::Children;
 use super::databases::is_save;
-use super::grants::has_revoked;
 use super::step::{AppStep, apply_one};
 use crate::apps::database::migration::is_migration;
 use crate::support::typed::ResourceExt;
@@ -21,11 +20,6 @@ pub(super) fn stop(desired: &Desired<App>, children: &Children) -> Vec<AppStep> 
     let containers = children.containers.iter().filter(|it| !is_migration(&it.spec) && !is_save(it));
     steps.extend(containers.filter_map(|container| stop_container(container)));
     steps
-}
-
-pub(super) fn stop_revoked(desired: &Desired<App>, children: &Children) -> Vec<AppStep> {
-    let revoked = children.containers.iter().filter(|it| has_revoked(&it.spec, &desired.object.spec));
-    revoked.filter_map(|container| stop_container(container)).collect()
 }
 
 /// Makes Hearth answer at the app's address.

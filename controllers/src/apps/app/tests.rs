@@ -88,8 +88,10 @@ fn converge(
 ) -> (Vec<Object>, Vec<String>, Plan<AppStep>) {
     let mut log = Vec::new();
     for _ in 0..100 {
-        let plan = plan(desired, &observe(desired, children.clone()));
-        let Some(step) = plan.steps.first().cloned() else { return (children, log, plan) };
+        let observed = observe(desired, children.clone());
+        let plan = plan(desired, &observed);
+        let step = plan.steps.first().cloned().or_else(|| super::restriction::plan(desired, &observed));
+        let Some(step) = step else { return (children, log, plan) };
         match step {
             AppStep::Apply(applied) => {
                 for mut child in applied {

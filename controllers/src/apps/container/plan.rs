@@ -111,7 +111,7 @@ fn plan_container(desired: &Desired<Container>, observed: &ContainerObservation)
 }
 
 /// The grace period is the one that the container was created with; the spec may have changed since.
-fn stop(container: &ObservedContainer) -> ContainerAction {
+pub(super) fn stop(container: &ObservedContainer) -> ContainerAction {
     ContainerAction::Stop { id: container.id.clone(), grace: allowed_grace(container.stop_grace) }
 }
 

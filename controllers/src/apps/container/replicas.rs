@@ -142,6 +142,16 @@ impl Controller for WithReplicas {
         }
     }
 
+    fn restriction(&self, desired: &Desired<Container>, observed: &Observed) -> Option<ContainerStep> {
+        match observed {
+            Observed::Single(observed) => self.single.restriction(desired, observed),
+            Observed::Replicated(observed) if super::restriction::is_revoked(desired) => {
+                plan::plan(desired, observed).steps.into_iter().next()
+            }
+            Observed::Replicated(_) => None,
+        }
+    }
+
     async fn act(
         &self,
         step: &ContainerStep,

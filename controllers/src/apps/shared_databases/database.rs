@@ -139,6 +139,10 @@ impl Controller for DatabaseController {
         }
     }
 
+    fn restriction(&self, _: &Desired<Database>, _: &DatabaseState) -> Option<CreateServer> {
+        None
+    }
+
     async fn act(
         &self,
         step: &CreateServer,

@@ -191,6 +191,10 @@ impl Controller for DatabaseServerController {
         if desired.deleting { Plan::nothing() } else { plan(desired, observed) }
     }
 
+    fn restriction(&self, _: &Desired<DatabaseServer>, _: &ServerObservation) -> Option<ServerStep> {
+        None
+    }
+
     async fn act(
         &self,
         step: &ServerStep,

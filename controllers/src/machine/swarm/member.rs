@@ -180,6 +180,22 @@ impl Controller for SwarmMemberController {
         plan(desired, observed)
     }
 
+    fn restriction(
+        &self,
+        desired: &Desired<SwarmMember>,
+        observed: &MemberObservation,
+    ) -> Option<MemberStep> {
+        observed.swarm.membership.as_ref()?;
+        if desired.deleting || desired.object.spec.excluded || observed.missing_approval.is_some() {
+            return Some(MemberStep::Leave);
+        }
+        let filter = observed.new_filter.clone().filter(|members| !members.is_empty());
+        let mut steps = plan(desired, observed).steps.into_iter();
+        filter
+            .map(MemberStep::WriteFilter)
+            .or_else(|| steps.find(|it| matches!(it, MemberStep::RemoveWorker(_))))
+    }
+
     async fn act(
         &self,
         step: &MemberStep,

@@ -129,6 +129,20 @@ impl RemoteAccessController {
     }
 }
 
+/// Ends the port forwarding at the router if it is no longer allowed.
+pub(super) fn close_forwarded_port(
+    spec: Option<&WireGuardSettings>,
+    observed: &Observed,
+) -> Option<RemoteStep> {
+    let watch = &observed.uplink.as_ref()?.watch;
+    let (port, _) = watch.forward?;
+    let Some(spec) = spec.filter(|_| observed.refusal.is_none()) else {
+        return Some(RemoteStep::Watch(None));
+    };
+    let is_allowed = spec.open_port && spec.port == port && observed.port_refusal.is_none();
+    (!is_allowed).then(|| RemoteStep::Watch(Some(UplinkWatch { forward: None, ..watch.clone() })))
+}
+
 pub(super) fn plan(spec: Option<&WireGuardSettings>, all: &RemoteObservation) -> Need {
     let (observed, lan_address) = (&all.wireguard, all.lan_address);
     let Some((spec, address)) =

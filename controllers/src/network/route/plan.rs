@@ -1,6 +1,6 @@
 //! Compares the declared routes with those of the proxy, and plans the one write that makes them equal.
 
-use hearth_backends::proxy::{ObservedProxy, ObservedRoute, ProxyRoute, RouteAction};
+use hearth_backends::proxy::{Listeners, ObservedProxy, ObservedRoute, ProxyRoute, RouteAction};
 use hearth_engine::controller::{Comparison, Desired, Plan};
 use hearth_kinds::Route;
 use hearth_meta::FieldDiff;
@@ -9,11 +9,19 @@ use super::describe::{describe, describe_change};
 use super::{RouteObservation, RouteStep, listeners, proxy_route, route_id};
 
 pub(super) fn plan(desired: &[Desired<Route>], observed: &RouteObservation) -> Plan<RouteStep> {
-    let mut routes: Vec<ProxyRoute> =
-        desired.iter().filter_map(|desired| planned_route(desired, observed)).collect();
+    let routes = desired.iter().filter_map(|desired| planned_route(desired, observed)).collect();
+    write(routes, listeners::plan(desired, observed), observed)
+}
+
+/// The write that leaves the proxy with the system routes, these routes and these listeners, unless it has them.
+pub(super) fn write(
+    mut routes: Vec<ProxyRoute>,
+    listeners: Listeners,
+    observed: &RouteObservation,
+) -> Plan<RouteStep> {
     routes.sort();
     routes.splice(0..0, observed.system_routes.iter().cloned());
-    let (proxy, listeners) = (&observed.proxy, listeners::plan(desired, observed));
+    let proxy = &observed.proxy;
     if let Some(problem) = &proxy.base_problem {
         return Plan::steps(vec![RouteStep::Reset { problem: problem.clone(), routes, listeners }]);
     }
@@ -48,7 +56,7 @@ pub(super) fn planned_route(desired: &Desired<Route>, observed: &RouteObservatio
     }
 }
 
-fn find_route<'a>(observed: &'a ObservedProxy, id: &str) -> Option<&'a ObservedRoute> {
+pub(super) fn find_route<'a>(observed: &'a ObservedProxy, id: &str) -> Option<&'a ObservedRoute> {
     observed.routes.iter().find(|route| match route {
         ObservedRoute::Managed(route) => route.id == id,
         ObservedRoute::Other { id: other, .. } => other.as_deref() == Some(id),

@@ -23,7 +23,8 @@ pub(super) fn report(
     };
     // A route that is served is ready, even if updating the other routes of the set fails.
     let is_paused = matches!(outcome, Outcome::Paused { .. });
-    let is_in_sync = is_applied && observed.is_ok() && !desired.deleting && !is_paused;
+    let is_too_open = matches!(outcome, Outcome::Failed { step: RouteStep::Restrict(_), .. });
+    let is_in_sync = is_applied && observed.is_ok() && !desired.deleting && !is_paused && !is_too_open;
     let outcome = if is_in_sync { &Outcome::InSync } else { outcome };
     let mut common = outcome.common_status(desired.deleting, observed.map(|_| ()), Reason::InSync);
     if observed.is_err() {
@@ -31,7 +32,7 @@ pub(super) fn report(
         common.blocked_by = vec![ObjectRef::namespaced("Container", SYSTEM, PROXY)];
     }
     let since = before.served_since.clone().filter(|_| before.applied).or(Some(Time(desired.now)));
-    let is_ready = observed.map(|_| is_applied && !desired.deleting);
+    let is_ready = observed.map(|_| is_applied && !desired.deleting && !is_too_open);
     let conditions = vec![ready_condition(is_ready, &common)];
     let mut status =
         RouteStatus { common, applied: is_applied, served_since: since.filter(|_| is_applied), ..before };

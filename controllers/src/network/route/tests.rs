@@ -66,6 +66,9 @@ fn served_route_is_ready_although_update_fails() {
     assert_eq!(status(&desired, Ok(&missing)), (ConditionStatus::False, Some(Summary::Failed)));
     assert_eq!(status(&desired, Ok(&unreachable)), (ConditionStatus::False, Some(Summary::Failed)));
     assert_eq!(status(&desired, Err(&unavailable)), (ConditionStatus::Unknown, Some(Summary::Degraded)));
+    let Outcome::Failed { step, error, attempts, next_try } = failed.clone() else { return };
+    let too_open = Outcome::Failed { step: RouteStep::Restrict(Box::new(step)), error, attempts, next_try };
+    assert_eq!(report(&desired, Ok(&served), &too_open).conditions[0].status, ConditionStatus::False);
     desired.deleting = true;
     assert_eq!(status(&desired, Ok(&served)), (ConditionStatus::False, Some(Summary::Removing)));
 }
@@ -78,7 +81,7 @@ fn proxies_to_container_ip_after_route_that_blocks_apps() {
     let mut observed = observe(Vec::new());
     let written = |observed: &RouteObservation| match plan(&desired, observed).steps.remove(0) {
         RouteStep::Update { routes, .. } => routes.into_iter().map(|route| route.action).collect::<Vec<_>>(),
-        step @ RouteStep::Reset { .. } => panic!("{step:?}"),
+        step => panic!("{step:?}"),
     };
     assert!(matches!(written(&observed)[1], RouteAction::StaticPage { .. }), "nothing to dial yet");
     observed.upstreams.insert("uid-1".into(), "10.89.4.2".parse().unwrap());
@@ -102,6 +105,7 @@ fn update_keeps_held_routes_as_they_are() {
     let mut observed = observe(vec![edited, ObservedRoute::CatchAll]);
     let written = |observed: &RouteObservation| match plan(&members, observed).steps.remove(0) {
         RouteStep::Update { routes, .. } | RouteStep::Reset { routes, .. } => routes,
+        step @ RouteStep::Restrict(_) => panic!("{step:?}"),
     };
     let action = RouteAction::Unchanged { config: "{}".into() };
     let kept = ProxyRoute { id: "route-edited".into(), hosts: Vec::new(), action };

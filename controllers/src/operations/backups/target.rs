@@ -215,6 +215,10 @@ impl Controller for TargetController {
         plan::plan(desired, observed, &self.time_zone)
     }
 
+    fn restriction(&self, _: &Desired<BackupTarget>, _: &TargetObservation) -> Option<TargetStep> {
+        None
+    }
+
     async fn act(
         &self,
         step: &TargetStep,

@@ -12,7 +12,7 @@ use crate::support::triggers::wait_for_machine;
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum ShareStep {
-    Write { name: String, config: ShareConfig, only_revokes: bool },
+    Write { name: String, config: ShareConfig },
     Remove { name: String, uid: String },
 }
 
@@ -33,29 +33,35 @@ pub(super) fn plan(desired: &Desired<Share>, observed: &ShareObservation) -> Pla
         Comparison::Owned(differences) if differences.is_empty() && !is_unfinished => {
             wait_until_usable(desired, observed)
         }
-        _ => {
-            let write = |config, only_revokes| ShareStep::Write { name: name.clone(), config, only_revokes };
-            let reduced = current.and_then(|share| without_new_rights(&share.config, &observed.config));
-            let rest = (reduced.as_ref() != Some(&observed.config)).then(|| observed.config.clone());
-            let steps = reduced.map(|config| write(config, true)).into_iter();
-            Plan::steps(steps.chain(rest.map(|config| write(config, false))).collect())
+        _ => Plan::steps(vec![ShareStep::Write { name, config: observed.config.clone() }]),
+    }
+}
+
+pub(super) fn restriction(desired: &Desired<Share>, observed: &ShareObservation) -> Option<ShareStep> {
+    let name = desired.name().to_owned();
+    match compare(desired, observed) {
+        Comparison::Owned(_) if desired.deleting => {
+            Some(ShareStep::Remove { name, uid: desired.uid().to_owned() })
         }
+        Comparison::Owned(_) => {
+            let config = without_new_rights(&observed.machine.shares.get(&name)?.config, &observed.config)?;
+            Some(ShareStep::Write { name, config })
+        }
+        Comparison::Absent | Comparison::Foreign(_) => None,
     }
 }
 
 /// The new share with only those rights that the old one has too; `None` unless somebody loses a right.
-///
-/// It is written first, so that a new right, which waits for a pause, does not hold back the end of another.
 fn without_new_rights(old: &ShareConfig, new: &ShareConfig) -> Option<ShareConfig> {
     let people = |config: &ShareConfig| &config.read | &config.write;
-    if old.write.is_subset(&new.write) && people(old).is_subset(&people(new)) {
-        return None;
-    }
-    let is_same_directory = old.path == new.path || share_path(&old.path) == new.path;
     let (mut kept, mut write) = (&people(old) & &people(new), &old.write & &new.write);
-    if !is_same_directory {
+    // Everybody loses access to a directory that is no longer shared.
+    if old.path != new.path && share_path(&old.path) != new.path {
         kept.clear();
         write.clear();
+    }
+    if kept == people(old) && write == old.write {
+        return None;
     }
     Some(ShareConfig { read: &kept - &write, write, ..new.clone() })
 }
@@ -103,20 +109,16 @@ pub(super) fn find_missing_package(
 impl Step for ShareStep {
     fn description(&self) -> Text {
         match self {
-            Self::Write { name, config, .. } => {
+            Self::Write { name, config } => {
                 text!(WriteShare, "Share {name} ({rights})", rights = describe_rights(config))
             }
             Self::Remove { name, .. } => text!(RemoveShare, "Stop sharing {name}"),
         }
     }
 
-    fn revokes_access(&self) -> bool {
-        matches!(self, Self::Write { only_revokes: true, .. } | Self::Remove { .. })
-    }
-
     fn event(&self) -> (&'static str, Text) {
         match self {
-            Self::Write { name, config, .. } => {
+            Self::Write { name, config } => {
                 ("Shared", text!(ShareWritten, "Shared {name} ({rights})", rights = describe_rights(config)))
             }
             Self::Remove { name, .. } => {

@@ -91,6 +91,17 @@ pub(super) fn update(user: &User, observed: &ObservedAccount) -> Option<UserStep
     }
 }
 
+/// The part of the update that takes access away.
+pub(super) fn restriction(user: &User, observed: &ObservedAccount) -> Option<UserStep> {
+    match update(user, observed)? {
+        step @ (UserStep::DisableAccount | UserStep::RestrictAccount(_) | UserStep::EndSessions) => {
+            Some(step)
+        }
+        // Writing the current settings ends the sessions, and grants nothing.
+        _ => observed.has_forbidden_sessions.then(|| UserStep::RestrictAccount(observed.settings.clone())),
+    }
+}
+
 /// The new settings with only the access that the old ones have too; `None` unless some access ends.
 fn without_new_access(old: &AccountSettings, mut new: AccountSettings) -> Option<AccountSettings> {
     new.allows_files &= old.allows_files;

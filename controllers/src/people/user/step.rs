@@ -34,8 +34,6 @@ pub enum UserStep {
         name: String,
     },
     Delete(Key),
-    /// Like `Delete`, for an object that lets the person in.
-    DeleteWayIn(Key),
 }
 
 impl UserController {
@@ -74,7 +72,7 @@ impl UserController {
                 written(self.store.create(Object { metadata, ..Object::clone(&secret) }, &options()).await)?;
                 self.delete(key).await
             }
-            UserStep::Delete(key) | UserStep::DeleteWayIn(key) => self.delete(key).await,
+            UserStep::Delete(key) => self.delete(key).await,
         }
     }
 
@@ -134,15 +132,8 @@ impl Step for UserStep {
             Self::ArchiveSecret { key, name } => {
                 text!(MoveSecret, "Move {key} to {system}/{name}", system = SYSTEM)
             }
-            Self::Delete(key) | Self::DeleteWayIn(key) => text!(DeleteOwnObject, "Delete {key}"),
+            Self::Delete(key) => text!(DeleteOwnObject, "Delete {key}"),
         }
-    }
-
-    fn revokes_access(&self) -> bool {
-        matches!(
-            self,
-            Self::DisableAccount | Self::RestrictAccount(_) | Self::EndSessions | Self::DeleteWayIn(_)
-        )
     }
 
     fn event(&self) -> (&'static str, Text) {
@@ -173,9 +164,7 @@ impl Step for UserStep {
             Self::ArchiveSecret { key, name } => {
                 ("Moved", text!(SecretMoved, "Moved {key} to {system}/{name}", system = SYSTEM))
             }
-            Self::Delete(key) | Self::DeleteWayIn(key) => {
-                ("Deleted", text!(OwnObjectDeleted, "Deleted {key}"))
-            }
+            Self::Delete(key) => ("Deleted", text!(OwnObjectDeleted, "Deleted {key}")),
         }
     }
 }

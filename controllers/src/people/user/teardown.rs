@@ -26,9 +26,7 @@ const PEOPLE_LISTS: [&str; 4] = ["/read", "/write", "/link", "/access/people"];
 
 pub(super) fn plan(desired: &Desired<User>, observed: &UserObservation) -> Plan<UserStep> {
     let disable = observed.account.present().and_then(|account| update(&desired.object, account));
-    let devices = observed.objects.iter().filter(|it| it.is::<RemoteDevice>() && !it.is_terminating());
-    let mut steps =
-        Vec::from_iter(disable.into_iter().chain(devices.map(|it| UserStep::DeleteWayIn(it.key()))));
+    let mut steps = Vec::from_iter(disable.into_iter().chain(delete_devices(observed)));
     steps.extend(observed.listed_in.iter().cloned().map(UserStep::RevokeAccess));
     // Without an account, nothing was created for this User.
     let Some(reservation) = observed.account.reservation() else { return Plan::steps(steps) };
@@ -50,6 +48,11 @@ pub(super) fn plan(desired: &Desired<User>, observed: &UserObservation) -> Plan<
         desired.now,
     );
     Plan::wait(wait.on(current.map(|object| object.key().reference()).collect()))
+}
+
+pub(super) fn delete_devices(observed: &UserObservation) -> impl Iterator<Item = UserStep> {
+    let devices = observed.objects.iter().filter(|it| it.is::<RemoteDevice>() && !it.is_terminating());
+    devices.map(|device| UserStep::Delete(device.key()))
 }
 
 /// The object without the pause and the finalizers with which its owner could prevent their own removal.

@@ -7,6 +7,7 @@ use hearth_meta::{ObjectMeta, Problem, Time};
 
 use super::Stage;
 use super::admission::add_finalizers;
+use super::write::Edit;
 use crate::object::{Key, Object};
 use crate::store::WriteOptions;
 use crate::store::error::WriteError;
@@ -17,6 +18,29 @@ impl Stage<'_> {
     pub(super) fn uid_for(&self, key: &Key) -> String {
         let reserved = self.state.recovery.reserved_uids.get(key).filter(|uid| !self.has_uid(uid));
         reserved.cloned().unwrap_or_else(|| self.inner.hooks.new_uid().to_string())
+    }
+
+    /// Watchers see a deletion and a creation, since a UID never changes. Both are in the same commit.
+    pub(super) fn replace_uid(
+        &mut self,
+        key: &Key,
+        (from, to): (&str, &str),
+        change: &Edit,
+        options: &WriteOptions,
+    ) -> Result<Arc<Object>, WriteError> {
+        let old = self.look_up(key).filter(|old| old.uid() == from && !old.is_terminating());
+        let old = old.ok_or_else(|| WriteError::NotFound(key.clone()))?;
+        if self.has_uid(to) {
+            return Err(WriteError::Conflict(format!("an object with UID {to} already exists")));
+        }
+        let kind = self.kind(&key.kind)?;
+        let mut new = change(&old)?;
+        self.place(&mut new, kind);
+        let mut new = self.admit(new, Some(&old), kind, Vec::new())?;
+        new.metadata.uid = Some(to.to_owned());
+        new.body.remove("status");
+        self.remove(&old, Object::clone(&old), options)?;
+        self.save(None, new, Some("restore"), options)
     }
 
     pub(super) fn restore(

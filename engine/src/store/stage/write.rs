@@ -25,6 +25,13 @@ pub(in crate::store) enum Write {
         key: Key,
         change: Edit,
     },
+    /// Replaces the object that has the UID `from` with an edited copy that has the UID `to`.
+    ReplaceUid {
+        key: Key,
+        from: String,
+        to: String,
+        change: Edit,
+    },
     UpdateStatus {
         key: Key,
         change: StatusEdit,
@@ -52,6 +59,7 @@ impl Write {
         match self {
             Self::Create(object) | Self::Restore(object) | Self::Mirror(object) => &object.kind,
             Self::Update { key, .. }
+            | Self::ReplaceUid { key, .. }
             | Self::UpdateStatus { key, .. }
             | Self::AssignNode { key, .. }
             | Self::RemoveFinalizer { key, .. } => &key.kind,
@@ -66,6 +74,12 @@ impl Write {
             Self::Restore(object) => Some(Self::Restore(object.clone())),
             Self::Mirror(copy) => Some(Self::Mirror(copy.clone())),
             Self::Update { key, change } => Some(Self::Update { key: key.clone(), change: change.clone() }),
+            Self::ReplaceUid { key, from, to, change } => Some(Self::ReplaceUid {
+                key: key.clone(),
+                from: from.clone(),
+                to: to.clone(),
+                change: change.clone(),
+            }),
             Self::UpdateStatus { .. }
             | Self::AssignNode { .. }
             | Self::Delete { .. }

@@ -85,3 +85,51 @@ async fn pause_of_namespace_affects_only_its_objects() {
     engine.advance_seconds(1300).await;
     assert_eq!(engine.backend.take_steps(), ["Paint a red"], "repair must follow the end of the pause");
 }
+
+#[tokio::test]
+async fn restriction_runs_during_a_pause_unless_it_is_drift() {
+    let engine = engine_with_lamps().await;
+    pause(&engine, SYSTEM, "2026-11-29T20:00:00Z".into()).await;
+    for (name, color) in [("a", "black"), ("well", "blue")] {
+        engine.test.patch(key("Lamp", name), json!({"spec": {"color": color}})).await.unwrap();
+    }
+    engine.settle().await;
+    assert_eq!(engine.backend.take_steps(), ["Darken a black"]);
+    engine.backend.paint("a", "green");
+    engine.advance_seconds(120).await;
+    assert!(engine.backend.take_steps().is_empty(), "a pause protects manual changes");
+}
+
+#[tokio::test]
+async fn restriction_does_not_wait_for_a_slow_step() {
+    let engine = engine_with_lamps().await;
+    engine
+        .test
+        .patch(key("Lamp", "a"), json!({"spec": {"color": "black", "steps": ["slow"]}}))
+        .await
+        .unwrap();
+    engine.settle().await;
+    assert_eq!(engine.backend.take_steps(), ["Darken a black"]);
+}
+
+#[tokio::test]
+async fn object_is_not_ready_while_its_restriction_fails() {
+    let engine = TestEngine::new().await;
+    for name in ["door", "edited"] {
+        let spec = json!({"text": "open", "driftPolicy": "Report"});
+        let sign = json!({"kind": "Sign", "metadata": {"name": name, "namespace": "den"}, "spec": spec});
+        engine.test.create(sign).await.unwrap();
+    }
+    engine.advance_seconds(1).await;
+    pause(&engine, "den", "2026-11-29T20:00:00Z".into()).await;
+    // The drift of a sibling must not hold the restriction back.
+    engine.backend.lock().signs.insert("edited".into(), "by hand".into());
+    engine.backend.lock().without_effect.push("door".into());
+    engine.test.patch(key("Sign", "door"), json!({"spec": {"text": "closed"}})).await.unwrap();
+    engine.advance_seconds(5).await;
+    assert_ne!(engine.status("Sign", "door").summary, Some(hearth_meta::Summary::Ready));
+    engine.backend.lock().without_effect.clear();
+    engine.advance_seconds(60).await;
+    let signs = engine.backend.lock().signs.clone();
+    assert_eq!([&signs["door"], &signs["edited"]], ["closed", "by hand"]);
+}

@@ -24,6 +24,7 @@ const DECISIONS: &[Decision] = &[
             labels::CHECK_REQUESTED_AT,
             labels::EXPORTING_UNTIL,
             labels::FIRST_STEPS_DONE,
+            labels::IGNORE_KEPT_DATA,
             labels::RESTART_REQUESTED_AT,
         ],
         ..Decision::of(
@@ -70,6 +71,7 @@ const DECISIONS: &[Decision] = &[
             labels::PULL_REQUESTED_AT,
             labels::RETRY_REQUESTED_AT,
             labels::ROLLBACK,
+            labels::USE_KEPT_DATA,
         ],
         ..Decision::of(
             [Change, Nothing, Nothing],
@@ -105,7 +107,7 @@ const DECISIONS: &[Decision] = &[
         [Change, Remove, Remove],
         &["spec.pages[].name", "spec.pages[].port", "spec.pages[].service"],
     ),
-    // A pause, also that of an owner, would keep an admin from taking a grant away.
+    // A pause, also that of an owner, would keep an admin from changing an app that has a grant.
     Decision {
         annotations: &[labels::PAUSED_UNTIL],
         ..Decision::of([Change, Nothing, Nothing], &["metadata.ownerReferences"])

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use hearth_meta::text::field;
-use hearth_meta::{CommonStatus, HasCommonStatus, Summary, Text};
+use hearth_meta::{CommonStatus, HasCommonStatus, Summary, Text, Time};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -66,6 +66,9 @@ pub struct AppStatus {
     /// Class of each data directory, by the path of its Volume.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub data: Vec<AppData>,
+    /// The data of deleted apps of the same name, newest first. It is listed only while a new app waits for a decision.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub kept_data: Vec<KeptData>,
     /// The hook that ran last.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_hook: Option<HookResult>,
@@ -87,6 +90,29 @@ pub struct AppStatus {
     #[serde(flatten, with = "field::warnings", default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(!flatten, with = "Vec<Text>")]
     pub warnings: Vec<Text>,
+}
+
+impl AppStatus {
+    /// The value of the annotation `hearth.dev/ignore-kept-data` with which the app starts without any kept data.
+    pub fn ignore_kept_data(&self, ignored_so_far: Option<&str>) -> String {
+        let listed = self.kept_data.iter().map(|kept| kept.id.as_str());
+        Vec::from_iter(ignored_so_far.into_iter().chain(listed)).join(",")
+    }
+}
+
+/// The data that a deleted app left behind.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct KeptData {
+    /// The value for the annotations `hearth.dev/use-kept-data` and `hearth.dev/ignore-kept-data`.
+    pub id: String,
+    /// Name of the Machine that has the data.
+    pub node: String,
+    /// When the deleted app was installed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub installed_at: Option<Time>,
+    /// False while that machine is unreachable, or if `spec.node` names another machine.
+    pub usable: bool,
 }
 
 impl HasCommonStatus for AppStatus {

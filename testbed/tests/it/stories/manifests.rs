@@ -305,3 +305,42 @@ async fn twelve_deleted_manifests_need_a_decision(server: &TestServer) {
     server.cli(&["delete", "app/app12"]).await;
     server.wait_until_deleted("App", "app12").await;
 }
+
+#[test]
+fn restored_manifest_reattaches_its_data() {
+    on_fake_with_manifests(async |server: &TestServer| {
+        let with_level = async |level: &str| {
+            let image = server.machine.image("db:1").await;
+            let web =
+                json!({ "image": image, "environment": { "LEVEL": level }, "volumes": ["./rows:/data"] });
+            crate::test_server::app("notes", &json!({ "web": web }))
+        };
+        let remove = async || {
+            delete_manifest(server, "notes.yaml");
+            advance_until_deleted(server, "App", "notes").await;
+        };
+        write_manifest(server, "door.yaml", &[&secret("door", "open")]);
+        write_manifest(server, "notes.yaml", &[&with_level("1").await]);
+        wait_for_level(server, "notes", "1").await;
+        let rows = server.data_dir("notes", "rows");
+        remove().await;
+        write_manifest(server, "notes.yaml", &[&with_level("1").await]);
+        wait_for_level(server, "notes", "1").await;
+        assert_eq!(server.data_dir("notes", "rows"), rows);
+
+        // A changed manifest needs a decision, which applying the file again does not undo.
+        for (level, decision, has_data) in [
+            ("2", ["kept-data", "notes", "--use"], true),
+            ("3", ["configuration", "adopt", "app/notes"], true),
+            ("4", ["kept-data", "notes", "--start-fresh"], false),
+        ] {
+            remove().await;
+            write_manifest(server, "notes.yaml", &[&with_level(level).await]);
+            server.wait_for_summary("App", "notes", "NeedsYou").await;
+            assert!(server.cli(&["kept-data", "notes"]).await.contains(&rows.instance));
+            server.cli(&decision).await;
+            wait_for_level(server, "notes", level).await;
+            assert_eq!(server.data_dir("notes", "rows") == rows, has_data, "{decision:?}");
+        }
+    });
+}

@@ -86,6 +86,7 @@ why_tests! {
     why_reports_observe_only: ObserveOnly by server_observes_only;
     why_reports_not_managed: NotManaged by unmanaged_directory_exists;
     why_reports_data_missing: DataMissing by data_is_deleted;
+    why_reports_kept_data_found: KeptDataFound by other_app_takes_the_name;
     why_reports_data_not_writable: DataNotWritable by user_is_changed;
     why_reports_disk_full: DiskFull by disk_is_full;
     why_reports_unsafe_path: UnsafePath by data_is_replaced_by_symlink;
@@ -511,6 +512,14 @@ async fn data_is_deleted(server: &TestServer) -> RootCause {
     server.machine.delete_data_dir(&server.data_dir("page", "rows")).await;
     server.resync().await;
     ("app/page", "volume/page-rows")
+}
+
+async fn other_app_takes_the_name(server: &TestServer) -> RootCause {
+    install_app_with_data(server).await;
+    server.cli(&["delete", "app/page", "--yes"]).await;
+    server.wait_until_deleted("App", "page").await;
+    server.apply(&web_app(server, "page").await).await;
+    ("app/page", "app/page")
 }
 
 async fn disk_is_full(server: &TestServer) -> RootCause {

@@ -18,7 +18,7 @@ const GROUPS: [(&str, &str); 9] = [
     ("People and files", "person oidc files link share disk notify mail"),
     ("Reach it from outside", "domain remote expose"),
     ("Find a problem", "health doctor describe events history top tree support"),
-    ("Repair", "exec configuration drift pause resume reconcile"),
+    ("Repair", "exec configuration drift kept-data pause resume reconcile"),
     ("Manifests and scripts", "apply edit diff delete validate wait explain schema api-resources"),
     ("Make packages", "package compose test"),
     ("Connect and run", "machine login context token completion version serve agent"),

@@ -17,7 +17,7 @@ use crate::resource::{Target, find_kind, parse_one};
 
 /// Pause automatic changes to an object, a namespace or everything.
 ///
-/// Use it to work on the machine by hand. The pause ends automatically.
+/// Use it to work on the machine by hand. The pause ends automatically. Changes that restrict access still apply.
 #[derive(Debug, Args)]
 #[command(
     after_help = "Examples:\n  hearth pause app/photos --for 30m\n  hearth pause namespace/ana --for 1d\n  hearth pause --all --for 2h\n  hearth resume --all"

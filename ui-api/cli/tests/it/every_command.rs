@@ -38,6 +38,7 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("confirm-setup photos", "/items/0/result"),
     ("move photos main", "/items/0/node"),
     ("reconcile photos", "/items/0/result"),
+    ("kept-data photos", "/items"),
     ("pause photos", "/items/0/pausedUntil"),
     ("resume photos", "/items/0/result"),
     ("drift list", "/items"),

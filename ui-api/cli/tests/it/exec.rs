@@ -81,6 +81,8 @@ async fn member_runs_commands_only_without_grants() {
     server.apply(PHOTOS, &[]).await;
     let refused = run_as(&member, "exec photos --service db -- true").await;
     assert!(refused.exit == Exit::Conflict && refused.stderr.contains("present settings"), "{refused:?}");
+    let refused = run_as(&member, "files read photos:data/app.ini").await;
+    assert!(refused.exit == Exit::Conflict && refused.stderr.contains("present settings"), "{refused:?}");
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -58,7 +58,7 @@ export function FixList({ issue }: { issue: Issue }) {
         {issue.fixes.map((fix, index) => {
           const Icon = fix.open ? ICONS[fix.open.view] : Wrench;
           return (
-            <li key={`${fix.id} ${fix.request?.path}`}>
+            <li key={`${fix.id} ${fix.params.id} ${fix.request?.path}`}>
               <Icon className="i" aria-hidden="true" />
               <div>{fixWords(fix).effect}</div>
               <FixButton fix={fix} title={issueTitle(issue)} look={index > 0 ? 'plain' : undefined} />

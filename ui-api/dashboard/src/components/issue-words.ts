@@ -150,7 +150,8 @@ export function issueDetail(issue: Issue): string {
 }
 
 export function fixWords({ id, params, title }: Fix): { title: string; effect?: string } {
-  const value = params.memoryBytes ? memory(Number(params.memoryBytes)) : (params.name ?? '');
+  const name = params.installedAt ? exact(new Date(params.installedAt)) : params.name;
+  const value = params.memoryBytes ? memory(Number(params.memoryBytes)) : (name ?? '');
   const words = t.issues.fixes[id];
   return { title: words?.title(value) ?? title, effect: words?.effect(value) };
 }

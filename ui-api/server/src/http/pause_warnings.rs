@@ -36,5 +36,7 @@ pub(super) fn describe(pause: &Pause) -> String {
         let name = &pause.namespace;
         (format!("everything in namespace {name} is paused"), format!("hearth resume namespace/{name}"))
     };
-    format!("{what} until {seconds}; nothing is changed or repaired until then; resume with {end}")
+    format!(
+        "{what} until {seconds}; nothing is changed or repaired until then, except to restrict access; resume with {end}"
+    )
 }

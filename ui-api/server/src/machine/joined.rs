@@ -63,7 +63,7 @@ impl JoinedMachines {
 
     /// These and the first machine, which has the given backends.
     pub fn with_main(&self, main: Backends) -> Arc<dyn Machines> {
-        Arc::new(AllMachines { main, joined: self.clone() })
+        Arc::new(AllMachines { main, joined: Arc::downgrade(&self.0) })
     }
 
     pub(crate) fn lock(&self) -> MutexGuard<'_, BTreeMap<String, JoinedMachine>> {
@@ -81,14 +81,18 @@ pub(crate) fn reach(machines: &dyn Machines, store: &Store, node: &str) -> Resul
 
 struct AllMachines {
     main: Backends,
-    joined: JoinedMachines,
+    /// Weak, because the engine of each joined machine holds this too.
+    joined: std::sync::Weak<Mutex<BTreeMap<String, JoinedMachine>>>,
 }
 
 impl Machines for AllMachines {
     fn backends(&self, node: &str) -> Result<Backends, BackendError> {
         match node {
             MAIN => Ok(self.main.clone()),
-            _ => self.joined.lock().get(node).map(|it| it.backends.clone()).ok_or_else(|| not_joined(node)),
+            _ => {
+                let joined = self.joined.upgrade().and_then(|all| JoinedMachines(all).find(node));
+                joined.map(|it| it.backends).ok_or_else(|| not_joined(node))
+            }
         }
     }
 }

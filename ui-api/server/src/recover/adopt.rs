@@ -14,8 +14,9 @@ use hearth_backends::volumes::{DataDir, DataDirState};
 use hearth_controllers::apps::app::Record;
 use hearth_controllers::support::naming::Naming;
 use hearth_engine::store::{Deletion, Preconditions};
-use hearth_engine::{Key, Store, WriteError, WriteOptions};
-use hearth_kinds::{SYSTEM, Volume};
+use hearth_engine::{Key, Object, Store, WriteError, WriteOptions};
+use hearth_kinds::{App, SYSTEM, Volume};
+use hearth_meta::labels::USE_KEPT_DATA;
 use hearth_meta::node::MAIN;
 use hearth_meta::{Text, text};
 
@@ -131,6 +132,10 @@ impl Adoption<'_> {
     ) -> Result<Vec<String>, Text> {
         let key = app.record.app.key();
         if let Some(existing) = self.store.get(&key) {
+            let mut offered = existing.status_of::<App>().into_iter().flat_map(|status| &status.kept_data);
+            if offered.any(|kept| kept.id == app.uid && kept.usable) {
+                return self.use_kept_data(&key, app.uid).await.map(|()| Vec::new()).map_err(Text::detail);
+            }
             return Err(text!(
                 AdoptedNameTaken,
                 "{key} exists already (uid {uid}); rename or delete one of the two",
@@ -165,6 +170,17 @@ impl Adoption<'_> {
             .into_iter()
             .chain(left_out)
             .collect())
+    }
+
+    /// A new app of the same name waits for a decision about this data, and its controller attaches it.
+    async fn use_kept_data(&self, key: &Key, uid: &str) -> Result<(), WriteError> {
+        let uid = uid.to_owned();
+        let decide = move |stored: &Object| {
+            let mut app = stored.clone();
+            app.metadata.annotations.get_or_insert_default().insert(USE_KEPT_DATA.into(), uid.clone());
+            Ok(app)
+        };
+        self.store.update(key, &self.options, decide).await.map(drop)
     }
 
     async fn adopt_lineage(&self, lineage: &str) -> Result<(), String> {

@@ -95,7 +95,7 @@ impl Supervisor {
             &mut engine,
             &store,
             (&backends, &self.of_main),
-            None,
+            &self.machines,
             &self.config,
             self.findings.clone(),
         );

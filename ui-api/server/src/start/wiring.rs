@@ -190,7 +190,7 @@ fn build_engine(
 ) -> Engine {
     let (main, pool) = (store.on_node(MAIN), config.network_pool);
     let mut engine = Engine::new(main.clone(), store.epoch().unsigned_abs());
-    add_app_controllers(&mut engine, &main, (backends, backends), Some(joined), config, findings);
+    add_app_controllers(&mut engine, &main, (backends, backends), joined, config, findings);
     let routes = RouteController::new(store.clone(), backends.proxy.clone(), backends.host.clone(), pool);
     let routes = routes.with_http_port(config.edge_http_port);
     engine.add(match config.fake {
@@ -221,12 +221,12 @@ fn build_engine(
     engine
 }
 
-/// Adds the controllers of the apps on one machine, whose view of the store is given. Only the first has `workers`.
+/// Adds the controllers of the apps on one machine, whose view of the store is given. Only the first runs replicas.
 pub(super) fn add_app_controllers(
     engine: &mut Engine,
     store: &Store,
     (backends, of_main): (&Backends, &Backends),
-    workers: Option<&JoinedMachines>,
+    joined: &JoinedMachines,
     config: &Config,
     findings: Findings,
 ) {
@@ -242,14 +242,15 @@ pub(super) fn add_app_controllers(
         pool,
     ));
     let single = ContainerController::new(store.clone(), backends.clone(), naming);
-    match workers {
-        Some(workers) => engine.add(WithReplicas { single, machines: workers.with_main(backends.clone()) }),
-        None => engine.add(single),
+    let machines = joined.with_main(of_main.clone());
+    match store.joined_node() {
+        None => engine.add(WithReplicas { single, machines: machines.clone() }),
+        Some(_) => engine.add(single),
     }
     // An app may call those of other machines.
     let apps =
         AppController::new(store.on_all_nodes(), backends).with_packages(of_main.instance_files.clone());
-    let apps = apps.with_settings(app_settings::load(config)).with_findings(findings);
+    let apps = apps.with_settings(app_settings::load(config)).with_findings(findings).with_machines(machines);
     engine.add_with_slots(apps, INSTALL_SLOTS);
     hearth_controllers::apps::shared_databases::add_server_controller(engine, store);
 }

@@ -71,6 +71,8 @@ export const issues: Translation['issues'] = {
     UseFoundData: { title: () => 'Daten der Festplatte verwenden', effect: () => 'Die wiederhergestellten Daten bleiben 7 Tage erhalten. Wurde die App nach der letzten Sicherung aktualisiert, aktualisiere sie zuerst erneut.' },
     KeepRestoredData: { title: () => 'Wiederhergestellte Daten behalten', effect: () => 'Die Daten von der Festplatte werden in 7 Tagen gelöscht.' },
     Dismiss: { title: () => 'Ausblenden', effect: () => 'Die Dateien bleiben ohne Sicherung, wo sie sind.' },
+    UseKeptData: { title: () => 'Diese Daten verwenden', effect: (date) => `Die App läuft mit den Daten der App weiter, die am ${date} installiert wurde.` },
+    StartFresh: { title: () => 'Neu beginnen', effect: () => 'Die App startet leer. Die früheren Daten bleiben auf der Festplatte, werden aber nicht gesichert.' },
     SkipVersion: {
       title: () => 'Diese Version überspringen',
       effect: () => 'Die App bleibt, wie sie ist, bis eine neuere Version erscheint.',

@@ -257,6 +257,11 @@ export const reasons: Translation['reasons'] = {
     advice:
       'Schließe die Festplatte an oder stelle die Daten aus einer Sicherung wieder her. Hearth startet die App nicht ohne ihre Daten.',
   },
+  KeptDataFound: {
+    state: 'wartet auf deine Entscheidung',
+    title: (name) => `Entscheide, ob ${name} die früheren Daten verwendet`,
+    advice: 'Eine gelöschte App mit diesem Namen hat Daten hinterlassen. Hearth startet die neue App erst, wenn du diese Daten übernimmst oder neu beginnst.',
+  },
   DataNotWritable: {
     state: 'kann keine Daten speichern',
     advice: 'Die Daten gehören einem anderen Konto. Führe auf dem Server den Befehl aus der genauen Meldung aus.',

@@ -66,6 +66,8 @@ export const issues = {
     UseFoundData: { title: () => 'Use data from the disk', effect: () => 'The restored data is kept for 7 days. If you updated the app after its last backup, update it again first.' },
     KeepRestoredData: { title: () => 'Keep restored data', effect: () => 'The data from the disk is deleted in 7 days.' },
     Dismiss: { title: () => 'Dismiss', effect: () => 'The files stay where they are, without a backup.' },
+    UseKeptData: { title: () => 'Use this data', effect: (date) => `The app continues with the data of the app that was installed on ${date}.` },
+    StartFresh: { title: () => 'Start fresh', effect: () => 'The app starts empty. The earlier data stays on the disk, but is not backed up.' },
     SkipVersion: {
       title: () => 'Skip this version',
       effect: () => 'The app stays as it is until a newer one appears.',

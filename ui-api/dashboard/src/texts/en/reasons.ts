@@ -247,6 +247,11 @@ export const reasons: Record<string, ReasonWords> = {
     title: (name) => `Connect the disk with the data of ${name}`,
     advice: 'Connect the disk, or bring the data back from a backup. Hearth does not start it with empty data.',
   },
+  KeptDataFound: {
+    state: 'is waiting for your decision',
+    title: (name) => `Choose whether ${name} uses its earlier data`,
+    advice: 'A deleted app with this name left its data. Hearth does not start the new app until you use that data or start fresh.',
+  },
   DataNotWritable: {
     state: 'cannot save its data',
     advice: 'Its data belongs to another account. Run the command in the exact message on the server.',

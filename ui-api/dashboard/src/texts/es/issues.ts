@@ -61,6 +61,8 @@ export const issues: Translation['issues'] = {
     UseFoundData: { title: () => 'Usar los datos del disco', effect: () => 'Los datos restaurados se conservan 7 días. Si actualizaste la app tras su última copia, vuelve a actualizarla antes.' },
     KeepRestoredData: { title: () => 'Mantener los datos restaurados', effect: () => 'Los datos del disco se eliminan dentro de 7 días.' },
     Dismiss: { title: () => 'Descartar', effect: () => 'Los archivos se quedan donde están, sin copia de seguridad.' },
+    UseKeptData: { title: () => 'Usar estos datos', effect: (date) => `La app continúa con los datos de la app instalada el ${date}.` },
+    StartFresh: { title: () => 'Empezar de cero', effect: () => 'La app se inicia vacía. Los datos anteriores siguen en el disco, pero sin copia de seguridad.' },
     SkipVersion: {
       title: () => 'Omitir esta versión',
       effect: () => 'La app se queda como está hasta que salga otra más nueva.',

@@ -251,6 +251,11 @@ export const reasons: Translation['reasons'] = {
     title: (name) => `Conecta el disco con los datos de ${name}`,
     advice: 'Conecta el disco o restaura los datos de una copia de seguridad. Hearth no inicia la app sin sus datos.',
   },
+  KeptDataFound: {
+    state: 'espera tu decisión',
+    title: (name) => `Elige si ${name} usa sus datos anteriores`,
+    advice: 'Una app eliminada con este nombre dejó sus datos. Hearth no inicia la nueva app hasta que uses esos datos o empieces de cero.',
+  },
   DataNotWritable: {
     state: 'no puede guardar sus datos',
     advice: 'Sus datos pertenecen a otra cuenta. Ejecuta en el servidor el comando del mensaje exacto.',

@@ -79,6 +79,8 @@ export const issues: Translation['issues'] = {
     UseFoundData: { title: () => 'Utiliser les données du disque', effect: () => 'Les données restaurées sont conservées 7 jours. Si l’appli a été mise à jour après sa dernière sauvegarde, remettez-la d’abord à jour.' },
     KeepRestoredData: { title: () => 'Garder les données restaurées', effect: () => 'Les données du disque seront supprimées dans 7 jours.' },
     Dismiss: { title: () => 'Ignorer', effect: () => 'Les fichiers restent où ils sont, sans sauvegarde.' },
+    UseKeptData: { title: () => 'Utiliser ces données', effect: (date) => `L’appli reprend les données de l’appli installée le ${date}.` },
+    StartFresh: { title: () => 'Repartir de zéro', effect: () => 'L’appli démarre vide. Les anciennes données restent sur le disque, mais ne sont pas sauvegardées.' },
     SkipVersion: {
       title: () => 'Ignorer cette version',
       effect: () => 'L’appli reste telle quelle jusqu’à la sortie d’une version plus récente.',

@@ -254,6 +254,11 @@ export const reasons: Translation['reasons'] = {
     advice:
       'Branchez le disque, ou restaurez les données depuis une sauvegarde. Hearth ne démarre pas l’appli sans ses données.',
   },
+  KeptDataFound: {
+    state: 'attend votre décision',
+    title: (name) => `Choisissez si ${name} reprend ses anciennes données`,
+    advice: 'Une appli supprimée du même nom a laissé ses données. Hearth ne démarre pas la nouvelle appli tant que vous n’avez pas choisi de les reprendre ou de repartir de zéro.',
+  },
   DataNotWritable: {
     state: 'ne peut pas enregistrer ses données',
     advice:

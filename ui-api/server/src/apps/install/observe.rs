@@ -7,6 +7,7 @@ use hearth_api::install::PlanRequest;
 use hearth_api::usage::Capacity;
 use hearth_backends::Backends;
 use hearth_charts::package::PackageSpec;
+use hearth_controllers::apps::app::{has_kept_data, is_of_earlier_user};
 use hearth_controllers::apps::host_ports::check_port;
 use hearth_engine::controller::spec_hash;
 use hearth_engine::{Key, Object, Query, Store};
@@ -41,6 +42,8 @@ pub(crate) struct Observed {
     pub(crate) installed: Option<AppSpec>,
     /// Whether a removed app had the same name, but its data is not used.
     pub(super) has_unrelated_data: bool,
+    /// The UIDs of the removed apps of the same name that have left data.
+    pub(super) kept_instances: Vec<String>,
     /// The User who installs the app; `None` for root and for tokens of programs.
     pub(crate) installer: Option<String>,
     pub(super) can_grant: bool,
@@ -180,17 +183,23 @@ impl Observer<'_> {
         backends: &Backends,
         observed: &mut Observed,
     ) -> anyhow::Result<()> {
-        let mut instances = read_instances(backends).await.context("searching for data of removed apps")?;
+        let all = read_instances(backends).await.context("searching for data of removed apps")?;
         let app = self.key("App", &observed.name);
         // A person must not get the data of an earlier person of the same name.
         let is_own = |removed: &Object| {
             let created = removed.metadata.creation_timestamp.as_ref().map(|time| time.0).unwrap_or_default();
             removed.key() == app && self.store.can_see_past(self.namespace, created)
         };
-        instances.retain(|instance| {
-            !instance.data_dirs.is_empty()
-                && instance.valid_record().is_some_and(|record| record.is_deleted && is_own(&record.app))
-        });
+        let mut instances = Vec::new();
+        for instance in all {
+            if let Some(record) = instance.valid_record().filter(|it| it.is_deleted && is_own(&it.app))
+                && !is_of_earlier_user(self.store, record)
+                && has_kept_data(backends, record).await.context("searching for data of removed apps")?
+            {
+                instances.push(instance);
+            }
+        }
+        observed.kept_instances = instances.iter().map(|instance| instance.name.clone()).collect();
         instances.sort_by_key(|instance| instance.valid_record()?.app.metadata.creation_timestamp.clone());
         observed.removed = instances.iter().rev().find_map(|instance| removed_app(instance, source));
         observed.has_unrelated_data = observed.removed.is_none() && !instances.is_empty();

@@ -42,7 +42,8 @@ pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) 
     };
     oidc::add(&mut spec, package, observed.earlier_spec(), &values);
     databases::add(&mut spec, package, observed.earlier_spec());
-    let origin = origin::annotations(source, &spec, &grants.list);
+    let mut origin = origin::annotations(source, &spec, &grants.list);
+    ignore_kept_data(&mut origin, request, observed);
     let metadata = |name: &str| ObjectMeta {
         name: Some(name.to_owned()),
         namespace: Some(request.namespace().to_owned()),
@@ -90,6 +91,19 @@ pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) 
         machines: Vec::new(),
         shares: Vec::new(),
         problems: [values.problems, grants.problems, kept_data].concat(),
+    }
+}
+
+/// A user who confirms a plan that says "It starts empty" has decided against the kept data, and an import brings its own.
+/// After any other request the App waits for that decision.
+fn ignore_kept_data(
+    annotations: &mut Option<BTreeMap<String, String>>,
+    request: &PlanRequest,
+    observed: &Observed,
+) {
+    if observed.has_unrelated_data && (request.digest.is_some() || request.import.is_some()) {
+        let ids = observed.kept_instances.join(",");
+        annotations.get_or_insert_default().insert(labels::IGNORE_KEPT_DATA.to_owned(), ids);
     }
 }
 

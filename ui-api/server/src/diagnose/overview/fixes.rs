@@ -5,8 +5,9 @@ use std::collections::BTreeMap;
 use hearth_agent_client::approvals::Grant;
 use hearth_api::overview::{Action, Diagnosis, Fix, Input, View};
 use hearth_engine::Object;
+use hearth_kinds::app::KeptData;
 use hearth_kinds::{App, Container, Erasure, Folder};
-use hearth_meta::labels::{ACCEPTED, PAUSED_UNTIL, RECONCILE_REQUESTED_AT};
+use hearth_meta::labels::{ACCEPTED, IGNORE_KEPT_DATA, PAUSED_UNTIL, RECONCILE_REQUESTED_AT, USE_KEPT_DATA};
 use hearth_meta::{ObjectRef, Reason, Text, Timestamp};
 use hearth_wire::{AccessRequest, Caller};
 use serde_json::{Value, json};
@@ -66,6 +67,7 @@ impl Situation<'_> {
             R::SecretNotFound => self.set_secrets().into_iter().chain([self.configure()]).collect(),
             R::Drifted => vec![self.decide("PutBack", "Put it back"), self.keep_change()],
             R::ApprovalRequired => vec![self.approve(), self.configure()],
+            R::KeptDataFound => self.decide_on_kept_data(),
             R::Paused => vec![self.end_pause()],
             R::StepFailed | R::StepHadNoEffect | R::Stalled | R::BackendUnavailable | R::Interrupted => vec![self.retry()],
             R::SandboxWeakened | R::BackupTargetUnavailable | R::DeliveryFailed => vec![self.retry()],
@@ -100,6 +102,30 @@ impl Situation<'_> {
     fn set_reach(&self, reach: &str, id: &str, title: &str) -> Option<Fix> {
         let target = allowed(self.caller, "patch", &self.cause.key().reference(), "")?;
         Some(Fix::new(id, title, merge_patch(&target, json!({ "spec": { "reach": reach } }), None)))
+    }
+
+    /// One fix for each copy that the app can use, and one to start without any.
+    fn decide_on_kept_data(&self) -> Vec<Option<Fix>> {
+        let target = allowed(self.caller, "patch", &self.cause.key().reference(), "");
+        let Some((target, status)) = target.zip(self.cause.status_of::<App>()) else { return Vec::new() };
+        let annotate = |name: &str, value: &str| {
+            merge_patch(&target, json!({ "metadata": { "annotations": { name: value } } }), None)
+        };
+        let use_copy = |kept: &KeptData| {
+            let installed_at = kept.installed_at.as_ref().map(|time| time.0.to_string()).unwrap_or_default();
+            let fix = Fix::new("UseKeptData", "Use this data", annotate(USE_KEPT_DATA, &kept.id));
+            Fix { params: params([("id", kept.id.clone()), ("installedAt", installed_at)]), ..fix }
+        };
+        let ignored = status.ignore_kept_data(self.cause.annotation(IGNORE_KEPT_DATA));
+        let start_fresh = Fix::new("StartFresh", "Start fresh", annotate(IGNORE_KEPT_DATA, &ignored));
+        status
+            .kept_data
+            .iter()
+            .filter(|kept| kept.usable)
+            .map(use_copy)
+            .chain([start_fresh])
+            .map(Some)
+            .collect()
     }
 
     fn continue_update(&self) -> Option<Fix> {

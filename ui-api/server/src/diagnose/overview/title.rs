@@ -61,6 +61,9 @@ pub(super) fn of(issue: &Issue) -> Text {
         D::Status(Reason::CrashLoopBackOff | Reason::Restarting) => {
             text!(TitleCrashing, "{name} keeps crashing")
         }
+        D::Status(Reason::KeptDataFound) => {
+            text!(TitleKeptDataFound, "Choose whether {name} uses the data of a deleted app")
+        }
         D::Status(Reason::FolderMissing | Reason::DataMissing) => {
             text!(TitleFilesMissing, "The files of {name} or their disk are missing")
         }

@@ -51,6 +51,7 @@ pub(super) async fn open(
     // The check waits for the store's writer, which an admin's every thumbnail need not do.
     if !inside.is_admin() {
         inside.check().await?;
+        inside.check_current()?;
     }
     Ok(inside)
 }

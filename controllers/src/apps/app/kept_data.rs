@@ -1,0 +1,177 @@
+//! Keeps a new app from starting empty next to the data of a deleted app of the same name.
+//!
+//! Every way of creating an App ends in this controller, so the check is here. Data belongs to the UID of its App. A new
+//! App therefore continues with kept data by taking the deleted app's UID, before it has any files or children.
+//!
+//! That happens automatically if there is one copy and the app is defined as it was. Otherwise the app waits until an
+//! annotation names the copy to use, or the copies to ignore. Both name UIDs, so that a decision in a manifest does not
+//! apply to data that is kept later.
+
+use hearth_engine::controller::{Desired, Plan, StepError, Wait};
+use hearth_engine::{Key, Object, WriteError, WriteOptions};
+use hearth_kinds::app::KeptData;
+use hearth_kinds::{App, AppSpec, Volume};
+use hearth_meta::labels::{IGNORE_KEPT_DATA, IMPORTED_BY, USE_KEPT_DATA};
+use hearth_meta::node::node_of;
+use hearth_meta::{ObjectMeta, Reason, Text, text};
+
+use super::act::write_failed;
+use super::{AppController, AppStep, Record};
+use crate::support::errors::step_error;
+use crate::support::naming::child_name;
+use crate::support::triggers::wait_for_machine;
+
+mod search;
+
+pub use search::{has_kept_data, is_of_earlier_user};
+
+/// The data of deleted apps that a new app has neither used nor ignored, newest first.
+#[derive(Debug, Default)]
+pub(super) struct KeptCopies(Vec<KeptCopy>);
+
+#[derive(Debug)]
+struct KeptCopy {
+    id: String,
+    node: String,
+    /// `None` while its machine is unreachable.
+    record: Option<Record>,
+    /// Whether the new app can run on its machine.
+    is_usable: bool,
+    /// Whether this server deleted the app there, and its namespace has had the same owner since.
+    is_verified: bool,
+}
+
+impl KeptCopies {
+    pub(super) fn report(&self) -> Vec<KeptData> {
+        let describe = |copy: &KeptCopy| KeptData {
+            id: copy.id.clone(),
+            node: copy.node.clone(),
+            installed_at: copy.record.as_ref().and_then(|it| it.app.metadata.creation_timestamp.clone()),
+            usable: copy.is_usable,
+        };
+        self.0.iter().map(describe).collect()
+    }
+
+    /// The copy that the app continues with, by a decision or automatically.
+    fn choose(&self, app: &App) -> Option<&KeptCopy> {
+        let requested = annotation(&app.metadata, USE_KEPT_DATA);
+        if let Some(copy) = self.0.iter().find(|copy| Some(copy.id.as_str()) == requested) {
+            return copy.is_usable.then_some(copy);
+        }
+        if annotation(&app.metadata, IMPORTED_BY).is_some() {
+            // It is about to get other data.
+            return None;
+        }
+        // A user has already decided against the copies that a later app ignored.
+        let records = || self.0.iter().filter_map(|copy| copy.record.as_ref());
+        let is_replaced =
+            |copy: &KeptCopy| records().any(|it| ignored_ids(&it.app.metadata).any(|id| id == copy.id));
+        let current = Vec::from_iter(self.0.iter().filter(|copy| !is_replaced(copy)));
+        let [copy] = current[..] else { return None };
+        let kept = copy.record.as_ref()?.app.spec_of::<App>()?;
+        (copy.is_usable && copy.is_verified && is_same_app(kept, &app.spec)).then_some(copy)
+    }
+}
+
+fn annotation<'a>(metadata: &'a ObjectMeta, name: &str) -> Option<&'a str> {
+    metadata.annotations.as_ref()?.get(name).map(String::as_str)
+}
+
+fn ignored_ids(metadata: &ObjectMeta) -> impl Iterator<Item = &str> {
+    annotation(metadata, IGNORE_KEPT_DATA).into_iter().flat_map(|ids| ids.split(',')).map(str::trim)
+}
+
+/// Whether the data fits the new spec: the same program with the same passwords, on the same disk, and not opened to
+/// everybody.
+fn is_same_app(kept: &AppSpec, new: &AppSpec) -> bool {
+    let has_same_secrets =
+        kept.values.iter().filter(|value| value.value_from.is_some()).all(|it| new.values.contains(it));
+    let needs_sign_in = |spec: &AppSpec| spec.access.as_ref().map(|access| access.needs_sign_in());
+    (&kept.compose, &kept.package, &kept.databases) == (&new.compose, &new.package, &new.databases)
+        && has_same_secrets
+        && kept.data.iter().filter(|data| data.folder.is_some()).all(|data| new.data.contains(data))
+        && (new.storage.is_none() || new.storage == kept.storage)
+        && (needs_sign_in(kept), needs_sign_in(new)) != (Some(true), Some(false))
+}
+
+/// `None` if nothing keeps the app from starting.
+pub(super) fn plan(desired: &Desired<App>, copies: &KeptCopies) -> Option<Plan<AppStep>> {
+    let newest = copies.0.first()?;
+    if let Some(copy) = copies.choose(&desired.object) {
+        return Some(Plan::steps(vec![AppStep::UseKeptData { id: copy.id.clone() }]));
+    }
+    Some(Plan::wait(wait(desired, copies.0.iter().find(|copy| !copy.is_usable).unwrap_or(newest))))
+}
+
+/// The data may be deleted, or its machine may return, so the search is repeated.
+fn wait(desired: &Desired<App>, copy: &KeptCopy) -> Wait {
+    let (name, node) = (desired.name(), &copy.node);
+    let message = match (&copy.record, copy.is_usable) {
+        (None, _) => text!(
+            KeptDataUnreachable,
+            "A deleted app named {name} left its data on the machine {node}, which is unreachable; reconnect that machine, or start fresh"
+        ),
+        (Some(_), false) => text!(
+            KeptDataOnOtherMachine,
+            "A deleted app named {name} left its data on the machine {node}; set spec.node to {node} to use it, or start fresh"
+        ),
+        (Some(_), true) => text!(
+            KeptDataAwaitsDecision,
+            "A deleted app named {name} left its data; choose whether to use that data or start fresh"
+        ),
+    };
+    wait_for_machine(Reason::KeptDataFound, message, desired.now)
+}
+
+impl AppController {
+    /// The UIDs of the Volumes are reserved first, so a crash in between only repeats the step.
+    pub(super) async fn use_kept_data(&self, desired: &Desired<App>, id: &str) -> Result<(), StepError> {
+        let copies = self
+            .search_machines(desired)
+            .await
+            .map_err(|it| StepError::new(Reason::BackendUnavailable, it.0))?;
+        let Some(KeptCopy { node, record: Some(record), .. }) =
+            copies.0.into_iter().find(|copy| copy.id == id)
+        else {
+            return Ok(());
+        };
+        let listed =
+            self.machines.backends(&node).map_err(step_error)?.volumes.list().await.map_err(step_error)?;
+        let volume = |name: &str| Key::of::<Volume>(desired.namespace(), name);
+        let recorded = record.children.iter().filter(|child| child.is::<Volume>());
+        let mut uids = Vec::from_iter(recorded.map(|child| (volume(child.name()), child.uid().to_owned())));
+        for listed in listed.into_iter().filter(|it| it.data_dir.instance == id) {
+            if uids.iter().all(|(_, uid)| *uid != listed.marker) {
+                uids.push((volume(&child_name(desired.name(), &listed.data_dir.path)), listed.marker));
+            }
+        }
+        uids.retain(|(_, uid)| self.store.by_uid(uid).is_none());
+        self.store.reserve_uids(uids).await.map_err(write_failed)?;
+
+        let kept = record.app.spec_of::<App>().cloned();
+        let other_node = (node != node_of(&desired.object.metadata)).then_some(node);
+        let generation = desired.object.metadata.generation;
+        let continue_with_data = move |stored: &Object| {
+            if stored.metadata.generation != generation {
+                return Err(WriteError::NotFound(stored.key()));
+            }
+            let mut app = stored
+                .with_spec::<App>(|spec| {
+                    // Settings that the new spec omits must neither open the app nor move its data.
+                    spec.access = spec.access.take().or_else(|| kept.as_ref()?.access.clone());
+                    spec.storage = spec.storage.take().or_else(|| kept.as_ref()?.storage.clone());
+                    spec.node = other_node.clone().or(spec.node.take());
+                })
+                .map_err(|error| WriteError::Conflict(Text::detail(error).into()))?;
+            app.metadata.annotations.iter_mut().for_each(|all| drop(all.remove(USE_KEPT_DATA)));
+            Ok(app)
+        };
+        let (key, options) =
+            (Key::of::<App>(desired.namespace(), desired.name()), WriteOptions::controller("app"));
+        match self.store.replace_uid(&key, (desired.uid(), id), &options, continue_with_data).await {
+            // The App was changed or deleted since the plan.
+            Ok(_) | Err(WriteError::NotFound(_)) => Ok(()),
+            Err(error) => Err(write_failed(error)),
+        }
+    }
+}

@@ -1,0 +1,67 @@
+//! Takes access away from an app whose other changes have to wait, for example for a pause or an image.
+//!
+//! It changes only stored children, so it needs no valid compose file. Their controllers apply the changes as restrictions
+//! of their own.
+
+use hearth_engine::Object;
+use hearth_engine::controller::Desired;
+use hearth_kinds::{App, Container, Network, NetworkSpec, Power, Route};
+use hearth_meta::labels::ACCESS_REVOKED;
+
+use super::address::close_removed_pages;
+use super::grants::has_revoked;
+use super::observe::AppObservation;
+use super::step::{AppStep, delete};
+use super::teardown::must_revert_update;
+use super::{exposure, pages};
+use crate::support::access::restrict_route;
+use crate::support::typed::ResourceExt;
+
+pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Option<AppStep> {
+    let (app, children) = (&desired.object, &observed.children);
+    // An update that is being reverted still needs the Routes and the containers.
+    let is_removed = desired.deleting && !must_revert_update(desired, observed);
+    let has_lost_access = |container: &Container| {
+        has_revoked(&container.spec, &app.spec)
+            || is_removed && (container.spec.host_network || !container.spec.ports.is_empty())
+    };
+    let containers = children.containers.iter().filter(|it| !it.is_terminating() && has_lost_access(it));
+    let mut changed = Vec::from_iter(containers.filter_map(|container| revoke(container)));
+    changed.extend(children.routes.iter().filter_map(|route| restrict_page(app, route)));
+    let networks = children.networks.iter().filter(|_| !app.spec.permissions.internet);
+    changed.extend(networks.filter_map(|network| cut_off(network)));
+    if !changed.is_empty() {
+        return Some(AppStep::Apply(changed));
+    }
+    if is_removed {
+        let mut entrances = children.of_kind("Exposure").chain(children.of_kind("Route"));
+        let open = entrances.find(|child| !child.object.is_terminating())?;
+        return Some(delete(&open.object.kind, &open.object.metadata));
+    }
+    let unexposed = if app.spec.exposure.is_home() { exposure::plan(desired, children) } else { Vec::new() };
+    close_removed_pages(app, children).into_iter().chain(unexposed).next()
+}
+
+/// The label makes the stop a restriction. It is removed when the app's plan writes the Container again.
+fn revoke(container: &Container) -> Option<Object> {
+    let mut stopped = container.clone();
+    stopped.spec.power = Power::Stopped;
+    let label = stopped.metadata.labels.get_or_insert_default().insert(ACCESS_REVOKED.into(), "true".into());
+    (label.is_none() || stopped.spec != container.spec).then(|| Object::from_typed(&stopped))
+}
+
+fn restrict_page(app: &App, route: &Route) -> Option<Object> {
+    let page = pages::page_of(&route.metadata);
+    let host_names = match page {
+        Some(name) => &app.spec.pages.iter().find(|page| page.name == *name)?.host_names,
+        None => &app.spec.host_names,
+    };
+    let spec = restrict_route(&route.spec, pages::access(app, page.is_some()).as_ref(), host_names)?;
+    (!route.is_terminating()).then(|| Object::from_typed(&Route { spec, ..route.clone() }))
+}
+
+fn cut_off(network: &Network) -> Option<Object> {
+    let spec = NetworkSpec { internal: true, ..network.spec.clone() };
+    (spec != network.spec && !network.is_terminating())
+        .then(|| Object::from_typed(&Network { spec, ..network.clone() }))
+}

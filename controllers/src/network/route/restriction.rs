@@ -1,0 +1,99 @@
+//! The part of a proxy update that takes access away, which is written even while Routes are paused.
+//!
+//! Every route keeps its upstream and loses only what its Route no longer allows. The settings that all routes share, such
+//! as the reach, public hostnames and trusted proxies, belong to no Route, so they are written as declared.
+
+use hearth_backends::proxy::{CHECK_PATH, Listeners, ObservedRoute, ProxyRoute, RouteAction};
+use hearth_engine::controller::Desired;
+use hearth_kinds::Route;
+
+use super::plan::{find_route, planned_route, write};
+use super::{RouteObservation, RouteStep, listeners, proxy_route, route_id};
+
+pub(super) fn plan(desired: &[Desired<Route>], observed: &RouteObservation) -> Option<RouteStep> {
+    let proxy = &observed.proxy;
+    if proxy.has_lost_routes() {
+        // It serves nothing.
+        return None;
+    }
+    let remaining = || desired.iter().filter(|route| !route.deleting);
+    // As held routes, they keep what the proxy has of them.
+    let all_held = Vec::from_iter(remaining().map(|route| Desired { is_held: true, ..route.clone() }));
+    let mut listeners = listeners::plan(&all_held, observed);
+    let mut is_narrower = desired.iter().any(|it| it.deleting && find_route(proxy, &route_id(it)).is_some());
+    let mut routes = Vec::new();
+    for (route, held) in remaining().zip(&all_held) {
+        let Some(current) = planned_route(held, observed) else { continue };
+        if route.is_held {
+            routes.push(current);
+            continue;
+        }
+        let declared = proxy_route(route, observed);
+        let port = listeners::port(&route.object);
+        if let Some(listener) = listeners.ports.iter_mut().find(|it| Some(it.port) == port) {
+            listener.action = restrict_action(listener.action.clone(), &declared.action);
+        }
+        let restricted = restrict_route(current.clone(), declared);
+        is_narrower |= restricted.as_ref() != Some(&current);
+        routes.extend(restricted);
+    }
+    if !is_narrower && !has_outdated_system_route(observed) && !narrows(&proxy.listeners, &listeners) {
+        return None;
+    }
+    write(routes, listeners, observed).steps.pop().map(|step| RouteStep::Restrict(Box::new(step)))
+}
+
+/// `None` if none of its hostnames is left.
+fn restrict_route(mut current: ProxyRoute, declared: ProxyRoute) -> Option<ProxyRoute> {
+    if let RouteAction::Unchanged { config } = &current.action {
+        // A sign-in cannot be added to a route that was edited by hand, so that route is replaced.
+        let needs_sign_in = matches!(declared.action, RouteAction::Protected { .. });
+        return Some(if needs_sign_in && !config.contains(CHECK_PATH) { declared } else { current });
+    }
+    current.hosts.retain(|host| declared.hosts.contains(host));
+    current.action = restrict_action(current.action, &declared.action);
+    Some(current).filter(|route| !route.hosts.is_empty())
+}
+
+/// Adds a missing sign-in, or removes the exemptions of apps that have lost their grant.
+fn restrict_action(current: RouteAction, declared: &RouteAction) -> RouteAction {
+    let RouteAction::Protected { check: allowed, .. } = declared else { return current };
+    match current {
+        RouteAction::Protected { mut check, action } => {
+            check.exempt.retain(|subnet| allowed.exempt.contains(subnet));
+            RouteAction::Protected { check, action }
+        }
+        open => RouteAction::Protected { check: allowed.clone(), action: Box::new(open) },
+    }
+}
+
+/// Whether the proxy has an earlier version of a route that guards the dashboard, the issuer or calls between apps.
+fn has_outdated_system_route(observed: &RouteObservation) -> bool {
+    observed.proxy.routes.iter().any(|route| match route {
+        ObservedRoute::Managed(route) => {
+            !route.id.starts_with("route-") && !observed.system_routes.contains(route)
+        }
+        ObservedRoute::CatchAll | ObservedRoute::Other { .. } => false,
+    })
+}
+
+/// Whether the new listeners may refuse something that the current ones accept.
+fn narrows(current: &Listeners, new: &Listeners) -> bool {
+    // Without `..`, so that a new setting has to be classified here.
+    let Listeners {
+        https_hosts: _,
+        route_hosts: _,
+        wildcard,
+        ports,
+        home_only,
+        trusted_proxies,
+        underscore_headers,
+        relay_folder,
+    } = current;
+    (new.home_only.is_some() && new.home_only != *home_only)
+        || (wildcard.is_some() && new.wildcard.is_none())
+        || (relay_folder.is_some() && new.relay_folder.is_none())
+        || ports.iter().any(|port| !new.ports.contains(port))
+        || trusted_proxies.iter().any(|proxy| !new.trusted_proxies.contains(proxy))
+        || underscore_headers.iter().any(|header| !new.underscore_headers.contains(header))
+}

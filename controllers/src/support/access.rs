@@ -1,0 +1,61 @@
+//! Narrows a Route's access rules without widening them, for owners whose other changes are paused.
+
+use hearth_kinds::RouteSpec;
+use hearth_kinds::access::{Access, Audience};
+
+/// The Route without the visitors and additional hostnames that its owner no longer allows. `None` if it has none.
+pub(crate) fn restrict_route(
+    route: &RouteSpec,
+    access: Option<&Access>,
+    host_names: &[String],
+) -> Option<RouteSpec> {
+    let mut restricted = route.clone();
+    // The first host is the owner's own `.local` name.
+    let hosts =
+        route.hosts.iter().enumerate().filter(|(index, host)| *index == 0 || host_names.contains(host));
+    restricted.hosts = hosts.map(|(_, host)| host.clone()).collect();
+    if let Some(allowed) = access.filter(|access| access.needs_sign_in()) {
+        restricted.access = Some(intersect(route.access.clone().unwrap_or_default(), allowed));
+    }
+    (restricted != *route).then_some(restricted)
+}
+
+/// Admits only visitors whom both rules admit. `allowed` must require a sign-in.
+fn intersect(mut current: Access, allowed: &Access) -> Access {
+    if !current.needs_sign_in() {
+        return allowed.clone();
+    }
+    match (current.who, allowed.who) {
+        (Audience::People, Audience::People) => current.people.retain(|name| allowed.people.contains(name)),
+        (Audience::Everyone, _) | (Audience::Household, Audience::People) => {
+            (current.who, current.people) = (allowed.who, allowed.people.clone());
+        }
+        _ => {}
+    }
+    current.public_paths.retain(|path| allowed.public_paths.contains(path));
+    current.setup = allowed.pending_setup().cloned().or(current.setup);
+    current
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::{Access, intersect};
+
+    #[test]
+    fn intersection_admits_nobody_new() {
+        let access = |value: Value| serde_json::from_value::<Access>(value).unwrap();
+        let people = |names: &[&str]| json!({ "who": "People", "people": names });
+        let household = |paths: &[&str]| json!({ "who": "Household", "publicPaths": paths });
+        for (current, allowed, expected) in [
+            (json!({}), household(&["/api"]), household(&["/api"])),
+            (household(&["/api", "/a"]), household(&["/api", "/b"]), household(&["/api"])),
+            (household(&[]), people(&["ben"]), people(&["ben"])),
+            (people(&["ben"]), household(&[]), people(&["ben"])),
+            (people(&["anna", "ben"]), people(&["ben", "cleo"]), people(&["ben"])),
+        ] {
+            assert_eq!(intersect(access(current), &access(allowed)), access(expected));
+        }
+    }
+}

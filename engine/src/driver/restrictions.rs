@@ -1,0 +1,73 @@
+//! Applies restrictions: steps that take access away. This is the only place that lets a step bypass a pause.
+//!
+//! The regular plan usually includes the restriction, so it goes first as long as it makes progress. As soon as it is
+//! paused, held by a drift policy, slow, failing, blocked or waiting, the restriction runs instead. Until that has
+//! succeeded, the outcome is its progress or its failure, so the object is not ready.
+//!
+//! Two things are exempt. A store that is only observed may be outdated, so it restricts nothing. And drift is a manual
+//! change made after the spec was applied, which is what a pause is meant to protect.
+
+use super::any_value::{AnyDesired, AnyObserved, AnyStep};
+use super::classify::SyncState;
+use super::execute::{NextAction, StepHistory};
+use super::reconcile::Assessment;
+use super::{ControllerRunner, lock};
+use crate::controller::{Outcome, Plan};
+use crate::object::Key;
+
+impl ControllerRunner {
+    /// Carries out the first step of the plan, or the pending restriction if the plan cannot proceed.
+    pub(super) async fn advance(
+        &self,
+        key: &Key,
+        desired: &[AnyDesired],
+        (observed, assessments): (&AnyObserved, &[Assessment]),
+        plan: Plan<AnyStep>,
+        history: &mut StepHistory<AnyStep>,
+    ) -> NextAction<AnyStep> {
+        let Some(restriction) = self.find_restriction(desired, observed, assessments) else {
+            return self.execute(key, desired, assessments, plan, history).await;
+        };
+        if let Some((_, error)) = history.failed.take_if(|(failed, _)| *failed == restriction) {
+            return NextAction::Finish(self.record_failure(key, restriction, error));
+        }
+        if let Some(outcome) = self.retry_deferral(key, &restriction) {
+            self.slow_steps.cancel(key).await;
+            return NextAction::Finish(outcome);
+        }
+        let goes_first = |step: &AnyStep| {
+            *step != restriction
+                && !step.is_slow()
+                && !lock(&self.retries).has_failed(key, step)
+                && self.deferral(key, desired, assessments, step).is_none()
+                && (!plan.holds_slot || self.wait_for_slot(key).is_none())
+        };
+        if history.has_plan_failed || !plan.steps.first().is_some_and(goes_first) {
+            return self.run(key, desired, assessments, restriction, history).await;
+        }
+        match self.execute(key, desired, assessments, plan, history).await {
+            NextAction::Finish(Outcome::Failed { .. }) => {
+                history.has_plan_failed = true;
+                NextAction::ObserveAgain
+            }
+            next => next,
+        }
+    }
+
+    fn find_restriction(
+        &self,
+        desired: &[AnyDesired],
+        observed: &AnyObserved,
+        assessments: &[Assessment],
+    ) -> Option<AnyStep> {
+        let has_drifted = |assessment: &Assessment| assessment.sync_state == SyncState::Drifted;
+        if self.store.observe_only().is_some() || !self.is_set && assessments.iter().any(has_drifted) {
+            return None;
+        }
+        let held_for_drift = desired.iter().zip(assessments).map(|(desired, assessment)| AnyDesired {
+            is_held: desired.is_held && has_drifted(assessment),
+            ..desired.clone()
+        });
+        self.controller.restriction(&Vec::from_iter(held_for_drift), observed)
+    }
+}
