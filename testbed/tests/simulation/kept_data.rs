@@ -171,6 +171,7 @@ fn app_waits_for_the_disk_that_has_its_data() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_reattaching_survives_every_crash() {
     let mut simulation = home(6, &[]);
     leave_data(&mut simulation, &album(1), "beach");

@@ -158,6 +158,7 @@ fn random_pauses_delay_no_restriction() {
 }
 
 #[test]
+#[ignore = "long"]
 fn long_random_pauses_delay_no_restriction() {
     for_each_seed(&Vec::from_iter(4..20), restrict_during_random_pauses);
 }
