@@ -190,7 +190,7 @@ async fn add(args: &Add, client: &Client, out: &Output) -> Result<(), Failure> {
         None if args.token => Some(json!({ "token": prompt::read_hidden("Token", out).await? })),
         None => None,
     };
-    let target = |kind, name| Ok::<_, Failure>(Target::new(find_kind(kind)?, client.namespace(), name));
+    let target = |kind, name: &str| Ok::<_, Failure>(Target::new(find_kind(kind)?, client.namespace(), name));
     let mut secrets = Vec::from_iter(spec.credentials.clone().zip(data));
     // The URL alone is enough to use a webhook or to read a topic.
     if let Some(address) = spec.destination.web_address_mut() {
