@@ -27,18 +27,18 @@ use crate::test_server::{Answer, ApiClient};
 mod model;
 
 const MOUNTS: &str = "/run/mounts";
-const MAIN_DISK: &str = "/run/main";
-const USB_DISK: &str = "/run/usb";
+const MAIN_DISK: &str = "/mnt/main";
+const USB_DISK: &str = "/mnt/usb";
 const BIN: &str = "#recycle/Last 30 days";
 const KIB: u64 = 1024;
 
 /// Each Share with its directory. `movies` is inside `library`, and `usb` is on a second disk.
 const SHARES: [(&str, &str); 5] = [
-    ("anna", "/run/main/data/folders/anna/files"),
-    ("ben", "/run/main/data/folders/ben/files"),
-    ("library", "/run/main/library"),
-    ("movies", "/run/main/library/Movies"),
-    ("usb", "/run/usb/files"),
+    ("anna", "/mnt/main/data/folders/anna/files"),
+    ("ben", "/mnt/main/data/folders/ben/files"),
+    ("library", "/mnt/main/library"),
+    ("movies", "/mnt/main/library/Movies"),
+    ("usb", "/mnt/usb/files"),
 ];
 
 /// Adds a directory with everything that is hard to keep, as an old disk may have it.
@@ -146,14 +146,14 @@ impl Home {
         if !private_host::enter(&["--network"]) {
             return None;
         }
-        shell(&format!("cd /run; {format_main_disk}"), &[]);
+        shell(&format!("mount -t tmpfs -o mode=755 disks /mnt; cd /mnt; {format_main_disk}"), &[]);
         shell(
-            "cd /run; truncate -s 16M usb.img; mkfs.ext4 -qm 0 -I 256 -b 4096 usb.img; mkdir main usb
+            "cd /mnt; truncate -s 16M usb.img; mkfs.ext4 -qm 0 -I 256 -b 4096 usb.img; mkdir main usb
              mount -o loop main.img main; mount -o loop usb.img usb; mkdir -p main/data main/library/Movies usb/files",
             &[],
         );
         let machine = Machine::new(Arc::new(SystemClock::start()));
-        let folders = LinuxFolders::new("/run/main/data".into(), MOUNTS.into());
+        let folders = LinuxFolders::new("/mnt/main/data".into(), MOUNTS.into());
         let files = Arc::new(LinuxFiles::new(folders.clone()));
         let (folders, fake) = (Arc::new(folders), Backends::of(machine.clone()));
         let backends = Backends { folders, files: files.clone(), file_changes: files, ..fake };
@@ -324,9 +324,9 @@ fn copy_that_a_crash_has_interrupted_is_removed(home: &mut Home) {
 }
 
 async fn upload_never_lands_under_a_mount(home: &Home) {
-    shell("mkdir /run/usb/files/card; mount -t tmpfs card /run/usb/files/card", &[]);
+    shell("mkdir /mnt/usb/files/card; mount -t tmpfs card /mnt/usb/files/card", &[]);
     assert!(!home.upload("usb", "card/photo", "photo\n", "").await.code.is_success());
-    assert_eq!(shell("umount /run/usb/files/card; ls -A /run/usb/files/card", &[]), "");
+    assert_eq!(shell("umount /mnt/usb/files/card; ls -A /mnt/usb/files/card", &[]), "");
 }
 
 #[tokio::test(flavor = "multi_thread")]
