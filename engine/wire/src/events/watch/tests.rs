@@ -55,8 +55,8 @@ impl Fixture {
             kind: kind(""),
             path: ResourcePath::parse("namespaces/den/events").unwrap(),
             parameters: Parameters::parse(&Uri::from_static("/?watch=true")).unwrap(),
-            format: ResponseFormat::from,
-            redact: None_headers(&HeaderMap::new()),
+            format: ResponseFormat::from_headers(&HeaderMap::new()),
+            redact: None,
         }
     }
 
