@@ -185,9 +185,9 @@ async fn target_record_and_nas_credentials_open() {
     let data = fixture.path("data");
     let folders = LinuxFolders::new(data.clone(), "/run/hearth-folders/test".into());
     let volumes = LinuxVolumes::new(data.join("instances")).unwrap();
-    let backups = LinuxBackups::new(data.join("agent/backups"), "test", volumes, folders);
+    let backups = LinuxBackups::new(data.join("agent/backups"), "test", volumes, folders, None);
     let usb = text(&find(&record, "backuptargets", "usb")["metadata"]["uid"]);
-    let contents = backups.inspect(&usb).await.unwrap().contents;
+    let contents = backups.inspect(&usb).await.unwrap().contents.unwrap();
     let documents = contents.newest.iter().find(|saved| saved.label.item == "folder/documents").unwrap();
     assert_eq!(documents.label.uid, Some(text(&find(&record, "folders", "documents")["metadata"]["uid"])));
 
