@@ -83,11 +83,11 @@ impl ControllerRunner {
             self.slow_steps.cancel(key).await;
             return NextAction::WaitForSlot(Outcome::Waiting(wait));
         }
-        self.run(key, desired, assessments, step, history).await
+        self.carry_out(key, desired, assessments, step, history).await
     }
 
     /// Carries out a step that nothing defers.
-    pub(super) async fn run(
+    pub(super) async fn carry_out(
         &self,
         key: &Key,
         desired: &[AnyDesired],

@@ -43,7 +43,7 @@ impl ControllerRunner {
                 && (!plan.holds_slot || self.wait_for_slot(key).is_none())
         };
         if history.has_plan_failed || !plan.steps.first().is_some_and(goes_first) {
-            return self.run(key, desired, assessments, restriction, history).await;
+            return self.carry_out(key, desired, assessments, restriction, history).await;
         }
         match self.execute(key, desired, assessments, plan, history).await {
             NextAction::Finish(Outcome::Failed { .. }) => {

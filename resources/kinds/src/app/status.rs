@@ -110,6 +110,7 @@ pub struct KeptData {
     pub node: String,
     /// When the deleted app was installed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
     pub installed_at: Option<Time>,
     /// False while that machine is unreachable, or if `spec.node` names another machine.
     pub usable: bool,
