@@ -8,7 +8,9 @@ import type { ItemNames } from './status';
 const texts = t.restores;
 
 type Maker = { machine?: string | null; installation: string; isOwn: boolean };
-type Source = Maker & Pick<RestoreSource, 'backup' | 'time'> & Partial<Pick<RestoreSource, 'passedOver' | 'isFutureDated'>>;
+type Source = Maker &
+  Pick<RestoreSource, 'backup' | 'time'> &
+  Partial<Pick<RestoreSource, 'passedOver' | 'isFutureDated'>>;
 
 /** `another server (hearth, 3f1c9a52)`. Two servers often have the same name. */
 export function makerOf({ machine, installation, isOwn }: Maker): string {
@@ -36,4 +38,6 @@ export function describeChanges(items: Pick<SavedItem, 'changes'>[]): string | u
 }
 
 export const flawsOf = (items: SavedItem[]) =>
-  (['isDamaged', 'isIncomplete', 'isFutureDated', 'isHeld'] as const).filter((flaw) => items.some((item) => item[flaw]));
+  (['isDamaged', 'isIncomplete', 'isFutureDated', 'isHeld'] as const).filter((flaw) =>
+    items.some((item) => item[flaw]),
+  );

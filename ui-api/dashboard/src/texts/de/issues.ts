@@ -32,7 +32,8 @@ export const issues: Translation['issues'] = {
     restart: 'Starte ihn in den Einstellungen neu, wenn ihn niemand braucht.',
     'data-disk': 'Lösche dort Dateien, die niemand braucht, oder verschiebe sie auf eine größere Festplatte.',
     'disk-forecast': 'Sieh unter „Auslastung“ nach, welche App so viel schreibt, oder besorge eine größere Festplatte.',
-    'recycle-bin': 'Gib auf dieser Festplatte Speicherplatz frei. Wenn du eine der Dateien noch brauchst, stelle sie aus einer Sicherung wieder her.',
+    'recycle-bin':
+      'Gib auf dieser Festplatte Speicherplatz frei. Wenn du eine der Dateien noch brauchst, stelle sie aus einer Sicherung wieder her.',
     drive: 'Sorge dafür, dass alles gesichert ist, und ersetze dann die Festplatte.',
     pool: 'Sorge dafür, dass alles gesichert ist. Schließe dann die fehlende Festplatte an oder ersetze sie.',
     memory: 'Sieh unter „Auslastung“ nach, welche Apps am meisten brauchen, und stoppe eine davon.',
@@ -67,12 +68,28 @@ export const issues: Translation['issues'] = {
       effect: () =>
         'Hearth kopiert die Daten, wandelt sie für die neue Version um und setzt die App zurück, wenn das nicht klappt.',
     },
-    InstallAvailable: { title: () => 'Verfügbare Version installieren', effect: () => 'Hearth kopiert zuerst die Daten und setzt die App zurück, wenn das Update fehlschlägt.' },
-    UseFoundData: { title: () => 'Daten der Festplatte verwenden', effect: () => 'Die wiederhergestellten Daten bleiben 7 Tage erhalten. Wurde die App nach der letzten Sicherung aktualisiert, aktualisiere sie zuerst erneut.' },
-    KeepRestoredData: { title: () => 'Wiederhergestellte Daten behalten', effect: () => 'Die Daten von der Festplatte werden in 7 Tagen gelöscht.' },
+    InstallAvailable: {
+      title: () => 'Verfügbare Version installieren',
+      effect: () => 'Hearth kopiert zuerst die Daten und setzt die App zurück, wenn das Update fehlschlägt.',
+    },
+    UseFoundData: {
+      title: () => 'Daten der Festplatte verwenden',
+      effect: () =>
+        'Die wiederhergestellten Daten bleiben 7 Tage erhalten. Wurde die App nach der letzten Sicherung aktualisiert, aktualisiere sie zuerst erneut.',
+    },
+    KeepRestoredData: {
+      title: () => 'Wiederhergestellte Daten behalten',
+      effect: () => 'Die Daten von der Festplatte werden in 7 Tagen gelöscht.',
+    },
     Dismiss: { title: () => 'Ausblenden', effect: () => 'Die Dateien bleiben ohne Sicherung, wo sie sind.' },
-    UseKeptData: { title: () => 'Diese Daten verwenden', effect: (date) => `Die App läuft mit den Daten der App weiter, die am ${date} installiert wurde.` },
-    StartFresh: { title: () => 'Neu beginnen', effect: () => 'Die App startet leer. Die früheren Daten bleiben auf der Festplatte, werden aber nicht gesichert.' },
+    UseKeptData: {
+      title: () => 'Diese Daten verwenden',
+      effect: (date) => `Die App läuft mit den Daten der App weiter, die am ${date} installiert wurde.`,
+    },
+    StartFresh: {
+      title: () => 'Neu beginnen',
+      effect: () => 'Die App startet leer. Die früheren Daten bleiben auf der Festplatte, werden aber nicht gesichert.',
+    },
     SkipVersion: {
       title: () => 'Diese Version überspringen',
       effect: () => 'Die App bleibt, wie sie ist, bis eine neuere Version erscheint.',

@@ -183,7 +183,8 @@ export const reasons: Translation['reasons'] = {
   ImageGone: {
     state: 'braucht ein Image, das es nicht mehr gibt',
     title: (name) => `Das Image von ${name} ist nicht mehr verfügbar`,
-    advice: 'Installiere eine verfügbare Version, oder ändere das Image in der Konfiguration. Die Daten sind unverändert.',
+    advice:
+      'Installiere eine verfügbare Version, oder ändere das Image in der Konfiguration. Die Daten sind unverändert.',
   },
   ImageNotPresent: {
     state: 'ist nicht auf diesem Server',
@@ -260,7 +261,8 @@ export const reasons: Translation['reasons'] = {
   KeptDataFound: {
     state: 'wartet auf deine Entscheidung',
     title: (name) => `Entscheide, ob ${name} die früheren Daten verwendet`,
-    advice: 'Eine gelöschte App mit diesem Namen hat Daten hinterlassen. Hearth startet die neue App erst, wenn du diese Daten übernimmst oder neu beginnst.',
+    advice:
+      'Eine gelöschte App mit diesem Namen hat Daten hinterlassen. Hearth startet die neue App erst, wenn du diese Daten übernimmst oder neu beginnst.',
   },
   DataNotWritable: {
     state: 'kann keine Daten speichern',
@@ -423,12 +425,14 @@ export const reasons: Translation['reasons'] = {
   FilesLeftBehind: {
     state: 'hat Dateien im früheren Verzeichnis',
     title: (name) => `Dateien von ${name} sind im früheren Verzeichnis geblieben`,
-    advice: 'Verschiebe die Dateien in den Ordner, oder stelle den Pfad zurück. Blende dies aus, wenn du sie nicht mehr brauchst.',
+    advice:
+      'Verschiebe die Dateien in den Ordner, oder stelle den Pfad zurück. Blende dies aus, wenn du sie nicht mehr brauchst.',
   },
   NewerDataFound: {
     state: 'hat vielleicht neuere Daten',
     title: (name) => `${name} hat vielleicht neuere Daten als die Sicherung`,
-    advice: 'Die App läuft mit der Sicherung. Die Daten, die noch auf ihrer Festplatte lagen, bleiben erhalten, bis du dich entscheidest.',
+    advice:
+      'Die App läuft mit der Sicherung. Die Daten, die noch auf ihrer Festplatte lagen, bleiben erhalten, bis du dich entscheidest.',
   },
   UpdateBlocked: {
     state: 'wurde nicht aktualisiert',

@@ -22,7 +22,8 @@ export const restores: Translation['restores'] = {
   flaws: {
     isDamaged: 'Beschädigt',
     isIncomplete: 'Unvollständig',
-    isFutureDated: 'In die Zukunft datiert; prüfe die Uhr', isHeld: 'Aufbewahrt: die letzte, bevor sich die meisten Dateien änderten',
+    isFutureDated: 'In die Zukunft datiert; prüfe die Uhr',
+    isHeld: 'Aufbewahrt: die letzte, bevor sich die meisten Dateien änderten',
   },
   recommended: 'Empfohlen',
   diskAbsent: (disk, items) =>

@@ -92,7 +92,8 @@ export const safety: Translation['safety'] = {
     cannotRepair:
       'Dieser Ort lässt kein Löschen zu, deshalb kann Hearth ihn nicht reparieren. Füge einen weiteren Ort hinzu.',
     vanishedHint: 'Hearth hat sie nicht entfernt. Finde heraus, wer oder was es war, bevor du das akzeptierst.',
-    futureDated: (date) => `Sie trägt das Datum ${date}. Die Uhr geht jetzt nach oder ging damals vor. Prüfe die Uhr, und akzeptiere dies, wenn sie jetzt stimmt.`,
+    futureDated: (date) =>
+      `Sie trägt das Datum ${date}. Die Uhr geht jetzt nach oder ging damals vor. Prüfe die Uhr, und akzeptiere dies, wenn sie jetzt stimmt.`,
     accept: 'Akzeptieren',
     changed: (files, before) => `${count(files)} von ${count(before)} Dateien sind geändert oder verschwunden.`,
     keptHint:

@@ -117,7 +117,11 @@ export const update: Translation['update'] = {
   copies: {
     title: 'Kopien der Daten',
     none: 'Hearth kopiert die Daten vor jedem Update und bewahrt die Kopie 7 Tage auf.',
-    reasons: { BeforeUpdate: 'Stand vor einem Update', FoundOnDisk: 'Beim Wiederherstellen auf der Festplatte gefunden', BeforeRollback: 'Beim Zurücksetzen beiseitegelegt' },
+    reasons: {
+      BeforeUpdate: 'Stand vor einem Update',
+      FoundOnDisk: 'Beim Wiederherstellen auf der Festplatte gefunden',
+      BeforeRollback: 'Beim Zurücksetzen beiseitegelegt',
+    },
     kept: (size, day) => `${size}, aufbewahrt bis zum ${day}.`,
   },
   policy: {

@@ -62,12 +62,28 @@ export const issues = {
       title: () => 'Convert the database',
       effect: () => 'Hearth copies the data, converts it for the new version, and goes back if that fails.',
     },
-    InstallAvailable: { title: () => 'Install available version', effect: () => 'Hearth copies the data first, and rolls back if the update fails.' },
-    UseFoundData: { title: () => 'Use data from the disk', effect: () => 'The restored data is kept for 7 days. If you updated the app after its last backup, update it again first.' },
-    KeepRestoredData: { title: () => 'Keep restored data', effect: () => 'The data from the disk is deleted in 7 days.' },
+    InstallAvailable: {
+      title: () => 'Install available version',
+      effect: () => 'Hearth copies the data first, and rolls back if the update fails.',
+    },
+    UseFoundData: {
+      title: () => 'Use data from the disk',
+      effect: () =>
+        'The restored data is kept for 7 days. If you updated the app after its last backup, update it again first.',
+    },
+    KeepRestoredData: {
+      title: () => 'Keep restored data',
+      effect: () => 'The data from the disk is deleted in 7 days.',
+    },
     Dismiss: { title: () => 'Dismiss', effect: () => 'The files stay where they are, without a backup.' },
-    UseKeptData: { title: () => 'Use this data', effect: (date) => `The app continues with the data of the app that was installed on ${date}.` },
-    StartFresh: { title: () => 'Start fresh', effect: () => 'The app starts empty. The earlier data stays on the disk, but is not backed up.' },
+    UseKeptData: {
+      title: () => 'Use this data',
+      effect: (date) => `The app continues with the data of the app that was installed on ${date}.`,
+    },
+    StartFresh: {
+      title: () => 'Start fresh',
+      effect: () => 'The app starts empty. The earlier data stays on the disk, but is not backed up.',
+    },
     SkipVersion: {
       title: () => 'Skip this version',
       effect: () => 'The app stays as it is until a newer one appears.',

@@ -250,7 +250,8 @@ export const reasons: Record<string, ReasonWords> = {
   KeptDataFound: {
     state: 'is waiting for your decision',
     title: (name) => `Choose whether ${name} uses its earlier data`,
-    advice: 'A deleted app with this name left its data. Hearth does not start the new app until you use that data or start fresh.',
+    advice:
+      'A deleted app with this name left its data. Hearth does not start the new app until you use that data or start fresh.',
   },
   DataNotWritable: {
     state: 'cannot save its data',

@@ -17,7 +17,12 @@ export const restores = {
   },
   changes: (added: number, changed: number, removed: number) =>
     `${number(added)} new, ${number(changed)} changed, ${number(removed)} removed`,
-  flaws: { isDamaged: 'Damaged', isIncomplete: 'Incomplete', isFutureDated: 'Dated in the future; check the clock', isHeld: 'Kept: the last one before most files changed' },
+  flaws: {
+    isDamaged: 'Damaged',
+    isIncomplete: 'Incomplete',
+    isFutureDated: 'Dated in the future; check the clock',
+    isHeld: 'Kept: the last one before most files changed',
+  },
   recommended: 'Recommended',
   diskAbsent: (disk: string, items: string) =>
     `The disk ${disk} is not plugged in. It is needed for ${items}. Plug it in, or say that it is lost.`,

@@ -92,7 +92,8 @@ export const safety = {
     repairHint: 'A repair removes the damaged parts, and backs up the files again that you still have.',
     cannotRepair: 'This place refuses deletions, so Hearth cannot repair it. Add another place.',
     vanishedHint: 'Hearth has not removed them. Find out who or what did, before you accept it.',
-    futureDated: (date: string) => `It is dated ${date}. The clock is behind now, or was ahead then. Check the clock, and accept this if it is correct now.`,
+    futureDated: (date: string) =>
+      `It is dated ${date}. The clock is behind now, or was ahead then. Check the clock, and accept this if it is correct now.`,
     accept: 'Accept',
     changed: (files: number, before: number) => `${count(files)} of ${count(before)} files have changed or vanished.`,
     keptHint: 'Check that your files still open. Hearth keeps the backup from before until you answer.',

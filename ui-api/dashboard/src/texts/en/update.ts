@@ -117,7 +117,11 @@ export const update = {
   copies: {
     title: 'Copies of its data',
     none: 'Hearth copies its data before each update and keeps the copy for 7 days.',
-    reasons: { BeforeUpdate: 'From before an update', FoundOnDisk: 'Found on the disk during a restore', BeforeRollback: 'Set aside when it was put back' },
+    reasons: {
+      BeforeUpdate: 'From before an update',
+      FoundOnDisk: 'Found on the disk during a restore',
+      BeforeRollback: 'Set aside when it was put back',
+    },
     kept: (size: string, day: string) => `${size}, kept until ${day}.`,
   },
   policy: {

@@ -32,7 +32,8 @@ export const issues: Translation['issues'] = {
     restart: 'Reinícialo en los ajustes cuando nadie lo necesite.',
     'data-disk': 'Elimina de allí los archivos que nadie necesite, o muévelos a un disco más grande.',
     'disk-forecast': 'Mira en Uso qué app escribe tanto, o consigue un disco más grande.',
-    'recycle-bin': 'Libera espacio en ese disco. Si aún necesitas alguno de los archivos, restáuralo desde una copia de seguridad.',
+    'recycle-bin':
+      'Libera espacio en ese disco. Si aún necesitas alguno de los archivos, restáuralo desde una copia de seguridad.',
     drive: 'Asegúrate de que hay copia de seguridad de todo y luego reemplaza el disco.',
     pool: 'Asegúrate de que hay copia de seguridad de todo y luego conecta o reemplaza el disco que falta.',
     memory: 'Mira en Uso qué apps necesitan más memoria y detén una.',
@@ -57,12 +58,28 @@ export const issues: Translation['issues'] = {
       title: () => 'Convertir la base de datos',
       effect: () => 'Hearth copia los datos, los convierte para la nueva versión y vuelve atrás si falla.',
     },
-    InstallAvailable: { title: () => 'Instalar la versión disponible', effect: () => 'Hearth copia primero los datos y revierte la actualización si falla.' },
-    UseFoundData: { title: () => 'Usar los datos del disco', effect: () => 'Los datos restaurados se conservan 7 días. Si actualizaste la app tras su última copia, vuelve a actualizarla antes.' },
-    KeepRestoredData: { title: () => 'Mantener los datos restaurados', effect: () => 'Los datos del disco se eliminan dentro de 7 días.' },
+    InstallAvailable: {
+      title: () => 'Instalar la versión disponible',
+      effect: () => 'Hearth copia primero los datos y revierte la actualización si falla.',
+    },
+    UseFoundData: {
+      title: () => 'Usar los datos del disco',
+      effect: () =>
+        'Los datos restaurados se conservan 7 días. Si actualizaste la app tras su última copia, vuelve a actualizarla antes.',
+    },
+    KeepRestoredData: {
+      title: () => 'Mantener los datos restaurados',
+      effect: () => 'Los datos del disco se eliminan dentro de 7 días.',
+    },
     Dismiss: { title: () => 'Descartar', effect: () => 'Los archivos se quedan donde están, sin copia de seguridad.' },
-    UseKeptData: { title: () => 'Usar estos datos', effect: (date) => `La app continúa con los datos de la app instalada el ${date}.` },
-    StartFresh: { title: () => 'Empezar de cero', effect: () => 'La app se inicia vacía. Los datos anteriores siguen en el disco, pero sin copia de seguridad.' },
+    UseKeptData: {
+      title: () => 'Usar estos datos',
+      effect: (date) => `La app continúa con los datos de la app instalada el ${date}.`,
+    },
+    StartFresh: {
+      title: () => 'Empezar de cero',
+      effect: () => 'La app se inicia vacía. Los datos anteriores siguen en el disco, pero sin copia de seguridad.',
+    },
     SkipVersion: {
       title: () => 'Omitir esta versión',
       effect: () => 'La app se queda como está hasta que salga otra más nueva.',

@@ -254,7 +254,8 @@ export const reasons: Translation['reasons'] = {
   KeptDataFound: {
     state: 'espera tu decisión',
     title: (name) => `Elige si ${name} usa sus datos anteriores`,
-    advice: 'Una app eliminada con este nombre dejó sus datos. Hearth no inicia la nueva app hasta que uses esos datos o empieces de cero.',
+    advice:
+      'Una app eliminada con este nombre dejó sus datos. Hearth no inicia la nueva app hasta que uses esos datos o empieces de cero.',
   },
   DataNotWritable: {
     state: 'no puede guardar sus datos',

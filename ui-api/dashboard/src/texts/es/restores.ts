@@ -22,7 +22,8 @@ export const restores: Translation['restores'] = {
   flaws: {
     isDamaged: 'Dañada',
     isIncomplete: 'Incompleta',
-    isFutureDated: 'Con fecha futura; comprueba el reloj', isHeld: 'Conservada: la última antes de que cambiaran casi todos los archivos',
+    isFutureDated: 'Con fecha futura; comprueba el reloj',
+    isHeld: 'Conservada: la última antes de que cambiaran casi todos los archivos',
   },
   recommended: 'Recomendada',
   diskAbsent: (disk, items) =>

@@ -89,7 +89,8 @@ export const safety: Translation['safety'] = {
     repairHint: 'La reparación quita las partes dañadas y vuelve a copiar los archivos que aún tienes.',
     cannotRepair: 'Este destino no permite borrar, así que Hearth no puede repararlo. Añade otro destino.',
     vanishedHint: 'Hearth no las ha quitado. Averigua quién o qué lo hizo antes de aceptarlo.',
-    futureDated: (date) => `Su fecha es ${date}. El reloj va atrasado ahora o iba adelantado entonces. Compruébalo y acepta este aviso si ahora es correcto.`,
+    futureDated: (date) =>
+      `Su fecha es ${date}. El reloj va atrasado ahora o iba adelantado entonces. Compruébalo y acepta este aviso si ahora es correcto.`,
     accept: 'Aceptar',
     changed: (files, before) => `Han cambiado o desaparecido ${count(files)} de ${count(before)} archivos.`,
     keptHint: 'Comprueba que tus archivos aún se abren. Hearth conserva la copia anterior hasta que respondas.',

@@ -116,7 +116,11 @@ export const update: Translation['update'] = {
   copies: {
     title: 'Copias de sus datos',
     none: 'Hearth copia sus datos antes de cada actualización y conserva la copia 7 días.',
-    reasons: { BeforeUpdate: 'De antes de una actualización', FoundOnDisk: 'Encontrada en el disco al restaurar', BeforeRollback: 'Apartada al revertir' },
+    reasons: {
+      BeforeUpdate: 'De antes de una actualización',
+      FoundOnDisk: 'Encontrada en el disco al restaurar',
+      BeforeRollback: 'Apartada al revertir',
+    },
     kept: (size, day) => `${size}, se conserva hasta el ${day}.`,
   },
   policy: {

@@ -40,7 +40,8 @@ export const issues: Translation['issues'] = {
     restart: 'Redémarrez-le dans les réglages quand personne n’en a besoin.',
     'data-disk': 'Supprimez-y les fichiers dont personne n’a besoin, ou déplacez-les vers un disque plus grand.',
     'disk-forecast': 'Regardez dans Utilisation quelle appli écrit autant, ou prenez un disque plus grand.',
-    'recycle-bin': 'Libérez de l’espace sur ce disque. Si vous avez encore besoin d’un des fichiers, restaurez-le depuis une sauvegarde.',
+    'recycle-bin':
+      'Libérez de l’espace sur ce disque. Si vous avez encore besoin d’un des fichiers, restaurez-le depuis une sauvegarde.',
     drive: 'Vérifiez que tout est sauvegardé, puis remplacez le disque physique.',
     pool: 'Vérifiez que tout est sauvegardé, puis branchez ou remplacez le disque manquant.',
     memory: 'Regardez dans Utilisation quelles applis en demandent le plus, et arrêtez-en une.',
@@ -75,12 +76,28 @@ export const issues: Translation['issues'] = {
       effect: () =>
         'Hearth copie les données, les convertit pour la nouvelle version, et revient en arrière en cas d’échec.',
     },
-    InstallAvailable: { title: () => 'Installer la version disponible', effect: () => 'Hearth copie d’abord les données, et annule la mise à jour si elle échoue.' },
-    UseFoundData: { title: () => 'Utiliser les données du disque', effect: () => 'Les données restaurées sont conservées 7 jours. Si l’appli a été mise à jour après sa dernière sauvegarde, remettez-la d’abord à jour.' },
-    KeepRestoredData: { title: () => 'Garder les données restaurées', effect: () => 'Les données du disque seront supprimées dans 7 jours.' },
+    InstallAvailable: {
+      title: () => 'Installer la version disponible',
+      effect: () => 'Hearth copie d’abord les données, et annule la mise à jour si elle échoue.',
+    },
+    UseFoundData: {
+      title: () => 'Utiliser les données du disque',
+      effect: () =>
+        'Les données restaurées sont conservées 7 jours. Si l’appli a été mise à jour après sa dernière sauvegarde, remettez-la d’abord à jour.',
+    },
+    KeepRestoredData: {
+      title: () => 'Garder les données restaurées',
+      effect: () => 'Les données du disque seront supprimées dans 7 jours.',
+    },
     Dismiss: { title: () => 'Ignorer', effect: () => 'Les fichiers restent où ils sont, sans sauvegarde.' },
-    UseKeptData: { title: () => 'Utiliser ces données', effect: (date) => `L’appli reprend les données de l’appli installée le ${date}.` },
-    StartFresh: { title: () => 'Repartir de zéro', effect: () => 'L’appli démarre vide. Les anciennes données restent sur le disque, mais ne sont pas sauvegardées.' },
+    UseKeptData: {
+      title: () => 'Utiliser ces données',
+      effect: (date) => `L’appli reprend les données de l’appli installée le ${date}.`,
+    },
+    StartFresh: {
+      title: () => 'Repartir de zéro',
+      effect: () => 'L’appli démarre vide. Les anciennes données restent sur le disque, mais ne sont pas sauvegardées.',
+    },
     SkipVersion: {
       title: () => 'Ignorer cette version',
       effect: () => 'L’appli reste telle quelle jusqu’à la sortie d’une version plus récente.',

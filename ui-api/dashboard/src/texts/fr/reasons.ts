@@ -257,7 +257,8 @@ export const reasons: Translation['reasons'] = {
   KeptDataFound: {
     state: 'attend votre décision',
     title: (name) => `Choisissez si ${name} reprend ses anciennes données`,
-    advice: 'Une appli supprimée du même nom a laissé ses données. Hearth ne démarre pas la nouvelle appli tant que vous n’avez pas choisi de les reprendre ou de repartir de zéro.',
+    advice:
+      'Une appli supprimée du même nom a laissé ses données. Hearth ne démarre pas la nouvelle appli tant que vous n’avez pas choisi de les reprendre ou de repartir de zéro.',
   },
   DataNotWritable: {
     state: 'ne peut pas enregistrer ses données',
@@ -417,7 +418,8 @@ export const reasons: Translation['reasons'] = {
   FilesLeftBehind: {
     state: 'a des fichiers dans son ancien répertoire',
     title: (name) => `Des fichiers ${de(name)} sont restés dans son ancien répertoire`,
-    advice: 'Déplacez les fichiers dans le dossier, ou rétablissez son chemin. Ignorez ceci si vous n’en avez plus besoin.',
+    advice:
+      'Déplacez les fichiers dans le dossier, ou rétablissez son chemin. Ignorez ceci si vous n’en avez plus besoin.',
   },
   NewerDataFound: {
     state: 'a peut-être des données plus récentes',

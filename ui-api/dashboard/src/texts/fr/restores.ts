@@ -21,7 +21,8 @@ export const restores: Translation['restores'] = {
   flaws: {
     isDamaged: 'Endommagée',
     isIncomplete: 'Incomplète',
-    isFutureDated: 'Datée dans le futur, vérifiez l’horloge', isHeld: 'Conservée : la dernière avant la modification de la plupart des fichiers',
+    isFutureDated: 'Datée dans le futur, vérifiez l’horloge',
+    isHeld: 'Conservée : la dernière avant la modification de la plupart des fichiers',
   },
   recommended: 'Recommandée',
   diskAbsent: (disk, items) =>

@@ -91,7 +91,8 @@ export const safety: Translation['safety'] = {
       'La réparation retire les parties endommagées, et sauvegarde à nouveau les fichiers que vous avez encore.',
     cannotRepair: 'Cet emplacement refuse les suppressions, donc Hearth ne peut pas le réparer. Ajoutez-en un autre.',
     vanishedHint: 'Hearth ne les a pas supprimées. Cherchez qui ou quoi l’a fait avant d’accepter.',
-    futureDated: (date) => `Elle est datée du ${date}. L’horloge retarde, ou avançait à ce moment-là. Vérifiez-la, et acceptez si elle est à l’heure.`,
+    futureDated: (date) =>
+      `Elle est datée du ${date}. L’horloge retarde, ou avançait à ce moment-là. Vérifiez-la, et acceptez si elle est à l’heure.`,
     accept: 'Accepter',
     changed: (files, before) => `${count(files)} fichiers sur ${count(before)} ont changé ou disparu.`,
     keptHint:

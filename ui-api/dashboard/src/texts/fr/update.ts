@@ -117,7 +117,11 @@ export const update: Translation['update'] = {
   copies: {
     title: 'Copies de ses données',
     none: 'Hearth copie ses données avant chaque mise à jour et conserve la copie 7 jours.',
-    reasons: { BeforeUpdate: 'Faite avant une mise à jour', FoundOnDisk: 'Trouvée sur le disque lors d’une restauration', BeforeRollback: 'Mise de côté lors d’un rétablissement' },
+    reasons: {
+      BeforeUpdate: 'Faite avant une mise à jour',
+      FoundOnDisk: 'Trouvée sur le disque lors d’une restauration',
+      BeforeRollback: 'Mise de côté lors d’un rétablissement',
+    },
     kept: (size, day) => `${size}, copie conservée jusqu’au ${day}.`,
   },
   policy: {
