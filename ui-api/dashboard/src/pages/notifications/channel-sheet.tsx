@@ -215,7 +215,8 @@ function readSpec(transport: Transport, value: (name: string) => string, stored?
     ...readServer(value),
   };
   return {
-    [transport]: transport === 'mail' ? mail : { ...stored?.[transport], url: value('url').trim(), urlSecret: undefined },
+    [transport]:
+      transport === 'mail' ? mail : { ...stored?.[transport], url: value('url').trim(), urlSecret: undefined },
     minimumSeverity: value('severity') as ChannelSpec['minimumSeverity'],
     quietHours: value('start') ? { start: value('start'), end: value('end') } : undefined,
   };
