@@ -133,7 +133,7 @@ fn restrict_during_random_pauses(seed: u64) {
             "Route" => patch(
                 &mut simulation,
                 &key(kind, name),
-                &json!({ "spec": { "mode": "Splash", "upstream": null } }),
+                &json!({ "spec": { "mode": "Splash", "splash": "Starting", "upstream": null } }),
             ),
             _ => {}
         }

@@ -53,6 +53,7 @@ fn observe(desired: &Desired<App>, children: Vec<Object>) -> AppObservation {
     let source = admitted.map(|admitted| Source::new(desired.clone(), admitted, &Default::default()));
     AppObservation {
         moving: Default::default(),
+        kept_data: Default::default(),
         problems: source.as_ref().err().cloned().unwrap_or_default(),
         source: source.ok(),
         files,
