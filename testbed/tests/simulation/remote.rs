@@ -122,12 +122,19 @@ fn paused_device_holds_back_no_revocation() {
 }
 
 #[test]
-fn devices_leave_a_tunnel_that_a_pause_keeps() {
+fn devices_leave_a_tunnel_that_fails_to_stop() {
     let mut simulation = with_two_devices(109);
     pause_namespace(&mut simulation, "system", true);
+    simulation.faults = Box::new(|operation| match operation {
+        Operation::Call(hearth_fake::Op::StopTunnel, _) => Fault::Error(BackendError::Failed("busy".into())),
+        _ => Fault::None,
+    });
     simulation.apply(&object("RemoteAccess", "home", &json!({ "tailscale": {} })));
     assert_eq!(connected(&mut simulation), [false, false]);
     assert!(simulation.machine.change_remote(|remote| remote.tunnel.is_some()));
+    simulation.faults = Box::new(|_| Fault::None);
+    simulation.wait(MINUTE).unwrap();
+    assert!(simulation.machine.change_remote(|remote| remote.tunnel.is_none()), "the pause keeps the tunnel");
 }
 
 #[test]

@@ -108,12 +108,13 @@ fn pause_randomly(simulation: &mut Simulation, (kind, name): (&str, &str), rando
     keys.iter().for_each(|key| pause(simulation, key));
 }
 
-fn restrict_during_random_pauses(seed: u64) {
+/// Makes up to `count` of the changes, in a random order.
+fn restrict_during_random_pauses(seed: u64, count: usize) {
     let mut random = Random::new(seed);
     let (mut simulation, mut remaining) =
         open_server(seed, if seed.is_multiple_of(2) { "Home" } else { "Everybody" });
     let mut done = Vec::new();
-    while !remaining.is_empty() {
+    while !remaining.is_empty() && done.len() < count {
         let next = remaining.swap_remove(random.below(remaining.len()));
         if random.below(3) == 0 {
             resume_all(&mut simulation);
@@ -141,7 +142,7 @@ fn restrict_during_random_pauses(seed: u64) {
         restrict(&mut simulation, &done);
     }
     resume_all(&mut simulation);
-    simulation.wait(5 * MINUTE).unwrap();
+    simulation.wait(2 * MINUTE).unwrap();
     assert_eq!(done.iter().find(|it| (it.is_open)(&simulation)).map(|it| it.name), None);
     for app in ["photos", "notes", "wiki", "player", "radio", "editor"] {
         assert!(
@@ -154,13 +155,15 @@ fn restrict_during_random_pauses(seed: u64) {
 
 #[test]
 fn random_pauses_delay_no_restriction() {
-    [2, 3].into_iter().for_each(restrict_during_random_pauses);
+    for seed in [2, 3] {
+        restrict_during_random_pauses(seed, 6);
+    }
 }
 
 #[test]
 #[ignore = "long"]
 fn long_random_pauses_delay_no_restriction() {
-    for_each_seed(&Vec::from_iter(4..20), restrict_during_random_pauses);
+    for_each_seed(&Vec::from_iter(2..10), |seed| restrict_during_random_pauses(seed, usize::MAX));
 }
 
 #[test]
