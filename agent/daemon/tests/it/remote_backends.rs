@@ -66,10 +66,10 @@ async fn serve(folder: &Path, volumes: Option<Arc<hearth_linux::LinuxVolumes>>) 
     Served { remote: Remote::new(client.clone(), config.folder_mounts()), client, machine }
 }
 
-async fn serve_disk() -> Option<disk::Fixture<Remote>> {
-    let disk::Fixture { directory, volumes } = disk::fixture()?;
+async fn serve_disk() -> disk::Fixture<Remote> {
+    let disk::Fixture { directory, volumes } = disk::fixture();
     let volumes = serve(directory.path(), Some(Arc::new(volumes))).await.remote;
-    Some(disk::Fixture { directory, volumes })
+    disk::Fixture { directory, volumes }
 }
 
 fn data_dir() -> DataDir {
@@ -87,7 +87,7 @@ async fn wait_until(condition: impl AsyncFn() -> bool) {
 
 #[tokio::test]
 async fn volumes_keep_their_contract() {
-    let Some(fixture) = serve_disk().await else { return };
+    let fixture = serve_disk().await;
     for test in hearth_contracts::volumes::ALL {
         (test.run)(&fixture).await;
         for instance in std::fs::read_dir(fixture.directory.path().join("instances")).unwrap() {
@@ -343,7 +343,7 @@ fn padded_archive(mebibytes: usize) -> Archive {
 
 #[tokio::test]
 async fn archive_of_any_size_counts_only_if_complete() {
-    let Some(fixture) = serve_disk().await else { return };
+    let fixture = serve_disk().await;
     let create = async |marker, content| {
         Volumes::create(&fixture.volumes, &data_dir(), marker, None, None, Some(content)).await
     };
