@@ -96,6 +96,7 @@ fn plan_diff_and_status_are_pure() {
     let is_pure = |file: &&File| file.path.starts_with("controllers/") && pure_files.contains(&file.name());
     for file in rust_files().filter(is_pure) {
         for (number, line) in file.code() {
+            let line = line.replace(".awaits_", "");
             for word in IMPURE.iter().filter(|word| line.contains(**word)) {
                 violations
                     .push((format!("{}:{number}", file.path), format!("`{}` is not pure", word.trim())));

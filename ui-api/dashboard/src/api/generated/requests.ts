@@ -78,7 +78,7 @@ export interface components {
         FileDeletion: {
             path: string;
             /**
-             * @description Required in the trash, and in a Share that has none.
+             * @description Required in the recycle bin, in a Share that has none, and on a disk that is too full for the bin to keep the file.
              * @default false
              */
             permanently?: boolean;
@@ -104,6 +104,11 @@ export interface components {
             /** @default Refuse */
             ifExists?: components["schemas"]["IfExists"];
             path: string;
+            /**
+             * @description Confirms that a replaced file is deleted permanently if the recycle bin would not keep it.
+             * @default false
+             */
+            permanently?: boolean;
             /** @description The new path, including the name. */
             to: string;
             /**

@@ -200,6 +200,21 @@ export interface components {
             since: string;
         };
         CheckStatus: ("Ok" | "Failure") | "Warning";
+        ChecklistEntry: {
+            /** @description What to do on the command line. It is empty if the message says everything. */
+            advice: string;
+            /** @description `advice` as codes with parameters, for translation. */
+            adviceCoded?: Record<string, unknown>;
+            /** @description The ID of its issue in the overview, which has the fixes. */
+            issue: string | null;
+            message: string;
+            /** @description `message` as codes with parameters, for translation. */
+            messageCoded?: Record<string, unknown>;
+            /** @description The object that the entry is about, if there is one. */
+            object: components["schemas"]["ObjectRef"] | null;
+            topic: components["schemas"]["ChecklistTopic"];
+        };
+        ChecklistTopic: ("ApiCertificate" | "SingleSignOn" | "Samba" | "Hostname" | "Router" | "RenamedFiles" | "History" | "Settings") | "Restore" | "Approval" | "App" | "Issue" | "Access" | "Token";
         /** @description A possible answer. */
         Choice: {
             title: string;
@@ -260,9 +275,34 @@ export interface components {
              */
             service?: string;
         };
-        Diagnosis: ("OutOfMemory" | "DockerUnavailable" | "ProxyDown" | "NamesUnavailable" | "SambaUnavailable" | "ServerPaused" | "NamespacePaused") | "ImageUnknown" | "SambaNotAnswering" | "ReachUndecided" | "PortsUnguarded" | "UpgradeFailed" | "UpdateRolledBack" | "UpdateBlocked" | "CheckFailed" | "MachineUnreachable" | "ApprovalOnMachine" | components["schemas"]["Reason"];
+        Diagnosis: ("OutOfMemory" | "DockerUnavailable" | "ProxyDown" | "NamesUnavailable" | "SambaUnavailable" | "ServerPaused" | "NamespacePaused") | "ImageUnknown" | "SambaNotAnswering" | "ReachUndecided" | "PortsUnguarded" | "UpgradeFailed" | "UpdateRolledBack" | "UpdateBlocked" | "FilesLeftBehind" | "NewerDataFound" | "CheckFailed" | "MachineUnreachable" | "ApprovalOnMachine" | components["schemas"]["Reason"];
         /** @description What happens to a difference. */
         DiffState: "Pending" | "Applying" | "Drifted" | "Blocked";
+        /** @description `POST /hearth/v1/devices/NAMESPACE/NAME/enable` re-enables it. */
+        DisabledDevice: {
+            /** @description Whether the caller has the permission to re-enable it. */
+            canEnable: boolean;
+            displayName: string;
+            /**
+             * Format: date-time
+             * @description Its last connection before the backup.
+             */
+            lastSeenAt: string | null;
+            name: string;
+            namespace: string;
+        };
+        /** @description `POST /hearth/v1/links/NAMESPACE/NAME/enable` re-enables it. */
+        DisabledLink: {
+            access: components["schemas"]["LinkAccess"];
+            /** @description Whether the caller may re-enable it. A user may do that only for their own links, even as an admin. */
+            canEnable: boolean;
+            /** Format: date-time */
+            expiresAt: string | null;
+            name: string;
+            namespace: string;
+            /** @description The share and the path in it, such as `photos/2026/Italy`. */
+            path: string;
+        };
         DiskLevel: {
             capacity: components["schemas"]["Capacity"];
             /**
@@ -398,7 +438,8 @@ export interface components {
             path: string | null;
             /**
              * Format: uint64
-             * @description The number of links and special files that were not copied.
+             * @description After a copy, the number of symlinks and special files that were left out. After a move to another disk, the number of
+             *     entries that stay at the old place, because they are special files or have changed meanwhile.
              */
             skipped: number;
         };
@@ -453,6 +494,8 @@ export interface components {
             items: components["schemas"]["FileEntry"][];
             /** @description The Debian packages without which some of these files have no thumbnail or preview. */
             missingPrograms?: string[];
+            /** @description In the recycle bin: the files that were purged early in the last 30 days, because the disk was low on space. */
+            purged?: components["schemas"]["PurgedFiles"];
             /**
              * Format: uint
              * @description The number of links, special files and names that are not UTF-8. They are not listed.
@@ -1226,7 +1269,7 @@ export interface components {
             uuid: string | null;
         };
         /** @description Why a newer backup is not used. */
-        PassOverCause: "Empty" | "OtherInstallation" | "OtherObject" | "AfterMassChange" | "Damaged" | "Incomplete";
+        PassOverCause: "Empty" | "OtherInstallation" | "OtherObject" | "AfterMassChange" | "Damaged" | "Incomplete" | "FutureDated";
         /** @description The newer backups that are not used for one cause. */
         PassedOver: {
             /** @description Name of the newest of them. */
@@ -1398,6 +1441,17 @@ export interface components {
         };
         /** @description A transport protocol. */
         Protocol: "TCP" | "UDP";
+        PurgedFiles: {
+            /** Format: uint64 */
+            bytes: number;
+            /** Format: uint64 */
+            files: number;
+            /**
+             * Format: int64
+             * @description The time of the latest purge, in seconds since 1970.
+             */
+            lastAt: number;
+        };
         /** @description A variable that a person may choose when installing the app. */
         Question: {
             /** @description The possible answers of a `Choice`. */
@@ -1419,7 +1473,7 @@ export interface components {
         /** @description The best first. Only `Safe` is green. */
         Rating: "Safe" | "UnknownHardware" | "Overdue" | "Changed" | "Pending" | "SameHardware" | "TestFailed" | "Unusable" | "Missing" | "Damaged" | "NoBackup" | "Excluded";
         /** @description A stable code for the state of an object. */
-        Reason: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "NasUnreachable" | "NasSignInRefused" | "NasShareMissing" | "NasProtocolTooOld" | "NasClientMissing" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorFailing" | "MirrorDamaged" | "FileSystemDamaged" | "DiskCheckFailed" | "EraseFailed" | "NetworkUnconfirmed" | "NetworkReverted" | "DnsRecordWrong" | "CertificateFailed" | "DomainUnreachable" | "ExposureBlocked" | "RemoteAccessBlocked" | "RelayAway" | "TailscaleNeedsSignIn" | "DeviceNotPaired" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "BackupDamaged" | "BackupsVanished" | "FilesChanged" | "RestoreFailed" | "RestoreNeedsDisk" | "ImportFailed" | "MoveFailed" | "CopyLeftBehind" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent";
+        Reason: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "KeptDataFound" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "NasUnreachable" | "NasSignInRefused" | "NasShareMissing" | "NasProtocolTooOld" | "NasClientMissing" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorFailing" | "MirrorDamaged" | "FileSystemDamaged" | "DiskCheckFailed" | "EraseFailed" | "NetworkUnconfirmed" | "NetworkReverted" | "DnsRecordWrong" | "CertificateFailed" | "DomainUnreachable" | "ExposureBlocked" | "RemoteAccessBlocked" | "RelayAway" | "TailscaleNeedsSignIn" | "DeviceNotPaired" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "BackupDamaged" | "BackupsVanished" | "BackupDatedInFuture" | "FilesChanged" | "RestoreFailed" | "RestoreNeedsDisk" | "ImportFailed" | "MoveFailed" | "CopyLeftBehind" | "DeliveryFailed" | "InvalidSpec" | "ImageGone" | "ImageNotPresent";
         RecoveredItem: {
             /** @description The name of that backup. */
             backup: string | null;
@@ -1535,6 +1589,25 @@ export interface components {
         };
         ResolverNeed: "NoDomain" | "NamesLeadElsewhere";
         /**
+         * @description The checklist is computed for each request, so an entry disappears once it is done. Users who are not admins get only
+         *     their own devices and links.
+         */
+        RestoreChecklist: {
+            /** @description The VPN devices that are disabled until they are re-enabled. */
+            devices: components["schemas"]["DisabledDevice"][];
+            /** @description The share links that are disabled until they are re-enabled, without those that have expired. */
+            links: components["schemas"]["DisabledLink"][];
+            /** @description What differs from the backed-up server, and Hearth cannot check. */
+            notes: components["schemas"]["ChecklistEntry"][];
+            /**
+             * Format: date-time
+             * @description When the server was restored; `None` if it never was, or if the checklist was dismissed.
+             */
+            restoredAt: string | null;
+            /** @description What else needs an action. */
+            tasks: components["schemas"]["ChecklistEntry"][];
+        };
+        /**
          * @description `GET /hearth/v1/backup-targets/NAME/choice?item=ITEM`, optionally with `backup`, `installation` and `test`: what a
          *     Restore with these fields would take now.
          */
@@ -1550,6 +1623,8 @@ export interface components {
             installation: string;
             /** @description Whether some of its data is known to be damaged. */
             isDamaged?: boolean;
+            /** @description Whether its date is in the future, so that the clock is behind now or was ahead when it was made. */
+            isFutureDated?: boolean;
             /** @description Whether it lacks files that could not be read. */
             isIncomplete?: boolean;
             /** @description Whether this installation made it. */
@@ -1664,6 +1739,11 @@ export interface components {
              * @default false
              */
             isDefault: boolean;
+            /**
+             * @description Whether its date is in the future, so that the clock is behind now or was ahead when it was made.
+             * @default false
+             */
+            isFutureDated: boolean;
             /**
              * @description Whether it is the last one before most files changed or vanished, and no admin has accepted that yet.
              * @default false
