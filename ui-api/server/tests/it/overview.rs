@@ -163,6 +163,18 @@ fn offers_migration_only_where_it_is_possible() {
     }
 }
 
+#[test]
+fn offers_usable_kept_data_and_a_fresh_start() {
+    let mut app = object("App", "photos", "NeedsYou", "KeptDataFound");
+    app["status"]["keptData"] = json!([{ "id": "a", "node": "main", "usable": true }, { "id": "b", "node": "attic", "usable": false }]);
+    let fixes = json!(overview(&[app]).issues[0].fixes);
+    let annotations = |fix: &Value| fix["request"]["body"]["metadata"]["annotations"].clone();
+    assert_eq!(
+        Vec::from_iter(fixes.as_array().unwrap().iter().map(annotations)),
+        [json!({ "hearth.dev/use-kept-data": "a" }), json!({ "hearth.dev/ignore-kept-data": "a,b" })]
+    );
+}
+
 fn with_former_path() -> Value {
     let mut folder = object("Folder", "media", "Ready", "InSync");
     folder["status"]["formerPaths"] =

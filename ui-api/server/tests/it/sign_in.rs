@@ -375,7 +375,8 @@ async fn namesake_gets_no_app_data_events_or_history() {
     until(has_namespace).await;
     for (caller, is_visible) in [(&home.log_in("ben", PASSWORD).await, false), (&home.root, true)] {
         let plan = ok(caller.post("/hearth/v1/plan", &diary).await);
-        assert_eq!(plan["notes"].to_string().contains("removed app"), is_visible, "{plan}");
+        // Not even an admin's installation gives the data to the new user.
+        assert!(!plan["notes"].to_string().contains("removed app"), "{plan}");
         for path in ["/api/v1/namespaces/ben/events", "/hearth/v1/history"] {
             assert_eq!(ok(caller.get(path).await).to_string().contains("diary"), is_visible, "{path}");
         }
