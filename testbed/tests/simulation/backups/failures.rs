@@ -41,6 +41,22 @@ fn missing_data_fails_its_item_and_is_restored() {
 }
 
 #[test]
+fn app_that_waits_for_kept_data_gets_no_empty_backup() {
+    let mut simulation = home(Simulation::new(59));
+    succeed(&mut simulation, &backup("first"));
+    simulation.delete("App", "ledger");
+    wait_until(&mut simulation, "the deletion", |it| it.store().get(&key("App", "ledger")).is_none());
+    simulation.apply(&ledger::manifest(NEW));
+    wait_until(&mut simulation, "the question", |it| {
+        status(it, "App", "ledger")["reason"] == "KeptDataFound"
+    });
+    assert_eq!(item(&complete(&mut simulation, &backup("second")), "app/ledger")["phase"], "Failed");
+    succeed(&mut simulation, &restore_ledger());
+    wait_until_ready(&mut simulation, "ledger");
+    assert_eq!(read_state(&simulation, "ledger").0, "saved");
+}
+
+#[test]
 fn damaged_backup_leaves_live_data_and_fails_the_test() {
     let mut simulation = changed_home(52);
     simulation.machine.damage_backups();

@@ -39,6 +39,10 @@ impl AppContents {
     pub(super) async fn read(home: &Home, object: &Object) -> Result<Self, Halt> {
         let (app, store, namespace) = (object.typed::<App>()?, &home.store, object.key().namespace);
         let status = app.status.clone().unwrap_or_default();
+        if !status.kept_data.is_empty() {
+            let message = text!(KeptDataUndecided, "It is waiting for a decision about its kept data");
+            return Err(message.into());
+        }
         let (mut data, mut left_out) = (Vec::new(), Vec::new());
         let mut volumes = store.dependents(app.uid());
         volumes.retain(|child| child.is::<Volume>() && !child.is_terminating());
