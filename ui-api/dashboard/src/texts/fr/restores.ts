@@ -39,7 +39,7 @@ export const restores: Translation['restores'] = {
     lead: 'Ce serveur a été restauré depuis une sauvegarde. Chaque tâche disparaît une fois terminée.',
     empty: 'Il ne reste rien à faire après une restauration.',
     restored: 'Ce serveur a été restauré depuis une sauvegarde.',
-    left: (count) => `Il reste ${count === 1 ? '1 point' : `${number(count)} points`} à traiter.`,
+    left: (count) => `Il reste ${counted(count, 'point', 'points')} à traiter.`,
     onlyNotes: 'Voyez ce qui a changé.',
     open: 'Ouvrir la liste',
     tasks: 'À faire',
