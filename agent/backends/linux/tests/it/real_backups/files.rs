@@ -267,18 +267,18 @@ async fn long_restore_and_backup_spare_the_recycle_bins() {
         "mkdir disk; mount -t tmpfs -o size=100M disk disk
          for name in folders instances repository; do mkdir -p $name disk/$name; mount --bind disk/$name $name; done",
     );
-    fixture.fill_photos("head -c 8M /dev/urandom >film").await;
+    fixture.fill_photos("head -c 6M /dev/urandom >film").await;
     let target = fixture.open_quick_folder().await;
     let from = fixture.save_photos(&target).await;
     fixture.backends.folders.mount(&photos(), "").await.unwrap();
     fixture.shell(&format!(
         "bin='{PHOTOS}/#recycle/Last 30 days'; mkdir -p \"$bin\"; echo deleted >\"$bin/photo\"; rm {PHOTOS}/film
-         fallocate -l $(($(df --output=avail disk | tail -1) - 15 * 1024))K disk/filler"
+         fallocate -l $(($(df --output=avail disk | tail -1) - 14 * 1024))K disk/filler"
     ));
     for work in [restore_photos(&from, &["film"]), upload_photos(&target)] {
         let message = fixture.fail(work).await;
         assert!(message.contains("would purge the recycle bins"), "{message}");
-        fixture.shell("test $(df --output=avail disk | tail -1) -gt $((14 * 1024))");
+        fixture.shell("test $(df --output=avail disk | tail -1) -gt $((13 * 1024))");
     }
     fixture.shell(&format!("rm -r '{PHOTOS}/#recycle'"));
     fixture.complete(restore_photos(&from, &["film"])).await;

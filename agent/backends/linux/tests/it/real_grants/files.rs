@@ -121,8 +121,10 @@ async fn sandboxed_agent_unmounts_folder_with_inner_mount() {
         std::fs::write("/run/systemd-run", SYSTEMD_RUN).unwrap();
         let (program, test) = (std::env::current_exe().unwrap(), std::thread::current());
         return shell(&format!(
-            "mount --make-rshared /; mount -t tmpfs bin /usr/local/bin; install /run/systemd-run /usr/local/bin
+            "mount --make-rshared /; install -D -t /run/bin /run/systemd-run
+             mount -t overlay -o ro,lowerdir=/run/bin:/usr/sbin overlay /usr/sbin
              mkdir /run/disk; mount -t tmpfs disk /run/disk; mkdir -p /run/disk/data /run/disk/a/card /run/disk/b
+             touch /run/disk/a/photo; ln /run/disk/a/photo /run/disk/same
              HEARTH_SANDBOXED=1 unshare --mount --propagation slave {} --exact {} --include-ignored --nocapture",
             program.display(),
             test.name().unwrap()
@@ -142,7 +144,6 @@ async fn sandboxed_agent_unmounts_folder_with_inner_mount() {
         top: FileTop::Shared { folder: folder.clone(), subfolder: String::new() },
         path: at("photo").path,
     };
-    shell("touch /run/disk/a/photo; ln /run/disk/a/photo /run/disk/same");
     assert_eq!(LinuxFiles::new(folders.clone()).move_to(&place(&a), &place(&b)).await, Ok(0));
     shell("test /run/disk/b/photo -ef /run/disk/same; test ! -e /run/mounts/rename");
 
