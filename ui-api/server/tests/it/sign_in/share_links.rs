@@ -8,6 +8,7 @@ use hearth_fake::Op;
 use hearth_kinds::ShareLink;
 use http_body_util::BodyExt as _;
 use serde_json::{Value, json};
+use tokio::io::AsyncWriteExt as _;
 
 use super::files::join;
 use super::{Household, USERS, ok, until};
@@ -167,6 +168,30 @@ async fn upload_reveals_and_replaces_nothing_and_has_a_limit() {
     let visitor = Visitor { client: home.client(None).await, ..visitor };
     assert_eq!(visitor.upload("large", "abc").await.body["reason"], "LinkFull");
     ok(visitor.upload("small", "ab").await);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+#[ignore = "long"]
+async fn long_upload_may_outlast_other_anonymous_bodies() {
+    let (home, anna) = start().await;
+    let link = ok(create(&anna, "anna", json!({ "path": "trip", "access": "Upload" })).await);
+    let Visitor { path, cookie, .. } = Visitor::open(&home, &link, None).await;
+    let server = super::internet::behind_proxy(&home).await;
+    let begin = async |request: String| {
+        let mut stream = crate::dashboard::connect(server.folder.path()).await;
+        let head = "Host: hearth.local\r\nX-Forwarded-For: 192.168.1.20\r\nContent-Length: 2";
+        let start = format!("{request} HTTP/1.1\r\n{head}\r\nCookie: {cookie}\r\n\r\n1");
+        stream.write_all(start.as_bytes()).await.unwrap();
+        stream
+    };
+    let mut upload = begin(format!("PUT {path}/upload?name=slow&bytes=2")).await;
+    // Each of these is refused when its time is up, so the upload has taken twice as long.
+    for _ in 0..2 {
+        let mut visit = begin("POST /hearth/v1/visits".into()).await;
+        assert_eq!(crate::connections::code_of(&mut visit).await, 400);
+    }
+    upload.write_all(b"2").await.unwrap();
+    assert_eq!(crate::connections::code_of(&mut upload).await, 204);
 }
 
 #[tokio::test(flavor = "multi_thread")]
