@@ -61,6 +61,7 @@ fn surviving_data_is_kept_until_it_is_rolled_back_to() {
         new.block_on(Volumes::create(&new.machine, &directory, &format!("old-{path}"), None, None, None))
             .unwrap();
         new.machine.write_data(&directory, NOTE, "newer");
+        new.machine.write_data(&directory, "starts", &OLD.to_string());
     }
     let run = succeed(&mut new, &request);
     wait_until_ready(&mut new, "ledger");
@@ -109,7 +110,8 @@ fn long_other_build_is_installed_with_automatic_updates() {
 }
 
 #[test]
-fn restore_names_a_gone_image_and_an_update_helps() {
+#[ignore = "long"]
+fn long_restore_names_a_gone_image_and_an_update_helps() {
     let (_, mut new) = lose_machine(105);
     new.machine.set_image_unknown(&ledger::image("web", OLD), true);
     let run = complete(&mut new, &restore("back", json!({ "item": "app/ledger" })));

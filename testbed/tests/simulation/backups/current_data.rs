@@ -72,7 +72,8 @@ fn future_dated_backup_never_wins_and_is_reported() {
 }
 
 #[test]
-fn future_dated_backup_of_earlier_release_never_wins() {
+#[ignore = "long"]
+fn long_future_dated_backup_of_earlier_release_never_wins() {
     let mut simulation = home(Simulation::new(92));
     back_up(&mut simulation, "first");
     back_up(&mut simulation, "second");
@@ -87,7 +88,8 @@ fn future_dated_backup_of_earlier_release_never_wins() {
 }
 
 #[test]
-fn slow_clock_stops_neither_restores_nor_the_schedule() {
+#[ignore = "long"]
+fn long_slow_clock_stops_neither_restores_nor_the_schedule() {
     let mut simulation = home(Simulation::new(93));
     back_up(&mut simulation, "first");
     back_up(&mut simulation, "second");
