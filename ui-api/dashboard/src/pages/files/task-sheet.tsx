@@ -49,12 +49,7 @@ export function TaskSheet({ folder, place, tasks }: Workplace) {
     </>
   );
   return (
-    <Sheet
-      isOpen
-      onClose={onClose}
-      title={title}
-      foot={foot}
-    >
+    <Sheet isOpen onClose={onClose} title={title} foot={foot}>
       {(isBinFull || kind === 'replace') && <p>{texts.problems.RecycleBinFull}</p>}
       <p>{texts.eraseHint}</p>
       {paths.length > 1 && <p className="small soft file-words">{paths.map(nameOf).join(', ')}</p>}

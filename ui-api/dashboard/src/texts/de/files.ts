@@ -46,7 +46,8 @@ export const files: Translation['files'] = {
   showMore: 'Mehr anzeigen',
   notListed: (count) => `Verknüpfungen, Spezialdateien und unlesbare Namen werden nicht angezeigt (${count}).`,
   notCopied: (count) => `Verknüpfungen und Spezialdateien wurden ausgelassen (${count}).`,
-  notMoved: (count) => `Spezialdateien und inzwischen geänderte Dateien sind im ursprünglichen Ordner geblieben (${count}).`,
+  notMoved: (count) =>
+    `Spezialdateien und inzwischen geänderte Dateien sind im ursprünglichen Ordner geblieben (${count}).`,
   items,
   quoted: (name) => `„${name}“`,
   select: (name) => `${name} auswählen`,
@@ -159,8 +160,10 @@ export const files: Translation['files'] = {
     NotFound: 'Das ist nicht mehr da. Vielleicht hat es jemand verschoben oder gelöscht.',
     AlreadyExists: 'Eine andere Datei oder ein Ordner dort hat schon diesen Namen.',
     Conflict: 'Das wurde gleichzeitig geändert. Versuche es noch einmal.',
-    DiskFull: 'Es ist nicht genug Speicherplatz frei. Bis zu 10 % bleiben frei, solange ein Papierkorb auf der Festplatte Dateien enthält. Leere die Papierkörbe oder lösche Dateien endgültig.',
-    RecycleBinFull: 'Die Festplatte ist fast voll, daher kann der Papierkorb gelöschte oder ersetzte Dateien nicht aufbewahren.',
+    DiskFull:
+      'Es ist nicht genug Speicherplatz frei. Bis zu 10 % bleiben frei, solange ein Papierkorb auf der Festplatte Dateien enthält. Leere die Papierkörbe oder lösche Dateien endgültig.',
+    RecycleBinFull:
+      'Die Festplatte ist fast voll, daher kann der Papierkorb gelöschte oder ersetzte Dateien nicht aufbewahren.',
     ServiceUnavailable:
       'Der Ordner ist nicht verfügbar. Prüfe, ob seine Festplatte angeschlossen ist, und versuche es noch einmal.',
     TooManyRequests: 'Der Server ist beschäftigt. Versuche es gleich noch einmal.',

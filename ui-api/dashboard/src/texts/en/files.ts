@@ -42,7 +42,8 @@ export const files = {
   showMore: 'Show more',
   notListed: (count: number) => `Links, special files and unreadable names are not shown (${count}).`,
   notCopied: (count: number) => `Links and special files were left out (${count}).`,
-  notMoved: (count: number) => `Special files and files that changed meanwhile stayed in the original folder (${count}).`,
+  notMoved: (count: number) =>
+    `Special files and files that changed meanwhile stayed in the original folder (${count}).`,
   items,
   quoted: (name: string) => `“${name}”`,
   select: (name: string) => `Select ${name}`,
@@ -155,7 +156,8 @@ export const files = {
     NotFound: 'It is no longer there. Somebody may have moved or deleted it.',
     AlreadyExists: 'Another file or folder there already has this name.',
     Conflict: 'It was changed at the same time. Try again.',
-    DiskFull: 'There isn’t enough free disk space. Up to 10% stays free while any recycle bin on the disk holds files. Empty the recycle bins, or delete files permanently.',
+    DiskFull:
+      'There isn’t enough free disk space. Up to 10% stays free while any recycle bin on the disk holds files. Empty the recycle bins, or delete files permanently.',
     RecycleBinFull: 'The disk is nearly full, so the recycle bin can’t keep deleted or replaced files.',
     ServiceUnavailable: 'The folder is not available. Check that its disk is connected, and try again.',
     TooManyRequests: 'The server is busy. Try again in a moment.',

@@ -158,8 +158,10 @@ export const files: Translation['files'] = {
     NotFound: 'Ya no está ahí. Puede que alguien lo haya movido o eliminado.',
     AlreadyExists: 'Ya hay allí otro archivo o carpeta con este nombre.',
     Conflict: 'Se ha cambiado al mismo tiempo. Inténtalo de nuevo.',
-    DiskFull: 'No hay espacio suficiente en el disco. Se reserva hasta un 10 % mientras alguna papelera del disco contenga archivos. Vacía las papeleras o elimina archivos para siempre.',
-    RecycleBinFull: 'El disco está casi lleno, así que la papelera no puede conservar los archivos eliminados o reemplazados.',
+    DiskFull:
+      'No hay espacio suficiente en el disco. Se reserva hasta un 10 % mientras alguna papelera del disco contenga archivos. Vacía las papeleras o elimina archivos para siempre.',
+    RecycleBinFull:
+      'El disco está casi lleno, así que la papelera no puede conservar los archivos eliminados o reemplazados.',
     ServiceUnavailable: 'La carpeta no está disponible. Comprueba que su disco esté conectado e inténtalo de nuevo.',
     TooManyRequests: 'El servidor está ocupado. Inténtalo en un momento.',
   },

@@ -47,7 +47,8 @@ export const files: Translation['files'] = {
   showMore: 'Afficher plus',
   notListed: (count) => `Les liens, fichiers spéciaux et noms illisibles ne sont pas affichés (${count}).`,
   notCopied: (count) => `Les liens et fichiers spéciaux ont été ignorés (${count}).`,
-  notMoved: (count) => `Les fichiers spéciaux et ceux modifiés entre-temps sont restés dans le dossier d’origine (${count}).`,
+  notMoved: (count) =>
+    `Les fichiers spéciaux et ceux modifiés entre-temps sont restés dans le dossier d’origine (${count}).`,
   items,
   quoted: (name) => `« ${name} »`,
   select: (name) => `Sélectionner ${name}`,
@@ -160,8 +161,10 @@ export const files: Translation['files'] = {
     NotFound: 'Ce n’est plus là. Quelqu’un l’a peut-être déplacé ou supprimé.',
     AlreadyExists: 'Un autre fichier ou dossier y porte déjà ce nom.',
     Conflict: 'Cela a été modifié en même temps. Réessayez.',
-    DiskFull: 'L’espace disque est insuffisant. Jusqu’à 10 % restent libres tant qu’une corbeille du disque contient des fichiers. Videz les corbeilles ou supprimez définitivement des fichiers.',
-    RecycleBinFull: 'Le disque est presque plein, la corbeille ne peut donc pas conserver les fichiers supprimés ou remplacés.',
+    DiskFull:
+      'L’espace disque est insuffisant. Jusqu’à 10 % restent libres tant qu’une corbeille du disque contient des fichiers. Videz les corbeilles ou supprimez définitivement des fichiers.',
+    RecycleBinFull:
+      'Le disque est presque plein, la corbeille ne peut donc pas conserver les fichiers supprimés ou remplacés.',
     ServiceUnavailable: 'Le dossier est indisponible. Vérifiez que son disque est branché, puis réessayez.',
     TooManyRequests: 'Le serveur est occupé. Réessayez dans un instant.',
   },
