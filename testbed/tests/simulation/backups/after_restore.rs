@@ -88,7 +88,8 @@ fn replace_build(old: &Running, new: &Running) {
 }
 
 #[test]
-fn other_build_of_a_tag_is_installed_only_on_request() {
+#[ignore = "long"]
+fn long_other_build_of_a_tag_is_installed_only_on_request() {
     let (old, mut new) = lose_machine(103);
     replace_build(&old, &new);
     succeed(&mut new, &restore("move", json!({ "item": "home" })));

@@ -130,7 +130,8 @@ fn repaired_damage_is_not_reported_again() {
 }
 
 #[test]
-fn backup_covers_moved_data_but_no_new_directory() {
+#[ignore = "long"]
+fn long_backup_covers_moved_data_but_no_new_directory() {
     let is_covered = |it: &Running, item: &str| {
         let saved = latest(it, item)["sources"].as_array().unwrap().clone();
         list_fingerprints(&it.store(), item).iter().all(|source| saved.contains(&json!(source)))
