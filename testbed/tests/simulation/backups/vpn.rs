@@ -4,11 +4,12 @@ use std::time::Duration;
 
 use hearth_engine::WriteOptions;
 use hearth_kinds::RemoteDevice;
+use hearth_simulation::crash::{self, Change, CrashPoint};
 use hearth_simulation::settle::key;
 use serde_json::{Value, json};
 
 use super::new_machine::open_backups_of;
-use super::{Running, backup, cluster_object, kill_during, restore, status, succeed, target, wait_until};
+use super::{Running, backup, cluster_object, restore, status, succeed, target, wait_until};
 use crate::manifests::object;
 use crate::simulation::Simulation;
 
@@ -37,7 +38,9 @@ fn connects(simulation: &mut Running, public_key: &str) -> bool {
 }
 
 fn pair(simulation: &mut Simulation, name: &str, public_key: &str) {
-    simulation.apply(&object("RemoteDevice", name, &json!({ "publicKey": public_key })));
+    let mut device = object("RemoteDevice", name, &json!({ "publicKey": public_key }));
+    device["metadata"]["namespace"] = "household".into();
+    simulation.apply(&device);
     assert!(connects(simulation, public_key));
     wait_until(simulation, "the pairing", |it| status(it, "RemoteDevice", name)["state"] == "Active");
 }
@@ -45,9 +48,10 @@ fn pair(simulation: &mut Simulation, name: &str, public_key: &str) {
 fn enable(simulation: &mut Running, name: &str) {
     let (store, key, options) =
         (simulation.store(), key("RemoteDevice", name), WriteOptions::controller("test"));
-    simulation
-        .block_on(store.update_spec::<RemoteDevice>(&key, &options, |spec| spec.disabled = false))
-        .unwrap();
+    let write = simulation.spawn(async move {
+        store.update_spec::<RemoteDevice>(&key, &options, |spec| spec.disabled = false).await
+    });
+    simulation.join(write).unwrap().unwrap();
 }
 
 fn server_key(simulation: &Running) -> String {
@@ -122,5 +126,12 @@ fn restore_keeps_vpn_key_that_a_device_uses() {
 #[test]
 #[ignore = "long"]
 fn long_devices_return_disabled_despite_kills() {
-    kill_during(new_machine(164), &restore_home("move"), 1, check_devices);
+    let change = Change::apply(restore_home("move"));
+    let crashes =
+        crash::for_each_crash(&mut new_machine(164), &change, |CrashPoint { mut simulation, .. }| {
+            simulation.start()?;
+            check_devices(&mut simulation);
+            Ok(())
+        });
+    assert!(crashes.unwrap() >= 10);
 }

@@ -108,8 +108,7 @@ pub(crate) fn list_notes(
         if update.is_some_and(|update| Some(&update.started_at) >= record.restored_at.as_ref()) {
             let message = text!(
                 ChecklistAppUpdated,
-                "An update of the app {name} has started since the restore. Hearth does that by itself if an image \
-                 tag now points to another build",
+                "An update of the app {name} has started since the restore. Check that the app works",
                 name = app.name()
             );
             notes.push(entry_about(app.key().reference(), Topic::App, message));

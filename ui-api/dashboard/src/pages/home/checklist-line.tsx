@@ -6,7 +6,7 @@ import { Mark } from '../../ui/mark';
 const texts = t.restores.checklist;
 
 /** Leads to the checklist after a restore, for as long as it has entries for this user. */
-export function ChecklistLine() {
+export default function ChecklistLine() {
   const checklist = useChecklist().data;
   if (!checklist || !hasEntries(checklist)) return null;
   const count = countOpen(checklist);

@@ -18,7 +18,6 @@ import { DiskSpace } from '../health/disk-space';
 import { Glance } from '../usage/glance';
 import { AppRequests } from './app-requests';
 import { BackupLine } from './backup-line';
-import { ChecklistLine } from './checklist-line';
 import { BackupPointer, ISSUES_ID, Pointers } from './pointers';
 import { SetupReminders } from './setup-reminders';
 import { FilesLine, InviteLine } from './suggestions';
@@ -26,6 +25,7 @@ import { UpdateNews } from './update-news';
 import { Wall } from './wall';
 import './home.css';
 
+const ChecklistLine = lazy(() => import('./checklist-line').catch(() => ({ default: () => null })));
 const PlanSheet = lazy(async () => ({ default: (await import('../store/plan-sheet')).PlanSheet }));
 
 export default function HomePage() {
@@ -74,7 +74,9 @@ export default function HomePage() {
             {fullDisk && <DiskSpace machine={fullDisk.params.machine} rows={5} />}
           </section>
         )}
-        <ChecklistLine />
+        <Suspense>
+          <ChecklistLine />
+        </Suspense>
         {canVisit(paths.backups) && <BackupLine now={now} />}
         {!openedBundle() && <AppRequests requests={appRequests} apps={home.apps} onInstall={setWanted} />}
         <SetupReminders apps={home.apps} />
