@@ -256,20 +256,10 @@ impl Server {
         let limits = Limits::new(store.clock().clone());
         let authenticator = Authenticator { limits: limits.clone(), tokens, app_sessions, oidc };
         let authorizer = ServerAuthorizer::new(store.clone(), state);
-        let router = routes::router(
-            api,
-            authorizer,
-            store.clone(),
-            authenticator,
-            (sign_in, options.links),
-            &data_dir,
-        );
-        let settings = ConnectionSettings {
-            router: phones.attach(router),
-            limits,
-            outsiders: Outsiders::new(store),
-            write_timeout,
-        };
+        let outsiders = Outsiders::new(store.clone());
+        let router =
+            routes::router(api, authorizer, store, authenticator, (sign_in, options.links), &data_dir);
+        let settings = ConnectionSettings { router: phones.attach(router), limits, outsiders, write_timeout };
         let serve = |listener| tokio::spawn(listen::serve(listener, settings.clone(), closing.clone()));
         let mut running: Vec<JoinHandle<()>> = listeners.into_iter().map(serve).collect();
         running.extend(

@@ -112,7 +112,7 @@ impl Supervisor {
                 futures::future::join(mirror.clone().run(stopped.clone()), following).await;
             };
             futures::future::join3(
-                engine.run(stopped.clone()),
+                Box::pin(engine.run(stopped.clone())),
                 mirroring,
                 stopped.run_until_cancelled(searching),
             )

@@ -62,6 +62,19 @@ pub(super) async fn replace(home: &Home, restore: &Restore, phase: &mut Phase<'_
     Ok(())
 }
 
+/// An app on the same machine must be stopped, and its databases must be safe to replace.
+fn check_can_exchange(home: &Home, restore: &Restore, instance: &str, phase: &Phase<'_>) -> Result<(), Halt> {
+    let store = &home.store;
+    if machine::is_elsewhere(store, &phase.item) {
+        return Ok(());
+    }
+    if !is_stopped(store, &phase.item, &Holder::Restore(restore.name().into())) {
+        return Err(not_stopped());
+    }
+    databases::check_replaceable(&databases::list_containers(store, instance))?;
+    Ok(())
+}
+
 async fn exchange(
     home: &Home,
     restore: &Restore,
@@ -72,14 +85,7 @@ async fn exchange(
     let live = store.by_uid(instance).map(|app| app.typed::<App>()).transpose()?;
     let (node, lost) =
         (node_of_item(&phase.item).to_owned(), live.as_ref().filter(|_| machine::is_recovery(restore)));
-    if !machine::is_elsewhere(store, &phase.item)
-        && !is_stopped(store, &phase.item, &Holder::Restore(restore.name().into()))
-    {
-        return Err(not_stopped());
-    }
-    if !machine::is_elsewhere(store, &phase.item) {
-        databases::check_replaceable(&databases::list_containers(store, instance))?;
-    }
+    check_can_exchange(home, restore, instance, phase)?;
     let mut description = super::describe(restore, phase).await?;
     live.iter().for_each(|live| description.keep_files_of(live));
     let mut restored = read(restore, &phase.item, &description)?;

@@ -6,17 +6,7 @@ use hearth_meta::{Reason, Text, text};
 
 pub(super) fn of(issue: &Issue) -> Text {
     use Diagnosis as D;
-    // A gate quotes this to members, and the apps of several people may use one Folder.
-    let folder =
-        issue.cause.as_ref().filter(|cause| ["Folder", "Disk"].contains(&cause.object.kind.as_str()));
-    let first = folder.or_else(|| issue.affected.first()?.chain.first()).or(issue.cause.as_ref());
-    let name = first.map(|link| match link.object.kind.as_str() {
-        // Their names end with a hash.
-        "Restore" => text!(SomeRestore, "A restore"),
-        "Move" => text!(SomeMove, "The move of an app"),
-        _ => Text::verbatim(link.label.as_ref().unwrap_or(&link.object.name)),
-    });
-    let name = name.unwrap_or(text!(TheServer, "The server"));
+    let name = name_of_subject(issue);
     let sentence = match issue.reason {
         D::MachineUnreachable => {
             return text!(
@@ -94,6 +84,20 @@ pub(super) fn of(issue: &Issue) -> Text {
         },
     };
     title_on(machine_of(issue), sentence)
+}
+
+fn name_of_subject(issue: &Issue) -> Text {
+    // A gate quotes this to members, and the apps of several people may use one Folder.
+    let folder =
+        issue.cause.as_ref().filter(|cause| ["Folder", "Disk"].contains(&cause.object.kind.as_str()));
+    let first = folder.or_else(|| issue.affected.first()?.chain.first()).or(issue.cause.as_ref());
+    let name = first.map(|link| match link.object.kind.as_str() {
+        // Their names end with a hash.
+        "Restore" => text!(SomeRestore, "A restore"),
+        "Move" => text!(SomeMove, "The move of an app"),
+        _ => Text::verbatim(link.label.as_ref().unwrap_or(&link.object.name)),
+    });
+    name.unwrap_or(text!(TheServer, "The server"))
 }
 
 fn title_of_download(name: &Text) -> Text {
