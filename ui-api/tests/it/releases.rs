@@ -23,8 +23,9 @@ const RELEASES: [(&str, &str); 4] = [
     ("80deae0f", "data/server"),
     ("7b08db05", "data/server"),
 ];
-/// Only checks of the recorded machine's further disks have these fields, and the fake machine lacks those disks.
-const OF_DISKS: [&str; 3] = [
+/// These fields depend on what the checks find, and the fake machine has neither the recorded disks nor the recorded ports.
+const OF_FINDINGS: [&str; 4] = [
+    "hearth+v1+doctor.checks.messageCoded.params",
     "hearth+v1+doctor.checks.subject",
     "hearth+v1+doctor.checks.affects",
     "hearth+v1+doctor.checks.isUnknown",
@@ -184,7 +185,7 @@ fn answers_keep_their_fields() {
             let recorded =
                 fields_of(std::fs::read_to_string(record.path().join("answers").join(&name)).unwrap());
             let current = fields_of(server.curl(&name.replace('+', "/"), &[]));
-            let is_expected = |path: &&String| !OF_DISKS.iter().any(|start| path.starts_with(start));
+            let is_expected = |path: &&String| !OF_FINDINGS.iter().any(|start| path.starts_with(start));
             let lost = Vec::from_iter(recorded.difference(&current).filter(is_expected));
             assert_eq!(lost, [""; 0], "lost since {release}");
         }
@@ -204,8 +205,9 @@ fn share_link_keeps_its_secret_and_password() {
         serde_json::from_str::<Value>(&response).unwrap()["reason"].take()
     };
     assert_eq!(reason("another password"), "WrongPassword");
-    // The link and its password are accepted, but the fake machine lacks the shared file.
-    assert_eq!(reason("open sesame"), "NotFound");
+    // The link and its password are accepted, but the fake machine lacks the shared file, and at first also its share.
+    let accepted = reason("open sesame");
+    assert!(accepted == "NotFound" || accepted == "ServiceUnavailable", "{accepted}");
 }
 
 #[test]
