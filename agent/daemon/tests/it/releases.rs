@@ -46,8 +46,9 @@ fn approvals_of_disks_and_targets_still_hold() {
 fn assert_approvals_hold(release: &str) {
     let record = unpack(release);
     let text = std::fs::read(record.path().join("data/agent/approvals.json")).unwrap();
-    let approved: Vec<Grant> =
-        serde_json::from_value(serde_json::from_slice::<Value>(&text).unwrap()["approved"].take()).unwrap();
+    let mut file: Value = serde_json::from_slice(&text).unwrap();
+    let lists = ["approved", "alsoApproved"].map(|list| serde_json::from_value(file[list].take()).unwrap());
+    let approved: Vec<Grant> = lists.map(Option::<Vec<Grant>>::unwrap_or_default).concat();
     let objects =
         ["backuptargets", "disks"].map(|it| listed(record.path(), &format!("apis+hearth.dev+v1+{it}")));
     let needed =
