@@ -1,6 +1,6 @@
 //! `NotificationChannel`: a way to tell one person about health issues while they do not look at the dashboard.
 
-use hearth_meta::members::{Decision, MemberRules, Right};
+use hearth_meta::members::{Decision, Exists, MemberRules, Right};
 use hearth_meta::name::check_dns_label;
 use hearth_meta::resource::{Gate, ListObjects};
 use hearth_meta::{CommonStatus, HasCommonStatus, KindInfo, Problem, Time};
@@ -9,11 +9,11 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::Settings;
 use crate::app::parse_time_of_day;
 use crate::health_issue::Severity;
 use crate::kind::{Kind, Placement, Rights};
 use crate::members::{COMMON, PAUSE_AND_OWNERS};
+use crate::{HOUSEHOLD, Settings};
 
 mod destination;
 
@@ -181,8 +181,16 @@ impl Kind for NotificationChannel {
     }
 
     fn extend(info: KindInfo, _: &Settings) -> KindInfo {
-        KindInfo { member_rules: Some(MEMBER_RULES), ..info }
+        KindInfo { member_rules: Some(MEMBER_RULES), guarded_secrets: Some(guarded_secrets), ..info }
     }
+}
+
+/// Members may not change the URL of a household channel or a heartbeat, so they may not change its Secret either.
+fn guarded_secrets(channel: &Value, _: Exists<'_>) -> Vec<String> {
+    let Ok(spec) = NotificationChannelSpec::deserialize(&channel["spec"]) else { return Vec::new() };
+    let is_for_admins = channel["metadata"]["namespace"] == HOUSEHOLD || spec.destination.heartbeat.is_some();
+    let secret = spec.destination.web_address().and_then(|address| address.url_secret.clone());
+    Vec::from_iter(secret.filter(|_| is_for_admins))
 }
 
 fn check_number(new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option<String> {

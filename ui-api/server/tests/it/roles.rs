@@ -180,6 +180,30 @@ async fn member_cannot_write_secret_of_app_with_grants() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn member_cannot_redirect_a_channel_of_an_admin() {
+    let (server, _) = start_with_users().await;
+    let member = server.create_user("script", "Member", &["household", "anna"]).await;
+    for (namespace, transport, expected) in [
+        ("household", "webhook", StatusCode::FORBIDDEN),
+        ("anna", "heartbeat", StatusCode::FORBIDDEN),
+        ("anna", "webhook", StatusCode::OK),
+    ] {
+        let channel = json!({
+            "apiVersion": "hearth.dev/v1", "kind": "NotificationChannel", "metadata": { "name": transport },
+            "spec": { transport: { "urlSecret": transport } },
+        });
+        let secret = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": transport } });
+        let channels = format!("/apis/hearth.dev/v1/namespaces/{namespace}/notificationchannels");
+        let secrets = format!("/api/v1/namespaces/{namespace}/secrets");
+        assert_eq!(server.post(&channels, &channel).await.code, StatusCode::CREATED);
+        assert_eq!(server.post(&secrets, &secret).await.code, StatusCode::CREATED);
+        let change = json!({ "stringData": { "url": "changed" } });
+        let changed = member.merge(&format!("{secrets}/{transport}"), &change).await;
+        assert_eq!(changed.code, expected, "{namespace} {transport}: {}", changed.text);
+    }
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn member_installs_closed_app_into_own_namespace() {
     let (_server, anna) = start_with_users().await;
     let request =
