@@ -78,7 +78,7 @@ pub use callers::trigger_remote_callers;
 pub(crate) use children::matches_declared;
 pub use databases::database_directory;
 pub use grants::has_revoked;
-pub use kept_data::{has_kept_data, is_of_earlier_user};
+pub use kept_data::{FIRST_CREATED_AT, has_kept_data, is_of_earlier_user};
 pub use observe::AppObservation;
 pub(crate) use record::owner;
 pub use record::{RECORD, Record};

@@ -7,10 +7,10 @@
 use std::sync::Arc;
 
 use hearth_backends::transfers::{Saved, Work};
-use hearth_engine::{Object, Query, Store};
+use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::restore::{CHECKLIST, ChecklistRecord};
 use hearth_kinds::token::BROWSER;
-use hearth_kinds::{RemoteDevice, Restore, ShareLink, Token};
+use hearth_kinds::{RemoteDevice, Restore, ShareLink, Token, User};
 use hearth_meta::{Text, Time, text};
 use serde_json::{Value, json};
 
@@ -72,6 +72,13 @@ fn server_key_of(device: &Object) -> Option<&str> {
     Some(&device.status_of::<RemoteDevice>()?.connection.as_ref()?.server_key)
 }
 
+/// A later user with the same username must not be offered the devices and links of a removed one.
+fn has_same_user(store: &Store, description: &Description, namespace: &str) -> bool {
+    let key = Key::of::<User>("", namespace);
+    let saved = description.objects.iter().find(|object| object.key() == key);
+    saved.map(Object::uid) == store.get(&key).as_deref().map(Object::uid)
+}
+
 pub(super) async fn restore_key(
     request: &Restore,
     from: &Saved,
@@ -105,6 +112,10 @@ pub(super) async fn restore(
     for saved in list_saved(description).filter(|saved| store.get(&saved.key()).is_none()) {
         let key = saved.key();
         let name = format!("{}/{}", key.namespace, key.name);
+        if !has_same_user(store, description, &key.namespace) {
+            lost_devices.extend(saved.is::<RemoteDevice>().then_some(name));
+            continue;
+        }
         if server_key_of(saved).is_some_and(|key| !keys_in_use.is_empty() && !keys_in_use.contains(&key)) {
             lost_devices.push(name);
             continue;

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use hearth_backends::accounts::AccountRef;
 use hearth_backends::{Accounts, Repositories};
+use hearth_controllers::apps::app::Record;
 use hearth_fake::Op;
 use hearth_simulation::settle::key;
 use hearth_simulation::{Fault, Operation};
@@ -88,6 +89,29 @@ fn check_home(simulation: &mut Running) {
 #[test]
 fn home_returns_with_apps_shares_and_passwords() {
     check_home(&mut new_machine(61, |_| ()));
+}
+
+#[test]
+fn restored_user_still_owns_their_kept_data() {
+    let mut lost = home(Simulation::split(166));
+    lost.apply(&cluster_object("User", "anna", &json!({})));
+    wait_until(&mut lost, "the user", |it| status(it, "User", "/anna")["summary"] == "Ready");
+    let since = lost.store().get(&key("Namespace", "/anna")).unwrap().metadata.creation_timestamp.clone();
+    succeed(&mut lost, &backup("first"));
+    let mut new = open_backups_of(&lost);
+    new.wait(Duration::from_mins(30)).unwrap();
+    succeed(&mut new, &restore("move", json!({ "item": "home" })));
+
+    let is_of_earlier_user = |seconds_later: i64| {
+        let mut app = page("diary");
+        let created = since.as_ref().unwrap().0 + hearth_meta::SignedDuration::from_secs(seconds_later);
+        app["metadata"] =
+            json!({ "name": "diary", "namespace": "anna", "creationTimestamp": created.to_string() });
+        let app = serde_json::from_value(app).unwrap();
+        let record = Record { app, lineage: None, is_deleted: true, children: Vec::new() };
+        hearth_controllers::apps::app::is_of_earlier_user(&new.store(), &record)
+    };
+    assert!(!is_of_earlier_user(1) && is_of_earlier_user(-60));
 }
 
 #[test]

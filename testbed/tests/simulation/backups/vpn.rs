@@ -124,6 +124,34 @@ fn restore_keeps_vpn_key_that_a_device_uses() {
 }
 
 #[test]
+fn namesake_gets_no_device_of_a_removed_user() {
+    let mut lost = Simulation::split(165);
+    lost.start();
+    lost.checker = None;
+    lost.apply(&target());
+    turn_on_vpn(&mut lost);
+    let add_ben = |simulation: &mut Simulation| {
+        simulation.apply(&cluster_object("User", "ben", &json!({})));
+        wait_until(simulation, "the user", |it| status(it, "User", "/ben")["summary"] == "Ready");
+    };
+    add_ben(&mut lost);
+    let mut device = object("RemoteDevice", "phone", &json!({ "publicKey": PHONE }));
+    device["metadata"]["namespace"] = "ben".into();
+    lost.apply(&device);
+    assert!(connects(&mut lost, PHONE));
+    wait_until(&mut lost, "the pairing", |it| status(it, "RemoteDevice", "ben/phone")["state"] == "Active");
+    succeed(&mut lost, &backup("first"));
+    let mut new = open_backups_of(&lost);
+    add_ben(&mut new);
+
+    succeed(&mut new, &restore_home("move"));
+
+    assert!(new.store().get(&key("RemoteDevice", "ben/phone")).is_none());
+    let record = hearth_controllers::operations::backups::read_checklist(&new.store()).unwrap();
+    assert_eq!(record.lost_devices, ["ben/phone"]);
+}
+
+#[test]
 #[ignore = "long"]
 fn long_devices_return_disabled_despite_kills() {
     let change = Change::apply(restore_home("move"));

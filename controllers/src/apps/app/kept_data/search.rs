@@ -20,6 +20,9 @@ use crate::apps::app::{AppController, AppObservation, RECORD, Record};
 use crate::support::errors::unavailable;
 use crate::support::silence::Silence;
 
+/// Annotation on a Namespace that a restore has created: when it was originally created, in seconds since 1970. It is 0 if
+/// the backup did not record that time.
+pub const FIRST_CREATED_AT: &str = "hearth.dev/first-created-at";
 /// How long a new app waits for a joined machine other than its own.
 const SEARCH_TIMEOUT: Duration = Duration::from_secs(5);
 /// Older notes are dropped. Their data is still found while its machine is reachable.
@@ -40,7 +43,7 @@ pub async fn has_kept_data(backends: &Backends, record: &Record) -> Result<bool,
 #[derive(Clone, Copy, PartialEq, Eq)]
 enum Owner {
     Same,
-    /// The namespace was created again, for an admin or for a user who has adopted their earlier account.
+    /// The namespace was created again, by a restore, for an admin or for a user who has adopted their earlier account.
     Unverified,
     /// An earlier user of the same name.
     Other,
@@ -49,9 +52,14 @@ enum Owner {
 fn find_owner(store: &Store, record: &Record) -> Owner {
     let namespace = record.app.key().namespace;
     let created = |object: &Object| Some(object.metadata.creation_timestamp.as_ref()?.0.as_second());
-    let since = store.get(&Key::of::<Namespace>("", &namespace)).and_then(|it| created(&it));
-    if namespace == HOUSEHOLD || since.zip(created(&record.app)).is_some_and(|(since, app)| since <= app) {
+    let stored = store.get(&Key::of::<Namespace>("", &namespace));
+    let is_app_newer =
+        |since: Option<i64>| since.zip(created(&record.app)).is_some_and(|(since, app)| since <= app);
+    if namespace == HOUSEHOLD || is_app_newer(stored.as_deref().and_then(created)) {
         return Owner::Same;
+    }
+    if is_app_newer(stored.and_then(|stored| stored.annotation(FIRST_CREATED_AT)?.parse().ok())) {
+        return Owner::Unverified;
     }
     match store.find::<User>("", &namespace) {
         Some(user) if !user.spec.adopt => Owner::Other,
