@@ -43,8 +43,8 @@ const SHARES: [(&str, &str); 5] = [
 
 /// Adds a directory with everything that is hard to keep, as an old disk may have it.
 const ODD_TREE: &str = r#"
-    mkdir -p "$1/empty" "$1/$(printf 'caf\351')"; cd "$1"; mkdir -m 700 private; mkdir -m 777 open
-    echo "latin $2" >"$(printf 'caf\351')/photo"; echo "private $2" >private/diary; echo "copy $2" >'Copy #1 of a'
+    mkdir -p "$1/empty" "$1/$(printf 'cafe\351')"; cd "$1"; mkdir -m 700 private; mkdir -m 777 open
+    echo "latin $2" >"$(printf 'cafe\351')/photo"; echo "private $2" >private/diary; echo "copy $2" >'Copy #1 of a'
     ln -s "private/diary $2" link; chown -R 911:911 private; touch -d 2001-01-01 empty open"#;
 
 #[allow(clippy::disallowed_methods, reason = "changes the machine as an app or an admin would")]
