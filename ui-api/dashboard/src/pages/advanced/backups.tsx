@@ -20,7 +20,11 @@ export default function OwnBackupPage() {
       <section>
         <h2>{texts.restore}</h2>
         <p className="soft lead">{texts.restoreText}</p>
-        <a href={`${paths.manual('backup/configuration-database')}#restore-the-database`} target="_blank" rel="noreferrer">
+        <a
+          href={`${paths.manual('backup/configuration-database')}#restore-the-database`}
+          target="_blank"
+          rel="noreferrer"
+        >
           {texts.restoreLink}
         </a>
       </section>
