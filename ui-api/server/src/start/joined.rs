@@ -111,11 +111,11 @@ impl Supervisor {
                 let following = stopped.run_until_cancelled(follow_agent(&mirror, &engine, &store));
                 futures::future::join(mirror.clone().run(stopped.clone()), following).await;
             };
-            futures::future::join3(
-                Box::pin(engine.run(stopped.clone())),
+            Box::pin(futures::future::join3(
+                engine.run(stopped.clone()),
                 mirroring,
                 stopped.run_until_cancelled(searching),
-            )
+            ))
             .await;
         });
         Ok(Running { name, stop, task })
