@@ -276,7 +276,8 @@ fn server_makes_all_calls_that_may_fail() {
         change.apply(&simulation);
         simulation.settle();
     }
-    for goal in 0..ALL_GOALS {
+    // A reinstalled app reuses its kept data, so only the installation after the last goal creates data directories.
+    for goal in (0..ALL_GOALS).chain([0]) {
         reach_goal(&mut simulation, goal);
         simulation.settle();
     }

@@ -73,7 +73,6 @@ const EXCLUDED: &[(Op, &str)] = &[
     (Op::Subscribe, "instead, streams are disconnected and events are lost or delayed"),
     (Op::RestoreSnapshot, "called only when an update fails or is undone; `updates` tests that"),
     (Op::AdoptDataDir, "called only when a user decides whose data it is"),
-    (Op::ListInstances, "called only when the server starts, and for users"),
     (Op::ReadArchitecture, "called only before an app moves to another machine"),
     (Op::ReadLastExit, "called only after Docker has restarted a container, and only for its message"),
 ];
