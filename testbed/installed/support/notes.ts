@@ -9,11 +9,21 @@ const PHP = `${process.env.HEARTH_TEST_IMAGE_PREFIX}/php`;
 const POSTGRES = `${process.env.HEARTH_TEST_IMAGE_PREFIX}/postgres`;
 const GET = 'curl --fail --no-progress-meter --max-time 5 http://notes.local/';
 
+/** Built once, because an app that is restored in another box needs the exact build that it last ran. */
+let secondVersion: Promise<unknown> | undefined;
+
+async function buildSecondVersion(): Promise<void> {
+  const first = (await docker('create', `${PHP}:1`)).trim();
+  await docker('commit', '--change', 'ENV TITLE="version 2"', first, `${PHP}:2`);
+  await docker('rm', '--volumes', first);
+}
+
 /** A box reaches no registry. The second version differs from the first in its title. */
 export async function provideNotes(server: Box): Promise<void> {
   for (const image of [`${PHP}:1`, `${POSTGRES}:1`]) await docker('pull', image).then(() => server.load(image));
-  await server.run(`first=$(docker create ${PHP}:1)
-    docker commit --change 'ENV TITLE="version 2"' $first ${PHP}:2; docker rm --volumes $first`);
+  secondVersion ??= buildSecondVersion();
+  await secondVersion;
+  await server.load(`${PHP}:2`);
 }
 
 /** `migration` is a script that must succeed before the app starts. */

@@ -36,7 +36,9 @@ test('every reason is one click from Home, with its fix', async ({ page }) => {
     const reason = issue?.reason ?? value.work[0]?.chain.at(-1)?.reason ?? '';
     const words = t.reasons[reason];
     if (!words) throw new Error(`${reason} has no words`);
-    const name = issue?.affected.length === 0 ? 'Household' : 'Jellyfin';
+    const isOfFolder = issue?.affected[0]?.object.kind === 'Folder';
+    const subject = isOfFolder ? 'Media' : 'Jellyfin';
+    const name = issue?.affected.length === 0 ? 'Household' : subject;
     const usual = issue ? (words.title?.(name) ?? `${name} ${words.state}`) : 'Setting up Jellyfin';
     const title = TITLES_WITH_MACHINE[reason] ?? usual;
     socket.send(JSON.stringify({ of: 'overview', type: 'VALUE', value }));
@@ -48,7 +50,7 @@ test('every reason is one click from Home, with its fix', async ({ page }) => {
     const fixes = place.locator('a, button').filter({ hasNotText: /Get help|Copy the command/ });
     const linksToSettings = reason === 'UpgradeFailed' ? 1 : 0;
     if (issue) await expect(fixes, reason).toHaveCount(issue.fixes.length + linksToSettings);
-    await (issue?.isMachineWide ? page.keyboard.press('Escape') : page.goBack());
+    await (issue?.isMachineWide || isOfFolder ? page.keyboard.press('Escape') : page.goBack());
   }
 });
 
