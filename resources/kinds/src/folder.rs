@@ -125,7 +125,7 @@ impl Folder {
         (!is_kept).then_some(current)
     }
 
-    /// Whether a path is that of the directory that Hearth creates for this Folder, on any disk.
+    /// Whether a path is the directory that Hearth creates for this Folder, on any disk.
     pub fn is_default_path(&self, path: &str) -> bool {
         let [namespace, name] =
             [&self.metadata.namespace, &self.metadata.name].map(|part| part.as_deref().unwrap_or_default());

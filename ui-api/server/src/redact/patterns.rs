@@ -50,7 +50,7 @@ static FORMATS: LazyLock<Vec<(&str, Regex)>> = LazyLock::new(|| {
 });
 static COMMENT: LazyLock<Regex> = LazyLock::new(|| regex(r"(?m)(^|\s)#[^\n]*$"));
 
-/// The ranges of all secrets in a text. They may overlap. `name` is that of the setting whose value the text is.
+/// The ranges of all secrets in a text. They may overlap. `name` is the setting that has this text as its value.
 pub(super) fn find(text: &str, name: &str, level: Level) -> Vec<Range<usize>> {
     let mut found = urls::find_in_requests(text);
     find_in_each_encoding(text, name, level, MAX_ESCAPE_DEPTH, &mut |range, _| found.push(range));

@@ -39,7 +39,7 @@ static SERVICE: LazyLock<Regex> = LazyLock::new(|| {
     regex(r#"(?:hooks\.slack\.com|hc-ping\.com|ntfy\.sh|discord(?:app)?\.com/api/webhooks)/([^\s"'<>\\$(]+)"#)
 });
 
-/// The ranges of credentials in all URLs of a text. `name` is that of the setting whose value the text is.
+/// The ranges of credentials in all URLs of a text. `name` is the setting that has this text as its value.
 pub(super) fn find(text: &str, name: &str, level: Level) -> Vec<Range<usize>> {
     if !text.contains('/') {
         return Vec::new();

@@ -78,7 +78,7 @@ pub(super) fn may_link(person: &Person, share: &Object, access: LinkAccess) -> b
 
 fn find_person(store: &Store, link: &Object) -> Result<Person, Refusal> {
     let spec = link.spec_of::<ShareLink>().ok_or(Refusal::Unavailable)?;
-    // Its binding is that of the backed-up server. Its permissions are checked when it is re-enabled.
+    // Its binding comes from the backed-up server. Its permissions are checked when it is re-enabled.
     if spec.disabled {
         return Err(if has_expired(store, link, SignedDuration::ZERO) {
             Refusal::Expired
