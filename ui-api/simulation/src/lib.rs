@@ -9,6 +9,7 @@
 //! - [`scheduler`], [`backends`]: hold every operation back until it is released.
 //! - `agent`: the agent as a second process, for the split mode.
 //! - `machines`: further machines, each with its agent and a link that can be cut.
+//! - `power`: switches the machine off and on, and moves its wall clock.
 //! - [`step`]: chooses the next operation and injects faults.
 //! - [`settle`]: runs until nothing changes any more; applies and deletes objects.
 //! - [`steady_state`]: checks that a settled system stays as it is.
@@ -49,6 +50,7 @@ pub mod backends;
 mod agent;
 mod catalog;
 mod machines;
+mod power;
 pub mod settle;
 pub mod step;
 pub mod steady_state;

@@ -4,6 +4,7 @@ use futures::FutureExt;
 use hearth_backends::Containers;
 use hearth_engine::Clock;
 use hearth_fake::Backend;
+use hearth_meta::SignedDuration;
 
 use super::Simulation;
 
@@ -27,6 +28,19 @@ fn fork_copies_lasting_faults_and_timers() {
     assert!(is_reachable(&fork) && !fork.is_store_full && !fork.has_timers());
     // The original is unchanged.
     assert!(!is_reachable(&simulation) && simulation.is_store_full && simulation.has_timers());
+}
+
+#[test]
+fn wrong_date_survives_a_boot_until_it_is_corrected() {
+    let mut simulation = Simulation::new(1).unwrap();
+    let (start, error) = (simulation.true_time(), SignedDuration::from_hours(-1000));
+    simulation.jump_clock(error);
+    simulation.power_off(Duration::from_hours(8));
+    assert_eq!(simulation.true_time(), start + Duration::from_hours(8));
+    simulation.power_on().unwrap();
+    assert_eq!(simulation.clock.now(), simulation.true_time() + error);
+    simulation.correct_clock();
+    assert_eq!(simulation.clock.now(), simulation.true_time());
 }
 
 /// SQLite would delete the log only when its two threads end in the rarer order, so this crashes often.

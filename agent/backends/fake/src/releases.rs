@@ -85,6 +85,11 @@ impl Machine {
         self.change_releases(|releases| releases.published = Some(release));
     }
 
+    /// Records a boot, which completes the updates that were waiting for a restart.
+    pub fn boot(&self) {
+        self.update(|state| state.releases.boot(&state.now.wall));
+    }
+
     pub fn change_releases(&self, change: impl FnOnce(&mut ReleasesState)) {
         self.update(|state| change(&mut state.releases));
     }
