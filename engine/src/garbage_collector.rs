@@ -65,6 +65,7 @@ pub(crate) async fn run(store: Store, followed: ProcessedVersion, stop: Cancella
 /// Deletes orphans. If many of them have owners that nobody deleted, the store is probably damaged: then they
 /// are kept, and an event requests a decision by a person.
 async fn full_scan(store: &Store, reported: &mut BTreeSet<String>) {
+    reported.retain(|uid| store.by_uid(uid).is_some());
     let all = store.all();
     for owner in all.iter().filter(|object| cascade::is_pending(object)) {
         cascade::continue_deletion(store, owner).await;

@@ -7,8 +7,9 @@
 //!
 //! Reads are served from memory, since a household has thousands of objects, not millions.
 //!
-//! There are three logs: `changes` for watches (compacted), `history` as the audit log (kept forever, with keyed
-//! hashes instead of secret values) and `events` (merged, kept for 30 days).
+//! There are four logs: `changes` for watches (compacted), `history` as the audit log (kept forever, with keyed
+//! hashes instead of secret values), `routine_history` for controllers' routine writes (only the newest are kept) and
+//! `events` (merged, kept for 30 days).
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -53,6 +54,7 @@ mod selector;
 mod page;
 mod events;
 mod history;
+mod routine_history;
 mod intent;
 mod recovery;
 mod recreate;
@@ -68,13 +70,14 @@ pub use error::{OpenError, WriteError};
 pub use events::{EventCursor, EventKind, EventQuery, EventRecord, NewEvent};
 pub use history::{FormerObject, HistoryEntry, HistoryQuery, HistoryRow};
 pub use hooks::{Commit, CommitHook, StoreHooks};
-pub use inspect::{StoreInspection, inspect_store, read_high_water_mark};
+pub use inspect::{StoreInspection, StoreSize, inspect_store, measure_store, read_high_water_mark};
 pub use intent::Intent;
 pub use open::OpenOptions;
 pub use page::{ListPage, PageError, PageRequest};
 pub use recovery::LOST_HISTORY_GAP;
 pub use recreate::{LostStore, recreate_lost_store};
 pub use replace::Replacement;
+pub use routine_history::{KEPT_ROUTINE_CHANGES, KEPT_ROUTINE_DELETIONS};
 pub use selector::{Query, Requirement, parse_selector};
 pub use stage::delete::{FOREGROUND_FINALIZER, ORPHAN_FINALIZER};
 pub use stage::{Deletion, Preconditions, PropagationPolicy};
@@ -108,6 +111,10 @@ impl WriteOptions {
     /// Whether a user requested the write, rather than a controller.
     pub fn is_user_request(&self) -> bool {
         Self::USER_SOURCES.contains(&self.source.split('/').next().unwrap_or_default())
+    }
+
+    fn is_from_controller(&self) -> bool {
+        self.source == "controller"
     }
 
     pub fn controller(name: &str) -> Self {
@@ -410,7 +417,7 @@ impl Store {
     }
 
     /// The entries of the audit log for objects that may no longer exist, by UID. An object without an entry never
-    /// existed in this store.
+    /// existed in this store, or only had routine entries that have been trimmed.
     ///
     /// # Errors
     /// A storage error.

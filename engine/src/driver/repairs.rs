@@ -23,6 +23,8 @@ pub(super) struct Repairs {
 impl Repairs {
     /// Records a repair. Returns whether one of the fields now counts as a conflict.
     pub(super) fn record(&mut self, uid: &str, differences: &[FieldDiff], now: Duration) -> bool {
+        // An object that is removed without its finalizer is never forgotten otherwise.
+        self.repairs.retain(|_, repairs| repairs.last().is_some_and(|at| now.saturating_sub(*at) < WINDOW));
         let mut is_conflict = false;
         for difference in differences {
             let repairs = self.repairs.entry((uid.to_owned(), difference.field.clone())).or_default();
@@ -78,6 +80,14 @@ mod tests {
     use hearth_meta::FieldDiff;
 
     use super::Repairs;
+
+    #[test]
+    fn forgets_objects_without_recent_repairs() {
+        let (mut repairs, fields) = (Repairs::default(), [FieldDiff::new("spec.user", None, None)]);
+        repairs.record("deleted", &fields, Duration::ZERO);
+        repairs.record("other", &fields, super::WINDOW);
+        assert_eq!(repairs.repairs.len(), 1);
+    }
 
     #[test]
     fn delays_repairs_after_third_within_hour() {

@@ -16,7 +16,7 @@ use super::recent::RECENT_CHANGES;
 use super::recovery::{self, RecoveryChange};
 use super::script::Script;
 use super::watch::Change;
-use super::{meta, rows};
+use super::{meta, routine_history, rows};
 use crate::object::Key;
 use crate::private_file;
 
@@ -41,6 +41,8 @@ pub(super) struct NewHistoryRow {
     pub(super) source: String,
     pub(super) differences: Vec<FieldDiff>,
     pub(super) spec: Value,
+    /// Whether it belongs in [`routine_history`].
+    pub(super) is_routine: bool,
 }
 
 /// The content of one transaction.
@@ -163,9 +165,12 @@ impl Database {
         if let Some((index, bodies)) = rows::changes(&batch.changes, &self.cipher)? {
             script.add(rows::INSERT_CHANGES).bind(bodies).bind(index);
         }
-        if !batch.history.is_empty() {
-            let (index, bodies) = rows::history(&batch.history);
-            script.add(rows::INSERT_HISTORY).bind(bodies.clone()).bind(bodies).bind(index);
+        for (is_routine, insert) in [(false, rows::INSERT_HISTORY), (true, rows::INSERT_ROUTINE_HISTORY)] {
+            let entries = Vec::from_iter(batch.history.iter().filter(|entry| entry.is_routine == is_routine));
+            if !entries.is_empty() {
+                let (index, bodies) = rows::history(&entries);
+                script.add(insert).bind(bodies.clone()).bind(bodies).bind(index);
+            }
         }
         if !batch.events.is_empty() {
             script.add(rows::UPSERT_EVENTS).bind(rows::events(&batch.events));
@@ -192,7 +197,7 @@ impl Database {
         Ok(())
     }
 
-    /// Deletes old changes and events after every [`COMPACT_AFTER`] rows. A failure costs only space.
+    /// Deletes old changes, events and routine history after every [`COMPACT_AFTER`] rows. A failure costs only space.
     pub(super) async fn compact_if_due(&mut self, now: Timestamp) {
         if self.since_compaction < COMPACT_AFTER {
             return;
@@ -210,7 +215,8 @@ impl Database {
                     (SELECT id, row_number() OVER (PARTITION BY namespace ORDER BY last_at DESC, id DESC) AS place
                      FROM events) WHERE place > ?)";
         let excess_events = sqlx::query(sql).bind(MAX_EVENTS).execute(&mut self.connection).await;
-        if let Some(error) = changes.err().or(old_events.err()).or(excess_events.err()) {
+        let routine = routine_history::trim(&mut self.connection).await;
+        if let Some(error) = changes.err().or(old_events.err()).or(excess_events.err()).or(routine.err()) {
             tracing::warn!(%error, "deleting old changes and events of the store");
         }
     }

@@ -1,4 +1,5 @@
-//! The audit log: every change of a spec and every other change by users, with its author. Entries are never deleted.
+//! The audit log: every change of a spec and every other change by users, with its author. Entries are never deleted,
+//! except for those in [`super::routine_history`].
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -28,8 +29,9 @@ pub struct HistoryRow {
     /// See [`super::WriteOptions::source`].
     pub source: String,
     pub differences: Vec<FieldDiff>,
-    /// The whole spec after the write; null for kinds that hold secrets. For a command or an edit inside an app it is not
-    /// stored, and the history of one object has that of the entry before.
+    /// The whole spec after the write; null for kinds that hold secrets, and for controllers' routine writes. It is not
+    /// stored again for a command or an edit inside an app, or for a controller's request. The history of one object then
+    /// has the spec of the previous entry.
     pub spec: Value,
 }
 
@@ -56,7 +58,7 @@ impl HistoryEntry {
     pub(super) fn read(row: &SqliteRow) -> Result<Self, sqlx::Error> {
         let text = |name: &str| row.try_get::<String, _>(name);
         let object = Key::new(text("kind")?, text("namespace")?, text("name")?);
-        Ok(Self { position: row.try_get("id")?, object, row: HistoryRow::read(row)? })
+        Ok(Self { position: row.try_get("rv")?, object, row: HistoryRow::read(row)? })
     }
 }
 
@@ -169,7 +171,9 @@ pub(super) fn is_use_of_app(differences: &[FieldDiff]) -> bool {
 /// Gives those entries of one object, oldest first, the spec that was not stored with them.
 pub(super) fn fill_in_specs(rows: &mut [HistoryRow]) {
     for index in 1..rows.len() {
-        if rows[index].spec.is_null() && is_use_of_app(&rows[index].differences) {
+        let row = &rows[index];
+        let has_same_spec = row.verb == "update" && row.generation == rows[index - 1].generation;
+        if row.spec.is_null() && (has_same_spec || is_use_of_app(&row.differences)) {
             rows[index].spec = rows[index - 1].spec.clone();
         }
     }

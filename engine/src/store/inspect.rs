@@ -1,6 +1,9 @@
-//! Inspects a closed store without changing it: what it holds, and why it could not be opened.
+//! Inspects a store without changing it: what it holds, and why it could not be opened.
 
+use std::collections::BTreeMap;
 use std::path::Path;
+
+use sqlx::Connection;
 
 use super::cipher::Cipher;
 use super::error::OpenError;
@@ -80,6 +83,36 @@ async fn inspect(data_dir: &Path) -> Result<Option<StoreInspection>, OpenError> 
     let observe_only = stored.get(meta::OBSERVE_ONLY).cloned().or_else(behind_mark);
     let mark = mark.map(|mark| (mark.lineage, mark.resource_version));
     Ok(Some(StoreInspection { lineage, resource_version, observe_only, mark }))
+}
+
+/// How much a store holds.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct StoreSize {
+    /// The number of rows in each table.
+    pub rows: BTreeMap<String, u64>,
+    /// The size of the database without its free pages and its write-ahead log.
+    pub used_bytes: u64,
+}
+
+/// Measures the store in a folder, which may be open.
+///
+/// # Errors
+/// The database cannot be read.
+pub async fn measure_store(data_dir: &Path) -> Result<StoreSize, OpenError> {
+    let mut connection = database::connect(&data_dir.join("store.db"), true).await?;
+    let sql = "SELECT name FROM sqlite_schema WHERE type = 'table'";
+    let tables: Vec<String> = sqlx::query_scalar(sql).fetch_all(&mut connection).await?;
+    let mut rows = BTreeMap::new();
+    for table in tables {
+        let sql = sqlx::AssertSqlSafe(format!("SELECT count(*) FROM \"{}\"", table.replace('"', "\"\"")));
+        let count: i64 = sqlx::query_scalar(sql).fetch_one(&mut connection).await?;
+        rows.insert(table, count.cast_unsigned());
+    }
+    let sql = "SELECT (page_count - freelist_count) * page_size
+               FROM pragma_page_count, pragma_freelist_count, pragma_page_size";
+    let used_bytes: i64 = sqlx::query_scalar(sql).fetch_one(&mut connection).await?;
+    connection.close().await?;
+    Ok(StoreSize { rows, used_bytes: used_bytes.cast_unsigned() })
 }
 
 /// Reads the high-water mark in a folder: lineage and newest resourceVersion of the store that was there.

@@ -1,5 +1,6 @@
 //! Reads events and history from the database, over a connection of its own so that long reads do not delay writes.
 
+use std::cmp::Reverse;
 use std::collections::BTreeMap;
 
 use hearth_meta::Timestamp;
@@ -65,8 +66,9 @@ impl Reader {
         &self,
         uids: &[String],
     ) -> Result<BTreeMap<String, FormerObject>, WriteError> {
-        let sql = "SELECT uid, kind, namespace, name, verb, actor, source FROM history
-                   WHERE uid IN (SELECT value FROM json_each(?)) ORDER BY id";
+        let sql = "SELECT * FROM (SELECT rv, uid, kind, namespace, name, verb, actor, source FROM history UNION ALL
+                                  SELECT rv, uid, kind, namespace, name, verb, actor, source FROM routine_history)
+                   WHERE uid IN (SELECT value FROM json_each(?)) ORDER BY rv";
         let mut connection = self.connection.lock().await;
         let connection = connection.as_mut().ok_or(WriteError::Closed)?;
         let rows =
@@ -86,34 +88,39 @@ impl Reader {
 
     pub(super) async fn history_page(&self, query: HistoryQuery) -> Result<Vec<HistoryEntry>, WriteError> {
         let sql =
-            "SELECT * FROM history WHERE id < ? AND (? OR source != 'controller') ORDER BY id DESC LIMIT ?";
+            "SELECT * FROM history WHERE rv < ? AND (? OR source != 'controller') ORDER BY id DESC LIMIT ?";
         let mut connection = self.connection.lock().await;
         let connection = connection.as_mut().ok_or(WriteError::Closed)?;
-        let rows = sqlx::query(sql)
-            .bind(query.before.unwrap_or(i64::MAX))
-            .bind(query.with_controllers)
-            .bind(query.limit)
-            .fetch_all(connection)
-            .await?;
-        Ok(rows.iter().map(HistoryEntry::read).collect::<Result<_, _>>()?)
+        let before = query.before.unwrap_or(i64::MAX);
+        let permanent = sqlx::query(sql).bind(before).bind(query.with_controllers).bind(query.limit);
+        let mut rows = permanent.fetch_all(&mut *connection).await?;
+        if query.with_controllers {
+            let routine = sqlx::query("SELECT * FROM routine_history WHERE rv < ? ORDER BY rv DESC LIMIT ?");
+            rows.extend(routine.bind(before).bind(query.limit).fetch_all(connection).await?);
+        }
+        let mut entries = rows.iter().map(HistoryEntry::read).collect::<Result<Vec<_>, _>>()?;
+        entries.sort_by_key(|entry| Reverse(entry.position));
+        entries.truncate(usize::try_from(query.limit).unwrap_or(usize::MAX));
+        Ok(entries)
     }
 
     pub(super) async fn history(&self, key: &Key) -> Result<Vec<HistoryRow>, WriteError> {
         // `before < id` ends the recursion even in a damaged file.
-        let sql = "WITH RECURSIVE found (id) AS (
+        let permanent = "WITH RECURSIVE found (id) AS (
                        SELECT id FROM history_last WHERE kind = ? AND namespace = ? AND name = ?
                        UNION ALL
                        SELECT before FROM found JOIN history_before USING (id) WHERE before < id)
                    SELECT history.* FROM found LEFT JOIN history USING (id) ORDER BY found.id";
+        let routine = "SELECT * FROM routine_history WHERE kind = ? AND namespace = ? AND name = ?";
         let mut connection = self.connection.lock().await;
         let connection = connection.as_mut().ok_or(WriteError::Closed)?;
-        let rows = sqlx::query(sql)
-            .bind(&key.kind)
-            .bind(&key.namespace)
-            .bind(&key.name)
-            .fetch_all(connection)
-            .await?;
+        let mut rows = Vec::new();
+        for sql in [permanent, routine] {
+            let query = sqlx::query(sql).bind(&key.kind).bind(&key.namespace).bind(&key.name);
+            rows.extend(query.fetch_all(&mut *connection).await?);
+        }
         let mut rows = rows.iter().map(|row| HistoryRow::read_of(key, row)).collect::<Result<Vec<_>, _>>()?;
+        rows.sort_by_key(|row| row.resource_version);
         fill_in_specs(&mut rows);
         Ok(rows)
     }

@@ -22,12 +22,22 @@ pub(super) const INSERT_CHANGES: &str =
     FROM json_each(?) ORDER BY key";
 
 /// Binds all differences and specs as one value, the same value again, and an index of positions.
-pub(super) const INSERT_HISTORY: &str = "INSERT INTO history
-    (rv, at, kind, namespace, name, uid, generation, verb, actor, source, sum, differences, spec)
+macro_rules! insert_history {
+    ($table:literal) => {
+        concat!(
+            "INSERT INTO ",
+            $table,
+            " (rv, at, kind, namespace, name, uid, generation, verb, actor, source, sum, differences, spec)
     SELECT value ->> 0, value ->> 1, value ->> 2, value ->> 3, value ->> 4, value ->> 5, value ->> 6, value ->> 7,
            value ->> 8, value ->> 9, value ->> 10,
            CAST(substr(?, value ->> 11, value ->> 12) AS TEXT), CAST(substr(?, value ->> 13, value ->> 14) AS TEXT)
-    FROM json_each(?) ORDER BY key";
+    FROM json_each(?) ORDER BY key"
+        )
+    };
+}
+
+pub(super) const INSERT_HISTORY: &str = insert_history!("history");
+pub(super) const INSERT_ROUTINE_HISTORY: &str = insert_history!("routine_history");
 
 pub(super) const UPSERT_EVENTS: &str = "INSERT INTO events
     (uid, kind, namespace, name, type, reason, message, coded, reporter, count, first_at, last_at)
@@ -112,7 +122,7 @@ pub(super) fn changes(
 }
 
 /// Returns the index and the bodies for [`INSERT_HISTORY`].
-pub(super) fn history(entries: &[NewHistoryRow]) -> (String, Vec<u8>) {
+pub(super) fn history(entries: &[&NewHistoryRow]) -> (String, Vec<u8>) {
     let mut bodies = Vec::new();
     let index: Vec<Value> = entries.iter().map(|entry| history_row(entry, &mut bodies)).collect();
     (Value::from(index).to_string(), bodies)

@@ -336,9 +336,14 @@ impl<'a> Stage<'a> {
         new: &Object,
         options: &WriteOptions,
     ) -> NewHistoryRow {
-        let secret = self.inner.kinds.get(new.kind.as_str()).is_some_and(|kind| kind.is_secret);
+        let kind = self.inner.kinds.get(new.kind.as_str());
+        let secret = kind.is_some_and(|kind| kind.is_secret);
+        let is_routine = options.is_from_controller() && kind.is_some_and(|kind| kind.has_routine_history);
         let mut differences = if secret {
             history::secret_differences(old.map(AsRef::as_ref), new, &self.inner.cipher)
+        } else if is_routine && old.is_none() {
+            // The differences of a new object would repeat its whole spec.
+            Vec::new()
         } else {
             history::spec_differences(old.map(|old| old.spec()), Some(new.spec()))
         };
@@ -346,7 +351,11 @@ impl<'a> Stage<'a> {
         if options.is_user_request() {
             differences.extend(old.map(|old| history::metadata_differences(old, new)).unwrap_or_default());
         }
-        let has_spec = !secret && !history::is_use_of_app(&differences);
+        let is_controller_request = options.is_from_controller()
+            && verb == "update"
+            && old.is_some_and(|old| old.metadata.generation == new.metadata.generation);
+        let has_spec =
+            !(secret || is_routine || is_controller_request || history::is_use_of_app(&differences));
         NewHistoryRow {
             resource_version,
             at: self.now,
@@ -358,6 +367,7 @@ impl<'a> Stage<'a> {
             source: options.source.clone(),
             differences,
             spec: if has_spec { new.spec().clone() } else { Value::Null },
+            is_routine,
         }
     }
 

@@ -10,7 +10,7 @@ use super::cipher::Cipher;
 use super::error::OpenError;
 use super::history::HistoryRow;
 use super::load::{check_changes, check_history, newest_version, read_intent, read_object};
-use super::{meta, migrations};
+use super::{meta, migrations, routine_history};
 
 /// What an intact copy holds.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -92,6 +92,12 @@ async fn read_rows(connection: &mut SqliteConnection, cipher: &Cipher, schema: i
         read_intent(&row)?;
     }
     drop(rows);
+    if routine_history::has_table(connection).await? {
+        let mut rows = sqlx::query("SELECT * FROM routine_history").fetch(&mut *connection);
+        while let Some(row) = rows.try_next().await? {
+            HistoryRow::read(&row)?;
+        }
+    }
     let mut rows = sqlx::query("SELECT * FROM history").fetch(&mut *connection);
     let mut entries = 0;
     while let Some(row) = rows.try_next().await? {

@@ -89,6 +89,7 @@ pub(crate) fn kinds() -> Vec<KindInfo> {
         },
         KindInfo { finalizers: vec!["hearth.dev/sign".into()], ..kind("Sign", "signs", Scope::Namespaced) },
         KindInfo { locality: Locality::Placed, ..kind("Card", "cards", Scope::Namespaced) },
+        KindInfo { has_routine_history: true, ..kind("Note", "notes", Scope::Namespaced) },
     ]
 }
 

@@ -8,6 +8,7 @@ mod views;
 mod typed;
 mod pages;
 mod logs;
+mod routine_history;
 mod copies;
 mod damage;
 mod durability;

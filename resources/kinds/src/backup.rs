@@ -68,6 +68,7 @@ impl HasCommonStatus for BackupStatus {
 }
 
 impl Kind for Backup {
+    const HAS_ROUTINE_HISTORY: bool = true;
     const RIGHTS: Rights = Rights::AdminsOnly;
     const PLACEMENT: Placement = Placement::Server;
     const LOCALITY: Locality = Locality::Shared;

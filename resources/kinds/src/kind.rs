@@ -15,6 +15,9 @@ pub(crate) trait Kind: Resource + CustomResourceExt {
     const LOCALITY: Locality = Locality::Home;
     /// `None` unless Apps own objects of this kind.
     const APP_PART: Option<AppPart> = None;
+    /// Whether controllers write objects of this kind routinely; see [`KindInfo::has_routine_history`]. A kind that
+    /// controllers write on a schedule needs this, or the history grows without a bound.
+    const HAS_ROUTINE_HISTORY: bool = Self::APP_PART.is_some();
     /// Why `hearth export` leaves the kind out, and what to do instead.
     const NOT_EXPORTED: Option<&'static str> = None;
     /// Whether a controller cleans up after a deleted object. The finalizer is named after the kind.

@@ -232,6 +232,7 @@ fn extend<K: Kind>(info: KindInfo, settings: &Settings) -> KindInfo {
         finalizers: Vec::from_iter(K::HAS_FINALIZER.then(|| finalizer(info.singular))),
         validate: validate::<K>,
         gate: K::GATE,
+        has_routine_history: K::HAS_ROUTINE_HISTORY,
         locality: K::LOCALITY,
         override_rules: crate::restrictions::of_kind(info.kind),
         ..info

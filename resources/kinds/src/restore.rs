@@ -151,6 +151,7 @@ impl RestoreSpec {
 }
 
 impl Kind for Restore {
+    const HAS_ROUTINE_HISTORY: bool = true;
     const RIGHTS: Rights = Rights::AdminsOnly;
     const PLACEMENT: Placement = Placement::Declared { status_fields: &[] };
     const LOCALITY: Locality = Locality::Shared;

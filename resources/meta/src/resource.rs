@@ -146,6 +146,8 @@ pub struct KindInfo {
     pub has_status: bool,
     /// Whether its content is secret: encrypted in the store, and never in the history or in logs.
     pub is_secret: bool,
+    /// Whether controllers' writes to this kind are routine, so the history keeps only the newest, without their specs.
+    pub has_routine_history: bool,
     /// What members may change; `None` if they may not write the kind.
     pub member_rules: Option<MemberRules>,
     pub guarded_secrets: Option<GuardedSecrets>,
@@ -192,6 +194,7 @@ impl KindInfo {
             locality: Locality::Home,
             has_status: false,
             is_secret: false,
+            has_routine_history: false,
             member_rules: None,
             guarded_secrets: None,
             override_rules: OverrideRules::default(),

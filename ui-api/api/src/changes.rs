@@ -28,7 +28,7 @@ pub struct Change {
 pub struct ChangeWithSpec {
     #[serde(flatten)]
     pub change: Change,
-    /// The whole spec after the write; null for kinds that hold secrets.
+    /// The whole spec after the write; null for kinds that hold secrets, and for controllers' routine writes.
     pub spec: Value,
 }
 

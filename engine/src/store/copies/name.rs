@@ -65,16 +65,21 @@ pub(super) fn name(at: Timestamp, interval: CopyInterval, resource_version: u64)
     format!("{}-{}-at-{resource_version}.db", seconds.to_string().replace(':', "-"), interval.as_str())
 }
 
-/// The oldest copies of each interval beyond the number that is kept. Copies from the future, made while the clock
-/// was wrong, do not count.
+/// The oldest copies of each interval beyond the number that is kept. Copies that are dated in the future are counted
+/// separately: either their date or the current time is wrong, and neither group may displace the other.
 pub(super) fn expired(copies: &[CopyFile], now: Timestamp) -> Vec<&CopyFile> {
-    let expired_of = |interval: CopyInterval| {
-        let all: Vec<&CopyFile> =
-            copies.iter().filter(|copy| copy.interval == interval && copy.at <= now).collect();
-        let excess = all.len().saturating_sub(interval.retention());
-        all.into_iter().take(excess).collect::<Vec<_>>()
-    };
-    [expired_of(CopyInterval::Hourly), expired_of(CopyInterval::Daily)].concat()
+    let mut expired = Vec::new();
+    for interval in [CopyInterval::Hourly, CopyInterval::Daily] {
+        for is_future in [false, true] {
+            let is_in_group = |copy: &&CopyFile| copy.interval == interval && (copy.at > now) == is_future;
+            let mut group = Vec::from_iter(copies.iter().filter(is_in_group));
+            // Unlike the dates, resourceVersions are in order even after the clock has jumped.
+            group.sort_by_key(|copy| (copy.resource_version, copy.at));
+            group.truncate(group.len().saturating_sub(interval.retention()));
+            expired.extend(group);
+        }
+    }
+    expired
 }
 
 #[cfg(test)]
@@ -121,5 +126,17 @@ mod tests {
         assert_eq!((hourly, expired.len()), (2, 8), "{expired:?}");
         assert!(expired.iter().any(|(_, at)| at == "2026-11-06T00:00:00Z"));
         assert!(!expired.iter().any(|(_, at)| at == "2026-11-07T00:00:00Z"));
+    }
+
+    #[test]
+    fn limits_future_copies_and_keeps_the_newest_content() {
+        // The clock was set back again and again, so later copies have earlier dates.
+        let copy = |day: u64| {
+            let at = format!("2040-01-{day:02}T00:00:00Z").parse().unwrap();
+            CopyFile::parse(Path::new(&name(at, CopyInterval::Daily, 100 - day)), 0).unwrap()
+        };
+        let copies: Vec<_> = (1..=16).map(copy).collect();
+        let expired = expired(&copies, "2026-11-20T12:00:00Z".parse().unwrap());
+        assert_eq!(Vec::from_iter(expired.iter().map(|copy| copy.resource_version)), [84, 85]);
     }
 }
