@@ -36,7 +36,7 @@ pub use permissions::{
 };
 pub use spec::{
     Access, Category, Choice, DataClass, DataPath, FirstSignIn, GeneratedSecret, Links, PackageHook,
-    PackageHookEvent, PackageOidc, PackageSpec, Question, QuestionType,
+    PackageHookEvent, PackageOidc, PackageSpec, Question, QuestionType, UpdateConfirmation,
 };
 
 /// Name of the file that describes a package.

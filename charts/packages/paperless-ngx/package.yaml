@@ -5,10 +5,14 @@ spec:
   version: 3.0.5-5
   follow: "*.*.*"
   upgradeFrom: "2.20.15"
+  confirmUpdates:
+    - olderThan: 3.0.5-5
+      reason: >-
+        Wait until Paperless has processed all uploads, and don't add documents until the update has finished. The
+        installed version loses uploads that are still waiting.
   releaseNotes: >-
-    Wait until Paperless has processed all uploads before you install this update. From now on, waiting uploads survive
-    updates and are backed up, and Paperless gets five minutes to finish its current document when it stops. Deleting a
-    file from the shared inbox no longer crashes the inbox watcher.
+    Waiting uploads now survive updates and are backed up, and Paperless gets five minutes to finish its current
+    document when it stops. Deleting a file from the shared inbox no longer crashes the inbox watcher.
   title: Paperless-ngx
   summary: Scan your paper documents and find them in seconds
   description: |
@@ -73,6 +77,18 @@ spec:
     - { path: ./uploads, class: State }
     - { path: ./queue, class: State }
   translations:
+    - en: >-
+        Wait until Paperless has processed all uploads, and don't add documents until the update has finished. The
+        installed version loses uploads that are still waiting.
+      de: >-
+        Warte, bis Paperless alle Uploads verarbeitet hat, und füge bis zum Ende des Updates keine Dokumente hinzu. Die
+        installierte Version verliert Uploads, die noch warten.
+      es: >-
+        Espera a que Paperless haya procesado todas las subidas y no añadas documentos hasta que termine la
+        actualización. La versión instalada pierde las subidas que siguen en espera.
+      fr: >-
+        Attendez que Paperless ait traité tous les envois, et n’ajoutez aucun document avant la fin de la mise à jour.
+        La version installée perd les envois encore en attente.
     - en: Scan your paper documents and find them in seconds
       de: Briefe und Belege, gescannt und in Sekunden gefunden
       es: Cartas y recibos, escaneados y encontrados en segundos

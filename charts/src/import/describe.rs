@@ -83,6 +83,7 @@ pub(super) fn package(conversion: &Conversion<'_>, services: &Map, compose: &str
     let spec = PackageSpec {
         needed_files: Vec::new(),
         restore_notes: Vec::new(),
+        confirm_updates: Vec::new(),
         databases: Vec::new(),
         hooks: Vec::new(),
         translations: Vec::new(),

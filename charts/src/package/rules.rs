@@ -20,6 +20,7 @@ pub(super) fn check(review: &mut PackageReview<'_>) {
         review.reject("spec.memory", message);
     }
     check_texts(review);
+    check_confirmations(review);
     check_links(review);
     check_questions(review);
     check_first_sign_in(review);
@@ -63,6 +64,25 @@ fn check_texts(review: &mut PackageReview<'_>) {
     }
     if let Some(note) = spec.first_sign_in.as_ref().and_then(|first| first.note.as_ref()) {
         check_text(review, "spec.firstSignIn.note", note, 160);
+    }
+}
+
+fn check_confirmations(review: &mut PackageReview<'_>) {
+    const MAX_CONFIRMATIONS: usize = 8;
+    let confirmations = &review.package.spec.confirm_updates;
+    review.reject_if(
+        confirmations.len() > MAX_CONFIRMATIONS,
+        "spec.confirmUpdates",
+        format!("must have at most {MAX_CONFIRMATIONS} entries"),
+    );
+    for (index, confirmation) in confirmations.iter().enumerate() {
+        let field = format!("spec.confirmUpdates[{index}]");
+        check_text(review, &format!("{field}.reason"), &confirmation.reason, 400);
+        review.reject_if(
+            !confirmation.older_than.trim_start_matches('v').starts_with(|c: char| c.is_ascii_digit()),
+            format!("{field}.olderThan"),
+            "must be a version of this package, such as 1.4.0-2",
+        );
     }
 }
 

@@ -33,6 +33,10 @@ pub struct PackageSpec {
     /// The oldest version that can be updated to this one. With it, an app is taken through each major version.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub upgrade_from: Option<String>,
+    /// Updates that a user has to confirm, because something must be done first. They are never installed automatically.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(length(max = 8))]
+    pub confirm_updates: Vec<UpdateConfirmation>,
     /// The digest that is pulled for each image of `compose.yaml`, as `hearth package pin` records it.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub digests: BTreeMap<String, String>,
@@ -135,6 +139,17 @@ impl PackageSpec {
     pub fn match_release(&self, tag: &str) -> Option<Vec<u64>> {
         self.follow.iter().chain(&self.also_follow).find_map(|pattern| super::images::match_tag(pattern, tag))
     }
+}
+
+/// What a user must do before updating an app that was installed from an older version of the package.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct UpdateConfirmation {
+    /// The first package version that needs no confirmation, such as `1.4.0-2`. It applies to every update of an app with
+    /// an older package, even if only an image changes.
+    pub older_than: String,
+    /// What the user must do before the update, and what would be lost otherwise. The update plan shows it.
+    pub reason: String,
 }
 
 /// The app as a client of OpenID Connect.

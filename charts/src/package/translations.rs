@@ -24,6 +24,7 @@ impl PackageSpec {
     pub(super) fn translatable_texts(&self) -> BTreeSet<String> {
         let mut texts = vec![&self.summary, &self.description];
         texts.extend(self.notes.iter().chain(&self.restore_notes));
+        texts.extend(self.confirm_updates.iter().map(|confirmation| &confirmation.reason));
         texts.extend(self.first_sign_in.as_ref().and_then(|first| first.note.as_ref()));
         for question in &self.questions {
             texts.push(&question.title);

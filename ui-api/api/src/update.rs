@@ -54,6 +54,9 @@ pub struct UpdatePlan {
     pub earlier_revision: Option<String>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub release_notes: Option<String>,
+    /// What the user must do before this update, according to the package's `confirmUpdates`.
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    pub confirmations: Vec<String>,
     /// Uncompressed size of the app's `State` data, if it could be measured in time.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub snapshot_bytes: Option<u64>,

@@ -99,6 +99,10 @@ pub struct AvailableUpdate {
     #[serde(flatten, with = "field::message", default, skip_serializing_if = "Option::is_none")]
     #[schemars(!flatten, with = "Option<Text>")]
     pub message: Option<Text>,
+    /// Whether the package requires a user to confirm this update. Until then, no new images are installed automatically
+    /// either. The update plan gives the reason.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub needs_confirmation: bool,
     /// Since when an update has been waiting to be installed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]

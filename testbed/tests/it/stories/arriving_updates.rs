@@ -14,6 +14,7 @@ use super::new_versions::{check, edit, wait_for_status};
 use crate::test_server::{TestServer, app, on_fake, on_real, web_app};
 
 mod busy_registry;
+mod confirmations;
 
 const REPOSITORY: &str = "registry.home/notes";
 

@@ -12,6 +12,7 @@ mod disk_space;
 mod disks;
 mod phone_backups;
 mod recycle_bins;
+mod update_confirmation;
 mod updates;
 mod vitals;
 mod firewall;

@@ -45,6 +45,8 @@ pub(super) fn update_lines(
         section("Databases:", conversions.map(|hazard| &hazard.message)),
         section("Data:", copy_lines(plan)),
         section("Notes:", &change.notes),
+        // Last, so that it is directly above the prompt.
+        section("Before you update:", plan.confirmations.iter().flat_map(|reason| reason.lines())),
     ]
     .concat()
 }

@@ -192,6 +192,19 @@ pub(crate) fn is_new_major(source: &Source, installed: &App) -> bool {
     old.is_some_and(|old| major(spec, &old) != major(spec, &new))
 }
 
+/// The reasons why a user has to confirm any update of this app, according to the package.
+pub(crate) fn list_confirmations(source: &Source, installed: &App) -> Vec<String> {
+    let spec = &source.package.file.spec;
+    // Earlier releases recorded only the followed tag, which does not show how old the app's package is.
+    let recorded = match spec.follow {
+        Some(_) => Origin::of(installed).and_then(|origin| origin.package_version),
+        None => installed_package_version(installed),
+    };
+    let is_older =
+        |limit: &str| recorded.as_ref().is_none_or(|old| version_order(old) < version_order(limit));
+    spec.confirm_updates.iter().filter(|it| is_older(&it.older_than)).map(|it| it.reason.clone()).collect()
+}
+
 /// Why the app cannot go to this version directly.
 pub(super) fn find_gap(source: &Source, installed: &App) -> Option<Text> {
     let (spec, old) = (&source.package.file.spec, installed.annotations().get(PACKAGE_VERSION)?);

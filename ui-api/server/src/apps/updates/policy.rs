@@ -39,6 +39,10 @@ pub(super) fn decide(
     baseline: &Baseline,
     found: &AvailableUpdate,
 ) -> Result<Option<Action>, Text> {
+    if found.needs_confirmation {
+        // A new build replaces the containers too, which may be exactly what the user has to prepare for.
+        return Ok(None);
+    }
     if found.version.is_some() && found.message.is_none() {
         return Ok(Some(Action::InstallPackage));
     }

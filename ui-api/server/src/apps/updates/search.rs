@@ -267,7 +267,12 @@ impl Updater {
             can_grant: true,
         };
         let plan = upgrade::prepare(&observer, &source, app, &PlanRequest::default()).await?;
+        let needs_confirmation = !versions::list_confirmations(&source, app).is_empty();
         let message = match upgrade::find_warning(&source, app) {
+            _ if needs_confirmation => Some(text!(
+                UpdateNeedsConfirmation,
+                "This update needs your confirmation. The update plan says what to do first."
+            )),
             Some(warning) => Some(warning.to_owned()),
             None => self.find_obstacle(app, &plan).await,
         };
@@ -284,6 +289,7 @@ impl Updater {
             images: Vec::new(),
             new_permissions: plan.grants.iter().map(|grant| grant.sentence.clone()).collect(),
             message,
+            needs_confirmation,
             since: None,
         };
         Ok(Some((available, plan)))

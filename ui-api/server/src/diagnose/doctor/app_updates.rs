@@ -12,7 +12,11 @@ const MAX_WAIT_DAYS: i64 = 21;
 
 pub(super) fn check_waiting(store: &Store) -> Vec<Check> {
     let now = store.clock().now();
-    store.all_of::<App>().iter().filter_map(|app| check_app(app, now)).collect()
+    store
+        .all_of::<App>()
+        .iter()
+        .filter_map(|app| super::update_confirmation::check_app(app).or_else(|| check_app(app, now)))
+        .collect()
 }
 
 fn check_app(app: &App, now: Timestamp) -> Option<Check> {

@@ -37,14 +37,15 @@ pub(super) async fn update(
 ) -> Result<Json<UpdatePlan>, ApiError> {
     let app = WritableApp::find(&authorizer, &caller, &namespace, &name)?;
     let options = body.parse()?;
-    let (package, release_notes) = app.plan_package(&options).await?.unzip();
+    let (package, texts) = app.plan_package(&options).await?.unzip();
     let (planned, spec) = (package.as_ref().map(|package| package.app.clone()), options.spec.clone());
     let edit = move |object: &mut Object| {
         planned.iter().for_each(|planned| upgrade::apply_to(planned, object));
         object.body.extend(spec.clone().map(|spec| ("spec".to_owned(), spec)));
     };
     let mut plan = app.plan_update(edit.clone(), package.as_ref(), &options).await?;
-    plan.release_notes = release_notes.flatten();
+    let PackageTexts { release_notes, confirmations } = texts.unwrap_or_default();
+    (plan.release_notes, plan.confirmations) = (release_notes, confirmations);
     plan.change.notes.extend(cautions::about_collation(app.access.store(), &app.installed.app, &plan.change));
     plan.change.notes.extend(cautions::about_dns(&app.installed.app).filter(|_| plan.has_changes));
     if options.dry_run {
@@ -105,6 +106,13 @@ fn check_approved(change: &VersionChange, approved: Option<&String>) -> Result<(
     if change.problems.is_empty() { Ok(()) } else { Err(rejection(&change.problems)) }
 }
 
+/// What a package says about the update to it.
+#[derive(Default)]
+struct PackageTexts {
+    release_notes: Option<String>,
+    confirmations: Vec<String>,
+}
+
 /// An App that the caller may read and change.
 struct WritableApp<'a> {
     access: ServerAccess,
@@ -161,7 +169,7 @@ impl<'a> WritableApp<'a> {
     async fn plan_package(
         &self,
         options: &UpdateOptions,
-    ) -> Result<Option<(InstallPlan, Option<String>)>, ApiError> {
+    ) -> Result<Option<(InstallPlan, PackageTexts)>, ApiError> {
         let Some(source) = self.find_package(options).await? else { return Ok(None) };
         let namespace = self.stored.key().namespace;
         check_right_to_secrets(self.access.caller(), &namespace)?;
@@ -169,7 +177,9 @@ impl<'a> WritableApp<'a> {
         let request = PlanRequest { answers, grants, ..PlanRequest::default() };
         let observer = observer(&self.access, &namespace);
         let plan = upgrade::prepare(&observer, &source, &self.installed.app, &request).await;
-        Ok(Some((plan.map_err(|error| unavailable(&error))?, source.package.file.spec.release_notes)))
+        let confirmations = versions::list_confirmations(&source, &self.installed.app);
+        let texts = PackageTexts { release_notes: source.package.file.spec.release_notes, confirmations };
+        Ok(Some((plan.map_err(|error| unavailable(&error))?, texts)))
     }
 
     async fn plan_update(

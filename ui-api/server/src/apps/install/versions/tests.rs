@@ -1,8 +1,8 @@
-use hearth_charts::package::PackageFile;
+use hearth_charts::package::{PackageFile, UpdateConfirmation};
 use hearth_kinds::App;
 use serde_json::json;
 
-use super::{CatalogEntry, Entries, Package, find_gap, find_newer, is_new_major};
+use super::{CatalogEntry, Entries, Package, find_gap, find_newer, is_new_major, list_confirmations};
 
 fn compose(tag: &str) -> String {
     format!(
@@ -171,5 +171,23 @@ fn corrected_package_keeps_the_followed_tag() {
         assert!(
             find_newer(&catalog, &installed, &[]).is_none_or(|it| it.package.compose == compose("34.0.5"))
         );
+    }
+}
+
+#[test]
+fn confirmation_depends_on_package_version_not_on_tag() {
+    let mut catalog = catalog("34.0.3-6", None);
+    catalog.get_mut("cloud").unwrap().package.file.spec.confirm_updates =
+        vec![UpdateConfirmation { older_than: "34.0.3-5".into(), reason: "Empty the queue.".into() }];
+    // Each app has followed a tag that is newer than the limit. An earlier release recorded only that tag.
+    for (recorded, expected) in
+        [(Some("34.0.3"), true), (Some("34.0.3-4"), true), (Some("34.0.3-5"), false), (None, true)]
+    {
+        let mut installed = app("34.0.5");
+        let origin = json!({ "packageVersion": recorded, "composeHash": "", "internet": true, "requests": [], "data": [] });
+        let annotations = installed.metadata.annotations.as_mut().unwrap();
+        annotations.insert("hearth.dev/package-origin".into(), origin.to_string());
+        let next = find_newer(&catalog, &installed, &[]).unwrap();
+        assert_eq!(!list_confirmations(&next, &installed).is_empty(), expected, "{recorded:?}");
     }
 }
