@@ -62,6 +62,10 @@ pub trait Images: Send + Sync {
     #[read(FindRunUser, target = reference, needs_declaration)]
     async fn run_user(&self, reference: &str, user: Option<&str>) -> Result<Option<RunUser>, BackendError>;
 
+    /// The text of an image's `/etc/os-release`; `None` if the image or the file is absent.
+    #[read(ReadOsRelease, target = reference, needs_declaration)]
+    async fn read_os_release(&self, reference: &str) -> Result<Option<String>, BackendError>;
+
     /// A directory of an image; `None` if the image has no directory at this path. Returns
     /// [`BackendError::NotFound`] if the image is absent.
     #[read(ReadImageDirectory, target = image_id, needs_declaration, stream)]

@@ -189,6 +189,10 @@ pub(super) async fn run_user_resolves_names_from_image(context: &TestContext<'_>
     assert_eq!(absent, Ok(None));
 }
 
+pub(super) async fn absent_image_has_no_os_release(context: &TestContext<'_>) {
+    assert_eq!(context.images().read_os_release(&context.fixture.unknown_image()).await, Ok(None));
+}
+
 pub(super) async fn read_directory_starts_with_directory_itself(context: &TestContext<'_>) {
     let id = find(context, &context.fixture.local_image().await).await.expect("image exists").id;
     let archive = context.images().read_directory(&id, "/tmp").await.expect("read_directory succeeds");

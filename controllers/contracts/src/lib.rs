@@ -179,6 +179,7 @@ macro_rules! container_contract_tests {
                 removing_digest_keeps_tag
                 built_image_is_not_published
                 run_user_resolves_names_from_image
+                absent_image_has_no_os_release
                 read_directory_starts_with_directory_itself
                 remove_is_repeatable
                 remove_conflicts_while_container_uses_image

@@ -14,7 +14,7 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use futures::stream::BoxStream;
-use hearth_backends::{Backends, Containers, InstanceFiles, Moves, Snapshots, Volumes};
+use hearth_backends::{Backends, Containers, Images, InstanceFiles, Moves, Snapshots, Volumes};
 use hearth_engine::controller::{
     Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusEvent, StatusReport, StepContext,
     StepError, Trigger, Unavailable, Watch, Watches,
@@ -105,6 +105,7 @@ pub struct AppController {
     moves: Arc<dyn Moves>,
     volumes: Arc<dyn Volumes>,
     containers: Arc<dyn Containers>,
+    images: Arc<dyn Images>,
     /// A new app searches all of them for kept data.
     machines: Arc<dyn Machines>,
     settings: AppSettings,
@@ -122,6 +123,7 @@ impl AppController {
             moves: backends.moves.clone(),
             volumes: backends.volumes.clone(),
             containers: backends.containers.clone(),
+            images: backends.images.clone(),
             machines: Arc::new(backends.clone()),
             findings: Findings::default(),
             notes: NotesByApp::default(),

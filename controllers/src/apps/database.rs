@@ -3,7 +3,7 @@
 //! `detect` recognizes the server in an image, `versions` knows which changes each engine survives, and `migration`
 //! renders the jobs that dump and restore PostgreSQL. Everything here is pure.
 //!
-//! Another C library within one major version can change sort orders. That does not stop an update; its plan says so.
+//! Another C library within one major version can change sort orders. That stops only an automatic update; the plan says so.
 
 use std::path::Path;
 
@@ -83,6 +83,11 @@ impl Server {
         parents.max_by_key(|(mount, _)| mount.path.len())
     }
 
+    /// Whether the data outlives the container.
+    pub(crate) fn keeps_data(&self) -> bool {
+        self.data_mount().is_some() || self.has_data_in_folder()
+    }
+
     fn has_data_in_folder(&self) -> bool {
         self.spec.folders.iter().any(|folder| Path::new(self.data_path()).starts_with(&folder.path))
     }
@@ -100,7 +105,7 @@ impl DatabaseUpdate {
     /// `is_state` says whether a Volume is copied before the update.
     pub(crate) fn hazard(&self, is_state: impl Fn(&str) -> bool) -> Option<Hazard> {
         let Self { old, new, new_reference } = self;
-        if old.data_mount().is_none() && !old.has_data_in_folder() {
+        if !old.keeps_data() {
             // It starts empty every time.
             return None;
         }

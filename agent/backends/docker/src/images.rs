@@ -111,6 +111,14 @@ impl Images for Docker {
         self.user_ids(&id, user.unwrap_or(&image.defaults.user)).await.map(Some)
     }
 
+    async fn read_os_release(&self, reference: &str) -> Result<Option<String>, BackendError> {
+        let Some(ObservedImage { id, .. }) = Images::inspect(self, reference).await? else { return Ok(None) };
+        let container = self.create_temporary_container(&id).await?;
+        let text = self.read_file(&container, "/etc/os-release").await;
+        hearth_backends::Containers::remove(self, &container).await?;
+        Ok(Some(text?).filter(|text| !text.is_empty()))
+    }
+
     async fn read_directory(&self, image_id: &str, path: &str) -> Result<Option<Archive>, BackendError> {
         self.archive_of(image_id, path).await
     }

@@ -24,6 +24,7 @@ pub(crate) use registry::Registry;
 pub use store::ImageStore;
 
 const PULL_STEPS: i64 = 5;
+const DEFAULT_SYSTEM: &str = "ID=debian\nVERSION_ID=\"12\"\n";
 
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct Image {
@@ -179,6 +180,22 @@ impl Defaults {
     }
 }
 
+impl Machine {
+    /// Publishes a new build of a tag whose `/etc/os-release` has this text.
+    ///
+    /// # Errors
+    /// If the reference is invalid.
+    pub fn publish_on_system(&self, reference: &str, os_release: &str) -> Result<(), BackendError> {
+        let parsed = Reference::parse(reference)?;
+        self.update(|state| {
+            *state.registry.versions.entry(parsed.tagged()).or_default() += 1;
+            let digest = state.registry.digest_of(&parsed);
+            state.registry.systems.insert(digest, os_release.to_owned());
+        });
+        Ok(())
+    }
+}
+
 #[async_trait]
 impl Images for Machine {
     async fn inspect(&self, reference: &str) -> Result<Option<ObservedImage>, BackendError> {
@@ -278,6 +295,18 @@ impl Images for Machine {
         self.call(Op::FindRunUser, reference, |state| {
             let image = state.images.values().find(|image| image.matches(&parsed));
             image.map(|image| run_user(user.unwrap_or(&image.defaults.user))).transpose()
+        })
+        .await
+    }
+
+    async fn read_os_release(&self, reference: &str) -> Result<Option<String>, BackendError> {
+        let parsed = Reference::parse(reference)?;
+        self.call(Op::ReadOsRelease, reference, |state| {
+            let Some(image) = state.images.values().find(|image| image.matches(&parsed)) else {
+                return Ok(None);
+            };
+            let own = image.digests.values().find_map(|digest| state.registry.systems.get(digest));
+            Ok(Some(own.map_or(DEFAULT_SYSTEM, String::as_str).to_owned()))
         })
         .await
     }

@@ -40,6 +40,7 @@ impl AppController {
                 self.save_journal(journal, desired).await
             }
             AppStep::CheckSpace { paths } => self.check_space(paths, desired).await,
+            AppStep::CompareBaseSystems(images) => self.compare_base_systems(images, desired.uid()).await,
             AppStep::Refuse(_) => Ok(()),
             AppStep::RecordDeletion => self.record_deletion(desired).await,
             AppStep::Rename { local_name } => self.rename(desired, local_name.clone()).await,

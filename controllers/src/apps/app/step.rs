@@ -7,6 +7,7 @@ use hearth_engine::Object;
 use hearth_engine::controller::{DEFAULT_STEP_TIMEOUT, Step};
 use hearth_meta::{ObjectMeta, Resource, Text, text};
 
+use super::update::collation::ReplacedImage;
 use super::update::journal::Journal;
 use super::update::report::activity;
 
@@ -33,6 +34,8 @@ pub enum AppStep {
     RecordHook(Box<Journal>),
     /// Measures whether these data directories can be copied, and copies most of them while the app still runs.
     CheckSpace { paths: Vec<String> },
+    /// Finds out whether the old and new PostgreSQL images have the same base system.
+    CompareBaseSystems(Vec<ReplacedImage>),
     /// Creates or updates these children, in this order.
     Apply(Vec<Object>),
     /// Deletes a child if it still has this uid.
@@ -75,6 +78,9 @@ impl Step for AppStep {
                 .map_or(text!(EndUpdate, "Finish the update"), |it| text!(BeginActivity, "Begin {it}")),
             Self::RecordHook(_) => text!(RecordHook, "Record the hook's result"),
             Self::CheckSpace { .. } => text!(CheckUpdateSpace, "Check disk space for the update"),
+            Self::CompareBaseSystems(_) => {
+                text!(CompareBaseSystems, "Compare the base systems of the PostgreSQL images")
+            }
             Self::Apply(children) => text!(ApplyObjects, "Apply {objects}", objects = names(children)),
             Self::Delete { kind, name, .. } => text!(DeleteObject, "Delete {kind} {name}"),
             Self::RemoveFiles => text!(DeleteAppFiles, "Delete the app's files"),
@@ -89,7 +95,7 @@ impl Step for AppStep {
     }
 
     fn is_slow(&self) -> bool {
-        matches!(self, Self::CheckSpace { .. } | Self::Move(_))
+        matches!(self, Self::CheckSpace { .. } | Self::CompareBaseSystems(_) | Self::Move(_))
     }
 
     fn timeout(&self) -> Duration {
@@ -147,6 +153,9 @@ impl Step for AppStep {
             }
             Self::CheckSpace { .. } => {
                 ("Updating", text!(UpdateSpaceChecked, "Checked disk space for the update"))
+            }
+            Self::CompareBaseSystems(_) => {
+                ("Updating", text!(BaseSystemsCompared, "Compared the base systems of the PostgreSQL images"))
             }
             Self::Apply(children) => {
                 ("Applied", text!(ObjectsApplied, "Applied {objects}", objects = names(children)))

@@ -23,6 +23,7 @@ use journal::{Journal, Transaction};
 use machine::{Event, Stage};
 use stages::Work;
 
+pub(super) mod collation;
 pub(super) mod data;
 mod databases;
 mod health;

@@ -69,7 +69,7 @@ impl Docker {
     }
 
     /// The text of a file; empty if it is absent. Docker follows the links of parent directories, but not the last one.
-    async fn read_file(&self, container: &str, path: &str) -> Result<String, BackendError> {
+    pub(super) async fn read_file(&self, container: &str, path: &str) -> Result<String, BackendError> {
         let failed = |error| BackendError::Failed(format!("reading {path} of an image: {error}"));
         let mut current = PathBuf::from(path);
         for _ in 0..MAX_LINKS {

@@ -21,6 +21,9 @@ pub(crate) struct Registry {
     /// The passwords of private images, by reference.
     #[serde(default)]
     pub(crate) passwords: BTreeMap<String, String>,
+    /// The `/etc/os-release` of images that are not based on the default system, by digest.
+    #[serde(default)]
+    pub(crate) systems: BTreeMap<String, String>,
     /// No registry can be reached.
     pub(crate) is_down: bool,
 }

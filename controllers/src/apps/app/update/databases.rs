@@ -98,7 +98,7 @@ fn failure(service: &str, cause: Text) -> Work {
 }
 
 /// `None` unless the service is a known database before and after the update.
-fn find_update(
+pub(super) fn find_update(
     transaction: &Transaction,
     target: &Rendering<'_>,
     name: &str,

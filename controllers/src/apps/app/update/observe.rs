@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use hearth_engine::controller::{Desired, Unavailable};
+use hearth_kinds::app::UpdateHazard;
 use hearth_kinds::{App, Power};
 use hearth_meta::labels::PULL_REQUESTED_AT;
 use hearth_meta::{Problem, Text, Timestamp, text};
@@ -48,6 +49,8 @@ pub(super) struct StageNotes {
     was_suspended: bool,
     /// Whether the data can be copied.
     pub(super) space: Option<Result<(), Text>>,
+    /// The PostgreSQL services whose collation may change, once their images have been compared.
+    pub(super) collation: Option<Vec<UpdateHazard>>,
 }
 
 /// By the uid of the App.
@@ -58,6 +61,12 @@ impl NotesByApp {
     pub(in crate::apps::app) fn record_space(&self, uid: &str, space: Result<(), Text>) {
         if let Some(notes) = self.lock().get_mut(uid) {
             notes.space = Some(space);
+        }
+    }
+
+    pub(super) fn record_collation(&self, uid: &str, hazards: Vec<UpdateHazard>) {
+        if let Some(notes) = self.lock().get_mut(uid) {
+            notes.collation = Some(hazards);
         }
     }
 

@@ -143,6 +143,9 @@ fn check(transaction: &mut Transaction, target: &Rendering<'_>, observed: &AppOb
     if let Some(refusal) = find_refusal(transaction, target, children) {
         return Work::Failed(refusal);
     }
+    if let Some(work) = super::collation::check(transaction, target, observed) {
+        return work;
+    }
     let paths = state_paths(transaction, children);
     let (copies, restores) = (copies_data(transaction, children), transaction.restore_from.is_some());
     match &observed.updates.notes.space {
@@ -392,7 +395,7 @@ fn ensure_taken(snapshot: &Snapshot, children: &Children, activity: Text) -> Wor
     }
 }
 
-fn steps(steps: Vec<AppStep>) -> Work {
+pub(super) fn steps(steps: Vec<AppStep>) -> Work {
     Work::Pending(Plan::steps(steps))
 }
 

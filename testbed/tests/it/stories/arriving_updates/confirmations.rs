@@ -7,7 +7,7 @@ use serde_json::json;
 
 use super::super::new_versions::{check, edit, wait_for_status};
 use super::{REPOSITORY, publish, upgrade_to};
-use crate::test_server::{TestServer, on_fake};
+use crate::test_server::{TestServer, app, on_fake};
 
 /// Turns on automatic updates with a window that is open in every time zone, and moves the clock to the next night.
 async fn open_window(server: &TestServer) {
@@ -55,5 +55,49 @@ fn fake_update_waits_for_confirmation_if_package_says_so() {
         open_window(server).await;
         let status = wait_for_status(server, "/update/toVersion", "1.0.0-3").await;
         assert_eq!(status["update"]["trigger"], "Auto");
+    });
+}
+
+/// Installs PostgreSQL, and lets `rebuild` publish one new build on the same Debian release and one on the next.
+async fn hold_postgres_on_new_base(server: &TestServer, image: &str, rebuild: impl AsyncFn(u32)) {
+    let db = json!({
+        "image": image, "environment": ["POSTGRES_PASSWORD=secret"], "volumes": ["./db:/var/lib/postgresql/data"],
+        "healthcheck": { "test": ["CMD", "true"], "interval": "1s" },
+    });
+    let mut notes = app("notes", &json!({ "db": db }));
+    notes["spec"]["slug"].take();
+    server.install(&notes).await;
+    let running = || server.get("Container", "notes-db")["spec"]["image"]["digest"].take();
+    let first = running();
+
+    rebuild(12).await;
+    check(server).await;
+    open_window(server).await;
+    wait_for_status(server, "/update/phase", "Succeeded").await;
+    let (patched, container) = (running(), server.container_id("notes-db").await);
+    assert_ne!(patched, first);
+
+    rebuild(13).await;
+    check(server).await;
+    open_window(server).await;
+    wait_for_status(server, "/update/phase", "Aborted").await;
+    assert_eq!(server.container_id("notes-db").await, container);
+    let cause = read_output(server, &["why", "app/notes"]).await;
+    assert!(cause.contains("based on debian 13 instead of debian 12"), "{cause}");
+    let plan = read_output(server, &["upgrade", "notes", "--dry-run"]).await;
+    assert!(plan.contains("debian 13") && plan.contains("REINDEX DATABASE"), "{plan}");
+
+    server.cli(&["upgrade", "notes", "--yes"]).await;
+    assert_ne!(running(), patched);
+}
+
+#[test]
+fn fake_postgres_on_new_base_is_not_installed_unasked() {
+    on_fake(async |server| {
+        let rebuild = async |release: u32| {
+            let os_release = format!("ID=debian\nVERSION_ID={release}\n");
+            server.machine.fake().unwrap().publish_on_system("postgres:17", &os_release).unwrap();
+        };
+        hold_postgres_on_new_base(server, "postgres:17", rebuild).await;
     });
 }
