@@ -201,6 +201,7 @@ impl Controller for ContainerController {
         last_exit::status_event(before, after)
             .into_iter()
             .chain(crashes::status_events(before, after))
+            .chain(grants::status_event(before, after))
             .collect()
     }
 

@@ -46,7 +46,7 @@ impl AppController {
             AppStep::Rename { local_name } => self.rename(desired, local_name.clone()).await,
             AppStep::RequestRestart { .. } => self.request_restart(desired).await,
             AppStep::RemoveFiles => self.remove_files(desired).await,
-            AppStep::Apply(children) => {
+            AppStep::Apply(children) | AppStep::Stop(children, _) => {
                 // All are tried, even if one is rejected; the first error is reported.
                 let results = join_all(children.iter().map(|child| self.apply(child, desired))).await;
                 results.into_iter().collect()

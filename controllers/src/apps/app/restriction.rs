@@ -12,6 +12,7 @@ use super::address::close_removed_pages;
 use super::grants::has_revoked;
 use super::observe::AppObservation;
 use super::step::{AppStep, delete};
+use super::stop_events::StopCause;
 use super::teardown::must_revert_update;
 use super::{exposure, pages};
 use crate::support::access::restrict_route;
@@ -26,12 +27,17 @@ pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Option<
             || is_removed && (container.spec.host_network || !container.spec.ports.is_empty())
     };
     let containers = children.containers.iter().filter(|it| !it.is_terminating() && has_lost_access(it));
+    let is_stop = !desired.deleting && containers.clone().any(|it| it.spec.power == Power::Running);
     let mut changed = Vec::from_iter(containers.filter_map(|container| revoke(container)));
     changed.extend(children.routes.iter().filter_map(|route| restrict_page(app, route)));
     let networks = children.networks.iter().filter(|_| !app.spec.permissions.internet);
     changed.extend(networks.filter_map(|network| cut_off(network)));
     if !changed.is_empty() {
-        return Some(AppStep::Apply(changed));
+        return Some(if is_stop {
+            AppStep::Stop(changed, StopCause::PermissionRevoked)
+        } else {
+            AppStep::Apply(changed)
+        });
     }
     if is_removed {
         let mut entrances = children.of_kind("Exposure").chain(children.of_kind("Route"));

@@ -7,6 +7,7 @@ use hearth_engine::Object;
 use hearth_engine::controller::{DEFAULT_STEP_TIMEOUT, Step};
 use hearth_meta::{ObjectMeta, Resource, Text, text};
 
+use super::stop_events::StopCause;
 use super::update::collation::ReplacedImage;
 use super::update::journal::Journal;
 use super::update::report::activity;
@@ -38,6 +39,8 @@ pub enum AppStep {
     CompareBaseSystems(Vec<ReplacedImage>),
     /// Creates or updates these children, in this order.
     Apply(Vec<Object>),
+    /// Like `Apply`, for children that stop the app. Its event gives the cause, which the status does not record.
+    Stop(Vec<Object>, StopCause),
     /// Deletes a child if it still has this uid.
     Delete { kind: String, name: String, uid: String },
     /// Deletes the app's files from its instance folder.
@@ -81,7 +84,9 @@ impl Step for AppStep {
             Self::CompareBaseSystems(_) => {
                 text!(CompareBaseSystems, "Compare the base systems of the PostgreSQL images")
             }
-            Self::Apply(children) => text!(ApplyObjects, "Apply {objects}", objects = names(children)),
+            Self::Apply(children) | Self::Stop(children, _) => {
+                text!(ApplyObjects, "Apply {objects}", objects = names(children))
+            }
             Self::Delete { kind, name, .. } => text!(DeleteObject, "Delete {kind} {name}"),
             Self::RemoveFiles => text!(DeleteAppFiles, "Delete the app's files"),
             Self::Move(work) => crate::storage::moves::describe(work).0,
@@ -108,7 +113,7 @@ impl Step for AppStep {
 
     fn writes(&self) -> &[Object] {
         match self {
-            Self::Apply(children) => children,
+            Self::Apply(children) | Self::Stop(children, _) => children,
             _ => &[],
         }
     }
@@ -160,6 +165,7 @@ impl Step for AppStep {
             Self::Apply(children) => {
                 ("Applied", text!(ObjectsApplied, "Applied {objects}", objects = names(children)))
             }
+            Self::Stop(_, cause) => cause.event(),
             Self::Delete { kind, name, .. } => ("Deleted", text!(ObjectDeleted, "Deleted {kind} {name}")),
             Self::RemoveFiles => ("FilesDeleted", text!(AppFilesDeleted, "Deleted the app's files")),
             Self::Move(work) => {

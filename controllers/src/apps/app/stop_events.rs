@@ -6,6 +6,32 @@ use hearth_engine::store::EventKind;
 use hearth_kinds::AppStatus;
 use hearth_meta::{Reason, Text, text};
 
+/// Why an app is stopped, if neither its spec nor an operation has requested it.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum StopCause {
+    DiskMove,
+    DiskUnavailable,
+    PermissionRevoked,
+}
+
+impl StopCause {
+    pub(super) fn event(self) -> (&'static str, Text) {
+        match self {
+            Self::DiskMove => {
+                ("StoppedForDiskMove", text!(StoppedForDiskMove, "Stopped for a move to another disk"))
+            }
+            Self::DiskUnavailable => (
+                "StoppedWithoutDisk",
+                text!(StoppedWithoutDisk, "Stopped because the disk with its data is unavailable"),
+            ),
+            Self::PermissionRevoked => (
+                "StoppedForPermissions",
+                text!(StoppedForPermissions, "Stopped because one of its permissions was removed"),
+            ),
+        }
+    }
+}
+
 pub(super) fn find(before: Option<&AppStatus>, after: &AppStatus) -> Option<StatusEvent> {
     let before = before.filter(|before| before.common.reason != Some(Reason::Stopped))?;
     let (reason, message) = of_operation(before, after).or_else(|| of_request(before, after))?;

@@ -5,7 +5,7 @@
 
 use hearth_backends::moves::{MoveWork, Moved};
 use hearth_backends::placement::{Place, Placement};
-use hearth_engine::controller::{Desired, Plan, StepContext, StepError, Unavailable, Wait};
+use hearth_engine::controller::{Desired, Plan, Step, StepContext, StepError, Unavailable, Wait};
 use hearth_engine::{Key, Object, Store};
 use hearth_kinds::route::Splash;
 use hearth_kinds::{App, Disk};
@@ -13,6 +13,7 @@ use hearth_meta::{ObjectRef, Reason, Summary, Text, text};
 
 use super::observe::AppObservation;
 use super::stop::{show_page, stop_container};
+use super::stop_events::StopCause;
 use super::teardown::has_dependents;
 use super::{AppController, AppStep, hold};
 use crate::hold::{Holder, Requests};
@@ -128,17 +129,20 @@ pub(super) fn plan_deletion(desired: &Desired<App>, observed: &AppObservation) -
 pub(super) fn plan_urgent(desired: &Desired<App>, observed: &AppObservation) -> Option<Plan<AppStep>> {
     let (storage, to) = (&observed.storage, desired_place(&desired.object, &observed.storage.placement));
     let Placement { place, closed_for, is_empty, .. } = &storage.placement;
-    let when_stopped = |plan| Some(stop(observed).unwrap_or(plan));
+    let when_stopped = |cause, plan| Some(stop(observed, cause).unwrap_or(plan));
     match closed_for {
         Some(_) if *closed_for == storage.destination(desired) && !storage.unusable.contains(place) => {
-            when_stopped(step(MoveWork::Switch { to, shares: Vec::new() }))
+            when_stopped(StopCause::DiskMove, step(MoveWork::Switch { to, shares: Vec::new() }))
         }
         Some(_) => Some(step(MoveWork::Reopen)),
         // The data is then reported as missing, and can be restored. It stays on the Disk, should that return.
-        None if storage.is_disk_removed && to != *place => when_stopped(step(MoveWork::Forget)),
-        None if storage.unusable.contains(place) => {
-            when_stopped(wait_for(place, text!(PlaceHasData, "which holds the app's data")))
+        None if storage.is_disk_removed && to != *place => {
+            when_stopped(StopCause::DiskUnavailable, step(MoveWork::Forget))
         }
+        None if storage.unusable.contains(place) => when_stopped(
+            StopCause::DiskUnavailable,
+            wait_for(place, text!(PlaceHasData, "which holds the app's data")),
+        ),
         // A new app starts in the right place.
         None if *is_empty && storage.unusable.contains(&to) => {
             Some(wait_for(&to, text!(PlaceIsIntended, "where the app's data will be stored")))
@@ -185,7 +189,7 @@ pub(crate) fn summarize_without_move(app: &App) -> Option<Summary> {
 }
 
 /// Stops each service before those that it depends on. `None` once all have stopped.
-fn stop(observed: &AppObservation) -> Option<Plan<AppStep>> {
+fn stop(observed: &AppObservation, cause: StopCause) -> Option<Plan<AppStep>> {
     let containers = observed.children.containers.iter();
     let remaining = Vec::from_iter(containers.filter(|it| !hold::has_stopped(it)).cloned());
     let next = remaining.iter().filter(|it| !has_dependents(it.name(), &remaining));
@@ -197,7 +201,9 @@ fn stop(observed: &AppObservation) -> Option<Plan<AppStep>> {
             text!(ServicesStopAwaited, "Waiting for the app's services to stop"),
         ))),
         (false, false) => {
-            Some(Plan::steps([show_page(&observed.children, Splash::Starting), steps].concat()))
+            let steps = [show_page(&observed.children, Splash::Starting), steps].concat();
+            let children = steps.iter().flat_map(Step::writes).cloned().collect();
+            Some(Plan::steps(vec![AppStep::Stop(children, cause)]))
         }
     }
 }

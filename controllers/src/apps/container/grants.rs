@@ -6,10 +6,11 @@ use std::net::IpAddr;
 use hearth_backends::BackendError;
 use hearth_backends::containers::{BindMount, ObservedContainer};
 use hearth_backends::folders::{FolderRef, FolderState, ObservedFolder};
-use hearth_engine::controller::{Desired, Unavailable, Wait};
+use hearth_engine::controller::{Desired, StatusEvent, Unavailable, Wait};
+use hearth_engine::store::EventKind;
 use hearth_kinds::container::{PublishedPort, RuntimeOptions};
 use hearth_kinds::paths::split_reference;
-use hearth_kinds::{Container, Folder, HOUSEHOLD, Power, SYSTEM};
+use hearth_kinds::{Container, ContainerStatus, Folder, HOUSEHOLD, Power, SYSTEM};
 use hearth_meta::{APP_CAPABILITIES, Reason, Summary, Timestamp, labels, text};
 
 use super::ContainerController;
@@ -271,6 +272,20 @@ fn check_folder(folder: &Folder, observed: &ObservedFolder, subfolder: &str, now
         path = observed.path
     );
     Some(wait_for_machine(reason, message, now).on(vec![folder.reference()]))
+}
+
+/// Explains the stop of a container that has lost a folder or a device, for example while the folder is moved to another
+/// disk.
+pub(super) fn status_event(before: Option<&ContainerStatus>, after: &ContainerStatus) -> Option<StatusEvent> {
+    let is_running = |status: &ContainerStatus| status.state.as_deref() == Some("running");
+    let cause = after.common.message.clone()?;
+    let is_missing = matches!(after.common.reason, Some(Reason::FolderMissing | Reason::DeviceMissing))
+        || cause.code() == Some("FolderAwaitedAt");
+    (is_missing && is_running(before?) && !is_running(after)).then(|| StatusEvent {
+        kind: EventKind::Normal,
+        reason: "StoppedWithoutGrant",
+        message: text!(StoppedWithoutGrant, "Stopped because a folder or device is unavailable. {cause}"),
+    })
 }
 
 /// The schema allows only ports that fit.

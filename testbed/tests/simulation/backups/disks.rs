@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use hearth_contracts::disks::photos;
 use hearth_engine::Clock;
+use hearth_engine::store::EventQuery;
 use hearth_fake::{FILMS_UUID, Op};
 use hearth_simulation::{Fault, Operation};
 use serde_json::json;
@@ -21,6 +22,36 @@ fn home_with_disk(seed: u64) -> Simulation {
     simulation.apply(&object("Disk", "tank", &json!({ "uuid": FILMS_UUID })));
     wait_until(&mut simulation, "the mount", |it| status(it, "Disk", "/tank")["summary"] == "Ready");
     simulation
+}
+
+#[test]
+fn history_says_why_storage_changes_stopped_the_app() {
+    let mut simulation = home_with_disk(77);
+    simulation.apply(&object("Folder", "films", &json!({})));
+    let folders = json!({ "folders": [{ "folder": "films", "path": "/films" }] });
+    let declare = |spec: serde_json::Value| with(ledger::manifest(OLD), &spec);
+    simulation.apply(&declare(json!({ "permissions": folders })));
+    simulation.settle_for(PAUSE).unwrap();
+
+    simulation.apply(&object("Folder", "films", &json!({ "storage": "tank" })));
+    simulation.settle_for(PAUSE).unwrap();
+    simulation.apply(&declare(json!({ "permissions": { "folders": [] } })));
+    simulation.settle_for(PAUSE).unwrap();
+    simulation.apply(&declare(json!({ "storage": "tank" })));
+    wait_until(&mut simulation, "the move", |it| status(it, "App", "ledger")["storage"] == "tank");
+    wait_until_ready(&mut simulation, "ledger");
+    simulation.machine.plug_drive("FAKE-7F2K", None);
+    wait_until(&mut simulation, "the loss", |it| status(it, "App", "ledger")["reason"] == "DiskMissing");
+
+    let store = simulation.store();
+    let events = simulation.run_task(async move { store.events(&EventQuery::default()).await });
+    let events = events.unwrap().unwrap().into_iter().map(|record| record.event);
+    let reasons = Vec::from_iter(events.filter(|it| it.about.name.starts_with("ledger")).map(|it| it.reason));
+    for expected in
+        ["StoppedWithoutGrant", "StoppedForPermissions", "StoppedForDiskMove", "StoppedWithoutDisk"]
+    {
+        assert!(reasons.iter().any(|reason| *reason == expected), "{expected} is not in {reasons:?}");
+    }
 }
 
 #[test]
