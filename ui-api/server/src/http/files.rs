@@ -31,7 +31,7 @@ mod phone_backups;
 mod place;
 mod progress;
 mod query;
-mod share;
+pub(super) mod share;
 mod shares;
 mod text;
 mod thumbnails;

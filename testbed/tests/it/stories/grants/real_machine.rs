@@ -92,6 +92,10 @@ fn running_app_does_not_see_the_recycle_bin() {
         server.cli(&["set", "app/shelf", "state=Running"]).await;
         server.resync().await;
         server.wait_for_why("app/shelf", "which is missing").await;
+        for name in ["media/#recycle", "media/books/#Recycle"] {
+            let refusal = server.try_cli(&["disk", "mkdir", name]).await.stderr;
+            assert!(refusal.contains("reserved for the recycle bin"), "{refusal}");
+        }
         server.cli(&["disk", "mkdir", "media/books"]).await;
         server.wait_for_summary("App", "shelf", "Ready").await;
         exec(server, "shelf-web", "test -z \"$(ls -A /books)\"").await;

@@ -83,7 +83,7 @@ pub(super) fn list(access: &ServerAccess) -> Vec<FileShare> {
 }
 
 /// A path that a caller has sent. It never leads into a recycle bin.
-pub(super) fn parse(path: &str) -> Result<FilePath, ApiError> {
+pub(in crate::http) fn parse(path: &str) -> Result<FilePath, ApiError> {
     let path = FilePath::try_from(path.to_owned()).map_err(refusal)?;
     if path.names().any(FilePath::is_reserved) {
         return Err(ApiError::bad_request(text!(

@@ -3,7 +3,6 @@
 
 use axum::extract::Path;
 use axum::http::StatusCode;
-use hearth_backends::files::FilePath;
 use hearth_controllers::operations::backups::request_reconcile;
 use hearth_controllers::storage::folder::folder_ref;
 use hearth_engine::Key;
@@ -12,7 +11,7 @@ use hearth_meta::text;
 use hearth_wire::ApiError;
 
 use crate::backups::{api_error, not_found};
-use crate::files::refusal;
+use crate::http::files::share;
 use crate::http::placed;
 use crate::http::state::Authorized;
 
@@ -20,13 +19,13 @@ pub(super) async fn create(
     Authorized(access): Authorized,
     Path((namespace, name, subfolder)): Path<(String, String, String)>,
 ) -> Result<StatusCode, ApiError> {
+    share::parse(&subfolder)?;
     let key = Key::of::<Folder>(&namespace, &name);
     let unknown = || {
         not_found(text!(SubfolderParentUnknown, "there is no folder named {name}; see `hearth get folders`"))
     };
     let stored = access.store().get(&key).ok_or_else(unknown)?;
     let folder = stored.typed::<Folder>().map_err(ApiError::internal)?;
-    FilePath::try_from(subfolder.clone()).map_err(refusal)?;
     let backends = placed::backends(&access, stored.node())?;
     backends.folders.create_subfolder(&folder_ref(&folder), &subfolder).await.map_err(api_error)?;
     request_reconcile(access.store(), &key).await.map_err(ApiError::internal)?;
