@@ -423,6 +423,11 @@ impl TestMachine for RealMachine {
 }
 
 impl RealMachine {
+    /// Publishes a new build of a sample image, which has this `/etc/os-release`.
+    pub(crate) async fn rebuild_image(&self, sample: &str, os_release: &str) {
+        self.registry.rebuild(sample, os_release).await;
+    }
+
     /// Runs a program in a container and returns its exit code and output.
     pub(crate) async fn exec(&self, container: &str, words: &[&str]) -> (i64, String) {
         let options = CreateExecOptions {

@@ -5,8 +5,11 @@ use std::fs::File;
 use std::sync::Mutex;
 
 use bollard::auth::DockerCredentials;
+use bollard::models::{ContainerConfig, ContainerCreateBody};
 use bollard::query_parameters::{
-    CreateImageOptionsBuilder, PushImageOptionsBuilder, RemoveImageOptions, TagImageOptionsBuilder,
+    CommitContainerOptionsBuilder, CreateContainerOptions, CreateImageOptionsBuilder,
+    PushImageOptionsBuilder, RemoveContainerOptionsBuilder, RemoveImageOptions, TagImageOptionsBuilder,
+    UploadToContainerOptionsBuilder,
 };
 use futures::TryStreamExt;
 
@@ -66,6 +69,30 @@ impl Registry {
             client.get(url(&self.image(sample).await)).header("Accept", MANIFEST_TYPES).send().await.unwrap();
         let write = client.put(url(reference)).header("Content-Type", &read.headers()["Content-Type"]);
         write.body(read.bytes().await.unwrap()).send().await.unwrap().error_for_status().unwrap();
+    }
+
+    /// Makes the copy of a sample name a new build, which has this `/etc/os-release`.
+    pub(super) async fn rebuild(&self, sample: &str, os_release: &str) {
+        let reference = self.image(sample).await;
+        let (mut archive, mut header) = (tar::Builder::new(Vec::new()), tar::Header::new_gnu());
+        header.set_size(os_release.len() as u64);
+        header.set_mode(0o644);
+        archive.append_data(&mut header, "os-release", os_release.as_bytes()).unwrap();
+        let archive = bollard::body_full(archive.into_inner().unwrap().into());
+
+        let image = Some(format!("{}/{sample}", self.samples));
+        let body = ContainerCreateBody { image, ..ContainerCreateBody::default() };
+        let id = self.docker.create_container(None::<CreateContainerOptions>, body).await.unwrap().id;
+        let options = UploadToContainerOptionsBuilder::default().path("/etc").build();
+        self.docker.upload_to_container(&id, Some(options), archive).await.unwrap();
+        let options = CommitContainerOptionsBuilder::default().container(&id).build();
+        let built = self.docker.commit_container(options, ContainerConfig::default()).await.unwrap();
+        let options = RemoveContainerOptionsBuilder::default().v(true).build();
+        self.docker.remove_container(&id, Some(options)).await.unwrap();
+
+        let build = format!("{sample}-{id}");
+        self.image_of(&built.id, &build).await;
+        self.move_tag(&reference, &build).await;
     }
 
     async fn push_copy(&self, sample: &str, reference: &str) {

@@ -7,7 +7,7 @@ use serde_json::json;
 
 use super::super::new_versions::{check, edit, wait_for_status};
 use super::{REPOSITORY, publish, upgrade_to};
-use crate::test_server::{TestServer, app, on_fake};
+use crate::test_server::{TestServer, app, on_fake, on_real};
 
 /// Turns on automatic updates with a window that is open in every time zone, and moves the clock to the next night.
 async fn open_window(server: &TestServer) {
@@ -58,8 +58,17 @@ fn fake_update_waits_for_confirmation_if_package_says_so() {
     });
 }
 
-/// Installs PostgreSQL, and lets `rebuild` publish one new build on the same Debian release and one on the next.
-async fn hold_postgres_on_new_base(server: &TestServer, image: &str, rebuild: impl AsyncFn(u32)) {
+/// PostgreSQL gets one new build on the same Debian release, and then one on the next release.
+async fn hold_postgres_on_new_base(server: &TestServer) {
+    let image = server.machine.image("postgres:1").await;
+    let rebuild = async |release: u32| {
+        let os_release = format!("ID=debian\nVERSION_ID={release}\n");
+        match server.machine.fake() {
+            Some(machine) => machine.publish_on_system(&image, &os_release).unwrap(),
+            None => server.machine.real().unwrap().rebuild_image("postgres:1", &os_release).await,
+        }
+    };
+    rebuild(12).await;
     let db = json!({
         "image": image, "environment": ["POSTGRES_PASSWORD=secret"], "volumes": ["./db:/var/lib/postgresql/data"],
         "healthcheck": { "test": ["CMD", "true"], "interval": "1s" },
@@ -93,11 +102,11 @@ async fn hold_postgres_on_new_base(server: &TestServer, image: &str, rebuild: im
 
 #[test]
 fn fake_postgres_on_new_base_is_not_installed_unasked() {
-    on_fake(async |server| {
-        let rebuild = async |release: u32| {
-            let os_release = format!("ID=debian\nVERSION_ID={release}\n");
-            server.machine.fake().unwrap().publish_on_system("postgres:17", &os_release).unwrap();
-        };
-        hold_postgres_on_new_base(server, "postgres:17", rebuild).await;
-    });
+    on_fake(async |server| hold_postgres_on_new_base(server).await);
+}
+
+#[test]
+#[ignore = "long, and needs the real machine"]
+fn long_real_postgres_on_new_base_is_not_installed_unasked() {
+    on_real(async |server| hold_postgres_on_new_base(server).await);
 }
