@@ -190,6 +190,7 @@ impl Kind for HealthIssue {
     const NOT_EXPORTED: Option<&'static str> =
         Some("Hearth finds them by itself; list them with `hearth health`");
     const HAS_FINALIZER: bool = false;
+    const HAS_ROUTINE_HISTORY: bool = true;
 
     fn validate(_: &Self, _: Option<&Self>) -> Vec<Problem> {
         Vec::new()

@@ -191,6 +191,8 @@ fn core_kinds() -> [KindInfo; 2] {
             default: core::default_secret,
             validate: core::validate_secret,
             is_secret: true,
+            // A domain's Secret changes with every DNS update and every attempt to get a certificate.
+            has_routine_history: true,
             member_rules: Some(core::SECRET_MEMBER_RULES),
             locality: Locality::Shared,
             ..core_info("Secret", "secrets", "secret", &[], Scope::Namespaced)

@@ -25,6 +25,7 @@ mod failures;
 mod findings;
 mod git_keys;
 mod freeze;
+mod growth;
 mod hooks;
 mod lost_disks;
 mod machines;

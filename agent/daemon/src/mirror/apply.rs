@@ -123,7 +123,7 @@ impl Mirror {
         let is_cleaned_up = object.is_terminating()
             && is_run_by_agent(&object.kind)
             && self.store.by_uid(object.uid()).is_none();
-        if is_cleaned_up { Ok(()) } else { self.write(object, lineage, &options()).await.map(drop) }
+        if is_cleaned_up { Ok(()) } else { self.write(object, lineage, &options_for(object)).await.map(drop) }
     }
 
     /// Trusts nothing: the object is reduced to a copy again, and the store validates it.
@@ -188,7 +188,7 @@ impl Mirror {
 
     async fn delete(&self, copy: &Object) -> Result<(), WriteError> {
         self.store
-            .delete(Deletion { key: copy.key(), preconditions: Preconditions::default() }, &options())
+            .delete(Deletion { key: copy.key(), preconditions: Preconditions::default() }, &options_for(copy))
             .await?;
         // The server has cleaned up after a declaration already.
         for finalizer in copy.metadata.finalizers.iter().flatten().filter(|_| !is_run_by_agent(&copy.kind)) {
@@ -281,6 +281,12 @@ fn is_id(text: &str) -> bool {
 fn is_plain_name(name: &str) -> bool {
     name.starts_with(|c: char| c.is_ascii_alphanumeric())
         && name.chars().all(|c| c.is_ascii_alphanumeric() || ".-".contains(c))
+}
+
+/// The agent looks up deletions only for the kinds that it runs, to remove their orphans. Deleting any other copy, such as
+/// the Container of a nightly dump, is routine and stays out of the permanent history.
+fn options_for(object: &Object) -> WriteOptions {
+    if is_run_by_agent(&object.kind) { options() } else { WriteOptions::controller("mirror") }
 }
 
 fn options() -> WriteOptions {
