@@ -199,7 +199,10 @@ impl<O: Operation> Controller for Driver<O> {
         };
         let Some(next) = next else { return Ok(()) };
         if step.is_slow() {
-            self.results().insert(uid.to_owned(), Transition { before, next });
+            let mut results = self.results();
+            // An operation may have been deleted before its result was recorded.
+            results.retain(|other, _| self.store.by_uid(other).is_some());
+            results.insert(uid.to_owned(), Transition { before, next });
         } else {
             self.record(desired, Transition { before, next }).await?;
             self.results().remove(uid);

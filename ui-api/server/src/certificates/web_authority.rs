@@ -95,7 +95,8 @@ impl WebAuthority {
         if let Some(text) = std::fs::read_to_string(&file).ok().filter(is_current) {
             return Ok(text);
         }
-        let text = header + &root.issue(host, now)?;
+        let text = header.clone() + &root.issue(host, now)?;
+        remove_outdated(&folder, &header);
         // A full disk must not keep the proxy from serving.
         if let Err(error) =
             private_file::create_folder(&folder).and_then(|()| private_file::write(&file, &text))
@@ -103,6 +104,18 @@ impl WebAuthority {
             tracing::warn!(error = format!("{error:#}"), "cannot save a certificate");
         }
         Ok(text)
+    }
+}
+
+/// Deletes the certificates of other periods, so that those of removed apps don't pile up. A hostname that is still in use
+/// needs a new certificate anyway.
+fn remove_outdated(folder: &Path, header: &str) {
+    let files = std::fs::read_dir(folder).into_iter().flatten().flatten().map(|entry| entry.path());
+    for file in files.filter(|file| file.extension().is_some_and(|extension| extension == "pem")) {
+        if std::fs::read_to_string(&file).is_ok_and(|text| !text.starts_with(header)) {
+            // The next certificate that is issued tries again.
+            let _ = std::fs::remove_file(&file);
+        }
     }
 }
 
@@ -206,6 +219,20 @@ mod tests {
         authority.ensure_root().unwrap();
         let hosts = ["photos.local", "bank.example", "local.example", "192.0.2.1"];
         assert_eq!(hosts.map(|host| is_trusted(&authority, host, day(0))), [true, false, false, false]);
+    }
+
+    #[test]
+    fn deletes_certificates_of_unused_hostnames() {
+        let folder = tempfile::tempdir().unwrap();
+        let authority = WebAuthority::new(folder.path());
+        authority.ensure_root().unwrap();
+        let saved_after = |host: &str, number: i64| {
+            authority.load_or_issue(host, day(number)).unwrap();
+            ["removed.local", "photos.local"].map(|host| authority.find_fingerprint(host).is_some())
+        };
+        assert_eq!(saved_after("removed.local", 0), [true, false]);
+        assert_eq!(saved_after("photos.local", 179), [true, true]);
+        assert_eq!(saved_after("photos.local", 180), [false, true]);
     }
 
     #[test]

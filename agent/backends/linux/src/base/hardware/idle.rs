@@ -64,6 +64,10 @@ impl Sample {
         static LAST: Mutex<BTreeMap<PathBuf, Sample>> = Mutex::new(BTreeMap::new());
         let mut last = LAST.lock().unwrap_or_else(PoisonError::into_inner);
         let sample = Self::after(last.get(drive).copied(), read_counts(drive)?, Instant::now());
+        if !last.contains_key(drive) {
+            // A USB drive can get another directory each time it is plugged in.
+            last.retain(|other, _| other.exists());
+        }
         last.insert(drive.to_owned(), sample);
         Some(sample)
     }

@@ -40,6 +40,8 @@ impl Turns {
         share.check_writable()?;
         let places = {
             let mut all = self.places.lock().unwrap_or_else(PoisonError::into_inner);
+            // A request that is running or queued holds another reference.
+            all.retain(|_, places| Arc::strong_count(places) > 1);
             all.entry(requester(&share)).or_insert_with(|| Arc::new(Semaphore::new(MAX_REQUESTS))).clone()
         };
         let busy = |_| {
