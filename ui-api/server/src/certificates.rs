@@ -9,8 +9,10 @@ use std::fmt;
 use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, PoisonError, RwLock};
+use std::time::Duration;
 
 use anyhow::{Context, bail};
+use hearth_engine::Clock;
 use hearth_meta::{SignedDuration, Timestamp};
 use k8s_openapi::jiff::tz::TimeZone;
 use rcgen::{
@@ -33,6 +35,8 @@ pub mod web_authority;
 const VALIDITY: SignedDuration = SignedDuration::from_hours(397 * 24);
 
 const RENEW_BEFORE_EXPIRY: SignedDuration = SignedDuration::from_hours(60 * 24);
+/// How often certificates are checked, since the machine's addresses may change.
+const CHECK_INTERVAL: Duration = Duration::from_secs(60);
 /// Start of the first line of a server certificate's file.
 const HEADER: &str = "Hearth server certificate for ";
 
@@ -119,6 +123,16 @@ impl ServerCertificate {
             None => issue(&authority, names_now, now, &file)?,
         };
         Ok(Self { authority, file, names, current: RwLock::new(current) })
+    }
+
+    /// Renews the certificate whenever that is due. Never returns.
+    pub(crate) async fn keep_renewed(&self, clock: &dyn Clock) {
+        loop {
+            clock.sleep(CHECK_INTERVAL).await;
+            if let Err(error) = self.renew(clock.now()) {
+                tracing::error!(error = format!("{error:#}"), "cannot renew the server's certificate");
+            }
+        }
     }
 
     /// Replaces the certificate if it is about to expire, if the clock jumped, or if names have changed.

@@ -44,6 +44,9 @@ const MAX_SEPARATE: usize = 3;
 /// Between two tests in one namespace, so that the button is no way to flood somebody.
 pub(crate) const TEST_INTERVAL: Duration = Duration::from_secs(2);
 
+/// Receives each message as JSON in a simulation, instead of the channel's server.
+pub type Outbox = Arc<dyn Fn(serde_json::Value) + Send + Sync>;
+
 /// Clones share their state.
 #[derive(Clone)]
 pub struct Notifier {
@@ -52,6 +55,7 @@ pub struct Notifier {
     machine: MachineAccess,
     time_zone: TimeZone,
     state: Arc<Mutex<State>>,
+    pub(crate) outbox: Option<Outbox>,
 }
 
 #[derive(Default)]
@@ -79,7 +83,7 @@ pub(crate) enum TestOutcome {
 
 impl Notifier {
     pub(crate) fn new(store: Store, issues: Issues, machine: MachineAccess, time_zone: TimeZone) -> Self {
-        Self { store, issues, machine, time_zone, state: Arc::default() }
+        Self { store, issues, machine, time_zone, state: Arc::default(), outbox: None }
     }
 
     /// Each channel has a task of its own, so that one whose server hangs delays no other.
@@ -217,6 +221,10 @@ impl Notifier {
     }
 
     async fn send(&self, channel: &NotificationChannel, message: &Message) -> Result<(), String> {
+        if let Some(outbox) = &self.outbox {
+            outbox(serde_json::json!(message));
+            return Ok(());
+        }
         let (reach, page) = match self.audience_of(channel) {
             Some(Audience::Admin) => (Reach::Anywhere, "health"),
             _ => (Reach::Internet { own: self.machine.addresses.list() }, ""),

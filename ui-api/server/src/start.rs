@@ -30,6 +30,7 @@ mod disk;
 mod home_files;
 mod joined;
 mod observers;
+pub mod simulated;
 mod traffic;
 pub mod wiring;
 

@@ -10,6 +10,7 @@
 //! - `agent`: the agent as a second process, for the split mode.
 //! - `machines`: further machines, each with its agent and a link that can be cut.
 //! - `power`: switches the machine off and on, and moves its wall clock.
+//! - `idle`: skips the time in which nothing happens.
 //! - [`step`]: chooses the next operation and injects faults.
 //! - [`settle`]: runs until nothing changes any more; applies and deletes objects.
 //! - [`steady_state`]: checks that a settled system stays as it is.
@@ -37,6 +38,7 @@ use hearth_meta::Timestamp;
 use hearth_meta::node::MAIN;
 use hearth_server::admission;
 use hearth_server::config::Config;
+use hearth_server::start::simulated::{Outbox, start_observers};
 use hearth_server::start::wiring;
 use hearth_server::store::create_namespaces;
 use tempfile::TempDir;
@@ -49,6 +51,7 @@ pub mod scheduler;
 pub mod backends;
 mod agent;
 mod catalog;
+mod idle;
 mod machines;
 mod power;
 pub mod settle;
@@ -101,6 +104,10 @@ pub struct Simulation {
     /// Backend calls of the server that bypass the scheduler. They don't affect the order of other operations, and
     /// [`Self::faults`] doesn't apply to them.
     pub unscheduled_calls: &'static [hearth_fake::Op],
+    /// Whether all backend calls that only read bypass the scheduler too, which is faster.
+    pub has_unscheduled_reads: bool,
+    /// If it is set, the server also checks its health, updates the machine and sends notifications, which arrive here.
+    pub outbox: Option<Outbox>,
     /// How late events of these kinds arrive.
     pub event_delays: BTreeMap<EventKind, Duration>,
     pub checker: Option<Checker>,
@@ -183,6 +190,8 @@ impl Simulation {
             is_in_order: false,
             has_even_weights: false,
             unscheduled_calls: &[],
+            has_unscheduled_reads: false,
+            outbox: None,
             event_delays: BTreeMap::new(),
             checker: None,
             recorder: None,
@@ -240,7 +249,7 @@ impl Simulation {
         let hooks = StoreHooks { key: self.store_key, ..self.store_hooks(self.scheduler.clone()) };
         let store =
             runtime.block_on(Store::open_with_hooks(options, hooks)).map_err(SimulationError::setup)?;
-        let scheduler = self.scheduler.except(self.unscheduled_calls);
+        let scheduler = self.scheduler.except(self.unscheduled_calls, self.has_unscheduled_reads);
         let backends = backends::scheduled(&self.machine, &scheduler, &self.clock);
         let (backends, agent) = match self.is_split() {
             true => {
@@ -251,11 +260,17 @@ impl Simulation {
             false => (backends, None),
         };
         let (config, server_store) = (self.config.clone(), store.clone());
-        let connector = self.connector(store.clone());
+        let (connector, outbox) = (self.connector(store.clone()), self.outbox.clone());
         let starting = runtime.spawn(async move {
             create_namespaces(&server_store).await?;
             let catalog = Arc::new(catalog::EmptySources::default());
-            wiring::start_controllers(&server_store, (backends, agent), connector, catalog, &config).await
+            let controllers =
+                wiring::start_controllers(&server_store, (backends, agent), connector, catalog, &config)
+                    .await?;
+            if let Some(outbox) = outbox {
+                start_observers(&server_store, &controllers, &config, outbox).await?;
+            }
+            anyhow::Ok(controllers)
         });
         while !starting.is_finished() {
             self.run_until_idle(Some(&runtime));
@@ -275,6 +290,10 @@ impl Simulation {
         if is_agent {
             // The agent's heartbeat tries Docker's socket, which does not exist here.
             builder.enable_io();
+        }
+        if self.outbox.is_some() {
+            // Some health checks limit their backend calls in real time.
+            builder.enable_time();
         }
         builder.on_thread_park(move || idle.on_park()).build().map_err(SimulationError::setup)
     }

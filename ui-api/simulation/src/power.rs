@@ -32,6 +32,8 @@ impl Simulation {
 
     /// Boots the first machine with the date that its wall clock shows, and starts the server.
     pub fn power_on(&mut self) -> Result<(), SimulationError> {
+        // Setting the clock tells the server that time has passed without it.
+        self.clock.set_wall(self.clock.now());
         self.machine.boot();
         self.start()
     }

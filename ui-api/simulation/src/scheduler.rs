@@ -107,6 +107,7 @@ pub struct Scheduler {
     node: Option<Arc<str>>,
     /// Backend calls that this clone lets through immediately.
     unscheduled: &'static [Op],
+    has_unscheduled_reads: bool,
 }
 
 #[derive(Default)]
@@ -176,8 +177,12 @@ impl Scheduler {
         Self { node: (node != MAIN).then(|| node.into()), ..self.clone() }
     }
 
-    pub(crate) fn except(&self, unscheduled: &'static [Op]) -> Self {
-        Self { unscheduled, ..self.clone() }
+    pub(crate) fn except(&self, unscheduled: &'static [Op], has_unscheduled_reads: bool) -> Self {
+        Self { unscheduled, has_unscheduled_reads, ..self.clone() }
+    }
+
+    fn is_unscheduled(&self, op: Op) -> bool {
+        self.unscheduled.contains(&op) || self.has_unscheduled_reads && op.write_name().is_none()
     }
 
     /// The joined machine of a pending operation.
@@ -191,7 +196,7 @@ impl Scheduler {
 
     /// Waits until the operation is released.
     pub(crate) async fn wait(&self, operation: Operation) -> Fault {
-        if matches!(&operation, Operation::Call(op, _) | Operation::Reply(op, _) if self.unscheduled.contains(op))
+        if matches!(&operation, Operation::Call(op, _) | Operation::Reply(op, _) if self.is_unscheduled(*op))
         {
             return Fault::None;
         }

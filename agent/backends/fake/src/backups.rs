@@ -21,6 +21,7 @@ use crate::snapshots::SavedDir;
 use crate::state::{State, fingerprint};
 
 mod folders;
+pub(crate) mod journal;
 pub(crate) mod relay;
 mod findings;
 mod transfers;

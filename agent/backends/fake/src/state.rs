@@ -57,6 +57,8 @@ pub(crate) struct State {
     pub(crate) checks: crate::disks::checks::Checks,
     pub(crate) accounts: AccountTable,
     pub(crate) backups: BackupState,
+    #[serde(skip)]
+    pub(crate) journal: crate::backups::journal::Journal,
     pub(crate) host: HostState,
     pub(crate) readings: Readings,
     pub(crate) filter_rules: Vec<String>,

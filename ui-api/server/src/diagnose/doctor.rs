@@ -27,8 +27,7 @@ mod joined;
 mod online;
 mod offline;
 
-pub(crate) use certificates::read_certificate_expiry;
-pub use clock::ClockReading;
-pub(crate) use clock::confirm_clock;
+pub use certificates::read_certificate_expiry;
+pub use clock::{ClockReading, confirm_clock};
 pub use offline::check_data_dir;
 pub use online::{ServerParts, check_server};

@@ -10,6 +10,7 @@ use std::time::Duration;
 use anyhow::Context;
 use axum::Router;
 use axum::body::Body;
+use hearth_engine::SystemClock;
 use hyper::Request;
 use hyper::body::Incoming;
 use hyper::server::conn::http1;
@@ -41,8 +42,6 @@ const HANDSHAKE_TIMEOUT: Duration = Duration::from_secs(10);
 pub(super) const WRITE_TIMEOUT: Duration = Duration::from_secs(5 * 60);
 /// How long a stopping server waits for requests in progress.
 const SHUTDOWN_GRACE: Duration = Duration::from_secs(10);
-/// How often certificates are checked, since the machine's addresses may change.
-const CERTIFICATE_CHECK_INTERVAL: Duration = Duration::from_secs(60);
 /// Delay after a failed accept, for example without free file descriptors.
 const ACCEPT_RETRY_DELAY: Duration = Duration::from_millis(200);
 /// The longest path of a UNIX socket on Linux.
@@ -258,15 +257,7 @@ fn tls(certificate: Arc<ServerCertificate>) -> ServerConfig {
 
 /// Uses the wall clock, not the store's: clients check the certificate by their own clocks.
 async fn renew_certificate(certificate: Arc<ServerCertificate>, closing: CancellationToken) {
-    loop {
-        tokio::select! {
-            () = closing.cancelled() => return,
-            () = tokio::time::sleep(CERTIFICATE_CHECK_INTERVAL) => {}
-        }
-        if let Err(error) = certificate.renew(hearth_meta::Timestamp::now()) {
-            tracing::error!(error = format!("{error:#}"), "cannot renew the server's certificate");
-        }
-    }
+    closing.run_until_cancelled(certificate.keep_renewed(&SystemClock::start())).await;
 }
 
 /// Opens a socket with this mode, and replaces one that a crash left.

@@ -35,6 +35,18 @@ impl Observers {
     }
 
     pub(super) fn start(&mut self, store: &Store, controllers: &Controllers) {
+        let sampler = Sampler::new(
+            store.clone(),
+            self.machine.backends.clone(),
+            self.machine.joined.clone(),
+            self.usage.clone(),
+        );
+        self.running.spawn(sampler.run(self.stop.clone()));
+        self.start_without_usage(store, controllers);
+    }
+
+    /// The usage history is saved by another thread, which would make a simulation depend on the computer's load.
+    pub(super) fn start_without_usage(&mut self, store: &Store, controllers: &Controllers) {
         let monitor = Monitor {
             store: store.clone(),
             machine: self.machine.clone(),
@@ -43,12 +55,6 @@ impl Observers {
             usage: self.usage.clone(),
             issues: self.issues.clone(),
         };
-        let sampler = Sampler::new(
-            store.clone(),
-            self.machine.backends.clone(),
-            self.machine.joined.clone(),
-            self.usage.clone(),
-        );
         let updater = MachineUpdater {
             joined: self.machine.joined.clone(),
             store: store.clone(),
@@ -57,9 +63,13 @@ impl Observers {
             request: self.machine.update_request.clone(),
         };
         self.running.spawn(updater.run(self.stop.clone()));
-        self.running.spawn(sampler.run(self.stop.clone()));
         self.running.spawn(monitor.run(self.stop.clone()));
         self.running.spawn(self.notifier.clone().run(self.stop.clone()));
+    }
+
+    /// Leaves the tasks running until the runtime is dropped.
+    pub(super) fn detach(mut self) {
+        self.running.detach_all();
     }
 
     pub(super) async fn stop(&mut self) {

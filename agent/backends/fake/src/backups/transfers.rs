@@ -10,7 +10,7 @@ use hearth_backends::transfers::{
 use hearth_backends::{BackendError, Op, Transfers};
 use hearth_meta::Text;
 
-use super::{Directories, StoredItem, findings, folders, relay};
+use super::{Directories, StoredItem, findings, folders, journal, relay};
 use crate::machine::Machine;
 use crate::snapshots::DIRECTORY_BYTES;
 use crate::state::State;
@@ -30,7 +30,9 @@ impl Transfers for Machine {
                         .for_each(|target| findings::note_unusable(state, target, &error));
                     Transfer::TargetFailed(Text::detail(error.message()).into())
                 }
-                _ => execute(state, work).unwrap_or_else(|error| Transfer::Failed(error.message().into())),
+                _ => journal::run(state, work, |state| {
+                    execute(state, work).unwrap_or_else(|error| Transfer::Failed(error.message().into()))
+                }),
             })
         })
         .await

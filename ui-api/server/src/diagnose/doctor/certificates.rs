@@ -31,7 +31,7 @@ pub(super) fn check_files(data_dir: &Path, now: Timestamp) -> Vec<Check> {
 }
 
 /// Returns the time at which the API's certificate expires, or `None` if it cannot be read.
-pub(crate) fn read_certificate_expiry(data_dir: &Path) -> Option<Timestamp> {
+pub fn read_certificate_expiry(data_dir: &Path) -> Option<Timestamp> {
     parse_expiry(&std::fs::read_to_string(data_dir.join("pki/server.pem")).ok()?)
 }
 

@@ -105,7 +105,7 @@ pub(super) fn check_server_clock(store: &Store, started: &ClockReading) -> Check
 }
 
 /// Records that the clock is right, so that the timestamps which lie in its future no longer count against it.
-pub(crate) async fn confirm_clock(store: &Store, options: &WriteOptions) -> Result<(), WriteError> {
+pub async fn confirm_clock(store: &Store, options: &WriteOptions) -> Result<(), WriteError> {
     let now = store.clock().now();
     let future: Vec<Timestamp> = creation_times(store).filter(|time| *time > now).collect();
     let (Some(first), Some(last)) = (future.iter().min(), future.iter().max()) else { return Ok(()) };
