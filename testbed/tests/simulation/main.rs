@@ -13,6 +13,7 @@
 //! - `machines`: several machines, which are cut off and crash. `moving_apps`: an app moves between them and loses no write.
 //! - `pull_requests`: `hearth test --base` predicts what the server does with a commit.
 //! - `whole_home`: all of these operations on one app at once.
+//! - `years`: five years without a person, in which every scheduled job succeeds or is reported.
 //! - `initial_states`, `restored_store`: the server starts with any combination of store and machine.
 //! - `mounted_files`, `replaced_resources`, `jobs`, `people`, `host_calls`: single guarantees. `budgets`, `overload`: the
 //!   cost of changes.
@@ -92,3 +93,4 @@ mod updates;
 #[cfg(test)]
 mod whole_home;
 mod snapshots;
+mod years;
