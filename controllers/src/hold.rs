@@ -15,7 +15,7 @@ mod requests;
 mod tests;
 
 pub use requests::find_data_owner;
-pub(crate) use requests::{Requests, has_changed};
+pub(crate) use requests::{EXPORT_LEASE, Requests, has_changed};
 
 /// An operation on the data of an app, with the name of its object. Of two with the same need, the earlier one goes first.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]

@@ -17,6 +17,34 @@ pub use hearth_patience::MAX_STRETCH;
 /// Long enough that a short calm does not hide an overload.
 const LOAD_SAMPLE: Duration = Duration::from_secs(2);
 
+/// A smaller correction of the wall clock doesn't restart deadlines.
+const MIN_JUMP: Duration = Duration::from_secs(5);
+
+/// The last comparison of the machine's two clocks.
+static LAST_READING: Mutex<Option<Reading>> = Mutex::new(None);
+
+#[derive(Clone, Copy)]
+struct Reading {
+    wall: Timestamp,
+    at: Instant,
+    steady_since: Timestamp,
+}
+
+impl Reading {
+    fn followed_by(self, wall: Timestamp, at: Instant) -> Self {
+        let expected = self.wall.saturating_add(at.duration_since(self.at)).unwrap_or(Timestamp::MAX);
+        let has_jumped = wall.duration_since(expected).unsigned_abs() >= MIN_JUMP;
+        Self { wall, at, steady_since: if has_jumped { wall } else { self.steady_since } }
+    }
+}
+
+/// Zero if the kernel doesn't report it.
+#[expect(clippy::disallowed_methods, reason = "the only place that reads the machine's clock")]
+fn read_uptime() -> Duration {
+    let text = std::fs::read_to_string("/proc/uptime").unwrap_or_default();
+    Duration::from_secs(text.split('.').next().and_then(|seconds| seconds.parse().ok()).unwrap_or(0))
+}
+
 /// A source of time.
 #[async_trait]
 pub trait Clock: Send + Sync {
@@ -25,6 +53,11 @@ pub trait Clock: Send + Sync {
 
     /// The monotonic time since the clock was created.
     fn elapsed(&self) -> Duration;
+
+    /// The wall time since which the wall clock has run without a jump. The machine's boot counts as a jump.
+    fn steady_since(&self) -> Timestamp {
+        self.now().saturating_sub(self.elapsed()).unwrap_or(Timestamp::MIN)
+    }
 
     /// Returns when [`Clock::elapsed`] reaches `until`.
     async fn sleep_until(&self, until: Duration);
@@ -87,6 +120,17 @@ impl Clock for SystemClock {
     }
 
     #[expect(clippy::disallowed_methods, reason = "the only place that reads the machine's clock")]
+    fn steady_since(&self) -> Timestamp {
+        let mut last = LAST_READING.lock().unwrap_or_else(PoisonError::into_inner);
+        let (wall, at) = (self.now(), Instant::now());
+        let reading = match *last {
+            Some(last) => last.followed_by(wall, at),
+            None => Reading { wall, at, steady_since: wall.saturating_sub(read_uptime()).unwrap_or(wall) },
+        };
+        last.insert(reading).steady_since
+    }
+
+    #[expect(clippy::disallowed_methods, reason = "the only place that reads the machine's clock")]
     async fn sleep_until(&self, until: Duration) {
         tokio::time::sleep(until.saturating_sub(self.started.elapsed())).await;
     }
@@ -110,6 +154,7 @@ pub struct ManualClock {
 
 struct ManualState {
     wall: Timestamp,
+    steady_since: Timestamp,
     elapsed: Duration,
     sleepers: BTreeMap<(Duration, u64), oneshot::Sender<()>>,
     next_sleeper: u64,
@@ -118,7 +163,13 @@ struct ManualState {
 impl ManualClock {
     /// The wall clock starts at `wall`.
     pub fn new(wall: Timestamp) -> Self {
-        let state = ManualState { wall, elapsed: Duration::ZERO, sleepers: BTreeMap::new(), next_sleeper: 0 };
+        let state = ManualState {
+            wall,
+            steady_since: wall,
+            elapsed: Duration::ZERO,
+            sleepers: BTreeMap::new(),
+            next_sleeper: 0,
+        };
         Self { state: Arc::new(Mutex::new(state)) }
     }
 
@@ -165,9 +216,11 @@ impl ManualClock {
         Some(by)
     }
 
-    /// Sets only the wall clock, as a person or a time server does.
+    /// Sets only the wall clock, as a person or a time server does. This always counts as a jump, so setting the current
+    /// time simulates a boot.
     pub fn set_wall(&self, wall: Timestamp) {
-        self.lock().wall = wall;
+        let mut state = self.lock();
+        (state.wall, state.steady_since) = (wall, wall);
     }
 
     fn lock(&self) -> std::sync::MutexGuard<'_, ManualState> {
@@ -183,6 +236,10 @@ impl Clock for ManualClock {
 
     fn elapsed(&self) -> Duration {
         self.lock().elapsed
+    }
+
+    fn steady_since(&self) -> Timestamp {
+        self.lock().steady_since
     }
 
     async fn sleep_until(&self, until: Duration) {
@@ -210,7 +267,17 @@ mod tests {
     use futures::future::join_all;
     use hearth_meta::Timestamp;
 
-    use super::{Clock, ManualClock};
+    use super::{Clock, ManualClock, Reading, SystemClock};
+
+    #[test]
+    fn notices_jumps_in_both_directions() {
+        let (second, at) = (|second| Timestamp::from_second(second).unwrap(), SystemClock::start().started);
+        let first = Reading { wall: second(1000), at, steady_since: second(0) };
+        for (wall, steady_since) in [(1060, 0), (1062, 0), (5000, 5000), (1000, 1000), (7, 7)] {
+            let next = first.followed_by(second(wall), at + Duration::from_secs(60));
+            assert_eq!(next.steady_since, second(steady_since));
+        }
+    }
 
     #[tokio::test]
     async fn chosen_order_applies_only_to_equal_deadlines() {

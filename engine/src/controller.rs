@@ -206,9 +206,28 @@ pub struct Desired<K> {
     pub deleting: bool,
     /// When this reconcile began.
     pub now: Timestamp,
+    /// When the machine booted or its clock last jumped. See [`Desired::counted_from`].
+    pub steady_since: Timestamp,
     /// Only for kinds that are reconciled as a set: whether a pause or the drift policy protects what exists
     /// of this object. A plan then keeps it as observed.
     pub is_held: bool,
+}
+
+/// A backend can report a time after [`Desired::now`], because it is read later.
+const MAX_READING_DELAY: Duration = Duration::from_mins(10);
+
+impl<K> Desired<K> {
+    /// Returns the time of a past event. If a clock that was ahead recorded it, that is the moment of the correction.
+    pub fn corrected(&self, stamp: Timestamp) -> Timestamp {
+        let is_future = self.now.saturating_add(MAX_READING_DELAY).is_ok_and(|latest| stamp > latest);
+        if is_future { self.steady_since } else { stamp }
+    }
+
+    /// Returns the time from which to count a deadline for work that began at `since`. The deadline starts again after a
+    /// boot or a clock jump, so that it neither passes at once nor moves years away.
+    pub fn counted_from(&self, since: Timestamp) -> Timestamp {
+        self.corrected(since).max(self.steady_since)
+    }
 }
 
 impl<K: Resource> Desired<K> {

@@ -287,6 +287,7 @@ impl ControllerRunner {
             object: typed,
             deleting: object.is_terminating(),
             now: self.clock.now(),
+            steady_since: self.clock.steady_since(),
             is_held: false,
         };
         let observed = self.controller.observe(std::slice::from_ref(&desired)).await;

@@ -41,6 +41,7 @@ mod caller;
 mod typed;
 mod verify;
 mod copies;
+mod ages;
 mod replace;
 mod disk_space;
 mod headroom;
@@ -156,6 +157,7 @@ struct Inner {
     file: PathBuf,
     measure_space: MeasureSpace,
     copies: copies::Copies,
+    ages: Arc<ages::Ages>,
     /// The number of commits of this process.
     commits: AtomicU64,
     committed: tokio::sync::watch::Sender<()>,

@@ -97,8 +97,10 @@ fn keep_reporting(space: &Space, fixed: &ReceiverReport) -> io::Result<()> {
             send(&Ok(report.clone()))?;
             sent = Some(report);
         }
+        let now = SystemTime::now();
+        space.record_time(now);
         if Instant::now() >= next_purge {
-            space.purge(SystemTime::now())?;
+            space.purge(now)?;
             next_purge = Instant::now() + PURGE_INTERVAL;
         }
         std::thread::sleep(REPORT_INTERVAL);

@@ -5,6 +5,7 @@
 //! deleted/NANOSECONDS.KIND.NAME what the sender has deleted at that time, with the time of its arrival as its own
 //! incoming/                     uploads that are not complete
 //! returned-to                   the time to which the repository was last returned
+//! clock-log                     when the clock ran without a jump, which gives the age of deleted files
 //! ```
 //!
 //! Every change is one rename, so a crash leaves each file whole in one place. The usage is counted at the start.
@@ -18,6 +19,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 use hearth_backends::receivers::ReceiverReport;
 use hearth_kinds::backup_space::DELETION_DELAY_DAYS;
 use hearth_meta::{Time, Timestamp};
+use hearth_patience::ClockLog;
 
 mod file_id;
 mod upload;
@@ -35,6 +37,7 @@ pub(crate) struct Space {
     usage: Mutex<Usage>,
     /// Held from the check whether a file exists until it is renamed.
     changing: Mutex<()>,
+    clock_log: Mutex<ClockLog>,
 }
 
 /// Locks are left out, so that a full space can still be read.
@@ -68,6 +71,10 @@ fn total<'a>(files: impl IntoIterator<Item = &'a StoredFile>) -> u64 {
     files.into_iter().map(|file| charge(file.id.kind, file.bytes)).sum()
 }
 
+fn seconds(time: SystemTime) -> i64 {
+    time.duration_since(UNIX_EPOCH).unwrap_or_default().as_secs().cast_signed()
+}
+
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
     mutex.lock().unwrap_or_else(PoisonError::into_inner)
 }
@@ -86,8 +93,13 @@ pub(crate) fn write_atomically(path: &Path, text: &str) -> io::Result<()> {
 
 impl Space {
     pub(crate) fn open(root: &Path, quota_bytes: u64) -> io::Result<Self> {
-        let space =
-            Self { root: root.into(), quota_bytes, usage: Mutex::default(), changing: Mutex::default() };
+        let space = Self {
+            root: root.into(),
+            quota_bytes,
+            usage: Mutex::default(),
+            changing: Mutex::default(),
+            clock_log: Mutex::new(ClockLog::open(&root.join("clock-log"))),
+        };
         let incoming = root.join("incoming");
         if incoming.try_exists()? {
             fs::read_dir(&incoming)?.try_for_each(|entry| fs::remove_file(entry?.path()))?;
@@ -190,13 +202,25 @@ impl Space {
         Ok(())
     }
 
+    /// Records a reading of the clock, so that a jump doesn't shorten the delay of deletions.
+    pub(crate) fn record_time(&self, now: SystemTime) {
+        let has_deletions = lock(&self.usage).deleted_bytes > 0;
+        let mut log = lock(&self.clock_log);
+        log.record(seconds(now));
+        if has_deletions {
+            // A full disk must not stop the purge that frees it.
+            let _ = log.save_if_due();
+        }
+    }
+
     /// Carries out the deletions that are old enough.
     pub(crate) fn purge(&self, now: SystemTime) -> io::Result<()> {
         // A disk that sleeps is not woken for nothing.
         if lock(&self.usage).deleted_bytes == 0 {
             return Ok(());
         }
-        for (_, file) in self.list_deleted()?.iter().filter(|(time, _)| *time + DELAY <= now) {
+        let is_due = |time: SystemTime| lock(&self.clock_log).age(seconds(time), seconds(now)) >= DELAY;
+        for (_, file) in self.list_deleted()?.iter().filter(|(time, _)| is_due(*time)) {
             fs::remove_file(&file.path)?;
             let mut usage = lock(&self.usage);
             usage.deleted_bytes = usage.deleted_bytes.saturating_sub(total([file]));

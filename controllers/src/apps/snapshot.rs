@@ -10,6 +10,7 @@
 //!   succeeds, unless its source is absent or damaged, or a rollback on request fails before it has changed any data.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use async_trait::async_trait;
 use hearth_backends::Snapshots;
@@ -23,9 +24,10 @@ use hearth_engine::controller::{
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, Object, Query, Store, WriteOptions};
 use hearth_kinds::app::UpdatePhase;
+use hearth_kinds::snapshot::RETENTION;
 use hearth_kinds::{App, Snapshot};
 use hearth_meta::labels::ROLLBACK;
-use hearth_meta::{ObjectRef, Progress, Reason, Text, Time, Unit};
+use hearth_meta::{ObjectRef, Progress, Reason, Text, Time, Timestamp, Unit};
 
 use crate::support::errors::{step_error, unavailable};
 use crate::support::typed::ResourceExt;
@@ -51,6 +53,7 @@ pub struct SnapshotObservation {
     needed_by: Vec<ObjectRef>,
     /// Whether the App's last rollback has succeeded in restoring this Snapshot.
     is_restored: bool,
+    has_expired: bool,
 }
 
 impl SnapshotController {
@@ -96,7 +99,18 @@ impl SnapshotController {
     }
 
     fn has_expired(&self, copy: &ObservedSnapshot) -> bool {
-        plan::expiry(&copy.taken_at).0 <= self.store.clock().now()
+        self.time_left(&plan::expiry(&copy.taken_at)).is_zero()
+    }
+
+    /// After a clock jump or a long shutdown, a snapshot is kept past `expires_at` until it has reached its full age.
+    fn time_left(&self, expires_at: &Time) -> Duration {
+        let kept_since = expires_at.0.saturating_sub(RETENTION).unwrap_or(expires_at.0);
+        RETENTION.saturating_sub(self.store.age_of(kept_since).unsigned_abs())
+    }
+
+    fn kept_until(&self, copy: &ObservedSnapshot) -> Option<Timestamp> {
+        let left = self.time_left(&plan::expiry(&copy.taken_at));
+        self.store.clock().now().saturating_add(left).ok().filter(|_| !left.is_zero())
     }
 
     async fn expire(&self, desired: &Desired<Snapshot>) -> Result<(), StepError> {
@@ -149,7 +163,7 @@ impl Controller for SnapshotController {
                 lineage: self.store.lineage().to_owned(),
                 fingerprint: copy.is_some_and(|copy| !self.has_expired(copy)).to_string(),
                 store_version: 0,
-                keep_until: copy.map(|copy| plan::expiry(&copy.taken_at).0),
+                keep_until: copy.and_then(|copy| self.kept_until(copy)),
             }
         };
         Ok(self.snapshots.list().await.map_err(unavailable)?.into_iter().map(resource).collect())
@@ -183,7 +197,16 @@ impl Controller for SnapshotController {
         let is_app_updating = update.is_some() || app.as_deref().is_some_and(awaits_rollback);
         let is_restored =
             others.iter().any(|it| Some(it.name()) == set_aside && is_this(&it.spec.restore_from));
-        Ok(SnapshotObservation { state, is_app_updating, is_starting_point, needed_by, is_restored })
+        let expires_at = desired.object.status.as_ref().and_then(|status| status.expires_at.as_ref());
+        let has_expired = expires_at.is_some_and(|time| self.time_left(time).is_zero());
+        Ok(SnapshotObservation {
+            state,
+            is_app_updating,
+            is_starting_point,
+            needed_by,
+            is_restored,
+            has_expired,
+        })
     }
 
     fn diff(&self, desired: &Desired<Snapshot>, observed: &SnapshotObservation) -> Comparison {

@@ -7,11 +7,14 @@ use hearth_kinds::import::ImportPhase;
 use hearth_kinds::r#move::MovePhase;
 use hearth_kinds::{App, Backup, Import, Move, Restore};
 use hearth_meta::labels::{EXPORTING_UNTIL, IMPORTED_BY};
-use hearth_meta::{Resource, Text, Timestamp};
+use hearth_meta::{Resource, SignedDuration, Text, Timestamp};
 
 use super::{Holder, Need, Request};
 use crate::support::moves::{is_under_way, list_moves};
 use crate::support::runs::{is_unfinished, run_of};
+
+/// An exported app starts again after this time if the server is killed.
+pub(crate) const EXPORT_LEASE: SignedDuration = SignedDuration::from_mins(10);
 use crate::support::typed::ResourceExt;
 
 /// The requests for one app.
@@ -34,7 +37,7 @@ impl Requests {
             }));
         }
         requests.extend(of_import(store, &app));
-        requests.extend(of_export(&app, store.clock().now()));
+        requests.extend(of_export(store, &app));
         requests.extend(list_moves(store, instance).iter().filter_map(of_move));
         requests.extend(of_unreadable(store, &app));
         Self(requests)
@@ -122,9 +125,10 @@ fn of_import(store: &Store, app: &Object) -> Option<Request> {
 }
 
 /// An export is an annotation with a time, so it ends even if its command is killed.
-fn of_export(app: &Object, now: Timestamp) -> Option<Request> {
+fn of_export(store: &Store, app: &Object) -> Option<Request> {
     let until = app.annotation(EXPORTING_UNTIL)?.parse::<Timestamp>().ok()?;
-    (now < until).then(|| Request { holder: Holder::Export(app.name().to_owned()), need: Need::Stop })
+    (store.age_of(until.checked_sub(EXPORT_LEASE).ok()?) < EXPORT_LEASE)
+        .then(|| Request { holder: Holder::Export(app.name().to_owned()), need: Need::Stop })
 }
 
 fn of_move(record: &Move) -> Option<Request> {

@@ -9,15 +9,13 @@ use std::time::Duration;
 
 use futures::future::select;
 use hearth_engine::{Object, Query, Store, WriteError, WriteOptions};
+use hearth_meta::Timestamp;
 use hearth_meta::labels::EXPORTING_UNTIL;
 use hearth_meta::node::MAIN;
-use hearth_meta::{SignedDuration, Timestamp};
 
 use crate::apps::app::hold::is_stopped_for;
-use crate::hold::Holder;
+use crate::hold::{EXPORT_LEASE, Holder};
 
-/// The app starts again after this time, should the server be killed.
-const LEASE: SignedDuration = SignedDuration::from_mins(10);
 const RENEWAL: Duration = Duration::from_mins(2);
 
 /// The request for one app.
@@ -101,7 +99,7 @@ impl Export {
     }
 
     async fn renew(&self) -> Result<(), WriteError> {
-        self.write(Some(self.store.clock().now() + LEASE)).await
+        self.write(Some(self.store.clock().now() + EXPORT_LEASE)).await
     }
 
     async fn write(&self, until: Option<Timestamp>) -> Result<(), WriteError> {

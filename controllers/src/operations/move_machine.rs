@@ -130,8 +130,8 @@ impl Operation for MoveOperation {
             since: status
                 .since
                 .as_ref()
-                .map_or(desired.now, |since| since.0)
-                .max(self.started_at)
+                .map_or(desired.now, |since| desired.counted_from(since.0))
+                .max(desired.corrected(self.started_at))
                 .min(desired.now),
             status,
             app: store.by_uid(&spec.instance).map(|app| app.typed()).transpose().map_err(Unavailable)?,

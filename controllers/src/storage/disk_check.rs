@@ -121,7 +121,7 @@ impl Controller for DiskCheckController {
             (CheckState::New, None) => step(CheckStep::Accept),
             (CheckState::Ready, None) => step(CheckStep::Start),
             (CheckState::InUse(Some(since)), None)
-                if desired.now.duration_since(since.0) > MAX_RELEASE_TIME =>
+                if desired.now.duration_since(desired.counted_from(since.0)) > MAX_RELEASE_TIME =>
             {
                 step(CheckStep::End)
             }

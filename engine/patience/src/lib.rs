@@ -3,6 +3,8 @@
 //! A [`Stopwatch`] stands still while the machine is overloaded, since the program that owes an answer is then probably waiting for
 //! the processor or a disk. So a limit can be short enough to notice a hang on an idle machine, and still hold on a busy one.
 //! No limit lasts longer than [`MAX_STRETCH`] times its length.
+//!
+//! A [`ClockLog`] measures ages across restarts, on a machine whose wall clock may be wrong.
 #![forbid(unsafe_code)]
 #![expect(clippy::disallowed_methods, reason = "it measures the machine's own time and load")]
 
@@ -10,8 +12,10 @@ use std::time::Duration;
 
 use tokio::time::Instant;
 
+mod clock_log;
 mod load;
 
+pub use clock_log::ClockLog;
 pub use load::Load;
 
 /// How many times its length a limit lasts on a machine that is always overloaded.

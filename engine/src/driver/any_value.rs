@@ -52,14 +52,15 @@ pub(super) struct AnyDesired {
     pub(super) object: Arc<dyn AnyObject>,
     pub(super) deleting: bool,
     pub(super) now: Timestamp,
+    pub(super) steady_since: Timestamp,
     pub(super) is_held: bool,
 }
 
 impl AnyDesired {
     pub(super) fn typed<K: Resource>(&self) -> Desired<K> {
-        let Self { object, deleting, now, is_held } = self.clone();
+        let Self { object, deleting, now, steady_since, is_held } = self.clone();
         let object: Arc<dyn Any + Send + Sync> = object;
-        Desired { object: object.downcast().expect(SAME_CONTROLLER), deleting, now, is_held }
+        Desired { object: object.downcast().expect(SAME_CONTROLLER), deleting, now, steady_since, is_held }
     }
 
     pub(super) fn name(&self) -> &str {

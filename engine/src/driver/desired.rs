@@ -19,7 +19,7 @@ impl ControllerRunner {
         } else {
             self.store.get(key).into_iter().collect()
         };
-        let now = self.clock.now();
+        let (now, steady_since) = (self.clock.now(), self.clock.steady_since());
         let read = |object: &Arc<Object>| {
             let object = self.controller.parse(object).map_err(|error| {
                 tracing::error!(
@@ -31,7 +31,7 @@ impl ControllerRunner {
                 Unavailable(Text::detail(error))
             })?;
             let deleting = object.meta().deletion_timestamp.is_some();
-            Ok(AnyDesired { object, deleting, now, is_held: false })
+            Ok(AnyDesired { object, deleting, now, steady_since, is_held: false })
         };
         objects.iter().map(read).collect()
     }

@@ -65,7 +65,8 @@ impl Copies {
     }
 }
 
-/// Lists the copies in a data directory, oldest first, and ignores other files.
+/// Lists the copies in a data directory, oldest first, and ignores other files. The resourceVersion gives the order,
+/// because a wrong clock may have dated a copy.
 ///
 /// # Errors
 /// The folder cannot be read.
@@ -83,7 +84,7 @@ pub fn list(data_dir: &Path) -> Result<Vec<CopyFile>, OpenError> {
         let bytes = entry.metadata().map(|found| found.len()).unwrap_or(0);
         copies.extend(CopyFile::parse(&entry.path(), bytes));
     }
-    copies.sort_by(|a, b| (a.at, &a.path).cmp(&(b.at, &b.path)));
+    copies.sort_by(|a, b| (a.resource_version, a.at, &a.path).cmp(&(b.resource_version, b.at, &b.path)));
     Ok(copies)
 }
 
@@ -110,7 +111,11 @@ impl Store {
     /// # Errors
     /// Their folder cannot be read.
     pub fn copies(&self) -> Result<Vec<CopyFile>, OpenError> {
-        list(self.data_dir())
+        let mut copies = list(self.data_dir())?;
+        // A higher version than the store's own is from an earlier store in this directory.
+        let own = self.resource_version();
+        copies.sort_by_key(|copy| copy.resource_version <= own);
+        Ok(copies)
     }
 
     pub fn copy_status(&self) -> CopyStatus {
@@ -121,6 +126,7 @@ impl Store {
     pub async fn run_scheduled_copies(&self, stop: CancellationToken) {
         let clock = self.clock().clone();
         while !stop.is_cancelled() && !self.is_closed() {
+            self.inner.ages.record(&*clock);
             self.copy_if_due().await;
             tokio::select! {
                 () = stop.cancelled() => {}
@@ -161,7 +167,7 @@ impl Store {
         DirBuilder::new().recursive(true).mode(0o700).create(&folder).map_err(|error| failed(&error))?;
         remove_unfinished(&folder).map_err(|error| failed(&error))?;
         let now = self.clock().now();
-        let copies = list(self.data_dir()).map_err(|error| failed(&error))?;
+        let copies = self.copies().map_err(|error| failed(&error))?;
         let past: Vec<&CopyFile> = copies.iter().filter(|copy| copy.at <= now).collect();
         self.inner.copies.lock().status.newest = past.last().map(|copy| copy.at);
         let Some(interval) = due(&past, now) else { return Ok(()) };
@@ -194,7 +200,7 @@ impl Store {
             state.commits = Some(commits);
             state.status.newest = Timestamp::from_second(now.as_second()).ok();
         }
-        let copies = list(self.data_dir()).map_err(|error| failed(&error))?;
+        let copies = self.copies().map_err(|error| failed(&error))?;
         for old in name::expired(&copies, now) {
             std::fs::remove_file(&old.path).map_err(|error| failed(&error))?;
         }

@@ -10,7 +10,7 @@ use sqlx::{ConnectOptions, Connection, SqliteConnection};
 
 use super::cipher::Cipher;
 use super::error::WriteError;
-use super::events::{KEPT_DAYS, MAX_EVENTS, NewEvent};
+use super::events::{MAX_EVENTS, NewEvent};
 use super::intent::Intent;
 use super::recent::RECENT_CHANGES;
 use super::recovery::{self, RecoveryChange};
@@ -198,14 +198,11 @@ impl Database {
     }
 
     /// Deletes old changes, events and routine history after every [`COMPACT_AFTER`] rows. A failure costs only space.
-    pub(super) async fn compact_if_due(&mut self, now: Timestamp) {
+    pub(super) async fn compact_if_due(&mut self, oldest: Timestamp) {
         if self.since_compaction < COMPACT_AFTER {
             return;
         }
         self.since_compaction = 0;
-        let oldest = now
-            .checked_sub(hearth_meta::SignedDuration::from_hours(24 * KEPT_DAYS))
-            .unwrap_or(Timestamp::MIN);
         let changes = self.delete_old_changes().await;
         let old_events = sqlx::query("DELETE FROM events WHERE last_at < ?")
             .bind(oldest.to_string())

@@ -11,6 +11,7 @@ use hearth_meta::{KindInfo, schema};
 use sqlx::SqliteConnection;
 use tokio::sync::mpsc;
 
+use super::ages::Ages;
 use super::cipher::{Cipher, KEY_BYTES};
 use super::copies::Copies;
 use super::database::{self, Database};
@@ -91,6 +92,7 @@ impl Store {
             lineage,
             epoch: epoch.cast_signed(),
             initial_resource_version: contents.loaded.resource_version,
+            ages: Arc::new(Ages::open(&data_dir, &*clock)),
             clock,
             cipher,
             state: Arc::new(RwLock::new(State {

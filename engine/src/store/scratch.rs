@@ -41,6 +41,7 @@ impl Store {
             file: original.file.clone(),
             measure_space: original.measure_space,
             copies: Copies::default(),
+            ages: original.ages.clone(),
             commits: AtomicU64::new(0),
             committed: tokio::sync::watch::Sender::new(()),
             queued_events: AtomicUsize::new(0),

@@ -8,12 +8,12 @@ use std::sync::atomic::Ordering;
 use std::sync::{Arc, PoisonError, RwLock, Weak};
 use std::time::Duration;
 
-use hearth_meta::{Timestamp, text};
+use hearth_meta::{SignedDuration, Timestamp, text};
 use tokio::sync::{mpsc, oneshot};
 
 use super::database::{Batch, Database};
 use super::error::WriteError;
-use super::events::NewEvent;
+use super::events::{KEPT_DAYS, NewEvent};
 use super::high_water_mark::HighWaterMark;
 use super::hooks::Commit;
 use super::intent::Intent;
@@ -116,7 +116,9 @@ pub(super) async fn run(
         // After the replies, so that no caller waits for it.
         let newest = inner.state.read().expect("no writer panics while it holds the lock").resource_version;
         writer.mark.move_to(newest, writer.database.intent_commits());
-        writer.database.compact_if_due(inner.clock.now()).await;
+        inner.ages.record(&*inner.clock);
+        let events_before = inner.ages.find_cutoff(SignedDuration::from_hours(24 * KEPT_DAYS), &*inner.clock);
+        writer.database.compact_if_due(events_before).await;
         inner.hooks.commit.iter().for_each(|hook| hook.batch_finished());
     }
     requests.close();

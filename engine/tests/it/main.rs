@@ -15,3 +15,5 @@ mod store;
 mod driver;
 #[cfg(test)]
 mod patience;
+#[cfg(test)]
+mod wrong_clock;

@@ -80,8 +80,13 @@ fn delete_step_with_old_uid_keeps_recreated_child() {
     };
     let before = uid_of(&simulation);
     let app: App = store.get(&key("App", "shop")).unwrap().typed().unwrap();
-    let desired =
-        Desired { object: Arc::new(app), deleting: false, now: simulation.clock.now(), is_held: false };
+    let desired = Desired {
+        object: Arc::new(app),
+        deleting: false,
+        now: simulation.clock.now(),
+        steady_since: hearth_meta::Timestamp::MIN,
+        is_held: false,
+    };
     let step =
         |uid: &str| AppStep::Delete { kind: "Container".into(), name: "shop-web".into(), uid: uid.into() };
     let mut act = |step: AppStep| {

@@ -31,8 +31,10 @@ use crate::private_file;
 
 pub mod web_authority;
 
-/// Validity of a server certificate; some clients reject longer ones.
-const VALIDITY: SignedDuration = SignedDuration::from_hours(397 * 24);
+/// How long a new server certificate stays valid. Some clients reject more than 398 days, including [`BACKDATING`].
+const VALIDITY: SignedDuration = SignedDuration::from_hours(367 * 24);
+/// Clients whose clocks are behind the server's accept a new certificate too.
+const BACKDATING: SignedDuration = SignedDuration::from_hours(30 * 24);
 
 const RENEW_BEFORE_EXPIRY: SignedDuration = SignedDuration::from_hours(60 * 24);
 /// How often certificates are checked, since the machine's addresses may change.
@@ -243,9 +245,11 @@ fn issue(
     params.key_usages = vec![KeyUsagePurpose::DigitalSignature];
     params.extended_key_usages = vec![ExtendedKeyUsagePurpose::ServerAuth];
     params.use_authority_key_identifier_extension = true;
-    let end = expires_at.to_zoned(TimeZone::UTC).date();
-    params.not_before = date_time_ymd(2020, 1, 1);
-    params.not_after = date_time_ymd(end.year().into(), end.month().unsigned_abs(), end.day().unsigned_abs());
+    let midnight = |time: Timestamp| {
+        let day = time.to_zoned(TimeZone::UTC).date();
+        date_time_ymd(day.year().into(), day.month().unsigned_abs(), day.day().unsigned_abs())
+    };
+    (params.not_before, params.not_after) = (midnight(valid_from(expires_at)), midnight(expires_at));
     let key = &authority.key;
     let signed = params
         .signed_by(&server_key, &Issuer::new(authority_params(key), key))
@@ -260,14 +264,19 @@ fn issue(
 fn parse_certificate(text: &str, names: &BTreeSet<String>, now: Timestamp) -> Option<Current> {
     let first = text.lines().next()?;
     let expires_at = first.rsplit_once(" until ")?.1.parse().ok()?;
-    let is_ours = first == header(names, expires_at) && is_valid(expires_at, now);
+    let is_ours = text.starts_with(&header(names, expires_at)) && is_valid(expires_at, now);
     let key = read_key(text).ok().filter(|_| is_ours)?;
     Some(Current { key, names: names.clone(), expires_at })
 }
 
+fn valid_from(expires_at: Timestamp) -> Timestamp {
+    expires_at.saturating_sub(VALIDITY + BACKDATING).unwrap_or(expires_at)
+}
+
+/// The first two lines of the file. Certificates without the second one are valid for too long, and are replaced.
 fn header(names: &BTreeSet<String>, expires_at: Timestamp) -> String {
     let names: Vec<&str> = names.iter().map(String::as_str).collect();
-    format!("{HEADER}{} until {expires_at}", names.join(" "))
+    format!("{HEADER}{} until {expires_at}\nValid from {}", names.join(" "), valid_from(expires_at))
 }
 
 fn read_key(text: &str) -> anyhow::Result<Arc<CertifiedKey>> {
@@ -349,6 +358,18 @@ mod tests {
         let made = std::fs::read_to_string(folder.path().join("server.pem")).unwrap();
         ahead.renew(at(0)).unwrap();
         assert_ne!(made, std::fs::read_to_string(folder.path().join("server.pem")).unwrap());
+    }
+
+    #[test]
+    fn replaces_certificate_that_has_no_start_date() {
+        let folder = tempfile::tempdir().unwrap();
+        let file = folder.path().join("server.pem");
+        drop(certificate(folder.path(), example_names(), at(0)));
+        let made = std::fs::read_to_string(&file).unwrap();
+        assert!(made.contains(&format!(" until {}\nValid from {}\n", at(367), at(-30))), "{made}");
+        std::fs::write(&file, made.replace(&format!("Valid from {}\n", at(-30)), "")).unwrap();
+        drop(certificate(folder.path(), example_names(), at(100)));
+        assert!(std::fs::read_to_string(&file).unwrap().contains(&format!("Valid from {}\n", at(70))));
     }
 
     #[test]

@@ -120,7 +120,7 @@ pub(crate) fn find_work(store: &Store) -> Option<ObjectRef> {
             .metadata
             .creation_timestamp
             .as_ref()
-            .is_some_and(|it| now.duration_since(it.0) < PENDING_PATIENCE),
+            .is_some_and(|it| now.duration_since(it.0).abs() < PENDING_PATIENCE),
         RunPhase::Running | RunPhase::CleaningUp => true,
     };
     let is_progressing = |object: &Object| object.common().summary == Some(Summary::Progressing);

@@ -66,6 +66,26 @@ fn deletion_is_carried_out_after_thirty_days() {
 }
 
 #[test]
+fn boot_with_clock_ahead_carries_out_no_deletion() {
+    let directory = TempDir::new().unwrap();
+    let boot = |days: &[u64]| {
+        let space = open(&directory, 1);
+        for number in days {
+            space.record_time(day(*number));
+            space.purge(day(*number)).unwrap();
+        }
+        usage(&space)
+    };
+    let (space, pack) = (open(&directory, 1), id("data", 'a'));
+    store(&space, &pack, "photo", 0).unwrap();
+    space.delete(&pack, day(10)).unwrap();
+    space.record_time(day(10));
+    assert_eq!(boot(&[4000]), (1, 1));
+    assert_eq!(boot(&Vec::from_iter(11..=40)), (1, 1));
+    assert_eq!(boot(&[41]), (0, 0));
+}
+
+#[test]
 fn returning_undoes_an_intruder_once_and_can_be_undone() {
     let directory = TempDir::new().unwrap();
     let space = open(&directory, 100);

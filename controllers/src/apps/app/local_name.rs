@@ -26,7 +26,7 @@ pub(super) fn fallback(rendering: &Rendering<'_>, children: &Children, machine_n
         .metadata
         .creation_timestamp
         .as_ref()
-        .map(|created| rendering.desired.now.duration_since(created.0));
+        .map(|created| rendering.desired.now.duration_since(created.0).abs());
     let is_installing = children.containers.is_empty() || age.is_some_and(|age| age < OBJECTION_PERIOD);
     if !is_taken || !is_installing || app.spec.local_name.is_some() {
         return None;

@@ -37,7 +37,13 @@ fn desired(change: impl FnOnce(&mut AppSpec)) -> Desired<App> {
     app.metadata.namespace = Some("household".into());
     app.metadata.uid = Some("uid-app".into());
     app.metadata.generation = Some(1);
-    Desired { object: Arc::new(app), deleting: false, now: Timestamp::UNIX_EPOCH, is_held: false }
+    Desired {
+        object: Arc::new(app),
+        deleting: false,
+        now: Timestamp::UNIX_EPOCH,
+        steady_since: Timestamp::MIN,
+        is_held: false,
+    }
 }
 
 fn read(children: Vec<Object>) -> Children {

@@ -61,13 +61,13 @@ pub(super) fn crash_history(
     let crash_before = before.recent_deaths.last().filter(|_| new_crashes == 1).map(|time| time.0);
     let is_new =
         recent.len() > MAX_CRASHES || (new_crashes > 0 && has_crash_loop_delay(now, container, crash_before));
-    let recovered_at =
-        state.started_at.and_then(|at| at.checked_add(RECOVERY_TIME).ok()).filter(|_| state.running);
+    let started_at = state.started_at.map(|at| desired.corrected(at));
+    let recovered_at = started_at.and_then(|at| at.checked_add(RECOVERY_TIME).ok()).filter(|_| state.running);
     let is_over = recovered_at.is_some_and(|at| now >= at);
     let should_run = !desired.deleting && desired.object.spec.power == Power::Running;
     let since = known.or_else(|| is_new.then(|| state.finished_at.unwrap_or(now)));
 
-    let stable_at = state.started_at.and_then(|at| at.checked_add(STABLE_AFTER).ok());
+    let stable_at = started_at.and_then(|at| at.checked_add(STABLE_AFTER).ok());
     let is_usable = match state.health {
         Some(health) => health == Health::Healthy,
         None => stable_at.is_none_or(|at| now >= at),
@@ -85,6 +85,8 @@ pub(super) fn crash_history(
 fn recent_crashes(before: &ContainerStatus, new_crashes: i64, last: Option<Timestamp>) -> Vec<Timestamp> {
     let mut crashes: Vec<Timestamp> = before.recent_deaths.iter().map(|time| time.0).collect();
     if let (true, Some(last)) = (new_crashes > 0, last) {
+        // Crashes that were dated by a clock that was ahead would displace all later ones.
+        crashes.retain(|at| *at <= last);
         let started = before.started_at.as_ref().map(|time| time.0);
         let since = crashes.last().copied().max(started).filter(|since| *since < last);
         let limit = i64::try_from(MAX_CRASHES).unwrap_or(i64::MAX);

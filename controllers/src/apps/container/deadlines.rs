@@ -78,7 +78,7 @@ pub(super) fn wait_for_service(
 fn start_period(desired: &Desired<Container>, container: &ObservedContainer) -> (Timestamp, Timestamp) {
     // From `waitingSince` in the status, so that a restart of the server does not extend the deadline.
     let since = desired.object.status.as_ref().and_then(|status| status.waiting_since.as_ref());
-    let since = since.map_or(desired.now, |time| time.0);
+    let since = since.map_or(desired.now, |time| desired.counted_from(time.0));
     // The author of the check expects it to fail during its start period.
     let check = container.health_check.as_ref().filter(|check| check.is_enabled());
     let seconds = desired.object.spec.start_deadline_seconds();
@@ -105,7 +105,7 @@ pub(super) fn wait_for_job(
 ) -> Plan<ContainerAction> {
     let spec = &desired.object.spec;
     let seconds = spec.job_deadline_seconds();
-    let deadline = after(container.state.started_at.unwrap_or(desired.now), seconds);
+    let deadline = after(desired.counted_from(container.state.started_at.unwrap_or(desired.now)), seconds);
     let advice = match is_migration(spec) {
         true => Text::default(),
         false => text!(JobMayBeService, "; if it is meant to keep running, set `restart: unless-stopped`"),

@@ -37,7 +37,7 @@ impl ContainerController {
         let is_open = |exit: &LastExit| {
             exit.exit_code == Some(KILLED)
                 && !exit.out_of_memory
-                && desired.now.duration_since(at) < LATE_REPORT
+                && desired.now.duration_since(at).abs() < LATE_REPORT
         };
         // Without a restart by Docker, a command has started it, and the run before says nothing about this one.
         if state.restarts == 0 || known.as_ref().is_some_and(|exit| !is_open(exit)) {

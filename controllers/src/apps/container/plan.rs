@@ -16,7 +16,7 @@ use super::diff;
 use super::last_exit;
 use super::mounts::replaced_mounts;
 use super::observe::{ContainerObservation, UnmetDependency};
-use super::runs::{RunResult, plan_interrupted_job, requested_at, run_result};
+use super::runs::{RunResult, is_requested_after, plan_interrupted_job, run_result};
 use super::stack;
 use super::user::UserProblem;
 use crate::apps::app::databases::{describe_exit, is_job};
@@ -231,7 +231,7 @@ fn plan_replaced_mounts(
     let mut data = desired.object.spec.mounts.iter().map(|mount| &mount.path);
     let is_data = desired.namespace() != SYSTEM
         && data.any(|path| observed.replaced_mounts.iter().any(|it| clean(it) == clean(path)));
-    if is_data && requested_at(desired) <= container.state.started_at {
+    if is_data && !is_requested_after(desired, container.state.started_at) {
         let message = text!(
             WritesToReplacedData,
             "The data directory was replaced, but the container is still writing to the old one; once the copy is \
@@ -252,7 +252,7 @@ fn plan_exited_job(
     let run_again = || wait_for_requirements(desired, observed).unwrap_or_else(|| stop_and_remove(container));
     match run_result(desired, observed, container) {
         Some(RunResult::Completed) => Plan::nothing(),
-        _ if requested_at(desired) > container.state.finished_at => run_again(),
+        _ if is_requested_after(desired, container.state.finished_at) => run_again(),
         Some(RunResult::Interrupted) => plan_interrupted_job(desired, observed, container, run_again),
         Some(RunResult::Failed) | None => {
             let code = container.state.exit_code;
@@ -279,7 +279,7 @@ fn wait_for_crash_loop(
             text!(CrashesRepeatedlyWith, "The container keeps crashing, most recently with exit {code}")
         }
     };
-    let stable_at = stable_at(container).filter(|at| container.state.running && desired.now < *at);
+    let stable_at = stable_at(desired, container).filter(|at| container.state.running && desired.now < *at);
     let wait = Wait::new(Reason::CrashLoopBackOff, message);
     Plan::wait(match stable_at.or(crashes.recovered_at) {
         Some(until) => wait.until(until),
@@ -323,15 +323,15 @@ fn wait_for_health(
 ) -> Plan<ContainerAction> {
     // Without a health check, a restarted container counts as running only after a while.
     let is_on_trial = container.state.health.is_none() && container.state.restarts > 0;
-    match stable_at(container).filter(|at| is_on_trial && desired.now < *at) {
+    match stable_at(desired, container).filter(|at| is_on_trial && desired.now < *at) {
         Some(until) => Plan::wait(Wait::new(Reason::Restarting, restart_message(observed)).until(until)),
         None => wait_for_service(desired, &observed.readiness, container),
     }
 }
 
 /// When a restarted container starts to count as running.
-fn stable_at(container: &ObservedContainer) -> Option<Timestamp> {
-    container.state.started_at?.saturating_add(STABLE_AFTER).ok()
+fn stable_at(desired: &Desired<Container>, container: &ObservedContainer) -> Option<Timestamp> {
+    desired.corrected(container.state.started_at?).saturating_add(STABLE_AFTER).ok()
 }
 
 /// Waits for the first requirement that is not met before the container can be created or started; `None` if

@@ -88,11 +88,16 @@ impl ContainerController {
         };
         let before = status_of_run(desired, container);
         let mut early_check = before.and_then(|status| status.early_check.clone()).filter(|early| {
-            !is_failing || early.overrules_failure && desired.now < next_check_end(early.passed_at.0, &check)
+            !is_failing
+                || early.overrules_failure
+                    && desired.now < next_check_end(desired.corrected(early.passed_at.0), &check)
         });
         let mut is_unchecked = is_starting
             && container.health_output.is_empty()
-            && container.state.started_at.is_some_and(|at| desired.now < next_check_end(at, &check));
+            && container
+                .state
+                .started_at
+                .is_some_and(|at| desired.now < next_check_end(desired.corrected(at), &check));
         // Once a container was healthy, Docker alone judges it.
         let was_healthy = is_failing && before.is_some_and(was_healthy);
         let spec = &desired.object.spec;
@@ -197,5 +202,8 @@ fn next_check_end(after: Timestamp, check: &HealthCheck) -> Timestamp {
 
 /// How long the container has been running.
 pub(super) fn age(desired: &Desired<Container>, container: &ObservedContainer) -> SignedDuration {
-    container.state.started_at.map_or(SignedDuration::ZERO, |at| desired.now.duration_since(at))
+    container
+        .state
+        .started_at
+        .map_or(SignedDuration::ZERO, |at| desired.now.duration_since(desired.corrected(at)))
 }

@@ -100,7 +100,7 @@ fn known_run(desired: &Desired<Container>) -> Option<LastRun> {
     let status = desired.object.status.as_ref()?;
     let run = status.last_run.clone()?;
     let is_current = status.common.observed_generation == desired.object.metadata.generation
-        && requested_at(desired).is_none_or(|at| at <= run.ended_at.0);
+        && !is_requested_after(desired, Some(run.ended_at.0));
     is_current.then_some(run)
 }
 
@@ -110,7 +110,13 @@ fn is_same_time(stored: &Time, observed: Timestamp) -> bool {
 }
 
 pub(super) fn requested_at(desired: &Desired<Container>) -> Option<Timestamp> {
-    desired.object.metadata.annotations.as_ref()?.get(RECONCILE_REQUESTED_AT)?.parse().ok()
+    let time = desired.object.metadata.annotations.as_ref()?.get(RECONCILE_REQUESTED_AT)?.parse().ok()?;
+    // A request from the future would count as new after every run.
+    Some(desired.corrected(time))
+}
+
+pub(super) fn is_requested_after(desired: &Desired<Container>, event: Option<Timestamp>) -> bool {
+    requested_at(desired) > event.map(|time| desired.corrected(time))
 }
 
 /// Runs an interrupted job again after a delay. First the interruption is recorded in the status, so that it is
@@ -135,7 +141,7 @@ pub(super) fn plan_interrupted_job(
     let ended_at = container.state.finished_at.unwrap_or(desired.now);
     let is_recorded = known_run(desired).is_some_and(|run| is_same_time(&run.ended_at, ended_at));
     let delay = (1..interruptions).fold(MIN_DELAY, |delay, _| delay.saturating_mul(DELAY_FACTOR));
-    let start = if is_recorded { ended_at } else { desired.now };
+    let start = if is_recorded { desired.corrected(ended_at) } else { desired.now };
     let retry_at = start.saturating_add(delay).unwrap_or(Timestamp::MAX);
     if is_recorded && desired.now >= retry_at {
         return run_again();

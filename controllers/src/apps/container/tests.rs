@@ -48,7 +48,13 @@ pub(super) fn desired(spec: ContainerSpec) -> Desired<Container> {
     container.metadata.namespace = Some("household".into());
     container.metadata.uid = Some(UID.into());
     container.metadata.generation = Some(1);
-    Desired { object: Arc::new(container), deleting: false, now: Timestamp::UNIX_EPOCH, is_held: false }
+    Desired {
+        object: Arc::new(container),
+        deleting: false,
+        now: Timestamp::UNIX_EPOCH,
+        steady_since: Timestamp::MIN,
+        is_held: false,
+    }
 }
 
 fn running_container() -> ObservedContainer {

@@ -18,7 +18,13 @@ fn desired() -> Desired<Network> {
     let mut network = Network::new("photos", spec);
     network.metadata.namespace = Some("household".into());
     network.metadata.uid = Some("uid-1".into());
-    Desired { object: Arc::new(network), deleting: false, now: Timestamp::UNIX_EPOCH, is_held: false }
+    Desired {
+        object: Arc::new(network),
+        deleting: false,
+        now: Timestamp::UNIX_EPOCH,
+        steady_since: Timestamp::MIN,
+        is_held: false,
+    }
 }
 
 fn observe(ownership: Ownership) -> NetworkObservation {

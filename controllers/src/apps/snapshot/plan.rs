@@ -35,8 +35,6 @@ pub(super) fn plan(desired: &Desired<Snapshot>, observed: &SnapshotObservation) 
     let snapshot = &desired.object;
     let is_complete = matches!(observed.state, Some(SnapshotState::Complete(_)));
     let is_needed = !observed.needed_by.is_empty();
-    let expires_at = snapshot.status.as_ref().and_then(|status| status.expires_at.as_ref());
-    let has_expired = expires_at.is_some_and(|time| time.0 <= desired.now);
     let step = match snapshot.failure() {
         // It may be the only intact copy of the app's data.
         None if desired.deleting && is_complete && is_needed => {
@@ -57,7 +55,7 @@ pub(super) fn plan(desired: &Desired<Snapshot>, observed: &SnapshotObservation) 
             }
         }
         _ if desired.deleting => return Plan::nothing(),
-        _ if has_expired && !is_needed && !observed.is_app_updating => SnapshotStep::Expire,
+        _ if observed.has_expired && !is_needed && !observed.is_app_updating => SnapshotStep::Expire,
         None if is_complete => return Plan::nothing(),
         // In both cases the app may be running again, so it is too late for another attempt.
         Some(failure) => return Plan::blocked(Reason::StepFailed, failure.clone()),

@@ -131,7 +131,13 @@ impl DomainController {
             }
             (DomainStep::Keep(certificate), Some(account), Some(order)) => {
                 let (certificate, directory) = (certificate.clone(), account.authority.directory);
-                ledger.certificate = Some(Kept { certificate, key: order.key, directory, suggested: None });
+                ledger.certificate = Some(Kept {
+                    certificate,
+                    key: order.key,
+                    directory,
+                    received_at: Some(Time(now())),
+                    suggested: None,
+                });
                 (ledger.order, ledger.authority_pause) = (None, None);
             }
             (DomainStep::Abandon(why), ..) => {

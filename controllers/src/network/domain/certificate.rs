@@ -41,7 +41,7 @@ pub(super) fn check(desired: &Desired<Domain>, observed: &DomainObservation, has
             finding.found(Pending, text!(RecordAwaited, "Waiting for the DNS record"))
         };
     };
-    if now < kept.renew_at() {
+    if now < kept.next_order_at(now) {
         let finding = finding.found(
             Passed,
             text!(
@@ -56,7 +56,7 @@ pub(super) fn check(desired: &Desired<Domain>, observed: &DomainObservation, has
         return match (ledger.find_written(&record).filter(|_| observed.zone.is_ok()), pause) {
             (Some(_), None) => finding.then(DomainStep::WriteRecord { record, value: None }),
             (Some(_), Some(pause)) => finding.again_at(pause.until.0),
-            (None, _) => finding.again_at(kept.renew_at()),
+            (None, _) => finding.again_at(kept.next_order_at(now)),
         };
     }
     let renewal = order(finding, desired, observed);

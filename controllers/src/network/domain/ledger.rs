@@ -47,6 +47,9 @@ pub(super) struct Kept {
     pub(super) key: String,
     /// Of its authority.
     pub(super) directory: String,
+    /// When it arrived, by this machine's clock.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub(super) received_at: Option<Time>,
     /// When its authority wants it to be renewed.
     #[serde(skip)]
     pub(super) suggested: Option<Timestamp>,
@@ -110,6 +113,13 @@ impl Kept {
     pub(super) fn renew_at(&self) -> Timestamp {
         let earliest = after(self.at(0), 24 * 3600);
         self.suggested.map_or(Timestamp::MAX, |time| time.max(earliest)).min(self.at(20))
+    }
+
+    /// To a clock that is ahead, a new certificate is due at once. Ordering more than one a day would hit the CA's rate limit.
+    pub(super) fn next_order_at(&self, now: Timestamp) -> Timestamp {
+        let due = self.renew_at();
+        let early = self.received_at.as_ref().filter(|time| (due..=now).contains(&time.0));
+        early.map_or(due, |time| after(time.0, 24 * 3600))
     }
 
     /// A renewal may fail for a thirtieth of the certificate's life before a person is needed: 3 of 90 days.
@@ -203,7 +213,7 @@ impl Ledger {
         let is_repeated = |earlier: &&Written| {
             Some(earlier.value.as_str()) == value
                 && earlier.inputs == inputs
-                && now < after(earlier.at.0, SAME_ATTEMPT_SECONDS)
+                && (earlier.at.0..after(earlier.at.0, SAME_ATTEMPT_SECONDS)).contains(&now)
         };
         let since =
             self.find_written(record).filter(is_repeated).map_or(Time(now), |earlier| earlier.since.clone());

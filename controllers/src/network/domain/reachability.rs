@@ -37,8 +37,8 @@ pub(super) fn check(desired: &Desired<Domain>, observed: &DomainObservation) -> 
     };
     let is_in_use = desired.object.status.as_ref().is_some_and(|status| status.in_use);
     let written = observed.ledger.find_written(&record::wildcard(spec));
-    let may_be_cached =
-        is_in_use && written.is_some_and(|written| now < after(written.since.0, CACHE_SECONDS));
+    let may_be_cached = is_in_use
+        && written.is_some_and(|written| now < after(desired.corrected(written.since.0), CACHE_SECONDS));
     let finding = match (&home.resolved, &home.is_served, home.blocked_port) {
         (_, Err(problem), _) => finding.found(Failed, text!(ProxyLacksHttps, "The reverse proxy is not serving HTTPS: {problem}", problem = Text::detail(problem))),
         (_, _, Some(port)) => finding.found(Failed, text!(FirewallBlocksPort, "The firewall is blocking port {port}")).advise(text!(AllowTcpPort, "Run `ufw allow {port}/tcp`")),

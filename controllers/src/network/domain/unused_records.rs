@@ -66,7 +66,7 @@ pub(super) fn check(desired: &Desired<Domain>, observed: &DomainObservation) -> 
         }
         // Shortly after a write, another value is the one before it.
         (Ok(published), Ok(wildcard), ..)
-            if now >= after(written.at.0, PATIENCE_SECONDS)
+            if now >= after(desired.corrected(written.at.0), PATIENCE_SECONDS)
                 && is_taken_over(published, written, wildcard) =>
         {
             finding

@@ -12,7 +12,13 @@ const LAN: Ipv4Addr = Ipv4Addr::new(192, 168, 1, 5);
 
 fn desired(host: &str) -> Desired<MdnsName> {
     let object = MdnsName::new("name", MdnsNameSpec { host: host.into() });
-    Desired { object: Arc::new(object), deleting: false, now: Timestamp::UNIX_EPOCH, is_held: false }
+    Desired {
+        object: Arc::new(object),
+        deleting: false,
+        now: Timestamp::UNIX_EPOCH,
+        steady_since: Timestamp::MIN,
+        is_held: false,
+    }
 }
 
 fn observed(names: &[(&str, PublishedName)]) -> ObservedNames {

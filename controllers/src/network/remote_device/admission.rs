@@ -79,10 +79,13 @@ pub(super) fn decide(
 ) -> Admission {
     let (key, before) = (&device.spec.public_key, device.status.clone().unwrap_or_default());
     let created = device.metadata.creation_timestamp.as_ref().map_or(0, |time| time.0.as_second());
-    let is_in_time = |time: Timestamp| time.as_second() <= created + PAIRING_SECONDS;
+    // The lower limit ends a code that was created while the clock was ahead, or that a clock that is behind would revive.
+    let is_in_time = |time: Timestamp| (time.as_second() - created).abs() <= PAIRING_SECONDS;
     let handshake = tunnel.and_then(|tunnel| tunnel.peers.get(key)?.last_handshake.clone());
     let last_seen_at = match (before.last_seen_at, handshake) {
-        (Some(seen), Some(new)) if new.0.as_second() >= seen.0.as_second() + LAST_SEEN_SECONDS => Some(new),
+        (Some(seen), Some(new)) if (new.0.as_second() - seen.0.as_second()).abs() >= LAST_SEEN_SECONDS => {
+            Some(new)
+        }
         (seen, new) => seen.or(new.filter(|time| is_in_time(time.0))),
     };
     let offered = access.zip(tunnel).and_then(|(access, tunnel)| offer(device, access, tunnel));
@@ -119,7 +122,8 @@ pub(super) fn decide(
         )
     } else if namespace != HOUSEHOLD && !person.as_ref().is_some_and(User::is_active) {
         (DeviceState::Suspended, text!(DevicePersonDisabled, "The device owner's account is disabled"))
-    } else if device.spec.expires_at.as_ref().is_some_and(|time| time.0 <= now) {
+    } else if device.spec.expires_at.as_ref().is_some_and(|time| store.has_expired(&device.metadata, time.0))
+    {
         (DeviceState::Suspended, text!(DeviceExpired, "The device's access has expired"))
     } else if offered.is_none() {
         (DeviceState::Suspended, text!(RemoteAccessOff, "Remote access is off or not working"))

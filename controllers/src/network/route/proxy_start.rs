@@ -35,7 +35,8 @@ fn is_starting(desired: &Desired<Route>, store: &Store) -> bool {
     // The Container is created when its image is present.
     let Some(container) = store.get(&Key::of::<Container>(SYSTEM, PROXY)) else { return true };
     let started_at = container.status_of::<Container>().and_then(|status| status.started_at.as_ref());
-    !has_problem(&container) && started_at.is_none_or(|at| desired.now.duration_since(at.0) < SOCKET_DELAY)
+    !has_problem(&container)
+        && started_at.is_none_or(|at| desired.now.duration_since(desired.corrected(at.0)) < SOCKET_DELAY)
 }
 
 fn has_problem(object: &Object) -> bool {

@@ -21,7 +21,13 @@ fn desired(spec: RouteSpec) -> Desired<Route> {
     let mut route = Route::new("photos", RouteSpec { hosts: vec!["photos.local".into()], ..spec });
     route.metadata.namespace = Some("household".into());
     route.metadata.uid = Some("uid-1".into());
-    Desired { object: Arc::new(route), deleting: false, now: Timestamp::UNIX_EPOCH, is_held: false }
+    Desired {
+        object: Arc::new(route),
+        deleting: false,
+        now: Timestamp::UNIX_EPOCH,
+        steady_since: Timestamp::MIN,
+        is_held: false,
+    }
 }
 
 fn observe(routes: Vec<ObservedRoute>) -> RouteObservation {

@@ -32,7 +32,8 @@ pub(super) fn describe(store: &Store) -> SavedAccess {
     let objects = devices.into_iter().chain(store.list(&Query::of::<ShareLink>()).items);
     let is_api_token = |token: &Arc<Object>| {
         let expiry = token.spec_of::<Token>().and_then(|spec| spec.expires_at.as_ref());
-        token.annotation(BROWSER).is_none() && expiry.is_none_or(|time| time.0 > store.clock().now())
+        token.annotation(BROWSER).is_none()
+            && expiry.is_none_or(|time| !store.has_expired(&token.metadata, time.0))
     };
     let tokens = store.list(&Query::of::<Token>()).items.into_iter().filter(is_api_token);
     SavedAccess {

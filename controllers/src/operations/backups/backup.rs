@@ -98,7 +98,7 @@ impl Procedure for BackupProcedure {
             return Some(waiting_for(other));
         }
         if run.phase != RunPhase::Pending {
-            return wait_for_stop(store, run, &Holder::Backup(desired.name().into()), desired.now)
+            return wait_for_stop(store, run, &Holder::Backup(desired.name().into()), desired)
                 .or_else(|| app::wait_for_hook(store, desired, run));
         }
         // A repair moves data that a restore reads.

@@ -140,6 +140,7 @@ impl<P: Procedure> RunOperation<P> {
     fn gives_up(&self, error: &StepError, desired: &Desired<P::Kind>, phase: &Phase<'_>) -> bool {
         let (mut all, now) = (self.failing_since.lock().unwrap_or_else(PoisonError::into_inner), phase.now());
         let since = all.entry(desired.uid().to_owned()).or_insert(now);
+        *since = desired.counted_from(*since);
         // An attempt that has worked for that long has made progress.
         if error.reason != Reason::BackendUnavailable || now.duration_since(desired.now) > RETRY_DEADLINE {
             *since = now;

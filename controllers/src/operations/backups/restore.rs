@@ -114,8 +114,8 @@ impl Procedure for RestoreProcedure {
             {
                 None
             }
-            None => wait_for_stop(store, run, &Holder::Restore(desired.name().into()), desired.now)
-                .or_else(|| start::wait_for_start(store, run, desired.now)),
+            None => wait_for_stop(store, run, &Holder::Restore(desired.name().into()), desired)
+                .or_else(|| start::wait_for_start(store, run, desired)),
         }
     }
 

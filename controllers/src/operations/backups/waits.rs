@@ -26,13 +26,28 @@ pub(super) fn is_stopped(store: &Store, item: &ItemStatus, holder: &Holder) -> b
     app.is_none_or(|app| is_stopped_for(store, &app, holder))
 }
 
+/// When the item's current phase times out, or `None` if it already has.
+pub(super) fn find_deadline<K>(
+    desired: &Desired<K>,
+    item: &ItemStatus,
+    limit: SignedDuration,
+) -> Option<Timestamp> {
+    let deadline = desired.counted_from(item.since.as_ref()?.0).checked_add(limit).ok()?;
+    (desired.now < deadline).then_some(deadline)
+}
+
 /// `None` also after the deadline, when the phase fails.
-pub(super) fn wait_for_stop(store: &Store, run: &Run, holder: &Holder, now: Timestamp) -> Option<Wait> {
+pub(super) fn wait_for_stop<K>(
+    store: &Store,
+    run: &Run,
+    holder: &Holder,
+    desired: &Desired<K>,
+) -> Option<Wait> {
     let (_, item) =
         run.current().filter(|(_, item)| item.phase.stops_app() && !is_stopped(store, item, holder))?;
     let may_hang = matches!(holder, Holder::Backup(_)) && network::find_away_of_app(store, item).is_some();
     let limit = if may_hang { STOP_DEADLINE_WITHOUT_NAS } else { STOP_DEADLINE };
-    let deadline = item.since.as_ref()?.0.checked_add(limit).ok().filter(|deadline| now < *deadline)?;
+    let deadline = find_deadline(desired, item, limit)?;
     Some(
         Wait::new(Reason::Applying, text!(StopAwaited, "Waiting for {item} to stop", item = item.item))
             .until(deadline),
@@ -72,7 +87,9 @@ pub(super) fn not_stopped() -> Halt {
 ///
 /// A damaged record of updates stops no run, since it also keeps every installation from beginning.
 pub(super) async fn wait_for_installation<K: Resource>(home: &Home, desired: &Desired<K>) -> Option<Wait> {
-    let age = desired.now.duration_since(desired.object.meta().creation_timestamp.as_ref()?.0);
+    let age = desired
+        .now
+        .duration_since(desired.counted_from(desired.object.meta().creation_timestamp.as_ref()?.0));
     let must_wait = age < INSTALLATION_DEADLINE && home.backends.releases.inspect().await.ok()?.is_changing();
     let wait = Wait::new(
         Reason::DependencyNotReady,

@@ -116,7 +116,7 @@ fn start(
     app: &App,
     plan: &ImportPlan,
 ) -> Plan<ImportStep> {
-    let since = observed.status.since.as_ref().map_or(desired.now, |since| since.0);
+    let since = observed.status.since.as_ref().map_or(desired.now, |since| desired.counted_from(since.0));
     let deadline = since + START_ALLOWANCE + SignedDuration::from_secs(app.spec.health_deadline_seconds);
     let status =
         app.current_status().filter(|_| app.spec.state == Power::Running).map(|status| &status.common);

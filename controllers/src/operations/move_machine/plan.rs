@@ -167,14 +167,16 @@ fn judge(desired: &Desired<Move>, observed: &MoveObservation, app: &App) -> Plan
     let unchecked = statuses()
         .filter(|it| it.state.as_deref() == Some("running") && it.health.is_none() && it.port.is_none());
     let proven_at = unchecked.filter_map(|it| it.common.conditions.iter().find(|it| it.type_ == "Ready"));
-    let proven_at = proven_at.map(|ready| after(ready.last_transition_time.0, PROBATION)).max();
+    let proven_at =
+        proven_at.map(|ready| after(desired.corrected(ready.last_transition_time.0), PROBATION)).max();
     let allowed = |it: &Container| match it.spec.r#type {
         // Loading a large dump takes long.
         ContainerType::Job if hold::is_running(it) => it.spec.job_deadline_seconds(),
         _ => it.spec.start_deadline_seconds(),
     };
-    let since =
-        statuses().filter_map(|it| Some(it.completed_at.as_ref()?.0)).fold(observed.since, Timestamp::max);
+    let since = statuses()
+        .filter_map(|it| Some(desired.corrected(it.completed_at.as_ref()?.0)))
+        .fold(observed.since, Timestamp::max);
     let deadline = after(
         since,
         START_ALLOWANCE + SignedDuration::from_secs(observed.containers.iter().map(allowed).sum()),

@@ -214,7 +214,13 @@ mod tests {
     /// It has never been found, so an absent directory would be created.
     fn plan_while_unreachable(is_current: bool) -> Plan<FolderStep> {
         let object = Arc::new(Folder::new("films", FolderSpec::default()));
-        let desired = Desired { object, deleting: false, now: Timestamp::UNIX_EPOCH, is_held: false };
+        let desired = Desired {
+            object,
+            deleting: false,
+            now: Timestamp::UNIX_EPOCH,
+            steady_since: Timestamp::MIN,
+            is_held: false,
+        };
         let folder = ObservedFolder {
             path: "/var/lib/hearth/folders/household/films".into(),
             state: FolderState::Unreachable,

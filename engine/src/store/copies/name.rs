@@ -1,4 +1,4 @@
-//! File names of copies, such as `2026-11-29T12-00-00Z-hourly-at-1234.db`. They sort by time.
+//! File names of copies, such as `2026-11-29T12-00-00Z-hourly-at-1234.db`.
 
 use std::path::{Path, PathBuf};
 
@@ -67,14 +67,13 @@ pub(super) fn name(at: Timestamp, interval: CopyInterval, resource_version: u64)
 
 /// The oldest copies of each interval beyond the number that is kept. Copies that are dated in the future are counted
 /// separately: either their date or the current time is wrong, and neither group may displace the other.
+/// `copies` is in the order of `Store::copies`.
 pub(super) fn expired(copies: &[CopyFile], now: Timestamp) -> Vec<&CopyFile> {
     let mut expired = Vec::new();
     for interval in [CopyInterval::Hourly, CopyInterval::Daily] {
         for is_future in [false, true] {
             let is_in_group = |copy: &&CopyFile| copy.interval == interval && (copy.at > now) == is_future;
             let mut group = Vec::from_iter(copies.iter().filter(is_in_group));
-            // Unlike the dates, resourceVersions are in order even after the clock has jumped.
-            group.sort_by_key(|copy| (copy.resource_version, copy.at));
             group.truncate(group.len().saturating_sub(interval.retention()));
             expired.extend(group);
         }
@@ -135,7 +134,7 @@ mod tests {
             let at = format!("2040-01-{day:02}T00:00:00Z").parse().unwrap();
             CopyFile::parse(Path::new(&name(at, CopyInterval::Daily, 100 - day)), 0).unwrap()
         };
-        let copies: Vec<_> = (1..=16).map(copy).collect();
+        let copies: Vec<_> = (1..=16).rev().map(copy).collect();
         let expired = expired(&copies, "2026-11-20T12:00:00Z".parse().unwrap());
         assert_eq!(Vec::from_iter(expired.iter().map(|copy| copy.resource_version)), [84, 85]);
     }

@@ -107,7 +107,21 @@ async fn copies_continue_after_clock_was_ahead() {
     now.set_wall("2026-11-29T12:00:00Z".parse().unwrap());
     test.card("a").await;
     test.store.copy_if_due().await;
-    assert_eq!(test.names(), ["2026-11-29T12-00-00Z-daily-at-2.db", "2099-01-01T00-00-00Z-daily-at-1.db"]);
+    assert_eq!(test.names(), ["2099-01-01T00-00-00Z-daily-at-1.db", "2026-11-29T12-00-00Z-daily-at-2.db"]);
+}
+
+#[tokio::test]
+async fn copies_of_an_earlier_store_expire_first() {
+    let test = TestStore::new().await;
+    let folder = test.folder.path().join("copies");
+    std::fs::create_dir(&folder).unwrap();
+    for day in 10..24 {
+        std::fs::write(folder.join(format!("2026-10-{day}T00-00-00Z-daily-at-90{day}.db")), "").unwrap();
+    }
+    test.store.copy_if_due().await;
+    let names = test.names();
+    assert_eq!(names[0], "2026-10-11T00-00-00Z-daily-at-9011.db");
+    assert_eq!(names[13..], ["2026-11-29T12-00-00Z-daily-at-1.db"]);
 }
 
 #[tokio::test]

@@ -174,9 +174,9 @@ fn last_seen_at(token: &Object) -> Option<String> {
 
 /// Removes expired sessions, and makes room for one of `user`.
 async fn remove_old(store: &Store, user: &str, options: &WriteOptions) -> Result<(), ApiError> {
-    let now = store.clock().now();
     let end = |token: &Object| Some(token.spec_of::<Token>()?.expires_at.as_ref()?.0);
-    let mut old = list_sessions(store, |token| end(token).is_some_and(|end| end <= now));
+    let mut old =
+        list_sessions(store, |token| end(token).is_some_and(|end| store.has_expired(&token.metadata, end)));
     old.extend(list_sessions(store, |token| user_of(token) == Some(user)).into_iter().skip(MAX_SESSIONS - 1));
     for token in old {
         remove_object(store, &token, options).await?;

@@ -118,7 +118,7 @@ impl Tokens {
         if object.spec_differs::<Token, _>(found, |spec| &spec.sha256) {
             return None;
         }
-        let (rights, uid) = (Rights::of(&self.inner.store, &object, now)?, object.uid());
+        let (rights, uid) = (Rights::of(&self.inner.store, &object)?, object.uid());
         let is_same = |entry: &TokenUsage| entry.rights == rights && !entry.caller.revoked.is_cancelled();
         if !usage.get(uid).is_some_and(is_same) {
             let caller = rights.caller(self.inner.closing.child_token());
@@ -180,7 +180,7 @@ impl Tokens {
         let mut next = CHECK_INTERVAL;
         self.usage().retain(|uid, usage| {
             let object = self.inner.store.by_uid(uid);
-            let rights = object.and_then(|object| Rights::of(&self.inner.store, &object, now));
+            let rights = object.and_then(|object| Rights::of(&self.inner.store, &object));
             if rights.as_ref() != Some(&usage.rights) {
                 usage.caller.revoked.cancel();
                 return false;
@@ -234,9 +234,8 @@ impl Users for Tokens {
         if name == ADMIN {
             return self.admin(ADMIN);
         }
-        let now = self.inner.store.clock().now();
         let tokens = self.inner.store.list(&Query::of::<Token>()).items;
-        let rights = tokens.iter().filter_map(|object| Rights::of(&self.inner.store, object, now));
+        let rights = tokens.iter().filter_map(|object| Rights::of(&self.inner.store, object));
         let mut grants: Vec<_> =
             rights.filter(|rights| rights.user == name).flat_map(|rights| rights.grants()).collect();
         if let Some(person) = Person::find(&self.inner.store, name) {
@@ -252,11 +251,10 @@ impl Users for Tokens {
 
 /// The names of all tokens that are valid now.
 pub(crate) fn valid_token_names(store: &Store) -> Vec<String> {
-    let now = store.clock().now();
     let tokens = store.list(&Query::of::<Token>()).items;
     tokens
         .iter()
-        .filter(|object| Rights::of(store, object, now).is_some())
+        .filter(|object| Rights::of(store, object).is_some())
         .map(|object| object.name().to_owned())
         .collect()
 }

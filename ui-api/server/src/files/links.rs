@@ -107,9 +107,10 @@ fn find_person(store: &Store, link: &Object) -> Result<Person, Refusal> {
     works.then_some(person).ok_or(Refusal::Revoked)
 }
 
+/// Whether the link has been expired for at least `since`.
 pub(crate) fn has_expired(store: &Store, link: &Object, since: SignedDuration) -> bool {
     let end = link.spec_of::<ShareLink>().and_then(|spec| spec.expires_at.as_ref());
-    end.is_some_and(|end| store.clock().now().duration_since(end.0) >= since)
+    end.is_some_and(|end| store.has_expired(&link.metadata, end.0) && store.age_of(end.0) >= since)
 }
 
 /// Returns the person of a link that works now. `link` may have been read long ago.

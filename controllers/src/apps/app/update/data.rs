@@ -115,5 +115,18 @@ pub fn snapshot_for_rollback<'a>(
     let alike: Vec<&str> = alike.map(ResourceExt::name).collect();
     let usable =
         snapshots.into_iter().filter(|it| it.is_usable() && alike.contains(&it.spec.revision.as_str()));
-    usable.max_by_key(|snapshot| (!snapshot.name().ends_with(FAILED), taken_at(snapshot), snapshot.name()))
+    let (of_updates, others): (Vec<&Snapshot>, Vec<&Snapshot>) =
+        usable.partition(|it| transaction_number(it).is_some());
+    // A wrong clock may have dated a snapshot, so dates decide only where there are no numbers.
+    let last_update =
+        of_updates.into_iter().max_by_key(|it| (!it.name().ends_with(FAILED), transaction_number(it)));
+    let candidates = others.into_iter().chain(last_update);
+    candidates
+        .max_by_key(|snapshot| (!snapshot.name().ends_with(FAILED), taken_at(snapshot), snapshot.name()))
+}
+
+/// Returns 3 for `photos-3-before` and `photos-3-failed`.
+fn transaction_number(snapshot: &Snapshot) -> Option<u64> {
+    let (rest, purpose) = snapshot.name().rsplit_once('-')?;
+    rest.rsplit_once('-')?.1.parse().ok().filter(|_| purpose == "before" || purpose == FAILED)
 }

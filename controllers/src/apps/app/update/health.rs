@@ -161,7 +161,9 @@ fn judge_container(container: Option<&Container>, is_new: bool, clock: &Deadline
     let is_unproven = status.health.is_none() || status.early_check.is_some();
     match (status.common.summary, status.common.reason, job) {
         (Some(Summary::Ready), ..) if is_new && is_running && is_unproven => {
-            let started_at = status.started_at.as_ref().map_or(clock.since, |time| time.0.max(clock.since));
+            // A clock that was ahead may have dated the start.
+            let started_at = status.started_at.as_ref().filter(|time| time.0 < after(clock.now, RECHECK));
+            let started_at = started_at.map_or(clock.since, |time| time.0.max(clock.since));
             wait(after(started_at, PROBATION), Health::Healthy)
         }
         (Some(Summary::Ready), ..) => Health::Healthy,

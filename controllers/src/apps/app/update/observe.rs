@@ -84,6 +84,7 @@ impl NotesByApp {
         let stage = (journal.transactions, transaction.stage);
         let new = StageNotes { stage, since: desired.now, ..StageNotes::default() };
         let mut notes = before.filter(|notes| notes.stage == stage).unwrap_or(new);
+        notes.since = desired.counted_from(notes.since);
         let is_suspended = desired.object.spec.state == Power::Stopped || is_suspended(&observed.children);
         if is_suspended || notes.was_suspended {
             (notes.since, notes.was_suspended) = (desired.now, is_suspended);

@@ -79,6 +79,7 @@ pub(crate) fn as_it_ran(app: &mut App, saved: Files) -> Result<Files, String> {
         object: Arc::new(app.clone()),
         deleting: false,
         now: Timestamp::UNIX_EPOCH,
+        steady_since: Timestamp::MIN,
         is_held: false,
     };
     let sources = Sources::read(&saved);

@@ -180,7 +180,7 @@ fn wait_for_replicas(desired: &Desired<Container>, service: &ObservedService, re
     let since = ready
         .iter()
         .map(|task| task.since.0)
-        .fold(waiting_since.map_or(desired.now, |it| it.0), Timestamp::max);
+        .fold(waiting_since.map_or(desired.now, |it| desired.counted_from(it.0)), Timestamp::max);
     let counts = text!(
         ReplicasReady,
         "{count} of {replicas} replicas are ready",

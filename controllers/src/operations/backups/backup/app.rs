@@ -22,6 +22,7 @@ use crate::apps::volume::{data_dir, describe_missing_disk, find_missing_disk};
 use crate::operations::backups::Home;
 use crate::operations::backups::description::{Description, SavedDirectory, find_class};
 use crate::operations::backups::procedure::Halt;
+use crate::operations::backups::waits::find_deadline;
 use crate::support::typed::ResourceExt;
 
 /// How earlier releases recorded a failed hook in a backup that is still running.
@@ -135,8 +136,7 @@ pub(super) fn wait_for_hook(store: &Store, desired: &Desired<Backup>, run: &Run)
     let (_, item) = run.current().filter(|(_, item)| item.phase == ItemPhase::Preparing)?;
     let app: App = store.by_uid(item.instance.as_ref()?)?.typed().ok()?;
     let limit = if has_job(store, &app, desired.uid()) { HOOK_DEADLINE } else { HOOK_START_DEADLINE };
-    let deadline =
-        item.since.as_ref()?.0.checked_add(limit).ok().filter(|deadline| desired.now < *deadline)?;
+    let deadline = find_deadline(desired, item, limit)?;
     let wait = Wait::new(
         Reason::Applying,
         text!(HookAwaited, "Waiting for the backup hook of {item} to finish", item = item.item),

@@ -1,15 +1,16 @@
 //! The phase `Starting`: whether a restored app, or a copy of it, becomes healthy.
 
 use hearth_engine::Store;
-use hearth_engine::controller::Wait;
+use hearth_engine::controller::{Desired, Wait};
 use hearth_kinds::backup::{ItemPhase, Run};
 use hearth_kinds::{App, Restore};
-use hearth_meta::{Reason, SignedDuration, Summary, Text, Timestamp, text};
+use hearth_meta::{Reason, SignedDuration, Summary, Text, text};
 
 use crate::apps::app::databases::{is_save, list_containers};
 use crate::apps::app::hooks::describe_failure;
 use crate::apps::app::storage::summarize_without_move;
 use crate::operations::backups::procedure::{Halt, Phase};
+use crate::operations::backups::waits::find_deadline;
 use crate::support::typed::ResourceExt;
 
 /// Time to pull its images, and to wait for other installations.
@@ -39,14 +40,14 @@ fn summarize_start(store: &Store, app: &App) -> Option<Summary> {
 }
 
 /// `None` once it is clear whether the app works.
-pub(super) fn wait_for_start(store: &Store, run: &Run, now: Timestamp) -> Option<Wait> {
+pub(super) fn wait_for_start(store: &Store, run: &Run, desired: &Desired<Restore>) -> Option<Wait> {
     let (_, item) = run.current().filter(|(_, item)| item.phase == ItemPhase::Starting)?;
     let app = find_started(store, item.instance.as_deref())?;
     let allowance = match app.current_status().and_then(|status| status.common.reason) {
         Some(Reason::FolderMissing | Reason::DeviceMissing) => MISSING_ALLOWANCE,
         _ => START_ALLOWANCE.saturating_add(SignedDuration::from_secs(app.spec.health_deadline_seconds)),
     };
-    let deadline = item.since.as_ref()?.0.checked_add(allowance).ok().filter(|deadline| now < *deadline)?;
+    let deadline = find_deadline(desired, item, allowance)?;
     let is_decided =
         matches!(summarize_start(store, &app), Some(Summary::Ready | Summary::Failed | Summary::NeedsYou));
     (!is_decided).then(|| {

@@ -30,7 +30,13 @@ fn next_action(now: &str, spec: Value, attempt: Value) -> String {
         key_confirmed_at: Some(Time("2026-01-01T00:00:00Z".parse().unwrap())),
         ..RepositoryState::default()
     };
-    let desired = Desired { object, deleting: false, now: now.parse().unwrap(), is_held: false };
+    let desired = Desired {
+        object,
+        deleting: false,
+        now: now.parse().unwrap(),
+        steady_since: hearth_meta::Timestamp::MIN,
+        is_held: false,
+    };
     let zone = TimeZone::posix("CET-1CEST,M3.5.0,M10.5.0/3").unwrap();
     let plan = plan(&desired, &TargetObservation { repository, ..TargetObservation::default() }, &zone);
     match (plan.steps.first(), plan.blocked) {
@@ -95,8 +101,13 @@ fn after_tests(apps: &str) -> (Vec<String>, String, String) {
         ..TargetObservation::default()
     };
     let object: Arc<BackupTarget> = Arc::new(serde_json::from_value(target).unwrap());
-    let mut desired =
-        Desired { object, deleting: false, now: "2026-03-27T09:00:00Z".parse().unwrap(), is_held: false };
+    let mut desired = Desired {
+        object,
+        deleting: false,
+        now: "2026-03-27T09:00:00Z".parse().unwrap(),
+        steady_since: hearth_meta::Timestamp::MIN,
+        is_held: false,
+    };
     for (day, app) in (1..).zip(apps.chars()) {
         let phase = if app.is_uppercase() { "Failed" } else { "Succeeded" };
         let item = format!("app/{}", app.to_lowercase());

@@ -105,7 +105,9 @@ pub(crate) async fn accept(
 
 pub(super) fn is_valid(state: &SignInState, invite: &Invite) -> bool {
     let is_admin = |uid: &str| Person::find_by_uid(&state.store, uid).is_some_and(|person| person.is_admin());
-    invite.expires_at.0 > state.store.clock().now() && invite.created_by.as_deref().is_none_or(is_admin)
+    let end = invite.expires_at.0;
+    !state.store.has_ended(end.saturating_sub(LIFETIME).unwrap_or(end), end)
+        && invite.created_by.as_deref().is_none_or(is_admin)
 }
 
 fn invited_person(state: &SignInState, code: &str) -> Result<Person, ApiError> {

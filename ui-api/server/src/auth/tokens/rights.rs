@@ -28,7 +28,7 @@ pub(super) struct Rights {
 
 impl Rights {
     /// `None` if the Token expired or is being deleted, or if its person is disabled or deleted.
-    pub(super) fn of(store: &Store, object: &Object, now: Timestamp) -> Option<Self> {
+    pub(super) fn of(store: &Store, object: &Object) -> Option<Self> {
         let token: Token = object.typed().ok().filter(|_| !object.is_terminating())?;
         let mut rights = Self {
             user: token.user().to_owned(),
@@ -49,7 +49,7 @@ impl Rights {
             rights.has_account = sessions::is_session(object);
             rights.follow(&person);
         }
-        rights.expires_at.is_none_or(|end| end > now).then_some(rights)
+        rights.expires_at.is_none_or(|end| !store.has_expired(&object.metadata, end)).then_some(rights)
     }
 
     fn follow(&mut self, person: &Person) {

@@ -22,7 +22,7 @@ use super::keys::Keys;
 use super::removal::delete;
 
 /// Enough to install the package meanwhile.
-const LIFETIME: SignedDuration = SignedDuration::from_mins(30);
+pub(super) const LIFETIME: SignedDuration = SignedDuration::from_mins(30);
 const MAX_ADDRESSES: usize = 3;
 const DEVICE_TIMEOUT: Duration = Duration::from_secs(20);
 

@@ -68,6 +68,9 @@ impl Keys {
         now: Timestamp,
     ) -> Result<Self, String> {
         let is_known = self.machine.as_deref() == Some(fingerprint);
+        // A token with more time left than it ever had was issued or is checked with a wrong clock.
+        let left = self.token_expires_at.duration_since(now);
+        let is_current = left.is_positive() && left <= super::invitation::LIFETIME * 2;
         match secret {
             None if is_known => Ok(self),
             None => Err("its key is not the one that has joined under this name".into()),
@@ -77,9 +80,7 @@ impl Keys {
             // It may have crashed, or missed the answer.
             Some(_) if self.is_token_used && is_known => Ok(self),
             Some(_) if self.is_token_used => Err("another computer has already used the token".into()),
-            Some(_) if now >= self.token_expires_at => {
-                Err(format!("the token expired at {:.0}", self.token_expires_at))
-            }
+            Some(_) if !is_current => Err(format!("the token expired at {:.0}", self.token_expires_at)),
             Some(_) => Ok(Self { machine: Some(fingerprint.to_owned()), is_token_used: true, ..self }),
         }
     }

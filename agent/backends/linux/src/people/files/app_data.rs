@@ -45,7 +45,9 @@ pub(super) fn write(disk: &Disk, at: &FileRef, offset: u64, bytes: &[u8]) -> Res
     check_upload(&at.path)?;
     let staging = open(disk, at)?;
     if offset == 0 {
-        change::remove_abandoned(staging.directory.fd(), SystemTime::now())?;
+        change::remove_abandoned(staging.directory.fd(), &|time: SystemTime| {
+            time.elapsed().unwrap_or_default()
+        })?;
     }
     change::write(&staging, &at.path, offset, bytes)
 }

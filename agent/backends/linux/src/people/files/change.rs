@@ -137,14 +137,18 @@ pub(super) fn remove(top: &Top, path: &FilePath) -> Result<(), BackendError> {
 }
 
 /// Removes the uploads and copies in a shared directory that nobody continues.
-pub(crate) fn remove_abandoned(share: BorrowedFd<'_>, now: SystemTime) -> Result<(), BackendError> {
+pub(crate) fn remove_abandoned(
+    share: BorrowedFd<'_>,
+    age: &dyn Fn(SystemTime) -> Duration,
+) -> Result<(), BackendError> {
     let Some(uploads) = live::enter(share, UPLOADS).about(UPLOADS)? else { return Ok(()) };
     let uploads = Directory::from_open(uploads, UPLOADS.into());
-    let limit = now.duration_since(UNIX_EPOCH + ABANDONED_AFTER).unwrap_or_default().as_secs().cast_signed();
+    let is_old =
+        |second: i64| age(UNIX_EPOCH + Duration::from_secs(second.max(0).unsigned_abs())) > ABANDONED_AFTER;
     for entry in uploads.entries()? {
         let stat = stat_entry(uploads.fd(), &entry.name).about(UPLOADS)?;
         if let Ok(name) = entry.name.to_str()
-            && (stat.is_some_and(|stat| stat.st_ctime < limit) || super::copy::is_interrupted(name))
+            && (stat.is_some_and(|stat| is_old(stat.st_ctime)) || super::copy::is_interrupted(name))
         {
             uploads.delete(name)?;
         }

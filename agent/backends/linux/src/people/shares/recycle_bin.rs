@@ -21,6 +21,9 @@ const RETENTION: Duration = Duration::from_secs(30 * 24 * 3600);
 /// Samba creates a directory before it moves a file there, and deletes the file for good if that fails.
 const NEW_DIRECTORY: Duration = Duration::from_secs(60);
 
+/// Returns the age of a file time.
+pub(super) type Age<'a> = &'a dyn Fn(SystemTime) -> Duration;
+
 pub(super) struct Bin {
     directory: OwnedFd,
     /// The shared directory, whose owner and mode the directories in the bin get.
@@ -78,29 +81,29 @@ impl Bin {
     }
 
     /// Returns how many files it removed.
-    pub(super) fn remove_expired(&self, now: SystemTime) -> Result<u64, Errno> {
+    pub(super) fn remove_expired(&self, age: Age<'_>) -> Result<u64, Errno> {
         let mut removed = Removed::default();
-        self.remove_until(now.checked_sub(RETENTION).unwrap_or(UNIX_EPOCH), now, &mut removed)?;
+        self.remove_if(&|deleted_at| age(deleted_at) >= RETENTION, age, &mut removed)?;
         Ok(removed.files)
     }
 
-    /// Counts in `removed`, so that the count is also known after a failure.
-    pub(super) fn remove_until(
+    /// Removes the files whose deletion time is due. Counts in `removed`, so that the count is also known after a failure.
+    pub(super) fn remove_if(
         &self,
-        until: SystemTime,
-        now: SystemTime,
+        is_due: &dyn Fn(SystemTime) -> bool,
+        age: Age<'_>,
         removed: &mut Removed,
     ) -> Result<(), Errno> {
         let mut remove = |file: Deleted<'_>| {
             // One immutable file must not keep the others.
             let is_removed =
-                file.at <= until && rustix::fs::unlinkat(file.parent, file.name, AtFlags::empty()).is_ok();
+                is_due(file.at) && rustix::fs::unlinkat(file.parent, file.name, AtFlags::empty()).is_ok();
             if is_removed {
                 *removed = Removed { files: removed.files + 1, bytes: removed.bytes + file.bytes };
             }
             is_removed
         };
-        self.walk(self.directory.as_fd(), TOP, now, &mut remove).map(drop)
+        self.walk(self.directory.as_fd(), TOP, age, &mut remove).map(drop)
     }
 
     /// Visits every file, and tidies the directories. Both it and `visit` return whether they have removed a file.
@@ -108,10 +111,10 @@ impl Bin {
         &self,
         directory: BorrowedFd<'_>,
         position: Position,
-        now: SystemTime,
+        age: Age<'_>,
         visit: &mut dyn FnMut(Deleted<'_>) -> bool,
     ) -> Result<bool, Errno> {
-        let is_older = |time, limit| now.duration_since(time).is_ok_and(|age| age > limit);
+        let is_older = |time, limit| age(time) > limit;
         let mut has_removed = false;
         for entry in live::list(directory)? {
             let name = entry.name();
@@ -124,7 +127,7 @@ impl Bin {
                 let changed = if is_moved_in { time(stat.st_ctime, 0_u8) } else { UNIX_EPOCH };
                 let below =
                     Position { depth: position.depth + 1, since: position.since.max(changed), is_in_deleted };
-                let has_lost_files = self.walk(inner.as_fd(), below, now, visit)?;
+                let has_lost_files = self.walk(inner.as_fd(), below, age, visit)?;
                 // A directory that was deleted while it was empty is kept like a file.
                 let is_obsolete = if is_moved_in {
                     has_lost_files || is_older(below.since, RETENTION)
@@ -167,7 +170,7 @@ impl Bin {
 }
 
 /// If a disk is short of space, returns the deletion time up to which the files in its bins have to be purged.
-pub(super) fn find_purge_limit(bins: &[&Bin], now: SystemTime) -> Result<Option<SystemTime>, Errno> {
+pub(super) fn find_purge_limit(bins: &[&Bin], age: Age<'_>) -> Result<Option<SystemTime>, Errno> {
     let Some(first) = bins.first().filter(|bin| !bin.disk.is_purge_postponed()) else { return Ok(None) };
     let disk = rustix::fs::fstatvfs(&first.directory)?;
     let (threshold, free) = (space_of(&disk).purge_threshold(), disk.f_bavail.saturating_mul(disk.f_frsize));
@@ -176,7 +179,7 @@ pub(super) fn find_purge_limit(bins: &[&Bin], now: SystemTime) -> Result<Option<
     }
     let (mut missing, mut files) = (threshold + HEADROOM_BYTES - free, Vec::new());
     for bin in bins {
-        bin.walk(bin.directory.as_fd(), TOP, now, &mut |file| {
+        bin.walk(bin.directory.as_fd(), TOP, age, &mut |file| {
             files.push((file.at, file.bytes));
             false
         })?;

@@ -10,6 +10,7 @@ use std::time::{Duration, Instant, SystemTime, UNIX_EPOCH};
 use hearth_backends::files::recycling::Purge;
 use hearth_backends::folders::SHARE_MOUNT_PREFIX;
 use hearth_backends::{BackendError, Containers};
+use hearth_patience::ClockLog;
 use hearth_trees::directory::Directory;
 
 use super::announcement;
@@ -43,6 +44,7 @@ pub struct Upkeep {
     /// The mounts whose disks were in use at the last pass.
     in_use: Vec<PathBuf>,
     purges: PurgeLog,
+    clock_log: ClockLog,
     searches: BTreeMap<PathBuf, Search>,
     hidden_bins: Option<HiddenBins>,
 }
@@ -53,6 +55,7 @@ impl Upkeep {
         Self {
             purges: PurgeLog::new(&mount_dir),
             mount_dir,
+            clock_log: ClockLog::default(),
             conversions: Conversions::default(),
             last_expiry: None,
             in_use: Vec::new(),
@@ -61,9 +64,10 @@ impl Upkeep {
         }
     }
 
-    /// Keeps the record of early purges in this directory too, so that it outlasts a reboot.
+    /// Keeps the clock log and the record of early purges in this directory, so that they outlast a reboot.
     pub fn with_state_in(mut self, directory: &Path) -> Self {
         self.purges.keep_copy_in(directory);
+        self.clock_log = ClockLog::open(&directory.join("shares-clock-log"));
         self
     }
 
@@ -84,13 +88,23 @@ impl Upkeep {
             loop {
                 std::thread::sleep(INTERVAL);
                 discovery.run_once();
-                let errors = self.run_once(SystemTime::now());
+                let now = SystemTime::now();
+                self.record_time(now);
+                let errors = self.run_once(now);
                 for error in errors.iter().filter(|error| !reported.contains(*error)) {
                     tracing::warn!(%error, "cannot look after a share");
                 }
                 reported = errors;
             }
         });
+    }
+
+    /// Records a reading of the clock, so that a jump doesn't make deleted files and unfinished uploads expire.
+    pub fn record_time(&mut self, now: SystemTime) {
+        self.clock_log.record(seconds(now));
+        if let Err(error) = self.clock_log.save_if_due() {
+            tracing::warn!(%error, "cannot save the clock log");
+        }
     }
 
     /// Does what is due, and returns what failed.
@@ -149,15 +163,17 @@ impl Upkeep {
             self.last_expiry = Some(now);
         }
         let (mut bins, mut errors) = (Vec::new(), Vec::new());
+        let age = |time: SystemTime| self.clock_log.age(seconds(time), seconds(now));
         for mount in mounts {
             if is_due && let Ok(share) = Directory::open_root(&host_path(mount)) {
-                errors
-                    .extend(files::remove_abandoned(share.fd(), now).err().map(|it| it.message().to_owned()));
+                errors.extend(
+                    files::remove_abandoned(share.fd(), &age).err().map(|it| it.message().to_owned()),
+                );
             }
             let opened = Directory::open_root(&host_path(mount)).and_then(|share| Bin::open(share.fd()));
             let expired = opened.and_then(|bin| {
                 let Some(bin) = bin else { return Ok(0) };
-                let removed = if is_due { bin.remove_expired(now) } else { Ok(0) };
+                let removed = if is_due { bin.remove_expired(&age) } else { Ok(0) };
                 bins.push((mount.as_path(), bin));
                 removed
             });
@@ -181,15 +197,18 @@ impl Upkeep {
     /// Purges the oldest files from the bins of one disk, if it is short of space. Returns what failed.
     fn purge_if_needed(&self, bins: &[(&Path, Bin)], now: SystemTime) -> Vec<String> {
         let failed = |error| format!("cannot make room in a recycle bin: {error}");
-        let until = match recycle_bin::find_purge_limit(&Vec::from_iter(bins.iter().map(|(_, bin)| bin)), now)
-        {
-            Ok(Some(until)) => until,
-            other => return other.err().map(failed).into_iter().collect(),
-        };
+        let age = |time: SystemTime| self.clock_log.age(seconds(time), seconds(now));
+        let until =
+            match recycle_bin::find_purge_limit(&Vec::from_iter(bins.iter().map(|(_, bin)| bin)), &age) {
+                Ok(Some(until)) => until,
+                other => return other.err().map(failed).into_iter().collect(),
+            };
         let mut errors = Vec::new();
         for (path, bin) in bins {
             let mut removed = Removed::default();
-            errors.extend(bin.remove_until(until, now, &mut removed).err().map(failed));
+            errors.extend(
+                bin.remove_if(&|deleted_at| deleted_at <= until, &age, &mut removed).err().map(failed),
+            );
             let (Removed { files, bytes }, name) =
                 (removed, path.file_name().unwrap_or_default().to_string_lossy());
             if files > 0 {

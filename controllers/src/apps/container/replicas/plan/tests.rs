@@ -20,8 +20,13 @@ fn plan(service: ObservedService, deleting: bool) -> Plan<ContainerAction> {
         health_deadline_seconds: 120,
         ..ContainerSpec::default()
     };
-    let desired =
-        Desired { object: Arc::new(Container::new("web", spec)), deleting, now: NOW, is_held: false };
+    let desired = Desired {
+        object: Arc::new(Container::new("web", spec)),
+        deleting,
+        now: NOW,
+        steady_since: Timestamp::MIN,
+        is_held: false,
+    };
     let observed = ServiceObservation {
         service: Some(service),
         hash: Ok("hash".into()),

@@ -84,14 +84,16 @@ impl<'a> Sources<'a> {
 
     /// Including sessions.
     fn list_tokens(&self) -> Vec<(Arc<Object>, Token)> {
-        let (store, now) = (&self.state.store, self.state.store.clock().now());
+        let store = &self.state.store;
         let is_own = |token: &Arc<Object>| {
             !token.is_terminating()
                 && person::holders_of_token(store, token).any(|uid| uid == self.user.uid())
         };
         let own = store.list(&Query::of::<Token>()).items.into_iter().filter(is_own);
         own.filter_map(|object| object.typed::<Token>().ok().map(|token| (object, token)))
-            .filter(|(_, token)| token.spec.expires_at.as_ref().is_none_or(|end| end.0 > now))
+            .filter(|(_, token)| {
+                token.spec.expires_at.as_ref().is_none_or(|end| !store.has_expired(&token.metadata, end.0))
+            })
             .collect()
     }
 
@@ -111,13 +113,14 @@ impl<'a> Sources<'a> {
     }
 
     pub(super) fn links(&self) -> Vec<WayIn> {
-        let (store, now) = (&self.state.store, self.state.store.clock().now());
+        let store = &self.state.store;
         let own = store.list(&Query::of::<ShareLink>().in_namespace(self.user.name())).items;
         let describe = |object: &Arc<Object>| {
             let link = object.typed::<ShareLink>().ok()?;
             let way = self.checked_by_server(WayInKind::ShareLink, object.name(), link.spec.title());
             let way = if link.spec.disabled { WayIn { state: WayInState::Suspended, ..way } } else { way };
-            let is_current = !object.is_terminating() && link.spec.expires_at.is_none_or(|end| end.0 > now);
+            let is_current = !object.is_terminating()
+                && link.spec.expires_at.is_none_or(|end| !store.has_expired(&object.metadata, end.0));
             let last_used_at = link.status.and_then(|status| status.last_visit_at);
             is_current.then_some(WayIn { created_at: link.metadata.creation_timestamp, last_used_at, ..way })
         };

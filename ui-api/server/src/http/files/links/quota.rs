@@ -12,7 +12,7 @@ use axum::http::StatusCode;
 use hearth_backends::BackendError;
 use hearth_backends::files::{FileInfo, FilePath, FileRef, Page};
 use hearth_kinds::ShareLink;
-use hearth_meta::{Text, text};
+use hearth_meta::{Text, Timestamp, text};
 use hearth_wire::ApiError;
 
 use super::visits::Visit;
@@ -111,7 +111,10 @@ async fn list_paused(
     part: &FileRef,
     is_paused: impl Fn(&str) -> bool,
 ) -> Result<Vec<FileInfo>, BackendError> {
-    let (directory, now) = (part.at(FilePath::uploads()), share.store().clock().now().as_second());
+    let directory = part.at(FilePath::uploads());
+    let age = |file: &FileInfo| {
+        Timestamp::from_second(file.modified).map_or(0, |time| share.store().age_of(time).as_secs())
+    };
     let (mut files, mut page) = (Vec::new(), Page { limit: Page::MAX_ENTRIES, ..Page::default() });
     while let Some(listing) = share.backends.files.list(&directory, page).await? {
         files.extend(
@@ -123,7 +126,7 @@ async fn list_paused(
         }
     }
     let (abandoned, paused): (Vec<_>, Vec<_>) =
-        files.into_iter().partition(|file| now.saturating_sub(file.modified) > ABANDONED_AFTER_SECONDS);
+        files.into_iter().partition(|file| age(file) > ABANDONED_AFTER_SECONDS);
     for file in abandoned {
         discard(share, &directory.at(directory.path.join(&file.name)?)).await?;
     }

@@ -104,7 +104,8 @@ impl Visit {
     fn has_cookie(&self, store: &Store, headers: &HeaderMap) -> bool {
         browser::cookies(headers).filter(|(name, _)| *name == COOKIE).any(|(_, value)| {
             let end = value.split('.').next().and_then(|end| end.parse::<i64>().ok()).unwrap_or_default();
-            end > store.clock().now().as_second()
+            // A clock that is or was wrong must not extend a visit.
+            (1..=2 * VISIT_SECONDS).contains(&end.saturating_sub(store.clock().now().as_second()))
                 && bool::from(self.cookie(store, end).as_bytes().ct_eq(value.as_bytes()))
         })
     }

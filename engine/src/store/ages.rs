@@ -1,0 +1,78 @@
+//! Ages and expiry dates that a wrong clock does not affect. See [`ClockLog`].
+
+use std::path::Path;
+use std::sync::{Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use hearth_meta::{ObjectMeta, SignedDuration, Timestamp};
+use hearth_patience::ClockLog;
+
+use super::Store;
+use crate::clock::Clock;
+
+/// The name of the file in the data directory.
+const FILE: &str = "clock-log";
+
+pub(super) struct Ages(Mutex<AgesState>);
+
+struct AgesState {
+    log: ClockLog,
+    /// The monotonic clock at the last reading.
+    read_at: Duration,
+}
+
+impl Ages {
+    pub(super) fn open(data_dir: &Path, clock: &dyn Clock) -> Self {
+        let mut log = ClockLog::open(&data_dir.join(FILE));
+        log.record(clock.now().as_second());
+        Self(Mutex::new(AgesState { log, read_at: clock.elapsed() }))
+    }
+
+    /// Records the time, and saves the log when that is due.
+    pub(super) fn record(&self, clock: &dyn Clock) {
+        let (mut state, _) = self.read_clock(clock);
+        if let Err(error) = state.log.save_if_due() {
+            tracing::warn!(%error, "cannot save the clock log");
+        }
+    }
+
+    pub(super) fn age_of(&self, stamp: Timestamp, clock: &dyn Clock) -> SignedDuration {
+        let (state, now) = self.read_clock(clock);
+        SignedDuration::try_from(state.log.age(stamp.as_second(), now)).unwrap_or(SignedDuration::MAX)
+    }
+
+    /// The time before which everything is at least this old. It is 1970 if the clock has jumped since.
+    pub(super) fn find_cutoff(&self, age: SignedDuration, clock: &dyn Clock) -> Timestamp {
+        let cutoff = clock.now().checked_sub(age).ok();
+        cutoff.filter(|cutoff| self.age_of(*cutoff, clock) >= age).unwrap_or(Timestamp::UNIX_EPOCH)
+    }
+
+    fn read_clock(&self, clock: &dyn Clock) -> (MutexGuard<'_, AgesState>, i64) {
+        let mut state = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        let (now, elapsed) = (clock.now().as_second(), clock.elapsed());
+        let since_last = elapsed.saturating_sub(state.read_at);
+        state.log.record_after(now, since_last);
+        state.read_at = elapsed;
+        (state, now)
+    }
+}
+
+impl Store {
+    /// The age of a timestamp from this machine's clock, in whole seconds, without clock jumps and shutdowns of more than
+    /// two days. Use it to decide what to delete.
+    pub fn age_of(&self, stamp: Timestamp) -> SignedDuration {
+        self.inner.ages.age_of(stamp, &*self.inner.clock)
+    }
+
+    /// Whether access that was granted from `start` to `end` is over, either by the wall clock or because its lifetime is
+    /// used up. So a clock that is behind doesn't revive it, and a clock that was ahead doesn't extend it.
+    pub fn has_ended(&self, start: Timestamp, end: Timestamp) -> bool {
+        let lifetime = SignedDuration::from_secs(end.as_second() - start.as_second());
+        end <= self.clock().now() || lifetime.is_positive() && self.age_of(start) >= lifetime
+    }
+
+    /// [`Store::has_ended`] for an object that is valid from its creation to `end`.
+    pub fn has_expired(&self, object: &ObjectMeta, end: Timestamp) -> bool {
+        self.has_ended(object.creation_timestamp.as_ref().map_or(end, |time| time.0), end)
+    }
+}
