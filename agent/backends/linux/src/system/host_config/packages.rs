@@ -21,7 +21,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(500);
 
 /// With `--yes`, apt refuses to downgrade, to change a held package, and to use an unsigned source.
 const INSTALL: &str = "apt-get install --yes --no-remove --no-install-recommends -o DPkg::Lock::Timeout=300 \
-    -o DPkg::Options::=--force-confdef -o DPkg::Options::=--force-confold";
+    -o APT::Keep-Downloaded-Packages=false -o DPkg::Options::=--force-confdef -o DPkg::Options::=--force-confold";
 
 pub(super) async fn inspect(package: &AllowedPackage) -> Result<ObservedPackage, BackendError> {
     let package = package.clone();

@@ -13,6 +13,8 @@ use crate::base::transient::Unit;
 /// A package may change anything. The limit is for an installer that hangs, which would keep all updates waiting.
 const UNIT: Unit = Unit { name: "update", properties: &["RuntimeMaxSec=3h", "Nice=10"] };
 
+const SCRIPT: &str = concat!(include_str!("kernels.sh"), include_str!("install.sh"));
+
 pub(super) const INTERRUPTED: &str = "it was interrupted; try again";
 
 pub(super) struct Installer {
@@ -40,7 +42,7 @@ impl Installer {
         let (directory, root) = (self.directory.to_string_lossy(), root.to_string_lossy());
         let lock = format!("{directory}/lock");
         // With -o, a service that the installer starts does not inherit the lock.
-        let command = ["flock", "-o", &lock, "sh", "-c", include_str!("install.sh"), "sh", &directory, &root];
+        let command = ["flock", "-o", &lock, "sh", "-c", SCRIPT, "sh", &directory, &root];
         run_long(&UNIT, &[&command[..], arguments].concat(), "")
             .map_err(|error| format!("{INTERRUPTED} ({})", error.message()))
     }
