@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use hearth_backend_macros::backend;
 use hearth_kinds::hardware::Hardware;
+use hearth_kinds::machine::updates::OperatingSystem;
 use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
@@ -41,6 +42,9 @@ pub struct Vitals {
     /// Whether Docker is installed as a snap.
     #[serde(default)]
     pub has_snap_docker: bool,
+    /// Agents before 0.3.0 don't report the operating system.
+    #[serde(default)]
+    pub operating_system: Option<OperatingSystem>,
 }
 
 impl Observation for Vitals {}

@@ -5,6 +5,7 @@ pub mod host;
 pub(crate) mod host_config;
 pub(crate) mod interfaces;
 pub(crate) mod settings;
+mod distribution;
 pub mod sensors;
 pub(crate) mod dlna;
 pub(crate) mod installed_caddy;

@@ -2,7 +2,7 @@
 //!
 //! The report is no part of a status, because a failed update puts an earlier store back.
 
-use hearth_meta::Time;
+use hearth_meta::{Time, Timestamp};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -61,6 +61,30 @@ pub struct UpdateReport {
     /// When the machine booted.
     #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
     pub booted_at: Option<Time>,
+    /// The machine's operating system. Absent if its agent is too old to report it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub operating_system: Option<OperatingSystem>,
+}
+
+/// A release of a Linux distribution.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct OperatingSystem {
+    /// Name and version, such as `Debian 12`.
+    pub name: String,
+    /// The last day of free security support, such as `2028-06-30`. Absent if the date is unknown.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub supported_until: Option<String>,
+    /// Whether the system is part of the appliance image, and is therefore upgraded together with Hearth.
+    #[serde(default)]
+    pub is_appliance: bool,
+}
+
+impl OperatingSystem {
+    /// Returns the end of the last day of security support, if that is known.
+    pub fn support_end(&self) -> Option<Timestamp> {
+        format!("{}T23:59:59Z", self.supported_until.as_ref()?).parse().ok()
+    }
 }
 
 /// How Hearth was installed, which decides how it is updated.

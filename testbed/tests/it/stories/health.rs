@@ -10,6 +10,7 @@ use serde_json::{Value, json};
 use super::grants::{folder_at, granted_app};
 use crate::test_server::{TestServer, on_fake, web_app};
 
+mod os_support;
 mod phone_backup;
 mod real_servers;
 mod webhook;

@@ -57,6 +57,11 @@ export function localDateTime(time: string): string {
   return dates({ dateStyle: 'long', timeStyle: 'short', timeZone: 'UTC' }).format(new Date(`${time}Z`));
 }
 
+/** `2028-06-30` becomes `June 30, 2028`, in every time zone. */
+export function calendarDate(date: string): string {
+  return dates({ dateStyle: 'long', timeZone: 'UTC' }).format(new Date(`${date}T00:00:00Z`));
+}
+
 /** `2024-07` becomes `July 2024`. */
 export function monthAndYear(month: string): string {
   return dates({ month: 'long', year: 'numeric', timeZone: 'UTC' }).format(new Date(`${month}-01T00:00:00Z`));

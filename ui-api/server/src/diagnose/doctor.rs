@@ -15,6 +15,7 @@ mod recycle_bins;
 mod update_confirmation;
 mod updates;
 mod vitals;
+mod os_support;
 mod firewall;
 mod ports;
 mod certificates;

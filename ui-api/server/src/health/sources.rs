@@ -208,7 +208,8 @@ fn name_of_check(check: &Check) -> String {
 
 /// The checks that are not listed repeat a root cause, or are only worth a remark.
 fn finding_of_check(check: &Check) -> Option<Finding> {
-    let (severity, title, blocks) = assess_storage(check).or_else(|| assess_machine(check))?;
+    let (severity, title, blocks) =
+        assess_storage(check).or_else(|| assess_machine(check)).or_else(|| assess_os_support(check))?;
     let status = HealthIssueStatus {
         check: check.name.clone(),
         severity,
@@ -305,6 +306,22 @@ fn assess_storage(check: &Check) -> Option<Assessment> {
         ("drive-errors", Warning) => {
             (Severity::Warning, text!(TitleDriveWorn, "A disk shows signs of damage"), &[])
         }
+        _ => return None,
+    })
+}
+
+fn assess_os_support(check: &Check) -> Option<Assessment> {
+    Some(match (check.name.as_str(), check.status) {
+        ("os-support", CheckStatus::Warning) => (
+            Severity::Warning,
+            text!(TitleOsSupportEnding, "The operating system's security support ends soon"),
+            &[],
+        ),
+        ("os-support", CheckStatus::Failure) => (
+            Severity::Error,
+            text!(TitleOsSupportEnded, "The operating system no longer gets security updates"),
+            &[],
+        ),
         _ => return None,
     })
 }

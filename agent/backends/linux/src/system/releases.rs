@@ -17,6 +17,7 @@ use serde::Deserialize;
 
 use crate::base::blocking::run_blocking;
 use crate::base::program::run;
+use crate::system::distribution::SLOTS;
 
 mod installer;
 mod manifest;
@@ -30,8 +31,6 @@ use manifest::{Manifest, ReleaseFile};
 use record::{Record, note_check, now};
 use source::Source;
 pub use source::load_digest;
-
-const SLOTS: &str = "usr/lib/hearth/slots";
 
 /// What the launcher knows, or what `slots status` prints.
 #[derive(Default, Deserialize)]

@@ -71,6 +71,7 @@ impl Sensors for LinuxSensors {
                 is_clock_synchronized: is_clock_synchronized(&clock).filter(|is_set| *is_set || expects_time),
                 pools: pools::list(Path::new("/"))?,
                 has_snap_docker: has_snap_docker(),
+                operating_system: Some(super::distribution::identify(Path::new("/"))),
             })
         })
         .await

@@ -8,7 +8,8 @@ use hearth_api::endpoints::machines::{
 };
 use hearth_api::machine::{MachineUpdates, ReleaseRequest};
 use hearth_api::machines::NodeQuery;
-use hearth_kinds::machine::updates::{Attempt, AttemptPhase, Installation, UpdateReport};
+use hearth_kinds::machine::updates::{Attempt, AttemptPhase, Installation, OperatingSystem, UpdateReport};
+use hearth_meta::Timestamp;
 use serde_json::json;
 
 use super::ANSWER_TIMEOUT;
@@ -113,6 +114,7 @@ pub(super) async fn show(args: &Updates, client: &Client, out: &Output) -> Resul
         ("Source:", report.available.as_ref().and(find_obstacle(report, machine))),
         ("On hold:", report.held.as_ref().map(|it| format!("{}, because {}", it.version, it.reason))),
         ("Update:", report.attempt.as_ref().map(|it| describe(it, &updates))),
+        ("System:", report.operating_system.as_ref().map(|system| describe_support(system, client.now()))),
         ("Security:", security),
         ("Docker:", docker),
         ("Restart:", report.needs_restart.then(|| format!("required; run {}", machine.how_to_restart()))),
@@ -123,6 +125,15 @@ pub(super) async fn show(args: &Updates, client: &Client, out: &Output) -> Resul
     print_notes(report, out);
     out.answer(json!(updates));
     Ok(())
+}
+
+fn describe_support(system: &OperatingSystem, now: Timestamp) -> String {
+    let (name, date) = (&system.name, system.supported_until.as_deref().unwrap_or_default());
+    match system.support_end() {
+        None => format!("{name}, end of security support unknown"),
+        Some(end) if now <= end => format!("{name}, security support until {date}"),
+        Some(_) => format!("{name}, security support ended on {date}; see `hearth doctor`"),
+    }
 }
 
 fn print_notes(report: &UpdateReport, out: &Output) {

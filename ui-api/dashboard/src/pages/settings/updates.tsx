@@ -11,6 +11,7 @@ import { NewVersion } from './updates/new-version';
 import { Obstacle } from './updates/obstacle';
 import { RequestButton } from './updates/request-button';
 import { Security } from './updates/security';
+import { Support } from './updates/support';
 import './settings.css';
 
 const texts = t.machineUpdates;
@@ -37,6 +38,7 @@ export function Updates() {
           {updates.isWithdrawn && <Mark name="flaw">{texts.withdrawn}</Mark>}
           <NewVersion updates={updates} />
           {updates.checkFailure && <Obstacle title={texts.checkFailed} message={updates.checkFailure.message} />}
+          <Support system={updates.operatingSystem} />
           <Security updates={updates} />
           {updates.needsRestart && <Mark name="need">{texts.needsRestart}</Mark>}
           {check && (

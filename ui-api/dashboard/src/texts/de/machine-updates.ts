@@ -30,6 +30,11 @@ export const machineUpdates: Translation['machineUpdates'] = {
     RestartPending: 'Der Rechner startet neu',
     OnTrial: 'Die neue Version wird geprüft',
   },
+  support: {
+    until: (name: string, date: string) => `${name} erhält Sicherheitsupdates bis ${date}.`,
+    ended: (name: string, date: string) => `${name} erhält seit ${date} keine Sicherheitsupdates mehr.`,
+    unknown: (name: string) => `Hearth weiß nicht, wann der Sicherheitssupport für ${name} endet.`,
+  },
   security: {
     check: 'Nach Sicherheitsupdates suchen',
     available: 'Es gibt Sicherheitsupdates.',

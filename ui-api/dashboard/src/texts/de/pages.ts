@@ -124,6 +124,7 @@ export const pages: Translation['pages'] = {
       machine: 'Rechner',
       restart: 'Neustart',
       admins: 'Admins',
+      'os-support': 'Support für das Betriebssystem',
       'snap-docker': 'Docker-Snap',
       'time-server': 'Zeitsynchronisierung (NTP)',
       names: 'Lokale Hostnamen (mDNS)',

@@ -28,6 +28,11 @@ export const machineUpdates = {
     RestartPending: 'Restarting the machine',
     OnTrial: 'Verifying the new version',
   } as Record<string, string>,
+  support: {
+    until: (name: string, date: string) => `${name} gets security updates until ${date}.`,
+    ended: (name: string, date: string) => `${name} hasn’t received security updates since ${date}.`,
+    unknown: (name: string) => `Hearth doesn’t know when security support for ${name} ends.`,
+  },
   security: {
     check: 'Check for security updates',
     available: 'Security updates are available.',

@@ -134,6 +134,7 @@ export const pages = {
       machine: 'Machine',
       restart: 'Restart',
       admins: 'Admins',
+      'os-support': 'Operating system support',
       'snap-docker': 'Docker snap',
       'time-server': 'Time sync (NTP)',
       names: 'Local hostnames (mDNS)',

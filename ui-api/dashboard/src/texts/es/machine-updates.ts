@@ -31,6 +31,11 @@ export const machineUpdates: Translation['machineUpdates'] = {
     RestartPending: 'Reiniciando la máquina',
     OnTrial: 'Comprobando la versión nueva',
   },
+  support: {
+    until: (name: string, date: string) => `${name} recibe actualizaciones de seguridad hasta el ${date}.`,
+    ended: (name: string, date: string) => `${name} no recibe actualizaciones de seguridad desde el ${date}.`,
+    unknown: (name: string) => `Hearth no sabe cuándo termina el soporte de seguridad de ${name}.`,
+  },
   security: {
     check: 'Buscar actualizaciones de seguridad',
     available: 'Hay actualizaciones de seguridad.',

@@ -123,6 +123,7 @@ export const pages: Translation['pages'] = {
       machine: 'Máquina',
       restart: 'Reinicio',
       admins: 'Administradores',
+      'os-support': 'Soporte del sistema operativo',
       'snap-docker': 'Snap de Docker',
       'time-server': 'Sincronización horaria (NTP)',
       names: 'Nombres de host locales (mDNS)',

@@ -30,6 +30,11 @@ export const machineUpdates: Translation['machineUpdates'] = {
     RestartPending: 'Redémarrage de la machine',
     OnTrial: 'Vérification de la nouvelle version',
   },
+  support: {
+    until: (name: string, date: string) => `${name} reçoit des mises à jour de sécurité jusqu’au ${date}.`,
+    ended: (name: string, date: string) => `${name} ne reçoit plus de mises à jour de sécurité depuis le ${date}.`,
+    unknown: (name: string) => `Hearth ne sait pas quand le support de sécurité de ${name} prend fin.`,
+  },
   security: {
     check: 'Rechercher des mises à jour de sécurité',
     available: 'Des mises à jour de sécurité sont disponibles.',

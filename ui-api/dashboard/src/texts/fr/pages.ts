@@ -124,6 +124,7 @@ export const pages: Translation['pages'] = {
       machine: 'Machine',
       restart: 'Redémarrage',
       admins: 'Admins',
+      'os-support': 'Support du système d’exploitation',
       'snap-docker': 'Snap Docker',
       'time-server': 'Synchronisation de l’heure (NTP)',
       names: 'Noms d’hôte locaux (mDNS)',

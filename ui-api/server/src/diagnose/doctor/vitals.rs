@@ -10,6 +10,7 @@ use hearth_meta::{Text, text};
 
 use super::backends::with_timeout;
 use super::objects::MAX_NAMED;
+use super::os_support::check_support;
 
 /// Above this, people notice that apps hang.
 const MAX_STALL_PERCENT: f32 = 10.0;
@@ -34,6 +35,7 @@ pub(super) async fn check_vitals(store: &Store, sensors: &dyn Sensors) -> Vec<Ch
         }
     }
     checks.extend(vitals.has_snap_docker.then(snap_docker));
+    checks.extend(vitals.operating_system.as_ref().map(|system| check_support(system, store.clock().now())));
     checks.extend(vitals.restart_for.as_deref().map(check_restart));
     checks.extend(match vitals.is_clock_synchronized {
         Some(true) => None,

@@ -12,6 +12,7 @@ use super::record::{Record, note_check};
 use super::source::{Source, load_digest};
 use super::{Job, Jobs, LinuxReleases, Versions, security};
 use crate::base::private_files::load;
+use crate::system::distribution;
 use crate::system::host_config::packages;
 
 /// The agent finishes its work for up to 30 minutes before it makes way for a new version.
@@ -54,6 +55,7 @@ impl LinuxReleases {
             security: self.has_apt().then(|| self.report_security(record, jobs)).transpose()?,
             needs_restart: is_restart_requested || versions.armed.is_some(),
             booted_at: load_boot_time()?,
+            operating_system: Some(distribution::identify(&self.root)),
             source: source.map(|it| it.url),
             version: versions.running,
             held: versions.failed,
