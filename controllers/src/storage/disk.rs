@@ -253,8 +253,11 @@ fn describe(status: &mut DiskStatus, desired: &Desired<Disk>, disk: &ObservedDis
     if disk.state != DiskState::Absent {
         (status.encrypted, status.unlocks_itself) = (disk.is_encrypted, disk.has_tpm_key);
     }
-    if let Some(mirror) =
-        disk.mirror.as_ref().filter(|it| it.running.is_none_or(|it| it.task != Upkeep::Scrub))
+    // While a scrub is running or interrupted, the machine no longer knows the one before it.
+    if let Some(mirror) = disk
+        .mirror
+        .as_ref()
+        .filter(|it| it.scrubbed_at.is_some() && it.running.is_none_or(|it| it.task != Upkeep::Scrub))
     {
         status.scrubbed_at.clone_from(&mirror.scrubbed_at);
     }

@@ -3,7 +3,7 @@
 
 use hearth_meta::name::{check_dns_label, check_dns_subdomain};
 use hearth_meta::resource::{Claim, Gate};
-use hearth_meta::{CommonStatus, HasCommonStatus, KindInfo, Problem, Time};
+use hearth_meta::{CommonStatus, HasCommonStatus, KindInfo, Problem, SignedDuration, Time};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -19,6 +19,8 @@ pub use network::{
     NfsSource, PASSWORD_KEY, SmbSource, USERNAME_KEY, check_export, check_server, check_share,
 };
 
+/// The time from the start of one scrub of a mirror to the next.
+pub const SCRUB_INTERVAL: SignedDuration = SignedDuration::from_hours(30 * 24);
 const MAX_COMBINED: usize = 16;
 /// The longest time after which a Disk may go to sleep.
 pub const MAX_SLEEP_AFTER_MINUTES: u32 = 24 * 60;

@@ -131,6 +131,10 @@ pub struct DomainStatus {
 pub struct DomainCertificate {
     /// Issuer of the certificate.
     pub issuer: String,
+    /// Time at which it became valid.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
+    pub not_before: Option<Time>,
     /// Time at which it expires.
     #[schemars(with = "hearth_meta::schema_types::DateTime")]
     pub not_after: Time,

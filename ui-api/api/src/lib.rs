@@ -23,6 +23,7 @@ pub mod export;
 pub mod files;
 pub mod git_keys;
 pub mod install;
+pub mod jobs;
 pub mod joining;
 pub mod line;
 pub mod links;

@@ -32,11 +32,11 @@ use crate::private_file;
 pub mod web_authority;
 
 /// How long a new server certificate stays valid. Some clients reject more than 398 days, including [`BACKDATING`].
-const VALIDITY: SignedDuration = SignedDuration::from_hours(367 * 24);
+pub(crate) const VALIDITY: SignedDuration = SignedDuration::from_hours(367 * 24);
 /// Clients whose clocks are behind the server's accept a new certificate too.
 const BACKDATING: SignedDuration = SignedDuration::from_hours(30 * 24);
 
-const RENEW_BEFORE_EXPIRY: SignedDuration = SignedDuration::from_hours(60 * 24);
+pub(crate) const RENEW_BEFORE_EXPIRY: SignedDuration = SignedDuration::from_hours(60 * 24);
 /// How often certificates are checked, since the machine's addresses may change.
 const CHECK_INTERVAL: Duration = Duration::from_secs(60);
 /// Start of the first line of a server certificate's file.
@@ -267,6 +267,15 @@ fn parse_certificate(text: &str, names: &BTreeSet<String>, now: Timestamp) -> Op
     let is_ours = text.starts_with(&header(names, expires_at)) && is_valid(expires_at, now);
     let key = read_key(text).ok().filter(|_| is_ours)?;
     Some(Current { key, names: names.clone(), expires_at })
+}
+
+/// Returns the time at which the API's certificate expires, or `None` if it cannot be read.
+pub fn read_certificate_expiry(data_dir: &Path) -> Option<Timestamp> {
+    parse_expiry(&std::fs::read_to_string(data_dir.join("pki/server.pem")).ok()?)
+}
+
+pub(crate) fn parse_expiry(pem: &str) -> Option<Timestamp> {
+    pem.lines().next()?.rsplit_once(" until ")?.1.parse().ok()
 }
 
 fn valid_from(expires_at: Timestamp) -> Timestamp {

@@ -9,6 +9,7 @@
 //! - `files` makes thumbnails, reads the dates of photos, and decides whether share links are valid.
 //! - `auth` identifies callers and has their permissions.
 //! - [`diagnose`] finds what needs a person, and why. [`usage`] keeps the history of what the machine and its apps use.
+//! - [`jobs`] lists the scheduled jobs, and finds those that are overdue.
 //! - `machine_updates` decides when Hearth itself and the system are updated.
 //! - [`apps`] has the catalogue, and plans installations and updates.
 //! - [`recover`] backs up, repairs and replaces a store. [`manifests`] applies the files of a folder.
@@ -26,6 +27,7 @@ mod files;
 mod auth;
 pub mod diagnose;
 pub mod usage;
+pub mod jobs;
 mod machine_updates;
 pub mod apps;
 pub mod recover;
@@ -51,6 +53,7 @@ mod drive_sleep;
 pub mod duration;
 mod endpoint;
 pub mod installation;
+pub mod job_log;
 pub mod loader;
 pub mod lint;
 pub mod log_query;

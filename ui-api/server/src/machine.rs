@@ -47,6 +47,8 @@ pub struct MachineAccess {
     pub update_request: Arc<tokio::sync::Notify>,
     /// What is known about the uploads to users' camera folders.
     pub phone_uploads: crate::phone_backups::UploadLog,
+    /// What is remembered about the scheduled jobs.
+    pub job_log: crate::job_log::JobLog,
 }
 
 impl MachineAccess {

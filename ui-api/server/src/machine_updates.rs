@@ -21,6 +21,7 @@ use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
 use crate::apps::updates::is_busy;
+use crate::job_log::JobLog;
 use crate::machine::joined::JoinedMachines;
 
 mod joined;
@@ -35,7 +36,7 @@ const TICK: Duration = Duration::from_secs(60);
 const BUSY_TICK: Duration = Duration::from_secs(2);
 /// A machine that has just booted may have no network yet.
 const FIRST_CHECK_DELAY: Duration = Duration::from_mins(10);
-const CHECK_INTERVAL: Duration = Duration::from_hours(6);
+pub(crate) const CHECK_INTERVAL: Duration = Duration::from_hours(6);
 /// A backup that never begins, such as one without its approval, must not keep fixes out.
 const PENDING_PATIENCE: SignedDuration = SignedDuration::from_mins(30);
 
@@ -44,6 +45,8 @@ pub(crate) struct MachineUpdater {
     pub(crate) backends: Backends,
     pub(crate) joined: JoinedMachines,
     pub(crate) time_zone: TimeZone,
+    /// Has the requests to install the waiting updates outside the window.
+    pub(crate) job_log: JobLog,
     /// Notified when a person has begun an update.
     pub(crate) request: Arc<Notify>,
 }
@@ -74,7 +77,9 @@ impl MachineUpdater {
         policy: &AutomaticUpdates,
     ) -> Option<Duration> {
         let now = self.store.clock().now().to_zoned(self.time_zone.clone());
-        let action = plan::next_action(report, policy, &now).filter(|_| find_work(&self.store).is_none())?;
+        let requested_at = self.job_log.find_update_request(&self.store, node);
+        let action = plan::next_action(report, policy, &now, requested_at)
+            .filter(|_| find_work(&self.store).is_none())?;
         let taken = match &action {
             Action::Download(version) => releases.download(version, true).await,
             Action::Install(version) => releases.install(version).await,
@@ -92,7 +97,11 @@ impl MachineUpdater {
     }
 }
 
-fn is_working(report: &UpdateReport) -> bool {
+pub(crate) fn is_enabled(policy: &AutomaticUpdates) -> bool {
+    policy.hearth || policy.security || policy.restart
+}
+
+pub(crate) fn is_working(report: &UpdateReport) -> bool {
     report.attempt.iter().any(|it| matches!(it.phase, AttemptPhase::Downloading | AttemptPhase::Installing))
 }
 

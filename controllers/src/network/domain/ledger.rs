@@ -128,8 +128,8 @@ impl Kept {
     }
 
     pub(super) fn describe(&self) -> DomainCertificate {
-        let Certificate { issuer, not_after, .. } = self.certificate.clone();
-        DomainCertificate { issuer, not_after, renew_at: Time(self.renew_at()) }
+        let Certificate { issuer, not_before, not_after, .. } = self.certificate.clone();
+        DomainCertificate { issuer, not_before: Some(not_before), not_after, renew_at: Time(self.renew_at()) }
     }
 }
 

@@ -5,7 +5,7 @@ use std::time::Duration;
 use hearth_backends::disks::{DiskState, NetworkShare, ObservedMirror};
 use hearth_engine::controller::{Desired, Plan, Step, Wait};
 use hearth_kinds::Disk;
-use hearth_kinds::disk::Upkeep;
+use hearth_kinds::disk::{SCRUB_INTERVAL, Upkeep};
 use hearth_meta::{ObjectRef, Reason, SignedDuration, Text, text};
 
 use super::{DiskObservation, network};
@@ -13,7 +13,6 @@ use crate::support::triggers::wait_for_machine;
 
 /// Drives in one enclosure start one after the other. A mirror that is mounted too early has to be repaired.
 const SPIN_UP_TIME: Duration = Duration::from_secs(60);
-const SCRUB_INTERVAL: SignedDuration = SignedDuration::from_hours(30 * 24);
 /// A drive that keeps failing must not be scrubbed without a pause.
 const REPAIR_INTERVAL: SignedDuration = SignedDuration::from_hours(24);
 

@@ -6,6 +6,7 @@ use crate::changes::{ChangeWithSpec, HistoryPage, HistoryPageQuery};
 use crate::controllers::{ControllerReports, ResyncReport};
 use crate::doctor::{ConfirmedTime, Report};
 use crate::endpoint::endpoints;
+use crate::jobs::ScheduledJob;
 use crate::machines::NodeQuery;
 use crate::manifests::{AdoptionRequest, ManifestsReport, RemovalRequest, SourceAdoption};
 use crate::overview::Overview;
@@ -25,6 +26,9 @@ endpoints! {
 
     /// Checks the server and everything that it depends on, as `hearth doctor` does.
     RunDoctor: GET "/hearth/v1/doctor" { access: ServerViewers, returns: Report }
+
+    /// Lists the scheduled jobs whose objects the caller may read, each with its last success and next run.
+    ListJobs: GET "/hearth/v1/jobs" { access: ServerViewers, returns: List<ScheduledJob> }
 
     /// Confirms that the server's clock is correct.
     ConfirmTime: POST "/hearth/v1/doctor/time" { access: Admins, returns: ConfirmedTime }

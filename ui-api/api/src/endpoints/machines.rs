@@ -44,6 +44,10 @@ endpoints! {
     InstallSecurityUpdates: POST "/hearth/v1/machine/updates/security"
         { access: Admins, query: NodeQuery, returns: MachineUpdates }
 
+    /// Starts the automatic updates that are waiting for the update window, including a restart if that is automatic too.
+    RunScheduledUpdates: POST "/hearth/v1/machine/updates/run"
+        { access: Admins, query: NodeQuery, returns: MachineUpdates }
+
     /// Checks the internet connection for CGNAT, double NAT and IPv6, and reports which remote access methods can work.
     CheckInternetConnection: GET "/hearth/v1/line" { access: Admins, query: LineQuery, returns: Line }
 

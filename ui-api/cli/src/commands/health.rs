@@ -3,7 +3,8 @@
 use std::time::Duration;
 
 use clap::{Args, Subcommand};
-use hearth_api::endpoints::diagnose::ShowOverview;
+use hearth_api::endpoints::diagnose::{ListJobs, ShowOverview};
+use hearth_api::jobs::{JobState, ScheduledJob};
 use hearth_api::overview::{Issue, Severity};
 use hearth_kinds::HealthIssue;
 use hearth_kinds::health_issue::{self, Blocked};
@@ -14,7 +15,7 @@ use serde_json::json;
 use super::why::name_of;
 use crate::client::Client;
 use crate::exit::{Exit, Failure, Outcome};
-use crate::output::table::age;
+use crate::output::table::{Table, age};
 use crate::output::{Output, Style, paint};
 use crate::resource::{Target, find_kind};
 
@@ -24,7 +25,7 @@ use crate::resource::{Target, find_kind};
 #[derive(Debug, Args)]
 #[command(
     args_conflicts_with_subcommands = true,
-    after_help = "Examples:\n  hearth health\n  hearth health --all\n  hearth health snooze restart --for 7d\n  hearth get healthissues -o json"
+    after_help = "Examples:\n  hearth health\n  hearth health --all\n  hearth health jobs\n  hearth health snooze restart --for 7d\n  hearth get healthissues -o json"
 )]
 pub(super) struct Health {
     /// Also list issues that were resolved in the last 7 days.
@@ -36,6 +37,8 @@ pub(super) struct Health {
 
 #[derive(Debug, Subcommand)]
 enum HealthCommand {
+    /// List the scheduled jobs, with their last success and next run.
+    Jobs,
     /// Hide an issue from the Home page and notifications for a while, or until it gets worse.
     Snooze {
         /// Name of the issue.
@@ -56,6 +59,7 @@ enum HealthCommand {
 pub(super) async fn run(args: Health, client: &Client, out: &Output) -> Outcome {
     let (name, until) = match args.command {
         None => return list(args.all, client, out).await,
+        Some(HealthCommand::Jobs) => return list_jobs(client, out).await,
         Some(HealthCommand::Wake { name }) => (name, None),
         Some(HealthCommand::Snooze { name, duration }) => {
             let seconds = client.now().as_second().saturating_add_unsigned(duration.as_secs());
@@ -101,6 +105,36 @@ async fn list(with_resolved: bool, client: &Client, out: &Output) -> Outcome {
         super::describe::section("Resolved:", lines.collect(), out);
     }
     Ok(if issues.iter().all(Issue::is_snoozed) { Exit::Done } else { Exit::Differs })
+}
+
+async fn list_jobs(client: &Client, out: &Output) -> Outcome {
+    let jobs = client.call(ListJobs {}).await?.items;
+    out.answer(json!({ "items": jobs }));
+    let mut table = Table::new(&["JOB", "FOR", "STATE", "LAST SUCCESS", "NEXT RUN"]);
+    for job in &jobs {
+        table.push(job_cells(job, client.now()));
+    }
+    table.lines(out).iter().for_each(|line| out.line(line));
+    Ok(Exit::Done)
+}
+
+fn job_cells(job: &ScheduledJob, now: Timestamp) -> Vec<String> {
+    let subject = job.subject.as_ref().map_or("server".into(), |subject| match &subject.namespace {
+        Some(namespace) => format!("{namespace}/{}", subject.name),
+        None => subject.name.clone(),
+    });
+    let state = match job.missed_windows {
+        0 => format!("{:?}", job.state),
+        count => format!("{:?} ({count} missed)", job.state),
+    };
+    let last = job.last_success_at.as_ref().map(|time| (now.as_second() - time.0.as_second()).max(0));
+    let last = last.map_or("-".into(), |seconds| format!("{} ago", duration::format(seconds)));
+    let next = match job.next_run_at.as_ref().map(|time| time.0.as_second() - now.as_second()) {
+        Some(seconds) if seconds > 0 => format!("in {}", duration::format(seconds)),
+        Some(_) if job.state != JobState::Running => "due".into(),
+        _ => "-".into(),
+    };
+    vec![format!("{:?}", job.kind), subject, state, last, next]
 }
 
 fn headline(issue: &Issue, out: &Output) -> String {

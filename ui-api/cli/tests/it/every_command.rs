@@ -25,6 +25,7 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("top photos --last hour", "/items"),
     ("status", "/apps/0/url"),
     ("health", "/items"),
+    ("health jobs", "/items"),
     ("doctor", "/checks/0/name"),
     ("version", "/server"),
     ("api-resources", "/items/0/kind"),

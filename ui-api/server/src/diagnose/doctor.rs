@@ -4,12 +4,12 @@
 //! Checks change nothing.
 
 mod agent;
-mod app_updates;
 mod backends;
 mod backups;
 mod damage;
 mod disk_space;
 mod disks;
+mod jobs;
 mod phone_backups;
 mod recycle_bins;
 mod update_confirmation;
@@ -28,7 +28,7 @@ mod joined;
 mod online;
 mod offline;
 
-pub use certificates::read_certificate_expiry;
+pub use crate::certificates::read_certificate_expiry;
 pub use clock::{ClockReading, confirm_clock};
 pub use offline::check_data_dir;
 pub use online::{ServerParts, check_server};

@@ -1,10 +1,12 @@
 //! Samples the sources of issues, and keeps the HealthIssues in the store equal to the list.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Engine, Key, Object, Query, Store, WriteError, WriteOptions};
 use hearth_kinds::{HealthIssue, HealthIssueSpec, HealthIssueStatus};
+use hearth_meta::{ObjectRef, Reason};
 use hearth_wire::Caller;
 use serde_json::json;
 use tokio::sync::Mutex;
@@ -12,7 +14,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::Issues;
 use super::ledger::Ledger;
-use super::sources::{CHECK_DELAY, Checks, Sample};
+use super::sources::{CHECK_DELAY, Checks, Finding, Sample};
 use crate::diagnose::doctor::{ClockReading, ServerParts, check_server};
 use crate::diagnose::overview;
 use crate::machine::MachineAccess;
@@ -39,6 +41,29 @@ pub(crate) struct Monitor {
 
 /// Keeps the two sources from writing at once.
 type Turn = Mutex<()>;
+
+/// A sample that raises no new issue for an overdue backup while that backup is catching up, such as after a vacation.
+struct WithoutCatchingUp<'a, S> {
+    sample: &'a S,
+    targets: BTreeSet<ObjectRef>,
+    open: BTreeSet<String>,
+}
+
+impl<S: Sample> Sample for WithoutCatchingUp<'_, S> {
+    fn findings(&self) -> Vec<Finding> {
+        let is_catching_up = |status: &HealthIssueStatus| match &status.subject {
+            Some(target) => status.check == Reason::BackupOverdue.as_str() && self.targets.contains(target),
+            None => status.check == "backup-overdue" && !self.targets.is_empty(),
+        };
+        let mut findings = self.sample.findings();
+        findings.retain(|finding| self.open.contains(&finding.name) || !is_catching_up(&finding.status));
+        findings
+    }
+
+    fn clears(&self, name: &str, issue: &HealthIssueStatus) -> bool {
+        self.sample.clears(name, issue)
+    }
+}
 
 impl Monitor {
     pub(crate) async fn run(self, stop: CancellationToken) {
@@ -88,7 +113,11 @@ impl Monitor {
 
     async fn record(&self, ledger: &mut Ledger, sample: &(impl Sample + Sync), turn: &Turn) {
         let (_turn, clock) = (turn.lock().await, self.store.clock());
-        let woken = ledger.apply(&mut self.issues.lock(), sample, (clock.elapsed(), clock.now()));
+        let targets = crate::jobs::list_catching_up(&self.store, &self.machine);
+        let open =
+            self.issues.lock().iter().filter(|(_, it)| it.is_open()).map(|(name, _)| name.clone()).collect();
+        let sample = WithoutCatchingUp { sample, targets, open };
+        let woken = ledger.apply(&mut self.issues.lock(), &sample, (clock.elapsed(), clock.now()));
         self.issues.woken().extend(woken);
         if let Err(error) = self.save().await {
             tracing::debug!(%error, "cannot save the health issues; the next sample tries again");

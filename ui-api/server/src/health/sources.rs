@@ -208,8 +208,10 @@ fn name_of_check(check: &Check) -> String {
 
 /// The checks that are not listed repeat a root cause, or are only worth a remark.
 fn finding_of_check(check: &Check) -> Option<Finding> {
-    let (severity, title, blocks) =
-        assess_storage(check).or_else(|| assess_machine(check)).or_else(|| assess_os_support(check))?;
+    let (severity, title, blocks) = assess_storage(check)
+        .or_else(|| assess_machine(check))
+        .or_else(|| assess_os_support(check))
+        .or_else(|| assess_job(check))?;
     let status = HealthIssueStatus {
         check: check.name.clone(),
         severity,
@@ -324,6 +326,19 @@ fn assess_os_support(check: &Check) -> Option<Assessment> {
         ),
         _ => return None,
     })
+}
+
+fn assess_job(check: &Check) -> Option<Assessment> {
+    let title = match check.name.as_str() {
+        _ if check.status != CheckStatus::Warning => return None,
+        "pruning" => text!(TitlePruningOverdue, "Old backups are not being removed"),
+        "restore-test" => text!(TitleRestoreTestOverdue, "A restore test is overdue"),
+        "scrub" => text!(TitleScrubOverdue, "A RAID scrub is overdue"),
+        "system-update" => text!(TitleSystemUpdateOverdue, "System updates are missing their update window"),
+        "update-check" => text!(TitleUpdateCheckOverdue, "Hearth has not checked for updates recently"),
+        _ => return None,
+    };
+    Some((Severity::Warning, title, &[]))
 }
 
 fn assess_machine(check: &Check) -> Option<Assessment> {

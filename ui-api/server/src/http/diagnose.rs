@@ -9,6 +9,7 @@ use crate::endpoint::Routes;
 mod disk_usage;
 mod doctor;
 mod history;
+mod jobs;
 mod manifests;
 mod monitoring;
 pub(super) mod overview;
@@ -22,6 +23,7 @@ pub(super) fn routes() -> Router<ServerAuthorizer> {
         .endpoint::<diagnose::ShowOverview, _>(overview::show)
         .endpoint::<diagnose::ListProblems, _>(overview::list_problems)
         .endpoint::<diagnose::RunDoctor, _>(doctor::diagnose)
+        .endpoint::<diagnose::ListJobs, _>(jobs::list)
         .endpoint::<diagnose::ConfirmTime, _>(doctor::confirm_time)
         .endpoint::<diagnose::ListHistory, _>(history::of_all_objects)
         .endpoint::<diagnose::ListClusterObjectHistory, _>(history::of_cluster_object)

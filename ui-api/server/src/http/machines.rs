@@ -24,6 +24,7 @@ pub(super) fn routes() -> Router<ServerAuthorizer> {
         .endpoint::<api::CheckMachineUpdates, _>(machine_updates::check)
         .endpoint::<api::InstallRelease, _>(machine_updates::install)
         .endpoint::<api::InstallSecurityUpdates, _>(machine_updates::install_security_updates)
+        .endpoint::<api::RunScheduledUpdates, _>(machine_updates::run_scheduled)
         .endpoint::<api::CheckInternetConnection, _>(line::show)
         .endpoint::<api::ShowRemoteOffer, _>(phones::show_offer)
 }

@@ -9,7 +9,7 @@ use hearth_kinds::Machine;
 use hearth_kinds::machine::updates::UpdateReport;
 use hearth_meta::node::MAIN;
 
-use super::{BUSY_TICK, CHECK_INTERVAL, MachineUpdater, TICK, is_working, load_policy};
+use super::{BUSY_TICK, CHECK_INTERVAL, MachineUpdater, TICK, is_enabled, is_working, load_policy};
 use crate::apps::updates::opening_day;
 
 /// A machine that does not finish, or does not return from a restart, holds up the others only this long.
@@ -79,8 +79,9 @@ impl MachineUpdater {
         }
         for (node, machine) in self.joined.list() {
             let (policy, releases) = (load_policy(&self.store.on_node(&node)), &machine.updates.releases);
-            let is_night = (policy.hearth || policy.security || policy.restart)
-                && opening_day(&policy.window.unwrap_or_default(), &now).is_some();
+            let is_night = is_enabled(&policy)
+                && (opening_day(&policy.window.unwrap_or_default(), &now).is_some()
+                    || self.job_log.find_update_request(&self.store, &node).is_some());
             let is_changing = rotation.changing.as_ref().is_some_and(|(name, _)| *name == node);
             let report = match is_check_due {
                 true => releases.check(),

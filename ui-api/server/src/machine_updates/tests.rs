@@ -33,6 +33,7 @@ impl Home {
             store: Store::open(options).await.unwrap(),
             backends: Backends::of(machine.clone()),
             time_zone: TimeZone::UTC,
+            job_log: JobLog::default(),
             request: Arc::default(),
         };
         let home = Self { updater, machine, clock, _directory: directory };
@@ -112,6 +113,21 @@ async fn each_step_happens_once_at_night_despite_faults() {
     assert_eq!(Vec::from_iter(home.machine.writes().into_values()), [1; 4]);
     home.machine.publish_release("2.1.0");
     assert_eq!([home.at(4, 9).await.version, home.at(3, 9).await.version], ["2.0.0", "2.1.0"]);
+}
+
+#[tokio::test]
+async fn request_opens_one_window_that_survives_a_restart() {
+    let mut home = Home::new(everything()).await;
+    home.machine.change_releases(|state| state.outdated_docker_packages = vec!["docker-ce".into()]);
+    assert_eq!(home.at(13, 9).await.attempt, None);
+    home.updater.job_log.request_updates(&home.updater.store, "main");
+    home.updater.job_log = JobLog::default();
+    let report = home.at(14, 20).await;
+    assert_eq!((report.version.as_str(), report.needs_restart), ("2.0.0", false));
+    assert_eq!(report.packages_to_install(false), ["docker-ce"]);
+    home.updater.job_log.request_updates(&home.updater.store, "main");
+    home.machine.publish_release("2.1.0");
+    assert_eq!(home.at(17, 9).await.version, "2.0.0");
 }
 
 #[tokio::test]

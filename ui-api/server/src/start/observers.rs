@@ -60,6 +60,7 @@ impl Observers {
             store: store.clone(),
             backends: self.machine.backends.clone(),
             time_zone: self.time_zone.clone(),
+            job_log: self.machine.job_log.clone(),
             request: self.machine.update_request.clone(),
         };
         self.running.spawn(updater.run(self.stop.clone()));

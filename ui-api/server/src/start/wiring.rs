@@ -71,6 +71,7 @@ impl Controllers {
             https_port: config.edge_https_port,
             update_request: Arc::default(),
             phone_uploads: crate::phone_backups::UploadLog::default(),
+            job_log: crate::job_log::JobLog::new(app_settings::load_time_zone(config)),
         }
     }
 

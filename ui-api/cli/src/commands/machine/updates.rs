@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use clap::Args;
 use hearth_api::endpoints::machines::{
-    CheckMachineUpdates, InstallRelease, InstallSecurityUpdates, ShowMachineUpdates,
+    CheckMachineUpdates, InstallRelease, InstallSecurityUpdates, RunScheduledUpdates, ShowMachineUpdates,
 };
 use hearth_api::machine::{MachineUpdates, ReleaseRequest};
 use hearth_api::machines::NodeQuery;
@@ -39,6 +39,9 @@ pub(super) struct Update {
     /// Install the operating system's security updates instead.
     #[arg(long)]
     security: bool,
+    /// Start the automatic updates that are waiting for the update window instead, without waiting for them to finish.
+    #[arg(long, conflicts_with = "security")]
+    scheduled: bool,
     /// Do not ask for confirmation.
     #[arg(short, long)]
     yes: bool,
@@ -180,6 +183,9 @@ fn describe(attempt: &Attempt, updates: &MachineUpdates) -> String {
 }
 
 pub(super) async fn install(args: &Update, client: &Client, out: &Output) -> Result<(), Failure> {
+    if args.scheduled {
+        return run_scheduled(args, client, out).await;
+    }
     let machine = &args.machine;
     let mut updates = check(machine, client).await?;
     let report = &updates.report;
@@ -202,6 +208,18 @@ pub(super) async fn install(args: &Update, client: &Client, out: &Output) -> Res
     if args.security && updates.report.needs_restart {
         out.note(&format!("the updates take effect after you run {}", machine.how_to_restart()));
     }
+    out.answer(json!(updates));
+    Ok(())
+}
+
+async fn run_scheduled(args: &Update, client: &Client, out: &Output) -> Result<(), Failure> {
+    if !args.yes {
+        let effect = "this installs the waiting updates, and restarts the machine if automatic updates would";
+        prompt::confirm(effect, "add --yes", out).await?;
+    }
+    let updates = client.call(RunScheduledUpdates { query: args.machine.query() }).await?;
+    let flag = args.machine.after(" --node ");
+    out.line(&format!("Started the scheduled updates; `hearth machine updates{flag}` shows their progress"));
     out.answer(json!(updates));
     Ok(())
 }

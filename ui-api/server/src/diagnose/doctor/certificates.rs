@@ -9,6 +9,7 @@ use hearth_meta::{SignedDuration, Text, Timestamp, text};
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
 
+use crate::certificates::parse_expiry;
 use crate::credentials::fingerprint;
 
 /// The server renews its certificate 60 days before it expires. With less left, the renewal failed.
@@ -28,15 +29,6 @@ pub(super) fn check_files(data_dir: &Path, now: Timestamp) -> Vec<Check> {
     let mut checks = vec![check_certificate(data_dir, now)];
     checks.extend(check_key_permissions(data_dir));
     checks
-}
-
-/// Returns the time at which the API's certificate expires, or `None` if it cannot be read.
-pub fn read_certificate_expiry(data_dir: &Path) -> Option<Timestamp> {
-    parse_expiry(&std::fs::read_to_string(data_dir.join("pki/server.pem")).ok()?)
-}
-
-fn parse_expiry(pem: &str) -> Option<Timestamp> {
-    pem.lines().next()?.rsplit_once(" until ")?.1.parse().ok()
 }
 
 fn check_certificate(data_dir: &Path, now: Timestamp) -> Check {

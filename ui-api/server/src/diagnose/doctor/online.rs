@@ -2,6 +2,7 @@
 
 use hearth_api::doctor::{Check, CheckStatus};
 use hearth_engine::{Engine, Store};
+use hearth_kinds::App;
 
 use super::{ClockReading, agent, backends, certificates, clock, disk_space, disks, objects, store, vitals};
 use crate::machine::MachineAccess;
@@ -68,7 +69,7 @@ pub async fn check_server(parts: &ServerParts<'_>) -> Vec<Check> {
         checks.extend(super::phone_backups::check_uploads(store, machine).await);
     }
     checks.extend(objects::check_admins(store));
-    checks.extend(super::app_updates::check_waiting(store));
+    checks.extend(store.all_of::<App>().iter().filter_map(|app| super::update_confirmation::check_app(app)));
     checks.extend(super::members::check_settings(store).await);
     checks.push(clock::check_server_clock(store, &parts.started));
     checks.extend(store::check_running_store(store, parts.started.age(clock)));
@@ -84,6 +85,7 @@ pub async fn check_server(parts: &ServerParts<'_>) -> Vec<Check> {
     checks.extend(parts.engine.into_iter().flat_map(objects::check_orphans));
     if let Some(machine) = parts.machine {
         checks.extend(super::joined::check_all(store, &machine.joined, parts.usage).await);
+        super::jobs::add_checks(&mut checks, store, machine).await;
     }
     checks
 }

@@ -6,12 +6,15 @@ use hearth_agent_client::approvals::Grant;
 use hearth_api::Endpoint;
 use hearth_api::changes::{DriftDecision, DriftRequest};
 use hearth_api::endpoints::apps::{ApproveGrants, ResolveClusterDrift, ResolveDrift, RollBackApp, UpdateApp};
+use hearth_api::endpoints::machines::RunScheduledUpdates;
 use hearth_api::endpoints::storage::CreateSubfolder;
+use hearth_api::machines::NodeQuery;
 use hearth_api::overview::{Action, Diagnosis, Fix, Input, View};
 use hearth_engine::Object;
 use hearth_kinds::app::KeptData;
-use hearth_kinds::{App, Container, Erasure, Folder};
+use hearth_kinds::{App, Container, Erasure, Folder, HealthIssueStatus, Machine};
 use hearth_meta::labels::{ACCEPTED, IGNORE_KEPT_DATA, PAUSED_UNTIL, RECONCILE_REQUESTED_AT, USE_KEPT_DATA};
+use hearth_meta::node::MAIN;
 use hearth_meta::{ObjectRef, Reason, Text, Timestamp};
 use hearth_wire::{AccessRequest, Caller};
 use serde_json::{Value, json};
@@ -20,6 +23,7 @@ use super::causes::{Objects, reason_of};
 use super::diagnosis::memory_limit;
 use super::{params, ports};
 use crate::apps::update_plan::rollback;
+use crate::jobs::{APP_UPDATE, SYSTEM_UPDATE};
 use crate::resource::{Target, encode};
 
 const MIB: i64 = 1 << 20;
@@ -346,6 +350,44 @@ impl Situation<'_> {
         let plural = allowed(self.caller, verb, &object, "")?.kind.plural.into();
         Some(Action::Open { object, plural, view })
     }
+}
+
+/// For an update that keeps missing its window: install it now, or move the window.
+pub(super) fn of_missed_windows(issue: &HealthIssueStatus, objects: &Objects, caller: &Caller) -> Vec<Fix> {
+    let (run, owner) = match (issue.check.as_str(), issue.affects.first()) {
+        (APP_UPDATE, Some(app)) => {
+            let available = objects.find(app).and_then(|it| it.status_of::<App>()?.available.as_ref());
+            // An update with a message needs a review, and would not be installed in any window.
+            if available.is_none_or(|update| update.message.is_some()) {
+                return Vec::new();
+            }
+            (allowed(caller, "patch", app, "").map(|target| update_path(&target)), app.clone())
+        }
+        (SYSTEM_UPDATE, _) => {
+            let path = RunScheduledUpdates { query: NodeQuery { node: issue.node.clone() } }.target();
+            let request = AccessRequest::path("post", RunScheduledUpdates::DECLARATION.path);
+            // A joined machine without settings of its own follows the main machine.
+            let has_settings = |machine: &ObjectRef| {
+                objects
+                    .find(machine)
+                    .and_then(|it| it.spec_of::<Machine>())
+                    .is_some_and(|spec| spec.updates.is_some())
+            };
+            let own =
+                issue.node.as_deref().map(|node| ObjectRef::cluster("Machine", node)).filter(has_settings);
+            (
+                caller.is_allowed(&request).then_some(path),
+                own.unwrap_or_else(|| ObjectRef::cluster("Machine", MAIN)),
+            )
+        }
+        _ => return Vec::new(),
+    };
+    let run = run.map(|path| Fix::new("UpdateNow", "Update now", post(path, json!({}), None)));
+    let open = allowed(caller, "patch", &owner, "").map(|target| {
+        let action = Action::Open { object: owner, plural: target.kind.plural.into(), view: View::Updates };
+        Fix::new("MoveWindow", "Change update window", action)
+    });
+    run.into_iter().chain(open).collect()
 }
 
 pub(super) fn resume(paused: &ObjectRef, caller: &Caller) -> Option<Fix> {

@@ -69,6 +69,9 @@ fn record_of(stored: &HealthIssue) -> Option<IssueRecord> {
 fn issue_of_check(status: &HealthIssueStatus, objects: &Objects, caller: &Caller) -> Option<Issue> {
     let named = status.affects.iter().filter_map(|reference| objects.find(reference));
     let affected = Vec::from_iter(named.filter(|_| !status.machine_wide).map(|object| subject_of(&[object])));
+    if crate::jobs::is_about_storage(&status.check) && affected.is_empty() {
+        return None;
+    }
     let is_used = status
         .node
         .as_ref()
@@ -92,6 +95,7 @@ fn issue_of_check(status: &HealthIssueStatus, objects: &Objects, caller: &Caller
     Some(Issue {
         message: status.common.message.clone().unwrap_or_default(),
         advice: status.advice.clone(),
+        fixes: super::fixes::of_missed_windows(status, objects, caller),
         ..issue
     })
 }

@@ -34,7 +34,7 @@ const PART_TIMEOUT: Duration = Duration::from_secs(30);
 const MAX_PART_BYTES: usize = 64 << 20;
 const MAX_PARALLEL_REQUESTS: usize = 8;
 /// Reports of the server, by the last part of their path.
-const REPORTS: [&str; 11] = [
+const REPORTS: [&str; 12] = [
     "overview",
     "doctor",
     "controllers",
@@ -45,6 +45,7 @@ const REPORTS: [&str; 11] = [
     "machines",
     "safety",
     "problems",
+    "jobs",
     "overrides",
 ];
 /// Parts that describe the program, not the household. They contain no secrets, but many fields that are named like one.

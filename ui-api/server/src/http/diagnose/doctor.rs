@@ -27,6 +27,10 @@ pub(super) async fn run_checks(access: &ServerAccess) -> Vec<Check> {
 pub(super) async fn diagnose(Authorized(access): Authorized) -> Json<Report> {
     let state = access.state();
     let mut checks = run_checks(&access).await;
+    checks.retain(|check| {
+        !crate::jobs::is_about_storage(&check.name)
+            || check.affects.iter().all(|object| super::jobs::can_read(&access, object))
+    });
     state.issues.request_check();
     // A root cause may name what only admins can read.
     if access.caller().is_allowed(&AccessRequest::resource(

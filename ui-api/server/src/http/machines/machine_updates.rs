@@ -18,7 +18,7 @@ use crate::backups::{api_error, conflict};
 use crate::endpoint::JsonBody;
 use crate::http::placed;
 use crate::http::state::{Authorized, ServerAccess};
-use crate::machine_updates::{find_work, record_event};
+use crate::machine_updates::{find_work, is_enabled, load_policy, record_event};
 
 type Reply = Result<Json<MachineUpdates>, ApiError>;
 
@@ -60,14 +60,34 @@ pub(super) async fn install_security_updates(
     Authorized(access): Authorized,
     Query(query): Query<NodeQuery>,
 ) -> Reply {
+    check_idle(&access)?;
+    releases(&access, &query)?.install_security_updates(false).await.map_err(api_error)?;
+    announce(access, &query, text!(SecurityUpdates, "security updates")).await
+}
+
+pub(super) async fn run_scheduled(Authorized(access): Authorized, Query(query): Query<NodeQuery>) -> Reply {
+    releases(&access, &query)?.inspect().await.map_err(api_error)?;
+    if !is_enabled(&load_policy(&access.store().on_node(node_of(&query)))) {
+        return Err(conflict(text!(
+            NoScheduledUpdates,
+            "automatic updates are off or paused on this machine; install the updates individually"
+        )));
+    }
+    check_idle(&access)?;
+    if let Some(machine) = &access.state().machine {
+        machine.job_log.request_updates(access.store(), node_of(&query));
+    }
+    announce(access, &query, text!(ScheduledUpdates, "the scheduled updates")).await
+}
+
+fn check_idle(access: &ServerAccess) -> Result<(), ApiError> {
     if let Some(object) = find_work(access.store()) {
         return Err(conflict(text!(
             UpdatesAwaitWork,
             "{object} is still running; install the updates when it has finished"
         )));
     }
-    releases(&access, &query)?.install_security_updates(false).await.map_err(api_error)?;
-    announce(access, &query, text!(SecurityUpdates, "security updates")).await
+    Ok(())
 }
 
 async fn announce(access: ServerAccess, query: &NodeQuery, subject: Text) -> Reply {

@@ -36,6 +36,7 @@ pub(super) async fn behind_proxy(home: &Household) -> TestServer {
         options.machine = Some(MachineAccess {
             joined: Default::default(),
             update_request: Default::default(),
+            job_log: Default::default(),
             phone_uploads: Default::default(),
             backends: Backends::of(home.machine.clone()),
             agent: None,

@@ -230,6 +230,9 @@ impl Machine {
             Upkeep::Scrub => {
                 let is_running =
                     || read_scrub(&disk.name).is_ok_and(|it| field(&it, "Status:") == Some("running"));
+                if self.resume_scrub(&disk.name, uuid)? {
+                    return Ok(());
+                }
                 let counts = read_error_counts(&found)?;
                 if !is_running() {
                     let started = program::start(
@@ -249,6 +252,26 @@ impl Machine {
             }
             Upkeep::Replace => Err(BackendError::Rejected("only an Erasure replaces a drive".into())),
         }
+    }
+
+    /// Continues the scrub that a shutdown, a power cut or an eject has interrupted. Returns whether it did.
+    fn resume_scrub(&self, name: &str, uuid: &str) -> Result<bool, BackendError> {
+        let has_status = |states: [&str; 2]| {
+            read_scrub(name).is_ok_and(|text| field(&text, "Status:").is_some_and(|it| states.contains(&it)))
+        };
+        let record = self.load_record(uuid)?;
+        // A drive that has been away since may have outdated data in the part that was already checked. If a power cut
+        // has damaged btrfs's status file, there is no status, and `resume` could crash.
+        if record.survivors.is_some()
+            || record.scrub_started_at.is_none()
+            || !has_status(["interrupted", "aborted"])
+        {
+            return Ok(false);
+        }
+        let has_resumed = || has_status(["running", "finished"]);
+        let resume = ["btrfs", "scrub", "resume", "-B", "-c", "3", &mount_point(name)];
+        // It also exits with an error if it has found damage. If it really failed, a new scrub takes its place.
+        Ok(program::start(&DISKS, &resume, has_resumed).is_ok() || has_resumed())
     }
 
     fn find_mirror(&self, name: &str, uuid: &str, members: &[Member<'_>]) -> Result<PathBuf, BackendError> {

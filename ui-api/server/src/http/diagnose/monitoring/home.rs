@@ -9,6 +9,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use hearth_api::jobs::{JobState, ScheduledJob};
 use hearth_api::safety::{ItemBackup, ItemSafety, Rating, Safety};
 use hearth_api::usage::{Metric, Period};
 use hearth_engine::{Key, Object, Query, Store};
@@ -17,7 +18,8 @@ use hearth_meta::node::MAIN;
 use hearth_meta::{Reason, Summary, Timestamp};
 
 use super::metric;
-use crate::diagnose::doctor::read_certificate_expiry;
+use crate::certificates::read_certificate_expiry;
+use crate::http::diagnose::jobs;
 use crate::http::placed;
 use crate::http::state::ServerAccess;
 use crate::safety::Situation;
@@ -55,10 +57,12 @@ pub(super) async fn add_metrics(text: &mut String, access: &ServerAccess) {
     add_git_sources(text, access);
     let Some(machine) = &access.state().machine else { return };
     let clock = access.store().clock();
-    let (situation, updates) = tokio::join!(
+    let (scheduled, situation, updates) = tokio::join!(
+        jobs::list_all(access),
         clock.timeout(READ_TIMEOUT, Situation::read(access.store(), machine)),
         clock.timeout(READ_TIMEOUT, machine.backends.releases.inspect())
     );
+    add_jobs(text, &scheduled);
     let (situation, updates) = (situation.and_then(Result::ok), updates.and_then(Result::ok));
     let collectors = [("backups", situation.is_some()), ("updates", updates.is_some())];
     let collectors = collectors.map(|(name, is_read)| (labels(&[("collector", name)]), u8::from(is_read)));
@@ -150,6 +154,42 @@ fn add_certificates(text: &mut String, access: &ServerAccess) {
         "Time at which the certificate expires",
         samples,
     );
+}
+
+/// Backup targets and domains are not named, so their jobs of one type share a series, which has the worst value.
+fn add_jobs(text: &mut String, jobs: &[ScheduledJob]) {
+    let mut groups = BTreeMap::<String, Vec<&ScheduledJob>>::new();
+    for job in jobs.iter().filter(|job| !matches!(job.state, JobState::Paused | JobState::Unknown)) {
+        let (kind, subject) = (format!("{:?}", job.kind), job.subject.as_ref());
+        let named = subject.filter(|it| ["App", "Disk", "Machine"].contains(&it.kind.as_str()));
+        let pairs = [
+            ("type", kind.as_str()),
+            ("kind", subject.map_or("", |it| it.kind.as_str())),
+            ("namespace", named.and_then(|it| it.namespace.as_deref()).unwrap_or_default()),
+            ("name", named.map_or("", |it| it.name.as_str())),
+        ];
+        groups.entry(labels(&pairs)).or_default().push(job);
+    }
+    let (mut successes, mut runs, mut overdue, mut failing) =
+        (Vec::new(), Vec::new(), Vec::new(), Vec::new());
+    for (labels, group) in groups {
+        let success = group.iter().filter_map(|job| Some(job.last_success_at.as_ref()?.0.as_second())).min();
+        let run = group.iter().filter_map(|job| Some(job.next_run_at.as_ref()?.0.as_second())).min();
+        let has_state = |state: JobState| u8::from(group.iter().any(|job| job.state == state));
+        successes.extend(success.map(|time| (labels.clone(), time)));
+        runs.extend(run.map(|time| (labels.clone(), time)));
+        overdue.push((labels.clone(), has_state(JobState::Overdue)));
+        failing.push((labels, has_state(JobState::Failing)));
+    }
+    gauge(
+        text,
+        "hearth_job_last_success_timestamp_seconds",
+        "Time at which the job last succeeded",
+        successes,
+    );
+    gauge(text, "hearth_job_next_run_timestamp_seconds", "Time at which the job runs next", runs);
+    gauge(text, "hearth_job_overdue", "Whether the job has missed its schedule and not caught up", overdue);
+    gauge(text, "hearth_job_failing", "Whether the job's last attempts failed", failing);
 }
 
 fn add_git_sources(text: &mut String, access: &ServerAccess) {
