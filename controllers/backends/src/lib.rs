@@ -66,6 +66,7 @@ pub mod sensors;
 pub mod services;
 pub mod swarm;
 pub mod shares;
+pub mod snapshot_index;
 pub mod snapshots;
 pub mod receivers;
 pub mod repositories;

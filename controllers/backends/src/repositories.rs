@@ -43,9 +43,19 @@ pub trait Repositories: Send + Sync {
     #[write(AcceptFindings, target = uid, remote = AcceptFindings)]
     async fn accept(&self, uid: &str, ids: &[String]) -> Result<(), BackendError>;
 
-    /// Every item of every backup, oldest first. One that was there before and is absent becomes a finding.
-    #[read(ListBackups, target = target.uid, needs_declaration, remote = SavedItems)]
-    async fn list(&self, target: &Target) -> Result<Vec<SavedItem>, BackendError>;
+    /// Removes restic's caches of all targets but those with these UIDs.
+    #[write(RemoveBackupCaches, remote = RemoveBackupCaches)]
+    async fn remove_caches(&self, except: &[String]) -> Result<(), BackendError>;
+
+    /// A page of the snapshots of one item, or of all items, oldest first. A snapshot that was there before and is absent
+    /// becomes a finding. `cursor` is the [`SavedPage::next`] of the previous page. The first page may take minutes.
+    #[read(ListBackups, target = target.uid, needs_declaration, remote = SavedPage)]
+    async fn list_page(
+        &self,
+        target: &Target,
+        item: Option<&str>,
+        cursor: Option<&str>,
+    ) -> Result<SavedPage, BackendError>;
 
     /// The entries of a directory in the data of an item, which is empty for the top. There are at most [`MAX_ENTRIES`]
     /// and one more.
@@ -66,6 +76,43 @@ pub trait Repositories: Send + Sync {
         snapshots: &[String],
         path: &str,
     ) -> Result<Vec<Option<SavedFile>>, BackendError>;
+}
+
+impl dyn Repositories {
+    /// Every item of every backup, oldest first.
+    pub async fn list(&self, target: &Target) -> Result<Vec<SavedItem>, BackendError> {
+        self.list_of(target, None).await
+    }
+
+    /// All pages of [`Repositories::list_page`].
+    pub async fn list_of(&self, target: &Target, item: Option<&str>) -> Result<Vec<SavedItem>, BackendError> {
+        let (mut items, mut cursor) = (Vec::new(), None::<String>);
+        loop {
+            let page = self.list_page(target, item, cursor.as_deref()).await?;
+            items.extend(page.items);
+            cursor = page.next;
+            if cursor.is_none() {
+                return Ok(items);
+            }
+        }
+    }
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SavedPage {
+    pub items: Vec<SavedItem>,
+    /// The cursor of the next page, unless this is the last one.
+    pub next: Option<String>,
+}
+
+impl Observation for SavedPage {
+    fn empty() -> Option<Self> {
+        Some(Self::default())
+    }
+
+    fn partial(&self) -> Option<Self> {
+        Some(Self { items: self.items.partial()?, next: self.next.clone() })
+    }
 }
 
 /// It holds a password, so it cannot be printed.
@@ -112,6 +159,9 @@ pub struct RepositoryState {
     /// The agent keeps at least these backups, whatever it is asked. Only its answers have this.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub approved_keep: Option<Retention>,
+    /// Whether restic has a cache for the target on this machine.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub has_cache: bool,
 }
 
 impl Observation for RepositoryState {}

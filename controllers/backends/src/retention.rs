@@ -8,14 +8,19 @@ use std::collections::BTreeSet;
 use hearth_kinds::backup_target::Retention;
 use hearth_meta::{SignedDuration, Timestamp};
 
-use crate::saved_item::{SavedItem, Series};
+use crate::saved_item::SavedItem;
 
 /// Otherwise a backup after a mistake would replace the good one of the same day.
 const KEPT_WITHIN: SignedDuration = SignedDuration::from_hours(48);
 
-/// Returns the IDs of the snapshots to remove. Periods without a good backup do not count, so a long failure removes none.
-pub fn find_expired(saved: &[SavedItem], series: &Series, keep: &Retention, now: Timestamp) -> Vec<String> {
-    let mut all = Vec::from_iter(saved.iter().filter(|item| series.contains(item)));
+/// Returns the IDs of the snapshots to remove from one series. Periods without a good backup do not count, so a long
+/// failure removes none.
+pub(crate) fn find_expired<Label>(
+    series: &[SavedItem<Label>],
+    keep: &Retention,
+    now: Timestamp,
+) -> Vec<String> {
+    let mut all = Vec::from_iter(series);
     all.sort_by_key(|item| std::cmp::Reverse((item.position(), item.time.0)));
     // A clock that was ahead must not use up the periods.
     all.retain(|item| item.time.0 <= now);
@@ -29,7 +34,7 @@ pub fn find_expired(saved: &[SavedItem], series: &Series, keep: &Retention, now:
 }
 
 /// `items` begins with the newest.
-fn select_kept<'a>(items: &[&'a SavedItem], keep: &Retention) -> BTreeSet<&'a str> {
+fn select_kept<'a, Label>(items: &[&'a SavedItem<Label>], keep: &Retention) -> BTreeSet<&'a str> {
     let Some(newest) = items.first() else { return BTreeSet::new() };
     let recent = items.iter().filter(|item| newest.time.0.duration_since(item.time.0) < KEPT_WITHIN);
     let mut kept = BTreeSet::from_iter(recent.map(|item| item.snapshot.as_str()));
@@ -44,7 +49,7 @@ fn select_kept<'a>(items: &[&'a SavedItem], keep: &Retention) -> BTreeSet<&'a st
     kept
 }
 
-fn format_local(item: &SavedItem, format: &str) -> String {
+fn format_local<Label>(item: &SavedItem<Label>, format: &str) -> String {
     let local = item.time.0.checked_add(SignedDuration::from_secs(item.utc_offset_seconds.into()));
     local.unwrap_or(item.time.0).strftime(format).to_string()
 }
@@ -91,7 +96,8 @@ mod tests {
     fn expired(saved: &[SavedItem], created_on: usize) -> Vec<usize> {
         let (uid, since) = (Some("own".into()), Some(time(created_on)));
         let series = Series { home: String::new(), item: "app/notes".into(), uid, since };
-        let expired = find_expired(saved, &series, &Retention { daily: 3, weekly: 0, monthly: 0 }, time(9).0);
+        let saved = Vec::from_iter(saved.iter().filter(|item| series.contains(item)).cloned());
+        let expired = find_expired(&saved, &Retention { daily: 3, weekly: 0, monthly: 0 }, time(9).0);
         expired.iter().rev().map(|day| day.parse().unwrap()).collect()
     }
 
@@ -114,6 +120,15 @@ mod tests {
             (item.time, item.sequence) = (Time("2001-01-01T00:00:00Z".parse().unwrap()), Some(sequence));
         }
         assert!(expired(&saved, 1).iter().all(|day| *day < 6));
+    }
+
+    #[test]
+    fn future_date_that_has_passed_pushes_out_no_newer_backup() {
+        let mut saved = backups("gggggg");
+        (0..).zip(&mut saved).for_each(|(sequence, item)| item.sequence = Some(sequence));
+        // The first three were made while the clock was ahead, and now have the latest dates.
+        (7..).zip(&mut saved[..3]).for_each(|(day, item)| item.time = time(day));
+        assert!(expired(&saved, 1).iter().all(|day| *day < 4));
     }
 
     #[test]

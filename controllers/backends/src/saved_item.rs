@@ -19,15 +19,23 @@ pub fn is_future(time: &Time, now: Timestamp) -> bool {
 
 /// Sorts backups in the order in which they were made, oldest first. A future-dated backup without a sequence number
 /// cannot be placed, so it counts as older than all others.
-pub fn sort(items: &mut [SavedItem], now: Timestamp) {
-    items.sort_by_key(|item| {
-        let is_past = !is_future(&item.time, now);
-        (is_past || item.sequence.is_some(), item.position(), is_past, item.time.0)
-    });
+pub fn sort<Label>(items: &mut [SavedItem<Label>], now: Timestamp) {
+    items.sort_by_cached_key(|item| item.rank(now));
+}
+
+/// A strictly decreasing time for each of a target's backups, newest first, by which the backups of several targets are
+/// merged. No backup was made after its successor, whatever its date says.
+pub fn list_merge_times<'a>(newest_first: impl Iterator<Item = &'a SavedItem>) -> Vec<Timestamp> {
+    let cap = |successor: &mut Timestamp, saved: &SavedItem| {
+        *successor =
+            saved.time.0.min(successor.checked_sub(SignedDuration::from_nanos(1)).unwrap_or(*successor));
+        Some(*successor)
+    };
+    newest_first.scan(Timestamp::MAX, cap).collect()
 }
 
 /// How an item is found in a repository.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct ItemLabel {
     /// The lineage of the store. The backups of one home never push out those of another.
     pub home: String,
@@ -54,8 +62,8 @@ impl ItemLabel {
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct SavedItem {
-    pub label: ItemLabel,
+pub struct SavedItem<Label = ItemLabel> {
+    pub label: Label,
     pub snapshot: String,
     pub time: Time,
     /// Its time in milliseconds, raised as far as needed to follow all earlier snapshots. Older snapshots lack it.
@@ -78,7 +86,29 @@ pub struct SavedItem {
     pub utc_offset_seconds: i32,
 }
 
-impl SavedItem {
+impl<Label> SavedItem<Label> {
+    pub(crate) fn map_label<New>(self, convert: impl FnOnce(Label) -> New) -> SavedItem<New> {
+        SavedItem {
+            label: convert(self.label),
+            snapshot: self.snapshot,
+            time: self.time,
+            sequence: self.sequence,
+            bytes: self.bytes,
+            files: self.files,
+            is_incomplete: self.is_incomplete,
+            is_damaged: self.is_damaged,
+            is_held: self.is_held,
+            changes: self.changes,
+            utc_offset_seconds: self.utc_offset_seconds,
+        }
+    }
+
+    /// The key by which [`sort`] orders backups.
+    pub fn rank(&self, now: Timestamp) -> (bool, i64, bool, Timestamp) {
+        let is_past = !is_future(&self.time, now);
+        (is_past || self.sequence.is_some(), self.position(), is_past, self.time.0)
+    }
+
     /// Its place in the order of backups. Without a sequence number, the date has to serve.
     pub fn position(&self) -> i64 {
         self.sequence.unwrap_or_else(|| self.time.0.as_millisecond())
@@ -103,7 +133,12 @@ pub struct Series {
 }
 
 impl Series {
-    pub fn contains(&self, SavedItem { label, time, .. }: &SavedItem) -> bool {
+    pub fn contains(&self, item: &SavedItem) -> bool {
+        self.matches(&item.label, &item.time)
+    }
+
+    /// Whether it contains the snapshot with this label and date.
+    pub fn matches(&self, label: &ItemLabel, time: &Time) -> bool {
         let is_same_object = match &label.uid {
             Some(_) => label.uid == self.uid,
             None => self.since.as_ref().is_none_or(|since| since <= time),

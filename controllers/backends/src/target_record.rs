@@ -5,12 +5,14 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use hearth_kinds::backup_target::{Damage, FutureDated, MassChange, Vanished};
+use hearth_kinds::backup_target::{Damage, FutureDated, MassChange, Retention, Vanished};
 use hearth_meta::text::field;
-use hearth_meta::{SignedDuration, Text, Time};
+use hearth_meta::{SignedDuration, Text, Time, Timestamp};
 use serde::{Deserialize, Serialize};
 
-use crate::saved_item::{ItemLabel, SavedItem};
+use crate::retention::find_expired;
+use crate::saved_item::{ItemLabel, SavedItem, Series};
+use crate::snapshot_index::{Entry, SnapshotIndex};
 
 const MAX_NAMED_FILES: usize = 20;
 /// Each one keeps a backup. The oldest matter most, since they have the data from before the first change.
@@ -23,8 +25,7 @@ pub struct TargetRecord {
     /// The lineage of the store that has surveyed it.
     home: String,
     surveyed_at: Option<Time>,
-    /// Oldest first.
-    saved: Vec<SavedItem>,
+    saved: SnapshotIndex,
     /// The uploads that have not ended. A snapshot that one of them has left may lack files.
     begun: Vec<ItemLabel>,
     /// Why the repository could not be opened although its place was reached.
@@ -63,9 +64,9 @@ pub type DamagedFiles = BTreeMap<String, BTreeSet<String>>;
 
 impl TargetRecord {
     pub fn contents(&self) -> Contents {
-        let (mut newest, mut followed_by_damage) = (BTreeMap::<_, SavedItem>::new(), BTreeSet::new());
-        for item in self.list().into_iter().filter(|item| item.label.home == self.home) {
-            let object = (item.label.item.clone(), item.label.uid.clone());
+        let (mut newest, mut followed_by_damage) = (BTreeMap::<_, Entry>::new(), BTreeSet::new());
+        for item in self.list().filter(|item| item.label.object.home == self.home) {
+            let object = (item.label.object.item.clone(), item.label.object.uid.clone());
             if item.is_damaged {
                 // Snapshots of the first releases have no UID.
                 let earlier = [&object, &(object.0.clone(), None)].map(|key| newest.get(key));
@@ -76,7 +77,7 @@ impl TargetRecord {
         }
         let name_kept = |change: &MassChange| match self.find_kept(change) {
             Some(SavedItem { label, snapshot, .. }) => MassChange {
-                kept_backup: label.backup.clone(),
+                kept_backup: label.backup.to_string(),
                 kept_snapshot: snapshot.clone(),
                 ..change.clone()
             },
@@ -84,7 +85,7 @@ impl TargetRecord {
         };
         Contents {
             is_surveyed: self.surveyed_at.is_some(),
-            newest: newest.into_values().collect(),
+            newest: newest.into_values().map(Entry::expand).collect(),
             followed_by_damage,
             latest_dated: self.find_latest_dated(),
             unusable: self.unusable.clone(),
@@ -98,7 +99,7 @@ impl TargetRecord {
         let open = self.saved.iter().filter(|item| !self.accepted_dates.contains(&item.snapshot));
         open.max_by_key(|item| item.time.0).map(|item| FutureDated {
             id: finding_id("future", &item.snapshot),
-            backup: item.label.backup.clone(),
+            backup: item.label.backup.to_string(),
             time: item.time.clone(),
         })
     }
@@ -108,9 +109,14 @@ impl TargetRecord {
         self.saved.iter().map(|item| item.position().saturating_add(1)).fold(now.0.as_millisecond(), i64::max)
     }
 
-    /// Oldest first.
-    pub fn list(&self) -> Vec<SavedItem> {
-        self.saved.iter().map(|item| self.add_findings(item.clone())).collect()
+    /// The snapshots with their findings, oldest first.
+    pub fn list(&self) -> impl Iterator<Item = Entry> {
+        self.add_findings(self.saved.iter())
+    }
+
+    /// The snapshots without their findings.
+    pub fn index(&self) -> &SnapshotIndex {
+        &self.saved
     }
 
     pub fn snapshots(&self) -> BTreeSet<String> {
@@ -127,6 +133,15 @@ impl TargetRecord {
         self.damage.is_none() && self.vanished.is_none()
     }
 
+    /// The IDs of the snapshots of these series that are no longer kept.
+    pub fn find_expired(&self, series: &[Series], keep: &Retention, now: Timestamp) -> Vec<String> {
+        let of_series = |series: &Series| {
+            let own = self.saved.iter().filter(|item| series.matches(&item.label.object, &item.time));
+            find_expired(&Vec::from_iter(self.add_findings(own)), keep, now)
+        };
+        series.iter().flat_map(of_series).collect()
+    }
+
     pub fn has_mass_change(&self, item: &str) -> bool {
         self.mass_changes.iter().any(|change| change.item == item)
     }
@@ -135,48 +150,56 @@ impl TargetRecord {
         !self.begun.is_empty()
     }
 
-    /// Adds what the repository does not say about a listed snapshot.
-    pub fn complete(&self, mut item: SavedItem) -> SavedItem {
-        match self.saved.iter().find(|known| known.snapshot == item.snapshot) {
-            Some(known) => {
-                item.is_incomplete |= known.is_incomplete;
-                item.changes = known.changes.or(item.changes);
+    /// Adds what only their uploads knew to the snapshots that the repository lists.
+    pub fn complete(&self, mut listed: Vec<Entry>) -> SnapshotIndex {
+        let known = self.saved.by_id();
+        for item in &mut listed {
+            match known.get(item.snapshot.as_str()) {
+                Some(known) => {
+                    item.is_incomplete |= known.is_incomplete;
+                    item.changes = known.changes.or(item.changes);
+                }
+                None => {
+                    item.is_incomplete |= !self.begun.is_empty() && self.begun.contains(&item.label.expand())
+                }
             }
-            None => item.is_incomplete |= self.begun.contains(&item.label),
         }
-        self.add_findings(item)
+        listed.into()
     }
 
-    fn add_findings(&self, item: SavedItem) -> SavedItem {
-        let mut changes = self.mass_changes.iter().filter(|change| change.item == item.label.item);
-        SavedItem {
+    /// Marks the snapshots that are damaged or held.
+    pub fn add_findings<'a>(&'a self, items: impl Iterator<Item = &'a Entry>) -> impl Iterator<Item = Entry> {
+        let kept = self.mass_changes.iter().filter_map(|change| self.find_kept(change));
+        let kept = BTreeSet::from_iter(kept.map(|item| item.snapshot.as_str()));
+        items.map(move |item| Entry {
             is_damaged: self.damage.is_some() && !self.sound.contains(&item.snapshot),
             // Only the target says what another installation holds.
-            is_held: item.is_held && item.label.home != self.home
-                || changes.any(|it| self.find_kept(it).is_some_and(|kept| kept.snapshot == item.snapshot)),
-            ..item
-        }
+            is_held: item.is_held && item.label.object.home != self.home
+                || kept.contains(item.snapshot.as_str()),
+            ..item.clone()
+        })
     }
 
     /// If the snapshot from before a change is lost, the complete one before that takes its place.
-    fn find_kept(&self, change: &MassChange) -> Option<&SavedItem> {
-        self.saved.iter().find(|item| item.snapshot == change.kept_snapshot).or_else(|| {
-            let own =
-                self.saved.iter().filter(|it| it.label.home == self.home && it.label.item == change.item);
-            own.rev().find(|item| !item.is_incomplete && item.time < change.since)
+    fn find_kept(&self, change: &MassChange) -> Option<&Entry> {
+        self.saved.iter().rfind(|item| item.snapshot == change.kept_snapshot).or_else(|| {
+            let is_own = |label: &ItemLabel| label.home == self.home && label.item == change.item;
+            self.saved
+                .iter()
+                .rfind(|it| is_own(&it.label.object) && !it.is_incomplete && it.time < change.since)
         })
     }
 
     /// The complete snapshot that the next one with this label is compared with. One damaged photo may be in all of them,
     /// and must not hide a change of the others.
     pub fn find_baseline(&self, label: &ItemLabel) -> Option<SavedItem> {
-        let complete = self.list().into_iter().filter(|item| {
-            let known = &item.label;
+        let complete = self.saved.iter().filter(|item| {
+            let known = &item.label.object;
             known.is_same_item(label)
                 && (known.uid.is_none() || known.uid == label.uid)
                 && !item.is_incomplete
         });
-        complete.max_by_key(|item| !item.is_damaged)
+        self.add_findings(complete).max_by_key(|item| !item.is_damaged).map(Entry::expand)
     }
 
     pub fn begin_upload(&mut self, label: &ItemLabel) {
@@ -193,37 +216,45 @@ impl TargetRecord {
     }
 
     /// Takes over the list of a repository in which no upload runs.
-    pub fn survey(&mut self, home: &str, listed: Vec<SavedItem>, now: &Time) {
+    pub fn survey(&mut self, home: &str, listed: Vec<Entry>, now: &Time) {
         home.clone_into(&mut self.home);
-        self.note_missing(&self.snapshots(), &listed, now);
+        self.note_missing(&self.saved.clone(), &listed, now);
         if self.surveyed_at.is_none() {
             self.mass_changes.extend(find_held_changes(home, &listed));
         }
-        self.saved = listed.into_iter().map(|item| self.complete(item)).collect();
-        self.accepted_dates = &self.accepted_dates & &self.snapshots();
+        self.saved = self.complete(listed);
+        let present = self.saved.by_id();
+        self.accepted_dates.retain(|id| present.contains_key(id.as_str()));
         self.begun.clear();
         self.surveyed_at = Some(now.clone());
     }
 
-    /// `expected` are the snapshots that were known before the repository was listed.
-    pub fn note_missing(&mut self, expected: &BTreeSet<String>, listed: &[SavedItem], now: &Time) {
+    /// `expected` are the snapshots that were known before the repository was listed. Returns whether any is missing.
+    pub fn note_missing(&mut self, expected: &[Entry], listed: &[Entry], now: &Time) -> bool {
         let present = BTreeSet::from_iter(listed.iter().map(|item| &item.snapshot));
-        let is_missing =
-            |it: &mut SavedItem| expected.contains(&it.snapshot) && !present.contains(&it.snapshot);
-        let mut missing = Vec::from_iter(self.saved.extract_if(.., is_missing));
+        let absent =
+            BTreeSet::from_iter(expected.iter().map(|it| &it.snapshot).filter(|id| !present.contains(id)));
+        let is_missing = |item: &Entry| absent.contains(&item.snapshot);
+        let mut missing = Vec::from_iter(self.saved.iter().filter(|item| is_missing(item)).cloned());
+        self.saved.remove(is_missing);
         // Another installation that makes backups here also removes its old ones.
-        let is_recent = |item: &&SavedItem| {
+        let is_recent = |item: &&Entry| {
             let age = |then: &Time| then.0.duration_since(item.time.0);
             self.surveyed_at.as_ref().is_some_and(|then| age(then) < SignedDuration::from_hours(24))
         };
-        let active = BTreeSet::from_iter(listed.iter().filter(is_recent).map(|item| &item.label.home));
-        missing.retain(|item| item.label.home == self.home || !active.contains(&item.label.home));
+        let active = BTreeSet::from_iter(listed.iter().filter(is_recent).map(|item| &item.label.object.home));
+        missing.retain(|it| it.label.object.home == self.home || !active.contains(&it.label.object.home));
+        self.note_vanished(&missing, now);
+        !absent.is_empty()
+    }
+
+    fn note_vanished(&mut self, missing: &[Entry], now: &Time) {
         let Some(first) = missing.first() else { return };
         let (since, earlier, items) = match self.vanished.take() {
             Some(Vanished { since, snapshots, items, .. }) => (since, snapshots, items),
             None => (now.clone(), 0, Vec::new()),
         };
-        let items = items.into_iter().chain(missing.iter().map(|item| item.label.item.clone()));
+        let items = items.into_iter().chain(missing.iter().map(|item| item.label.object.item.clone()));
         self.vanished = Some(Vanished {
             id: finding_id("vanished", &first.snapshot),
             since,
@@ -234,15 +265,18 @@ impl TargetRecord {
 
     /// Call it before the snapshots are removed, so that they are not missed after a crash.
     pub fn forget(&mut self, snapshots: &[String]) {
-        self.saved.retain(|item| !snapshots.contains(&item.snapshot));
+        let snapshots = BTreeSet::from_iter(snapshots);
+        self.saved.remove(|item| snapshots.contains(&item.snapshot));
     }
 
-    /// A repair has saved what is left of a snapshot under a new ID.
-    pub fn replace(&mut self, original: &str, repaired: &str) {
-        for change in self.mass_changes.iter_mut().filter(|change| change.kept_snapshot == original) {
-            repaired.clone_into(&mut change.kept_snapshot);
+    /// A repair has saved what is left of some snapshots under new IDs, which `repaired` has by their original IDs.
+    pub fn replace(&mut self, repaired: &BTreeMap<String, String>) {
+        for change in &mut self.mass_changes {
+            if let Some(copy) = repaired.get(&change.kept_snapshot) {
+                change.kept_snapshot.clone_from(copy);
+            }
         }
-        self.saved.retain(|item| item.snapshot != original);
+        self.saved.remove(|item| repaired.contains_key(&item.snapshot));
     }
 
     /// `examined` are the snapshots that were searched for the damaged data. All others count as damaged.
@@ -256,12 +290,18 @@ impl TargetRecord {
         self.sound = examined.iter().filter(|id| !files.contains_key(*id)).cloned().collect();
         let damaged = || self.saved.iter().filter(|item| !self.sound.contains(&item.snapshot));
         let named = BTreeSet::from_iter(damaged().flat_map(|item| {
-            files.get(&item.snapshot).into_iter().flatten().map(|path| format!("{}/{path}", item.label.item))
+            files
+                .get(&item.snapshot)
+                .into_iter()
+                .flatten()
+                .map(|path| format!("{}/{path}", item.label.object.item))
         }));
         self.damage = Some(Damage {
             since: self.damage.as_ref().map_or(now, |known| &known.since).clone(),
             cause: cause.to_owned(),
-            items: BTreeSet::from_iter(damaged().map(|item| item.label.item.clone())).into_iter().collect(),
+            items: BTreeSet::from_iter(damaged().map(|item| item.label.object.item.clone()))
+                .into_iter()
+                .collect(),
             file_count: named.len().try_into().unwrap_or(i64::MAX),
             files: named.into_iter().take(MAX_NAMED_FILES).collect(),
         });
@@ -301,12 +341,13 @@ pub fn describe_mass_change(
 }
 
 /// What the markers of a target still say after its record was lost, or after it was removed and added again.
-fn find_held_changes(home: &str, listed: &[SavedItem]) -> Vec<MassChange> {
-    let held = listed.iter().enumerate().filter(|(_, item)| item.is_held && item.label.home == home);
-    let describe = |(index, kept): (usize, &SavedItem)| {
-        let found = listed[index + 1..].iter().find(|it| it.label.is_same_item(&kept.label))?;
+fn find_held_changes(home: &str, listed: &[Entry]) -> Vec<MassChange> {
+    let held = listed.iter().enumerate().filter(|(_, item)| item.is_held && item.label.object.home == home);
+    let describe = |(index, kept): (usize, &Entry)| {
+        let found = listed[index + 1..].iter().find(|it| it.label.object.is_same_item(&kept.label.object))?;
+        let (kept, found) = (kept.clone().expand(), found.clone().expand());
         let files = found.changes.and_then(|it| u64::try_from(it.changed + it.removed).ok());
-        Some(describe_mass_change(kept, found, files.unwrap_or(kept.files).min(kept.files), kept.files))
+        Some(describe_mass_change(&kept, &found, files.unwrap_or(kept.files).min(kept.files), kept.files))
     };
     held.filter_map(describe).collect()
 }

@@ -19,6 +19,9 @@ pub trait BackupFixture: Sync {
 
     /// What [`BackupFixture::write`] has written to the file `note`.
     fn read(&self, data_dir: &DataDir) -> String;
+
+    /// Changes the date of a snapshot to a day such as `2100-01-01`. Its ID may change too.
+    fn redate(&self, target: &Target, snapshot: &str, date: &str);
 }
 
 /// Polls some work until it has ended.
@@ -53,7 +56,8 @@ pub async fn run_tests(fixture: &dyn BackupFixture) {
     repository_opens_only_with_its_key(fixture.backends(), &target).await;
     sealed_state_replaces_live_data(fixture, target.clone()).await;
     survey_records_the_newest_backup(fixture.backends(), target.clone()).await;
-    backups_are_numbered_and_listed_in_order(fixture.backends(), target).await;
+    backups_are_listed_in_order_whatever_their_dates(fixture, &target).await;
+    only_the_caches_of_other_targets_are_removed(fixture.backends(), &target).await;
 }
 
 async fn repository_opens_only_with_its_key(Backends { repositories, .. }: &Backends, target: &Target) {
@@ -97,10 +101,21 @@ async fn survey_records_the_newest_backup(
     assert_eq!((found.is_surveyed, found.newest.len(), found.damage, found.vanished), (true, 1, None, None));
 }
 
-async fn backups_are_numbered_and_listed_in_order(
-    Backends { repositories, transfers, .. }: &Backends,
-    target: Target,
+async fn only_the_caches_of_other_targets_are_removed(
+    Backends { repositories, .. }: &Backends,
+    target: &Target,
 ) {
+    for (except, has_cache) in [(vec![target.uid.clone()], true), (Vec::new(), false)] {
+        assert_eq!(repositories.remove_caches(&except).await, Ok(()));
+        assert_eq!(repositories.inspect(&target.uid).await.map(|state| state.has_cache), Ok(has_cache));
+    }
+    assert!(repositories.show_key(&target.uid, None).await.is_ok());
+}
+
+async fn backups_are_listed_in_order_whatever_their_dates(fixture: &dyn BackupFixture, target: &Target) {
+    let Backends { repositories, transfers, .. } = fixture.backends();
+    let of_notes = repositories.list_of(target, Some("app/notes")).await.expect("the repository is readable");
+    fixture.redate(target, &of_notes[0].snapshot, "2100-01-01");
     let label = ItemLabel {
         home: "home".into(),
         backup: "tuesday".into(),
@@ -110,7 +125,8 @@ async fn backups_are_numbered_and_listed_in_order(
     let source =
         Source::LiveApp { instance: "empty".into(), live_paths: Vec::new(), description: "{}".into() };
     complete(&**transfers, &Work::Upload { target: target.clone(), label, source }).await;
-    let listed = repositories.list(&target).await.expect("the repository is readable");
+    let listed = repositories.list(target).await.expect("the repository is readable");
+    assert!(listed[0].time > listed[1].time, "{listed:?}");
     assert_eq!(Vec::from_iter(listed.iter().map(|it| it.label.backup.as_str())), ["monday", "tuesday"]);
     assert!(listed[0].sequence.is_some() && listed[0].sequence < listed[1].sequence, "{listed:?}");
 }

@@ -239,6 +239,38 @@ pub struct BackupTargetStatus {
     /// Items in which most files have changed or disappeared, oldest first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub mass_changes: Vec<MassChange>,
+    /// Results of removing old backups, which follows each backup. Absent on an append-only target.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pruning: Option<Pruning>,
+}
+
+/// Results of removing old backups from a target.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+#[schemars(transform = field::add_coded)]
+pub struct Pruning {
+    /// Start time of the last backup after which the removal was attempted.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
+    pub last_attempt_at: Option<Time>,
+    /// Start time of the last backup after which the removal succeeded.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
+    pub last_success_at: Option<Time>,
+    /// Number of failed attempts since the last success.
+    #[serde(default)]
+    pub consecutive_failures: i32,
+    /// Why the last attempt failed.
+    #[serde(flatten, with = "field::failure", default, skip_serializing_if = "Option::is_none")]
+    #[schemars(!flatten, with = "Option<Text>")]
+    pub failure: Option<Text>,
+}
+
+impl Pruning {
+    /// Whether the failures have a lasting cause. One or two may be due to a lock or a brief outage.
+    pub fn is_failing(&self) -> bool {
+        self.consecutive_failures >= 3
+    }
 }
 
 /// The result of one Backup.

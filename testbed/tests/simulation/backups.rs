@@ -31,6 +31,7 @@ mod lost_disks;
 mod machines;
 mod network;
 mod new_machine;
+mod pruning;
 mod retention;
 mod unreported;
 mod vpn;

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use async_trait::async_trait;
 use hearth_backends::repositories::{
-    Connection, Disk, RepositoryState, SavedFile, Target, format_key, proves_key, tidy_key,
+    Connection, Disk, RepositoryState, SavedFile, SavedPage, Target, format_key, proves_key, tidy_key,
 };
 use hearth_backends::saved_item::SavedItem;
 use hearth_backends::target_record::TargetRecord;
@@ -36,6 +36,8 @@ pub(crate) struct BackupState {
     /// By location. They are outside the machine.
     repositories: BTreeMap<String, Repository>,
     are_targets_away: bool,
+    /// Whether removing old backups fails.
+    are_deletions_refused: bool,
     /// The file systems on the drives of the machine, as they were after the last change of those.
     pub(crate) disks: Vec<Disk>,
     /// What the machine remembers and the key, by the UID of the target.
@@ -177,7 +179,7 @@ fn connect(state: &mut State, target: &Target, entered: Option<&str>) -> Result<
         state.backups.targets.entry(target.uid.clone()).or_insert((RepositoryState::default(), key));
     (known.id, known.location) = (id, Some(location));
     known.is_on_data_disk = hardware.iter().any(|it| it.is_same(&Storage::system_drive()));
-    known.hardware = hardware;
+    (known.hardware, known.has_cache) = (hardware, true);
     Ok(Connection::Open)
 }
 
@@ -262,8 +264,26 @@ impl Repositories for Machine {
         .await
     }
 
-    async fn list(&self, target: &Target) -> Result<Vec<SavedItem>, BackendError> {
-        self.call(Op::ListBackups, &target.uid, |state| findings::list(state, target)).await
+    async fn remove_caches(&self, except: &[String]) -> Result<(), BackendError> {
+        self.call(Op::RemoveBackupCaches, "", |state| {
+            for (uid, (known, _)) in &mut state.backups.targets {
+                known.has_cache &= except.contains(uid);
+            }
+            Ok(())
+        })
+        .await
+    }
+
+    /// The whole list is one page.
+    async fn list_page(
+        &self,
+        target: &Target,
+        item: Option<&str>,
+        _cursor: Option<&str>,
+    ) -> Result<SavedPage, BackendError> {
+        let items =
+            self.call(Op::ListBackups, &target.uid, |state| findings::list(state, target, item)).await?;
+        Ok(SavedPage { items, next: None })
     }
 
     async fn browse(
@@ -301,6 +321,11 @@ impl Machine {
     /// Unplugs the disk and the network of every target, or plugs them in again.
     pub fn set_backup_targets_away(&self, are_away: bool) {
         self.update(|state| state.backups.are_targets_away = are_away);
+    }
+
+    /// Makes every target refuse the removal of old backups, or allow it again.
+    pub fn set_backup_deletions_refused(&self, are_refused: bool) {
+        self.update(|state| state.backups.are_deletions_refused = are_refused);
     }
 
     /// Damages the data in every repository, which only reading it back notices.

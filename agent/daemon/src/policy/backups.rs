@@ -21,7 +21,7 @@ pub(super) async fn check_repositories(
 ) -> Result<(), BackendError> {
     match request {
         RepositoriesRequest::ConnectRepository { target, .. }
-        | RepositoriesRequest::SavedItems(target)
+        | RepositoriesRequest::SavedPage { target, .. }
         | RepositoriesRequest::SavedVersions { target, .. }
         | RepositoriesRequest::SavedFiles { target, .. } => check_target(agent, target).map(drop),
         RepositoriesRequest::ShowKey { uid, password } => {
@@ -36,6 +36,7 @@ pub(super) async fn check_repositories(
         // Only the last quarter of a key can be guessed on its own, which leaves 120 bits.
         RepositoriesRequest::ConfirmKey { .. }
         | RepositoriesRequest::AcceptFindings { .. }
+        | RepositoriesRequest::RemoveBackupCaches { .. }
         | RepositoriesRequest::Disks
         | RepositoriesRequest::Repository { .. } => Ok(()),
     }

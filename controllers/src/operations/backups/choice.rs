@@ -11,7 +11,7 @@
 //! "Newest" is the order of [`hearth_backends::saved_item::sort`], in which a future date gives no advantage.
 
 use std::cmp::Reverse;
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use hearth_backends::saved_item::{SavedItem, Series, is_future};
 use hearth_engine::Store;
@@ -119,11 +119,10 @@ fn describe_absence(spec: &RestoreSpec, item: &str) -> Text {
 /// Whose home returns. A new machine may have made a backup of its own empty one already.
 fn find_home<'a>(saved: &'a [SavedItem], own: &'a Installation) -> Option<&'a str> {
     let homes = || saved.iter().filter(|it| it.label.item == "home").map(|it| it.label.home.as_str());
-    let has_data = |lineage: &&str| {
-        let is_data =
-            |it: &SavedItem| it.label.item.starts_with("app/") || it.label.item != "home" && it.files > 0;
-        saved.iter().any(|it| it.label.home == *lineage && is_data(it))
-    };
+    let is_data =
+        |it: &&SavedItem| it.label.item.starts_with("app/") || it.label.item != "home" && it.files > 0;
+    let with_data = BTreeSet::from_iter(saved.iter().filter(is_data).map(|it| it.label.home.as_str()));
+    let has_data = |lineage: &&str| with_data.contains(*lineage);
     let returning = homes().find(|it| own.returning == Some(installation_id(it)));
     returning
         .or_else(|| homes().find(|it| *it == own.lineage).filter(has_data))
@@ -193,8 +192,11 @@ const CAUSES: [PassOverCause; 6] = [
 impl Rules<'_> {
     /// `all` are the backups of one item, oldest first. With `pinned`, only one of those is taken.
     fn pick<'a>(&self, all: &[&'a SavedItem], pinned: &[String]) -> Option<Chosen<'a>> {
-        let flaws =
-            Vec::from_iter((0..all.len()).map(|at| CAUSES.map(|it| self.has(it, all[at], &all[..at]))));
+        let (mut earlier, mut flaws) = (EarlierBackups::default(), Vec::new());
+        for (at, saved) in all.iter().copied().enumerate() {
+            flaws.push(CAUSES.map(|cause| self.has(cause, saved, &earlier)));
+            earlier.add(at, saved);
+        }
         let allowed = (0..all.len()).filter(|at| pinned.is_empty() || pinned.contains(&all[*at].snapshot));
         let best = allowed.min_by_key(|at| (flaws[*at], Reverse(*at)))?;
         let mut passed_over = BTreeMap::new();
@@ -225,11 +227,7 @@ impl Rules<'_> {
         Some(Chosen { saved, source })
     }
 
-    fn has(&self, cause: PassOverCause, it: &SavedItem, earlier: &[&SavedItem]) -> bool {
-        let mut before = earlier.iter().filter(|other| {
-            other.label.home == it.label.home
-                && (other.label.uid.is_none() || other.label.uid == it.label.uid)
-        });
+    fn has(&self, cause: PassOverCause, it: &SavedItem, earlier: &EarlierBackups<'_>) -> bool {
         match cause {
             PassOverCause::OtherInstallation => self.preferred.is_some_and(|home| home != it.label.home),
             // An app keeps its UID on a new machine.
@@ -241,13 +239,38 @@ impl Rules<'_> {
             PassOverCause::FutureDated => false,
             _ if !self.is_default => false,
             PassOverCause::Empty => self.skips_empty && it.files == 0,
-            PassOverCause::AfterMassChange => before.any(|other| other.is_held),
+            PassOverCause::AfterMassChange => earlier.of(it).iter().any(|history| history.has_held),
             PassOverCause::Incomplete => {
-                it.is_incomplete
-                    && before
-                        .rfind(|other| other.is_good())
-                        .is_some_and(|good| it.files * 10 < good.files * 9)
+                let last_good = earlier.of(it).iter().filter_map(|history| history.last_good).max();
+                it.is_incomplete && last_good.is_some_and(|(_, files)| it.files * 10 < files * 9)
             }
         }
+    }
+}
+
+/// What the rules need to know about the backups before the current one, by lineage and UID.
+#[derive(Default)]
+struct EarlierBackups<'a>(BTreeMap<(&'a str, Option<&'a str>), ObjectHistory>);
+
+#[derive(Clone, Copy, Default)]
+struct ObjectHistory {
+    has_held: bool,
+    /// The position of the last good backup, and its number of files.
+    last_good: Option<(usize, u64)>,
+}
+
+impl<'a> EarlierBackups<'a> {
+    fn add(&mut self, position: usize, saved: &'a SavedItem) {
+        let history = self.0.entry((saved.label.home.as_str(), saved.label.uid.as_deref())).or_default();
+        history.has_held |= saved.is_held;
+        if saved.is_good() {
+            history.last_good = Some((position, saved.files));
+        }
+    }
+
+    /// The history of the same object, and that of the snapshots without a UID.
+    fn of(&self, saved: &SavedItem) -> [ObjectHistory; 2] {
+        let (home, uids) = (saved.label.home.as_str(), [None, saved.label.uid.as_deref()]);
+        uids.map(|uid| self.0.get(&(home, uid)).copied().unwrap_or_default())
     }
 }

@@ -5,6 +5,7 @@
 
 use std::sync::Arc;
 
+use hearth_backends::saved_item::is_future;
 use hearth_backends::transfers::Saved;
 use hearth_backends::volumes::DataDirState;
 use hearth_engine::store::{Deletion, Preconditions};
@@ -186,7 +187,8 @@ async fn is_after_move(home: &Home, backup: &Saved, record: &Move) -> Result<boo
     let first = home.on(MAIN)?;
     let saved = first.backends.repositories.list(&backup.target).await?;
     let opened_at = record.status.as_ref().and_then(|status| status.since.as_ref());
-    Ok(saved.iter().any(|it| it.snapshot == backup.snapshot && opened_at.is_some_and(|at| at.0 < it.time.0)))
+    let time = saved.iter().find(|it| it.snapshot == backup.snapshot).map(|it| &it.time);
+    Ok(time.zip(opened_at).is_some_and(|(time, at)| at < time && !is_future(time, home.store.clock().now())))
 }
 
 /// Its Containers may be those of a newer version than the restored data, and its Cache is created again.

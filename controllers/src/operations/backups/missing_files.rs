@@ -118,7 +118,8 @@ async fn replaces_lost_folder(
     if !disk.is_some_and(is_lost) && !is_empty(home, folder).await? {
         return Ok(false);
     }
-    let (saved, series) = (home.backends.repositories.list(target).await?, find_series(store, item));
+    let (saved, series) =
+        (home.backends.repositories.list_of(target, Some(item)).await?, find_series(store, item));
     let has_files =
         |it: &&SavedItem| it.label.item == item && it.label.home == store.lineage() && it.files > 0;
     let last = saved.iter().rfind(has_files);

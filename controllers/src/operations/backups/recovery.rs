@@ -4,11 +4,11 @@
 
 use std::collections::BTreeMap;
 
-use hearth_backends::saved_item::SavedItem;
+use hearth_backends::saved_item::{SavedItem, is_future, list_merge_times};
 use hearth_engine::{Object, Store, WriteError, WriteOptions};
 use hearth_kinds::restore_source::RestoreSource;
 use hearth_kinds::{Restore, RestoreSpec};
-use hearth_meta::{Text, text};
+use hearth_meta::{Text, Time, Timestamp, text};
 
 use super::choice::{self, Installation};
 use super::lost::LostItem;
@@ -67,15 +67,24 @@ pub fn plan(
 }
 
 fn choose(store: &Store, item: &str, backups: &Backups, shown: &[String]) -> Option<ChosenBackup> {
-    let mut all =
-        Vec::from_iter(backups.values().flatten().filter(|saved| saved.label.item == item).cloned());
-    all.sort_by_key(|saved| saved.time.0);
+    let all = merge(item, backups, store.clock().now());
     let snapshots = all.iter().map(|saved| saved.snapshot.clone()).filter(|id| shown.contains(id)).collect();
     let spec = RestoreSpec { item: item.to_owned(), snapshots, ..RestoreSpec::default() };
     let chosen = choice::choose(&spec, &all, &Installation::read(store, item)).ok()?.into_iter().next()?;
     let snapshot = chosen.saved.snapshot.clone();
     let (target, _) = backups.iter().find(|(_, own)| own.iter().any(|saved| saved.snapshot == snapshot))?;
     Some(ChosenBackup { target: target.clone(), snapshot, source: chosen.source })
+}
+
+/// The backups of an item on all targets, oldest first. Dates only decide between targets, and a future date never wins.
+fn merge(item: &str, backups: &Backups, now: Timestamp) -> Vec<SavedItem> {
+    let mut all = Vec::new();
+    for saved in backups.values() {
+        let newest_first = || saved.iter().rev().filter(|it| it.label.item == item);
+        all.extend(list_merge_times(newest_first()).into_iter().zip(newest_first()));
+    }
+    all.sort_by_key(|(time, _)| (!is_future(&Time(*time), now), *time));
+    all.into_iter().map(|(_, saved)| saved.clone()).collect()
 }
 
 fn find_running(store: &Store, item: &str) -> Option<String> {
@@ -104,5 +113,32 @@ impl Recovery {
         (restore.metadata.name, restore.metadata.generate_name) = (None, Some("recover-".into()));
         self.restore = Some(store.create(restore, options).await?.name().to_owned());
         Ok(())
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use hearth_backends::saved_item::SavedItem;
+    use serde_json::json;
+
+    use super::{Backups, merge};
+
+    #[test]
+    fn future_date_is_not_the_newest_among_several_targets() {
+        let saved = |(snapshot, date): (&str, &str)| -> SavedItem {
+            let label = json!({ "home": "own", "backup": snapshot, "item": "app/notes" });
+            let time = format!("{date}T00:00:00Z");
+            let item = json!({ "label": label, "snapshot": snapshot, "time": time, "bytes": 0, "files": 0, "is_incomplete": false });
+            serde_json::from_value(item).unwrap()
+        };
+        let backups = Backups::from([
+            ("usb".to_owned(), [("ahead", "2026-03-09"), ("current", "2026-03-03")].map(saved).to_vec()),
+            ("nas".to_owned(), [("old", "2026-03-01"), ("still ahead", "2036-03-02")].map(saved).to_vec()),
+        ]);
+        let merged = merge("app/notes", &backups, "2026-03-10T00:00:00Z".parse().unwrap());
+        assert_eq!(
+            Vec::from_iter(merged.iter().map(|it| it.snapshot.as_str())),
+            ["still ahead", "old", "ahead", "current"]
+        );
     }
 }

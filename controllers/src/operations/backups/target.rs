@@ -116,6 +116,18 @@ impl TargetController {
     }
 }
 
+/// Removes restic's caches of the targets that no longer exist, and that of the target with the UID `deleted`.
+pub(super) async fn remove_caches(
+    Home { store, backends, .. }: &Home,
+    deleted: Option<&str>,
+) -> Result<(), BackendError> {
+    let targets = store.list(&Query::of::<BackupTarget>()).items;
+    let except = Vec::from_iter(
+        targets.iter().map(|it| it.uid()).filter(|uid| Some(*uid) != deleted).map(str::to_owned),
+    );
+    backends.repositories.remove_caches(&except).await
+}
+
 /// Whether a backup is due, and which of the recorded dates are in the future.
 fn compare_with_clock(status: &BackupTargetStatus, now: &Time) -> String {
     let is_due = status.next_backup_at.as_ref().is_some_and(|next| next <= now);
@@ -208,7 +220,9 @@ impl Controller for TargetController {
 
     fn diff(&self, desired: &Desired<BackupTarget>, observed: &TargetObservation) -> Comparison {
         let exists = match desired.deleting {
-            true => !observed.backups.is_empty() || !observed.restores.is_empty(),
+            true => {
+                !observed.backups.is_empty() || !observed.restores.is_empty() || observed.repository.has_cache
+            }
             false => plan::is_connected(&desired.object, observed),
         };
         if exists { Comparison::Owned(Vec::new()) } else { Comparison::Absent }
@@ -239,6 +253,9 @@ impl Controller for TargetController {
                 self.home.backends.repositories.accept(desired.uid(), ids).await.map_err(step_error)
             }
             TargetStep::Delete(keys) => self.delete(keys).await,
+            TargetStep::RemoveCache => {
+                remove_caches(&self.home, Some(desired.uid())).await.map_err(step_error)
+            }
             TargetStep::Remove(keys) => self.remove_copies().await.and(self.delete(keys).await),
         }
     }

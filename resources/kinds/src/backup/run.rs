@@ -48,6 +48,18 @@ pub struct Run {
     #[serde(flatten, with = "field::warning", default, skip_serializing_if = "Option::is_none")]
     #[schemars(!flatten, with = "Option<Text>")]
     pub warning: Option<Text>,
+    /// For a Backup: whether old backups were removed afterwards. Absent if that was not attempted.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub pruning: Option<PruningResult>,
+}
+
+/// The result of removing old backups.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum PruningResult {
+    /// All expired backups were removed, or none had expired.
+    Succeeded,
+    /// The removal failed, and `warning` has the cause.
+    Failed,
 }
 
 /// Phase of a Backup or a Restore.

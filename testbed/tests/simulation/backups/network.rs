@@ -121,7 +121,7 @@ fn long_nas_that_hangs_fails_only_its_folder() {
     }
     assert_eq!(status(&home, "BackupTarget", "/nas")["lastSuccess"]["backup"], "first");
     let (_, target) = find_target(&home.store(), "nas").unwrap();
-    let saved = home.block_on(Repositories::list(&home.machine, &target)).unwrap();
+    let saved = home.block_on(Repositories::list_page(&home.machine, &target, None, None)).unwrap().items;
     let of_photos = saved.iter().filter(|it| it.label.item == "folder/photos");
     assert_eq!(Vec::from_iter(of_photos.map(|it| it.label.backup.as_str())), ["first"]);
     bring_back(&mut home);

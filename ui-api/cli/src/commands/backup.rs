@@ -32,7 +32,7 @@ pub(super) use store_file::{file_error, store_error};
 
 const KINDS_PATH: &str = "/apis/hearth.dev/v1";
 /// Reading a large repository for the first time takes minutes.
-const TARGET_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(600);
+pub(super) const TARGET_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(600);
 
 /// Back up and restore apps, files and users.
 #[derive(Debug, Args)]

@@ -4,8 +4,8 @@ use std::collections::BTreeSet;
 
 use hearth_backends::BackendError;
 use hearth_backends::repositories::Target;
-use hearth_backends::retention::find_expired;
 use hearth_backends::saved_item::{self, SavedItem, Series};
+use hearth_backends::snapshot_index::{Entry, LabelPool};
 use hearth_backends::target_record::{DamagedFiles, TargetRecord, describe_mass_change};
 use hearth_kinds::backup::FileChanges;
 use hearth_kinds::backup_target::Retention;
@@ -21,17 +21,26 @@ fn record<'a>(state: &'a mut State, target: &Target) -> &'a mut TargetRecord {
     state.backups.records.entry(target.uid.clone()).or_default()
 }
 
-fn read_list(state: &mut State, target: &Target) -> Result<Vec<SavedItem>, BackendError> {
-    let mut listed = Vec::from_iter(state.backups.open(target)?.items.iter().map(|item| item.saved.clone()));
+fn read_list(state: &mut State, target: &Target) -> Result<Vec<Entry>, BackendError> {
+    let (mut pool, stored) = (LabelPool::default(), &state.backups.open(target)?.items);
+    let mut listed = Vec::from_iter(stored.iter().map(|item| pool.compact(item.saved.clone())));
     saved_item::sort(&mut listed, state.now.wall.0);
     Ok(listed)
 }
 
-pub(super) fn list(state: &mut State, target: &Target) -> Result<Vec<SavedItem>, BackendError> {
+pub(super) fn list(
+    state: &mut State,
+    target: &Target,
+    item: Option<&str>,
+) -> Result<Vec<SavedItem>, BackendError> {
     let (listed, now) = (read_list(state, target)?, state.now.wall.clone());
     let record = record(state, target);
-    record.note_missing(&record.snapshots(), &listed, &now);
-    Ok(listed.into_iter().map(|item| record.complete(item)).collect())
+    let expected = record.index().clone();
+    record.note_missing(&expected, &listed, &now);
+    let listed = record.complete(listed);
+    let selected = listed.iter().filter(|entry| item.is_none_or(|item| entry.label.object.item == item));
+    let items = Vec::from_iter(record.add_findings(selected).map(Entry::expand));
+    Ok(items)
 }
 
 /// Only a target that is reached can be found without its repository.
@@ -46,10 +55,11 @@ pub(super) fn survey(state: &mut State, target: &Target, home: &str) -> Result<(
     let record = record(state, target);
     record.unusable = None;
     record.survey(home, listed, &now);
-    let (known, is_damaged) = (record.list(), record.is_damaged());
+    let held = BTreeSet::from_iter(record.list().filter(|item| item.is_held).map(|item| item.snapshot));
+    let is_damaged = record.is_damaged();
     // The real target gets markers.
     for stored in &mut state.backups.open(target)?.items {
-        stored.saved.is_held = known.iter().any(|it| it.is_held && it.snapshot == stored.saved.snapshot);
+        stored.saved.is_held = held.contains(&stored.saved.snapshot);
     }
     if is_damaged {
         drop(check(state, target));
@@ -116,11 +126,16 @@ pub(super) fn prune(
     series: &[Series],
     keep: &Retention,
 ) -> Result<(), BackendError> {
+    if state.backups.are_deletions_refused {
+        return Err(BackendError::Failed(
+            "The target refuses deletions; if it should, set spec.appendOnly".into(),
+        ));
+    }
     let now = state.now.wall.0;
     let record = record(state, target);
-    let saved = if record.may_prune() { record.list() } else { Vec::new() };
-    let expired = Vec::from_iter(series.iter().flat_map(|it| find_expired(&saved, it, keep, now)));
+    let expired = if record.may_prune() { record.find_expired(series, keep, now) } else { Vec::new() };
     record.forget(&expired);
+    let expired = BTreeSet::from_iter(expired);
     state.backups.open(target)?.items.retain(|item| !expired.contains(&item.saved.snapshot));
     Ok(())
 }

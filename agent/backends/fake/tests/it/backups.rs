@@ -3,11 +3,13 @@
 use std::sync::Arc;
 
 use hearth_backends::Backends;
+use hearth_backends::repositories::Target;
 use hearth_backends::volumes::DataDir;
 use hearth_contracts::backups::{self, BackupFixture};
 use hearth_engine::SystemClock;
 use hearth_fake::{Latency, Machine};
 use hearth_kinds::backup_target::Location;
+use hearth_meta::Time;
 
 struct Fixture(Machine, Backends);
 
@@ -26,6 +28,15 @@ impl BackupFixture for Fixture {
 
     fn read(&self, data_dir: &DataDir) -> String {
         self.0.read_data(data_dir)["note"].clone()
+    }
+
+    fn redate(&self, _: &Target, snapshot: &str, date: &str) {
+        let time = Time(format!("{date}T12:00:00Z").parse().unwrap());
+        self.0.rewrite_backups(|saved| {
+            if saved.snapshot == snapshot {
+                saved.time = time.clone();
+            }
+        });
     }
 }
 

@@ -9,6 +9,7 @@
 //! - `creation` makes a new repository, and `hardware` records what holds one.
 //! - `catalog` reads a repository, `upload` adds to it, and `download` and `merge` restore from it.
 //! - `record` is what the machine knows about the backups. `survey` keeps it current with an `inventory`, and prunes.
+//! - `listings` returns long lists in pages, and `caches` removes the caches that restic leaves behind.
 //! - `changes` compares an upload with the one before. `damage` checks the `samples`, and `repair` heals what it finds.
 //! - `relay` holds the data of joined machines on its way, and `supervision` gives up work on a NAS that hangs.
 
@@ -17,8 +18,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 
 use async_trait::async_trait;
-use hearth_backends::repositories::{Connection, Disk, RepositoryState, SavedFile, Target};
-use hearth_backends::saved_item::SavedItem;
+use hearth_backends::repositories::{Connection, Disk, RepositoryState, SavedFile, SavedPage, Target};
 use hearth_backends::transfers::{Lane, Report, Transfer, Work};
 use hearth_backends::{BackendError, Containers, Repositories, Transfers};
 use hearth_meta::Time;
@@ -33,6 +33,7 @@ use crate::storage::volumes::LinuxVolumes;
 use crate::storage::volumes::snapshots::{CopyResult, Writers};
 use crate::system::git::LinuxGit;
 
+mod caches;
 mod catalog;
 mod changes;
 mod creation;
@@ -44,6 +45,7 @@ mod download;
 mod hardware;
 mod inventory;
 pub(crate) mod keys;
+mod listings;
 mod lossy_names;
 mod merge;
 mod record;
@@ -60,7 +62,8 @@ mod view;
 
 use diagnosis::Failure;
 use keys::TargetFiles;
-use record::RecordFile;
+use listings::{List, OpenLists};
+use record::{RecordCache, RecordFile};
 use restic::Restic;
 use supervision::NetworkPath;
 use view::Views;
@@ -84,6 +87,8 @@ struct Machine {
     views: Views,
     /// The local repositories whose ID was last found to be right, by the UIDs of their targets.
     verified: Mutex<BTreeMap<String, target::RepositoryStamp>>,
+    records: Arc<RecordCache>,
+    lists: OpenLists,
 }
 
 impl LinuxBackups {
@@ -97,7 +102,17 @@ impl LinuxBackups {
         git: Option<LinuxGit>,
     ) -> Self {
         let views = Views::new(Path::new("/run/hearth-backups").join(name_prefix));
-        let machine = Machine { state_dir, volumes, folders, tunnel, git, views, verified: Mutex::default() };
+        let machine = Machine {
+            state_dir,
+            volumes,
+            folders,
+            tunnel,
+            git,
+            views,
+            verified: Mutex::default(),
+            records: Arc::default(),
+            lists: OpenLists::default(),
+        };
         Self { machine: Arc::new(machine), lanes: Arc::default(), freezer: None }
     }
 
@@ -138,15 +153,16 @@ impl Repositories for LinuxBackups {
     }
 
     async fn inspect(&self, uid: &str) -> Result<RepositoryState, BackendError> {
-        let file = RecordFile::new(&self.machine.state_dir, uid)?;
+        let file = self.machine.record_file(uid)?;
         run_blocking(move || {
-            Ok(RepositoryState { contents: Some(file.load_contents()?), ..file.0.load_state()? })
+            let has_cache = file.0.directory.join(caches::CACHE).is_dir();
+            Ok(RepositoryState { contents: Some(file.load_contents()?), has_cache, ..file.0.load_state()? })
         })
         .await
     }
 
     async fn accept(&self, uid: &str, ids: &[String]) -> Result<(), BackendError> {
-        let (file, ids) = (RecordFile::new(&self.machine.state_dir, uid)?, ids.to_vec());
+        let (file, ids) = (self.machine.record_file(uid)?, ids.to_vec());
         run_blocking(move || file.update(|record| record.known.accept(&ids)).map(drop)).await
     }
 
@@ -167,10 +183,31 @@ impl Repositories for LinuxBackups {
         run_blocking(move || files.confirm_key(&text, now)).await
     }
 
-    async fn list(&self, target: &Target) -> Result<Vec<SavedItem>, BackendError> {
-        let file = RecordFile::new(&self.machine.state_dir, &target.uid)?;
-        self.call_target(target, move |machine, target, job| survey::list(&machine.open(target, job)?, &file))
-            .await
+    async fn remove_caches(&self, except: &[String]) -> Result<(), BackendError> {
+        let (machine, except) = (self.machine.clone(), except.to_vec());
+        run_blocking(move || {
+            machine.records.retain(&except);
+            caches::remove_others(&machine.state_dir, &except)
+        })
+        .await
+    }
+
+    async fn list_page(
+        &self,
+        target: &Target,
+        item: Option<&str>,
+        cursor: Option<&str>,
+    ) -> Result<SavedPage, BackendError> {
+        if let Some(cursor) = cursor {
+            let (machine, uid, cursor) = (self.machine.clone(), target.uid.clone(), cursor.to_owned());
+            return run_blocking(move || machine.lists.next_page(&uid, &cursor)).await;
+        }
+        let (file, item) = (self.machine.record_file(&target.uid)?, item.map(str::to_owned));
+        self.call_target(target, move |machine, target, job| {
+            let list = List::read(&machine.open(target, job)?, &file, &target.uid, item.as_deref())?;
+            Ok(machine.lists.first_page(list))
+        })
+        .await
     }
 
     async fn browse(
@@ -225,6 +262,10 @@ impl Transfers for LinuxBackups {
 }
 
 impl Machine {
+    fn record_file(&self, uid: &str) -> Result<RecordFile, BackendError> {
+        Ok(RecordFile(TargetFiles::new(&self.state_dir, uid)?, self.records.clone()))
+    }
+
     fn supervise(self: Arc<Self>, work: &Work, job: &Job) -> Result<Transfer, Failure> {
         let paths = self.list_network_paths(work)?;
         if paths.is_empty() {
@@ -238,7 +279,7 @@ impl Machine {
         let Some(target) = work.target() else { return self.execute_locally(work, job) };
         let (restic, file) = match work {
             Work::Survey { .. } | Work::Check { .. } => self.open_recorded(target, job)?,
-            _ => (self.open(target, job)?, RecordFile::new(&self.state_dir, &target.uid)?),
+            _ => (self.open(target, job)?, self.record_file(&target.uid)?),
         };
         job.advance(0)?;
         let done = |()| Transfer::Done(Report::default());

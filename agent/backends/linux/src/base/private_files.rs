@@ -2,7 +2,7 @@
 
 use std::fs::{self, File, OpenOptions};
 use std::io;
-use std::io::{ErrorKind, Read as _, Write as _};
+use std::io::{BufWriter, ErrorKind, Read as _, Write as _};
 use std::os::unix::fs::OpenOptionsExt as _;
 use std::path::Path;
 
@@ -24,16 +24,30 @@ pub(crate) fn save(path: &Path, text: &str, mode: u32) -> Result<(), BackendErro
     if load(path)?.as_deref() == Some(text) {
         return Ok(());
     }
+    save_with(path, mode, |file| file.write_all(text.as_bytes()))
+}
+
+/// Like [`save`], for contents that are too large to hold in memory.
+pub(crate) fn save_with(
+    path: &Path,
+    mode: u32,
+    fill: impl FnOnce(&mut BufWriter<File>) -> io::Result<()>,
+) -> Result<(), BackendError> {
     create_root(path.parent().unwrap_or(path))?;
     let unfinished = path.with_added_extension("new");
     let write = || {
-        let mut file =
-            OpenOptions::new().write(true).create(true).truncate(true).mode(mode).open(&unfinished)?;
-        file.write_all(text.as_bytes()).and_then(|()| file.sync_all())?;
+        let file = OpenOptions::new().write(true).create(true).truncate(true).mode(mode).open(&unfinished)?;
+        let mut file = BufWriter::new(file);
+        fill(&mut file)?;
+        file.flush().and_then(|()| file.get_ref().sync_all())?;
         fs::rename(&unfinished, path)?;
         path.ancestors().skip(1).take(3).try_for_each(|directory| File::open(directory)?.sync_all())
     };
-    write().map_err(|error| BackendError::Failed(format!("cannot write {}: {error}", path.display())))
+    write().map_err(|error| {
+        // On a full disk, the partial file would keep the last free space.
+        drop(fs::remove_file(&unfinished));
+        BackendError::Failed(format!("cannot write {}: {error}", path.display()))
+    })
 }
 
 pub(crate) fn remove(path: &Path) -> Result<(), BackendError> {

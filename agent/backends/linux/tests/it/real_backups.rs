@@ -244,6 +244,12 @@ impl BackupFixture for Fixture {
     fn read(&self, DataDir { instance, path }: &DataDir) -> String {
         self.shell(&format!("cat instances/{instance}/data/{path}/note"))
     }
+
+    fn redate(&self, Target { uid, .. }: &Target, snapshot: &str, date: &str) {
+        self.shell(&format!(
+            "restic -q --no-cache -r repository -p state/{uid}/key rewrite --forget --new-time '{date} 12:00:00' {snapshot}"
+        ));
+    }
 }
 
 #[tokio::test]

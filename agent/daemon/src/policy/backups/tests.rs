@@ -103,7 +103,8 @@ async fn hashes_go_only_to_an_approved_place() {
                 RepositoriesRequest::ConnectRepository { target: target(folder), key: Some("own".into()) },
             )
             .await,
-            ask(&agent, RepositoriesRequest::SavedItems(target(folder))).await,
+            ask(&agent, RepositoriesRequest::SavedPage { target: target(folder), item: None, cursor: None })
+                .await,
             transfer(&agent, Work::Survey { target: target(folder), home: "a".into(), backup: "b".into() })
                 .await,
             transfer(&agent, Work::Repair { target: target(folder) }).await,

@@ -1,15 +1,17 @@
 //! What a Backup does with its target before the first item and after the last one.
 
 use hearth_backends::repositories::Target;
+use hearth_backends::target_record::Contents;
 use hearth_backends::transfers::{Lane, Work};
 use hearth_engine::Query;
-use hearth_kinds::backup::{Item, ItemPhase, ItemStatus, RunPhase};
+use hearth_kinds::backup::{Item, ItemPhase, ItemStatus, PruningResult, RunPhase};
 use hearth_kinds::backup_target::MassChange;
 use hearth_kinds::{Backup, BackupTarget, Restore};
 use hearth_meta::text;
 
 use super::{has_begun, item_of, unfinished};
 use crate::operations::backups::procedure::{Halt, Phase};
+use crate::operations::backups::target::remove_caches;
 use crate::operations::backups::{find_series, relay};
 use crate::support::typed::ResourceExt;
 
@@ -48,6 +50,8 @@ pub(super) async fn clean_up(
     let store = &phase.home.store;
     let is_full = phase.run.target_full;
     let is_reachable = is_full || !phase.run.target_failed;
+    // An error before the pruning prevents it too.
+    phase.run.pruning = (is_reachable && !settings.spec.append_only).then_some(PruningResult::Failed);
     remove_copies(phase).await?;
     if is_reachable {
         phase.complete(survey(backup, &target, phase)).await?;
@@ -58,23 +62,29 @@ pub(super) async fn clean_up(
             result => result?,
         }
     }
-    note_findings(&target, phase).await?;
+    let contents = phase.home.backends.repositories.inspect(&target.uid).await?.contents.unwrap_or_default();
+    note_findings(&contents, phase);
     // A restore takes no lock, so nothing may be removed meanwhile.
-    if is_reachable && !settings.spec.append_only && !unfinished::<Restore>(store).any(|it| has_begun(&it)) {
+    if unfinished::<Restore>(store).any(|it| has_begun(&it)) {
+        phase.run.pruning = None;
+    }
+    if phase.run.pruning.is_some() {
         let is_due = |item: &&ItemStatus| is_full || item.snapshot.is_some();
         let series =
             phase.run.items.iter().filter(is_due).filter_map(|it| find_series(store, &it.item)).collect();
         // The next backup of another item continues its interrupted upload.
         let removes_waste = is_full || backup.spec.items.is_empty();
         phase.complete(Work::Prune { target, series, keep: settings.spec.keep, removes_waste }).await?;
+        // The backend removes nothing while these findings are open.
+        let has_pruned = contents.damage.is_none() && contents.vanished.is_none();
+        phase.run.pruning = has_pruned.then_some(PruningResult::Succeeded);
     }
     phase.run.phase = RunPhase::Succeeded;
     Ok(())
 }
 
 /// An item whose new snapshot uses damaged data has failed, although its upload has worked.
-async fn note_findings(target: &Target, phase: &mut Phase<'_>) -> Result<(), Halt> {
-    let contents = phase.home.backends.repositories.inspect(&target.uid).await?.contents.unwrap_or_default();
+fn note_findings(contents: &Contents, phase: &mut Phase<'_>) {
     for item in phase.run.items.iter_mut().filter(|item| item.phase == ItemPhase::Succeeded) {
         let is_good = contents.newest.iter().any(|good| Some(&good.snapshot) == item.snapshot.as_ref());
         let change = contents.mass_changes.iter().find(|change| change.item == item.item);
@@ -92,7 +102,6 @@ async fn note_findings(target: &Target, phase: &mut Phase<'_>) -> Result<(), Hal
             item.message.get_or_insert(message);
         }
     }
-    Ok(())
 }
 
 /// Gives up data only after every item that still has it was sent again.
@@ -118,8 +127,10 @@ async fn salvage(target: &Target, phase: &mut Phase<'_>) -> Result<(), Halt> {
     Ok(())
 }
 
-/// Removes the local copies that no target needs.
+/// Removes the local copies and caches that no target needs.
 async fn remove_copies(phase: &Phase<'_>) -> Result<(), Halt> {
+    // This only catches what earlier releases have left, so a failure must not prevent the pruning.
+    drop(remove_caches(phase.home, None).await);
     let store = &phase.home.store;
     let targets = store.list(&Query::of::<BackupTarget>()).items;
     let targets = Vec::from_iter(targets.iter().filter_map(|target| target.typed::<BackupTarget>().ok()));

@@ -2,8 +2,8 @@
 
 use hearth_backends::saved_item::is_future;
 use hearth_engine::controller::Desired;
-use hearth_kinds::backup::{Item, ItemPhase, RunPhase};
-use hearth_kinds::backup_target::{BackupRecord, Schedule, TestRecord, TestResult};
+use hearth_kinds::backup::{Item, ItemPhase, PruningResult, RunPhase};
+use hearth_kinds::backup_target::{BackupRecord, Pruning, Schedule, TestRecord, TestResult};
 use hearth_kinds::{Backup, BackupTarget, BackupTargetStatus, Restore};
 use hearth_meta::labels::RECONCILE_REQUESTED_AT;
 use hearth_meta::{SignedDuration, Time, Timestamp};
@@ -58,12 +58,46 @@ pub(super) fn read(
         last_requested_at: requested.chain(before.last_requested_at).filter(is_past).max(),
         last_restore_test: tests.filter(|it| is_past(&it.time)).max_by_key(|it| it.time.0).map(note_repair),
         failed_tests: list_failed_tests(desired, observed, before.failed_tests),
+        pruning: read_pruning(desired, observed, before.pruning),
         ..BackupTargetStatus::default()
     };
     super::contents::add_to_status(&mut status, desired, observed, zone);
     let is_scheduled = !target.spec.suspend && status.repository_id.is_some();
     status.next_backup_at = is_scheduled.then(|| next_backup(desired, &status, zone)).flatten().map(Time);
     status
+}
+
+/// Adds the results of the Backups that `known` does not count yet.
+fn read_pruning(
+    Desired { object: target, now, .. }: &Desired<BackupTarget>,
+    observed: &TargetObservation,
+    known: Option<Pruning>,
+) -> Option<Pruning> {
+    let mut pruning = known.unwrap_or_default();
+    // A date from a clock that was ahead would hide all later results.
+    pruning.last_success_at.take_if(|time| is_future(time, *now));
+    pruning
+        .last_attempt_at
+        .iter_mut()
+        .filter(|time| is_future(time, *now))
+        .for_each(|time| *time = Time(*now));
+    let runs = observed.backups.iter().filter_map(|backup| backup.status.as_ref()).map(|status| &status.run);
+    let mut attempts = Vec::from_iter(runs.filter(|run| {
+        let is_new = run.started_at > pruning.last_attempt_at;
+        let is_past = run.started_at.as_ref().is_some_and(|time| !is_future(time, *now));
+        run.is_finished() && run.pruning.is_some() && is_new && is_past
+    }));
+    attempts.sort_by_key(|run| run.started_at.clone());
+    for run in attempts {
+        if run.pruning == Some(PruningResult::Succeeded) {
+            pruning = Pruning { last_success_at: run.started_at.clone(), ..Pruning::default() };
+        } else {
+            pruning.consecutive_failures = pruning.consecutive_failures.saturating_add(1);
+            pruning.failure.clone_from(&run.warning);
+        }
+        pruning.last_attempt_at.clone_from(&run.started_at);
+    }
+    (pruning.last_attempt_at.is_some() && !target.spec.append_only).then_some(pruning)
 }
 
 fn is_repaired_since(observed: &TargetObservation, time: &Time) -> bool {

@@ -40,6 +40,8 @@ pub(in crate::operations::backups) enum TargetStep {
     Delete(Vec<Key>),
     /// Deletes the last of them, and the local copies of apps if no other target needs those.
     Remove(Vec<Key>),
+    /// Removes restic's cache of a deleted target.
+    RemoveCache,
 }
 
 /// A Backup or a Restore.
@@ -77,6 +79,9 @@ pub(super) fn plan(
     let backups = list(&observed.backups, |it| (it.status.as_ref().map(|it| &it.run), true));
     let restores = list(&observed.restores, |it| (it.status.as_ref().map(|it| &it.run), it.spec.test));
     let step = |step| Plan::steps(vec![step]);
+    if desired.deleting && backups.is_empty() && restores.is_empty() && observed.repository.has_cache {
+        return step(TargetStep::RemoveCache);
+    }
     if desired.deleting {
         return plan_removal(Vec::from_iter(backups.iter().chain(&restores)));
     }
@@ -284,6 +289,7 @@ impl Step for TargetStep {
     fn description(&self) -> Text {
         match self {
             Self::Connect { .. } => text!(OpenRepository, "Open the repository"),
+            Self::RemoveCache => text!(RemoveBackupCache, "Remove the local backup cache"),
             Self::Accept(_) => text!(AcceptFindings, "Clear acknowledged warnings"),
             Self::Create(run) => text!(StartRun, "Start {key}", key = run.key()),
             Self::Delete(_) | Self::Remove(_) => {
@@ -295,6 +301,7 @@ impl Step for TargetStep {
     fn event(&self) -> (&'static str, Text) {
         match self {
             Self::Connect { .. } => ("Connected", text!(RepositoryOpened, "Opened the repository")),
+            Self::RemoveCache => ("Deleted", text!(BackupCacheRemoved, "Removed the local backup cache")),
             Self::Accept(ids) => {
                 ("Accepted", text!(FindingsAccepted, "Acknowledged {ids}", ids = ids.join(", ")))
             }
@@ -313,7 +320,7 @@ impl Step for TargetStep {
     }
 
     fn is_slow(&self) -> bool {
-        matches!(self, Self::Connect { .. } | Self::Remove(_))
+        matches!(self, Self::Connect { .. } | Self::Remove(_) | Self::RemoveCache)
     }
 
     /// Removing the copies reports no progress.

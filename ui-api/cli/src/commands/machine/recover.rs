@@ -7,7 +7,7 @@ use hearth_kinds::restore_source::describe_machine;
 use serde_json::json;
 
 use crate::client::Client;
-use crate::commands::backup::{follow_run, seconds};
+use crate::commands::backup::{TARGET_TIMEOUT, follow_run, seconds};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, prompt};
 
@@ -77,6 +77,7 @@ impl Recover {
         client: &Client,
     ) -> Result<MachineRecovery, Failure> {
         let body = MachineRecoveryRequest { to: self.to.clone(), dry_run, snapshots };
+        let client = client.with_minimum_timeout(TARGET_TIMEOUT);
         client.call(RecoverMachine { name: self.name.clone(), body }).await
     }
 

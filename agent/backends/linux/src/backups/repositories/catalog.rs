@@ -6,6 +6,7 @@ use std::time::Duration;
 use hearth_backends::BackendError;
 use hearth_backends::repositories::{MAX_ENTRIES, SavedFile};
 use hearth_backends::saved_item::{self, ItemLabel, SavedItem};
+use hearth_backends::snapshot_index::{Entry, LabelPool};
 use hearth_kinds::backup::FileChanges;
 use hearth_meta::Time;
 use serde::Deserialize;
@@ -43,7 +44,7 @@ struct Snapshot {
 /// The snapshots of Hearth in a repository.
 pub(super) struct Listing {
     /// Oldest first.
-    pub(super) items: Vec<SavedItem>,
+    pub(super) items: Vec<Entry>,
     markers: Vec<Marker>,
     /// The copies that a repair has made, by the IDs of their originals, where those still exist.
     pub(super) repaired: BTreeMap<String, String>,
@@ -117,6 +118,17 @@ impl Snapshot {
         Some(Marker { id: self.id.clone(), home: self.find_home()?, subject, held: self.find_tag(HELD_TAG) })
     }
 
+    /// Its changes count no removed files yet, since that takes the size of its parent.
+    fn find_item(&self) -> Option<SavedItem> {
+        let item = describe(self.find_label()?, &self.id, &self.time, &self.summary)?;
+        Some(SavedItem {
+            is_incomplete: item.is_incomplete || self.is_repaired(),
+            sequence: self.find_tag(SEQUENCE_TAG).and_then(|number| number.parse().ok()),
+            changes: Some(count_changes(&item, &self.summary, 0)),
+            ..item
+        })
+    }
+
     fn find_label(&self) -> Option<ItemLabel> {
         Some(ItemLabel {
             home: self.find_home()?,
@@ -132,41 +144,65 @@ impl Snapshot {
 
 impl Listing {
     pub(super) fn stale_markers(&self, home: &str) -> Vec<String> {
-        let is_absent = |id: &String| self.items.iter().all(|item| item.snapshot != *id);
-        let stale = self.markers.iter().filter(|marker| marker.home == home && is_absent(&marker.subject));
+        let present = BTreeSet::from_iter(self.items.iter().map(|item| &item.snapshot));
+        let stale = self.markers.iter().filter(|it| it.home == home && !present.contains(&it.subject));
         stale.map(|marker| marker.id.clone()).collect()
     }
+
+    fn apply_markers(&mut self) {
+        let Self { items, markers, .. } = self;
+        let incomplete =
+            BTreeSet::from_iter(markers.iter().filter(|it| it.held.is_none()).map(|it| &it.subject));
+        // A hold lasts while the newest snapshot of its item repeats it, so ending one deletes nothing.
+        let mut newest = BTreeMap::new();
+        for item in items.iter() {
+            newest.insert((&item.label.object.home, &item.label.object.item), &item.snapshot);
+        }
+        let newest = BTreeSet::from_iter(newest.into_values());
+        let current = markers.iter().filter(|marker| newest.contains(&marker.subject));
+        let held = BTreeSet::from_iter(current.filter_map(|marker| marker.held.as_ref()));
+        for item in items.iter_mut() {
+            item.is_incomplete |= incomplete.contains(&item.snapshot);
+            item.is_held = held.contains(&item.snapshot);
+        }
+    }
+}
+
+/// The first 128 bits of an ID, which need no allocation.
+fn short_id(id: &str) -> Option<u128> {
+    u128::from_str_radix(id.get(..32)?, 16).ok()
 }
 
 /// Leaves out the snapshots of other programs.
 pub(super) fn list(restic: &Restic<'_>) -> Result<Listing, Failure> {
-    let output = restic.output(&Call::new(&["snapshots", "--no-lock"]).within(READ_TIME))?;
-    let snapshots: Vec<Snapshot> = serde_json::from_slice(&output)
-        .map_err(|error| Failure::Other(format!("cannot read the list of backups: {error}")))?;
-    let markers = Vec::from_iter(snapshots.iter().filter_map(Snapshot::find_marker));
-    let incomplete = BTreeSet::from_iter(markers.iter().filter(|it| it.held.is_none()).map(|it| &it.subject));
-    let sizes = BTreeMap::from_iter(snapshots.iter().map(|it| (&it.id, it.summary.total_files_processed)));
-    let item = |snapshot: &Snapshot| {
-        let files_before = snapshot.parent.as_ref().map_or(Some(0), |parent| sizes.get(parent).copied());
-        let item = describe(snapshot.find_label()?, &snapshot.id, &snapshot.time, &snapshot.summary)?;
-        Some(SavedItem {
-            is_incomplete: item.is_incomplete || incomplete.contains(&snapshot.id) || snapshot.is_repaired(),
-            sequence: snapshot.find_tag(SEQUENCE_TAG).and_then(|number| number.parse().ok()),
-            changes: files_before.map(|count| count_changes(&item, &snapshot.summary, count)),
-            ..item
-        })
-    };
-    let mut items = Vec::from_iter(snapshots.iter().filter_map(item));
-    saved_item::sort(&mut items, now().0);
-    // A hold lasts while the newest snapshot of its item repeats it, so ending one deletes nothing.
-    let newest = BTreeMap::from_iter(items.iter().map(|it| ((&it.label.home, &it.label.item), &it.snapshot)));
-    let current = markers.iter().filter(|marker| newest.values().any(|id| **id == marker.subject));
-    let held = BTreeSet::from_iter(current.filter_map(|marker| marker.held.as_ref()));
-    items.iter_mut().for_each(|item| item.is_held = held.contains(&item.snapshot));
-    let copies = snapshots.iter().filter(|snapshot| snapshot.is_repaired());
-    let original = |copy: &Snapshot| copy.original.clone().filter(|id| sizes.contains_key(id));
-    let repaired = copies.filter_map(|copy| Some((original(copy)?, copy.id.clone()))).collect();
-    Ok(Listing { items, markers, repaired })
+    let mut listing = Listing { items: Vec::new(), markers: Vec::new(), repaired: BTreeMap::new() };
+    let (mut pool, mut sizes, mut parents) =
+        (LabelPool::default(), BTreeMap::<u128, u64>::new(), Vec::<(usize, Option<u128>, u64)>::new());
+    restic.read_array(Call::new(&["snapshots", "--no-lock"]).within(READ_TIME), |snapshot: Snapshot| {
+        sizes.extend(short_id(&snapshot.id).map(|id| (id, snapshot.summary.total_files_processed)));
+        listing.markers.extend(snapshot.find_marker());
+        if let Some(original) = snapshot.original.clone().filter(|_| snapshot.is_repaired()) {
+            listing.repaired.insert(original, snapshot.id.clone());
+        }
+        if let Some(item) = snapshot.find_item() {
+            let remaining = snapshot.summary.files_changed + snapshot.summary.files_unmodified;
+            let parent = snapshot.parent.as_deref().filter(|_| item.label.item != "home");
+            parents.extend(parent.map(|parent| (listing.items.len(), short_id(parent), remaining)));
+            listing.items.push(pool.compact(item));
+        }
+    })?;
+    let find_size = |id: Option<u128>| sizes.get(&id?).copied();
+    // With a wrong date, a parent may be listed after its child.
+    for (index, parent, remaining) in parents {
+        let removed =
+            find_size(parent).map(|files| files.saturating_sub(remaining).try_into().unwrap_or(i64::MAX));
+        let item = &mut listing.items[index];
+        item.changes = item.changes.zip(removed).map(|(changes, removed)| FileChanges { removed, ..changes });
+    }
+    listing.repaired.retain(|original, _| find_size(short_id(original)).is_some());
+    saved_item::sort(&mut listing.items, now().0);
+    listing.apply_markers();
+    Ok(listing)
 }
 
 /// `time` is written as restic does, such as `2026-03-01T03:30:00+01:00`.

@@ -9,6 +9,7 @@ use hearth_backends::target_record::DamagedFiles;
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 
+use super::caches;
 use super::catalog::is_id;
 use super::diagnosis::{Failure, shorten};
 use super::inventory::{self, FileType, pack_path};
@@ -90,11 +91,11 @@ pub(super) fn test(
 pub(super) fn check(restic: &Restic<'_>, file: &RecordFile, group: Option<Group>) -> Result<Faults, Failure> {
     let before = file.load()?;
     let suspects = restic.take_suspects();
-    let mut faults = match run_check(restic, group) {
+    let mut faults = match run_check(restic, file, group) {
         // restic would try a bad sector for a quarter of an hour, and was ended at the first one.
         Err(Failure::Target(cause)) if restic.has_suspects() && is_still_there(restic) => {
             let mut faults =
-                run_check(restic, None).unwrap_or(Faults { is_structural: true, ..Faults::default() });
+                run_check(restic, file, None).unwrap_or(Faults { is_structural: true, ..Faults::default() });
             let is_in_group = |id: &str| {
                 u8::from_str_radix(&id[..2], 16).is_ok_and(|it| group.is_some_and(|group| group.contains(it)))
             };
@@ -134,11 +135,11 @@ pub(super) fn check(restic: &Restic<'_>, file: &RecordFile, group: Option<Group>
 }
 
 /// restic reads the lists and directories afresh, into a temporary cache beside its own.
-fn run_check(restic: &Restic<'_>, group: Option<Group>) -> Result<Faults, Failure> {
+fn run_check(restic: &Restic<'_>, file: &RecordFile, group: Option<Group>) -> Result<Faults, Failure> {
     let mut call = Call::new(&["check", "--no-lock"]);
     call.arguments.extend(group.map(Group::option));
     let (mut faults, mut located, mut errors, mut is_damaged) = (Faults::default(), 0, 0, false);
-    let result = restic.run(&call, |line| {
+    let read = |line: Line<'_>| {
         if let Line::Message(message) = line {
             match message.message_type.as_str() {
                 "error" => located += u64::from(faults.note(&message.message)),
@@ -148,7 +149,8 @@ fn run_check(restic: &Restic<'_>, group: Option<Group>) -> Result<Faults, Failur
             }
         }
         Ok(())
-    });
+    };
+    let result = caches::during_check(&file.0, || restic.run(&call, read))?;
     match result {
         _ if is_damaged => Ok(Faults { is_structural: located == 0 || errors > located, ..faults }),
         result => result.map(|_| Faults::default()),
@@ -216,28 +218,12 @@ struct Match {
     path: String,
 }
 
-/// restic prints one JSON array on one line, which may be larger than the memory.
 fn search(restic: &Restic<'_>, packs: &BTreeSet<String>) -> Result<DamagedFiles, Failure> {
     let mut call = Call::new(&["find", "--no-lock", "--pack"]);
     call.arguments.extend(packs.iter().cloned());
-    let (mut files, mut unread) = (DamagedFiles::new(), Vec::new());
-    restic.run(&call, |line| {
-        let Line::Text(text) = line else { return Ok(()) };
-        unread.extend_from_slice(text);
-        let mut rest = unread.as_slice();
-        while let Some(start) = rest.iter().position(|byte| !b"[],\n".contains(byte)) {
-            let mut matches = serde_json::Deserializer::from_slice(&rest[start..]).into_iter::<Match>();
-            match matches.next() {
-                Some(Ok(Match { snapshot, path })) => {
-                    files.entry(snapshot).or_default().extend(path.strip_prefix("/data/").map(shorten));
-                    rest = &rest[start + matches.byte_offset()..];
-                }
-                Some(Err(error)) if !error.is_eof() => return Err(Failure::Other(error.to_string())),
-                _ => break,
-            }
-        }
-        unread = rest.to_vec();
-        Ok(())
+    let mut files = DamagedFiles::new();
+    restic.read_array(call, |Match { snapshot, path }: Match| {
+        files.entry(snapshot).or_default().extend(path.strip_prefix("/data/").map(shorten));
     })?;
     Ok(files)
 }

@@ -34,15 +34,17 @@ pub(super) struct Inventory {
 
 impl Inventory {
     pub(super) fn take(restic: &Restic<'_>) -> Result<Self, Failure> {
-        let (mut files, mut snapshots) = (BTreeSet::new(), BTreeSet::new());
+        let (mut files, mut snapshots) = (BTreeSet::new(), NamesHash::default());
         for file_type in [FileType::Snapshots, FileType::Index, FileType::Packs] {
             visit(restic, file_type, |id, size| {
                 let hash = blake3::hash(format!("{id} {size:?}").as_bytes());
                 files.insert(u64::from_le_bytes(std::array::from_fn(|index| hash.as_bytes()[index])));
-                snapshots.extend(matches!(file_type, FileType::Snapshots).then(|| id.to_owned()));
+                if matches!(file_type, FileType::Snapshots) {
+                    snapshots.add(id);
+                }
             })?;
         }
-        Ok(Self { files, snapshots: blake3::hash(String::from_iter(snapshots).as_bytes()).to_string() })
+        Ok(Self { files, snapshots: snapshots.finish() })
     }
 
     /// Whether it has all files of the saved one; `None` if none was saved.
@@ -54,6 +56,29 @@ impl Inventory {
     pub(super) fn save(&self, files: &TargetFiles) -> Result<(), BackendError> {
         files.save(INVENTORY, &String::from_iter(self.files.iter().map(|hash| format!("{hash:x}\n"))), 0o600)
     }
+}
+
+/// A hash of a set of names, in whatever order they are listed.
+#[derive(Default)]
+struct NamesHash(u128);
+
+impl NamesHash {
+    fn add(&mut self, name: &str) {
+        let hash = blake3::hash(name.as_bytes());
+        self.0 =
+            self.0.wrapping_add(u128::from_le_bytes(std::array::from_fn(|index| hash.as_bytes()[index])));
+    }
+
+    fn finish(self) -> String {
+        format!("{:032x}", self.0)
+    }
+}
+
+/// The [`Inventory::snapshots`] of a repository, without listing its other files.
+pub(super) fn hash_snapshot_names(restic: &Restic<'_>) -> Result<String, Failure> {
+    let mut names = NamesHash::default();
+    visit(restic, FileType::Snapshots, |id, _| names.add(id))?;
+    Ok(names.finish())
 }
 
 /// Reports the ID of each file, and its size where that is known.

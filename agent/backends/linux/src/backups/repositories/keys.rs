@@ -3,6 +3,7 @@
 //! ```text
 //! backups/<uid>/key          the key of the repository
 //!               state.json   its ID and where it was last opened
+//!               record.json, journal.json, inventory
 //!               ssh_key, known_hosts, server.pem, cache/
 //! ```
 

@@ -16,7 +16,7 @@ use super::diagnosis::Failure;
 use super::inventory::{self, FileType, Inventory, pack_path};
 use super::record::RecordFile;
 use super::restic::{Call, Restic};
-use super::{catalog, survey};
+use super::{caches, catalog, survey};
 
 /// restic leaves a copy of each pack in its working directory.
 const WORK_DIR: &str = "repair";
@@ -24,13 +24,13 @@ const MAX_PACKS_AT_ONCE: usize = 20;
 const SECTOR_BYTES: usize = 4096;
 
 pub(super) fn remove_damage(restic: &Restic<'_>, file: &RecordFile) -> Result<(), Failure> {
-    let faults = file.load()?.faults;
+    let faults = file.load()?.faults.clone();
     if faults.is_empty() {
         return Ok(());
     }
     remove_unreadable_snapshots(restic, file, &faults)?;
     // The cache may have a good copy of a file that is damaged on the target.
-    remove_tree(&file.0.directory.join("cache"))?;
+    remove_tree(&file.0.directory.join(caches::CACHE))?;
     let mut packs = Vec::new();
     inventory::visit(restic, FileType::Packs, |id, _| packs.extend(faults.packs.get(id).cloned()))?;
     if let Some(repository) = &restic.local_path {
@@ -103,7 +103,7 @@ fn replace_bad_sectors(path: &Path) -> std::io::Result<()> {
 /// It fails if damage remains.
 pub(super) fn salvage(restic: &Restic<'_>, file: &RecordFile, home: &str) -> Result<Report, Failure> {
     let mut report = Report::default();
-    let faults = file.load()?.faults;
+    let faults = file.load()?.faults.clone();
     if faults.is_structural && faults.packs.is_empty() {
         // A snapshot whose repaired copy is there already is left from an attempt that was interrupted.
         forget_originals(restic, file)?;
@@ -133,9 +133,7 @@ pub(super) fn salvage(restic: &Restic<'_>, file: &RecordFile, home: &str) -> Res
 /// Removes the snapshots that have a repaired copy, and returns the IDs of all others.
 fn forget_originals(restic: &Restic<'_>, file: &RecordFile) -> Result<Vec<String>, Failure> {
     let listing = catalog::list(restic)?;
-    file.update(|record| {
-        listing.repaired.iter().for_each(|(original, copy)| record.known.replace(original, copy))
-    })?;
+    file.update(|record| record.known.replace(&listing.repaired))?;
     survey::forget(restic, file, &Vec::from_iter(listing.repaired.keys().cloned()))?;
     Ok(listing
         .items

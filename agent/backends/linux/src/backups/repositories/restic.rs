@@ -13,18 +13,22 @@ use hearth_backends::transfers::MAX_DESCRIPTION_BYTES;
 use hearth_meta::text;
 use hearth_trees::job::Job;
 use serde::Deserialize;
+use serde::de::DeserializeOwned;
 
 use super::diagnosis::{self, Failure};
 use super::view::View;
 use crate::base::program::new_command;
 
+mod array;
 mod watch;
 
+use array::ArrayReader;
 use watch::Watch;
 
 const UNLOCK_TIME: Duration = Duration::from_secs(60);
 const CANCEL_CHECK_INTERVAL: Duration = Duration::from_millis(200);
 
+const ARRAY_PIECE_BYTES: usize = 32 << 10;
 const MAX_SUSPECTS: usize = 1000;
 /// How many digits of an ID restic prints in a message.
 const SHORT_ID_LENGTH: usize = 10;
@@ -165,6 +169,27 @@ impl Restic<'_> {
         })?;
         let incomplete = || Failure::Other(format!("`restic {}` was refused in part", call.arguments[0]));
         if ending == Ending::Complete { Ok(output) } else { Err(incomplete()) }
+    }
+
+    /// Passes on the elements of a JSON array of any length, one at a time.
+    pub(super) fn read_array<T: DeserializeOwned>(
+        &self,
+        call: Call<'_>,
+        mut found: impl FnMut(T),
+    ) -> Result<(), Failure> {
+        let (call, mut reader) =
+            (Call { raw_piece_bytes: Some(ARRAY_PIECE_BYTES), ..call }, ArrayReader::default());
+        let unreadable = |cause: String| {
+            Failure::Other(format!("cannot read the output of `restic {}`: {cause}", call.arguments[0]))
+        };
+        let ending = self.run(&call, |line| match line {
+            Line::Text(piece) => reader.read(piece, &mut found).map_err(unreadable),
+            Line::Message(_) => Ok(()),
+        })?;
+        match ending {
+            Ending::Complete => reader.finish().map_err(unreadable),
+            Ending::Incomplete => Err(unreadable("it has failed in part".into())),
+        }
     }
 
     /// Removes the locks that a crash has left, if they are in the way. restic itself decides which are stale.

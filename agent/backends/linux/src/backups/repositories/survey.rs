@@ -1,11 +1,12 @@
 //! Finds out what a target still has, before and after each backup, and removes what it no longer has to keep.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use hearth_backends::BackendError;
 use hearth_backends::repositories::Target;
-use hearth_backends::retention::find_expired;
-use hearth_backends::saved_item::{SavedItem, Series};
+use hearth_backends::saved_item::Series;
+use hearth_backends::target_record::TargetRecord;
 use hearth_kinds::backup_target::Retention;
 use hearth_trees::job::Job;
 
@@ -13,7 +14,7 @@ use super::diagnosis::Failure;
 use super::inventory::{self, Inventory};
 use super::record::{RecordFile, name_uploader, now};
 use super::restic::{Call, Ending, Restic};
-use super::{Machine, catalog, damage};
+use super::{Machine, caches, catalog, damage};
 
 /// A NAS that sleeps wakes at the first request, and answers when its disks spin.
 const WAKING_TIME: Duration = Duration::from_secs(45);
@@ -28,7 +29,7 @@ impl Machine {
         target: &Target,
         job: &'a Job,
     ) -> Result<(Restic<'a>, RecordFile), Failure> {
-        let file = RecordFile::new(&self.state_dir, &target.uid)?;
+        let file = self.record_file(&target.uid)?;
         let mut opened = self.open_verified(target, job);
         if matches!(opened, Err(Failure::Away(_))) && target.location.disk.is_none() {
             for _ in 0..WAKING_TIME.as_millis() / CANCEL_CHECK_INTERVAL.as_millis() {
@@ -55,17 +56,6 @@ impl Machine {
     }
 }
 
-/// Lists the repository for a person, who must not find it empty while the status says otherwise.
-pub(super) fn list(restic: &Restic<'_>, file: &RecordFile) -> Result<Vec<SavedItem>, Failure> {
-    let expected = file.load()?.known.snapshots();
-    let listed = catalog::list(restic)?.items;
-    // A restore has to work while the machine's own disk is full.
-    let record = file
-        .update(|record| record.known.note_missing(&expected, &listed, &now()))
-        .or_else(|_| file.load())?;
-    Ok(listed.into_iter().map(|item| record.known.complete(item)).collect())
-}
-
 /// No upload to this target may run meanwhile.
 pub(super) fn survey(
     restic: &Restic<'_>,
@@ -73,16 +63,22 @@ pub(super) fn survey(
     home: &str,
     backup: &str,
 ) -> Result<(), Failure> {
+    caches::remove_check_caches(&file.0);
     let (mut inventory, record) = (Inventory::take(restic)?, file.load()?);
-    if record.listed.as_ref() != Some(&inventory.snapshots) || record.known.has_unfinished_uploads() {
+    let is_outdated =
+        record.listed.as_ref() != Some(&inventory.snapshots) || record.known.has_unfinished_uploads();
+    let was_interrupted = record.uploader.as_ref().is_some_and(|uploader| *uploader != name_uploader(backup));
+    let is_suspect = was_interrupted || record.is_unverified || record.known.is_damaged();
+    // The new list replaces the old one in memory.
+    drop(record);
+    if is_outdated {
         take_over_list(restic, file, home, &inventory)?;
     }
     let is_whole = match inventory.covers_saved(&file.0)? {
         Some(is_whole) => is_whole,
-        None => file.load()?.known.snapshots().is_empty(),
+        None => file.load()?.known.index().is_empty(),
     };
-    let was_interrupted = record.uploader.is_some_and(|uploader| uploader != name_uploader(backup));
-    if !is_whole || was_interrupted || record.is_unverified || record.known.is_damaged() {
+    if !is_whole || is_suspect {
         // Another installation may only have removed its old backups.
         inventory = Inventory::take(restic)?;
         damage::check(restic, file, None)?;
@@ -99,13 +95,15 @@ pub(super) fn take_over_list(
     inventory: &Inventory,
 ) -> Result<(), Failure> {
     let listing = catalog::list(restic)?;
+    let stale_markers = listing.stale_markers(home);
+    let incomplete = listing.items.iter().filter(|item| item.is_incomplete);
+    let marked_incomplete = BTreeSet::from_iter(incomplete.map(|item| item.snapshot.clone()));
     let record = file.update(|record| {
         record.has_waste |= record.known.has_unfinished_uploads();
-        record.known.survey(home, listing.items.clone(), &now());
-        (record.listed, record.stale_markers) =
-            (Some(inventory.snapshots.clone()), listing.stale_markers(home));
+        record.known.survey(home, listing.items, &now());
+        (record.listed, record.stale_markers) = (Some(inventory.snapshots.clone()), stale_markers);
     })?;
-    if let Err(failure) = add_markers(restic, file, (&record.known.list(), &listing.items)) {
+    if let Err(failure) = add_markers(restic, file, &record.known, &marked_incomplete) {
         tracing::warn!(error = %failure.into_message(), "cannot mark a snapshot as incomplete or as held");
         file.update(|record| record.listed = None)?;
     }
@@ -116,15 +114,17 @@ pub(super) fn take_over_list(
 fn add_markers(
     restic: &Restic<'_>,
     file: &RecordFile,
-    (known, listed): (&[SavedItem], &[SavedItem]),
+    known: &TargetRecord,
+    marked_incomplete: &BTreeSet<String>,
 ) -> Result<(), Failure> {
-    for (item, listed) in known.iter().zip(listed) {
-        if item.is_incomplete && !listed.is_incomplete {
-            catalog::mark_incomplete(restic, &file.0, item)?;
+    // The index has the holds that the markers state, and the list those that the findings call for.
+    for (item, listed) in known.list().zip(known.index().iter()) {
+        if item.is_incomplete && !marked_incomplete.contains(&item.snapshot) {
+            catalog::mark_incomplete(restic, &file.0, &item.clone().expand())?;
         }
         if item.is_held && !listed.is_held {
-            let newest = known.iter().rfind(|it| it.label.is_same_item(&item.label));
-            catalog::mark_held(restic, &file.0, item, newest.unwrap_or(item))?;
+            let newest = known.index().iter().rfind(|it| it.label.object.is_same_item(&item.label.object));
+            catalog::mark_held(restic, &file.0, &item.expand(), &newest.unwrap_or(listed).clone().expand())?;
         }
     }
     Ok(())
@@ -137,15 +137,14 @@ pub(super) fn prune(
     removes_waste: bool,
 ) -> Result<(), Failure> {
     let record = file.load()?;
-    let (saved, now) = (record.known.list(), now().0);
-    let mut expired = Vec::from_iter(series.iter().flat_map(|it| find_expired(&saved, it, keep, now)));
+    let mut expired = record.known.find_expired(series, keep, now().0);
     if !record.known.may_prune() || expired.is_empty() && !(removes_waste && record.has_waste) {
         return Ok(());
     }
     if removes_waste {
         restic.local_path.as_deref().map(inventory::remove_unfinished).transpose()?;
     }
-    expired.extend(record.stale_markers);
+    expired.extend_from_slice(&record.stale_markers);
     forget(restic, file, &expired)?;
     // Copying what is still used needs room, which only the first pass may make.
     if record.has_waste {
@@ -161,12 +160,16 @@ pub(super) fn forget(restic: &Restic<'_>, file: &RecordFile, snapshots: &[String
     if let Some(id) = snapshots.iter().find(|id| !catalog::is_id(id)) {
         return Err(BackendError::Rejected(format!("{id:?} is no snapshot")).into());
     }
+    if snapshots.is_empty() {
+        return Ok(());
+    }
+    let forgotten = BTreeSet::from_iter(snapshots);
+    file.update(|record| {
+        record.known.forget(snapshots);
+        (record.listed, record.has_waste) = (None, true);
+        record.stale_markers.retain(|marker| !forgotten.contains(marker));
+    })?;
     for some in snapshots.chunks(MAX_FORGOTTEN_AT_ONCE) {
-        file.update(|record| {
-            record.known.forget(some);
-            (record.listed, record.has_waste) = (None, true);
-            record.stale_markers.retain(|marker| !some.contains(marker));
-        })?;
         let mut call = Call::new(&["forget", "--quiet"]);
         call.arguments.extend_from_slice(some);
         remove(restic, &call)?;

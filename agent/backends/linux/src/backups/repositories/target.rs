@@ -22,7 +22,7 @@ use super::diagnosis::Failure;
 use super::keys::{CERTIFICATE, SSH_KEY, TargetFiles};
 use super::restic::{self, Call, Restic};
 use super::view::{Access, View};
-use super::{Machine, creation, disks};
+use super::{Machine, caches, creation, disks};
 use crate::base::hardware::table::MountTable;
 use crate::base::private_files::generate_key;
 use crate::base::program;
@@ -115,7 +115,7 @@ impl Machine {
         job: &'a Job,
     ) -> Result<Restic<'a>, Failure> {
         let place = target.location.place().map_err(|problem| BackendError::Rejected(problem.to_string()))?;
-        let cache = ("RESTIC_CACHE_DIR", files.directory.join("cache").into());
+        let cache = ("RESTIC_CACHE_DIR", files.directory.join(caches::CACHE).into());
         // restic counts in KiB per second.
         let limit = target
             .upload_limit

@@ -10,6 +10,7 @@ use std::time::Duration;
 use hearth_backends::BackendError;
 use hearth_backends::relay::MAX_UNREADABLE;
 use hearth_backends::saved_item::{ItemLabel, SavedItem};
+use hearth_backends::snapshot_index::Entry;
 use hearth_backends::target_record::describe_mass_change;
 use hearth_backends::transfers::{MAX_DESCRIPTION_BYTES, Report, Source, Transfer};
 use hearth_kinds::backup::Item;
@@ -20,7 +21,7 @@ use hearth_trees::walk;
 
 use super::changes::{Comparison, Loss, Outcome};
 use super::diagnosis::{Failure, shorten};
-use super::record::{Record, RecordFile, name_uploader, now};
+use super::record::{Record, RecordFile, UploadEvent, name_uploader, now};
 use super::restic::{Call, Ending, Line, Message, Restic, Summary};
 use super::{Machine, catalog};
 use crate::base::mounts::list_mounts;
@@ -100,12 +101,8 @@ impl Machine {
         restic.job.advance(0)?;
         let before = file.load()?;
         let sequence = before.known.next_sequence(&now());
-        let (tags, uploader) = (format_tags(label, sequence)?, Some(name_uploader(&label.backup)));
-        file.update(|record| {
-            record.known.begin_upload(label);
-            record.is_unverified |= record.uploader.is_some() && record.uploader != uploader;
-            record.uploader = uploader;
-        })?;
+        let tags = format_tags(label, sequence)?;
+        file.append(UploadEvent::Started { label: label.clone(), uploader: name_uploader(&label.backup) })?;
         let started_at = now().0.as_second();
         let (mut item, summary, mut report) = save(restic, label, &tags, &top)?;
         item.sequence = Some(sequence);
@@ -127,11 +124,8 @@ impl Machine {
         let paths = Vec::from_iter(directories.into_iter().map(|(_, path)| path));
         let upload = Upload { restic, live: &top.join("data"), paths: &paths, summary: &summary };
         let (change, is_undone) = upload.compare(&mut item, &before)?;
-        file.update(|record| {
-            // The new snapshot may use a directory that restic could not read from the earlier one.
-            record.is_unverified |= restic.has_suspects();
-            note_saved(record, &item, change, is_undone);
-        })?;
+        let has_suspects = restic.has_suspects();
+        file.append(UploadEvent::Saved { item: Box::new(item.clone()), change, is_undone, has_suspects })?;
         if !report.unreadable.is_empty() {
             catalog::mark_incomplete(restic, &file.0, &item)?;
         }
@@ -180,18 +174,6 @@ impl Machine {
             }
         }))
     }
-}
-
-fn note_saved(record: &mut Record, item: &SavedItem, change: Option<MassChange>, is_undone: bool) {
-    // The files may have been restored just before the answer, so it lasts for one more backup.
-    let is_answered = !item.is_incomplete && !record.known.has_mass_change(&item.label.item);
-    if is_undone || is_answered {
-        record.before_change.remove(&item.label.item);
-    }
-    if let Some(change) = &change {
-        record.before_change.insert(change.item.clone(), change.kept_snapshot.clone());
-    }
-    record.known.finish_upload(item.clone(), change);
 }
 
 /// Runs restic on the view of an item.
@@ -269,9 +251,10 @@ impl Upload<'_> {
             return Ok((None, false));
         };
         // restic has counted against the snapshot with the latest past date, whether or not that is good.
-        let is_earlier = |it: &SavedItem| it.label.is_same_item(&item.label) && it.time <= item.time;
-        let parent = before.known.list().into_iter().filter(is_earlier).max_by_key(|it| it.time.0);
-        let is_parent = !before.known.has_unfinished_uploads() && parent.as_ref() == Some(&baseline);
+        let is_earlier = |it: &&Entry| it.label.object.is_same_item(&item.label) && it.time <= item.time;
+        let parent = before.known.index().iter().filter(is_earlier).max_by_key(|it| it.time.0);
+        let is_parent = !before.known.has_unfinished_uploads()
+            && parent.is_some_and(|it| it.snapshot == baseline.snapshot);
         let touched = files_before.saturating_sub(self.summary.files_unmodified);
         if is_parent && touched < FEW_FILES && touched * 2 <= files_before {
             return Ok((None, false));
@@ -305,7 +288,7 @@ impl Upload<'_> {
         // A restore of the files from before a change replaces as many as the change did.
         let is_undone = |earlier: &String| {
             let files =
-                before.known.list().iter().find(|it| it.snapshot == *earlier).map_or(0, |it| it.files);
+                before.known.index().iter().find(|it| it.snapshot == *earlier).map_or(0, |it| it.files);
             let is_back =
                 |Outcome { changes, loss }| loss.is_none() && changes.removed.unsigned_abs() * 2 <= files;
             item.files * 3 >= files_before && compare_with(earlier).is_ok_and(is_back)

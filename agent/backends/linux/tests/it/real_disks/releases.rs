@@ -106,7 +106,7 @@ async fn open_target(fixture: &Fixture, record: &TempDir) -> (Arc<LinuxBackups>,
         Target { uid, location, username: None, password: None, may_create: false, upload_limit: None };
     assert!(backups.inspect(&target.uid).await.unwrap().key_confirmed_at.is_some());
     assert_eq!(backups.connect(&target, None).await, Ok(Connection::Open));
-    let saved = backups.list(&target).await.unwrap();
+    let saved = backups.list_page(&target, None, None).await.unwrap().items;
     (backups, target, saved)
 }
 

@@ -2,18 +2,19 @@
 //!
 //! What a target says about a failure may name its place, so callers get one sentence for all of that.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use axum::http::StatusCode;
 use hearth_backends::files::{FilePath, FileRef};
 use hearth_backends::repositories::{SavedFile, Target};
-use hearth_backends::saved_item::{SavedItem, Series};
+use hearth_backends::saved_item::{SavedItem, Series, list_merge_times};
 use hearth_backends::{BackendError, Repositories};
 use hearth_controllers::operations::backups::{find_series, find_target, sources};
 use hearth_engine::Query;
 use hearth_kinds::BackupTarget;
 use hearth_kinds::backup::Item;
-use hearth_meta::{SignedDuration, Timestamp, text};
+use hearth_meta::{Timestamp, text};
 use hearth_wire::ApiError;
 
 use crate::http::files::share::OpenShare;
@@ -80,12 +81,9 @@ fn select(all: &[SavedItem], series: &Series, uids: &[&str]) -> Vec<SavedItem> {
     };
     let of_item = Vec::from_iter(all.iter().rev().filter(|it| it.label.item == series.item));
     // A Restore names the backup and not the snapshot, so the name must lead to this snapshot and never to a stranger's.
-    let is_offered = |it: &&&SavedItem| {
-        let mut namesakes = of_item.iter().filter(|other| other.label.backup == it.label.backup).peekable();
-        namesakes.peek().is_some_and(|newest| newest.snapshot == it.snapshot)
-            && namesakes.all(|other| is_own(other))
-    };
-    of_item.iter().filter(is_offered).map(|it| (*it).clone()).collect()
+    let strangers = of_item.iter().copied().filter(|it| !is_own(it));
+    let mut taken = BTreeSet::from_iter(strangers.map(|it| it.label.backup.clone()));
+    of_item.into_iter().filter(|it| taken.insert(it.label.backup.clone())).cloned().collect()
 }
 
 impl History {
@@ -96,21 +94,15 @@ impl History {
             find_series(share.store(), &item).filter(|it| it.uid.as_deref() == Some(share.folder.uid()));
         let (_, target) = find_target(share.store(), &target_name).map_err(|_| unreachable())?;
         let repositories = share.backends.repositories.clone();
-        let all = repositories.list(&target).await.map_err(|error| hide(&error))?;
+        let all = repositories.list_of(&target, Some(&item)).await.map_err(|error| hide(&error))?;
         let uids = Vec::from_iter(sources::list_uids(&share.folder));
         let snapshots = series.map(|series| select(&all, &series, &uids)).unwrap_or_default();
         Ok(Self { repositories, target_name, target, snapshots })
     }
 
-    /// A strictly decreasing time for each snapshot, by which the histories of all targets are merged and paged. No
-    /// backup was made after its successor, whatever its date says.
+    /// The times by which the histories of all targets are merged and paged.
     pub(super) fn list_sort_times(&self) -> Vec<Timestamp> {
-        let cap = |successor: &mut Timestamp, saved: &SavedItem| {
-            *successor =
-                saved.time.0.min(successor.checked_sub(SignedDuration::from_nanos(1)).unwrap_or(*successor));
-            Some(*successor)
-        };
-        self.snapshots.iter().scan(Timestamp::MAX, cap).collect()
+        list_merge_times(self.snapshots.iter())
     }
 
     /// A snapshot of anything else looks like one that does not exist.

@@ -124,7 +124,8 @@ impl Watch {
         let retry_time = if self.is_under_way { RETRY_TIME } else { FIRST_RETRY_TIME };
         let is_stuck = self.retrying_since.is_some_and(|since| since.elapsed() > retry_time);
         let exhausted = self.patience.filter(|patience| self.waiting_time() > *patience);
-        if !is_stuck && exhausted.is_none() || self.is_under_way && self.has_sent_data() {
+        // Filling the cache with the snapshots of a large repository reports no progress either.
+        if !is_stuck && exhausted.is_none() || (self.is_under_way || !is_stuck) && self.has_sent_data() {
             return Ok(());
         }
         Err(Failure::Away(match exhausted.filter(|_| self.retrying_since.is_none()) {
