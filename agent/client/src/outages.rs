@@ -9,6 +9,8 @@ use std::path::Path;
 use hearth_meta::{Text, Timestamp, text};
 use serde::{Deserialize, Serialize};
 
+pub mod channels;
+
 pub const FILE_NAME: &str = "outages.json";
 
 /// Why the server does not run. The dashboard knows the names.

@@ -14,6 +14,7 @@ use crate::approvals::Approvals;
 use crate::joined::Link;
 use crate::launch::Launcher;
 use crate::mirror::{Mirror, open_store};
+use crate::outage::alerts::channels::OutageChannels;
 use crate::{Config, policy, upgrade};
 
 pub struct Agent {
@@ -25,6 +26,7 @@ pub struct Agent {
     pub mirror: Mirror,
     pub backends: Backends,
     pub(crate) approvals: Approvals,
+    pub(crate) outage_channels: OutageChannels,
 }
 
 /// Where and how an agent keeps its store and its approvals.
@@ -61,7 +63,8 @@ impl Agent {
             Approvals::open(&state.directory, store.clone(), backends.clone(), state.is_new_machine)?;
         let backends = policy::guard(backends, &approvals, &config);
         let mirror = Mirror::new(store.clone(), &backends, approvals.clone(), &config, link.is_joined());
-        Ok(Arc::new(Self { config, launcher: Launcher::default(), link, store, mirror, backends, approvals }))
+        let (launcher, outage_channels) = (Launcher::default(), OutageChannels::load(&state.directory));
+        Ok(Arc::new(Self { config, launcher, link, store, mirror, backends, approvals, outage_channels }))
     }
 }
 

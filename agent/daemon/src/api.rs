@@ -31,6 +31,7 @@ pub fn router(agent: Arc<Agent>) -> Router {
         .merge(crate::mirror::routes())
         .merge(crate::joined::api::routes())
         .merge(crate::approvals::api::routes())
+        .merge(crate::outage::alerts::channels::routes())
         .layer(from_fn_with_state(Arc::new(Semaphore::new(MAX_LARGE_REQUESTS)), limit_large_requests))
         .layer(map_request(check_protocol))
         .layer(DefaultBodyLimit::max(MAX_BODY_BYTES))

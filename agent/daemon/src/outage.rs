@@ -1,6 +1,8 @@
 //! Explains at the usual address why the server does not run, and records that for commands and for the server.
 //!
-//! While the server runs, this holds no socket and no timer: the launcher wakes it. During an outage `listen` takes the
+//! [`alerts`] notifies the admins of a long outage.
+//!
+//! While the server runs, the page holds no socket and no timer: the launcher wakes it. During an outage `listen` takes the
 //! server's place behind the proxy, and the proxy's port if that is free. Both are given up as soon as the socket of
 //! Docker or of the server accepts a connection again. Docker opens its socket before it starts any container.
 
@@ -22,6 +24,7 @@ use crate::config::proxy_data;
 use crate::launch::container;
 use crate::{Agent, Config, probe};
 
+pub(crate) mod alerts;
 mod listen;
 mod log;
 mod page;

@@ -86,6 +86,7 @@ async fn serve(config: Config) -> anyhow::Result<()> {
     tokio::spawn(crate::replicas::serve(agent.clone(), listener));
 
     if config.launches_server {
+        tasks.spawn(crate::outage::alerts::run(agent.clone(), stop.clone()));
         let (agent, stop) = (agent.clone(), stop.clone());
         tasks.spawn(async move {
             let resolver = ServerResolver::new(&*agent.backends.interfaces, &agent.store);

@@ -16,11 +16,13 @@ use crate::members::{COMMON, PAUSE_AND_OWNERS};
 use crate::{HOUSEHOLD, Settings};
 
 mod destination;
+mod outages;
 
 pub(crate) use destination::check_mail_host;
 pub use destination::{
     Destination, Heartbeat, Mail, MailSecurity, Transport, WebAddress, check_mail_address,
 };
+pub use outages::{MAX_OUTAGE_CHANNELS, OUTAGE_SEVERITY, OutageCoverage, OutageReason};
 
 pub const MAX_PER_NAMESPACE: usize = 10;
 
@@ -41,6 +43,7 @@ pub const MAX_PER_NAMESPACE: usize = 10;
     derive = "PartialEq",
     printcolumn = r#"{"name":"Status","type":"string","jsonPath":".status.summary","description":"Summary of the state"}"#,
     printcolumn = r#"{"name":"From","type":"string","jsonPath":".spec.minimumSeverity","description":"Minimum severity to send"}"#,
+    printcolumn = r#"{"name":"Outages","type":"string","jsonPath":".status.outages.reason","description":"Whether it reports outages, or why not"}"#,
     printcolumn = r#"{"name":"Why","type":"string","jsonPath":".status.message","description":"Why it is not Ready"}"#,
     printcolumn = r#"{"name":"Age","type":"date","jsonPath":".metadata.creationTimestamp","description":"Time since creation"}"#
 )]
@@ -105,6 +108,9 @@ pub struct NotificationChannelStatus {
     /// Issues that have been reported, but not yet reported as resolved.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub reported: Vec<ReportedIssue>,
+    /// Whether the channel reports that Docker or the server is down.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub outages: Option<OutageCoverage>,
 }
 
 /// An issue that was reported to a user.

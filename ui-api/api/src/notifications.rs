@@ -1,6 +1,7 @@
 //! `POST /hearth/v1/notifications/NAMESPACE/NAME/test`: sends a message through a NotificationChannel.
 //! `POST /hearth/v1/mail/test`: sends a mail through the MailServer.
 
+use hearth_kinds::notification_channel::OutageCoverage;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -8,6 +9,9 @@ use serde::{Deserialize, Serialize};
 pub struct TestResult {
     /// Why the message was not delivered; absent if the channel's server has accepted it.
     pub failure: Option<String>,
+    /// Whether the channel reports that Docker or the server is down. Absent for the SMTP server, and while unknown.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub outages: Option<OutageCoverage>,
 }
 
 /// The body of `POST /hearth/v1/mail/test`.

@@ -175,6 +175,9 @@ impl Cli {
             Command::Agent(agent::Agent { command: Some(agent::AgentCommand::MapMount), .. }) => {
                 ControlFlow::Break(hearth_agent::run_map_mount())
             }
+            Command::Agent(agent::Agent { command: Some(agent::AgentCommand::Notify), .. }) => {
+                ControlFlow::Break(hearth_server::run_outage_sender())
+            }
             Command::Agent(args) if args.command.is_none() => ControlFlow::Break(agent::serve(&args)),
             _ => ControlFlow::Continue(self),
         }

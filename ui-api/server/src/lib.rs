@@ -73,6 +73,7 @@ mod used_disks;
 pub mod validation;
 
 pub use hearth_linux::network::name_lookup;
+pub use notifications::sender::run_outage_sender;
 
 /// The version of this program.
 pub const VERSION: &str = env!("CARGO_PKG_VERSION");

@@ -4,11 +4,14 @@
 //! What was delivered is in the channel's status, so a restart repeats nothing. It is also kept in memory, so a store that
 //! cannot be written repeats nothing either. Only a crash between a delivery and its record repeats a message, with the
 //! same ID.
+//!
+//! While the server is down, the agent notifies the admins: [`outages`] gives it their channels, and it runs [`sender`].
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use hearth_agent_client::outages::channels::Verdicts;
 use hearth_controllers::apps::mail_server;
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::{
@@ -31,6 +34,8 @@ mod deliver;
 mod due;
 mod grace;
 mod message;
+mod outages;
+pub(crate) mod sender;
 
 use deliver::{ChannelSecrets, Reach};
 use due::{Audience, Notice};
@@ -56,6 +61,7 @@ pub struct Notifier {
     time_zone: TimeZone,
     state: Arc<Mutex<State>>,
     pub(crate) outbox: Option<Outbox>,
+    agent_copy: Arc<tokio::sync::Mutex<outages::AgentCopy>>,
 }
 
 #[derive(Default)]
@@ -64,6 +70,8 @@ struct State {
     channels: BTreeMap<String, Progress>,
     /// On the monotonic clock, by namespace.
     tested_at: BTreeMap<String, Duration>,
+    /// Whether each channel reports outages.
+    outages: Verdicts,
 }
 
 #[derive(Clone, Default)]
@@ -83,11 +91,23 @@ pub(crate) enum TestOutcome {
 
 impl Notifier {
     pub(crate) fn new(store: Store, issues: Issues, machine: MachineAccess, time_zone: TimeZone) -> Self {
-        Self { store, issues, machine, time_zone, state: Arc::default(), outbox: None }
+        Self {
+            store,
+            issues,
+            machine,
+            time_zone,
+            state: Arc::default(),
+            outbox: None,
+            agent_copy: Arc::default(),
+        }
+    }
+
+    pub(crate) async fn run(self, stop: CancellationToken) {
+        tokio::join!(self.serve_channels(&stop), self.keep_agent_copy(&stop));
     }
 
     /// Each channel has a task of its own, so that one whose server hangs delays no other.
-    pub(crate) async fn run(self, stop: CancellationToken) {
+    async fn serve_channels(&self, stop: &CancellationToken) {
         let (mut tasks, mut busy) = (JoinSet::new(), BTreeMap::new());
         while stop.run_until_cancelled(self.store.clock().sleep(TICK)).await.is_some() {
             while let Some(ended) = tasks.try_join_next_with_id() {
@@ -163,6 +183,9 @@ impl Notifier {
             progress.wait = pause.map(|pause| (settings, self.store.clock().elapsed() + pause));
         }
         progress.status.common = common_status(progress.failure.as_deref(), object);
+        if let Some(coverage) = self.find_coverage(object.uid()) {
+            progress.status.outages = Some(coverage);
+        }
         let status = serde_json::json!(progress.status);
         self.lock().channels.insert(object.uid().to_owned(), progress);
         if !object.has_status(&status)
@@ -229,8 +252,8 @@ impl Notifier {
             Some(Audience::Admin) => (Reach::Anywhere, "health"),
             _ => (Reach::Internet { own: self.machine.addresses.list() }, ""),
         };
-        let (secrets, link) = (self.find_secrets(channel), self.link_to(page));
-        deliver::deliver(channel, &secrets, &reach, message, &link).await
+        let (resolved, link) = (deliver::resolve(channel, &self.find_secrets(channel))?, self.link_to(page));
+        deliver::deliver(&resolved, &reach, message, &link).await
     }
 
     fn link_to(&self, page: &str) -> String {

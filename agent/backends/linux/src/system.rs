@@ -11,3 +11,4 @@ pub(crate) mod dlna;
 pub(crate) mod installed_caddy;
 pub mod releases;
 pub(crate) mod git;
+pub mod outage_sender;

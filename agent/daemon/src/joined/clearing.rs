@@ -20,6 +20,7 @@ const CLEANUP_TIMEOUT: Duration = Duration::from_secs(60);
 pub(super) async fn retire_server(agent: &Agent) -> Result<()> {
     let config = &agent.config;
     agent.approvals.end_first_run()?;
+    agent.outage_channels.replace(Default::default()).context("removing the notification channels")?;
     upgrade::remove_server(config).await.context("removing the machine's own server")?;
     clear_machine(agent).await?;
     agent.backends.networks.remove(&launch::container::name(config)).await?;

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use hearth_backends::sensors::{Drive, DriveHealth, ErrorCounts, MountAccess, Pool, PoolProgram};
-use hearth_engine::Query;
+use hearth_engine::{Key, Query};
 use hearth_kinds::HealthIssue;
 use serde_json::{Value, json};
 
@@ -174,6 +174,11 @@ fn fake_absent_channel_is_an_issue_and_catches_up() {
             other.titles(),
             ["The machine needs a restart", "Notifications to absent are not being delivered"]
         );
+        until(server, "its status says that no agent reports outages", || {
+            let channel = server.store().get(&Key::new("NotificationChannel", "household", "other"));
+            channel.is_some_and(|channel| channel.status()["outages"]["reason"] == "NoAgent")
+        })
+        .await;
         // Messages are sent from memory, so the store may have the issue only after the other channel.
         until(server, "it is an issue", || open_issue(server, "DeliveryFailed").is_some()).await;
         let test = server.try_cli(&["notify", "test", "absent"]).await;

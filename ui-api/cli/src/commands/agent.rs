@@ -60,6 +60,9 @@ pub(crate) enum AgentCommand {
     /// Create an ID-mapped mount for the agent.
     #[command(hide = true)]
     MapMount,
+    /// Send one outage notification, in the agent's sandbox.
+    #[command(hide = true)]
+    Notify,
     /// Show the agent's version and its connection to the server.
     Status,
     /// Make the agent accept a restored or replaced configuration database.
@@ -170,7 +173,7 @@ pub(crate) async fn run(args: Agent, out: &Output) -> Outcome {
         Some(AgentCommand::Upgrade(command)) => upgrade::run(&args, command, out)
             .await
             .map_err(|error| Failure::new(Exit::Rejected, format!("{error:#}"))),
-        Some(AgentCommand::Receive | AgentCommand::MapMount) | None => {
+        Some(AgentCommand::Receive | AgentCommand::MapMount | AgentCommand::Notify) | None => {
             Err(Failure::usage("`hearth agent` cannot run inside another command"))
         }
     }

@@ -92,7 +92,7 @@ async fn set(args: &Set, client: &Client, out: &Output) -> Outcome {
 }
 
 async fn test(to: String, client: &Client, out: &Output) -> Outcome {
-    let TestResult { failure } =
+    let TestResult { failure, .. } =
         client.call(TestMailServer { body: MailTestRequest { to: to.clone() } }).await?;
     out.add_fields(json!({ "to": to, "isDelivered": failure.is_none(), "failure": failure }));
     if let Some(failure) = failure {

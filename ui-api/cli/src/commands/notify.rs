@@ -167,8 +167,10 @@ pub(super) async fn run(args: Notify, client: &Client, out: &Output) -> Outcome 
         NotifyCommand::Add(args) => add(&args, client, out).await.map(|()| args.name)?,
     };
     let test = TestNotificationChannel { namespace: client.namespace().into(), name: name.clone() };
-    let TestResult { failure } = client.call(test).await?;
-    out.add_fields(json!({ "name": name, "isDelivered": failure.is_none(), "failure": failure }));
+    let TestResult { failure, outages } = client.call(test).await?;
+    out.add_fields(
+        json!({ "name": name, "isDelivered": failure.is_none(), "failure": failure, "outages": outages }),
+    );
     if let Some(failure) = failure {
         let flag = namespace_flag(Some(client.namespace()), hearth_kinds::HOUSEHOLD);
         let hint = format!(
@@ -178,6 +180,9 @@ pub(super) async fn run(args: Notify, client: &Client, out: &Output) -> Outcome 
             .hint(hint));
     }
     out.line(&format!("sent a test notification through channel/{name}; check that it arrived"));
+    if let Some(message) = outages.and_then(|outages| outages.message) {
+        out.note(&message);
+    }
     Ok(Exit::Done)
 }
 

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use hearth_agent_client::outages::channels::{Channel, Credentials};
 use hearth_engine::Object;
 use hearth_kinds::health_issue::Severity;
 use hearth_kinds::notification_channel::{Destination, Transport, WebAddress};
@@ -24,28 +25,28 @@ const MAX_FAILURE_CHARS: usize = 300;
 /// Discord refuses more than 2,000 units of UTF-16, of which a character needs no more than it has bytes.
 const MAX_CHAT_BYTES: usize = 2000;
 
-enum Credentials {
-    Password { username: String, password: String },
-    Token(String),
-}
-
 /// The Secrets that a channel names, as far as they exist.
 pub(super) struct ChannelSecrets {
     pub(super) credentials: Option<Arc<Object>>,
     pub(super) url: Option<Arc<Object>>,
 }
 
+/// Returns the channel's settings with the values from its Secrets.
+pub(super) fn resolve(channel: &NotificationChannel, secrets: &ChannelSecrets) -> Result<Channel, String> {
+    let read = |name: &String| read_credentials(name, secrets.credentials.as_deref());
+    let credentials = channel.spec.credentials.as_ref().map(read).transpose()?;
+    let destination = resolve_url(&channel.spec.destination, secrets.url.as_deref())?;
+    Ok(Channel { destination, credentials, quiet_hours: channel.spec.quiet_hours.clone() })
+}
+
 /// `link` leads to the dashboard.
 pub(super) async fn deliver(
-    channel: &NotificationChannel,
-    secrets: &ChannelSecrets,
+    channel: &Channel,
     reach: &Reach,
     message: &Message,
     link: &str,
 ) -> Result<(), String> {
-    let read = |name: &String| read_credentials(name, secrets.credentials.as_deref());
-    let credentials = channel.spec.credentials.as_ref().map(read).transpose()?;
-    let destination = resolve_url(&channel.spec.destination, secrets.url.as_deref())?;
+    let Channel { destination, credentials, .. } = channel;
     let url = destination.web_address().and_then(|address| address.url.as_deref()).unwrap_or_default();
     let (transport, credentials) = (destination.transport(), credentials.as_ref());
     let sent = Box::pin(async {

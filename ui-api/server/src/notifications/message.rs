@@ -2,9 +2,12 @@
 
 use std::collections::BTreeSet;
 
+use hearth_agent_client::outages::Cause;
+use hearth_agent_client::outages::channels::Alert;
 use hearth_engine::controller::spec_hash;
 use hearth_kinds::HealthIssueStatus;
 use hearth_kinds::health_issue::Severity;
+use hearth_kinds::notification_channel::OUTAGE_SEVERITY;
 use hearth_meta::{ObjectRef, Time, Timestamp};
 use serde::Serialize;
 
@@ -63,6 +66,35 @@ impl Message {
         let text =
             "Hearth could not deliver to this channel for a while. Check the dashboard for missed issues.";
         Self::without_issues("Notifications are working again", text, now)
+    }
+
+    /// The agent's message about an outage. Its text is fixed, and the recovery message also makes sense on its own.
+    pub(super) fn outage(alert: Alert) -> Self {
+        let subject =
+            alert.cause.map_or_else(|| "Hearth is not responding".to_owned(), |cause| cause.title().into());
+        let (event, title, message) = if alert.is_over {
+            let text = "Hearth was down for several minutes, and is running again. No action is needed.";
+            (Event::Resolved, format!("Resolved: {subject}"), text.to_owned())
+        } else {
+            let commands = alert.cause.unwrap_or(Cause::ServerFailing).commands().iter();
+            let steps: String =
+                commands.map(|command| format!("\n- {}: {}", command.purpose, command.line)).collect();
+            let text = format!(
+                "Hearth has been down for several minutes. The dashboard is unavailable, scheduled backups don't \
+                 run, and apps may not work.\n\nWhat to do on the server:{steps}"
+            );
+            (Event::Raised, subject.clone(), text)
+        };
+        let issue = NamedIssue {
+            name: "outage".into(),
+            event,
+            severity: OUTAGE_SEVERITY,
+            title: subject,
+            since: Some(Time(alert.since)),
+            resolved_at: None,
+            affects: Vec::new(),
+        };
+        Self { id: spec_hash(&alert), event, severity: OUTAGE_SEVERITY, title, message, issues: vec![issue] }
     }
 
     fn without_issues(title: &str, text: &str, now: Timestamp) -> Self {

@@ -16,6 +16,7 @@ use crate::test_server::app;
 mod split;
 mod api;
 mod approvals;
+mod outages;
 
 async fn make_read_only(store: &Store) {
     let change = |old: &Object| {

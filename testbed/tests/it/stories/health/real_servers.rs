@@ -5,10 +5,12 @@ use std::net::TcpStream;
 use std::path::Path;
 use std::process::{Child, Command, Stdio};
 
+use hearth_linux::system::outage_sender;
 use serde_json::{Value, json};
 
-use super::pass_minutes;
-use crate::test_server::{TestServer, free_port, on_real, web_app};
+use super::{Webhook, pass_minutes};
+use crate::machine::TestEnvironment;
+use crate::test_server::{TestServer, free_port, on_fake, on_real, web_app};
 
 /// What a person might call a target. It must arrive as it is, and add no header.
 const NAME: &str = "Bücher \"USB\"\r\nBcc: other@example.org";
@@ -29,6 +31,12 @@ async fn serve(server: &TestServer, command: &[&str]) -> (Program, String) {
     let program = Program(Command::new(command[0]).args(arguments).stderr(Stdio::null()).spawn().unwrap());
     server.wait_for("the server listens", async || TcpStream::connect(&address).ok()).await;
     (program, address)
+}
+
+async fn serve_smtp(server: &TestServer, mailbox: &Path) -> (Program, String) {
+    let command = ["/usr/bin/python3", "-m", "aiosmtpd", "--nosetuid", "--listen=ADDRESS"];
+    let handler = ["--class=aiosmtpd.handlers.Mailbox", mailbox.to_str().unwrap()];
+    serve(server, &[&command[..], &handler].concat()).await
 }
 
 fn output(command: &[&str]) -> Vec<String> {
@@ -61,11 +69,7 @@ fn real_failed_backup_reaches_ntfy_and_mail_once() {
         let folder = tempfile::tempdir().unwrap();
         let (mailbox, repository) = (folder.path().join("mail"), folder.path().join("backups"));
         let (_ntfy, ntfy) = serve(server, &["ntfy", "serve", "--listen-http=ADDRESS"]).await;
-        let handler = ["--class=aiosmtpd.handlers.Mailbox", mailbox.to_str().unwrap()];
-        let command =
-            [&["/usr/bin/python3", "-m", "aiosmtpd", "--nosetuid", "--listen=ADDRESS"][..], &handler]
-                .concat();
-        let ((_smtp, smtp), topic) = (serve(server, &command).await, format!("http://{ntfy}/home"));
+        let ((_smtp, smtp), topic) = (serve_smtp(server, &mailbox).await, format!("http://{ntfy}/home"));
         server.cli(&["notify", "add", "phone", "--ntfy", &topic, "--severity=error"]).await;
         server.advance_clock(std::time::Duration::from_secs(5));
         let mail = ["--mail=anna@example.org", "--smtp", &smtp, "--security=none", "--severity=error"];
@@ -101,5 +105,41 @@ fn real_failed_backup_reaches_ntfy_and_mail_once() {
             averages["memoryBytes"].as_f64() > Some(10_000.0) && averages["sentBytesPerSecond"].is_f64(),
             "{averages}"
         );
+    });
+}
+
+/// Runs the agent's sandbox over a connection to `address`. Returns whether the notification was delivered.
+async fn send_outage(destination: Value, address: &str, is_over: bool) -> bool {
+    let alert = json!({ "cause": "DockerStopped", "since": "2030-01-01T00:00:00Z", "isOver": is_over });
+    let request = json!({ "channel": { "destination": destination }, "alert": alert }).to_string();
+    let (binary, stream) = (TestEnvironment::from_env().binary, TcpStream::connect(address).unwrap());
+    outage_sender::send(binary, request, stream).await.is_ok()
+}
+
+#[test]
+#[ignore = "needs the real machine"]
+fn real_sandbox_sends_outage_over_its_one_connection() {
+    on_fake(async |server| {
+        outage_sender::check(TestEnvironment::from_env().binary).await.unwrap();
+        let folder = tempfile::tempdir().unwrap();
+        let mailbox = folder.path().join("mail");
+        let (_ntfy, ntfy) = serve(server, &["ntfy", "serve", "--listen-http=ADDRESS"]).await;
+        let ((_smtp, smtp), topic) = (serve_smtp(server, &mailbox).await, format!("http://{ntfy}/home"));
+        for is_over in [false, true] {
+            assert!(send_outage(json!({ "ntfy": { "url": topic } }), &ntfy, is_over).await);
+        }
+        assert_eq!(ntfy_titles(&topic), ["Docker is not running", "Resolved: Docker is not running"]);
+        let mail = json!({ "host": "smtp.example.org", "security": "None", "from": "a@example.org", "to": ["b@example.org"] });
+        assert!(send_outage(json!({ "mail": mail }), &smtp, false).await);
+        assert_eq!(mail_subjects(&mailbox), ["Docker is not running to b@example.org None"]);
+
+        // The URL names another listener, which the sandbox must not reach.
+        let (connected, named) = (Webhook::start(), Webhook::start());
+        let address = connected.url.trim_start_matches("http://").trim_end_matches("/hook");
+        let webhook = json!({ "webhook": { "url": named.url } });
+        assert!(send_outage(webhook.clone(), address, false).await);
+        connected.answer_with(307);
+        assert!(!send_outage(webhook, address, true).await);
+        assert_eq!((connected.titles().len(), named.titles().len()), (1, 0));
     });
 }

@@ -7,7 +7,7 @@ use hearth_api::notifications::{MailTestRequest, TestResult};
 use hearth_controllers::apps::mail_server;
 use hearth_engine::Key;
 use hearth_kinds::NotificationChannel;
-use hearth_kinds::notification_channel::check_mail_address;
+use hearth_kinds::notification_channel::{OutageCoverage, check_mail_address};
 use hearth_meta::text;
 use hearth_wire::{AccessRequest, ApiError, Caller};
 
@@ -28,7 +28,9 @@ pub(super) async fn test(
     let notifier = access.state().notifier.as_ref().ok_or_else(ApiError::path_not_found)?;
     let stored = access.store().get(&Key::of::<NotificationChannel>(&namespace, &name));
     let channel = stored.and_then(|it| it.typed().ok()).ok_or_else(|| ApiError::not_found(&kind, &name))?;
-    answer(notifier.test(&channel).await)
+    let (outcome, outages) =
+        tokio::join!(Box::pin(notifier.test(&channel)), notifier.check_outages(&channel));
+    answer(outcome, outages)
 }
 
 pub(super) async fn test_mail_server(
@@ -43,13 +45,13 @@ pub(super) async fn test_mail_server(
         ApiError::new(StatusCode::NOT_FOUND, "NotFound", message)
     })?;
     let notifier = access.state().notifier.as_ref().ok_or_else(ApiError::path_not_found)?;
-    answer(notifier.test_mail_server(&server.spec, &to).await)
+    answer(notifier.test_mail_server(&server.spec, &to).await, None)
 }
 
-fn answer(outcome: TestOutcome) -> Result<Json<TestResult>, ApiError> {
+fn answer(outcome: TestOutcome, outages: Option<OutageCoverage>) -> Result<Json<TestResult>, ApiError> {
     match outcome {
-        TestOutcome::Delivered => Ok(Json(TestResult { failure: None })),
-        TestOutcome::Failed(failure) => Ok(Json(TestResult { failure: Some(failure) })),
+        TestOutcome::Delivered => Ok(Json(TestResult { failure: None, outages })),
+        TestOutcome::Failed(failure) => Ok(Json(TestResult { failure: Some(failure), outages })),
         TestOutcome::TooSoon => {
             let message = text!(
                 TestMessageTooSoon,

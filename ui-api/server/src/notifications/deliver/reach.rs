@@ -9,15 +9,20 @@ pub(in crate::notifications) enum Reach {
     Internet {
         own: Vec<IpAddr>,
     },
+    /// In the agent's sandbox, this address leads to the channel's service, and there is no other network.
+    Through(SocketAddr),
 }
 
 impl Reach {
     /// The caller connects to these very addresses, so that the name cannot lead elsewhere a moment later.
     pub(super) async fn resolve(&self, host: &str, port: u16) -> Result<Vec<SocketAddr>, String> {
-        let found = tokio::net::lookup_host((host, port)).await.map(Vec::from_iter);
+        let found = match self {
+            Self::Through(address) => Ok(vec![*address]),
+            _ => tokio::net::lookup_host((host, port)).await.map(Vec::from_iter),
+        };
         match (self, found) {
-            (Self::Anywhere, Ok(found)) => Ok(found),
-            (Self::Anywhere, Err(_)) => {
+            (Self::Anywhere | Self::Through(_), Ok(found)) => Ok(found),
+            (Self::Anywhere | Self::Through(_), Err(_)) => {
                 Err(format!("Cannot resolve {host}; check the hostname and the network connection"))
             }
             (Self::Internet { own }, Ok(found)) if found.iter().all(|it| is_elsewhere(it.ip(), own)) => {
