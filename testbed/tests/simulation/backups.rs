@@ -223,6 +223,10 @@ fn runs_wait_for_trial_of_hearth_but_not_for_ever() {
     {
         simulation.machine.change_releases(|it| it.is_on_trial = true);
         simulation.apply(&run);
+        if trial_ends {
+            // A clock jump doesn't use up the time limit.
+            simulation.jump_clock(hearth_meta::SignedDuration::from_hours(24));
+        }
         Running::wait(&mut simulation, Duration::from_mins(if trial_ends { 2 } else { 59 })).unwrap();
         let waiting = status(&simulation, run["kind"].as_str().unwrap(), "/first");
         assert_eq!(waiting["message"], "Waiting for the machine's update to finish", "{waiting:#}");

@@ -1,15 +1,20 @@
-//! A migration runs only once, even if its record is damaged.
+//! A migration runs only once, even if its record is damaged, and a failed job runs again only on request.
 
 use std::time::Duration;
 
 use hearth_backends::InstanceFiles;
+use hearth_fake::manual_changes::Behaviour;
+use hearth_meta::labels::RECONCILE_REQUESTED_AT;
 use hearth_simulation::settle::key;
+use serde_json::json;
 
 use crate::foreign::now;
+use crate::manifests::app;
 use crate::mounted_files::with_shop;
 use crate::simulation::Simulation;
 
 const MIGRATE: &str = "hearth_household_shop-migrate";
+const FAILING: &str = "hearth_household_notes-job";
 /// The file of an instance that lists completed jobs.
 const RECORD: &str = ".hearth/jobs.json";
 
@@ -45,4 +50,22 @@ fn migration_with_damaged_record_does_not_run_again() {
     simulation.settle();
     simulation.check_all_ready();
     assert_eq!(runs(&simulation), 1);
+}
+
+#[test]
+fn request_from_the_future_does_not_loop_a_failed_job() {
+    let mut simulation = Simulation::new(92);
+    simulation.start();
+    simulation.checker = None;
+    let job = json!({ "image": "registry.home/job:1", "restart": "no" });
+    let services = json!({ "web": { "image": "registry.home/web:1", "expose": ["80"] }, "job": job });
+    simulation.machine.set_behaviour(FAILING, Behaviour::Exits { after: Duration::from_secs(1), code: 1 });
+    simulation.apply(&app("notes", &services));
+    simulation.wait(Duration::from_secs(20)).unwrap();
+    let mut container = simulation.store().get(&key("Container", "notes-job")).unwrap().to_value();
+    container["metadata"]["annotations"][RECONCILE_REQUESTED_AT] = "2099-01-01T00:00:00Z".into();
+    simulation.apply(&container);
+    simulation.wait(Duration::from_secs(60)).unwrap();
+    let starts = simulation.machine.writes()[&format!("start container {FAILING}")];
+    assert!((1..=2).contains(&starts), "{starts}");
 }

@@ -3,8 +3,8 @@
 use std::time::Duration;
 
 use hearth_backends::BackendError;
-use hearth_meta::Time;
 use hearth_meta::labels::PAUSED_UNTIL;
+use hearth_meta::{SignedDuration, Time};
 use hearth_simulation::settle::key;
 use hearth_simulation::{Fault, Operation};
 use serde_json::{Value, json};
@@ -181,6 +181,30 @@ fn unused_code_ends_after_five_minutes() {
     simulation.wait(5 * MINUTE).unwrap();
     assert!(!connects(&mut simulation));
     assert_eq!(status(&simulation, "RemoteDevice", "anna/phone")["reason"], "DeviceNotPaired");
+}
+
+#[test]
+fn wrong_clock_revives_no_device_and_extends_no_code() {
+    let years = SignedDuration::from_hours(5 * 365 * 24);
+    let mut simulation = home(102);
+    turn_on(&mut simulation, &json!({}));
+    let end = Time(simulation.true_time() + 3 * MINUTE);
+    let mut phone = object("RemoteDevice", "phone", &json!({ "publicKey": PHONE, "expiresAt": end }));
+    phone["metadata"]["namespace"] = "anna".into();
+    simulation.apply(&phone);
+    assert!(connects(&mut simulation));
+    simulation.wait(4 * MINUTE).unwrap();
+    simulation.jump_clock(-years);
+    simulation.wait(12 * MINUTE).unwrap();
+    assert!(!connects(&mut simulation));
+
+    simulation.delete("RemoteDevice", "anna/phone");
+    simulation.wait(MOMENT).unwrap();
+    simulation.jump_clock(years * 2);
+    add_phone(&mut simulation);
+    simulation.correct_clock();
+    simulation.wait(6 * MINUTE).unwrap();
+    assert!(!connects(&mut simulation));
 }
 
 #[test]

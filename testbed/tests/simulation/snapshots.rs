@@ -9,7 +9,7 @@ use hearth_engine::Clock;
 use hearth_fake::Op;
 use hearth_kinds::Snapshot;
 use hearth_kinds::snapshot::RETENTION;
-use hearth_meta::{Reason, Time};
+use hearth_meta::{Reason, SignedDuration, Time};
 use hearth_simulation::settle::key;
 use serde_json::{Value, json};
 
@@ -67,13 +67,35 @@ fn snapshots_and_orphans_are_kept_for_seven_days() {
     let mut orphan = request("orphan", None);
     (orphan.paths, orphan.taken_at) = (vec![rows().path], Time(simulation.clock.now()));
     now(finish(&simulation.machine, &orphan));
-    simulation.crash();
-    simulation.advance_stopped(RETENTION - 2 * A_WHILE);
-    simulation.start();
+    simulation.skip(RETENTION - 2 * A_WHILE);
     simulation.wait(A_WHILE).unwrap();
     assert_eq!(copies(&simulation), 2);
     simulation.wait(2 * A_WHILE).unwrap();
     assert_eq!((copies(&simulation), find(&simulation, "first")), (0, None));
+}
+
+fn boot_with_error(simulation: &mut Simulation, years: i64) {
+    simulation.power_off(A_WHILE);
+    simulation.jump_clock(SignedDuration::from_hours(years * 365 * 24));
+    simulation.power_on().unwrap();
+}
+
+#[test]
+fn wrong_date_neither_shortens_nor_extends_retention() {
+    for years in [-5, 5] {
+        let mut simulation = updated();
+        boot_with_error(&mut simulation, years);
+        take(&mut simulation, "second", None);
+        simulation.wait(A_WHILE).unwrap();
+        simulation.correct_clock();
+        simulation.wait(A_WHILE).unwrap();
+        simulation.skip(RETENTION - 10 * A_WHILE);
+        simulation.wait(A_WHILE).unwrap();
+        assert_eq!(copies(&simulation), 2, "{years}");
+        simulation.skip(10 * A_WHILE);
+        simulation.wait(A_WHILE).unwrap();
+        assert_eq!(copies(&simulation), 0, "{years}");
+    }
 }
 
 #[test]

@@ -230,3 +230,25 @@ impl Ledger {
         *self.refusal_mut(record.kind) = None;
     }
 }
+
+#[cfg(test)]
+mod tests {
+    use hearth_meta::{Time, Timestamp};
+    use serde_json::json;
+
+    use super::Kept;
+
+    #[test]
+    fn clock_that_is_ahead_orders_one_certificate_a_day() {
+        let day = |date: &str| format!("2030-{date}T00:00:00Z").parse::<Timestamp>().unwrap();
+        let stored = json!({
+            "chain": "", "issuer": "", "key": "", "directory": "",
+            "notBefore": "2030-01-01T00:00:00Z", "notAfter": "2030-04-01T00:00:00Z",
+        });
+        let mut kept: Kept = serde_json::from_value(stored).unwrap();
+        assert_eq!(kept.next_order_at(day("03-20")), day("03-02"));
+        kept.received_at = Some(Time(day("03-20")));
+        assert_eq!(kept.next_order_at(day("03-20")), day("03-21"));
+        assert_eq!(kept.next_order_at(day("01-02")), day("03-02"), "the clock was corrected");
+    }
+}

@@ -8,7 +8,7 @@ use hearth_backends::{BackendError, InstanceFiles};
 use hearth_fake::Op;
 use hearth_fake::manual_changes::Behaviour;
 use hearth_kinds::container::HealthCheck;
-use hearth_meta::labels;
+use hearth_meta::{SignedDuration, labels};
 use hearth_simulation::random::Random;
 use hearth_simulation::{Fault, Operation};
 use serde_json::{Value, json};
@@ -43,6 +43,17 @@ fn about_to_fail() -> (Simulation, Ledger) {
     simulation.wait(Duration::from_secs(30)).unwrap();
     assert_eq!(last_update(&simulation)["phase"], "Starting");
     (simulation, ledger)
+}
+
+#[test]
+fn clock_jump_neither_ends_nor_stalls_an_update() {
+    let ((mut simulation, ledger), years) = (about_to_fail(), SignedDuration::from_hours(5 * 365 * 24));
+    simulation.jump_clock(years);
+    simulation.engine().reconcile_all();
+    simulation.wait(Duration::from_secs(20)).unwrap();
+    assert_eq!(last_update(&simulation)["phase"], "Starting");
+    simulation.correct_clock();
+    expect_version(&mut simulation, &ledger, OLD).map_err(|error| error.message).unwrap();
 }
 
 #[test]

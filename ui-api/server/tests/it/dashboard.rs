@@ -184,6 +184,22 @@ async fn link_expires_after_ten_minutes() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn wrong_clock_neither_revives_nor_extends_a_session() {
+    let year = |year: u32| format!("{year}-01-01T00:00:00Z").parse::<hearth_meta::Timestamp>().unwrap();
+    let clock = ManualClock::new(year(2040));
+    let server = start_with_clock(Arc::new(clock.clone())).await;
+    let early = sign_in(&server).await;
+    clock.set_wall(year(2030));
+    assert_eq!(early.get("/hearth/v1/sessions").await.code, StatusCode::OK);
+    clock.advance(Duration::from_hours(90 * 24));
+    assert_eq!(early.get("/hearth/v1/sessions").await.code, StatusCode::UNAUTHORIZED);
+
+    clock.set_wall(year(2020));
+    assert_eq!(early.get("/hearth/v1/sessions").await.code, StatusCode::UNAUTHORIZED);
+    assert_eq!(sign_in(&server).await.get("/hearth/v1/sessions").await.code, StatusCode::OK);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn link_ends_with_token_that_created_it() {
     let server = start().await;
     let (browser, origin) = (sign_in(&server).await, Some("http://hearth.local"));

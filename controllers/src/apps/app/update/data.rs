@@ -130,3 +130,28 @@ fn transaction_number(snapshot: &Snapshot) -> Option<u64> {
     let (rest, purpose) = snapshot.name().rsplit_once('-')?;
     rest.rsplit_once('-')?.1.parse().ok().filter(|_| purpose == "before" || purpose == FAILED)
 }
+
+#[cfg(test)]
+mod tests {
+    use hearth_kinds::{Revision, Snapshot, SnapshotSpec, SnapshotStatus};
+    use hearth_meta::{Time, Timestamp};
+    use serde_json::json;
+
+    use super::{ResourceExt, snapshot_for_rollback};
+
+    #[test]
+    fn rollback_uses_last_update_whatever_its_date() {
+        let spec = json!({ "app": "a", "number": 1, "composeDigest": "" });
+        let revision = Revision::new("a-1", serde_json::from_value(spec).unwrap());
+        let snapshots =
+            [("a-9-before", 9000), ("a-11-before", 10), ("a-12-failed", 20)].map(|(name, second)| {
+                let mut snapshot =
+                    Snapshot::new(name, SnapshotSpec { revision: "a-1".into(), ..SnapshotSpec::default() });
+                let taken_at = Some(Time(Timestamp::from_second(second).unwrap()));
+                snapshot.status =
+                    Some(SnapshotStatus { verified: true, taken_at, ..SnapshotStatus::default() });
+                snapshot
+            });
+        assert_eq!(snapshot_for_rollback(&revision, [&revision], &snapshots).unwrap().name(), "a-11-before");
+    }
+}

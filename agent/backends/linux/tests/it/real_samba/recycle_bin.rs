@@ -41,6 +41,12 @@ async fn deleted_file_can_be_restored_for_30_days() {
          del closed/old; put /etc/hostname a; del a; put /etc/hostname a; del a",
     );
     run_upkeep_after(29);
+    let (mut upkeep, ahead) =
+        (Upkeep::new("/run/mounts".into()), SystemTime::now() + Duration::from_hours(90_000));
+    // A clock that jumps ahead removes nothing.
+    upkeep.record_time(SystemTime::now());
+    upkeep.record_time(ahead);
+    assert_eq!(upkeep.run_once(ahead), []);
     assert_eq!(files_in_bin(&fixture), "Copy #1 of a,a,album/one,closed/old");
     assert!(fixture.app(1000, &format!(r#"! cat "{BIN}/closed/old""#)).contains("Permission denied"));
     assert!(smbclient("ben", &format!("del \"{BIN}/a\"")).contains("NT_STATUS_ACCESS_DENIED"));
