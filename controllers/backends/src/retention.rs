@@ -12,6 +12,9 @@ use crate::saved_item::SavedItem;
 
 /// Otherwise a backup after a mistake would replace the good one of the same day.
 const KEPT_WITHIN: SignedDuration = SignedDuration::from_hours(48);
+/// Longer than the interval of a monthly schedule.
+const MAX_USUAL_GAP: SignedDuration = SignedDuration::from_hours(35 * 24);
+const CONFIRMATION_TIME: SignedDuration = SignedDuration::from_hours(7 * 24);
 
 /// Returns the IDs of the snapshots to remove from one series. Periods without a good backup do not count, so a long
 /// failure removes none.
@@ -27,10 +30,29 @@ pub(crate) fn find_expired<Label>(
     let good = Vec::from_iter(all.iter().copied().filter(|item| item.is_good()));
     // An incomplete snapshot may have the only copy of a file, so those get their own turn.
     let mut kept = &select_kept(&good, keep) | &select_kept(&all, keep);
+    // A wrong date would use up a day, a week and a month, so the others are also counted without it.
+    kept.extend(select_kept(&without_doubtful_dates(&good), keep));
     // No number of empty backups replaces the last one with files.
     kept.extend(good.iter().find(|item| item.files > 0).map(|item| item.snapshot.as_str()));
     let expired = all.iter().filter(|item| !item.is_held && !kept.contains(item.snapshot.as_str()));
     expired.map(|item| item.snapshot.clone()).collect()
+}
+
+/// Leaves out backups that are dated long before an earlier one, and the first week after a long gap, which may be a clock
+/// that is ahead. `items` begins with the newest.
+fn without_doubtful_dates<'a, Label>(items: &[&'a SavedItem<Label>]) -> Vec<&'a SavedItem<Label>> {
+    let Some(newest) = items.first() else { return Vec::new() };
+    let mut trusted: Vec<&SavedItem<Label>> = Vec::new();
+    for item in items.iter().rev() {
+        let gap = trusted.last().map_or(SignedDuration::ZERO, |last| item.time.0.duration_since(last.time.0));
+        let is_recent = newest.time.0.duration_since(item.time.0) < CONFIRMATION_TIME;
+        let may_be_ahead = gap > MAX_USUAL_GAP && is_recent;
+        if gap > -KEPT_WITHIN && !may_be_ahead {
+            trusted.push(*item);
+        }
+    }
+    trusted.reverse();
+    trusted
 }
 
 /// `items` begins with the newest.
@@ -129,6 +151,19 @@ mod tests {
         // The first three were made while the clock was ahead, and now have the latest dates.
         (7..).zip(&mut saved[..3]).for_each(|(day, item)| item.time = time(day));
         assert!(expired(&saved, 1).iter().all(|day| *day < 4));
+    }
+
+    #[test]
+    fn backup_with_a_wrong_date_displaces_no_other() {
+        let keep = Retention { daily: 3, weekly: 0, monthly: 0 };
+        let [ahead, behind] =
+            ["2040", "2001"].map(|year| Time(format!("{year}-01-01T00:00:00Z").parse().unwrap()));
+        let mut saved = backups("ggggg");
+        saved[4].time = ahead.clone();
+        assert_eq!(find_expired(&saved, &keep, ahead.0), ["1"]);
+        (saved[3].sequence, saved[3].time, saved[4].time) =
+            (Some(time(4).0.as_millisecond()), behind, time(5));
+        assert_eq!(find_expired(&saved, &keep, time(5).0), ["1"]);
     }
 
     #[test]

@@ -106,6 +106,9 @@ impl UploadLog {
         };
         let last_upload = records.uploads.get(&key).copied();
         let address = share.and_then(|share| share.status?.address);
+        // A date from a clock that was ahead would suppress the warning until then.
+        let now = store.clock().now();
+        let since = setting.since.min(now.saturating_sub(store.age_of(setting.since)).unwrap_or(now));
         PhoneBackup {
             user: user.name().to_owned(),
             server: address.and_then(|address| Some(address.split('/').nth(2)?.to_owned())),
@@ -113,7 +116,7 @@ impl UploadLog {
             share: setting.share.clone(),
             path: setting.path.as_str().to_owned(),
             warn: setting.warn,
-            state: schedule::state(setting.since, last_upload, obstacle, store.clock().now()),
+            state: schedule::state(since, last_upload, obstacle, now),
             last_upload_at: last_upload.map(|time| time.to_string()),
             obstacle,
         }

@@ -88,7 +88,7 @@ impl RemoteAccessController {
             link.as_ref().and_then(|it| it.settings.as_ref()).is_some_and(|it| it.peer == desired.peer);
         let joined_key = access.status.as_ref().and_then(|it| it.relay.as_ref()?.joined_key.as_ref());
         let now = self.store.clock().now();
-        let age = |time: Timestamp| now.as_second() - time.as_second();
+        let age = |time: Timestamp| (now.as_second() - time.as_second()).abs();
         let contact = judge(
             handshake.filter(|_| is_same_peer).map(|time| age(time.0)),
             self.dial_time.get().map_or(0, age),

@@ -245,7 +245,7 @@ fn find_problem(
     let is_key_confirmed = status
         .key_confirmed_at
         .as_ref()
-        .is_some_and(|time| desired.now < later(time.0, KEY_CONFIRMATION_INTERVAL));
+        .is_some_and(|time| desired.now.duration_since(time.0).abs() < KEY_CONFIRMATION_INTERVAL);
     let finding = describe_findings(status).into_iter().next();
     Some(match (failure, failed_test) {
         (Some((true, failure)), _) => (Reason::BackupTargetUnavailable, failure.clone()),

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 
 use super::Provider;
 use super::client::Client;
-use super::grants::Purpose;
+use super::grants::{Purpose, TOKEN_SECONDS};
 use super::protocol::{OAuthRequest, Refusal};
 use crate::auth::person::{Person, display_name};
 
@@ -41,7 +41,10 @@ pub(crate) async fn show(
     let claims = provider.with_credentials(move |provider, credentials| {
         let token = request.credentials("Bearer").or(request.parameters.get("access_token"));
         let found = credentials.grants.load()?.find(token.unwrap_or_default(), Purpose::Access);
-        let login = found.filter(|(_, ends_at)| *ends_at > provider.now()).and_then(|(grant, _)| {
+        // The upper limit ends a token that a wrong clock would revive or extend.
+        let is_current =
+            |ends_at: i64| (1..=2 * TOKEN_SECONDS).contains(&ends_at.saturating_sub(provider.now()));
+        let login = found.filter(|(_, ends_at)| is_current(*ends_at)).and_then(|(grant, _)| {
             provider.find_login(&grant.session_uid, &Client::find(&provider.store, &grant.client_id)?)
         });
         let ended = || Refusal::new("invalid_token", "the access token is unknown or expired; sign in again");

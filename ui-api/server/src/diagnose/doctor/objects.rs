@@ -151,7 +151,7 @@ fn has_problem(object: &Object, now: Timestamp) -> bool {
 /// Between two crashes it may well be ready.
 fn keeps_crashing(status: &ContainerStatus, now: Timestamp) -> bool {
     let is_recent =
-        status.last_exit.as_ref().is_some_and(|exit| now.duration_since(exit.at.0) < RECENT_CRASH);
+        status.last_exit.as_ref().is_some_and(|exit| now.duration_since(exit.at.0).abs() < RECENT_CRASH);
     is_recent && status.restarts > Some(1) && status.state.as_deref() == Some("running")
 }
 
