@@ -66,6 +66,14 @@ groups:
           summary: A backup target needs attention
           description: Run `hearth get backuptargets`.
 
+      - alert: HearthJobOverdue
+        expr: hearth_job_overdue{type!="Backup"} == 1 or hearth_job_failing{type!~"Backup|AppUpdate"} == 1
+        for: 1h
+        labels: { severity: warning }
+        annotations:
+          summary: The scheduled job {{ $labels.type }} is overdue or failing
+          description: Run `hearth health jobs`.
+
       - alert: HearthDiskSpaceLow
         expr: hearth_disk_free_bytes / hearth_disk_size_bytes < 0.1
         for: 15m

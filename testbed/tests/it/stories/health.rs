@@ -11,6 +11,7 @@ use super::grants::{folder_at, granted_app};
 use crate::test_server::{TestServer, on_fake, web_app};
 
 mod os_support;
+mod overdue_jobs;
 mod phone_backup;
 mod real_servers;
 mod webhook;

@@ -1,6 +1,7 @@
 /** The button that carries out a fix, or leads to its page. If it needs a password, it asks for it first. */
 import { useId, useState } from 'react';
 import { isBackupKind } from '../api/backup-targets';
+import { MAIN } from '../api/machines';
 import { applyFix, type Fix, type FixRequest } from '../api/overview';
 import { randomPassword } from '../lib/random-password';
 import { paths } from '../paths';
@@ -30,11 +31,18 @@ export function FixButton(props: FixButtonProps) {
   const { object, view, plural } = open;
   const general = object.kind in t.settings.subjects ? paths.settings : paths.object(plural, object);
   const page = isBackupKind(object) ? paths.backups : general;
+  const href = object.kind === 'App' ? paths.app(object, view) : page;
   return (
-    <a className={`btn ${props.look ?? ''}`} href={object.kind === 'App' ? paths.app(object, view) : page}>
+    <a className={`btn ${props.look ?? ''}`} href={props.fix.id === 'MoveWindow' ? windowPath(object) : href}>
       {fixWords(props.fix).title}
     </a>
   );
+}
+
+/** The fields of an app's or a machine's update window. */
+function windowPath(object: NonNullable<Fix['open']>['object']): string {
+  if (object.kind === 'App') return paths.focused(paths.app(object, 'configuration'), 'window');
+  return object.name === MAIN ? paths.focused(paths.updates, 'window') : paths.machines;
 }
 
 function RequestButton({ fix, title, look, request }: FixButtonProps & { request: FixRequest }) {

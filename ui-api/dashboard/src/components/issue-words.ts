@@ -66,6 +66,8 @@ const CHECKS_OF_UPDATES = [
   'own-update',
   'restart',
   'security-updates',
+  'system-update',
+  'update-check',
   'update-source',
 ];
 

@@ -256,6 +256,33 @@ async fn scrub_repairs_one_drive_and_reports_two() {
 
 #[tokio::test]
 #[ignore = "needs the real machine"]
+async fn interrupted_scrub_resumes_unless_its_status_is_lost() {
+    let Some(mut fixture) = Fixture::new() else { return };
+    let devices = [fixture.plug_in(), fixture.plug_in()];
+    let safe = create(&fixture.backends, "resumed", &[&devices[0], &devices[1]]).await;
+    let file =
+        format!("/var/lib/btrfs/scrub.status.{}", shell(&format!("blkid -s UUID -o value {}", devices[0])));
+    let (first, second) = (Time(Timestamp::UNIX_EPOCH), Time(Timestamp::from_second(86_400).unwrap()));
+    // What btrfs's status file says after a shutdown or a power cut, after an unmount, and if it was written in part.
+    for (interrupt, is_resumed) in [
+        ("sed -i s/finished:1/finished:0/", true),
+        ("sed -i s/canceled:0/canceled:1/", true),
+        ("truncate -s 200", false),
+    ] {
+        fixture.repair(&safe).await;
+        shell(&format!("while pgrep -f '^btrfs scrub .*/resumed$'; do sleep 0.1; done; {interrupt} {file}"));
+        fixture.restart();
+        assert_eq!(inspect(&fixture.backends, &safe).await.mirror.unwrap().scrubbed_at, None);
+        fixture.backends.disks.start_upkeep(&safe, Upkeep::Scrub, &second).await.unwrap();
+        let started_at = fixture.repair(&safe).await.scrubbed_at;
+        assert_eq!(started_at.as_ref(), Some(if is_resumed { &first } else { &second }), "{interrupt}");
+        let status = shell("btrfs scrub status /mnt/hearth-disks/resumed");
+        assert_eq!(status.contains("Scrub resumed"), is_resumed, "{status}");
+    }
+}
+
+#[tokio::test]
+#[ignore = "needs the real machine"]
 async fn errors_of_a_listed_drive_last_until_a_scrub() {
     let Some(mut fixture) = Fixture::new() else { return };
     let devices = [fixture.plug_in(), fixture.plug_in()];

@@ -20,6 +20,7 @@ import { Sentence } from '../../ui/sentence';
 import { Failure, Loading } from '../../ui/states';
 import { NotificationsLine } from '../notifications/notifications-line';
 import { DiskSpace } from './disk-space';
+import { ScheduledJobs } from './scheduled-jobs';
 import { SolvedIssues } from './solved-issues';
 import './health.css';
 
@@ -114,6 +115,7 @@ export default function HealthPage() {
           </details>
         )}
       </section>
+      <ScheduledJobs checkedAt={dataUpdatedAt} />
       <DiskSpace machine={fullDisk?.params.machine} isOnRequest={!fullDisk} />
       {!openedBundle() && <HelpLink />}
     </>

@@ -29,7 +29,16 @@ export const issues: Translation['issues'] = {
   blocks: (requests) => `Bis zur Behebung gesperrt: ${requests}.`,
   blocked: { Apps: 'Apps installieren und aktualisieren', Writes: 'Ordner erstellen', Users: 'Benutzer hinzufügen' },
   checks: {
-    'app-update': 'Prüfe und installiere das Update im Tab Updates der App.',
+    'app-update':
+      'Installiere das Update im Tab Updates der App. Wenn es sein Zeitfenster immer wieder verpasst, verschiebe das Zeitfenster auf eine Zeit, in der der Server läuft.',
+    pruning:
+      'Behebe die Ursache und starte dann eine Sicherung. Wenn das Ziel das Löschen verweigert, markiere es als Append-only.',
+    'restore-test':
+      'Lass den Server eingeschaltet und das Sicherungsziel verbunden, bis ein Wiederherstellungstest abgeschlossen ist.',
+    scrub: 'Lass den Server eingeschaltet, bis die Prüfung abgeschlossen ist.',
+    'system-update':
+      'Installiere die Updates jetzt oder verschiebe das Update-Zeitfenster auf eine Zeit, in der der Server läuft und keine Sicherung stattfindet.',
+    'update-check': 'Suche unter Einstellungen > Updates nach Updates.',
     'new-version': 'Lies in den Einstellungen unter Updates, was neu ist, und installiere sie dort.',
     'own-update': 'Versuche es in den Einstellungen unter Updates erneut, oder warte auf die nächste Version.',
     'docker-update': 'Installiere es in den Einstellungen unter Updates, wenn niemand die Apps nutzt.',
@@ -101,6 +110,11 @@ export const issues: Translation['issues'] = {
       title: () => 'Rollback prüfen',
       effect: () => 'Zeigt den Rollback, der die konfigurierte Version mit ihren Daten wiederherstellt.',
     },
+    UpdateNow: {
+      title: () => 'Jetzt aktualisieren',
+      effect: () => 'Installiert die wartenden Updates, mit denselben Neustarts wie im Update-Zeitfenster.',
+    },
+    MoveWindow: { title: () => 'Zeitfenster ändern', effect: () => 'Wähle eine Zeit, in der der Server läuft.' },
     SkipVersion: {
       title: () => 'Diese Version überspringen',
       effect: () => 'Die App bleibt, wie sie ist, bis eine neuere Version erscheint.',

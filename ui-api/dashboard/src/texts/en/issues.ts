@@ -36,7 +36,14 @@ export const issues = {
   blocked: { Apps: 'installing and updating apps', Writes: 'creating folders', Users: 'adding users' },
   /** What a person can do, by the name of the check that has found the issue. */
   checks: {
-    'app-update': 'Review and install the update on the app’s Updates tab.',
+    'app-update':
+      'Install the update on the app’s Updates tab. If it keeps missing its update window, move the window to a time when the server is on.',
+    pruning: 'Fix the cause, then start a backup. If the target refuses deletions, mark it as append-only.',
+    'restore-test': 'Keep the server on and the backup target connected until a restore test has finished.',
+    scrub: 'Keep the server on until the scrub has finished.',
+    'system-update':
+      'Install the updates now, or move the update window to a time when the server is on and no backup is running.',
+    'update-check': 'Check for updates under Settings > Updates.',
     'new-version': 'Read the release notes and install the update under Settings > Updates.',
     'own-update': 'Try again under Settings > Updates, or wait for the next version.',
     'docker-update': 'Install it under Settings > Updates when no one is using the apps.',
@@ -103,6 +110,11 @@ export const issues = {
       title: () => 'Review rollback',
       effect: () => 'Shows the rollback that restores the configured version with its data.',
     },
+    UpdateNow: {
+      title: () => 'Update now',
+      effect: () => 'Installs the waiting updates, with the same restarts as during the update window.',
+    },
+    MoveWindow: { title: () => 'Change update window', effect: () => 'Choose a time when the server is on.' },
     SkipVersion: {
       title: () => 'Skip this version',
       effect: () => 'The app stays on its current version until a newer one is released.',

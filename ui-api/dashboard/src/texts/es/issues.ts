@@ -28,7 +28,15 @@ export const issues: Translation['issues'] = {
   blocks: (requests) => `Hasta que se resuelva, allí no se permite: ${requests}.`,
   blocked: { Apps: 'instalar y actualizar apps', Writes: 'crear carpetas', Users: 'añadir usuarios' },
   checks: {
-    'app-update': 'Revisa e instala la actualización en la pestaña Actualizaciones de la app.',
+    'app-update':
+      'Instala la actualización en la pestaña Actualizaciones de la app. Si sigue perdiendo su franja de actualización, cámbiala a una hora en la que el servidor esté encendido.',
+    pruning:
+      'Corrige la causa e inicia una copia de seguridad. Si el destino no permite borrar, márcalo como append-only.',
+    'restore-test': 'Deja el servidor encendido y el destino conectado hasta que termine una prueba de restauración.',
+    scrub: 'Deja el servidor encendido hasta que termine la comprobación.',
+    'system-update':
+      'Instala las actualizaciones ahora o cambia la franja de actualización a una hora en la que el servidor esté encendido y no haya copias en curso.',
+    'update-check': 'Busca actualizaciones en Ajustes > Actualizaciones.',
     'new-version': 'Lee las novedades en los ajustes, en Actualizaciones, e instálala allí.',
     'own-update': 'Vuelve a intentarlo en los ajustes, en Actualizaciones, o espera a la siguiente versión.',
     'docker-update': 'Instálala en los ajustes, en Actualizaciones, cuando nadie use las aplicaciones.',
@@ -92,6 +100,15 @@ export const issues: Translation['issues'] = {
     ReviewRollback: {
       title: () => 'Revisar la reversión',
       effect: () => 'Muestra la reversión que restaura la versión configurada con sus datos.',
+    },
+    UpdateNow: {
+      title: () => 'Actualizar ahora',
+      effect: () =>
+        'Instala las actualizaciones pendientes, con los mismos reinicios que en la franja de actualización.',
+    },
+    MoveWindow: {
+      title: () => 'Cambiar la franja',
+      effect: () => 'Elige una hora en la que el servidor esté encendido.',
     },
     SkipVersion: {
       title: () => 'Omitir esta versión',

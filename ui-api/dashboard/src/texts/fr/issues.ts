@@ -33,7 +33,15 @@ export const issues: Translation['issues'] = {
     Users: 'l’ajout d’utilisateurs',
   },
   checks: {
-    'app-update': 'Examinez et installez la mise à jour dans l’onglet Mises à jour de l’appli.',
+    'app-update':
+      'Installez la mise à jour dans l’onglet Mises à jour de l’appli. Si elle manque sans cesse sa plage de mise à jour, déplacez la plage à une heure où le serveur est allumé.',
+    pruning:
+      'Corrigez la cause, puis lancez une sauvegarde. Si la destination refuse les suppressions, déclarez-la en ajout seul.',
+    'restore-test': 'Laissez le serveur allumé et la destination connectée jusqu’à la fin d’un test de restauration.',
+    scrub: 'Laissez le serveur allumé jusqu’à la fin de la vérification.',
+    'system-update':
+      'Installez les mises à jour maintenant, ou déplacez la plage de mise à jour à une heure où le serveur est allumé et où aucune sauvegarde n’est en cours.',
+    'update-check': 'Recherchez les mises à jour dans Réglages > Mises à jour.',
     'new-version': 'Lisez les nouveautés dans les réglages, sous Mises à jour, et installez-la.',
     'own-update': 'Réessayez dans les réglages, sous Mises à jour, ou attendez la version suivante.',
     'docker-update': 'Installez-la dans les réglages, sous Mises à jour, quand personne n’utilise les applications.',
@@ -105,6 +113,12 @@ export const issues: Translation['issues'] = {
       title: () => 'Examiner le retour en arrière',
       effect: () => 'Affiche le retour en arrière qui restaure la version configurée avec ses données.',
     },
+    UpdateNow: {
+      title: () => 'Mettre à jour',
+      effect: () =>
+        'Installe les mises à jour en attente, avec les mêmes redémarrages que pendant la plage de mise à jour.',
+    },
+    MoveWindow: { title: () => 'Modifier la plage', effect: () => 'Choisissez une heure où le serveur est allumé.' },
     SkipVersion: {
       title: () => 'Ignorer cette version',
       effect: () => 'L’appli reste telle quelle jusqu’à la sortie d’une version plus récente.',

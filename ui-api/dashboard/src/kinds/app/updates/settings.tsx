@@ -24,7 +24,11 @@ export default function UpdateSettings({ app, form }: { app: App; form: Form }) 
         checked={isAutomatic}
         onChange={(isOn) => form.set(POLICY, isOn ? 'Auto' : 'Manual')}
       />
-      {isAutomatic && <WindowFields form={form} />}
+      {isAutomatic && (
+        <FocusTarget name="window">
+          <WindowFields form={form} />
+        </FocusTarget>
+      )}
       <DataClasses directories={app.status?.data ?? []} form={form} />
       <FocusTarget name="registry">
         <RegistryAccounts app={app} form={form} />

@@ -2,6 +2,7 @@ import { use } from 'react';
 import type { MachineUpdates } from '../../../api/machine-updates';
 import { ShownMachine } from '../../../api/machines';
 import { saveMachine, useMachine } from '../../../api/settings';
+import { FocusTarget } from '../../../components/focus-target';
 import { useAction } from '../../../components/use-action';
 import { DEFAULT_WINDOW } from '../../../kinds/app/updates/status';
 import { t } from '../../../texts/texts';
@@ -34,7 +35,7 @@ export function AtNight({ updates }: { updates: MachineUpdates }) {
         />
       ))}
       {choices.some((choice) => policy?.[choice]) && (
-        <>
+        <FocusTarget name="window">
           <div className="update-window">
             {(['start', 'end'] as const).map((limit) => (
               <Field
@@ -49,7 +50,7 @@ export function AtNight({ updates }: { updates: MachineUpdates }) {
             ))}
           </div>
           <p className="small soft">{texts.hint}</p>
-        </>
+        </FocusTarget>
       )}
       {save.error && <Failure title={t.settings.notSaved} error={save.error} />}
     </>
