@@ -21,9 +21,14 @@ fn example(name: &str) -> PathBuf {
 }
 
 fn scrape(server: &TestServer, token: &str) -> String {
+    get_with_token(server, token, "/metrics")
+}
+
+pub(super) fn get_with_token(server: &TestServer, token: &str, path: &str) -> String {
     let mut curl = Command::new("curl");
     curl.args(["--silent", "--fail", "--header", &format!("Authorization: Bearer {token}"), "--unix-socket"]);
-    let output = curl.arg(server.config.data_dir.join("hearth.sock")).arg("http://hearth/metrics").output();
+    let output =
+        curl.arg(server.config.data_dir.join("hearth.sock")).arg(format!("http://hearth{path}")).output();
     String::from_utf8(output.unwrap().stdout).unwrap()
 }
 
@@ -70,6 +75,7 @@ fn viewer_gets_every_metric_of_the_rules_and_manual() {
             r#"hearth_disk_free_bytes{node="main",mountpoint="/"#,
             r#"hearth_certificate_expiration_timestamp_seconds{certificate="api"} "#,
             "hearth_update_available 0",
+            r#"hearth_job_overdue{type="Backup",kind="BackupTarget",namespace="",name=""} 0"#,
         ] {
             assert!(metrics.contains(&format!("\n{sample}")), "{sample} in {metrics}");
         }

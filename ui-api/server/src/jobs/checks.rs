@@ -24,7 +24,7 @@ pub(crate) fn is_about_storage(check: &str) -> bool {
 }
 
 pub(super) fn of_job(job: &Job, verdict: &Verdict) -> Option<Check> {
-    let keeps_failing = job.kind == JobKind::Pruning && job.state == JobState::Failing && !job.is_blocked;
+    let keeps_failing = job.kind == JobKind::Pruning && job.state == JobState::Failing;
     if !verdict.is_overdue && !keeps_failing {
         return None;
     }

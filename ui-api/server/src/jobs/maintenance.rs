@@ -63,6 +63,7 @@ pub(super) fn list_target_jobs(store: &Store) -> Vec<Job> {
         let target =
             Target { store, object, spec, status, is_paused: spec.suspend || is_paused(store, object) };
         jobs.push(target.describe_backup());
+        jobs.extend((!spec.append_only).then(|| target.describe_pruning()));
         jobs.extend((spec.restore_test.every_days > 0).then(|| target.describe_restore_test()));
     }
     jobs
@@ -105,6 +106,23 @@ impl Target<'_> {
             next_run: self.next_backup(),
             schedule: Schedule::Every(self.interval()),
             ..job_of(JobKind::Backup, self.object)
+        }
+    }
+
+    /// Pruning is the last step of each backup.
+    fn describe_pruning(&self) -> Job {
+        let pruning = self.status.pruning.as_ref();
+        let last_success = pruning.and_then(|it| it.last_success_at.as_ref()).map(|time| time.0);
+        let last_backup = self.status.last_success.as_ref().map(|backup| backup.time.0);
+        let is_behind = last_success.is_some() && last_success < last_backup;
+        Job {
+            state: state_of(self.is_paused, pruning.is_some_and(|it| it.is_failing()), false),
+            last_success,
+            next_run: self.next_backup(),
+            schedule: if is_behind { Schedule::Every(self.interval()) } else { Schedule::Idle },
+            is_blocked: self.is_out_of_order(),
+            cause: pruning.and_then(|it| it.failure.clone()),
+            ..job_of(JobKind::Pruning, self.object)
         }
     }
 

@@ -6,6 +6,7 @@ use hearth_fake::Op;
 use hearth_meta::Timestamp;
 use serde_json::{Value, json};
 
+use super::super::metrics::get_with_token;
 use super::super::new_versions::{check, wait_for_status};
 use super::{Webhook, object, open_issue, pass_minutes, until};
 use crate::test_server::{TestServer, on_fake, web_app};
@@ -104,5 +105,38 @@ fn fake_backup_may_catch_up_for_two_hours_after_vacation() {
         server.advance_clock(Duration::from_hours(2));
         until(server, "the backup is overdue", || open_issue(server, "BackupOverdue").is_some()).await;
         assert_eq!(find_job(server, "Backup").await["state"], "Overdue");
+    });
+}
+
+#[test]
+fn fake_failing_pruning_is_an_issue_only_for_admins() {
+    on_fake(async |server| {
+        let machine = server.machine.fake().unwrap();
+        add_target(server).await;
+        machine.set_failing_transfers(&["prune".to_owned()]);
+        for _ in 0..3 {
+            server.advance_clock(Duration::from_secs(2));
+            server.try_cli(&["backup", "now"]).await;
+        }
+        server.start_observers().await;
+        until(server, "pruning is an issue", || open_issue(server, "pruning").is_some()).await;
+        assert_eq!(find_job(server, "Pruning").await["state"], "Failing");
+
+        let words = ["token", "create", "monitoring", "--role", "viewer", "--namespace", "*", "-o", "json"];
+        let created: Value = serde_json::from_str(&server.cli(&words).await).unwrap();
+        for path in ["/hearth/v1/jobs", "/hearth/v1/doctor", "/hearth/v1/overview"] {
+            let request = http::Request::get(path).body(Vec::new()).unwrap();
+            let as_admin = client(server).await.request_text(request).await.unwrap();
+            let as_viewer = get_with_token(server, created["token"].as_str().unwrap(), path);
+            assert!(as_admin.to_lowercase().contains("pruning"), "{path}: {as_admin}");
+            assert!(
+                as_viewer.starts_with('{') && !as_viewer.to_lowercase().contains("pruning"),
+                "{path}: {as_viewer}"
+            );
+        }
+
+        machine.set_failing_transfers(&[]);
+        server.cli(&["backup", "now"]).await;
+        until(server, "the issue has ended", || open_issue(server, "pruning").is_none()).await;
     });
 }
