@@ -30,6 +30,7 @@ mod git_keys;
 mod joined;
 mod network;
 mod pruning;
+mod scale;
 mod state;
 mod targets;
 mod vpn_key;

@@ -1,16 +1,17 @@
 /** The backups on a target by date, each with its apps and folders. `?item=` shows those of one item. */
 import { useQuery } from '@tanstack/react-query';
 import { useLocation } from '@tanstack/react-router';
-import { useState } from 'react';
+import { type ReactNode, useState } from 'react';
 import { loadSavedBackups, type SavedBackup, type SavedItem } from '../../api/backup-targets';
 import type { BackupTarget } from '../../api/resources';
 import { SheetButton } from '../../components/sheet-button';
-import { bytes, fullDate } from '../../lib/format';
+import { bytes, fullDate, monthAndYear } from '../../lib/format';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Mark } from '../../ui/mark';
 import { Empty, Failure, Loading } from '../../ui/states';
 import { FilesSheet } from './files-sheet';
+import { splitByMonth } from './months';
 import { RestoreSheet } from './restore-sheet';
 import { describeChanges, flawsOf, makerOf } from './source';
 import { targetName } from './status';
@@ -39,6 +40,10 @@ function Timeline({ target }: { target: BackupTarget }) {
     .filter(({ items }) => items.length > 0);
   const hasDefault = ({ items }: SavedBackup) => items.some(({ isDefault }) => isDefault);
   const preferred = backups?.find((backup) => backup.isOwn && hasDefault(backup)) ?? backups?.find(hasDefault);
+  const { recent, months } = splitByMonth(backups ?? []);
+  const renderDay = (backup: SavedBackup) => (
+    <Day key={`${backup.installation} ${backup.name}`} {...{ target, backup }} startsOpen={backup === preferred} />
+  );
   return (
     <>
       <h1>{only ? texts.sentenceFor(nameOf(only)) : texts.sentence}</h1>
@@ -48,10 +53,25 @@ function Timeline({ target }: { target: BackupTarget }) {
       {error && <Failure title={t.shell.loadFailed(texts.what)} error={error} onRetry={() => void refetch()} />}
       {!error && !backups && <Loading lines={6} />}
       {backups?.length === 0 && <Empty title={texts.empty} />}
-      {backups?.map((backup) => (
-        <Day key={`${backup.installation} ${backup.name}`} {...{ target, backup }} startsOpen={backup === preferred} />
+      {recent.map(renderDay)}
+      {months.map(([month, all]) => (
+        <Month key={month} month={month} startsOpen={all.some((backup) => backup === preferred)}>
+          {() => all.map(renderDay)}
+        </Month>
       ))}
     </>
+  );
+}
+
+function Month({ month, startsOpen, children }: { month: string; startsOpen: boolean; children: () => ReactNode }) {
+  const [isOpen, setOpen] = useState(startsOpen);
+  return (
+    <details className="saved-backup" open={isOpen} onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
+      <summary>
+        <b>{monthAndYear(month)}</b>
+      </summary>
+      {isOpen && <div className="saved-month">{children()}</div>}
+    </details>
   );
 }
 

@@ -144,6 +144,10 @@ async fn assert_backups_are_listed_and_restored(release: &str) {
         }
     }
     let versions = Vec::from_iter(saved.iter().filter(|it| it.label.item == "folder/documents"));
+    // The first of these releases kept no record of its targets.
+    let contents = backups.inspect(&target.uid).await.unwrap().contents.unwrap();
+    let is_recorded = contents.newest.iter().any(|it| it.snapshot == versions[3].snapshot);
+    assert_eq!((is_recorded, contents.vanished), (release != "80deae0f", None));
     assert_eq!(Vec::from_iter(versions.iter().map(|it| it.is_good())), [true, true, false, true]);
     complete(&*backups, &restore_documents(&target, versions[1])).await;
     assert_eq!(shell(&format!("cd {DOCUMENTS}; cat letter.txt thesis.txt")), "second\nthesis");
