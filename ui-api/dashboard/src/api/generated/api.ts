@@ -75,6 +75,7 @@ export interface Endpoints {
     "POST /hearth/v1/install": { body: Schemas["PlanRequest"]; response: Schemas["InstallPlan"]; };
     "POST /hearth/v1/invite": { body: Schemas["InviteRequest"]; response: Schemas["ListedPerson"]; };
     "POST /hearth/v1/invite/accept": { body: Schemas["InviteRequest"]; response: Schemas["NewSession"]; };
+    "GET /hearth/v1/jobs": { response: { items: Schemas["ScheduledJob"][]; }; };
     "GET /hearth/v1/line": { query?: { routerAddress?: string; }; response: Schemas["Line"]; };
     "DELETE /hearth/v1/links/{namespace}/{name}": { path: { namespace: string; name: string; }; response: void; };
     "POST /hearth/v1/links/{namespace}/{name}/enable": { path: { namespace: string; name: string; }; response: void; };
@@ -87,6 +88,7 @@ export interface Endpoints {
     "GET /hearth/v1/machine/updates": { query?: { node?: string; }; response: Schemas["MachineUpdates"]; };
     "POST /hearth/v1/machine/updates/check": { query?: { node?: string; }; response: Schemas["MachineUpdates"]; };
     "POST /hearth/v1/machine/updates/hearth": { query?: { node?: string; }; body: Schemas["ReleaseRequest"]; response: Schemas["MachineUpdates"]; };
+    "POST /hearth/v1/machine/updates/run": { query?: { node?: string; }; response: Schemas["MachineUpdates"]; };
     "POST /hearth/v1/machine/updates/security": { query?: { node?: string; }; response: Schemas["MachineUpdates"]; };
     "GET /hearth/v1/machines": { response: { items: Schemas["ListedMachine"][]; }; };
     "POST /hearth/v1/machines/{name}/recover": { path: { name: string; }; body: Schemas["MachineRecoveryRequest"]; response: Schemas["MachineRecovery"]; };
@@ -391,7 +393,7 @@ export interface Schemas {
         generation: number;
         resourceVersion: string;
         source: string;
-        /** The whole spec after the write; null for kinds that hold secrets. */
+        /** The whole spec after the write; null for kinds that hold secrets, and for controllers' routine writes. */
         spec: unknown;
         /** `create`, `restore`, `update` or `delete`. */
         verb: string;
@@ -1283,6 +1285,10 @@ export interface Schemas {
         /** The best rating among the item's backups. An app is rated no higher than any Folders that its data directories were converted to. */
         rating: Schemas["Rating"];
     };
+    /** What a scheduled job does. */
+    JobKind: "Backup" | "Pruning" | "RestoreTest" | "Scrub" | "CertificateRenewal" | "AppUpdate" | "SystemUpdate" | "UpdateCheck" | "ConfigurationCopy";
+    /** Whether a scheduled job is keeping to its schedule. */
+    JobState: "Scheduled" | "Running" | "Paused" | "Overdue" | "Failing" | "Unknown";
     /** A token that lets one machine join. It is shown only once, and revokes all earlier tokens for that machine. */
     JoinToken: {
         /** The command to run on the joining machine. */
@@ -1578,6 +1584,8 @@ export interface Schemas {
         isWithdrawn: boolean;
         /** Whether installed updates require a reboot. */
         needsRestart: boolean;
+        /** The machine's operating system. Absent if its agent is too old to report it. */
+        operatingSystem?: Schemas["OperatingSystem"];
         /** Status of security updates. Absent on the appliance and on systems without apt. */
         security: Schemas["SecurityUpdates"] | null;
         /** Location of the update source. Without one, no new versions are found. */
@@ -1781,6 +1789,15 @@ export interface Schemas {
         /** The query of the app's authorization request. */
         query: string;
     };
+    /** A release of a Linux distribution. */
+    OperatingSystem: {
+        /** Whether the system is part of the appliance image, and is therefore upgraded together with Hearth. */
+        isAppliance: boolean;
+        /** Name and version, such as `Debian 12`. */
+        name: string;
+        /** The last day of free security support, such as `2028-06-30`. Absent if the date is unknown. */
+        supportedUntil?: string;
+    };
     Orphan: {
         id: string;
         /** The name in the backend. */
@@ -1804,6 +1821,19 @@ export interface Schemas {
         /** The ID of the set of orphans. */
         set: string;
     };
+    /** Whether a channel reports that Docker or the server is down. */
+    OutageCoverage: {
+        /** Human-readable explanation, with the remedy if there is one. */
+        message?: string;
+        /** `message` as codes with parameters, for translation. */
+        messageCoded?: Record<string, unknown>;
+        /** How outages are reported, or why they are not. */
+        reason: Schemas["OutageReason"];
+        /** Whether the channel's owner is alerted during an outage. */
+        reported: boolean;
+    };
+    /** How a channel reports outages, or why it does not. */
+    OutageReason: "Reported" | "ReportedByHeartbeat" | "AdminsOnly" | "BelowMinimumSeverity" | "OnThisServer" | "AddressNotAllowed" | "HostNotFound" | "InvalidSettings" | "TooManyChannels" | "SandboxUnavailable" | "NoAgent" | "AgentUnavailable";
     /** A restriction that overrides a file. */
     OverrideEntry: {
         at: string;
@@ -2491,6 +2521,21 @@ export interface Schemas {
         name: string;
     };
     SavedKind: "BackupTarget" | "Domain" | "GitSource" | "MailServer" | "NotificationChannel";
+    /** A job that Hearth runs on a schedule. */
+    ScheduledJob: {
+        kind: Schemas["JobKind"];
+        /** When the job last succeeded. A date in the future is left out. */
+        lastSuccessAt?: string;
+        /** How many update windows have passed while an update was waiting. */
+        missedWindows: number;
+        /** When the job runs next. A time in the past means as soon as possible. For updates, this is the start of the current or next update window. */
+        nextRunAt?: string;
+        state: Schemas["JobState"];
+        /** The object that the job works on; absent for the server's own jobs. */
+        subject?: Schemas["ObjectRef"];
+        /** The update window, for jobs that only run during one. */
+        window?: Schemas["UpdateWindow"];
+    };
     /** `POST /hearth/v1/account/second-factor/secret` */
     SecondFactorSecret: {
         /** The 2FA secret in base32, for manual entry in an authenticator app. */
@@ -2741,6 +2786,8 @@ export interface Schemas {
     TestResult: {
         /** Why the message was not delivered; absent if the channel's server has accepted it. */
         failure: string | null;
+        /** Whether the channel reports that Docker or the server is down. Absent for the SMTP server, and while unknown. */
+        outages?: Schemas["OutageCoverage"];
     };
     /** `PUT /hearth/v1/account/tiles` */
     TileOrder: {
@@ -2819,6 +2866,8 @@ export interface Schemas {
     };
     /** The fields that update plans and rollback plans have in common. */
     UpdatePlan: {
+        /** What the user must do before this update, according to the package's `confirmUpdates`. */
+        confirmations?: string[];
         data: Schemas["AppData"][];
         differences: Schemas["FieldDiff"][];
         digest: string;
@@ -2853,6 +2902,13 @@ export interface Schemas {
         /** The spec after the update. */
         spec: unknown;
         toVersion?: string;
+    };
+    /** A daily period in the machine's local time. It may span midnight. */
+    UpdateWindow: {
+        /** End of the period, such as `05:00`. */
+        end: string;
+        /** Start of the period, such as `03:00`. */
+        start: string;
     };
     UploadQuery: {
         /** The size of the whole file. */

@@ -242,6 +242,8 @@ export interface Kinds {
                 message?: string | null;
                 /** `message` as codes with parameters, for translation. */
                 messageCoded?: Record<string, unknown>;
+                /** Whether the package requires a user to confirm this update. Until then, no new images are installed automatically either. The update plan gives the reason. */
+                needsConfirmation?: boolean;
                 /** Permissions that the app does not have yet, each described in one sentence. */
                 newPermissions?: string[];
                 /** `newPermissions` as codes with parameters, for translation. */
@@ -716,6 +718,8 @@ export interface Kinds {
                 /** Unit of `done` and `of`. */
                 unit?: "Bytes" | "Items" | null;
             } | null;
+            /** The result of removing old backups. */
+            pruning?: "Succeeded" | "Failed" | null;
             /** A stable code for the state of an object. */
             reason?: Schemas["Reason"] | null;
             /** Time at which it started. */
@@ -1143,6 +1147,19 @@ export interface Kinds {
                 total: number;
                 /** Unit of `done` and `of`. */
                 unit?: "Bytes" | "Items" | null;
+            } | null;
+            /** Results of removing old backups, which follows each backup. Absent on an append-only target. */
+            pruning?: {
+                /** Number of failed attempts since the last success. */
+                consecutiveFailures?: number;
+                /** Why the last attempt failed. */
+                failure?: string | null;
+                /** `failure` as codes with parameters, for translation. */
+                failureCoded?: Record<string, unknown>;
+                /** Start time of the last backup after which the removal was attempted. */
+                lastAttemptAt?: string | null;
+                /** Start time of the last backup after which the removal succeeded. */
+                lastSuccessAt?: string | null;
             } | null;
             /** A stable code for the state of an object. */
             reason?: Schemas["Reason"] | null;
@@ -2271,6 +2288,8 @@ export interface Kinds {
                 issuer: string;
                 /** Time at which it expires. */
                 notAfter: string;
+                /** Time at which it became valid. */
+                notBefore?: string | null;
                 /** Time at which its renewal begins. */
                 renewAt: string;
             } | null;
@@ -4575,6 +4594,17 @@ export interface Kinds {
             nextTryAt?: string | null;
             /** Generation of the spec that this status refers to. */
             observedGeneration?: number | null;
+            /** Whether the channel reports that Docker or the server is down. */
+            outages?: {
+                /** Human-readable explanation, with the remedy if there is one. */
+                message?: string | null;
+                /** `message` as codes with parameters, for translation. */
+                messageCoded?: Record<string, unknown>;
+                /** How outages are reported, or why they are not. */
+                reason: "Reported" | "ReportedByHeartbeat" | "AdminsOnly" | "BelowMinimumSeverity" | "OnThisServer" | "AddressNotAllowed" | "HostNotFound" | "InvalidSettings" | "TooManyChannels" | "SandboxUnavailable" | "NoAgent" | "AgentUnavailable";
+                /** Whether the channel's owner is alerted during an outage. */
+                reported: boolean;
+            } | null;
             /** Progress of the running operation. */
             progress?: {
                 /** Completed amount of the current step. */
@@ -5116,6 +5146,8 @@ export interface Kinds {
                 /** Unit of `done` and `of`. */
                 unit?: "Bytes" | "Items" | null;
             } | null;
+            /** The result of removing old backups. */
+            pruning?: "Succeeded" | "Failed" | null;
             /** A stable code for the state of an object. */
             reason?: Schemas["Reason"] | null;
             /** Time at which it started. */
