@@ -56,6 +56,7 @@ test('a webhook is added, tested and removed', async ({ ownHome }) => {
   await page.getByRole('button', { name: t.notifications.test }).click();
   await expect(page.getByText(t.notifications.tested)).toBeVisible();
   expect(received).toEqual(['Bearer secret Test notification']);
+  await expect(page.getByText(serverText('OutagesNoAgent'))).toBeVisible({ timeout: 30_000 });
   await page.getByRole('button', { name: t.notifications.remove }).click();
   await expect(heading(page)).toContainText(t.notifications.none);
 });

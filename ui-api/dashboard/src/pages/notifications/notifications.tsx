@@ -76,6 +76,7 @@ function ChannelRow({ channel, namespace }: { channel: NotificationChannel; name
           {spec.quietHours && texts.quiet(spec.quietHours.start, spec.quietHours.end)}{' '}
           {status?.lastSentAt && texts.lastSent} {status?.lastSentAt && <Time at={status.lastSentAt} />}
         </p>
+        {status?.outages && <p className="small soft">{status.outages.message}</p>}
         <p role="status">{test.isSuccess ? texts.tested : !test.error && status?.message}</p>
         {test.error && <Failure title={texts.testFailed} error={test.error} />}
         {remove.error && <Failure title={texts.removeFailed} error={remove.error} />}
