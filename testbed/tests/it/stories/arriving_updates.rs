@@ -26,11 +26,14 @@ async fn publish(server: &TestServer, folder: &Path, image: &str, settings: Valu
         "links": { "homepage": "https://example.org", "documentation": "https://example.org" },
     });
     spec.as_object_mut().unwrap().extend(settings.as_object().unwrap().clone());
-    let web = json!({
+    let mut web = json!({
         "image": image, "restart": "unless-stopped", "ports": ["8080:8080"], "stop_grace_period": "1s",
         "environment": { "NAME": format!("package {}", spec["version"].as_str().unwrap()) },
         "healthcheck": { "test": ["CMD", "true"], "interval": "1s" },
     });
+    if spec["data"] != json!([]) {
+        web["volumes"] = json!(["./data:/data"]);
+    }
     let package = json!({ "apiVersion": "hearth.dev/v1", "kind": "Package", "metadata": { "name": "notes" }, "spec": spec });
     fs::create_dir_all(folder.join("notes")).unwrap();
     fs::write(folder.join("notes/package.yaml"), package.to_string()).unwrap();
@@ -122,6 +125,40 @@ fn long_fake_old_docker_is_refused_and_wait_is_reported() {
     });
 }
 
+/// The output of a command on one line.
+async fn read_output(server: &TestServer, command: &[&str]) -> String {
+    let output = server.try_cli(command).await;
+    format!("{}{}", output.stdout, output.stderr).split_whitespace().collect::<Vec<_>>().join(" ")
+}
+
+#[test]
+fn fake_restore_notes_are_in_plans_that_replace_data() {
+    const NOTE: &str = "Rescan the library afterward.";
+    on_fake(async |server| {
+        let folder = tempfile::tempdir().unwrap();
+        let data = json!([{ "path": "./data", "class": "State" }]);
+        let package = |version: &str| json!({ "version": version, "data": data, "restoreNotes": [NOTE] });
+        publish(server, folder.path(), &format!("{REPOSITORY}:1.0.0"), package("1.0.0")).await;
+        server.cli(&["install", "notes", "--yes"]).await;
+        server.cli(&["backup", "add", "nas", "--folder", "/mnt/nas"]).await;
+        server.cli(&["backup", "now", "app/notes"]).await;
+        server.wait_until_ready("notes").await;
+        publish(server, folder.path(), &format!("{REPOSITORY}:1.1.0"), package("1.1.0")).await;
+        upgrade_to(server, "1.1.0").await;
+
+        for (command, expected) in [
+            ("rollback notes", true),
+            ("rollback notes --keep-data", false),
+            ("backup restore app/notes", true),
+            ("backup restore app/notes --as copy", false),
+        ] {
+            let words = Vec::from_iter(command.split(' ').chain(["--dry-run"]));
+            let plan = read_output(server, &words).await;
+            assert!(plan.contains("(dry run)") && plan.contains(NOTE) == expected, "{command}: {plan}");
+        }
+    });
+}
+
 fn count_pulls(server: &TestServer) -> u64 {
     let writes = server.machine.fake().unwrap().writes();
     writes.iter().filter(|(call, _)| call.starts_with("pull image")).map(|(_, count)| *count).sum()
@@ -191,8 +228,7 @@ fn long_fake_dns_server_is_updated_without_the_registry() {
         machine.publish("postgres:17").unwrap();
         machine.publish(&server.machine.image("web:1").await).unwrap();
         check(server).await;
-        let plan = server.try_cli(&["upgrade", "notes", "--dry-run"]).await;
-        let plan = format!("{}{}", plan.stdout, plan.stderr).split_whitespace().collect::<Vec<_>>().join(" ");
+        let plan = read_output(server, &["upgrade", "notes", "--dry-run"]).await;
         assert!(plan.contains("DNS is interrupted") && plan.contains("REINDEX DATABASE"), "{plan}");
 
         // From the first stop on, no name resolves. That also holds for the way back.

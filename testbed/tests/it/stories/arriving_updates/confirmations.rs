@@ -6,7 +6,7 @@ use hearth_meta::labels::{PACKAGE_VERSION, PULL_REQUESTED_AT};
 use serde_json::json;
 
 use super::super::new_versions::{check, edit, wait_for_status};
-use super::{REPOSITORY, publish, upgrade_to};
+use super::{REPOSITORY, publish, read_output, upgrade_to};
 use crate::test_server::{TestServer, app, on_fake, on_real};
 
 /// Turns on automatic updates with a window that is open in every time zone, and moves the clock to the next night.
@@ -15,12 +15,6 @@ async fn open_window(server: &TestServer) {
     server.advance_clock(Duration::from_secs(86_400 - since_midnight + 190 * 60));
     let auto = json!({ "policy": "Auto", "window": { "start": "00:00", "end": "23:59" } });
     edit(server, move |app| app["spec"]["updates"] = auto.clone()).await;
-}
-
-/// The output of a command on one line.
-async fn read_output(server: &TestServer, command: &[&str]) -> String {
-    let output = server.try_cli(command).await;
-    format!("{}{}", output.stdout, output.stderr).split_whitespace().collect::<Vec<_>>().join(" ")
 }
 
 #[test]
@@ -73,8 +67,13 @@ async fn hold_postgres_on_new_base(server: &TestServer) {
         "image": image, "environment": ["POSTGRES_PASSWORD=secret"], "volumes": ["./db:/var/lib/postgresql/data"],
         "healthcheck": { "test": ["CMD", "true"], "interval": "1s" },
     });
-    let mut notes = app("notes", &json!({ "db": db }));
-    notes["spec"]["slug"].take();
+    let web_image = server.machine.image("web:1").await;
+    let web = json!({
+        "image": web_image, "expose": ["8080"], "stop_grace_period": "1s",
+        "healthcheck": { "test": ["CMD", "true"], "interval": "1s" },
+    });
+    let mut notes = app("notes", &json!({ "web": web, "db": db }));
+    notes["spec"]["mainService"] = "web".into();
     server.install(&notes).await;
     let running = || server.get("Container", "notes-db")["spec"]["image"]["digest"].take();
     let first = running();
@@ -96,6 +95,10 @@ async fn hold_postgres_on_new_base(server: &TestServer) {
     let plan = read_output(server, &["upgrade", "notes", "--dry-run"]).await;
     assert!(plan.contains("debian 13") && plan.contains("REINDEX DATABASE"), "{plan}");
 
+    // A newer image of another service neither releases the hold nor hides the repair.
+    server.machine.move_tag(&web_image, "web:2").await;
+    let plan = read_output(server, &["upgrade", "notes", "--dry-run"]).await;
+    assert!(plan.contains("needs your confirmation") && plan.contains("REINDEX DATABASE"), "{plan}");
     server.cli(&["upgrade", "notes", "--yes"]).await;
     assert_ne!(running(), patched);
 }

@@ -98,7 +98,10 @@ impl Update<'_> {
     }
 
     fn add_versions(&self, plan: &mut UpdatePlan, current: &Revision, images: &References) {
-        plan.change.images = image_changes(current, images, self.known_builds());
+        // The pull also installs a database image that was held back, although only another image is newer.
+        let held = self.held().filter(|update| self.pulls_tags() && !update.hazards.is_empty());
+        let builds = [self.known_builds(), held.map_or(&[][..], |update| &update.held_images[..])].concat();
+        plan.change.images = image_changes(current, images, &builds);
         if let Some(version) = package_version(self.target) {
             plan.change.to_version = Some(version.clone());
             plan.change.from_version = match self.held().or(self.installed.unfinished_update()) {
