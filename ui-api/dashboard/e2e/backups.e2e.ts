@@ -125,6 +125,20 @@ test('an app comes back as a copy and in its place', async ({ ownHome }) => {
   await expect(tile(page, 'Notes copy')).toContainText(t.app.states.ready.short);
 });
 
+test('a restore in place shows the package’s restore notes', { tag: '@long' }, async ({ ownHome }) => {
+  const { page, server } = await ownHome(NOTES);
+  await server.cli('install', 'radicale', '--yes');
+  await server.apply(JSON.stringify(USB));
+  await expect(page.getByRole('region', { name: t.backups.title })).toContainText('Last backup');
+  const [note] = JSON.parse(await server.cli('get', 'package/radicale', '-o', 'json')).spec.restoreNotes;
+  await page.goto('/apps/household/radicale');
+  await follow(page, t.backups.seeOfApp);
+  await press(page, t.backups.restore.action('Radicale'));
+  await expect(page.getByRole('dialog')).toContainText(note);
+  await page.getByRole('radio', { name: t.backups.restore.ways.beside }).check();
+  await expect(page.getByRole('dialog')).not.toContainText(note);
+});
+
 test('the first run looks for backups only with the setup code', async ({ browser, server }) => {
   const page = await (await newDevice(browser, server.url)).newPage();
   await page.goto('/');

@@ -84,6 +84,35 @@ test('"Update all" leaves out an app that asks for more', LONG, async ({ ownHome
   expect([folders.length, devices]).toEqual([1, undefined]);
 });
 
+test('an update that needs preparation waits for its confirmation', LONG, async ({ ownHome }) => {
+  const home = { ...service('ghcr.io/home-assistant/home-assistant:2026.8.3', './config:/config'), expose: ['8123'] };
+  const metadata = {
+    name: 'home-assistant',
+    labels: { 'hearth.dev/package': 'home-assistant' },
+    annotations: { 'hearth.dev/package-version': '2026.8.3' },
+  };
+  const spec = { compose: stringify({ services: { 'home-assistant': home } }) };
+  const manifests = JSON.stringify({ apiVersion: 'hearth.dev/v1', kind: 'App', metadata, spec });
+  const { page } = await ownHome({
+    manifests: `${OUTDATED}---\n${manifests}`,
+    ready: ['home-assistant', 'vaultwarden'],
+  });
+  const { main, sheet, press, confirm } = partsOf(page);
+  await page.goto('/updates');
+  await expect(heading(page)).toHaveText(t.update.page.available(3));
+  await press(t.update.all.action);
+  await expect(sheet).toContainText(new RegExp(`Home Assistant${t.update.all.leftOut}.*My media`));
+  await page.keyboard.press('Escape');
+
+  await press(t.update.action('Home Assistant'));
+  await expect(sheet).toContainText(new RegExp(`${t.update.plan.preparation}.*My media`));
+  await expect(sheet.getByRole('button', { name: t.update.action('Home Assistant') })).toBeDisabled();
+  await expectAccessible(page);
+  await sheet.getByRole('checkbox', { name: t.update.plan.prepared }).check();
+  await confirm(t.update.action('Home Assistant'));
+  await expect(main).toContainText('Updated to version');
+});
+
 test('a failed update is explained and tried again', LONG, async ({ ownHome }) => {
   const machine = { behaviours: { 'example/diary:2': { Exits: { after: { secs: 0, nanos: 0 }, code: 1 } } } };
   const { page, server } = await ownHome({ manifests: app('diary', '1'), machine, ready: ['diary'] });

@@ -8,7 +8,7 @@ type Translations = Schemas['PackageTranslations']['packages'];
 type Translate = (english: string) => string;
 
 /** The fields of a package or a plan that hold the words of its author. Inside `PARTS`, a `title` does too. */
-const TEXTS = ['summary', 'description', 'notes', 'restoreNotes', 'note', 'help', 'reason'];
+const TEXTS = ['summary', 'description', 'notes', 'restoreNotes', 'confirmations', 'note', 'help', 'reason'];
 const PARTS = ['questions', 'grants', 'permissions', 'firstSignIn'];
 
 let kept: { catalogue: string; translations: Promise<Translations> } | undefined;

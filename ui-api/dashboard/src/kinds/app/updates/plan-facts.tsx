@@ -69,18 +69,43 @@ export function Notes({ notes }: { notes: string[] }) {
   ));
 }
 
+interface PreparationProps {
+  steps: string[];
+  isDone: boolean;
+  onChange: (isDone: boolean) => void;
+}
+
+/** What the package requires the user to do before the update. */
+function PreparationFact({ steps, isDone, onChange }: PreparationProps) {
+  if (steps.length === 0) return null;
+  return (
+    <Fact label={texts.preparation}>
+      <div className="hazards">
+        {steps.map((step) => (
+          <b key={step}>{step}</b>
+        ))}
+        <Tick label={texts.prepared} checked={isDone} onChange={onChange} />
+      </div>
+    </Fact>
+  );
+}
+
 interface UpdateFactsProps {
   plan: UpdatePlan;
   decisions: Decisions;
   onDecide: (change: Partial<Decisions>) => void;
+  isPrepared: boolean;
+  onPrepared: (isPrepared: boolean) => void;
 }
 
-export function UpdateFacts({ plan, decisions: { grants, migrate }, onDecide }: UpdateFactsProps) {
+export function UpdateFacts({ plan, decisions, onDecide, isPrepared, onPrepared }: UpdateFactsProps) {
+  const { grants, migrate } = decisions;
   const { snapshotBytes, freeBytes, hazards } = plan;
   const copied = snapshotBytes && freeBytes ? texts.space(bytes(snapshotBytes), bytes(freeBytes)) : texts.copied;
   return (
     <Facts>
       <VersionFact plan={plan} />
+      <PreparationFact steps={plan.confirmations ?? []} isDone={isPrepared} onChange={onPrepared} />
       {plan.releaseNotes && (
         <Fact label={texts.news}>
           <div className="release-notes">{plan.releaseNotes}</div>

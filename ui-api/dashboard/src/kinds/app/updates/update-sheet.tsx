@@ -49,6 +49,7 @@ export function UpdateSheet({ app, onClose }: UpdateSheetProps) {
 
 function Plan({ app, file, onClose }: UpdateSheetProps & { file?: PlanRequest }) {
   const { proposal, error, refetch, isStale, decisions, decide } = usePlan(app, file);
+  const [isPrepared, setPrepared] = useState(false);
   const action = useAction(async () => {
     await proposal?.apply?.();
     if (!proposal?.plan?.grants.some(({ isGranted, permissions }) => isGranted && mayNeedApproval(permissions))) return;
@@ -65,11 +66,20 @@ function Plan({ app, file, onClose }: UpdateSheetProps & { file?: PlanRequest })
   if (!plan?.hasChanges && problems.length === 0 && !action.isAsked)
     return file ? <Empty title={t.update.check.upToDate} /> : <FreshCheck app={app} isPlanning={isStale} />;
   const needsConsent = !decisions.migrate && plan?.hazards.some(({ canMigrate }) => canMigrate);
-  const obstacle = problems.length > 0 && (needsConsent ? texts.migrateFirst : texts.cannot);
+  const unprepared = !isPrepared && Boolean(plan?.confirmations?.length) && texts.prepareFirst;
+  const obstacle = (problems.length > 0 && (needsConsent ? texts.migrateFirst : texts.cannot)) || unprepared;
   const unavailable = action.unavailable || ((isStale || action.isAsked) && t.configuration.wait) || obstacle;
   return (
     <>
-      {plan && <UpdateFacts plan={plan} decisions={decisions} onDecide={decide} />}
+      {plan && (
+        <UpdateFacts
+          plan={plan}
+          decisions={decisions}
+          onDecide={decide}
+          isPrepared={isPrepared}
+          onPrepared={setPrepared}
+        />
+      )}
       <PlanProblems problems={otherProblems(proposal).filter(({ field }) => !SHOWN_AS_FACTS.includes(field))} />
       <PlanQuestions
         questions={questions}
