@@ -16,6 +16,9 @@
 //!
 //! - Each change reloads the whole configuration. That takes time linear in the number of routes and may close
 //!   connections. Therefore all routes are written at once, and only if something differs.
+//! - A reload loses new connections in two ways. The kernel resets those that are queued on the old `SO_REUSEPORT` socket,
+//!   and Go's HTTP server closes accepted ones whose request arrives after its shutdown has begun. Inherited sockets
+//!   (`fd/N`) and `net.ipv4.tcp_migrate_req` prevent only the first, rarer case, and `shutdown_delay` prevents neither.
 //! - After a rejected configuration the old one stays active.
 //! - One port that is in use fails the whole configuration.
 //! - A server with TLS still speaks plain HTTP on the `http_port`, so one list of routes serves both.
