@@ -154,7 +154,8 @@ fn fake_restore_notes_are_in_plans_that_replace_data() {
         ] {
             let words = Vec::from_iter(command.split(' ').chain(["--dry-run"]));
             let plan = read_output(server, &words).await;
-            assert!(plan.contains("(dry run)") && plan.contains(NOTE) == expected, "{command}: {plan}");
+            let is_plan = plan.contains("Roll back app/notes") || plan.contains("would be restored");
+            assert!(is_plan && plan.contains(NOTE) == expected, "{command}: {plan}");
         }
     });
 }
