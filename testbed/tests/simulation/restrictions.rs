@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use hearth_backends::BackendError;
 use hearth_engine::Key;
+use hearth_engine::store::EventQuery;
 use hearth_fake::Op;
 use hearth_meta::labels::PAUSED_UNTIL;
 use hearth_simulation::random::Random;
@@ -235,6 +236,9 @@ fn grant_removed_together_with_a_pause_ends() {
     patch(&mut simulation, &key("App", "player"), &edit);
     simulation.wait(DEADLINE).unwrap();
     assert!(running(&simulation, "player").is_none());
+    let store = simulation.store();
+    let events = simulation.run_task(async move { store.events(&EventQuery::default()).await });
+    assert!(events.unwrap().unwrap().iter().any(|record| record.event.reason == "StoppedForPermissions"));
     resume_all(&mut simulation);
     simulation.wait(MINUTE).unwrap();
     assert_eq!(running(&simulation, "player").unwrap().mounts, []);

@@ -25,7 +25,8 @@ fn home_with_disk(seed: u64) -> Simulation {
 }
 
 #[test]
-fn history_says_why_storage_changes_stopped_the_app() {
+#[ignore = "long"]
+fn long_history_says_why_storage_changes_stopped_the_app() {
     let mut simulation = home_with_disk(77);
     simulation.apply(&object("Folder", "films", &json!({})));
     let folders = json!({ "folders": [{ "folder": "films", "path": "/films" }] });
@@ -34,8 +35,6 @@ fn history_says_why_storage_changes_stopped_the_app() {
     simulation.settle_for(PAUSE).unwrap();
 
     simulation.apply(&object("Folder", "films", &json!({ "storage": "tank" })));
-    simulation.settle_for(PAUSE).unwrap();
-    simulation.apply(&declare(json!({ "permissions": { "folders": [] } })));
     simulation.settle_for(PAUSE).unwrap();
     simulation.apply(&declare(json!({ "storage": "tank" })));
     wait_until(&mut simulation, "the move", |it| status(it, "App", "ledger")["storage"] == "tank");
@@ -47,9 +46,7 @@ fn history_says_why_storage_changes_stopped_the_app() {
     let events = simulation.run_task(async move { store.events(&EventQuery::default()).await });
     let events = events.unwrap().unwrap().into_iter().map(|record| record.event);
     let reasons = Vec::from_iter(events.filter(|it| it.about.name.starts_with("ledger")).map(|it| it.reason));
-    for expected in
-        ["StoppedWithoutGrant", "StoppedForPermissions", "StoppedForDiskMove", "StoppedWithoutDisk"]
-    {
+    for expected in ["StoppedWithoutGrant", "StoppedForDiskMove", "StoppedWithoutDisk"] {
         assert!(reasons.iter().any(|reason| *reason == expected), "{expected} is not in {reasons:?}");
     }
 }
