@@ -4,7 +4,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use hearth_meta::difference::SECRET;
-use hearth_meta::labels::{LAST_COMMAND, LAST_EDIT, is_user_request};
+use hearth_meta::labels::{LAST_COMMAND, LAST_EDIT, RESTORE_TEST, is_user_request};
 use hearth_meta::{FieldDiff, Timestamp};
 use serde_json::Value;
 use sqlx::Row;
@@ -166,6 +166,11 @@ fn annotation_field(name: &str) -> String {
 /// Whether an entry only records a command or an edit inside an app. There can be many, so they do not repeat the spec.
 pub(super) fn is_use_of_app(differences: &[FieldDiff]) -> bool {
     matches!(differences, [only] if [LAST_COMMAND, LAST_EDIT].map(annotation_field).contains(&only.field))
+}
+
+/// Whether this is the temporary App of a scheduled restore test. Unlike other Apps, it has a routine history.
+pub(super) fn is_test_copy(object: &Object) -> bool {
+    object.metadata.labels.as_ref().is_some_and(|labels| labels.contains_key(RESTORE_TEST))
 }
 
 /// Gives those entries of one object, oldest first, the spec that was not stored with them.

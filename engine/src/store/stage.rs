@@ -338,7 +338,8 @@ impl<'a> Stage<'a> {
     ) -> NewHistoryRow {
         let kind = self.inner.kinds.get(new.kind.as_str());
         let secret = kind.is_some_and(|kind| kind.is_secret);
-        let is_routine = options.is_from_controller() && kind.is_some_and(|kind| kind.has_routine_history);
+        let is_routine = options.is_from_controller()
+            && (kind.is_some_and(|kind| kind.has_routine_history) || history::is_test_copy(new));
         let mut differences = if secret {
             history::secret_differences(old.map(AsRef::as_ref), new, &self.inner.cipher)
         } else if is_routine && old.is_none() {

@@ -91,8 +91,6 @@ impl Database {
 }
 
 impl Kind for Database {
-    /// The history keeps where an app's data was, and when it was deleted.
-    const HAS_ROUTINE_HISTORY: bool = false;
     /// With a Database of their own, members could take over that of another app.
     const RIGHTS: Rights = Rights::Read;
     const PLACEMENT: Placement = Placement::Server;

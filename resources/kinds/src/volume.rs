@@ -132,8 +132,6 @@ const MAX_PATH_PARTS: usize = 8;
 const MAX_PART_LENGTH: usize = 220;
 
 impl Kind for Volume {
-    /// The history keeps where an app's data was, and when it was deleted.
-    const HAS_ROUTINE_HISTORY: bool = false;
     /// With a Volume of their own, members could mount the data of others.
     const RIGHTS: Rights = Rights::DecideDrift;
     const PLACEMENT: Placement = Placement::Declared { status_fields: &[] };

@@ -1,7 +1,8 @@
 //! What nightly backups add to the databases of the server and the agent.
 
+use std::time::Duration;
+
 use hearth_engine::store::{StoreSize, measure_store};
-use hearth_meta::SignedDuration;
 use serde_json::{Value, json};
 
 use super::{PAUSE, cluster_object, status, wait_until, wait_until_ready};
@@ -45,13 +46,13 @@ fn run_nights(apps: usize, nights: usize) {
         simulation.apply(&app(&name));
         wait_until_ready(&mut simulation, &name);
     }
-    let spec = json!({ "folder": "/mnt/nas", "restoreTest": { "everyDays": 7, "readPercent": 5 } });
+    let spec = json!({ "folder": "/mnt/nas" });
     simulation.apply(&cluster_object("BackupTarget", "nas", &spec));
     wait_for_backup(&mut simulation);
     let first = measure(&simulation);
     let mut last = first.clone();
     for night in 1..=nights {
-        simulation.jump_clock(SignedDuration::from_hours(24));
+        simulation.skip(Duration::from_hours(24));
         wait_for_backup(&mut simulation);
         last = measure(&simulation);
         let [server, agent] = last.each_ref().map(|it| json!({ "bytes": it.used_bytes, "rows": it.rows }));
@@ -63,6 +64,7 @@ fn run_nights(apps: usize, nights: usize) {
     assert!(last[0].rows["routine_history"] > first[0].rows["routine_history"]);
 }
 
+/// The first restore test runs in that night, too.
 #[test]
 fn nightly_backup_adds_no_permanent_history() {
     run_nights(1, 1);
