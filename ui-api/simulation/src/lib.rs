@@ -454,6 +454,12 @@ fn detach_store(folder: &Path) -> std::io::Result<()> {
     let detached = folder.with_extension("detached");
     std::fs::rename(folder, &detached)?;
     copy_store(&detached, folder)?;
+    for entry in std::fs::read_dir(&detached)? {
+        let entry = entry?;
+        if entry.file_type()?.is_dir() {
+            std::fs::rename(entry.path(), folder.join(entry.file_name()))?;
+        }
+    }
     std::fs::remove_dir_all(detached)
 }
 
