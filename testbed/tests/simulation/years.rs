@@ -5,7 +5,8 @@
 //! records must show that each job is up to date, or the owner must have been notified about it.
 //!
 //! Idle time is skipped: the server runs a few times a day until it is quiet, and its timers fire late in between. So the
-//! test doesn't show how punctual a job is within a day. It also leaves out the usage history and the agent's process.
+//! test doesn't show how punctual a job is within a day. It leaves out the usage history and the agent's process, and it
+//! triggers the scheduled copies of the configuration database itself.
 //!
 //! - `HEARTH_YEARS_DAYS` changes the length of the long test.
 //! - `HEARTH_YEARS_EPISODES` replaces its episodes, for example with `calm:2,nights-off:30,recovery:10`.

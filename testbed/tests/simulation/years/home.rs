@@ -84,6 +84,7 @@ impl<'a> Home<'a> {
             home.simulation.skip(BOOT_TIME);
             home.run_until_quiet();
         }
+        home.copy_database();
         home.watch_calls();
         home.wake_at(EVENING, false);
         home.write_note();
@@ -130,7 +131,9 @@ impl<'a> Home<'a> {
                 }
             }
             self.write_note();
-            self.simulation.block_on(self.simulation.store().copy_if_due());
+            if !episode.has_nights_off {
+                self.copy_database();
+            }
         }
         self.inspect_episode(episode);
     }
@@ -160,6 +163,7 @@ impl<'a> Home<'a> {
             self.simulation.clock.set_wall(time);
         }
         if self.simulation.is_running() {
+            self.copy_database();
             self.simulation.skip(BOOT_TIME);
             self.run_until_quiet();
         } else {
@@ -230,7 +234,13 @@ impl<'a> Home<'a> {
     fn power_on(&mut self) {
         self.calls.has_requested_restart.set(false);
         self.simulation.power_on().unwrap();
+        self.copy_database();
         self.run_until_quiet();
+    }
+
+    /// Stands in for the server's task, which uses other threads. It runs only after a start and once a day.
+    fn copy_database(&self) {
+        self.simulation.block_on(self.simulation.store().copy_if_due());
     }
 
     /// Also reads the notifications, and reboots the machine if the server has requested that.
