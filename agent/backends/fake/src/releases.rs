@@ -21,6 +21,8 @@ pub struct ReleasesState {
     pub is_broken: bool,
     pub is_unreachable: bool,
     pub download_failure: Option<String>,
+    /// Why security updates cannot be installed.
+    pub security_failure: Option<String>,
     pub is_appliance: bool,
     /// A trial that lasts until a test ends it.
     pub is_on_trial: bool,
@@ -143,6 +145,11 @@ impl Releases for Machine {
         self.call(Op::InstallSecurityUpdates, "", |State { releases, now, .. }| {
             if needs_security_updates(&releases.report(), is_automatic)? {
                 let attempt = Attempt::begin(None, now.wall.clone(), is_automatic);
+                if let message @ Some(_) = releases.security_failure.clone() {
+                    releases.security.attempt =
+                        Some(Attempt { phase: AttemptPhase::Failed, message, ..attempt });
+                    return Ok(());
+                }
                 releases.security.attempt = Some(Attempt { phase: AttemptPhase::Succeeded, ..attempt });
                 (releases.security.packages, releases.known.needs_restart) = (Some(Vec::new()), true);
                 releases.vulnerable_packages.clear();

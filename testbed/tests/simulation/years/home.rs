@@ -144,7 +144,10 @@ impl<'a> Home<'a> {
         machine.set_backup_targets_away(episode.are_targets_away);
         machine.set_failing_transfers(&episode.failing_transfers);
         machine.set_registry_down(episode.is_registry_down);
-        machine.change_releases(|releases| releases.is_unreachable = episode.is_update_source_down);
+        machine.change_releases(|releases| {
+            releases.is_unreachable = episode.is_update_source_down;
+            releases.security_failure.clone_from(&episode.security_failure);
+        });
         self.simulation.faults = Box::new(move |operation| match operation {
             Operation::Call(op, _) if failing.contains(&format!("{op:?}")) => {
                 Fault::Error(BackendError::Failed("a simulated failure".into()))

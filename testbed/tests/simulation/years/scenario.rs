@@ -49,6 +49,7 @@ pub(super) struct Episode {
     pub(super) are_targets_away: bool,
     pub(super) is_registry_down: bool,
     pub(super) is_update_source_down: bool,
+    pub(super) security_failure: Option<String>,
     pub(super) failing_transfers: Vec<String>,
     pub(super) failing_calls: Vec<String>,
     pub(super) must_report: Vec<Pattern>,
