@@ -156,7 +156,8 @@ impl Server {
         let ServerOptions { engine, manifests, machine, proxy, write_timeout, .. } = options;
         let (listener, address) = bind(listen, "listen").await?;
         let authority = Arc::new(CertificateAuthority::open(&data_dir.join("pki"))?);
-        let now = store.clock().now();
+        // Not the store's clock, since clients check the certificate against the real time.
+        let now = hearth_meta::Timestamp::now();
         let certificate = |file: &str, names| ServerCertificate::open(authority.clone(), file, names, now);
         let own = certificate("server.pem", Box::new(local_names))?;
         let mut listeners = vec![Listener::Network(listener, Arc::new(own))];

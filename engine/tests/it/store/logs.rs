@@ -149,6 +149,8 @@ async fn merges_equal_events_and_deletes_old_ones() {
     let none = EventQuery { namespace: Some("elsewhere".into()), ..Default::default() };
     assert!(test.store.events(&none).await.unwrap().is_empty());
     test.clock.advance(Duration::from_secs(31 * 24 * 3600));
+    // Without a write, the time would count as a shutdown.
+    test.card("meanwhile").await;
     // A new process deletes old events after its first write.
     let test = test.reopen().await;
     test.card("later").await;
