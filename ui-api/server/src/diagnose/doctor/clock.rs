@@ -37,7 +37,14 @@ impl ClockReading {
 /// Checks the clock against the newest known timestamp.
 pub(super) fn check_clock(now: Timestamp, newest: Option<Timestamp>) -> Check {
     let earliest: Timestamp = RELEASE_DATE.parse().unwrap_or(Timestamp::UNIX_EPOCH);
-    let time = Timestamp::from_second(now.as_second()).unwrap_or(now);
+    // A large error can last for years. With the time of day in its message, its issue would be rewritten by every check.
+    let is_far_behind =
+        now < earliest || newest.is_some_and(|newest| newest.duration_since(now).as_hours() >= 48);
+    let time = if is_far_behind {
+        now.strftime("%F").to_string()
+    } else {
+        Timestamp::from_second(now.as_second()).unwrap_or(now).to_string()
+    };
     if now < earliest {
         let message = text!(
             ClockBeforeRelease,
