@@ -5,7 +5,7 @@
 use std::collections::BTreeSet;
 use std::io::Read as _;
 
-use hearth_backends::target_record::DamagedFiles;
+use hearth_backends::target_record::{DamagedFiles, TargetRecord};
 use serde::{Deserialize, Serialize};
 use sha2::{Digest as _, Sha256};
 
@@ -116,7 +116,7 @@ pub(super) fn check(restic: &Restic<'_>, file: &RecordFile, group: Option<Group>
     }
     let (examined, files) = match faults.is_empty() {
         true => Default::default(),
-        false => locate(restic, &faults, before.known.snapshots()),
+        false => locate(restic, &faults, &before.known),
     };
     restic.job.advance(0)?;
     file.update(|record| {
@@ -198,14 +198,15 @@ fn find_bad_packs(restic: &Restic<'_>, is_chosen: impl Fn(&str) -> bool) -> Resu
 }
 
 /// Returns the snapshots that were searched, and the damaged ones of them. None was searched if that is not possible.
-fn locate(restic: &Restic<'_>, faults: &Faults, known: BTreeSet<String>) -> (BTreeSet<String>, DamagedFiles) {
+fn locate(restic: &Restic<'_>, faults: &Faults, record: &TargetRecord) -> (BTreeSet<String>, DamagedFiles) {
     let can_search = (1..=MAX_SEARCHED_PACKS).contains(&faults.packs.len());
     let found = if can_search {
-        search(restic, &faults.packs).ok()
+        search(restic, &faults.packs, record).ok()
     } else {
         faults.packs.is_empty().then(DamagedFiles::new)
     };
     let Some(mut files) = found else { return Default::default() };
+    let known = record.snapshots();
     for id in known.iter().filter(|id| faults.snapshots.iter().any(|start| id.starts_with(start))) {
         files.entry(id.clone()).or_default();
     }
@@ -218,12 +219,19 @@ struct Match {
     path: String,
 }
 
-fn search(restic: &Restic<'_>, packs: &BTreeSet<String>) -> Result<DamagedFiles, Failure> {
+/// A file may be in thousands of snapshots of its item, so only the first of them gets its path.
+fn search(
+    restic: &Restic<'_>,
+    packs: &BTreeSet<String>,
+    record: &TargetRecord,
+) -> Result<DamagedFiles, Failure> {
     let mut call = Call::new(&["find", "--no-lock", "--pack"]);
     call.arguments.extend(packs.iter().cloned());
-    let mut files = DamagedFiles::new();
+    let (mut files, mut named, known) = (DamagedFiles::new(), BTreeSet::new(), record.index().by_id());
     restic.read_array(call, |Match { snapshot, path }: Match| {
-        files.entry(snapshot).or_default().extend(path.strip_prefix("/data/").map(shorten));
+        let item = known.get(snapshot.as_str()).map(|entry| entry.label.object.item.clone());
+        let path = path.strip_prefix("/data/").map(shorten).filter(|path| named.insert((item, path.clone())));
+        files.entry(snapshot).or_default().extend(path);
     })?;
     Ok(files)
 }
