@@ -66,7 +66,8 @@ async function addChannels({ server, laptop }: Boxes): Promise<void> {
   await eventually(async () => {
     const table = await server.run('hearth get channels');
     for (const [name, , reason] of webhooks) expect(table).toMatch(new RegExp(`^${name} .* ${reason} `, 'm'));
-    expect(await server.run('hearth describe channel/phone')).toContain(serverText('OutagesReported'));
+    const message = await server.run('hearth get channel/phone -o jsonpath={.status.outages.message}');
+    expect(message).toBe(serverText('OutagesReported'));
   });
   expect(await server.run(`stat --format '%U %a' ${COPY}`)).toBe('root 600');
 }
