@@ -32,6 +32,14 @@ pub(crate) async fn status_without_link(socket: &Path, path: &str) -> Option<u16
     status(Path::new(&format!("/proc/self/fd/{}", file.as_raw_fd())), path).await
 }
 
+/// Like [`status_without_link`], if the server could also replace the socket's directory with a link.
+pub(crate) async fn status_in_directory(directory: &Path, name: &str, path: &str) -> Option<u16> {
+    let flags = OFlags::PATH | OFlags::DIRECTORY | OFlags::NOFOLLOW | OFlags::CLOEXEC;
+    let directory = rustix::fs::open(directory, flags, Mode::empty()).ok()?;
+    let socket = format!("/proc/self/fd/{}/{name}", directory.as_raw_fd());
+    status_without_link(Path::new(&socket), path).await
+}
+
 /// Whether a process has this socket, even if it is too busy to answer. No link is followed, and nothing is sent.
 pub(crate) async fn is_listening(socket: &Path) -> bool {
     let Some(file) = open_without_link(socket) else { return false };

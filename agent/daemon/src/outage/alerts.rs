@@ -94,11 +94,12 @@ pub(crate) async fn run(agent: Arc<Agent>, stop: CancellationToken) {
 /// A server that accepts connections but doesn't respond is down too.
 async fn observe_health(config: &Config) -> Health {
     // On a full disk, the server only has its socket behind the proxy. The status page never responds with 200.
-    for socket in [config.server_dir().join("hearth.sock"), proxy_data(&config.data_dir).join("run/api.sock")]
+    let (socket, proxy_sockets) =
+        (config.server_dir().join("hearth.sock"), proxy_data(&config.data_dir).join("run"));
+    if probe::status_without_link(&socket, "/livez").await == Some(200)
+        || probe::status_in_directory(&proxy_sockets, "api.sock", "/livez").await == Some(200)
     {
-        if probe::status_without_link(&socket, "/livez").await == Some(200) {
-            return Health::Up;
-        }
+        return Health::Up;
     }
     let cause = match timeout(TICK, observe(config, true)).await {
         Ok(Observation::Down(Cause::ServerStopped)) => return Health::Stopped,

@@ -139,6 +139,7 @@ fn details(object: &ApiObject, now: Timestamp) -> Vec<String> {
         ("CPU limit", text(&status["limits"]["cpuLimit"])),
         ("Process limit", status["limits"]["processLimit"].as_i64().map(|limit| limit.to_string())),
         ("Reason", text(&status["reason"])),
+        ("Outages", text(&status["outages"]["message"])),
         ("Progress", common.progress.as_ref().map(progress_text)),
         ("Next attempt", common.next_try_at.as_ref().map(|time| time_until(&time.0.to_string(), now))),
         ("Paused until", object.annotation(hearth_meta::labels::PAUSED_UNTIL).map(str::to_owned)),

@@ -15,12 +15,14 @@ use hearth_fake::Machine;
 use hearth_kinds::notification_channel::OutageReason;
 use hearth_meta::Timestamp;
 use serde_json::{Value, json};
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio_util::sync::CancellationToken;
 
 use super::channels::{FILE_NAME, OutageChannels};
 use super::ledger::{Ledger, MAX_ATTEMPTS};
 use super::timer::{Health, Timer, Transition};
-use super::{TICK, reach};
+use super::{TICK, observe_health, reach};
+use crate::config::proxy_data;
 use crate::peer::Peer;
 use crate::{Agent, Config, api, socket};
 
@@ -202,6 +204,29 @@ async fn no_spelling_of_loopback_is_connected() {
         assert!(error.to_string().contains("OnThisServer"), "{host}: {error}");
     }
     assert_eq!(listener.accept().unwrap_err().kind(), std::io::ErrorKind::WouldBlock);
+}
+
+#[tokio::test]
+async fn health_probe_follows_no_link_of_the_server() {
+    let folder = tempfile::tempdir().unwrap();
+    let (config, other) = (Config::in_folder(folder.path()), folder.path().join("other"));
+    let sockets = proxy_data(&config.data_dir).join("run");
+    std::fs::create_dir_all(sockets.parent().unwrap()).unwrap();
+    std::fs::create_dir(&other).unwrap();
+    let listener = tokio::net::UnixListener::bind(other.join("api.sock")).unwrap();
+    tokio::spawn(async move {
+        while let Ok((mut stream, _)) = listener.accept().await {
+            assert!(stream.read(&mut [0; 1024]).await.unwrap() > 0);
+            stream.write_all(b"HTTP/1.1 200 OK\r\n\r\n").await.unwrap();
+        }
+    });
+    std::os::unix::fs::symlink(&other, &sockets).unwrap();
+    let health = observe_health(&config).await;
+    assert!(matches!(health, Health::Down { cause: Some(Cause::DockerStopped), .. }), "{health:?}");
+
+    std::fs::remove_file(&sockets).unwrap();
+    std::fs::rename(&other, &sockets).unwrap();
+    assert_eq!(observe_health(&config).await, Health::Up);
 }
 
 async fn serve(config: &Config) -> Client {
