@@ -99,3 +99,13 @@ RUN apt-get update && apt-get install --yes --no-install-recommends bindfs && us
         >/etc/systemd/system/docker.service.d/remapping.conf
 DOCKERFILE
 }
+
+# Replaces BOX_IMAGE by one that can be upgraded to Debian 13 without a network, and builds that if it is missing.
+choose_mirror_image() {
+    local recipe
+    choose_image_with ssh 'sudo openssh-server'
+    recipe="FROM $BOX_IMAGE
+RUN echo $(base64 --wrap 0 "$REPO/testbed/images/make-mirror") | base64 --decode | bash"
+    BOX_IMAGE=hearth/box:$(tag_of <<<"$recipe")
+    has_image "$BOX_IMAGE" || quietly "box-image-$PLATFORM-mirror" build_image "$BOX_IMAGE" <<<"$recipe"
+}

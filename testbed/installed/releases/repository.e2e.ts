@@ -6,6 +6,7 @@ import { expect, test } from '../../../ui-api/dashboard/e2e/browser';
 import { DASHBOARD, eventually } from '../../../ui-api/dashboard/e2e/household';
 import { HAS_REAL_MACHINE } from '../../../ui-api/dashboard/e2e/real-machine';
 import { Box } from '../support/box';
+import { commandsOfManual } from '../support/manual';
 import { Releases } from '../support/release-directory';
 
 const LONG = { tag: ['@real', '@box', '@long'] };
@@ -23,7 +24,7 @@ for (const platform of ['debian-12', 'debian-13']) {
 
   test(`a bare ${platform} becomes a relay from the repository`, LONG, () =>
     withBareBox(`apt-relay-${platform}`, platform, async (box, releases) => {
-      const output = await typeCommands(box, releases, commandsOfManual('network/relay.md', 'Set up a relay'));
+      const output = await typeCommands(box, releases, commandsOfManual('network/relay.md', 'Set up a relay')[0]);
       expect(output).toContain('This machine is a relay');
       await box.run('hearth agent status; if command -v docker || command -v smbd; then exit 1; fi');
     }),
@@ -49,14 +50,6 @@ async function withBareBox(
   }
 }
 
-/** The lines of the first block of commands under a heading. */
-function commandsOfManual(page: string, heading: string): string[] {
-  const manual = readFileSync(join(import.meta.dirname, '../../../docs', page), 'utf8');
-  const block = manual.split(`\n## ${heading}\n`)[1]?.match(/```sh\n(.*?)\n *```/s)?.[1];
-  if (!block) throw new Error(`${page} has no commands under "${heading}"`);
-  return block.split('\n');
-}
-
 /** Returns the output of the last command, which must be the one with which apt installs Hearth. */
 async function typeCommands(box: Box, { url }: Releases, commands: string[]): Promise<string> {
   const type = (...lines: string[]) =>
@@ -71,7 +64,7 @@ async function typeCommands(box: Box, { url }: Releases, commands: string[]): Pr
 }
 
 async function install(box: Box, releases: Releases): Promise<void> {
-  const output = await typeCommands(box, releases, commandsOfManual('start/install.md', 'Install the package'));
+  const output = await typeCommands(box, releases, commandsOfManual('start/install.md', 'Install the package')[0]);
   expect(output).toContain('Hearth 1.0.0 is running.');
   expect(output).toContain('setup code');
   expect(output).not.toContain('Setting up linux-image');

@@ -8,6 +8,7 @@ import { run } from '../../../ui-api/dashboard/e2e/server';
 import { firstClause, t } from '../../../ui-api/dashboard/e2e/texts';
 import type { Box } from '../support/box';
 import { type Boxes, expectStatus, SERVER_DATA, timed, withBoxes } from '../support/home';
+import { commandsOfManual } from '../support/manual';
 import { writeSampleFiles } from '../support/sample-files';
 import { WAYS, Walk } from '../support/walk';
 
@@ -88,6 +89,34 @@ for (const [manager, takeOver] of Object.entries(MANAGERS)) {
       });
     }),
   );
+
+  test(`with ${manager}, the console recovers from a new router`, TAGS, ({ launchOptions }) =>
+    withBoxes(launchOptions, ['--online'], async (boxes) => {
+      const { server, laptop, deb } = boxes;
+      const address = await addressOf(server);
+      // Nothing has the old router's address any more.
+      await server.run(`${INSTALL} sudo; ${takeOver(address, address.replace(/\d+\/.*/, '254'))}`);
+      await server.install(deb);
+      await eventually(() => laptop.run(`curl -fsm 3 ${DASHBOARD}/hearth/v1/sign-in`));
+      await setUp(boxes, DASHBOARD, await server.run(`cat ${SERVER_DATA}/setup-code`));
+      await laptop.run(`ip -4 address flush dev eth0; ip address add 192.168.178.1/24 dev eth0
+        dnsmasq --port=0 --dhcp-range=192.168.178.20,192.168.178.20 --no-ping`);
+      await recoverAtConsole(boxes, '192.168.178.20');
+    }),
+  );
+}
+
+async function recoverAtConsole({ server, laptop }: Boxes, assigned: string): Promise<void> {
+  const blocks = commandsOfManual('operate/system.md', 'Recover after a router change');
+  const [change = '', show = '', confirm = ''] = blocks.flat();
+  const terminal = server.start(`script --quiet --return --command '${change}' /dev/null`);
+  await eventually(async () => expect(terminal.output).toContain('Approval password'));
+  terminal.process.stdin.write(`${passwordOf('anna')}\n`);
+  expect(await terminal.exitCode, terminal.output).toBe(0);
+  await eventually(async () => expect(await server.run(show)).toContain(`${assigned}/24 on eth0, DHCP`));
+  await eventually(() => laptop.run(`curl -fsm 3 http://${assigned}/hearth/v1/sign-in`));
+  expect(await server.run(confirm)).toContain('confirmed');
+  await eventually(() => laptop.run(`curl -fsm 3 ${DASHBOARD}/hearth/v1/sign-in`));
 }
 
 test('a television plays a film, and an admin changes every setting', TAGS, ({ launchOptions }) =>
