@@ -67,7 +67,8 @@ request_restart() {
     for package; do
         case $package in
         linux-image* | raspberrypi-kernel | raspi-firmware | lib* | *-microcode | docker* | containerd*)
-            echo "$package" >>"$root/run/reboot-required.pkgs" && touch "$root/run/reboot-required"
+            grep -qsxF "$package" "$root/run/reboot-required.pkgs" || echo "$package" >>"$root/run/reboot-required.pkgs"
+            touch "$root/run/reboot-required"
             ;;
         esac
     done
