@@ -121,6 +121,10 @@ impl Unit {
         static STARTED: AtomicU64 = AtomicU64::new(0);
         let (name, number) = (self.name, STARTED.fetch_add(1, Ordering::Relaxed));
         words.push(format!("--unit=hearth-{name}-{}-{number}", std::process::id()));
+        // The default description is the command line, which systemd 252 writes to the unit file without escaping line breaks.
+        if command.iter().any(|word| word.contains('\n')) {
+            words.push(format!("--description=Hearth {name}"));
+        }
         words.extend(self.properties.iter().map(|property| format!("--property={property}")));
         words.push("--".into());
         // systemd would expand variables, and so could drop or split an argument.
@@ -161,5 +165,11 @@ mod tests {
         assert_eq!(words[words.len() - 4..], ["--", "usermod", "--comment", "$$UNSET"]);
         let (unit, program) = super::find_unit(&Vec::from_iter(words.iter().map(String::as_str))).unwrap();
         assert!(unit.starts_with("hearth-accounts-") && program == "usermod", "{unit} {program}");
+    }
+
+    #[test]
+    fn script_is_not_used_as_description() {
+        let words = super::ACCOUNTS.wrap(&["sh", "-c", "true\n[ -e file ]"]);
+        assert!(words.contains(&"--description=Hearth accounts".to_owned()), "{words:?}");
     }
 }
