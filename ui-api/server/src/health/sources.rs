@@ -334,7 +334,7 @@ fn assess_job(check: &Check) -> Option<Assessment> {
         "pruning" => text!(TitlePruningOverdue, "Old backups are not being removed"),
         "restore-test" => text!(TitleRestoreTestOverdue, "A restore test is overdue"),
         "scrub" => text!(TitleScrubOverdue, "A RAID scrub is overdue"),
-        "system-update" => text!(TitleSystemUpdateOverdue, "System updates are missing their update window"),
+        "system-update" => text!(TitleSystemUpdateOverdue, "System updates are not being installed"),
         "update-check" => text!(TitleUpdateCheckOverdue, "Hearth has not checked for updates recently"),
         _ => return None,
     };

@@ -82,7 +82,10 @@ fn check_app_update(job: &Job, verdict: &Verdict) -> Option<Check> {
         return None;
     };
     let (namespace, name) = (app.namespace.as_deref()?, app.name.as_str());
-    let (message, next) = if *waiting == Waiting::ForWindow {
+    let (message, next) = if let (Waiting::ForWindow, Some(cause)) = (waiting, &job.cause) {
+        let message = text!(AppUpdateSearchFailing, "Hearth cannot check {name} for updates: {cause}");
+        (message, text!(FixUpdateSearch, "fix the cause, and check again on the app's Updates tab"))
+    } else if *waiting == Waiting::ForWindow {
         let cause = text!(
             UpdateWindowMissed,
             "The server must be on and the app healthy during the app's update window."
@@ -123,13 +126,17 @@ fn check_system_update(job: &Job, verdict: &Verdict) -> Option<Check> {
         let message = text!(ConditionUnknownYet, "the machine's status is not known yet");
         return Some(Check { node, ..Check::ok(SYSTEM_UPDATE, message).unknown() });
     }
-    let message = text!(
+    let missed = text!(
         SystemUpdateMissedWindows,
         "automatic system updates have missed {count} update windows ({start} to {end}). The server must be on during the window, with no backup or other long task running.",
         count = verdict.listed.missed_windows,
         start = window.start,
         end = window.end
     );
+    let message = match &job.cause {
+        Some(cause) => text!(SystemUpdateFailing, "automatic system updates keep failing: {cause}"),
+        None => missed,
+    };
     let next = text!(
         UpdateSystemOrMoveWindow,
         "update now with `hearth machine update --scheduled{flag}`, or move the window with `hearth set machine/{owner} updates.window.start=12:00 updates.window.end=14:00`",

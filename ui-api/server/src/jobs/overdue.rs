@@ -22,6 +22,8 @@ const MAX_MISSED_WINDOWS: u32 = 3;
 pub(super) const MAX_WAIT_DAYS: i64 = 21;
 /// Running time is counted in steps of this many minutes, because each step is written to disk.
 const STEP_MINUTES: u64 = 10;
+/// If an update seems to have waited longer than this without an issue, the clock has jumped.
+const MAX_UNNOTICED_WAIT: SignedDuration = SignedDuration::from_hours(400 * 24);
 const MAX_WAITING_TIMES: usize = 4;
 
 pub(super) struct Verdict {
@@ -40,9 +42,9 @@ fn tolerance(kind: JobKind) -> (i64, u64) {
         // Reading a 20 TB disk takes about 40 hours.
         JobKind::Scrub => (14, 48),
         JobKind::CertificateRenewal => (30, 2),
-        JobKind::UpdateCheck | JobKind::AppUpdate | JobKind::SystemUpdate | JobKind::ConfigurationCopy => {
-            (3, 2)
-        }
+        // After a jump of the clock, the next check can be six hours away.
+        JobKind::UpdateCheck => (3, 7),
+        JobKind::AppUpdate | JobKind::SystemUpdate | JobKind::ConfigurationCopy => (3, 2),
     }
 }
 
@@ -134,14 +136,15 @@ fn count_lateness(job: &Job, record: &mut JobRecord, late_by: SignedDuration, el
     true
 }
 
-/// Returns since when an update has been waiting for this window. A time in the future is kept, because the clock may
-/// be behind at present.
+/// Returns since when an update has been waiting for this window. An implausible time is kept, because the clock
+/// may be wrong at present.
 fn track_waiting(record: &mut JobRecord, window: &UpdateWindow, now: Timestamp) -> Timestamp {
     if record.window.as_ref() != Some(window) {
         reset(record);
         record.window = Some(window.clone());
     }
     let known = record.waiting_since.iter().map(|time| time.0).filter(|time| *time <= now).max();
+    let known = known.filter(|time| record.is_overdue || now.duration_since(*time) < MAX_UNNOTICED_WAIT);
     known.unwrap_or_else(|| {
         record.waiting_since.truncate(MAX_WAITING_TIMES - 1);
         record.waiting_since.push(Time(now));

@@ -119,6 +119,9 @@ fn wrong_clock_neither_adds_nor_hides_missed_windows() {
     let mut server = Server::updating();
     let ahead = ["2036-07-01T12:00", "2026-07-01T12:00", "2026-07-04T12:00"];
     assert_eq!(ahead.map(|now| server.missed(now)), [0, 0, 3]);
+    let mut server = Server::updating();
+    let ahead_once = ["2026-07-01T12:00", "2036-07-01T12:00", "2026-07-03T12:00"];
+    assert_eq!(ahead_once.map(|now| server.missed(now)), [0, 0, 2]);
 }
 
 #[test]

@@ -7,10 +7,10 @@ use hearth_backends::Releases;
 use hearth_controllers::support::silence::Silence;
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::app::{UpdatePhase, UpdatePolicy, UpdateTrigger};
-use hearth_kinds::machine::updates::{Attempt, AttemptPhase, AutomaticUpdates, UpdateReport};
+use hearth_kinds::machine::updates::{AttemptPhase, AutomaticUpdates, UpdateReport};
 use hearth_kinds::{App, Machine, Power};
 use hearth_meta::node::MAIN;
-use hearth_meta::{ObjectRef, SignedDuration, Summary};
+use hearth_meta::{ObjectRef, SignedDuration, Summary, Text};
 
 use super::maintenance::{is_paused, job_of};
 use super::{Job, Schedule, Waiting, state_of};
@@ -31,7 +31,10 @@ fn describe_app_update(store: &Store, app: &Object) -> Option<Job> {
     let attempt = last.filter(|update| update.trigger != UpdateTrigger::Rollback);
     let has_failed = attempt
         .is_some_and(|it| it.held && matches!(it.phase, UpdatePhase::RolledBack | UpdatePhase::Aborted));
+    let search_error = status.update_check.as_ref().and_then(|check| check.error.clone());
     let waiting = match available {
+        // While the search for new versions fails, any window may be a missed one.
+        None if search_error.is_some() => Waiting::ForWindow,
         None => Waiting::Nothing,
         // A version that failed has an issue of its own, and one that was skipped is not expected to arrive.
         Some(found) if found.version.is_none() && last.is_some_and(|update| update.held) => Waiting::Nothing,
@@ -54,7 +57,7 @@ fn describe_app_update(store: &Store, app: &Object) -> Option<Job> {
         schedule: Schedule::Window { window, owner: app.key().reference(), waiting },
         is_blocked: status.common.summary != Some(Summary::Ready)
             || Silence::find(store, app.node()).is_some(),
-        cause: available.and_then(|found| found.message.clone()),
+        cause: available.map_or(search_error, |found| found.message.clone()),
         ..job_of(JobKind::AppUpdate, app)
     })
 }
@@ -113,19 +116,18 @@ fn describe_system_update(
     let Some(report) = report else { return (Job { state: JobState::Unknown, ..job }, Waiting::Nothing) };
     let (of_hearth, of_security) =
         (report.attempt.as_ref(), report.security.as_ref().and_then(|it| it.attempt.as_ref()));
-    // The checks `own-update` and `security-updates` report a failed attempt, but only on the main machine.
-    let is_reported =
-        |attempt: Option<&Attempt>| machine.name() == MAIN && attempt.is_some_and(|it| it.message.is_some());
-    let parts = [
-        (policy.hearth && report.untried_release().is_some(), is_reported(of_hearth)),
-        (policy.security && !report.pending_packages().is_empty(), is_reported(of_security)),
-        (policy.restart && report.needs_restart, false),
-    ];
-    let (is_waiting, has_failed) = (parts.contains(&(true, false)), parts.contains(&(true, true)));
+    let needs_hearth = policy.hearth && report.untried_release().is_some();
+    let needs_security = policy.security && !report.pending_packages().is_empty();
+    let mut hearth_failure = of_hearth.filter(|_| needs_hearth).and_then(|it| it.message.clone());
+    let security_failure = of_security.filter(|_| needs_security).and_then(|it| it.message.clone());
+    // The check `own-update` reports this failure, but only on the main machine.
+    let has_failed = hearth_failure.take_if(|_| machine.name() == MAIN).is_some();
+    let is_waiting = needs_hearth && !has_failed || needs_security || policy.restart && report.needs_restart;
     let succeeded = of_hearth.into_iter().chain(of_security).filter(|it| it.phase == AttemptPhase::Succeeded);
     let job = Job {
         state: state_of(is_paused, has_failed, is_working(report) || report.is_changing()),
         last_success: succeeded.map(|attempt| attempt.started_at.0).max(),
+        cause: security_failure.or(hearth_failure).map(Text::detail),
         ..job
     };
     (job, if is_waiting { Waiting::ForWindow } else { Waiting::Nothing })

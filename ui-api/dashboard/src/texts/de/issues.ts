@@ -30,7 +30,7 @@ export const issues: Translation['issues'] = {
   blocked: { Apps: 'Apps installieren und aktualisieren', Writes: 'Ordner erstellen', Users: 'Benutzer hinzufügen' },
   checks: {
     'app-update':
-      'Installiere das Update im Tab Updates der App. Wenn es sein Zeitfenster immer wieder verpasst, verschiebe das Zeitfenster auf eine Zeit, in der der Server läuft.',
+      'Öffne den Tab Updates der App. Wenn ein Update sein Zeitfenster immer wieder verpasst, verschiebe das Zeitfenster auf eine Zeit, in der der Server läuft.',
     pruning:
       'Behebe die Ursache und starte dann eine Sicherung. Wenn das Ziel das Löschen verweigert, markiere es als Append-only.',
     'restore-test':

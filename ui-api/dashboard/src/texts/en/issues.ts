@@ -37,7 +37,7 @@ export const issues = {
   /** What a person can do, by the name of the check that has found the issue. */
   checks: {
     'app-update':
-      'Install the update on the app’s Updates tab. If it keeps missing its update window, move the window to a time when the server is on.',
+      'Open the app’s Updates tab. If an update keeps missing its update window, move the window to a time when the server is on.',
     pruning: 'Fix the cause, then start a backup. If the target refuses deletions, mark it as append-only.',
     'restore-test': 'Keep the server on and the backup target connected until a restore test has finished.',
     scrub: 'Keep the server on until the scrub has finished.',

@@ -29,7 +29,7 @@ export const issues: Translation['issues'] = {
   blocked: { Apps: 'instalar y actualizar apps', Writes: 'crear carpetas', Users: 'añadir usuarios' },
   checks: {
     'app-update':
-      'Instala la actualización en la pestaña Actualizaciones de la app. Si sigue perdiendo su franja de actualización, cámbiala a una hora en la que el servidor esté encendido.',
+      'Abre la pestaña Actualizaciones de la app. Si una actualización sigue perdiendo su franja de actualización, cámbiala a una hora en la que el servidor esté encendido.',
     pruning:
       'Corrige la causa e inicia una copia de seguridad. Si el destino no permite borrar, márcalo como append-only.',
     'restore-test': 'Deja el servidor encendido y el destino conectado hasta que termine una prueba de restauración.',

@@ -34,7 +34,7 @@ export const issues: Translation['issues'] = {
   },
   checks: {
     'app-update':
-      'Installez la mise à jour dans l’onglet Mises à jour de l’appli. Si elle manque sans cesse sa plage de mise à jour, déplacez la plage à une heure où le serveur est allumé.',
+      'Ouvrez l’onglet Mises à jour de l’appli. Si une mise à jour manque sans cesse sa plage de mise à jour, déplacez la plage à une heure où le serveur est allumé.',
     pruning:
       'Corrigez la cause, puis lancez une sauvegarde. Si la destination refuse les suppressions, déclarez-la en ajout seul.',
     'restore-test': 'Laissez le serveur allumé et la destination connectée jusqu’à la fin d’un test de restauration.',

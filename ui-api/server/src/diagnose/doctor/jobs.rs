@@ -10,13 +10,13 @@ use crate::machine_updates::load_policy;
 
 pub(super) async fn add_checks(checks: &mut Vec<Check>, store: &Store, machine: &MachineAccess) {
     for check in jobs::check(store, machine).await {
-        let node = check.node.as_deref().unwrap_or(MAIN);
-        // An automatic restart is one of the updates that have missed their window.
-        if check.name == jobs::SYSTEM_UPDATE
-            && check.status == CheckStatus::Warning
-            && load_policy(&store.on_node(node)).restart
-        {
-            checks.retain(|other| other.name != "restart" || other.node != check.node);
+        // This issue replaces the notices about the updates that it covers.
+        if check.name == jobs::SYSTEM_UPDATE && check.status == CheckStatus::Warning {
+            let policy = load_policy(&store.on_node(check.node.as_deref().unwrap_or(MAIN)));
+            let is_covered = |name: &str| {
+                name == "restart" && policy.restart || name == "security-updates" && policy.security
+            };
+            checks.retain(|other| other.node != check.node || !is_covered(&other.name));
         }
         checks.push(check);
     }
