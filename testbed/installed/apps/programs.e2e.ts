@@ -5,9 +5,6 @@
  * It needs the images of `testbed/images/programs.sh` and `real-apps.sh`. The programs call public servers, so the boxes
  * must have no way out.
  */
-import { test as playwright } from '../../../ui-api/dashboard/e2e/playwright';
-import { setUpBackups, withBackupDisk } from '../support/backups';
-import type { Boxes } from '../support/home';
 import { openCalibreWeb } from '../support/programs/calibre-web';
 import { openChangedetection } from '../support/programs/changedetection';
 import { openHomeAssistant } from '../support/programs/home-assistant';
@@ -20,8 +17,8 @@ import { openDownloads } from '../support/programs/qbittorrent';
 import { openRadicale } from '../support/programs/radicale';
 import { type Program, useAndRestore } from '../support/programs/story';
 import { openZigbee2Mqtt, plugInStick } from '../support/programs/zigbee2mqtt';
+import { testWithBackups } from '../support/real-apps/fixture';
 import { openGitea } from '../support/real-apps/gitea';
-import { setUpHome } from '../support/real-apps/home';
 import { openMiniflux } from '../support/real-apps/miniflux';
 import { openSyncthing } from '../support/real-apps/syncthing';
 
@@ -46,18 +43,7 @@ const PROGRAMS: Program[] = [
 ];
 const TIMEOUT = 30 * 60_000;
 
-// After a failure, Playwright makes a new home for the remaining programs.
-const test = playwright.extend<object, { home: Boxes }>({
-  home: [
-    ({ launchOptions }, use) =>
-      withBackupDisk(launchOptions, 'debian-13', async (boxes) => {
-        await setUpHome(boxes, boxes.deb);
-        await setUpBackups(boxes.server);
-        await use(boxes);
-      }),
-    { scope: 'worker', timeout: TIMEOUT },
-  ],
-});
+const test = testWithBackups(TIMEOUT);
 test.describe.configure({ timeout: TIMEOUT });
 
 for (const program of PROGRAMS) {

@@ -3,8 +3,7 @@
  *
  * It needs the images of `testbed/images/real-apps.sh`, and Home Assistant's of `programs.sh`.
  */
-import { expect, test as playwright } from '../../../ui-api/dashboard/e2e/playwright';
-import { setUpBackups, withBackupDisk } from '../support/backups';
+import { expect } from '../../../ui-api/dashboard/e2e/playwright';
 import type { Box } from '../support/box';
 import {
   backUp,
@@ -21,23 +20,14 @@ import {
   variable,
 } from '../support/freeze/programs';
 import { AGENT_PID, type Boxes, timed } from '../support/home';
-import { curl, eventually, provideImage, setUpHome } from '../support/real-apps/home';
+import { testWithBackups } from '../support/real-apps/fixture';
+import { curl, eventually, provideImage } from '../support/real-apps/home';
 
 const LONG = { tag: ['@real', '@box', '@long'] };
 const TIMEOUT = 60 * 60_000;
 const BACKUPS = Number(process.env.HEARTH_TEST_FREEZES ?? 20);
 
-const test = playwright.extend<object, { home: Boxes }>({
-  home: [
-    ({ launchOptions }, use) =>
-      withBackupDisk(launchOptions, 'debian-13', async (boxes) => {
-        await setUpHome(boxes, boxes.deb);
-        await setUpBackups(boxes.server);
-        await use(boxes);
-      }),
-    { scope: 'worker', timeout: TIMEOUT },
-  ],
-});
+const test = testWithBackups(TIMEOUT);
 test.describe.configure({ timeout: TIMEOUT });
 
 const remove = (server: Box, app: string) => server.run(`hearth uninstall ${app} --data --yes ${PATIENCE}`);
@@ -76,6 +66,7 @@ async function freezeAndRestore(home: Boxes, subject: Subject): Promise<void> {
     }
     await client.nextWrite();
     expect(client.lines('failed')).toEqual([]);
+    for (const count of backups.at(-1)?.durable ?? []) expect(count).toBeGreaterThan(0);
   } finally {
     await client.stop();
   }

@@ -171,7 +171,11 @@ export const HOME_ASSISTANT: Subject = {
         },
       )
       .toContain('"state":"RUNNING"');
-    await eventually(() => countInHomeAssistant(server, this.app));
+    // A registry that changed during the startup isn't saved for three minutes.
+    await expect(async () => expect((await countInHomeAssistant(server, this.app))[1]).toBeGreaterThan(0)).toPass({
+      intervals: [5000],
+      timeout: 10 * 60_000,
+    });
     return access_token;
   },
   // Its recorder commits every five seconds, so an acknowledged write is not durable yet.
