@@ -126,6 +126,12 @@ const CRASHES: Record<string, [fault: string, repair: string]> = {
 test('no crash leaves an app frozen', LONG, async ({ home }) => {
   const { server, laptop } = home;
   await LEDGER.install(home);
+  // `.local` hostnames don't resolve while the agent is down.
+  let address = '';
+  await eventually(async () => {
+    address = await curl(laptop, '--ipv4', '-o', '/dev/null', '-w', '%{remote_ip}', 'http://ledger.local');
+  });
+  const write = ['--resolve', `ledger.local:80:${address}`, '--max-time', '5', '--json', '{}', 'http://ledger.local'];
   for (const [name, [fault, repair]] of Object.entries(CRASHES)) {
     await timed(name, async () => {
       // A large open file makes the freeze long enough to catch.
@@ -139,7 +145,7 @@ test('no crash leaves an app frozen', LONG, async ({ home }) => {
         timeout 300 sh -c "until read -r state <$file; [ \\$state = FROZEN ] || [ \\$state = 1 ]; do :; done; kill -STOP $agent"
         grep -Eqx 'FROZEN|1' $file
         { ${fault}; } >/dev/null`);
-      await eventually(() => curl(laptop, '--max-time', '5', '--json', '{}', 'http://ledger.local'));
+      await eventually(() => curl(laptop, ...write));
       await server.run(repair);
       const phase = `hearth get backup/${JSON.parse(backup).name} -o 'jsonpath={.status.phase}'`;
       await eventually(async () => expect(await server.run(phase)).toBe('Succeeded'));
