@@ -116,7 +116,7 @@ test('a lock of the frozen app leads to a stop', LONG, async ({ home: { server }
 const CRASHES: Record<string, [fault: string, repair: string]> = {
   'the agent and the server die and stay down': [
     'systemctl kill --signal KILL hearth-agent; systemctl stop hearth-agent; docker kill hearth-server',
-    'systemctl start hearth-agent',
+    'systemctl start hearth-agent; docker start hearth-server',
   ],
   'the agent hangs': ['true', 'true'],
   'the agent dies together with its guard': ["systemctl kill --signal KILL 'hearth-freezer-*' hearth-agent", 'true'],
