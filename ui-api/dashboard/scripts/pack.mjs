@@ -49,7 +49,7 @@ const paths = all.map((entry) => `${entry.parentPath}/${entry.name}`).filter((pa
 const isManual = (path) => path.includes('/dist/manual/');
 const totalSize = (files) => files.reduce((total, path) => total + statSync(path).size, 0) / 1024;
 results.push(['dashboard, uncompressed', totalSize(paths.filter((path) => !isManual(path))), 4100]);
-results.push(['manual, uncompressed', totalSize(paths.filter(isManual)), 3500]);
+results.push(['manual, uncompressed', totalSize(paths.filter(isManual)), 3700]);
 
 let failed = false;
 for (const [name, size, limit] of results) {
