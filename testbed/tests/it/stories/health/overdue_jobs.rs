@@ -7,7 +7,7 @@ use hearth_meta::Timestamp;
 use serde_json::{Value, json};
 
 use super::super::metrics::get_with_token;
-use super::super::new_versions::{check, wait_for_status};
+use super::super::new_versions::check;
 use super::{Webhook, object, open_issue, pass_minutes, until};
 use crate::test_server::{TestServer, on_fake, web_app};
 use crate::third_party_controller::client;
@@ -83,8 +83,13 @@ fn fake_missed_windows_are_reported_and_run_on_request() {
         update_now(server, "system-update").await;
         until(server, "the system is updated", || !has_issue("system-update")).await;
         update_now(server, "app-update").await;
-        until(server, "the app is updated", || !has_issue("app-update")).await;
-        wait_for_status(server, "/update/phase", "Succeeded").await;
+        // With larger steps, the update would miss its deadlines on a busy machine.
+        let is_updated = async || {
+            server.advance_clock(Duration::from_secs(1));
+            (server.get("App", "notes")["status"]["update"]["phase"] == "Succeeded").then_some(())
+        };
+        server.wait_for("the app is updated", is_updated).await;
+        until(server, "its issue has ended", || !has_issue("app-update")).await;
         for kind in ["AppUpdate", "SystemUpdate"] {
             assert!(find_job(server, kind).await["lastSuccessAt"].is_string(), "{kind}");
         }
