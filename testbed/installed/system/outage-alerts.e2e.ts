@@ -87,13 +87,9 @@ test('an outage is sent once, and so is the recovery', { tag: ['@real', '@box', 
     await eventually(() => server.run('hearth get channels'));
     await addChannels(boxes);
 
-    await timed('a restart and a deliberate stop are silent', async () => {
+    await timed('restarts are silent', async () => {
       await server.run('systemctl restart hearth-agent');
       await eventually(() => server.run('docker restart hearth-server'));
-      await eventually(() => server.run('hearth get channels'));
-      await server.run('docker stop hearth-server');
-      await sleep(5.5 * MINUTE);
-      await server.run('docker start hearth-server');
       await eventually(() => server.run('hearth get channels'));
       // The downtime of the restarts is forgotten after a minute.
       await sleep(1.5 * MINUTE);
@@ -114,6 +110,13 @@ test('an outage is sent once, and so is the recovery', { tag: ['@real', '@box', 
       await expectTitles([TEST, DOWN, `Resolved: ${DOWN}`]);
       await sleep(0.5 * MINUTE);
       expect(await titles()).toHaveLength(3);
+    });
+    await timed('the server is killed', async () => {
+      await server.run('docker kill hearth-server');
+      await sleep(4 * MINUTE);
+      await expectTitles([TEST, DOWN, `Resolved: ${DOWN}`, 'Hearth was stopped']);
+      await server.run('docker start hearth-server');
+      await eventually(() => server.run('hearth get channels'));
     });
 
     expect(await server.run('cat /root/connections')).toBe('');

@@ -10,7 +10,6 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::{StreamExt, stream};
-use hearth_agent_client::outages::Cause;
 use hearth_agent_client::outages::channels::{Alert, Channel, SendRequest};
 use hearth_engine::private_file;
 use hearth_linux::system::host::{TIME_ZONES, time_zone};
@@ -102,7 +101,6 @@ async fn observe_health(config: &Config) -> Health {
         return Health::Up;
     }
     let cause = match timeout(TICK, observe(config, true)).await {
-        Ok(Observation::Down(Cause::ServerStopped)) => return Health::Stopped,
         Ok(Observation::Down(cause)) => Some(cause),
         Ok(Observation::ServerRuns | Observation::Unknown) | Err(_) => None,
     };

@@ -70,7 +70,6 @@ impl Ledger {
         let is_true = |alert: &Alert| match health {
             Health::Up => alert.is_over,
             Health::Down { .. } => !alert.is_over,
-            Health::Stopped => false,
         };
         let Some(alert) = self.alert.filter(is_true) else { return Vec::new() };
         let is_pending = |uid: &str| match self.deliveries.get(uid) {

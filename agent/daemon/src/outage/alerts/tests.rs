@@ -95,15 +95,14 @@ fn outage_is_sent_once_across_restarts_and_reboots() {
 }
 
 #[test]
-fn restarts_updates_and_deliberate_stops_are_silent() {
+fn restarts_and_updates_are_silent() {
     let mut watch = Watch::new();
-    for (minutes, health) in [(4, DOWN), (600, Health::Stopped), (25, UPDATING)] {
+    for (minutes, health) in [(4, DOWN), (25, UPDATING)] {
         assert_eq!([watch.pass(minutes, health), watch.pass(2, Health::Up)].concat(), NOTHING);
     }
     // The server is still starting when the package manager has finished.
     assert_eq!([watch.pass(20, UPDATING), watch.pass(2, DOWN), watch.pass(2, Health::Up)].concat(), NOTHING);
     assert_eq!(watch.pass(30, UPDATING), ["down"]);
-    assert_eq!(watch.pass(60, Health::Stopped), NOTHING);
     assert_eq!(watch.pass(1, Health::Up), ["up"]);
 }
 

@@ -17,12 +17,7 @@ const FORGET_TIME: Duration = Duration::from_hours(6);
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Health {
     Up,
-    /// An admin has stopped the server's container.
-    Stopped,
-    Down {
-        cause: Option<Cause>,
-        is_updating: bool,
-    },
+    Down { cause: Option<Cause>, is_updating: bool },
 }
 
 #[derive(Debug, PartialEq, Eq)]
@@ -58,7 +53,7 @@ impl Timer {
                 (self.down >= DOWN_LIMIT || self.downtime() >= UPDATE_LIMIT)
                     .then_some(Transition::Began(cause))
             }
-            Health::Down { .. } | Health::Stopped => None,
+            Health::Down { .. } => None,
         }
     }
 
