@@ -44,6 +44,8 @@ function IssueRow({ issue, showsTime }: { issue: Issue; showsTime: boolean }) {
       : !issue.isMachineWide && subject?.kind === 'App' && paths.app(subject, 'status');
   const [title, mark] = [issueTitle(issue), SEVERITY_MARKS[issue.severity]];
   const [fix] = issue.fixes;
+  // Updating now helps only once, so the lasting fix is offered in the list too.
+  const moveWindow = issue.fixes.find(({ id }) => id === 'MoveWindow');
   // Some causes, such as a failed download, have no time of their own.
   const since =
     issue.record?.since ?? issue.cause?.since ?? issue.affected[0]?.chain.findLast((link) => link.since)?.since;
@@ -71,6 +73,7 @@ function IssueRow({ issue, showsTime }: { issue: Issue; showsTime: boolean }) {
         <p>
           <Sentence>{issueDetail(issue)}</Sentence>
         </p>
+        {moveWindow && <FixButton fix={moveWindow} title={title} look="plain" />}
         {showsTime && since && (
           <p>
             {t.issues.began} <Time at={since} />

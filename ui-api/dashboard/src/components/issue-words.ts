@@ -135,7 +135,7 @@ export function issueFact(issue: Issue): string | undefined {
   if (reason === 'FilesChanged' && params.files)
     return t.safety.findings.changed(Number(params.files), Number(params.filesBefore));
   if (['CheckFailed', 'FilesLeftBehind', 'ImageGone', 'ImageUnsupported'].includes(reason) && message)
-    return `${plainMessage(message)}.`;
+    return plainMessage(message).replace(/\.?$/, '.');
   const { image, restarts, memoryBytes, until } = params;
   const secrets = fixes.flatMap((fix) => (fix.id === 'SetSecret' && fix.params.name) || []);
   if (secrets.length > 0) return t.issues.missingSecrets(list(secrets));

@@ -59,7 +59,7 @@ function Row({ job }: { job: ScheduledJob }) {
   return (
     <tr>
       <th scope="row">
-        {texts.kinds[kind]} {subject && <span className="soft">{subject.name}</span>}
+        {texts.kinds[kind]} {subject && <span className="soft">({subject.name})</span>}
       </th>
       <td data-label={texts.columns.state}>
         <Mark name={MARKS[state]}>{texts.states[state]}</Mark>
