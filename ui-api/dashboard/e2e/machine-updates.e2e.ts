@@ -41,3 +41,19 @@ test('security updates by Debian are shown only while they are on', async ({ own
   await byDebian.selectOption(t.machine.unmanaged);
   await expect(byDebian).toHaveCount(0);
 });
+
+test("the end of the operating system's support is shown", async ({ ownHome }) => {
+  const { page } = await ownHome({ machine: { releases } });
+  const { support } = t.machineUpdates;
+  const cases = [
+    ['2099-06-30', support.until('Debian 12', '30 June 2099')],
+    ['2020-06-30', support.ended('Debian 12', '30 June 2020')],
+    [undefined, support.unknown('Debian 12')],
+  ] as const;
+  for (const [supportedUntil, text] of cases) {
+    const json = { version: '1.0.0', installation: 'Package', operatingSystem: { name: 'Debian 12', supportedUntil } };
+    await page.route('**/hearth/v1/machine/updates', (route) => route.fulfill({ json }));
+    await page.goto('/updates');
+    await expect(page.getByText(text)).toBeVisible();
+  }
+});

@@ -57,7 +57,7 @@ export function localDateTime(time: string): string {
   return dates({ dateStyle: 'long', timeStyle: 'short', timeZone: 'UTC' }).format(new Date(`${time}Z`));
 }
 
-/** `2028-06-30` becomes `June 30, 2028`, in every time zone. */
+/** `2028-06-30` becomes `30 June 2028`, in every time zone. */
 export function calendarDate(date: string): string {
   return dates({ dateStyle: 'long', timeZone: 'UTC' }).format(new Date(`${date}T00:00:00Z`));
 }
