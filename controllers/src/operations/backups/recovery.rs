@@ -4,11 +4,11 @@
 
 use std::collections::BTreeMap;
 
-use hearth_backends::saved_item::{SavedItem, is_future, list_merge_times};
+use hearth_backends::saved_item::{SavedItem, is_future};
 use hearth_engine::{Object, Store, WriteError, WriteOptions};
 use hearth_kinds::restore_source::RestoreSource;
 use hearth_kinds::{Restore, RestoreSpec};
-use hearth_meta::{Text, Time, Timestamp, text};
+use hearth_meta::{Text, Timestamp, text};
 
 use super::choice::{self, Installation};
 use super::lost::LostItem;
@@ -76,14 +76,22 @@ fn choose(store: &Store, item: &str, backups: &Backups, shown: &[String]) -> Opt
     Some(ChosenBackup { target: target.clone(), snapshot, source: chosen.source })
 }
 
-/// The backups of an item on all targets, oldest first. Dates only decide between targets, and a future date never wins.
+/// The backups of an item on all targets, oldest first. Each target's order is kept, and dates only decide between
+/// targets. A backup with a future date, or with a date before its predecessor's, directly follows that predecessor.
 fn merge(item: &str, backups: &Backups, now: Timestamp) -> Vec<SavedItem> {
     let mut all = Vec::new();
-    for saved in backups.values() {
-        let newest_first = || saved.iter().rev().filter(|it| it.label.item == item);
-        all.extend(list_merge_times(newest_first()).into_iter().zip(newest_first()));
+    for of_target in backups.values() {
+        let (mut latest_past, mut latest) = (Timestamp::MIN, Timestamp::MIN);
+        for saved in of_target.iter().filter(|it| it.label.item == item) {
+            if !is_future(&saved.time, now) {
+                latest_past = latest_past.max(saved.time.0);
+            }
+            // This decides if the current clock is so far behind that all dates are in the future.
+            latest = latest.max(saved.time.0);
+            all.push(((latest_past, latest), saved));
+        }
     }
-    all.sort_by_key(|(time, _)| (!is_future(&Time(*time), now), *time));
+    all.sort_by_key(|(times, _)| *times);
     all.into_iter().map(|(_, saved)| saved.clone()).collect()
 }
 
@@ -124,7 +132,7 @@ mod tests {
     use super::{Backups, merge};
 
     #[test]
-    fn future_date_is_not_the_newest_among_several_targets() {
+    fn wrong_dates_make_no_older_backup_the_newest() {
         let saved = |(snapshot, date): (&str, &str)| -> SavedItem {
             let label = json!({ "home": "own", "backup": snapshot, "item": "app/notes" });
             let time = format!("{date}T00:00:00Z");
@@ -132,13 +140,18 @@ mod tests {
             serde_json::from_value(item).unwrap()
         };
         let backups = Backups::from([
-            ("usb".to_owned(), [("ahead", "2026-03-09"), ("current", "2026-03-03")].map(saved).to_vec()),
+            (
+                "usb".to_owned(),
+                [("ahead", "2026-03-09"), ("current", "2026-03-03"), ("behind", "2001-01-01")]
+                    .map(saved)
+                    .to_vec(),
+            ),
             ("nas".to_owned(), [("old", "2026-03-01"), ("still ahead", "2036-03-02")].map(saved).to_vec()),
         ]);
         let merged = merge("app/notes", &backups, "2026-03-10T00:00:00Z".parse().unwrap());
         assert_eq!(
             Vec::from_iter(merged.iter().map(|it| it.snapshot.as_str())),
-            ["still ahead", "old", "ahead", "current"]
+            ["old", "still ahead", "ahead", "current", "behind"]
         );
     }
 }
