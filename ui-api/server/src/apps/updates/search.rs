@@ -222,7 +222,17 @@ impl Updater {
                 found: offer.unzip().0.unwrap_or_default(),
                 error: self.catalog_error(app, packages),
             },
-            Err(error) => Answer { error: Some(Text::detail(format!("{error:#}"))), ..Answer::default() },
+            Err(error) => {
+                // Without the hold, new image builds would be installed while the plan fails.
+                let source = packages.get().and_then(|entries| versions::find_newer(entries, app, tags));
+                let needs_confirmation =
+                    source.is_some_and(|source| !versions::list_confirmations(&source, app).is_empty());
+                Answer {
+                    inputs: String::new(),
+                    found: AvailableUpdate { needs_confirmation, ..AvailableUpdate::default() },
+                    error: Some(Text::detail(format!("{error:#}"))),
+                }
+            }
         };
     }
 

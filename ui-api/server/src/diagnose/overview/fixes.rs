@@ -358,7 +358,7 @@ pub(super) fn of_missed_windows(issue: &HealthIssueStatus, objects: &Objects, ca
         (APP_UPDATE, Some(app)) => {
             let available = objects.find(app).and_then(|it| it.status_of::<App>()?.available.as_ref());
             // An update with a message needs a review, and would not be installed in any window.
-            if available.is_none_or(|update| update.message.is_some()) {
+            if available.is_none_or(|update| update.message.is_some() || update.needs_confirmation) {
                 return Vec::new();
             }
             (allowed(caller, "patch", app, "").map(|target| update_path(&target)), app.clone())
