@@ -58,7 +58,7 @@ impl Home<'_> {
         self.check_bounds();
     }
 
-    /// Every job has caught up, and the owner was told that every issue is resolved.
+    /// Every job has caught up, and every issue was reported as resolved.
     fn check_recovered(&mut self) {
         let late = self.late_days.keys().map(|job| format!("{job} has not caught up"));
         let open = self.inbox.open.values().filter(|issue| !self.scenario.lasting_issues.0.is_match(issue));
