@@ -15,6 +15,8 @@ async fn open_window(server: &TestServer) {
     server.advance_clock(Duration::from_secs(86_400 - since_midnight + 190 * 60));
     let auto = json!({ "policy": "Auto", "window": { "start": "00:00", "end": "23:59" } });
     edit(server, move |app| app["spec"]["updates"] = auto.clone()).await;
+    // If the policy began its sleep after the clock moved, only a change of the app wakes it within a minute.
+    check(server).await;
 }
 
 #[test]
