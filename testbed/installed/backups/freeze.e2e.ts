@@ -146,7 +146,7 @@ test('no crash leaves an app frozen', LONG, async ({ home }) => {
         grep -Eqx 'FROZEN|1' $file
         { ${fault}; } >/dev/null`);
       await eventually(() => curl(laptop, ...write));
-      await server.run(repair);
+      await eventually(() => server.run(repair));
       const phase = `hearth get backup/${JSON.parse(backup).name} -o 'jsonpath={.status.phase}'`;
       await eventually(async () => expect(await server.run(phase)).toBe('Succeeded'));
       await server.run(`hearth wait app/ledger ${PATIENCE}`);
