@@ -256,9 +256,10 @@ impl Operation for ImportOperation {
             ImportStep::Copy => match self.copy(desired, cx).await {
                 Ok(()) => enter(ImportPhase::Starting),
                 Err(error @ BackendError::Unavailable(_)) => return Err(step_error(error)),
-                Err(error) => {
-                    ImportStatus { failure: Some(Text::detail(error)), ..enter(ImportPhase::Returning) }
-                }
+                Err(error) => ImportStatus {
+                    failure: Some(Text::detail(error.message())),
+                    ..enter(ImportPhase::Returning)
+                },
             },
             ImportStep::SetApp { state, web_port } => {
                 return self.set_app(desired, state, web_port).await.map(|()| None);

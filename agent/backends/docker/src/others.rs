@@ -23,6 +23,8 @@ const MIN_GRACE_SECONDS: i64 = 60;
 const MAX_GRACE_SECONDS: i64 = 300;
 /// A container may publish a range of thousands, and all are tried at once.
 const MAX_PROBED_PORTS: usize = 100;
+const MAX_UPDATE_ATTEMPTS: u32 = 10;
+const UPDATE_RETRY_INTERVAL: Duration = Duration::from_secs(1);
 
 fn name_of(container: &ContainerSummary) -> &str {
     // Further names are those of links, such as `/web/db`.
@@ -121,7 +123,15 @@ impl Docker {
             maximum_retry_count: retries.parse().ok(),
         };
         let body = ContainerUpdateBody { restart_policy: Some(policy), ..ContainerUpdateBody::default() };
-        self.write(WRITE_TIMEOUT, self.api.update_container(id, body)).await
+        // Docker can't update a container at the moment it exits, for example after a stop that was interrupted.
+        let mut attempts = 1;
+        loop {
+            match self.write(WRITE_TIMEOUT, self.api.update_container(id, body.clone())).await {
+                Err(BackendError::Failed(_)) if attempts < MAX_UPDATE_ATTEMPTS => attempts += 1,
+                result => return result,
+            }
+            tokio::time::sleep(UPDATE_RETRY_INTERVAL).await;
+        }
     }
 }
 
