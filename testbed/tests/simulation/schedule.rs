@@ -76,6 +76,7 @@ const EXCLUDED: &[(Op, &str)] = &[
     (Op::AdoptDataDir, "called only when a user decides whose data it is"),
     (Op::ReadArchitecture, "called only before an app moves to another machine"),
     (Op::ReadLastExit, "called only after Docker has restarted a container, and only for its message"),
+    (Op::ReadOsRelease, "called only during an automatic update of PostgreSQL"),
 ];
 
 /// Backends that the random households do not use. `host_calls`, `people`, `backups`, `disks`, `domain` and `moving_in` make
