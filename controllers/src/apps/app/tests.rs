@@ -101,7 +101,7 @@ fn converge(
         let step = plan.steps.first().cloned().or_else(|| super::restriction::plan(desired, &observed));
         let Some(step) = step else { return (children, log, plan) };
         match step {
-            AppStep::Apply(applied) => {
+            AppStep::Apply(applied) | AppStep::Stop(applied, _) => {
                 for mut child in applied {
                     log.push(format!("+{} {}", child.kind, child.name()));
                     child.metadata.uid = Some(format!("uid-{}-{}", child.kind, child.name()));
