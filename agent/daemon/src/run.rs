@@ -58,15 +58,7 @@ async fn serve(config: Config) -> anyhow::Result<()> {
     let config = &agent.config;
     finish_deletions(config);
     tokio::spawn(disk::prepare(&agent).await);
-    tokio::spawn(hearth_controllers::storage::sleep::keep_times(
-        agent.store.clone(),
-        agent.backends.drive_sleep.clone(),
-        |error| tracing::warn!(%error, "cannot set when hard disks sleep"),
-    ));
-    hearth_linux::people::shares::Upkeep::new(config.folder_mounts())
-        .with_state_in(&config.agent_dir())
-        .hiding_bins_from(agent.backends.containers.clone())
-        .start();
+    start_storage_upkeep(&agent);
     if (config.launches_server || agent.link.is_joined())
         && let Err(error) = hearth_linux::LinuxAccounts::forbid_ssh_passwords().await
     {
@@ -118,6 +110,20 @@ async fn serve(config: Config) -> anyhow::Result<()> {
     while tasks.join_next().await.is_some() {}
     agent.store.close().await;
     result
+}
+
+/// Maintains the drives' spin-down times and the shares in the background.
+fn start_storage_upkeep(agent: &Agent) {
+    let config = &agent.config;
+    tokio::spawn(hearth_controllers::storage::sleep::keep_times(
+        agent.store.clone(),
+        agent.backends.drive_sleep.clone(),
+        |error| tracing::warn!(%error, "cannot set when hard disks sleep"),
+    ));
+    hearth_linux::people::shares::Upkeep::new(config.folder_mounts())
+        .with_state_in(&config.agent_dir())
+        .hiding_bins_from(agent.backends.containers.clone())
+        .start();
 }
 
 /// An agent that has lost one of its parts exits, so that it is restarted.
