@@ -15,7 +15,8 @@ test('Health shows what is large, with the page to act on', async ({ ownHome }) 
   }
   await page.goto('/health');
   await page.getByRole('button', { name: t.disk.measure }).click();
-  await expect(page.getByRole('rowheader')).toHaveText([
+  const sizeTable = page.getByRole('table').filter({ hasText: t.disk.other });
+  await expect(sizeTable.getByRole('rowheader')).toHaveText([
     containing(t.disk.kinds.AppData.title('Wiki')),
     containing(t.disk.kinds.Folder.title('media')),
     containing(t.disk.kinds.Snapshots.title('Wiki')),

@@ -130,7 +130,8 @@ test('Home leads to the usage of the machine and of an app', async ({ page }) =>
   );
   const chart = page.getByRole('slider', { name: t.usage.overTime(t.usage.charts.memory) });
   await chart.focus();
-  await expect(chart).toContainText(/\d\s[kMG]B/);
+  // The latest sample can be from before the app started.
+  await expect(chart).toContainText(/\d\s([kMG]B|bytes)/);
   await page.keyboard.press('Home');
   await expect(chart).toContainText(t.usage.noData);
   await chart.blur();
