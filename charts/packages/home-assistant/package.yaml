@@ -41,7 +41,6 @@ spec:
   firstSignIn:
     visitorBecomesAdmin: true
     note: Create the owner account.
-  backup: { mode: Freeze }
   data:
     - { path: ./config, class: State }
     - { path: ./media, class: Files }

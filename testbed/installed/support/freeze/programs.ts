@@ -150,7 +150,8 @@ export const HOME_ASSISTANT: Subject = {
   async install({ server, laptop }) {
     const image = read('../../../../charts/packages/home-assistant/compose.yaml').match(/(?<= image: )\S+/)?.[0];
     await provideImage(server, 'home-assistant', 1, image ?? '');
-    await server.run(`hearth install home-assistant --yes --deny host-network ${PATIENCE}`);
+    await server.run(`hearth install home-assistant --yes --deny host-network ${PATIENCE}
+      hearth set app/home-assistant backup.mode=Freeze`);
     const post = async (path: string, words: string[]) =>
       JSON.parse(
         await exec(server, this.app, this.app, `curl -fsS ${words.map(quote).join(' ')} 127.0.0.1:8123${path}`),
