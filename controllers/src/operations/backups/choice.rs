@@ -268,7 +268,7 @@ impl<'a> EarlierBackups<'a> {
         }
     }
 
-    /// The history of the same object, and that of the snapshots without a UID.
+    /// Two histories: the same object's snapshots, and the snapshots without a UID.
     fn of(&self, saved: &SavedItem) -> [ObjectHistory; 2] {
         let (home, uids) = (saved.label.home.as_str(), [None, saved.label.uid.as_deref()]);
         uids.map(|uid| self.0.get(&(home, uid)).copied().unwrap_or_default())

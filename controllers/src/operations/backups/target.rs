@@ -116,7 +116,7 @@ impl TargetController {
     }
 }
 
-/// Removes restic's caches of the targets that no longer exist, and that of the target with the UID `deleted`.
+/// Removes restic's caches for targets that no longer exist, and for the target with the UID `deleted`.
 pub(super) async fn remove_caches(
     Home { store, backends, .. }: &Home,
     deleted: Option<&str>,
