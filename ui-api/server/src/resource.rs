@@ -102,6 +102,11 @@ impl Target {
         self.kind.has_status && !self.kind.finalizers.is_empty()
     }
 
+    /// Whether its status says when it is Ready. Some such kinds have no finalizer, because they leave nothing to clean up.
+    pub fn has_summary(&self) -> bool {
+        self.is_reconciled() || self.kind.columns.iter().any(|column| column.json_path == ".status.summary")
+    }
+
     /// See [`namespace_flag`].
     pub fn namespace_flag(&self, default: &str) -> String {
         namespace_flag(self.namespace.as_deref(), default)

@@ -121,7 +121,7 @@ pub(super) async fn apply_manifests(
             }
         }
     }
-    applied.retain(Target::is_reconciled);
+    applied.retain(Target::has_summary);
     let exit = options.wait_if_requested(&applied, client, out).await?;
     if options.wait {
         report_on_apps(&apps, client).await?;

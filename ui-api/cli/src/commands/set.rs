@@ -112,7 +112,7 @@ struct WrittenObject {
 
 /// Also waits for unchanged objects, which may still be in progress or have failed.
 async fn wait_if_requested(args: &Set, target: Target, client: &Client, out: &Output) -> Outcome {
-    if !args.wait || args.dry_run || !target.is_reconciled() {
+    if !args.wait || args.dry_run || !target.has_summary() {
         return Ok(Exit::Done);
     }
     let ready = Goal::Summary(Summary::Ready);

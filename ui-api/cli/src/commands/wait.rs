@@ -28,7 +28,7 @@ pub(super) struct Wait {
 pub(super) async fn run(args: Wait, client: &Client, out: &Output) -> Outcome {
     let target = parse_one(&args.object, client.namespace())?;
     if args.goal != Goal::Deleted {
-        if !target.is_reconciled() {
+        if !target.has_summary() {
             let message = format!("{target} has no status to wait for");
             return Err(Failure::usage(message).hint("only --for=deleted is supported"));
         }

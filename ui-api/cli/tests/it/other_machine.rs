@@ -67,6 +67,14 @@ fn node_of(server: &FullServer, kind: &str, namespace: &str, name: &str) -> Stri
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn commands_wait_for_a_machine() {
+    let server = FullServer::start().await;
+    let applied = server.apply(&manifest("Machine", "attic", ""), &["--wait"]).await;
+    has(&applied.stdout, "machine/attic Ready after");
+    has(&run(&server, "wait machine/attic").await, "machine/attic Ready after");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn app_is_inspected_changed_and_adopted_there() {
     let server = start(|_| ()).await;
     apply(&server, &app("notes", "node: attic")).await;
