@@ -40,6 +40,25 @@ const COMPOSE = `services:
     volumes: [./data:/var/lib/postgresql/data]
     healthcheck: { test: pg_isready -h 127.0.0.1, interval: 1s, retries: 120 }`;
 
+/** The labels that `installHome` needs and that were reworded after the last release. */
+const RELEASED_TEXTS: typeof t = {
+  ...t,
+  add: { ...t.add, own: { ...t.add.own, next: 'See what it needs' } },
+  app: { ...t.app, states: { ...t.app.states, ready: { ...t.app.states.ready, short: 'Working' } } },
+  home: { ...t.home, moreFor: (name) => `More for ${name}` },
+  people: {
+    ...t.people,
+    title: 'People',
+    invite: { ...t.people.invite, title: 'Invite a person', action: 'Create the link' },
+  },
+  signIn: {
+    ...t.signIn,
+    name: 'Name',
+    setup: { ...t.signIn.setup, submit: 'Start' },
+    recovery: { ...t.signIn.recovery, saved: 'I have saved it' },
+  },
+};
+
 test.skip(!HEARTH_TEST_RELEASED_DEB || !HEARTH_TEST_REAL_APPS, 'needs what `testbed/test --box` or `--long` builds');
 test.describe.configure({ timeout: 35 * 60_000 });
 
@@ -49,7 +68,7 @@ test(
   ({ launchOptions }) =>
     withDisksAndAttic(launchOptions, async (boxes, attic) => {
       const deb = await releaseForTests(boxes);
-      const home = await installHome({ ...boxes, deb: HEARTH_TEST_RELEASED_DEB });
+      const home = await installHome({ ...boxes, deb: HEARTH_TEST_RELEASED_DEB, texts: RELEASED_TEXTS });
       const { server, laptop, anna } = home;
       await installLedger(server);
       await movePhotosToTank(home);

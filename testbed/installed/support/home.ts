@@ -97,7 +97,7 @@ export async function installHome(boxes: Boxes): Promise<Home> {
   await server.load(`${WEB_IMAGE}:1`);
   const anna = await test.step('Anna sets up the server', () => setUp(boxes, DASHBOARD, code));
   const ben = await test.step('Ben is invited', () => invite(boxes, anna, 'Ben', [t.shares.names.photos]));
-  await test.step('Ben installs an app', () => installDiary(ben));
+  await test.step('Ben installs an app', () => installDiary(ben, boxes.texts));
   const diary = await test.step('he signs in to open it', () => openDiary(boxes));
   await test.step('he uses his shares', () => useShares(boxes));
   return { ...boxes, anna, ben, diary };

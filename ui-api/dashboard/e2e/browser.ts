@@ -53,8 +53,8 @@ export async function signIn(browser: Browser, server: Server, url = server.url)
 export const heading = (page: Page) => page.getByRole('heading', { level: 1 });
 
 /** The tile of an app on Home. */
-export const tile = (page: Page, name: string) =>
-  page.getByRole('listitem').filter({ has: page.getByRole('button', { name: t.home.moreFor(name) }) });
+export const tile = (page: Page, name: string, texts = t) =>
+  page.getByRole('listitem').filter({ has: page.getByRole('button', { name: texts.home.moreFor(name) }) });
 
 /** In the configuration of an app. They are open already if the app has a grant or a problem. */
 export async function showRareSettings(page: Page): Promise<void> {

@@ -11,6 +11,8 @@ export interface Client {
   laptop: Computer;
   /** Runs on the laptop. */
   browser: Browser;
+  /** The dashboard's texts, if the server runs an earlier release. */
+  texts?: typeof t;
 }
 
 export const DASHBOARD = 'http://hearth.local';
@@ -50,51 +52,53 @@ export async function open({ browser }: Client, url: string): Promise<Page> {
   return page;
 }
 
-export async function signIn(page: Page, name: string): Promise<void> {
-  await page.getByLabel(t.signIn.name, { exact: true }).fill(name);
+export async function signIn(page: Page, name: string, texts = t): Promise<void> {
+  await page.getByLabel(texts.signIn.name, { exact: true }).fill(name);
   await passwordField(page).fill(passwordOf(name));
-  await press(page, t.signIn.submit);
+  await press(page, texts.signIn.submit);
 }
 
 export async function setUp(client: Client, url: string, code: string): Promise<Page> {
+  const { texts = t } = client;
   const page = await open(client, url);
-  await page.getByLabel(t.signIn.setup.code).fill(code);
-  await page.getByLabel(t.signIn.setup.displayName).fill('Anna');
+  await page.getByLabel(texts.signIn.setup.code).fill(code);
+  await page.getByLabel(texts.signIn.setup.displayName).fill('Anna');
   await passwordField(page).fill(passwordOf('anna'));
-  await press(page, t.signIn.setup.submit);
-  await press(page, t.signIn.recovery.saved);
+  await press(page, texts.signIn.setup.submit);
+  await press(page, texts.signIn.recovery.saved);
   await expect(navigation(page)).toBeVisible();
   return page;
 }
 
 export async function invite(client: Client, admin: Page, name: string, folders: string[]): Promise<Page> {
+  const { texts = t } = client;
   const sheet = admin.getByRole('dialog');
-  await navigation(admin).getByRole('link', { name: t.people.title }).click();
-  await press(admin, t.people.invite.title);
-  await sheet.getByLabel(t.people.columns.name, { exact: true }).fill(name);
+  await navigation(admin).getByRole('link', { name: texts.people.title }).click();
+  await press(admin, texts.people.invite.title);
+  await sheet.getByLabel(texts.people.columns.name, { exact: true }).fill(name);
   for (const folder of folders) await sheet.getByLabel(folder).check();
-  await press(admin, t.people.invite.action);
+  await press(admin, texts.people.invite.action);
   const page = await open(client, (await sheet.getByText('#invite=').textContent()) ?? '');
-  await press(admin, t.people.invite.done);
+  await press(admin, texts.people.invite.done);
   await passwordField(page).fill(passwordOf(name));
-  await press(page, t.signIn.invite.submit);
+  await press(page, texts.signIn.invite.submit);
   await expect(navigation(page)).toBeVisible();
   return page;
 }
 
-export async function installDiary(ben: Page): Promise<void> {
+export async function installDiary(ben: Page, texts = t): Promise<void> {
   const web = { image: `${WEB_IMAGE}:1`, expose: [8080], environment: { NAME: 'diary' }, volumes: ['./data:/data'] };
-  await ben.getByRole('link', { name: t.home.addApp }).click();
-  await ben.getByLabel(t.add.own.label).fill(JSON.stringify({ name: 'diary', services: { web } }));
-  await press(ben, t.add.own.next);
-  await press(ben, t.add.installNamed('Diary'));
-  await expect(tile(ben, 'Diary')).toContainText(t.app.states.ready.short);
+  await ben.getByRole('link', { name: texts.home.addApp }).click();
+  await ben.getByLabel(texts.add.own.label).fill(JSON.stringify({ name: 'diary', services: { web } }));
+  await press(ben, texts.add.own.next);
+  await press(ben, texts.add.installNamed('Diary'));
+  await expect(tile(ben, 'Diary', texts)).toContainText(texts.app.states.ready.short);
 }
 
 export async function openDiary(client: Client): Promise<Page> {
   await expectSignInRequired(client.laptop);
   const page = await open(client, DIARY);
-  await signIn(page, 'Ben');
+  await signIn(page, 'Ben', client.texts);
   await expect(page.getByText('Hello from diary')).toBeVisible();
   await expect(page).toHaveURL(DIARY);
   return page;
