@@ -8,7 +8,8 @@
 //!   have changed, the last backup or test has failed, a backup is overdue or dated in the future, or the key may exist
 //!   only on this machine.
 
-use std::sync::Arc;
+use std::collections::BTreeSet;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use async_trait::async_trait;
 use hearth_backends::BackendError;
@@ -46,6 +47,8 @@ use plan::TargetStep;
 pub(super) struct TargetController {
     home: Home,
     time_zone: TimeZone,
+    /// The UIDs of deleted targets whose cache removal has been tried.
+    tried_caches: Mutex<BTreeSet<String>>,
 }
 
 #[derive(Default)]
@@ -65,7 +68,18 @@ pub(super) struct TargetObservation {
 
 impl TargetController {
     pub(super) fn new(home: Home, time_zone: TimeZone) -> Self {
-        Self { home, time_zone }
+        Self { home, time_zone, tried_caches: Mutex::default() }
+    }
+
+    fn tried_caches(&self) -> MutexGuard<'_, BTreeSet<String>> {
+        self.tried_caches.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Tries only once, because a cache must not block the deletion. Every backup to another target tries again.
+    async fn remove_cache(&self, uid: &str) -> Result<(), StepError> {
+        let result = remove_caches(&self.home, Some(uid)).await;
+        self.tried_caches().insert(uid.to_owned());
+        result.map_err(step_error)
     }
 
     async fn connect(&self, name: &str) -> Result<(), StepError> {
@@ -203,7 +217,8 @@ impl Controller for TargetController {
             (Ok(()), found) => found.err().map(|message| Blocked { reason: Reason::SecretNotFound, message }),
         };
         let obstacle = crate::storage::erasure::find_awaited(store, &desired.object).or(obstacle);
-        let repository = backends.repositories.inspect(desired.uid()).await.map_err(unavailable)?;
+        let mut repository = backends.repositories.inspect(desired.uid()).await.map_err(unavailable)?;
+        repository.has_cache &= !self.tried_caches().contains(desired.uid());
         Ok(TargetObservation {
             repository,
             obstacle,
@@ -253,9 +268,7 @@ impl Controller for TargetController {
                 self.home.backends.repositories.accept(desired.uid(), ids).await.map_err(step_error)
             }
             TargetStep::Delete(keys) => self.delete(keys).await,
-            TargetStep::RemoveCache => {
-                remove_caches(&self.home, Some(desired.uid())).await.map_err(step_error)
-            }
+            TargetStep::RemoveCache => self.remove_cache(desired.uid()).await,
             TargetStep::Remove(keys) => self.remove_copies().await.and(self.delete(keys).await),
         }
     }

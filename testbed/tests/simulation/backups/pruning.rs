@@ -2,8 +2,10 @@
 
 use std::time::Duration;
 
-use hearth_backends::Repositories;
+use hearth_backends::{BackendError, Repositories};
 use hearth_controllers::operations::backups::find_target;
+use hearth_fake::Op;
+use hearth_simulation::{Fault, Operation};
 use serde_json::Value;
 
 use super::{Running, backup, status, succeed, target, wait_until};
@@ -50,4 +52,22 @@ fn deleted_target_loses_its_cache_and_keeps_its_key() {
     wait_until(&mut simulation, "the deletion", |it| status(it, "BackupTarget", "/nas").is_null());
     assert!(!has_cache(&simulation));
     assert!(simulation.block_on(Repositories::show_key(&simulation.machine, &uid, None)).is_ok());
+}
+
+#[test]
+fn target_is_deleted_although_its_cache_is_stuck() {
+    let mut simulation = Simulation::new(99);
+    simulation.start();
+    simulation.apply(&target());
+    back_up(&mut simulation, "first");
+    let uid = find_target(&simulation.store(), "nas").unwrap().1.uid;
+    simulation.faults = Box::new(|operation| match operation {
+        Operation::Call(Op::RemoveBackupCaches, _) => {
+            Fault::Error(BackendError::Failed("Operation not permitted".into()))
+        }
+        _ => Fault::None,
+    });
+    simulation.delete("BackupTarget", "/nas");
+    wait_until(&mut simulation, "the deletion", |it| status(it, "BackupTarget", "/nas").is_null());
+    assert!(simulation.block_on(Repositories::inspect(&simulation.machine, &uid)).unwrap().has_cache);
 }

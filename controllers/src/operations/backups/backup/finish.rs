@@ -129,7 +129,7 @@ async fn salvage(target: &Target, phase: &mut Phase<'_>) -> Result<(), Halt> {
 
 /// Removes the local copies and caches that no target needs.
 async fn remove_copies(phase: &Phase<'_>) -> Result<(), Halt> {
-    // This only catches what earlier releases have left, so a failure must not prevent the pruning.
+    // This only catches what earlier releases and failed removals have left, so a failure must not prevent the pruning.
     drop(remove_caches(phase.home, None).await);
     let store = &phase.home.store;
     let targets = store.list(&Query::of::<BackupTarget>()).items;

@@ -46,14 +46,16 @@ pub(super) fn remove_others(state_dir: &Path, except: &[String]) -> Result<(), B
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(()),
         entries => entries.map_err(unreadable)?,
     };
+    // One cache that cannot be removed must not keep the others.
+    let mut result = Ok(());
     for entry in entries {
         let entry = entry.map_err(unreadable)?;
         let cache = entry.path().join(CACHE);
         if !except.iter().any(|uid| entry.file_name() == uid.as_str()) && cache.is_dir() {
-            remove_tree(&cache)?;
+            result = result.and(remove_tree(&cache));
         }
     }
-    Ok(())
+    result
 }
 
 #[cfg(test)]
