@@ -1,8 +1,11 @@
 //! The file `record.json` of a target: what the machine knows about its backups, and where its checks have got to.
 //!
-//! The record lists every snapshot, so it can be large. Uploads therefore add their events to the small `journal.json`,
-//! which is applied when the record is read, and becomes obsolete when the record is next written. A release that does
-//! not know the journal finds the new snapshots in its next survey.
+//! The record lists every snapshot, so it can be large. In that case, uploads add their routine events to the small
+//! `journal.json`, which is applied when the record is read, and becomes obsolete when the record is next written.
+//!
+//! Release 0.2.0 ignores the journal, and may run again after a rollback. Its next survey finds the new snapshots, but
+//! not what their uploads have found, so findings always go into the record. That release also drops the record's
+//! revision, which makes a leftover journal obsolete.
 
 use std::collections::BTreeMap;
 use std::fmt::Display;
@@ -33,6 +36,8 @@ const JOURNAL: &str = "journal.json";
 const FORMAT: u32 = 1;
 /// The survey after each backup empties the journal. This bounds it even if those surveys fail.
 const MAX_EVENTS: usize = 1000;
+/// A record with fewer snapshots is about 1 MB at most, and is cheap enough to write for every event.
+const MIN_JOURNALED_SNAPSHOTS: usize = 2000;
 
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
@@ -75,6 +80,25 @@ pub(super) enum UploadEvent {
 }
 
 impl Record {
+    /// Whether the event may be left to the journal, which already has the events `pending`.
+    fn may_journal(&self, event: &UploadEvent, pending: &[UploadEvent]) -> bool {
+        let is_routine = match event {
+            UploadEvent::Started { uploader, .. } => {
+                self.uploader.as_ref().is_none_or(|earlier| earlier == uploader)
+            }
+            UploadEvent::Saved { item, change, has_suspects, .. } => {
+                let has_finding = change.is_some() || item.is_incomplete || *has_suspects;
+                // If the start is in the record, the snapshot would count as incomplete without this event.
+                let is_start_pending = matches!(pending.last(), Some(UploadEvent::Started { .. }));
+                is_start_pending && !has_finding && !self.before_change.contains_key(&item.label.item)
+            }
+        };
+        is_routine
+            && self.revision.is_some()
+            && self.known.index().len() >= MIN_JOURNALED_SNAPSHOTS
+            && pending.len() < MAX_EVENTS
+    }
+
     fn apply(&mut self, event: UploadEvent) {
         match event {
             UploadEvent::Started { label, uploader } => {
@@ -149,17 +173,18 @@ impl RecordFile {
         Ok(self.remember(&mut cache, record))
     }
 
-    /// Writes only the journal.
+    /// Writes only the journal if it can.
     pub(super) fn append(&self, event: UploadEvent) -> Result<(), BackendError> {
         let mut cache = self.1.lock();
         let mut record = Record::clone(&*self.load_into(&mut cache)?);
         let mut events = self.read_events(&record)?;
+        let may_journal = record.may_journal(&event, &events);
         events.push(event.clone());
         record.apply(event);
-        if record.revision.is_none() || events.len() > MAX_EVENTS {
-            self.save(&mut record)?;
-        } else {
+        if may_journal {
             self.write(JOURNAL, &Journal { format: FORMAT, revision: record.revision.clone(), events })?;
+        } else {
+            self.save(&mut record)?;
         }
         self.remember(&mut cache, record);
         Ok(())
