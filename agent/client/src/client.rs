@@ -157,7 +157,9 @@ impl Client {
             return Ok(body.into());
         }
         Err(serde_json::from_slice(&body).unwrap_or_else(|_| match head.status {
-            StatusCode::UNPROCESSABLE_ENTITY => BackendError::Unavailable(UNKNOWN_REQUEST.into()),
+            StatusCode::NOT_FOUND | StatusCode::UNPROCESSABLE_ENTITY => {
+                BackendError::Unavailable(UNKNOWN_REQUEST.into())
+            }
             status => self.unavailable(format!("{status} for {path}")),
         }))
     }

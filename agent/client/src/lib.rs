@@ -14,6 +14,10 @@ pub use client::{Client, Link, send_over};
 pub use hearth_backends::BackendError;
 
 /// The major version of the protocol. A server and an agent work together only if theirs are equal.
+///
+/// The main machine's agent launches the server from its own executable, so calls that only go to that agent may change
+/// freely. A joined machine may be one release older or newer, so its calls may only be added to. A call that an agent
+/// does not know fails with [`UNKNOWN_REQUEST`](hearth_backends::error::UNKNOWN_REQUEST).
 pub const PROTOCOL: u32 = 1;
 /// The header in which every request names its [`PROTOCOL`].
 pub const PROTOCOL_HEADER: &str = "hearth-protocol";

@@ -16,6 +16,7 @@ use hearth_agent_client::mirror::messages::{ADOPT, PRUNE, PRUNE_PREVIEW};
 use hearth_agent_client::{CHANGE_PATH, Client, MAX_BODY_BYTES, READ_PATH};
 use hearth_backends::archive::{Archive, empty_directory};
 use hearth_backends::containers::{ImageDefaults, NewContainer, ObservedContainer};
+use hearth_backends::error::UNKNOWN_REQUEST;
 use hearth_backends::files::{FileRef, FileTop, Page, PictureRequest, Rendition};
 use hearth_backends::host::Listener;
 use hearth_backends::probes::CheckResult;
@@ -335,6 +336,20 @@ async fn executes_only_the_calls_that_it_offers() {
         assert!(client.post::<_, ()>(CHANGE_PATH, &forged).await.is_err(), "{forged}");
     }
     assert_eq!(machine.write_count(), 0);
+}
+
+#[tokio::test]
+async fn requests_of_a_later_release_ask_for_an_update() {
+    let folder = TempDir::new().unwrap();
+    let client = serve(folder.path(), None).await.client;
+    for (path, request) in [
+        ("/v1/later", json!(null)),
+        (READ_PATH, json!({ "LaterCall": { "instance": "wiki" } })),
+        (READ_PATH, json!({ "Files": { "instance": "wiki", "laterArgument": true } })),
+    ] {
+        let reply = client.post::<_, ()>(path, &request).await;
+        assert_eq!(reply, Err(BackendError::Unavailable(UNKNOWN_REQUEST.into())), "{path} {request}");
+    }
 }
 
 #[tokio::test]
