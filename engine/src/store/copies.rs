@@ -25,7 +25,7 @@ use super::error::{OpenError, WriteError};
 use super::events::{EventKind, NewEvent};
 use super::lock::StoreLock;
 use super::verify::CopyInfo;
-use super::{Store, database, open, replace, verify};
+use super::{Store, database, high_water_mark, open, replace, verify};
 
 mod name;
 
@@ -71,6 +71,13 @@ impl Copies {
 /// # Errors
 /// The folder cannot be read.
 pub fn list(data_dir: &Path) -> Result<Vec<CopyFile>, OpenError> {
+    // The list is needed most when files are damaged, so it also works without the mark.
+    let mark = high_water_mark::read(&data_dir.join(high_water_mark::FILE)).ok().flatten();
+    list_for_version(data_dir, mark.map_or(u64::MAX, |mark| mark.resource_version))
+}
+
+/// A copy with a higher version than the store's `current` one is from an earlier store in this directory.
+fn list_for_version(data_dir: &Path, current: u64) -> Result<Vec<CopyFile>, OpenError> {
     let folder = data_dir.join(FOLDER);
     let failed = |source| OpenError::File { action: format!("reading {}", folder.display()), source };
     let entries = match std::fs::read_dir(&folder) {
@@ -85,6 +92,7 @@ pub fn list(data_dir: &Path) -> Result<Vec<CopyFile>, OpenError> {
         copies.extend(CopyFile::parse(&entry.path(), bytes));
     }
     copies.sort_by(|a, b| (a.resource_version, a.at, &a.path).cmp(&(b.resource_version, b.at, &b.path)));
+    copies.sort_by_key(|copy| copy.resource_version <= current);
     Ok(copies)
 }
 
@@ -111,11 +119,7 @@ impl Store {
     /// # Errors
     /// Their folder cannot be read.
     pub fn copies(&self) -> Result<Vec<CopyFile>, OpenError> {
-        let mut copies = list(self.data_dir())?;
-        // A higher version than the store's own is from an earlier store in this directory.
-        let own = self.resource_version();
-        copies.sort_by_key(|copy| copy.resource_version <= own);
-        Ok(copies)
+        list_for_version(self.data_dir(), self.resource_version())
     }
 
     pub fn copy_status(&self) -> CopyStatus {
@@ -192,6 +196,8 @@ impl Store {
         }
         let unfinished = folder.join(format!("{now}.{UNFINISHED}").replace(':', "-"));
         let info = self.copy_to(&unfinished).await?;
+        // After a power failure, a mark that is behind this copy would make `list` take it for the oldest.
+        drop(File::open(self.data_dir().join(high_water_mark::FILE)).and_then(|mark| mark.sync_all()));
         let copy = folder.join(name::name(now, interval, info.resource_version));
         std::fs::rename(&unfinished, &copy).map_err(|error| failed(&error))?;
         sync_folder(&folder).map_err(|error| failed(&error))?;

@@ -5,7 +5,7 @@ use std::os::unix::fs::PermissionsExt;
 use std::time::Duration;
 
 use hearth_engine::Store;
-use hearth_engine::store::{CopyInterval, EventQuery, verify};
+use hearth_engine::store::{CopyInterval, EventQuery, list_copies, verify};
 use tempfile::TempDir;
 use tokio_util::sync::CancellationToken;
 
@@ -122,6 +122,21 @@ async fn copies_of_an_earlier_store_expire_first() {
     let names = test.names();
     assert_eq!(names[0], "2026-10-11T00-00-00Z-daily-at-9011.db");
     assert_eq!(names[13..], ["2026-11-29T12-00-00Z-daily-at-1.db"]);
+}
+
+#[tokio::test]
+async fn offline_list_ends_with_the_newest_copy() {
+    let test = TestStore::new().await;
+    test.clock.set_wall("2099-01-01T00:00:00Z".parse().unwrap());
+    test.store.copy_if_due().await;
+    test.clock.set_wall("2001-01-01T00:00:00Z".parse().unwrap());
+    test.card("a").await;
+    test.store.copy_if_due().await;
+    let of_earlier_store = "copies/2026-10-10T00-00-00Z-daily-at-9000.db";
+    std::fs::write(test.folder.path().join(of_earlier_store), "").unwrap();
+    let test = test.reopen().await;
+    let copies = list_copies(test.folder.path()).unwrap();
+    assert_eq!(Vec::from_iter(copies.iter().map(|copy| copy.resource_version)), [9000, 1, 2]);
 }
 
 #[tokio::test]

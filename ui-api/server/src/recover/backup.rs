@@ -6,6 +6,7 @@
 //! The first entry is `manifest.json` with the size and checksum of every other one. If any is missing, changed or unknown,
 //! the whole file is invalid.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use anyhow::Context;
@@ -106,21 +107,29 @@ pub fn list_store_copies(data_dir: &Path) -> anyhow::Result<Vec<RestoreSource>> 
 
 /// The backups in a folder, oldest first. Other files are ignored.
 ///
+/// A wrong clock may have dated a backup, so those of one store are ordered by their versions. The stores are ordered by
+/// the date of their last backup.
+///
 /// # Errors
 /// If the folder cannot be read.
 pub fn list_backups(folder: &Path) -> anyhow::Result<Vec<RestoreSource>> {
     let reading = || format!("reading {}", folder.display());
-    let mut found = Vec::new();
+    let mut by_lineage = BTreeMap::<String, Vec<RestoreSource>>::new();
     for entry in std::fs::read_dir(folder).with_context(reading)? {
         let path = entry.with_context(reading)?.path();
         let is_tar = path.extension().is_some_and(|extension| extension == "tar");
         let Some(manifest) = is_tar.then(|| unpack::read_manifest(&path).ok()).flatten() else { continue };
         let bytes = path.metadata().map(|found| found.len()).unwrap_or(0);
         let (at, resource_version) = (manifest.made_at, manifest.resource_version);
-        found.push(RestoreSource { path, at, kind: "backup", resource_version, bytes });
+        let backup = RestoreSource { path, at, kind: "backup", resource_version, bytes };
+        by_lineage.entry(manifest.lineage).or_default().push(backup);
     }
-    found.sort_by(|a, b| (a.at, &a.path).cmp(&(b.at, &b.path)));
-    Ok(found)
+    let mut stores = Vec::from_iter(by_lineage.into_values());
+    for backups in &mut stores {
+        backups.sort_by(|a, b| (a.resource_version, a.at, &a.path).cmp(&(b.resource_version, b.at, &b.path)));
+    }
+    stores.sort_by_key(|backups| backups.last().map(|backup| backup.at));
+    Ok(stores.concat())
 }
 
 fn manifest(info: &CopyInfo, made_at: Timestamp, parts: Vec<Part>) -> Manifest {

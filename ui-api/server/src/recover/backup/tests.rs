@@ -3,7 +3,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use hearth_engine::store::copy_offline;
+use hearth_engine::store::{CopyInfo, copy_offline};
 use hearth_engine::{ManualClock, OpenOptions, Store};
 use tempfile::TempDir;
 
@@ -52,6 +52,21 @@ async fn unpacks_every_part_unchanged() {
         (found.len(), found[0].kind, found[0].at.to_string().as_str()),
         (1, "backup", "2026-11-29T12:00:00Z")
     );
+}
+
+#[tokio::test]
+async fn lists_backups_of_one_store_by_version_not_date() {
+    let (folder, _) = backup().await;
+    let (copy, data_dir) = (folder.path().join("copy.db"), folder.path().join("data"));
+    let backups = [("former", 900, 2025), ("own", 1, 2099), ("own", 2, 2001), ("own", 3, 2026)];
+    for (lineage, resource_version, year) in backups {
+        let info = CopyInfo { lineage: lineage.into(), resource_version, schema: 1 };
+        let at = format!("{year}-01-01T00:00:00Z").parse().unwrap();
+        let mut file = std::fs::File::create(folder.path().join(file_name(at))).unwrap();
+        BackupArchive::new(&copy, &data_dir, &info, at).unwrap().write(&mut file).unwrap();
+    }
+    let found = list_backups(folder.path()).unwrap();
+    assert_eq!(Vec::from_iter(found.iter().map(|backup| backup.resource_version)), [900, 1, 2, 3]);
 }
 
 #[tokio::test]
