@@ -53,7 +53,7 @@ impl OpenTarget {
 
     /// Newest first.
     pub(crate) async fn list_backups(&self) -> Result<Vec<SavedBackup>, BackendError> {
-        let saved = self.list_items().await?;
+        let saved = self.list_items(None).await?;
         let defaults = crate::restore_choice::list_defaults(&self.store, &saved);
         let mut backups = group(saved, self.store.lineage(), self.store.clock().now());
         for item in backups.iter_mut().flat_map(|backup| &mut backup.items) {
@@ -62,18 +62,19 @@ impl OpenTarget {
         Ok(backups)
     }
 
-    /// Oldest first.
-    pub(crate) async fn list_items(&self) -> Result<Vec<SavedItem>, BackendError> {
+    /// The backups of one item, or of all items, oldest first.
+    pub(crate) async fn list_items(&self, only: Option<&str>) -> Result<Vec<SavedItem>, BackendError> {
         let _turn = READERS.acquire().await;
-        let items = self.repositories.list(&self.target).await?;
-        self.report_missing(&items).await;
+        let items = self.repositories.list_of(&self.target, only).await?;
+        self.report_missing(only, &items).await;
         Ok(items)
     }
 
     /// The machine has recorded what the list lacks, and the status must not go on counting on it.
-    async fn report_missing(&self, items: &[SavedItem]) {
+    async fn report_missing(&self, only: Option<&str>, items: &[SavedItem]) {
         let status = find_target(&self.store, &self.name).ok().and_then(|(target, _)| target.status);
-        let mut expected = status.into_iter().flat_map(|status| status.latest);
+        let latest = status.into_iter().flat_map(|status| status.latest);
+        let mut expected = latest.filter(|latest| only.is_none_or(|item| item == latest.item));
         if expected.any(|latest| items.iter().all(|item| item.snapshot != latest.snapshot))
             && let Err(error) = request_reconcile(&self.store, &Key::of::<BackupTarget>("", &self.name)).await
         {

@@ -59,6 +59,13 @@ pub fn installation_id(lineage: &str) -> String {
     lineage.chars().take(INSTALLATION_ID_LENGTH).collect()
 }
 
+/// The only item whose backups [`choose`] needs, or `None` if it needs the target's whole list, which can be long.
+pub fn find_only_item(spec: &RestoreSpec) -> Option<String> {
+    // Several pinned snapshots may belong to other items, and each has to be found.
+    let needs_all = spec.is_whole_home() || spec.snapshots.len() > 1;
+    spec.item.parse::<Item>().ok().filter(|_| !needs_all).map(|item| item.to_string())
+}
+
 /// The item of the Restore, followed by the others of a whole home. `saved` begins with the oldest.
 ///
 /// # Errors

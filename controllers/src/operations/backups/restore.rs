@@ -197,7 +197,8 @@ impl RestoreProcedure {
             Err(error @ BackendError::ApprovalRequired(_)) => return Err(Halt::Retry(step_error(error))),
             other => other?,
         }
-        let saved = match self.0.backends.repositories.list(target).await {
+        let item = choice::find_only_item(&restore.spec);
+        let saved = match self.0.backends.repositories.list_of(target, item.as_deref()).await {
             Err(BackendError::Failed(message)) => return Err(Halt::TargetFailed(Text::detail(message))),
             other => other?,
         };

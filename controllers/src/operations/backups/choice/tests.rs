@@ -133,3 +133,13 @@ fn whole_home_is_that_of_one_installation() {
         assert_eq!(describe(lines, spec, returning), expected, "{lines}");
     }
 }
+
+#[test]
+fn only_a_full_server_restore_needs_the_whole_list() {
+    let needed = |item: &str, test| {
+        super::find_only_item(&RestoreSpec { item: item.into(), test, ..RestoreSpec::default() })
+    };
+    assert_eq!(needed("app/household/notes", false).as_deref(), Some("app/notes"));
+    assert_eq!(needed("home", true).as_deref(), Some("home"));
+    assert_eq!(needed("home", false), None);
+}

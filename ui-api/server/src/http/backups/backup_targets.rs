@@ -10,6 +10,7 @@ use hearth_api::backups::{
 };
 use hearth_api::safety::{PlaceQuery, PlaceSafety, Safety};
 use hearth_backends::BackendError;
+use hearth_controllers::operations::backups::choice::find_only_item;
 use hearth_kinds::RestoreSpec;
 use hearth_kinds::backup::Item;
 use hearth_meta::{Text, text};
@@ -76,8 +77,8 @@ pub(super) async fn show_choice(
 ) -> Result<Json<RestoreChoice>, ApiError> {
     let target = open(&access, &name)?;
     let item = item.parse::<Item>().map_err(|cause| ApiError::bad_request(Text::detail(cause)))?.to_string();
-    let saved = target.list_items().await.map_err(api_error)?;
     let spec = RestoreSpec { item, backup, installation, test, ..RestoreSpec::default() };
+    let saved = target.list_items(find_only_item(&spec).as_deref()).await.map_err(api_error)?;
     let choice = crate::restore_choice::choose(access.store(), &spec, &saved);
     choice.map(Json).map_err(not_found)
 }

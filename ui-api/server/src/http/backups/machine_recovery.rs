@@ -59,7 +59,7 @@ async fn list_backups(access: &ServerAccess, warnings: &mut Vec<Text>) -> Backup
     for target in access.store().list(&Query::of::<BackupTarget>()).items {
         let name = target.name();
         let listed = match super::backup_targets::open(access, name) {
-            Ok(target) => target.list_items().await.map_err(|error| error.message().to_owned()),
+            Ok(target) => target.list_items(None).await.map_err(|error| error.message().to_owned()),
             Err(_) => Err(format!("see `hearth why backuptarget/{name}`")),
         };
         match listed {
