@@ -115,7 +115,9 @@ impl FileRef {
     pub fn shared(&self) -> Result<(&FolderRef, &str), BackendError> {
         match &self.top {
             FileTop::Shared { folder, subfolder } => Ok((folder, subfolder)),
-            FileTop::App { .. } => Err(BackendError::Rejected("this works only in a shared folder".into())),
+            FileTop::App { .. } => {
+                Err(BackendError::Rejected("this is not supported for an app's files".into()))
+            }
         }
     }
 

@@ -9,6 +9,7 @@ use std::sync::Arc;
 
 use axum::http::StatusCode;
 use futures::{Stream, StreamExt as _};
+use hearth_backends::error::UNKNOWN_REQUEST;
 use hearth_backends::files::recycling::BIN_FULL;
 use hearth_backends::files::{BLOCK_BYTES, Block, DISK_FULL, FileRef};
 use hearth_backends::{BackendError, Files};
@@ -26,6 +27,9 @@ pub(crate) mod formats;
 pub(crate) mod links;
 pub(crate) mod thumbnails;
 
+/// How a joined machine with release 0.2.0 rejects every change to an app's files.
+const APP_FILES_READ_ONLY: &str = "this works only in a shared folder";
+
 /// A caller's permission to read files, which can be revoked during a long operation.
 pub(crate) trait ReadAccess: Send + Sync + 'static {
     fn files(&self) -> &Arc<dyn Files>;
@@ -37,6 +41,9 @@ pub(crate) trait ReadAccess: Send + Sync + 'static {
 /// A conflict of the backend is a taken name, unless the caller knows better.
 pub(crate) fn refusal(error: BackendError) -> ApiError {
     let (status, reason) = match &error {
+        BackendError::Rejected(message) if message == APP_FILES_READ_ONLY => {
+            return refusal(BackendError::Unavailable(UNKNOWN_REQUEST.into()));
+        }
         BackendError::Rejected(_) => (StatusCode::BAD_REQUEST, "BadRequest"),
         BackendError::NotFound(_) => (StatusCode::NOT_FOUND, "NotFound"),
         BackendError::Conflict(_) => (StatusCode::CONFLICT, "AlreadyExists"),
@@ -79,4 +86,15 @@ pub(crate) fn find_share(store: &Store, name: &str) -> Option<Arc<Object>> {
 pub(crate) fn find_folder(store: &Store, share: &Share) -> Option<Arc<Object>> {
     let namespace = share.metadata.namespace.as_deref()?;
     store.on_node(MAIN).get(&Key::of::<Folder>(namespace, split_reference(&share.spec.folder).0))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{BackendError, UNKNOWN_REQUEST, refusal};
+
+    #[test]
+    fn editing_app_files_on_older_machine_asks_for_update() {
+        let error = refusal(BackendError::Rejected("this works only in a shared folder".into()));
+        assert!(format!("{error:?}").contains(UNKNOWN_REQUEST), "{error:?}");
+    }
 }
