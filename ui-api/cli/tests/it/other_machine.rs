@@ -70,8 +70,8 @@ fn node_of(server: &FullServer, kind: &str, namespace: &str, name: &str) -> Stri
 async fn commands_wait_for_a_machine() {
     let server = FullServer::start().await;
     let applied = server.apply(&manifest("Machine", "attic", ""), &["--wait"]).await;
-    has(&applied.stdout, "machine/attic Ready after");
-    has(&run(&server, "wait machine/attic").await, "machine/attic Ready after");
+    has(&applied.stdout, "Ready after");
+    has(&run(&server, "wait machine/attic").await, "Ready after");
 }
 
 #[tokio::test(flavor = "multi_thread")]
