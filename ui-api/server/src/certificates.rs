@@ -3,6 +3,9 @@
 //!
 //! The authority's certificate can be recreated from its key. A server certificate is replaced when it is about to
 //! expire, when the machine's names or addresses change, and when it cannot be read.
+//!
+//! After a clock jump, the server cannot know which date is right. Its new certificate covers both, so that a remote
+//! admin can still connect and correct the clock.
 
 use std::collections::BTreeSet;
 use std::fmt;
@@ -31,16 +34,18 @@ use crate::private_file;
 
 pub mod web_authority;
 
-/// How long a new server certificate stays valid. Some clients reject more than 398 days, including [`BACKDATING`].
+/// How long a new server certificate stays valid. Apple's clients reject more than 825 days, including [`BACKDATING`].
 pub(crate) const VALIDITY: SignedDuration = SignedDuration::from_hours(367 * 24);
-/// Clients whose clocks are behind the server's accept a new certificate too.
-const BACKDATING: SignedDuration = SignedDuration::from_hours(30 * 24);
+/// Longer than [`VALIDITY`], because a clock jump within a certificate's lifetime looks like time that has passed.
+const BACKDATING: SignedDuration = SignedDuration::from_hours(370 * 24);
 
 pub(crate) const RENEW_BEFORE_EXPIRY: SignedDuration = SignedDuration::from_hours(60 * 24);
 /// How often certificates are checked, since the machine's addresses may change.
 const CHECK_INTERVAL: Duration = Duration::from_secs(60);
 /// Start of the first line of a server certificate's file.
 const HEADER: &str = "Hearth server certificate for ";
+/// Start of the line that records [`Lifetime::before_jump`].
+const BEFORE_JUMP: &str = "Also covers the lifetime that ends at ";
 
 /// The certificate authority of the household.
 pub(crate) struct CertificateAuthority {
@@ -63,7 +68,45 @@ pub(crate) type NameSource = Box<dyn Fn() -> BTreeSet<String> + Send + Sync>;
 struct Current {
     key: Arc<CertifiedKey>,
     names: BTreeSet<String>,
+    lifetime: Lifetime,
+}
+
+/// The dates that a server certificate covers.
+#[derive(Clone, Copy)]
+struct Lifetime {
+    /// The expiry by the clock that issued the certificate, which decides when it is renewed.
     expires_at: Timestamp,
+    /// The expiry of the last certificate from before a clock jump, whose lifetime is covered too.
+    before_jump: Option<Timestamp>,
+}
+
+impl Lifetime {
+    /// The date from before a jump is dropped when the clock returns to it, or at the next regular renewal.
+    fn new(now: Timestamp, previous: Option<Self>) -> anyhow::Result<Self> {
+        let before_jump = previous.map(|Self { expires_at, before_jump }| {
+            let is_regular_renewal = is_in_lifetime(expires_at, now) && !is_valid(expires_at, now);
+            before_jump.filter(|_| !is_regular_renewal).unwrap_or(expires_at)
+        });
+        Ok(Self {
+            expires_at: now.saturating_add(VALIDITY).context("calculating the expiry of the certificate")?,
+            before_jump: before_jump.filter(|expiry| !is_in_lifetime(*expiry, now)),
+        })
+    }
+
+    fn parse(pem: &str) -> Option<Self> {
+        let before_jump = pem.lines().find_map(|line| line.strip_prefix(BEFORE_JUMP)?.parse().ok());
+        Some(Self { expires_at: parse_expiry(pem)?, before_jump })
+    }
+
+    /// Clients cannot parse a date before 1970.
+    fn start(self) -> Timestamp {
+        let earliest = self.before_jump.map_or(self.expires_at, |expiry| expiry.min(self.expires_at));
+        earliest.saturating_sub(VALIDITY + BACKDATING).unwrap_or(earliest).max(Timestamp::UNIX_EPOCH)
+    }
+
+    fn end(self) -> Timestamp {
+        self.before_jump.map_or(self.expires_at, |expiry| expiry.max(self.expires_at))
+    }
 }
 
 impl CertificateAuthority {
@@ -119,10 +162,10 @@ impl ServerCertificate {
         now: Timestamp,
     ) -> anyhow::Result<Self> {
         let (file, names_now) = (authority.folder.join(file), names());
-        let existing = private_file::read(&file)?.and_then(|text| parse_certificate(&text, &names_now, now));
-        let current = match existing {
+        let text = private_file::read(&file)?.unwrap_or_default();
+        let current = match parse_certificate(&text, &names_now, now) {
             Some(current) => current,
-            None => issue(&authority, names_now, now, &file)?,
+            None => issue(&authority, names_now, Lifetime::new(now, Lifetime::parse(&text))?, &file)?,
         };
         Ok(Self { authority, file, names, current: RwLock::new(current) })
     }
@@ -143,14 +186,14 @@ impl ServerCertificate {
     /// If it cannot be written; the old certificate stays in use.
     pub(crate) fn renew(&self, now: Timestamp) -> anyhow::Result<()> {
         let names_now = (self.names)();
-        let is_current = {
+        let (lifetime, has_names) = {
             let current = self.current.read().unwrap_or_else(PoisonError::into_inner);
-            is_valid(current.expires_at, now) && current.names == names_now
+            (current.lifetime, current.names == names_now)
         };
-        if is_current {
+        if has_names && is_valid(lifetime.expires_at, now) {
             return Ok(());
         }
-        let new = issue(&self.authority, names_now, now, &self.file)?;
+        let new = issue(&self.authority, names_now, Lifetime::new(now, Some(lifetime))?, &self.file)?;
         *self.current.write().unwrap_or_else(PoisonError::into_inner) = new;
         Ok(())
     }
@@ -170,8 +213,12 @@ impl fmt::Debug for ServerCertificate {
 
 /// Whether it does not expire soon, and was not issued while the clock was far ahead.
 fn is_valid(expires_at: Timestamp, now: Timestamp) -> bool {
-    let left = expires_at.duration_since(now);
-    left > RENEW_BEFORE_EXPIRY && left <= VALIDITY + SignedDuration::from_hours(24)
+    is_in_lifetime(expires_at, now) && expires_at.duration_since(now) > RENEW_BEFORE_EXPIRY
+}
+
+/// Whether the clock shows a date between a certificate's issue and its expiry.
+fn is_in_lifetime(expires_at: Timestamp, now: Timestamp) -> bool {
+    now < expires_at && expires_at.duration_since(now) <= VALIDITY + SignedDuration::from_hours(24)
 }
 
 pub(crate) fn authority_params(key: &KeyPair) -> CertificateParams {
@@ -232,11 +279,10 @@ fn host_names() -> BTreeSet<String> {
 fn issue(
     authority: &CertificateAuthority,
     names: BTreeSet<String>,
-    now: Timestamp,
+    lifetime: Lifetime,
     file: &Path,
 ) -> anyhow::Result<Current> {
     let server_key = KeyPair::generate().context("generating the server's key")?;
-    let expires_at = now.saturating_add(VALIDITY).context("calculating the expiry of the certificate")?;
     let names_wanted: Vec<String> = names.iter().cloned().collect();
     let mut params =
         CertificateParams::new(names_wanted).context("adding the names of the server to its certificate")?;
@@ -249,24 +295,23 @@ fn issue(
         let day = time.to_zoned(TimeZone::UTC).date();
         date_time_ymd(day.year().into(), day.month().unsigned_abs(), day.day().unsigned_abs())
     };
-    (params.not_before, params.not_after) = (midnight(valid_from(expires_at)), midnight(expires_at));
+    (params.not_before, params.not_after) = (midnight(lifetime.start()), midnight(lifetime.end()));
     let key = &authority.key;
     let signed = params
         .signed_by(&server_key, &Issuer::new(authority_params(key), key))
         .context("signing the server's certificate")?;
-    let header = header(&names, expires_at);
+    let header = header(&names, lifetime);
     let text = format!("{header}\n{}{}{}", signed.pem(), authority.certificate, server_key.serialize_pem());
     private_file::write_if_room(file, &text)?;
-    Ok(Current { key: read_key(&text)?, names, expires_at })
+    Ok(Current { key: read_key(&text)?, names, lifetime })
 }
 
 /// Reads a certificate's file, if it is for these names and does not expire soon.
 fn parse_certificate(text: &str, names: &BTreeSet<String>, now: Timestamp) -> Option<Current> {
-    let first = text.lines().next()?;
-    let expires_at = first.rsplit_once(" until ")?.1.parse().ok()?;
-    let is_ours = text.starts_with(&header(names, expires_at)) && is_valid(expires_at, now);
+    let lifetime = Lifetime::parse(text)?;
+    let is_ours = text.starts_with(&header(names, lifetime)) && is_valid(lifetime.expires_at, now);
     let key = read_key(text).ok().filter(|_| is_ours)?;
-    Some(Current { key, names: names.clone(), expires_at })
+    Some(Current { key, names: names.clone(), lifetime })
 }
 
 /// Returns the time at which the API's certificate expires, or `None` if it cannot be read.
@@ -278,14 +323,12 @@ pub(crate) fn parse_expiry(pem: &str) -> Option<Timestamp> {
     pem.lines().next()?.rsplit_once(" until ")?.1.parse().ok()
 }
 
-fn valid_from(expires_at: Timestamp) -> Timestamp {
-    expires_at.saturating_sub(VALIDITY + BACKDATING).unwrap_or(expires_at)
-}
-
-/// The first two lines of the file. Certificates without the second one are valid for too long, and are replaced.
-fn header(names: &BTreeSet<String>, expires_at: Timestamp) -> String {
+/// The first lines of the file. Certificates without the second one are valid for too long, and are replaced.
+fn header(names: &BTreeSet<String>, lifetime: Lifetime) -> String {
     let names: Vec<&str> = names.iter().map(String::as_str).collect();
-    format!("{HEADER}{} until {expires_at}\nValid from {}", names.join(" "), valid_from(expires_at))
+    let (expires_at, start) = (lifetime.expires_at, lifetime.start());
+    let jump = lifetime.before_jump.map(|expiry| format!("\n{BEFORE_JUMP}{expiry}")).unwrap_or_default();
+    format!("{HEADER}{} until {expires_at}\nValid from {start}{jump}", names.join(" "))
 }
 
 fn read_key(text: &str) -> anyhow::Result<Arc<CertifiedKey>> {
@@ -299,8 +342,14 @@ fn read_key(text: &str) -> anyhow::Result<Arc<CertifiedKey>> {
 mod tests {
     use std::path::Path;
     use std::sync::{Arc, Mutex};
+    use std::time::Duration;
 
     use hearth_meta::{SignedDuration, Timestamp};
+    use rustls::RootCertStore;
+    use rustls::client::WebPkiServerVerifier;
+    use rustls::client::danger::ServerCertVerifier;
+    use rustls::pki_types::pem::PemObject;
+    use rustls::pki_types::{CertificateDer, UnixTime};
 
     use super::{Addresses, CertificateAuthority, NameSource, ServerCertificate, lan_names};
 
@@ -316,6 +365,49 @@ mod tests {
 
     fn example_names() -> NameSource {
         Box::new(|| ["home.local".to_owned()].into())
+    }
+
+    /// Whether a client whose clock shows `now` accepts the certificate.
+    fn is_accepted(server: &ServerCertificate, now: Timestamp) -> bool {
+        let mut roots = RootCertStore::empty();
+        roots
+            .add(CertificateDer::from_pem_slice(server.authority.certificate().as_bytes()).unwrap())
+            .unwrap();
+        let provider = Arc::new(rustls::crypto::ring::default_provider());
+        let client = WebPkiServerVerifier::builder_with_provider(roots.into(), provider).build().unwrap();
+        let leaf = server.current.read().unwrap().key.cert[0].clone();
+        let now = UnixTime::since_unix_epoch(Duration::from_secs(now.as_second().unsigned_abs()));
+        client.verify_server_cert(&leaf, &[], &"home.local".try_into().unwrap(), &[], now).is_ok()
+    }
+
+    #[test]
+    fn remote_client_connects_while_server_clock_is_wrong() {
+        for wrong in [at(100), at(350), at(4_000), at(-400), Timestamp::UNIX_EPOCH] {
+            let folder = tempfile::tempdir().unwrap();
+            let running = certificate(folder.path(), example_names(), at(0));
+            running.renew(wrong).unwrap();
+            assert!(is_accepted(&running, at(10)) && is_accepted(&running, wrong), "{wrong}");
+
+            // The server restarts with another IP address, and its clock is still wrong.
+            let names: NameSource = Box::new(|| ["home.local", "192.0.2.2"].map(str::to_owned).into());
+            let restarted = certificate(folder.path(), names, wrong);
+            assert!(is_accepted(&restarted, at(10)) && is_accepted(&restarted, wrong), "{wrong}");
+        }
+    }
+
+    #[test]
+    fn lifetime_is_short_again_once_the_clock_is_steady() {
+        // The clock is corrected, or the jump was a long shutdown and the next renewal is due.
+        for later in [10, 4_350] {
+            let folder = tempfile::tempdir().unwrap();
+            let server = certificate(folder.path(), example_names(), at(0));
+            server.renew(at(4_000)).unwrap();
+            server.renew(at(later)).unwrap();
+            assert_eq!(
+                [-400, 0, 400].map(|days| is_accepted(&server, at(later + days))),
+                [false, true, false]
+            );
+        }
     }
 
     #[test]
@@ -375,10 +467,10 @@ mod tests {
         let file = folder.path().join("server.pem");
         drop(certificate(folder.path(), example_names(), at(0)));
         let made = std::fs::read_to_string(&file).unwrap();
-        assert!(made.contains(&format!(" until {}\nValid from {}\n", at(367), at(-30))), "{made}");
-        std::fs::write(&file, made.replace(&format!("Valid from {}\n", at(-30)), "")).unwrap();
+        assert!(made.contains(&format!(" until {}\nValid from {}\n", at(367), at(-370))), "{made}");
+        std::fs::write(&file, made.replace(&format!("Valid from {}\n", at(-370)), "")).unwrap();
         drop(certificate(folder.path(), example_names(), at(100)));
-        assert!(std::fs::read_to_string(&file).unwrap().contains(&format!("Valid from {}\n", at(70))));
+        assert!(std::fs::read_to_string(&file).unwrap().contains(&format!("Valid from {}\n", at(-270))));
     }
 
     #[test]
