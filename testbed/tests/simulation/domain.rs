@@ -5,7 +5,7 @@ use std::time::Duration;
 use hearth_backends::{Backend, BackendError, Op, Proxy};
 use hearth_engine::Clock;
 use hearth_fake::WRONG_TOKEN;
-use hearth_meta::Time;
+use hearth_meta::{SignedDuration, Time};
 use hearth_simulation::crash::{self, Change, CrashPoint};
 use hearth_simulation::settle::key;
 use hearth_simulation::{Fault, Operation};
@@ -283,6 +283,19 @@ fn domain_that_is_added_again_spares_another_server() {
     simulation.delete("Domain", "/home");
     simulation.wait(MINUTE).unwrap();
     simulation.machine.change_internet(|it| it.records.insert(WILDCARD.into(), "203.0.113.9".into()));
+    simulation.apply(&domain());
+    simulation.wait(MINUTE).unwrap();
+    expect_problem(&simulation, "DnsRecordWrong", "already points to 203.0.113.9");
+}
+
+#[test]
+fn wrong_clock_gives_new_domain_no_foreign_record() {
+    let mut simulation = with_domain(84, |_| ());
+    simulation.delete("Domain", "/home");
+    simulation.wait(MINUTE).unwrap();
+    simulation.machine.change_internet(|it| it.records.insert(WILDCARD.into(), "203.0.113.9".into()));
+    // The new Domain is dated before the write of the deleted one.
+    simulation.jump_clock(SignedDuration::from_hours(-1));
     simulation.apply(&domain());
     simulation.wait(MINUTE).unwrap();
     expect_problem(&simulation, "DnsRecordWrong", "already points to 203.0.113.9");

@@ -6,6 +6,7 @@ use hearth_backends::dns::{NO_AUTHORITY, RecordKind};
 use hearth_backends::perimeter::AddressState;
 use hearth_backends::{BackendError, Op};
 use hearth_fake::SampleLine;
+use hearth_meta::SignedDuration;
 use hearth_simulation::settle::key;
 use hearth_simulation::{Fault, Operation};
 use serde_json::{Value, json};
@@ -114,6 +115,19 @@ fn ipv6_record_follows_the_prefix_and_spares_a_foreign_one() {
     }
     change(&mut simulation, &access(json!({})));
     expect_records(&simulation, [HOME, "", ""]);
+}
+
+#[test]
+fn clock_that_is_set_back_removes_no_foreign_record() {
+    let mut simulation = home(129, &crate::domain::domain());
+    change(&mut simulation, &access(json!({})));
+    assert_eq!(records(&simulation, PHOTOS), [HOME, "", ""]);
+    simulation.jump_clock(SignedDuration::from_hours(-3));
+    simulation.apply(&photos("Home"));
+    simulation.machine.change_internet(|it| it.records.insert(PHOTOS.into(), "203.0.113.99".into()));
+    simulation.wait(9 * MINUTES).unwrap();
+    assert_eq!(records(&simulation, PHOTOS), ["203.0.113.99", "", ""]);
+    assert_eq!(simulation.store().get(&key("Domain", "/home")).unwrap().status()["summary"], "Ready");
 }
 
 #[test]

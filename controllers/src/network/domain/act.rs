@@ -102,14 +102,14 @@ impl DomainController {
                     .write_record(&zone, record, value.as_deref())
                     .await
                     .map_err(Failure::Backend)?;
-                ledger.record_write(record, value.as_deref(), &inputs, now());
+                ledger.record_write(domain, record, value.as_deref(), &inputs, now());
             }
             (DomainStep::WriteAddresses { records, address }, ..) => {
                 let (zone, inputs) = load_zone()?;
                 self.backends.dns.write_addresses(&zone, records, address).await.map_err(Failure::Backend)?;
                 let time = now();
                 for record in records {
-                    ledger.record_write(record, Some(address.as_str()), &inputs, time);
+                    ledger.record_write(domain, record, Some(address.as_str()), &inputs, time);
                 }
             }
             (DomainStep::Forget(record), ..) => ledger.written.retain(|written| written.record != *record),

@@ -64,6 +64,9 @@ pub(super) struct Written {
     /// The first of the attempts to publish this value.
     pub(super) since: Time,
     pub(super) inputs: String,
+    /// The Domain that wrote the record, as [`identify`] returns it. Ledgers from earlier releases lack it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    writer: Option<String>,
 }
 
 /// The time after a failure in which a server is left alone.
@@ -81,12 +84,18 @@ pub(super) struct Pause {
 impl Written {
     /// Whether this Domain has written it. The name of an earlier or a backed-up one may have been put to another use.
     pub(super) fn is_by(&self, domain: &Domain) -> bool {
-        domain
-            .metadata
-            .creation_timestamp
-            .as_ref()
-            .is_none_or(|time| time.0.as_second() <= self.at.0.as_second())
+        let created = domain.metadata.creation_timestamp.as_ref();
+        match &self.writer {
+            Some(writer) => *writer == identify(domain),
+            None => created.is_none_or(|time| time.0.as_second() <= self.at.0.as_second()),
+        }
     }
+}
+
+/// A recovered resource can keep its UID, so the creation time is part of a Domain's identity.
+fn identify(domain: &Domain) -> String {
+    let created = domain.metadata.creation_timestamp.as_ref().map_or(0, |time| time.0.as_second());
+    format!("{}/{created}", domain.metadata.uid.as_deref().unwrap_or_default())
 }
 
 impl Pause {
@@ -205,6 +214,7 @@ impl Ledger {
 
     pub(super) fn record_write(
         &mut self,
+        domain: &Domain,
         record: &RecordKey,
         value: Option<&str>,
         inputs: &str,
@@ -224,6 +234,7 @@ impl Ledger {
             at: Time(now),
             since,
             inputs: inputs.into(),
+            writer: Some(identify(domain)),
         };
         self.written.extend(value.map(written));
         self.provider_pause = None;

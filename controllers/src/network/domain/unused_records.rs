@@ -60,24 +60,27 @@ pub(super) fn check(desired: &Desired<Domain>, observed: &DomainObservation) -> 
     let (finding, ledger) = (Finding::new(name, expected), &observed.ledger);
     let pause = ledger.provider_pause.as_ref().filter(|pause| pause.holds(&observed.inputs, now));
     let pause = pause.or_else(|| ledger.find_refusal(record.kind, &observed.inputs, now));
+    let settled_at = after(desired.counted_from(written.at.0), PATIENCE_SECONDS);
+    // Shortly after a write, another value is the one before it. A write from before a boot or a clock jump has no known age.
+    let is_recent = written.at.0.as_second() >= desired.steady_since.as_second()
+        && (written.at.0..settled_at).contains(&now);
     Some(match (published, &observed.wildcard, &observed.zone, pause) {
         (Err(error), ..) | (_, Err(error), ..) => {
             finding.found(Unknown, Text::detail(error.message())).again_at(after(now, POLL_SECONDS))
         }
-        // Shortly after a write, another value is the one before it.
-        (Ok(published), Ok(wildcard), ..)
-            if now >= after(desired.corrected(written.at.0), PATIENCE_SECONDS)
-                && is_taken_over(published, written, wildcard) =>
-        {
-            finding
-                .found(
-                    Pending,
-                    text!(
-                        RecordChangedAtProvider,
-                        "The record was changed at the DNS provider, so it was left in place"
-                    ),
-                )
-                .then(DomainStep::Forget(record))
+        (Ok(published), Ok(wildcard), ..) if !is_recent && is_taken_over(published, written, wildcard) => {
+            let finding = finding.found(
+                Pending,
+                text!(
+                    RecordChangedAtProvider,
+                    "The record was changed at the DNS provider, so it was left in place"
+                ),
+            );
+            if now < settled_at {
+                finding.again_at(after(now, POLL_SECONDS))
+            } else {
+                finding.then(DomainStep::Forget(record))
+            }
         }
         (.., Err(problem), _) => finding.found(Unknown, problem.clone()),
         (.., Some(pause)) => finding.found(Unknown, pause.message.clone()).again_at(pause.until.0),

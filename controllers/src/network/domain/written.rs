@@ -43,7 +43,10 @@ mod tests {
             json!([{ "record": record, "value": "203.0.113.7", "at": time, "since": time, "inputs": "" }]);
         let mut ledger: Ledger = serde_json::from_value(json!({ "written": written })).unwrap();
         let ipv6 = RecordKey { name: name.into(), kind: RecordKind::Aaaa };
-        ledger.record_write(&ipv6, Some("2001:db8::5"), "", Timestamp::UNIX_EPOCH);
+        let spec =
+            json!({ "name": "home.example.org", "dns": { "provider": "desec", "credentials": "token" } });
+        let domain = serde_json::from_value(json!({ "metadata": { "name": "home" }, "spec": spec })).unwrap();
+        ledger.record_write(&domain, &ipv6, Some("2001:db8::5"), "", Timestamp::UNIX_EPOCH);
         let stored = serde_json::to_value(&ledger).unwrap();
         assert_eq!(stored["written"], written);
         assert_eq!(serde_json::from_value::<Ledger>(stored).unwrap().written.len(), 2);
