@@ -23,17 +23,6 @@ pub fn sort<Label>(items: &mut [SavedItem<Label>], now: Timestamp) {
     items.sort_by_cached_key(|item| item.rank(now));
 }
 
-/// A strictly decreasing time for each of a target's backups, newest first, by which the backups of several targets are
-/// merged. No backup was made after its successor, whatever its date says.
-pub fn list_merge_times<'a>(newest_first: impl Iterator<Item = &'a SavedItem>) -> Vec<Timestamp> {
-    let cap = |successor: &mut Timestamp, saved: &SavedItem| {
-        *successor =
-            saved.time.0.min(successor.checked_sub(SignedDuration::from_nanos(1)).unwrap_or(*successor));
-        Some(*successor)
-    };
-    newest_first.scan(Timestamp::MAX, cap).collect()
-}
-
 /// How an item is found in a repository.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct ItemLabel {

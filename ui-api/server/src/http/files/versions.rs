@@ -60,7 +60,7 @@ async fn search(
     for target in history::list_targets(share) {
         let answer = async {
             let mut history = History::load(share, target).await?;
-            let mut times = history.list_sort_times();
+            let mut times = history::list_sort_times(&history.snapshots, share.store().clock().now());
             times.retain(|time| older_than.is_none_or(|limit| *time < limit));
             history.snapshots.drain(..history.snapshots.len() - times.len());
             let files = history.find(&history.snapshots, at).await?;

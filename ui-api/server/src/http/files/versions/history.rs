@@ -8,13 +8,13 @@ use std::sync::Arc;
 use axum::http::StatusCode;
 use hearth_backends::files::{FilePath, FileRef};
 use hearth_backends::repositories::{SavedFile, Target};
-use hearth_backends::saved_item::{SavedItem, Series, list_merge_times};
+use hearth_backends::saved_item::{SavedItem, Series, is_future};
 use hearth_backends::{BackendError, Repositories};
 use hearth_controllers::operations::backups::{find_series, find_target, sources};
 use hearth_engine::Query;
 use hearth_kinds::BackupTarget;
 use hearth_kinds::backup::Item;
-use hearth_meta::{Timestamp, text};
+use hearth_meta::{SignedDuration, Timestamp, text};
 use hearth_wire::ApiError;
 
 use crate::http::files::share::OpenShare;
@@ -86,6 +86,23 @@ fn select(all: &[SavedItem], series: &Series, uids: &[&str]) -> Vec<SavedItem> {
     of_item.into_iter().filter(|it| taken.insert(it.label.backup.clone())).cloned().collect()
 }
 
+/// Returns a strictly decreasing time for each of a target's backups, by which the histories of all targets are merged and
+/// paged. A backup with a future date, or with a date before its predecessor's, directly follows that predecessor.
+pub(super) fn list_sort_times(newest_first: &[SavedItem], now: Timestamp) -> Vec<Timestamp> {
+    // If all dates are in the future, it is more likely that the clock is behind now.
+    let is_clock_behind = newest_first.iter().all(|saved| is_future(&saved.time, now));
+    let (mut times, mut latest) = (Vec::new(), Timestamp::UNIX_EPOCH);
+    for saved in newest_first.iter().rev() {
+        latest = latest.checked_add(SignedDuration::from_nanos(1)).unwrap_or(latest);
+        if is_clock_behind || !is_future(&saved.time, now) {
+            latest = latest.max(saved.time.0);
+        }
+        times.push(latest);
+    }
+    times.reverse();
+    times
+}
+
 impl History {
     pub(super) async fn load(share: &OpenShare, target_name: String) -> Result<Self, ApiError> {
         let key = share.folder.key();
@@ -98,11 +115,6 @@ impl History {
         let uids = Vec::from_iter(sources::list_uids(&share.folder));
         let snapshots = series.map(|series| select(&all, &series, &uids)).unwrap_or_default();
         Ok(Self { repositories, target_name, target, snapshots })
-    }
-
-    /// The times by which the histories of all targets are merged and paged.
-    pub(super) fn list_sort_times(&self) -> Vec<Timestamp> {
-        list_merge_times(self.snapshots.iter())
     }
 
     /// A snapshot of anything else looks like one that does not exist.
@@ -161,6 +173,23 @@ impl History {
 mod tests {
     use hearth_backends::saved_item::{SavedItem, Series};
     use serde_json::json;
+
+    #[test]
+    fn wrong_date_does_not_move_other_versions() {
+        let time = |date: &str| format!("{date}T00:00:00Z");
+        let saved = |date: &str| {
+            let label = json!({ "home": "own", "backup": date, "item": "folder/ben/files" });
+            let item = json!({ "label": label, "snapshot": date, "time": time(date), "bytes": 0, "files": 0, "is_incomplete": false });
+            serde_json::from_value::<SavedItem>(item).unwrap()
+        };
+        let newest_first = ["2026-03-05", "2001-01-01", "2026-03-03", "2036-01-01", "2026-03-01"].map(saved);
+        let times = super::list_sort_times(&newest_first, time("2026-03-10").parse().unwrap());
+        assert!(times.is_sorted_by(|newer, older| newer > older), "{times:?}");
+        assert_eq!(
+            Vec::from_iter(times.iter().map(|time| time.strftime("%F").to_string())),
+            ["2026-03-05", "2026-03-03", "2026-03-03", "2026-03-01", "2026-03-01"]
+        );
+    }
 
     #[test]
     fn offers_only_snapshots_of_this_very_folder() {
