@@ -3,11 +3,12 @@
 use std::time::Duration;
 
 use hearth_meta::labels::{PACKAGE_VERSION, PULL_REQUESTED_AT};
-use serde_json::json;
+use serde_json::{Value, json};
 
 use super::super::new_versions::{check, edit, wait_for_status};
 use super::{REPOSITORY, publish, read_output, upgrade_to};
 use crate::test_server::{TestServer, app, on_fake, on_real};
+use crate::third_party_controller::client;
 
 /// Turns on automatic updates with a window that is open in every time zone, and moves the clock to the next night.
 async fn open_window(server: &TestServer) {
@@ -39,6 +40,11 @@ fn fake_update_waits_for_confirmation_if_package_says_so() {
         assert_eq!(check(server).await.0["needsConfirmation"], true);
         let skipped = read_output(server, &["upgrade", "--all", "--yes"]).await;
         assert!(skipped.contains("was skipped"), "{skipped}");
+        // A script that has not read the plan cannot start the update.
+        let request = http::Request::post("/hearth/v1/namespaces/household/apps/notes/update");
+        let request = request.header("content-type", "application/json").body(b"{}".to_vec()).unwrap();
+        let refusal = client(server).await.request::<Value>(request).await.unwrap_err().to_string();
+        assert!(refusal.contains("Before you update: Empty the queue first."), "{refusal}");
         let annotations = server.get("App", "notes")["metadata"]["annotations"].take();
         assert!(annotations[PACKAGE_VERSION] == "1.0.0" && annotations[PULL_REQUESTED_AT].is_null());
         let report = read_output(server, &["doctor"]).await;

@@ -53,6 +53,7 @@ pub(super) async fn update(
         return Ok(Json(plan));
     }
     check_approved(&plan.change, options.digest.as_ref())?;
+    check_confirmed(&plan, &options)?;
     if let Some(package) = &package {
         let saved =
             upgrade::save_secrets(app.access.store(), package, &app.access.write_options(false)).await;
@@ -104,6 +105,17 @@ fn check_approved(change: &VersionChange, approved: Option<&String>) -> Result<(
         return Err(ApiError::new(StatusCode::CONFLICT, "Conflict", outdated()));
     }
     if change.problems.is_empty() { Ok(()) } else { Err(rejection(&change.problems)) }
+}
+
+/// The plan's digest is the confirmation, because clients of every release can send it.
+fn check_confirmed(plan: &UpdatePlan, options: &UpdateOptions) -> Result<(), ApiError> {
+    if plan.confirmations.is_empty() || options.digest.is_some() {
+        return Ok(());
+    }
+    let steps = plan.confirmations.join(" ");
+    let message =
+        format!("is required to confirm this update; get it with dryRun. Before you update: {steps}");
+    Err(rejection(&[Problem::new("digest", message)]))
 }
 
 /// What a package says about the update to it.
