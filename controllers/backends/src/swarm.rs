@@ -26,6 +26,10 @@ pub trait Swarm: Send + Sync {
     #[write(RemoveWorker, target = id)]
     async fn remove_worker(&self, id: &str) -> Result<(), BackendError>;
 
+    /// Lists the local images that have a digest but no tag, which is how Swarm pulls them.
+    #[read(InspectSwarm)]
+    async fn list_untagged_images(&self) -> Result<Vec<UntaggedImage>, BackendError>;
+
     /// `None` unless this machine manages Hearth's swarm.
     #[read(ReadWorkerToken, remote = WorkerToken)]
     async fn find_worker_token(&self) -> Result<Option<String>, BackendError>;
@@ -75,6 +79,22 @@ pub enum SwarmState {
 pub struct Worker {
     pub id: String,
     pub address: Ipv4Addr,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct UntaggedImage {
+    /// `repository@digest`.
+    pub reference: String,
+    pub usage: ImageUsage,
+}
+
+/// Which containers use an image, whether they are running or not.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub enum ImageUsage {
+    Unused,
+    /// Only containers that are not Hearth's replicas.
+    OtherContainer,
+    Replica,
 }
 
 /// The offered token, if it is one of this swarm. Root has approved only the fingerprint, and the server chose the token.

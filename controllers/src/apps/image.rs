@@ -41,6 +41,7 @@ pub use observe::ImageObservation;
 pub(crate) use pin::{find_image, pinned};
 pub(crate) use refresh::pull_result;
 pub(crate) use retention::History;
+pub use retention::kept_digests;
 
 mod canonical;
 mod credentials;
@@ -167,7 +168,7 @@ impl Controller for ImageController {
             select::<Container>(&self.store, |it| may_remove || it.image.image == desired.name())?;
         let mut superseded = refresh::find_superseded(&*self.images, desired, &containers).await?;
         if !superseded.is_empty() {
-            let kept = retention::kept_digests(&self.store)?;
+            let kept = kept_digests(&self.store)?;
             superseded.iter_mut().for_each(|image| image.is_used |= kept.contains(&image.digest));
         }
         let pull_obstacle = match &image {

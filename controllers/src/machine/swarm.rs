@@ -2,6 +2,7 @@
 //!
 //! - `formation`, in the server, keeps a SwarmMember for each machine while such an app exists.
 //! - `member`, in each agent, enters the swarm once root has approved that.
+//! - `images` removes the images that Swarm has pulled on workers, once no app needs them.
 //! - The Network controller creates an overlay for each app, and `container/replicas` the services.
 
 use hearth_engine::controller::Wait;
@@ -11,9 +12,11 @@ use hearth_meta::node::MAIN;
 use hearth_meta::{Reason, text};
 
 mod formation;
+mod images;
 mod member;
 
 pub use formation::keep_formed;
+pub use images::ListKeptDigests;
 pub(crate) use member::SwarmMemberController;
 
 pub(crate) fn manager_key() -> Key {

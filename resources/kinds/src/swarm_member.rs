@@ -47,6 +47,9 @@ pub struct SwarmMemberSpec {
     /// Subnet through which the machine reaches its replicas, as a /24. Defaults to a free one from Hearth's pool.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub subnet: Option<String>,
+    /// Images from `status.replicaImages` that no app needs, even for a rollback. Each is removed once no container uses it.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub obsolete_images: Vec<String>,
 }
 
 /// Address and identity of a swarm manager.
@@ -77,6 +80,9 @@ pub struct SwarmMemberStatus {
     /// Why the machine cannot join the swarm.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub obstacle: Option<String>,
+    /// Images that Swarm has pulled for replicas, as `repository@digest`. Only workers report them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub replica_images: Vec<String>,
 }
 
 impl HasCommonStatus for SwarmMemberStatus {

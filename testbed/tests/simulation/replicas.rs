@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use futures::FutureExt;
 use hearth_backends::swarm::{SwarmState, Worker};
-use hearth_backends::{Perimeter, Services, Swarm};
+use hearth_backends::{Images, Perimeter, Services, Swarm};
 use hearth_contracts::swarm::manager_runs_and_replaces_replicas;
 use hearth_fake::Behaviour;
 use hearth_simulation::settle::key;
@@ -144,6 +144,38 @@ fn approved_home(seed: u64, address: Ipv4Addr) -> Simulation {
         simulation.wait(MOMENT).unwrap();
     }
     simulation
+}
+
+#[test]
+fn worker_removes_only_obsolete_images_of_replicas() {
+    let mut simulation = approved_home(11, NEAR_ADDRESS);
+    let attic = simulation.machine_of("attic");
+    let pull =
+        |reference: &str| Images::pull(&attic, reference, None, &|_| {}).now_or_never().unwrap().unwrap();
+    let find = |reference: &str| Images::inspect(&attic, reference).now_or_never().unwrap().unwrap();
+    let pinned = |digest: &str| format!("registry.home/web@{digest}");
+    let container = simulation.store().get(&key("Container", "pages-web")).unwrap();
+    let previous = pinned(container.spec()["image"]["digest"].as_str().unwrap());
+    let [obsolete, running, foreign] =
+        ["a", "b", "c"].map(|digit| pinned(&format!("sha256:{}", digit.repeat(64))));
+    pull("registry.home/web:9");
+    let tagged = pinned(&find("registry.home/web:9").unwrap().digest.unwrap());
+    // A replica has used every image except `foreign`.
+    let images = [obsolete, previous, running, tagged, foreign];
+    images.iter().for_each(|reference| pull(reference));
+    let list_present = || images.each_ref().map(|reference| find(reference).is_some());
+    attic.set_replica_images(&images[..4]);
+    change(&mut simulation, &pages(2, &json!({})));
+    simulation.wait(MOMENT * 4).unwrap();
+
+    attic.set_replica_images(&images[2..3]);
+    simulation.wait(MOMENT * 4).unwrap();
+    assert_eq!(list_present(), [false, true, true, true, true]);
+
+    simulation.delete("App", "pages");
+    simulation.wait(MOMENT * 2).unwrap();
+    assert_eq!(list_present(), [false, false, false, true, true]);
+    assert!(simulation.store().get(&key("SwarmMember", "/attic")).is_none());
 }
 
 /// Reports `attic` to the fake manager, and waits until it has a replica.

@@ -7,9 +7,12 @@ use std::sync::{MutexGuard, PoisonError};
 
 use async_trait::async_trait;
 use futures::FutureExt;
-use hearth_backends::swarm::{Membership, ObservedSwarm, SwarmState, Worker, check_token};
+use hearth_backends::swarm::{
+    ImageUsage, Membership, ObservedSwarm, SwarmState, UntaggedImage, Worker, check_token,
+};
 use hearth_backends::{BackendError, Networks, Swarm};
 use hearth_kinds::swarm_member::parse_fingerprint;
+use hearth_meta::labels::REPLICA_OF;
 use http::{Method, Request};
 use serde_json::{Value, json};
 
@@ -82,6 +85,10 @@ impl Swarm for Docker {
         let path = format!("/swarm/update?rotateWorkerToken=true&version={}", swarm["Version"]["Index"]);
         self.post(&path, &swarm["Spec"]).await?;
         self.delete(&format!("/nodes/{}?force=true", check_name(id)?)).await
+    }
+
+    async fn list_untagged_images(&self) -> Result<Vec<UntaggedImage>, BackendError> {
+        Ok(parse_untagged(&self.load("/images/json").await?, &self.load("/containers/json?all=true").await?))
     }
 
     async fn find_worker_token(&self) -> Result<Option<String>, BackendError> {
@@ -171,6 +178,30 @@ fn parse_worker(node: &Value) -> Option<Worker> {
     (node["Spec"]["Role"] == "worker").then_some(worker)
 }
 
+fn parse_untagged(images: &Value, containers: &Value) -> Vec<UntaggedImage> {
+    // Older versions of Docker list `<none>` as a name, and the containerd image store lists a digest as a tag.
+    let names =
+        |list: &Value| Vec::from_iter(items(list).filter_map(text).filter(|name| !name.starts_with('<')));
+    let usage_by = |container: &Value| {
+        if container["Labels"][REPLICA_OF].is_string() {
+            ImageUsage::Replica
+        } else {
+            ImageUsage::OtherContainer
+        }
+    };
+    let mut untagged = Vec::new();
+    for image in items(images).filter(|image| names(&image["RepoTags"]).iter().all(|name| name.contains('@')))
+    {
+        let users = items(containers).filter(|container| container["ImageID"] == image["Id"]);
+        let usage = users.map(usage_by).max().unwrap_or(ImageUsage::Unused);
+        untagged.extend(
+            names(&image["RepoDigests"]).into_iter().map(|reference| UntaggedImage { reference, usage }),
+        );
+    }
+    untagged.sort();
+    untagged
+}
+
 fn find_obstacle(info: &Value, is_member: bool) -> Option<String> {
     let version = info["ServerVersion"].as_str().unwrap_or_default();
     // Docker adds `+firewalld` to the name where that runs.
@@ -198,7 +229,32 @@ fn find_obstacle(info: &Value, is_member: bool) -> Option<String> {
 
 #[cfg(test)]
 mod tests {
-    use super::{find_obstacle, json};
+    use super::{ImageUsage, REPLICA_OF, find_obstacle, json, parse_untagged};
+
+    #[test]
+    fn lists_untagged_images_with_their_usage() {
+        let images = json!([
+            { "Id": "1", "RepoTags": [], "RepoDigests": ["web@sha256:1"] },
+            { "Id": "2", "RepoTags": ["web@sha256:2"], "RepoDigests": ["web@sha256:2"] },
+            { "Id": "3", "RepoTags": ["<none>:<none>"], "RepoDigests": ["web@sha256:3"] },
+            { "Id": "tagged", "RepoTags": ["web:4"], "RepoDigests": ["web@sha256:4"] },
+            { "Id": "built", "RepoTags": null, "RepoDigests": ["<none>@<none>"] },
+        ]);
+        let containers = json!([
+            { "ImageID": "1", "Labels": { REPLICA_OF: "uid" } },
+            { "ImageID": "1", "Labels": {} },
+            { "ImageID": "2", "Labels": null },
+        ]);
+        let listed = parse_untagged(&images, &containers);
+        assert_eq!(
+            Vec::from_iter(listed.iter().map(|image| (image.reference.as_str(), image.usage))),
+            [
+                ("web@sha256:1", ImageUsage::Replica),
+                ("web@sha256:2", ImageUsage::OtherContainer),
+                ("web@sha256:3", ImageUsage::Unused),
+            ]
+        );
+    }
 
     #[test]
     fn names_what_keeps_docker_from_swarm() {

@@ -52,6 +52,12 @@ impl Image {
     pub(crate) fn has_tag(&self, tag: &str) -> bool {
         self.tags.contains(tag)
     }
+
+    /// The image's `repository@digest` names, unless it has a tag.
+    pub(crate) fn list_untagged_names(&self) -> impl Iterator<Item = String> {
+        let digests = self.digests.iter().filter(|_| self.tags.is_empty());
+        digests.map(|(repository, digest)| format!("{repository}@{digest}"))
+    }
 }
 
 /// What the image sets for its containers.

@@ -8,7 +8,9 @@ use std::net::Ipv4Addr;
 
 use async_trait::async_trait;
 use hearth_backends::services::{NewService, ObservedService, Task, TaskState};
-use hearth_backends::swarm::{Membership, ObservedSwarm, SwarmState, Worker, check_token};
+use hearth_backends::swarm::{
+    ImageUsage, Membership, ObservedSwarm, SwarmState, UntaggedImage, Worker, check_token,
+};
 use hearth_backends::{BackendError, Op, Services, Swarm};
 use hearth_meta::labels::APPLIED_HASH;
 use serde::{Deserialize, Serialize};
@@ -24,6 +26,9 @@ pub(crate) struct Cluster {
     workers: Vec<Worker>,
     ready_nodes: BTreeMap<String, u64>,
     services: BTreeMap<String, FakeService>,
+    /// On a worker: the images of its replicas, as `repository@digest`.
+    #[serde(default)]
+    replica_images: Vec<String>,
     /// The addresses that pass the packet filter.
     pub(crate) filter: Vec<Ipv4Addr>,
 }
@@ -55,6 +60,11 @@ impl Machine {
             state.swarm.ready_nodes.extend(is_ready.then(|| (worker.id.clone(), state.last_id)));
             schedule(state);
         });
+    }
+
+    /// On a worker: Swarm has replaced its replicas with those of these images, which the test has pulled by digest.
+    pub fn set_replica_images(&self, references: &[String]) {
+        self.update(|state| state.swarm.replica_images = references.to_vec());
     }
 }
 
@@ -140,6 +150,26 @@ impl Swarm for Machine {
             state.swarm.ready_nodes.remove(id);
             schedule(state);
             Ok(())
+        })
+        .await
+    }
+
+    async fn list_untagged_images(&self) -> Result<Vec<UntaggedImage>, BackendError> {
+        self.call(Op::InspectSwarm, "", |state| {
+            let mut untagged = Vec::new();
+            for image in state.images.values() {
+                for reference in image.list_untagged_names() {
+                    let usage = if state.swarm.replica_images.contains(&reference) {
+                        ImageUsage::Replica
+                    } else if state.containers.values().any(|container| container.image_id == image.id) {
+                        ImageUsage::OtherContainer
+                    } else {
+                        ImageUsage::Unused
+                    };
+                    untagged.push(UntaggedImage { reference, usage });
+                }
+            }
+            Ok(untagged)
         })
         .await
     }

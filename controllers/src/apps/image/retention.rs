@@ -67,7 +67,10 @@ impl<'a> History<'a> {
 }
 
 /// The digests that any app keeps, since several may use the same tag.
-pub(super) fn kept_digests(store: &Store) -> Result<BTreeSet<String>, Unavailable> {
+///
+/// # Errors
+/// A stored resource cannot be read.
+pub fn kept_digests(store: &Store) -> Result<BTreeSet<String>, Unavailable> {
     let mut digests = BTreeSet::new();
     for app in store
         .read_all::<App>(&Query::of::<App>())

@@ -13,6 +13,7 @@ use hearth_kinds::swarm_member::SwarmIdentity;
 use hearth_kinds::{App, Machine, Network, SwarmMember, SwarmMemberSpec};
 use hearth_meta::node::{ANY, MAIN};
 
+use super::images::{KeptDigests, ListKeptDigests};
 use super::list_members;
 use crate::support::machines::Machines;
 use crate::support::silence::is_away;
@@ -24,7 +25,13 @@ const INTERVAL: Duration = Duration::from_secs(2);
 type Outcome = Result<(), Box<dyn Error + Send + Sync>>;
 
 /// Runs until the store is closed. A failure is reported, and the next pass tries again.
-pub async fn keep_formed(store: Store, machines: Arc<dyn Machines>, report: impl Fn(&str, &dyn Error)) {
+pub async fn keep_formed(
+    store: Store,
+    machines: Arc<dyn Machines>,
+    list_kept: ListKeptDigests,
+    report: impl Fn(&str, &dyn Error),
+) {
+    let mut kept = KeptDigests::new(list_kept);
     while !store.is_closed() {
         let Ok(mut networks) = store.watch(Query::of::<Network>(), None) else { return };
         let (members, needed) = (list_members(&store), list_needed(&store));
@@ -38,6 +45,10 @@ pub async fn keep_formed(store: Store, machines: Arc<dyn Machines>, report: impl
         for name in names.into_iter().filter(|_| store.observe_only().is_none()) {
             let formation =
                 Formation { store: &store, machines: &*machines, members: &members, needed: &needed };
+            // This comes first, so that a member also removes the last app's images before it is deleted.
+            if let Err(error) = formation.mark_obsolete_images(name, &mut kept).await {
+                report(name, &*error);
+            }
             if let Err(error) = formation.keep(name).await {
                 report(name, &*error);
             }
@@ -67,6 +78,17 @@ struct Formation<'a> {
 }
 
 impl Formation<'_> {
+    async fn mark_obsolete_images(&self, name: &str, kept: &mut KeptDigests) -> Outcome {
+        let Some(member) = self.find(name).filter(|it| !it.is_terminating()) else { return Ok(()) };
+        let obsolete = kept.list_obsolete(self.store, member).map_err(|error| error.0.to_string())?;
+        if obsolete != member.spec.obsolete_images {
+            let (key, options) = (Key::of::<SwarmMember>("", name), WriteOptions::controller("swarm"));
+            let edit = move |spec: &mut SwarmMemberSpec| spec.obsolete_images.clone_from(&obsolete);
+            self.store.update_spec::<SwarmMember>(&key, &options, edit).await?;
+        }
+        Ok(())
+    }
+
     async fn keep(&self, name: &str) -> Outcome {
         let (key, options) = (Key::of::<SwarmMember>("", name), WriteOptions::controller("swarm"));
         match (self.find(name), self.declare(name)) {
@@ -83,7 +105,8 @@ impl Formation<'_> {
                 if (&stored.spec.manager, &stored.spec.peers) != (&spec.manager, &spec.peers) =>
             {
                 let edit = move |old: &mut SwarmMemberSpec| {
-                    *old = SwarmMemberSpec { excluded: old.excluded, ..spec.clone() }
+                    let obsolete_images = std::mem::take(&mut old.obsolete_images);
+                    *old = SwarmMemberSpec { excluded: old.excluded, obsolete_images, ..spec.clone() };
                 };
                 self.store.update_spec::<SwarmMember>(&key, &options, edit).await?;
             }

@@ -2,7 +2,7 @@
 //!
 //! - **Reads** the approval, Docker's state, the machine's addresses and its packet filter.
 //! - **Owns** the membership, and the rules that close the swarm's ports to others. The manager also removes workers that
-//!   are no peers any more.
+//!   are no peers any more, and a worker removes the obsolete images of its replicas.
 //! - **Triggered by** the SwarmMember, and by a change of what it reads, within a minute.
 //! - **A machine that cannot take part** says why in `status.obstacle`. That is a failure only on the manager.
 
@@ -10,7 +10,7 @@ use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr};
 
 use async_trait::async_trait;
-use hearth_backends::swarm::{Membership, ObservedSwarm, SwarmState, Worker};
+use hearth_backends::swarm::{ImageUsage, Membership, ObservedSwarm, SwarmState, UntaggedImage, Worker};
 use hearth_backends::{BackendError, Backends};
 use hearth_engine::controller::{
     Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step, StepContext,
@@ -21,6 +21,7 @@ use hearth_kinds::home_network::IpNet;
 use hearth_kinds::{SwarmMember, SwarmMemberSpec, SwarmMemberStatus};
 use hearth_meta::{Reason, SignedDuration, Text, Timestamp, text};
 
+use super::images;
 use crate::support::approval::CheckApproval;
 use crate::support::errors::{step_error, unavailable};
 use crate::support::ready::ready_condition;
@@ -45,6 +46,16 @@ pub(crate) struct MemberObservation {
     goal: Option<Membership>,
     /// The addresses that should pass the packet filter, if it differs.
     new_filter: Option<Vec<Ipv4Addr>>,
+    /// The images that Swarm has pulled for replicas. `None` on the manager, and if Docker cannot list them.
+    images: Option<Vec<UntaggedImage>>,
+}
+
+impl MemberObservation {
+    fn list_image_removals(&self, spec: &SwarmMemberSpec) -> Vec<MemberStep> {
+        let unused = self.images.iter().flatten().filter(|image| image.usage == ImageUsage::Unused);
+        let obsolete = unused.filter(|image| spec.obsolete_images.contains(&image.reference));
+        obsolete.map(|image| MemberStep::RemoveImage(image.reference.clone())).collect()
+    }
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -53,6 +64,7 @@ pub(crate) enum MemberStep {
     WriteFilter(Vec<Ipv4Addr>),
     Enter(Membership),
     RemoveWorker(Worker),
+    RemoveImage(String),
 }
 
 impl SwarmMemberController {
@@ -73,7 +85,17 @@ impl SwarmMemberController {
         let members = goal.iter().flat_map(|goal| spec.peers.iter().copied().chain([goal.address]));
         let members = Vec::from_iter(BTreeSet::from_iter(members));
         let has_filter = self.backends.perimeter.has_swarm_filter(&members).await.map_err(unavailable)?;
-        Ok(MemberObservation { swarm, missing_approval, goal, new_filter: (!has_filter).then_some(members) })
+        // A failure to list images must not keep the machine from joining or leaving.
+        let untagged =
+            if spec.manager.is_some() { self.backends.swarm.list_untagged_images().await.ok() } else { None };
+        let images = untagged.map(|untagged| images::select_own(member, untagged));
+        Ok(MemberObservation {
+            swarm,
+            missing_approval,
+            goal,
+            new_filter: (!has_filter).then_some(members),
+            images,
+        })
     }
 
     /// The address in the swarm, which stays while the machine has it; `None` if it is in another network than the manager.
@@ -113,6 +135,11 @@ fn plan(desired: &Desired<SwarmMember>, observed: &MemberObservation) -> Plan<Me
     if let Some(members) = &observed.new_filter {
         // After leaving and before entering, so that the ports are not open in between.
         return step(MemberStep::WriteFilter(members.clone()));
+    }
+    let removals = observed.list_image_removals(spec);
+    // Cleaning up never delays joining.
+    if !removals.is_empty() && (goal.is_none() || swarm.state == SwarmState::Active) {
+        return Plan::steps(removals);
     }
     let Some(goal) = goal else {
         return match (&swarm.obstacle, &observed.missing_approval) {
@@ -172,7 +199,9 @@ impl Controller for SwarmMemberController {
     }
 
     fn diff(&self, desired: &Desired<SwarmMember>, observed: &MemberObservation) -> Comparison {
-        let has_left = observed.swarm.membership.is_none() && observed.new_filter.is_none();
+        let has_left = observed.swarm.membership.is_none()
+            && observed.new_filter.is_none()
+            && observed.list_image_removals(&desired.object.spec).is_empty();
         if desired.deleting && has_left { Comparison::Absent } else { Comparison::Owned(Vec::new()) }
     }
 
@@ -202,12 +231,18 @@ impl Controller for SwarmMemberController {
         _: &Desired<SwarmMember>,
         _: &StepContext,
     ) -> Result<(), StepError> {
-        let Backends { swarm, perimeter, .. } = &self.backends;
+        let Backends { swarm, perimeter, images, .. } = &self.backends;
         match step {
             MemberStep::Leave => swarm.leave().await,
             MemberStep::WriteFilter(members) => perimeter.write_swarm_filter(members).await,
             MemberStep::Enter(membership) => swarm.enter(membership).await,
             MemberStep::RemoveWorker(worker) => swarm.remove_worker(&worker.id).await,
+            MemberStep::RemoveImage(reference) => match images.remove(reference).await {
+                Err(BackendError::Conflict(why)) => {
+                    return Err(StepError::new(Reason::NotManaged, Text::detail(why)));
+                }
+                result => result,
+            },
         }
         .map_err(step_error)
     }
@@ -220,7 +255,7 @@ impl Controller for SwarmMemberController {
     ) -> StatusReport<SwarmMember> {
         let mut common = outcome.common_status(desired.deleting, observed.map(|_| ()), Reason::InSync);
         let conditions = vec![ready_condition(observed.map(|_| matches!(outcome, Outcome::InSync)), &common)];
-        let Ok(MemberObservation { swarm, goal, .. }) = observed else {
+        let Ok(MemberObservation { swarm, goal, images, .. }) = observed else {
             let status = SwarmMemberStatus { common, ..desired.object.status.clone().unwrap_or_default() };
             return StatusReport { status, conditions };
         };
@@ -233,8 +268,18 @@ impl Controller for SwarmMemberController {
             ))
         });
         let address = goal.as_ref().map(|goal| goal.address);
+        let mut replica_images: Vec<String> = match images {
+            Some(images) => images.iter().map(|image| image.reference.clone()).collect(),
+            None => desired.object.status.iter().flat_map(|status| status.replica_images.clone()).collect(),
+        };
+        // Docker refuses to remove an image that the user needs, for example as the base of a build.
+        if let Outcome::Failed { step: MemberStep::RemoveImage(refused), error, .. } = outcome
+            && error.reason == Reason::NotManaged
+        {
+            replica_images.retain(|reference| reference != refused);
+        }
         StatusReport {
-            status: SwarmMemberStatus { common, address, node_id, fingerprint, obstacle },
+            status: SwarmMemberStatus { common, address, node_id, fingerprint, obstacle, replica_images },
             conditions,
         }
     }
@@ -249,6 +294,7 @@ impl Step for MemberStep {
             Self::RemoveWorker(worker) => {
                 text!(RemoveSwarmWorker, "Remove {address} from the swarm", address = worker.address)
             }
+            Self::RemoveImage(reference) => text!(RemoveImage, "Remove image {reference}"),
         }
     }
 
@@ -265,6 +311,7 @@ impl Step for MemberStep {
                 "Removed",
                 text!(SwarmWorkerRemoved, "Removed {address} from the swarm", address = worker.address),
             ),
+            Self::RemoveImage(reference) => ("Removed", text!(ImageRemoved, "Removed image {reference}")),
         }
     }
 }

@@ -168,6 +168,7 @@ pub async fn start_controllers(
     let swarm = hearth_controllers::machine::swarm::keep_formed(
         store.clone(),
         joined.with_main(backends.clone()),
+        hearth_controllers::apps::image::kept_digests,
         |name, error| {
             tracing::warn!(name, %error, "cannot keep a machine in the swarm");
         },
