@@ -63,7 +63,7 @@ mod inspect;
 mod error;
 
 pub use crate::disk_space::DiskSpace;
-pub use caller::CallerAccess;
+pub use caller::{CallerAccess, VisiblePast};
 pub use cipher::KEY_BYTES;
 pub(crate) use cipher::hex;
 pub use copies::{CopyFile, CopyInterval, CopyStatus, copy_offline, list as list_copies};

@@ -4,12 +4,13 @@
 //! check fields that need a permission of their own (such as devices), and names the holder of a claim only to callers
 //! who may see that object.
 
+use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
 
 use hearth_meta::overrides::OwnershipNotice;
-use hearth_meta::{KindInfo, Text, Timestamp};
+use hearth_meta::{KindInfo, Text};
 
-use super::Store;
+use super::{Store, WriteError};
 use crate::object::Key;
 
 /// The access of one caller.
@@ -35,6 +36,40 @@ pub trait CallerAccess: Send + Sync {
     fn notify(&self, _notice: OwnershipNotice) {}
 }
 
+/// The part of a namespace's past that a caller may know. An earlier namespace of the same name belonged to somebody
+/// else. Dates cannot distinguish the two, since the clock may have been wrong.
+#[derive(Clone, Debug)]
+pub enum VisiblePast {
+    /// The caller sees all namespaces.
+    All,
+    /// The namespace does not exist.
+    Nothing,
+    /// Only the current namespace, which was created with this resourceVersion.
+    Current { uid: String, since: i64, is_name_reused: bool },
+}
+
+impl VisiblePast {
+    /// Whether the caller may know of the write with this resourceVersion.
+    pub fn includes_version(&self, resource_version: i64) -> bool {
+        match self {
+            Self::All => true,
+            Self::Nothing => false,
+            Self::Current { since, .. } => *since <= resource_version,
+        }
+    }
+
+    /// Whether the caller may know of something that was recorded with these namespace UIDs. Earlier releases recorded
+    /// none, which is unambiguous only if the name was never reused.
+    pub fn includes_namespace(&self, recorded: &[String]) -> bool {
+        match self {
+            Self::All => true,
+            Self::Nothing => false,
+            Self::Current { is_name_reused, .. } if recorded.is_empty() => !is_name_reused,
+            Self::Current { uid, .. } => recorded.contains(uid),
+        }
+    }
+}
+
 impl Store {
     /// The same store with the access of one caller.
     #[must_use]
@@ -42,13 +77,58 @@ impl Store {
         Self { caller: Some(caller), ..self.clone() }
     }
 
-    /// Whether the caller may know what a namespace contained at that time. An earlier namespace of the same name
-    /// belonged to somebody else, so only callers who see all namespaces may.
-    pub fn can_see_past(&self, namespace: &str, at: Timestamp) -> bool {
+    /// Whether the caller may know of every namespace, including deleted ones.
+    pub fn can_see_all_namespaces(&self) -> bool {
         let (Some(caller), Some(kind)) = (&self.caller, self.kind("Namespace")) else { return true };
-        let key = |name| Key::new("Namespace", "", name);
-        let created = self.get(&key(namespace)).and_then(|found| found.metadata.creation_timestamp.clone());
-        created.is_some_and(|created| created.0.as_second() <= at.as_second())
-            || caller.can_see(kind, &key(""))
+        caller.can_see(kind, &Key::new("Namespace", "", ""))
+    }
+
+    /// What the caller may know of a namespace's past. Call it after reading the records that it filters.
+    ///
+    /// # Errors
+    /// A storage error.
+    pub async fn visible_past(&self, namespace: &str) -> Result<VisiblePast, WriteError> {
+        if self.can_see_all_namespaces() {
+            return Ok(VisiblePast::All);
+        }
+        let key = Key::new("Namespace", "", namespace);
+        let Some(current) = self.get(&key) else { return Ok(VisiblePast::Nothing) };
+        let mut creations = self.history(&key).await?;
+        creations.retain(|row| ["create", "restore"].contains(&row.verb.as_str()));
+        Ok(creations.last().map_or(VisiblePast::Nothing, |row| VisiblePast::Current {
+            uid: current.uid().to_owned(),
+            since: row.resource_version,
+            is_name_reused: creations.len() > 1,
+        }))
+    }
+
+    /// [`Store::visible_past`] for several namespaces, by name.
+    ///
+    /// # Errors
+    /// A storage error.
+    pub async fn visible_pasts(
+        &self,
+        namespaces: BTreeSet<String>,
+    ) -> Result<BTreeMap<String, VisiblePast>, WriteError> {
+        let mut pasts = BTreeMap::new();
+        for namespace in namespaces {
+            let past = self.visible_past(&namespace).await?;
+            pasts.insert(namespace, past);
+        }
+        Ok(pasts)
+    }
+
+    /// Maps the UID of each object of this kind that a namespace of this name ever contained to the UID of that
+    /// namespace. It reads the whole audit log, except for routine entries.
+    ///
+    /// # Errors
+    /// A storage error.
+    pub async fn namespace_uids_of(
+        &self,
+        kind: &str,
+        namespace: &str,
+    ) -> Result<BTreeMap<String, String>, WriteError> {
+        let _reading = self.inner.hooks.start_read().await;
+        self.inner.reader.namespace_uids_of(kind, namespace).await
     }
 }

@@ -169,6 +169,8 @@ pub struct EventRecord {
     pub count: i64,
     pub first_at: Timestamp,
     pub last_at: Timestamp,
+    /// The UID that its namespace had; empty if there was no such namespace. `None` in rows of earlier releases.
+    namespace_uid: Option<String>,
 }
 
 impl EventRecord {
@@ -199,6 +201,7 @@ impl EventRecord {
             count: row.try_get("count")?,
             first_at: time("first_at")?,
             last_at: time("last_at")?,
+            namespace_uid: row.try_get::<Option<String>, _>("namespace_uid").ok().flatten(),
         })
     }
 }
@@ -267,15 +270,21 @@ impl Store {
         query: &EventQuery,
         since: Option<Timestamp>,
     ) -> Result<Vec<EventRecord>, WriteError> {
-        let _reading = self.inner.hooks.start_read().await;
-        let mut records = self.inner.reader.events(query, since).await?;
+        let mut records = {
+            let _reading = self.inner.hooks.start_read().await;
+            self.inner.reader.events(query, since).await?
+        };
+        let namespaces = records.iter().filter_map(|record| record.event.about.namespace.clone()).collect();
+        let pasts = self.visible_pasts(namespaces).await?;
         records.retain(|record| {
-            record
-                .event
-                .about
-                .namespace
-                .as_deref()
-                .is_none_or(|namespace| self.can_see_past(namespace, record.last_at))
+            let Some(namespace) = &record.event.about.namespace else { return true };
+            // A namespace is empty when it is deleted, so an existing object belongs to the current one.
+            let is_of_existing_object = || {
+                let object = self.by_uid(&record.event.uid);
+                object.is_some_and(|object| object.metadata.namespace.as_ref() == Some(namespace))
+            };
+            pasts[namespace].includes_namespace(record.namespace_uid.as_slice())
+                || record.namespace_uid.is_none() && is_of_existing_object()
         });
         Ok(records)
     }

@@ -27,12 +27,18 @@ pub(super) fn newest() -> i64 {
     i64::try_from(MIGRATIONS.len()).unwrap_or(i64::MAX)
 }
 
-/// Adds the column for the codes of events. It is no part of a schema version: a program that does not know it can use
-/// the file all the same, so that a failed update of Hearth can go back to that program.
-pub(super) async fn add_event_codes(connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
-    let count = "SELECT count(*) FROM pragma_table_info('events') WHERE name = 'coded'";
-    if sqlx::query_scalar::<_, i64>(count).fetch_one(&mut *connection).await? == 0 {
-        connection.execute("ALTER TABLE events ADD COLUMN coded TEXT").await?;
+/// Adds the columns for the codes of events and the UIDs of their namespaces. They are no part of a schema version: a
+/// program that does not know them can use the file all the same, so that a failed update of Hearth can go back to that
+/// program.
+pub(super) async fn add_event_columns(connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
+    let count = "SELECT count(*) FROM pragma_table_info('events') WHERE name = ?";
+    for (column, add) in [
+        ("coded", "ALTER TABLE events ADD COLUMN coded TEXT"),
+        ("namespace_uid", "ALTER TABLE events ADD COLUMN namespace_uid TEXT"),
+    ] {
+        if sqlx::query_scalar::<_, i64>(count).bind(column).fetch_one(&mut *connection).await? == 0 {
+            connection.execute(add).await?;
+        }
     }
     Ok(())
 }

@@ -228,7 +228,7 @@ async fn read_contents(
         (stored.number(meta::COMPACTED), stored.number(meta::MIN_WATCH_VERSION));
     load::check_changes(connection, compacted_up_to.max(min_watch_version)).await?;
     load::check_history(connection).await?;
-    migrations::add_event_codes(connection).await?;
+    migrations::add_event_columns(connection).await?;
     routine_history::ensure_table(connection).await?;
     let mut loaded = load::load(connection, cipher, compacted_up_to).await?;
     // The migration stores this value without a checksum.

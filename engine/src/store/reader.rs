@@ -86,6 +86,28 @@ impl Reader {
         Ok(former_objects)
     }
 
+    pub(super) async fn namespace_uids_of(
+        &self,
+        kind: &str,
+        namespace: &str,
+    ) -> Result<BTreeMap<String, String>, WriteError> {
+        let sql = "SELECT kind, uid FROM history WHERE verb IN ('create', 'restore')
+                   AND (kind = ?1 AND namespace = ?2 OR kind = 'Namespace' AND name = ?2) ORDER BY id";
+        let mut connection = self.connection.lock().await;
+        let connection = connection.as_mut().ok_or(WriteError::Closed)?;
+        let rows = sqlx::query(sql).bind(kind).bind(namespace).fetch_all(connection).await?;
+        let (mut uids, mut namespace_uid) = (BTreeMap::new(), None);
+        for row in rows {
+            let uid: String = row.try_get("uid")?;
+            if row.try_get::<&str, _>("kind")? == "Namespace" {
+                namespace_uid = Some(uid);
+            } else if let Some(namespace_uid) = &namespace_uid {
+                uids.insert(uid, namespace_uid.clone());
+            }
+        }
+        Ok(uids)
+    }
+
     pub(super) async fn history_page(&self, query: HistoryQuery) -> Result<Vec<HistoryEntry>, WriteError> {
         let sql =
             "SELECT * FROM history WHERE rv < ? AND (? OR source != 'controller') ORDER BY id DESC LIMIT ?";

@@ -39,14 +39,19 @@ macro_rules! insert_history {
 pub(super) const INSERT_HISTORY: &str = insert_history!("history");
 pub(super) const INSERT_ROUTINE_HISTORY: &str = insert_history!("routine_history");
 
+/// An event that repeats one of an earlier namespace of the same name does not inherit its count and first time.
 pub(super) const UPSERT_EVENTS: &str = "INSERT INTO events
-    (uid, kind, namespace, name, type, reason, message, coded, reporter, count, first_at, last_at)
+    (uid, kind, namespace, name, type, reason, message, coded, reporter, count, first_at, last_at, namespace_uid)
     SELECT value ->> 'uid', value ->> 'kind', value ->> 'namespace', value ->> 'name', value ->> 'type',
            value ->> 'reason', value ->> 'message', value ->> 'coded', value ->> 'reporter', 1,
-           value ->> 'at', value ->> 'at'
-    FROM json_each(?) WHERE true ORDER BY key
-    ON CONFLICT (namespace, kind, name, uid, type, reason, message) 
-    DO UPDATE SET count = count + 1, coded = excluded.coded, last_at = excluded.last_at";
+           value ->> 'at', value ->> 'at',
+           coalesce((SELECT uid FROM changes WHERE rv = (SELECT rv FROM standing
+                     WHERE kind = 'Namespace' AND namespace = '' AND name = (event.value ->> 'namespace'))), '')
+    FROM json_each(?) AS event WHERE true ORDER BY key
+    ON CONFLICT (namespace, kind, name, uid, type, reason, message)
+    DO UPDATE SET count = iif(namespace_uid != excluded.namespace_uid, 1, count + 1),
+                  first_at = iif(namespace_uid != excluded.namespace_uid, excluded.first_at, first_at),
+                  coded = excluded.coded, last_at = excluded.last_at, namespace_uid = excluded.namespace_uid";
 
 pub(super) const UPSERT_INTENTS: &str = "INSERT INTO intents (uid, body, sum)
     SELECT value ->> 'uid', value ->> 'body', value ->> 'sum' FROM json_each(?) WHERE true ORDER BY key

@@ -68,6 +68,9 @@ pub struct HealthIssueStatus {
     /// The Apps, Folders and other objects affected by the issue.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub affects: Vec<ObjectRef>,
+    /// UIDs of the affected objects' namespaces, which distinguish users who had the same username.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub namespace_uids: Vec<String>,
     /// Whether the issue affects all apps and all of Hearth's own folders.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub machine_wide: bool,
@@ -109,6 +112,9 @@ pub struct PastOccurrence {
     /// The objects that were affected.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub affects: Vec<ObjectRef>,
+    /// UIDs of the affected objects' namespaces.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub namespace_uids: Vec<String>,
     /// Time at which the occurrence began.
     #[schemars(with = "hearth_meta::schema_types::DateTime")]
     pub since: Time,

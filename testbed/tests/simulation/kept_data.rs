@@ -3,7 +3,9 @@
 use std::time::Duration;
 
 use hearth_backends::volumes::DataDir;
+use hearth_engine::Clock;
 use hearth_fake::FILMS_UUID;
+use hearth_meta::SignedDuration;
 use hearth_meta::labels::{IGNORE_KEPT_DATA, USE_KEPT_DATA};
 use hearth_simulation::crash::{Change, CrashPoint, for_each_crash};
 use hearth_simulation::invariants::all_containers;
@@ -145,9 +147,26 @@ fn later_user_of_the_same_name_gets_no_kept_data() {
     assert!(photos(&simulation, &of_household).is_empty());
     simulation.delete("User", "/ben");
     simulation.wait(3 * MINUTE).unwrap();
+    set_clock_back(&simulation);
     invite_ben(&mut simulation);
     let stored = apply(&mut simulation, &annotated(app, USE_KEPT_DATA, &id));
     assert!(photos(&simulation, &stored).is_empty());
+}
+
+fn set_clock_back(simulation: &Simulation) {
+    simulation.clock.set_wall(simulation.clock.now() - SignedDuration::from_hours(1));
+}
+
+#[test]
+fn user_keeps_their_data_after_the_clock_went_back() {
+    let (mut simulation, mut app) = (home(3, &[]), album(1));
+    app["metadata"]["namespace"] = "ben".into();
+    simulation.apply(&object("User", "ben", &json!({})));
+    simulation.wait(MINUTE).unwrap();
+    set_clock_back(&simulation);
+    leave_data(&mut simulation, &app, "beach");
+    let stored = apply(&mut simulation, &app);
+    assert_eq!(photos(&simulation, &stored), ["beach"]);
 }
 
 #[test]

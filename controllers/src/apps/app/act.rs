@@ -12,7 +12,7 @@ use hearth_meta::labels::{AUTOMATIC_REQUEST_PREFIX, OWNER_UID, RESTART_REQUESTED
 use hearth_meta::{Reason, Text, text};
 
 use super::observe::list_children;
-use super::record::{RECORD, deletion_record};
+use super::record::{Origin, RECORD, deletion_record};
 use super::update::journal::Journal;
 use super::{AppController, AppObservation, AppStep};
 use crate::support::errors::step_error;
@@ -165,7 +165,7 @@ impl AppController {
         };
         self.note_kept_data(desired).await.map_err(write_failed)?;
         let children = list_children(&self.store, desired);
-        let record = deletion_record(&desired.object, self.store.lineage(), &children);
+        let record = deletion_record(&desired.object, &Origin::of(&self.store, &desired.object), &children);
         files.insert(RECORD.to_owned(), record);
         self.files.save_files(desired.uid(), &files).await.map_err(step_error)
     }

@@ -24,7 +24,7 @@ use crate::support::triggers::wait_for_machine;
 
 mod search;
 
-pub use search::{FIRST_CREATED_AT, has_kept_data, is_of_earlier_user};
+pub use search::{DataOwner, EARLIER_APPS, find_data_owner, has_kept_data, list_earlier_apps};
 
 /// The data of deleted apps that a new app has neither used nor ignored, newest first.
 #[derive(Debug, Default)]

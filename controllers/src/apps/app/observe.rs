@@ -23,7 +23,9 @@ use super::databases::Unsaved;
 use super::image_volumes::image_mounts;
 use super::kept_data::KeptCopies;
 use super::moving::Moving;
-use super::record::{RECORD, belongs_to_existing_app, has_same_source, read_app, reconcile_request, record};
+use super::record::{
+    Origin, RECORD, belongs_to_existing_app, has_same_source, read_app, reconcile_request, record,
+};
 use super::render::Rendering;
 use super::storage::StorageObservation;
 use super::update::observe::UpdateObservation;
@@ -221,7 +223,7 @@ impl AppController {
             },
             (None, None) => Files::new(),
         };
-        files.insert(RECORD.to_owned(), record(app, self.store.lineage(), children));
+        files.insert(RECORD.to_owned(), record(app, &Origin::of(&self.store, app), children));
         Ok(Ok(files))
     }
 }

@@ -8,11 +8,12 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use hearth_engine::Object;
+use hearth_engine::{Key, Object, Store};
 use hearth_kinds::container::{EnvVar, MountedFile};
+use hearth_kinds::core::Namespace;
 use hearth_kinds::kind::AppPart;
 use hearth_kinds::registry::Entry;
-use hearth_kinds::{App, Container, ContainerSpec};
+use hearth_kinds::{App, Container, ContainerSpec, HOUSEHOLD};
 use hearth_meta::{OwnerReference, labels};
 use serde_json::{Map, Value, json};
 
@@ -24,6 +25,7 @@ pub const RECORD: &str = ".hearth/app.json";
 
 const CHILDREN_FIELD: &str = "parts";
 const LINEAGE_FIELD: &str = "lineage";
+const NAMESPACE_UID_FIELD: &str = "namespaceUid";
 /// Set when the app is deleted. Recovery then restores it only if a person names it.
 const DELETED_FIELD: &str = "retired";
 
@@ -34,6 +36,8 @@ pub struct Record {
     pub app: Object,
     /// The lineage (permanent id) of its store; absent in records of earlier versions.
     pub lineage: Option<String>,
+    /// The UID of its Namespace; absent in the household and in records of earlier versions.
+    pub namespace_uid: Option<String>,
     /// Whether the App was deleted and only its data remains.
     pub is_deleted: bool,
     /// Its children with uid and owner, in the order in which they are restored.
@@ -50,6 +54,8 @@ impl Record {
             serde_json::from_slice(bytes).map_err(|error| format!("is not JSON: {error}"))?;
         let fields = value.as_object_mut().ok_or("is not a JSON object")?;
         let lineage = fields.remove(LINEAGE_FIELD).and_then(|lineage| lineage.as_str().map(str::to_owned));
+        let namespace_uid =
+            fields.remove(NAMESPACE_UID_FIELD).and_then(|uid| uid.as_str().map(str::to_owned));
         let is_deleted = fields.remove(DELETED_FIELD).is_some_and(|deleted| deleted == true);
         let parts = fields.remove(CHILDREN_FIELD);
         let app = Object::from_value(value).map_err(|error| format!("contains no valid App: {error}"))?;
@@ -59,7 +65,7 @@ impl Record {
         let parts = parts.as_ref().and_then(Value::as_array).into_iter().flatten();
         let mut children = parts.map(|child| parse_child(child, &app)).collect::<Result<Vec<_>, _>>()?;
         children.sort_by_key(|child| recorded_part(child).map(|part| part.restore_order));
-        Ok(Self { app, lineage, is_deleted, children })
+        Ok(Self { app, lineage, namespace_uid, is_deleted, children })
     }
 
     /// Name and key of the secrets that the App and its containers use.
@@ -111,8 +117,23 @@ pub(crate) fn owner(name: &str, uid: &str) -> OwnerReference {
     }
 }
 
+/// The store and the namespace that an app belongs to.
+pub(crate) struct Origin {
+    pub(super) lineage: String,
+    pub(super) namespace_uid: Option<String>,
+}
+
+impl Origin {
+    pub(crate) fn of(store: &Store, app: &App) -> Self {
+        // The household never gets another owner.
+        let name = app.metadata.namespace.as_deref().filter(|name| *name != HOUSEHOLD);
+        let namespace = name.and_then(|name| store.get(&Key::of::<Namespace>("", name)));
+        Self { lineage: store.lineage().to_owned(), namespace_uid: namespace.map(|it| it.uid().to_owned()) }
+    }
+}
+
 /// The record of an app and its current children.
-pub(super) fn record(app: &App, lineage: &str, children: &[Arc<Object>]) -> Vec<u8> {
+pub(super) fn record(app: &App, origin: &Origin, children: &[Arc<Object>]) -> Vec<u8> {
     let metadata = &app.metadata;
     let mut record = json!({
         "apiVersion": labels::API_VERSION, "kind": "App",
@@ -122,9 +143,12 @@ pub(super) fn record(app: &App, lineage: &str, children: &[Arc<Object>]) -> Vec<
             "creationTimestamp": metadata.creation_timestamp,
         },
         "spec": app.spec,
-        LINEAGE_FIELD: lineage,
+        LINEAGE_FIELD: origin.lineage,
         CHILDREN_FIELD: render_children(children),
     });
+    if let Some(uid) = &origin.namespace_uid {
+        record[NAMESPACE_UID_FIELD] = json!(uid);
+    }
     let annotations = app.metadata.annotations.iter().flatten();
     // The first shows whether the copy of a package is current; the next three restore the link to the manifest
     // file and its overrides; the next three name the installed package; the last says which earlier data this app has replaced.
@@ -149,8 +173,8 @@ pub(super) fn record(app: &App, lineage: &str, children: &[Arc<Object>]) -> Vec<
 }
 
 /// The record of a deleted app whose data may remain.
-pub(super) fn deletion_record(app: &App, lineage: &str, children: &[Arc<Object>]) -> Vec<u8> {
-    let mut record: Value = serde_json::from_slice(&record(app, lineage, children)).unwrap_or_default();
+pub(super) fn deletion_record(app: &App, origin: &Origin, children: &[Arc<Object>]) -> Vec<u8> {
+    let mut record: Value = serde_json::from_slice(&record(app, origin, children)).unwrap_or_default();
     record[DELETED_FIELD] = json!(true);
     record.to_string().into_bytes()
 }

@@ -248,3 +248,7 @@ fn deletion_removes_data_only_with_policy_delete() {
 fn plan_steps(desired: &Desired<App>, children: Vec<Object>) -> Vec<AppStep> {
     plan(desired, &observe(desired, children)).steps
 }
+
+fn origin() -> super::Origin {
+    super::Origin { lineage: "lineage".into(), namespace_uid: Some("uid-namespace".into()) }
+}

@@ -26,7 +26,7 @@ use super::description::{Description, portable};
 use super::procedure::{Halt, Phase, write_options};
 use super::restore::relocate;
 use super::{Home, access, missing_files, network};
-use crate::apps::app::FIRST_CREATED_AT;
+use crate::apps::app::{EARLIER_APPS, list_earlier_apps};
 use crate::support::naming::dns_label;
 use crate::support::typed::ResourceExt;
 
@@ -51,20 +51,13 @@ pub(super) async fn describe(home: &Home) -> Result<Description, String> {
             target.metadata.annotations.get_or_insert_default().insert(REPOSITORY_ID.into(), id);
         }
     }
-    record_first_creation(&mut objects);
+    for namespace in objects.iter_mut().filter(|it| it.is::<Namespace>()) {
+        let apps = list_earlier_apps(&home.store, namespace).await.map_err(|error| error.to_string())?;
+        namespace.metadata.annotations.get_or_insert_default().insert(EARLIER_APPS.into(), apps);
+    }
     let mut description = Description::new(&objects, home.files.load()?);
     description.access = Some(access::describe(&home.store));
     Ok(description)
-}
-
-/// A restore creates each Namespace again. Without its original time, its user would look like a later one with the same
-/// username, and their apps would not find their kept data.
-fn record_first_creation(objects: &mut [Object]) {
-    for namespace in objects.iter_mut().filter(|object| object.is::<Namespace>()) {
-        let created = namespace.metadata.creation_timestamp.as_ref().map_or(0, |time| time.0.as_second());
-        let annotations = namespace.metadata.annotations.get_or_insert_default();
-        annotations.entry(FIRST_CREATED_AT.into()).or_insert_with(|| created.to_string());
-    }
 }
 
 /// It asks the machine, since a run can begin between the entry of a key and the target's next status.
@@ -195,7 +188,9 @@ fn select_objects(store: &Store, description: &Description, item: &ItemStatus) -
     let mut objects =
         Vec::from_iter(description.objects.iter().filter(|it| belongs_to_home(it)).map(portable));
     // Backups of earlier releases lack it.
-    record_first_creation(&mut objects);
+    for namespace in objects.iter_mut().filter(|it| it.is::<Namespace>()) {
+        namespace.metadata.annotations.get_or_insert_default().entry(EARLIER_APPS.into()).or_default();
+    }
     if crate::network::home::is_hosted(store) {
         objects.retain(|object| !object.is::<Share>());
     }

@@ -1,10 +1,12 @@
 //! The audit log, events and intents.
 #![expect(clippy::disallowed_methods, reason = "these tests read the store's files")]
 
+use std::sync::Arc;
 use std::time::Duration;
 
-use hearth_engine::store::{EventKind, EventQuery, Intent, NewEvent};
-use hearth_meta::{ObjectRef, Text, Timestamp};
+use hearth_engine::Key;
+use hearth_engine::store::{CallerAccess, EventKind, EventQuery, Intent, NewEvent};
+use hearth_meta::{KindInfo, ObjectRef, Text, Timestamp};
 use serde_json::{Value, json};
 use sqlx::{Connection, SqliteConnection};
 
@@ -112,6 +114,64 @@ fn event(message: &str) -> NewEvent {
         message: Text::detail(message),
         reporter: "controller/card".into(),
     }
+}
+
+struct MemberOfDen;
+
+impl CallerAccess for MemberOfDen {
+    fn can_see(&self, _: &KindInfo, key: &Key) -> bool {
+        key.namespace == "den"
+    }
+
+    fn check_field_access(&self, _: &KindInfo, _: &Key, _: &str) -> Result<(), Text> {
+        Ok(())
+    }
+}
+
+async fn events_of_member(test: &TestStore) -> Vec<String> {
+    let store = test.store.for_caller(Arc::new(MemberOfDen));
+    let rows = store.events(&EventQuery::default()).await.unwrap();
+    let mut events = Vec::from_iter(rows.iter().map(|row| format!("{} x{}", row.event.message, row.count)));
+    events.sort();
+    events
+}
+
+async fn recreate_den_in_the_past(test: &TestStore) {
+    test.delete(key("Namespace", "den")).await.unwrap();
+    test.clock.set_wall("2026-11-29T11:00:00Z".parse().unwrap());
+    test.create(json!({"kind": "Namespace", "metadata": {"name": "den"}})).await.unwrap();
+}
+
+#[tokio::test]
+async fn member_sees_only_events_of_the_current_namespace() {
+    let test = TestStore::new().await;
+    for message in ["earlier", "both"] {
+        test.store.record_event(event(message)).await;
+    }
+    assert_eq!(events_of_member(&test).await, ["both x1", "earlier x1"]);
+    recreate_den_in_the_past(&test).await;
+    test.clock.set_wall("2026-11-29T10:00:00Z".parse().unwrap());
+    for message in ["own", "both"] {
+        test.store.record_event(event(message)).await;
+    }
+    assert_eq!(events_of_member(&test).await, ["both x1", "own x1"]);
+    assert_eq!(test.store.events(&EventQuery::default()).await.unwrap().len(), 3);
+}
+
+#[tokio::test]
+async fn events_of_earlier_releases_stay_with_their_owner() {
+    let test = TestStore::new().await;
+    let record_without_namespace_uid = async |event: NewEvent| {
+        test.store.record_event(event).await;
+        test.store.events(&EventQuery::default()).await.unwrap();
+        sqlx::query("UPDATE events SET namespace_uid = NULL").execute(&mut sql(&test).await).await.unwrap();
+    };
+    record_without_namespace_uid(event("earlier")).await;
+    assert_eq!(events_of_member(&test).await, ["earlier x1"]);
+    recreate_den_in_the_past(&test).await;
+    let card = test.card("a").await;
+    record_without_namespace_uid(NewEvent { uid: card.uid().into(), ..event("own") }).await;
+    assert_eq!(events_of_member(&test).await, ["own x1"]);
 }
 
 #[tokio::test]

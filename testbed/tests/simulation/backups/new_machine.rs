@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use hearth_backends::accounts::AccountRef;
 use hearth_backends::{Accounts, Repositories};
-use hearth_controllers::apps::app::Record;
+use hearth_controllers::apps::app::{DataOwner, Record, find_data_owner};
 use hearth_fake::Op;
 use hearth_simulation::settle::key;
 use hearth_simulation::{Fault, Operation};
@@ -91,27 +91,47 @@ fn home_returns_with_apps_shares_and_passwords() {
     check_home(&mut new_machine(61, |_| ()));
 }
 
+/// Adds the user anna with an app. Returns the app's record as this release writes it, and as earlier ones did.
+fn add_anna_with_diary(simulation: &mut Simulation) -> [Record; 2] {
+    simulation.apply(&cluster_object("User", "anna", &json!({})));
+    wait_until(simulation, "the user", |it| status(it, "User", "/anna")["summary"] == "Ready");
+    let mut diary = page("diary");
+    diary["metadata"]["namespace"] = "anna".into();
+    simulation.apply(&diary);
+    wait_until(simulation, "the app", |it| status(it, "App", "anna/diary")["summary"] == "Ready");
+    let store = simulation.store();
+    let namespace_uid = store.get(&key("Namespace", "/anna")).unwrap().uid().to_owned();
+    [Some(namespace_uid), None].map(|namespace_uid| Record {
+        app: store.get(&key("App", "anna/diary")).unwrap().as_ref().clone(),
+        lineage: Some(store.lineage().to_owned()),
+        namespace_uid,
+        is_deleted: true,
+        children: Vec::new(),
+    })
+}
+
 #[test]
 fn restored_user_still_owns_their_kept_data() {
+    use DataOwner::{Other, Same, Unverified};
+
     let mut lost = home(Simulation::split(166));
-    lost.apply(&cluster_object("User", "anna", &json!({})));
-    wait_until(&mut lost, "the user", |it| status(it, "User", "/anna")["summary"] == "Ready");
-    let since = lost.store().get(&key("Namespace", "/anna")).unwrap().metadata.creation_timestamp.clone();
+    let of_earlier_user = add_anna_with_diary(&mut lost);
+    lost.delete("User", "/anna");
+    wait_until(&mut lost, "the deletion", |it| it.store().get(&key("User", "/anna")).is_none());
+    lost.clock.set_wall(hearth_engine::Clock::now(&lost.clock) - hearth_meta::SignedDuration::from_hours(1));
+    let records = [of_earlier_user, add_anna_with_diary(&mut lost)].concat();
+    let owners = |simulation: &Running| {
+        let store = simulation.store();
+        Vec::from_iter(
+            records.iter().map(|record| simulation.block_on(find_data_owner(&store, record)).unwrap()),
+        )
+    };
+    assert_eq!(owners(&lost), [Other, Other, Same, Same]);
+
     succeed(&mut lost, &backup("first"));
     let mut new = open_backups_of(&lost);
-    new.wait(Duration::from_mins(30)).unwrap();
     succeed(&mut new, &restore("move", json!({ "item": "home" })));
-
-    let is_of_earlier_user = |seconds_later: i64| {
-        let mut app = page("diary");
-        let created = since.as_ref().unwrap().0 + hearth_meta::SignedDuration::from_secs(seconds_later);
-        app["metadata"] =
-            json!({ "name": "diary", "namespace": "anna", "creationTimestamp": created.to_string() });
-        let app = serde_json::from_value(app).unwrap();
-        let record = Record { app, lineage: None, is_deleted: true, children: Vec::new() };
-        hearth_controllers::apps::app::is_of_earlier_user(&new.store(), &record)
-    };
-    assert!(!is_of_earlier_user(1) && is_of_earlier_user(-60));
+    assert_eq!(owners(&new), [Other, Other, Unverified, Unverified]);
 }
 
 #[test]

@@ -105,6 +105,7 @@ fn past_occurrences(known: &HealthIssueStatus, now: Timestamp) -> Vec<PastOccurr
         all.push(PastOccurrence {
             title: known.title.clone(),
             affects: known.affects.clone(),
+            namespace_uids: known.namespace_uids.clone(),
             since,
             resolved_at,
         });

@@ -14,7 +14,7 @@ use tokio_util::sync::CancellationToken;
 
 use super::Issues;
 use super::ledger::Ledger;
-use super::sources::{CHECK_DELAY, Checks, Finding, Sample};
+use super::sources::{CHECK_DELAY, Checks, Finding, Sample, WithNamespaceUids};
 use crate::diagnose::doctor::{ClockReading, ServerParts, check_server};
 use crate::diagnose::overview;
 use crate::machine::MachineAccess;
@@ -117,6 +117,7 @@ impl Monitor {
         let open =
             self.issues.lock().iter().filter(|(_, it)| it.is_open()).map(|(name, _)| name.clone()).collect();
         let sample = WithoutCatchingUp { sample, targets, open };
+        let sample = WithNamespaceUids { sample, store: &self.store };
         let woken = ledger.apply(&mut self.issues.lock(), &sample, (clock.elapsed(), clock.now()));
         self.issues.woken().extend(woken);
         if let Err(error) = self.save().await {

@@ -15,8 +15,8 @@ const FELT_BY_ALL: [&str; 4] = ["AgentUnavailable", "DiskFull", "DockerUnavailab
 pub(crate) enum Reader<'a> {
     /// They may read HealthIssues.
     Admin,
-    /// Whether they could read this object at that time.
-    Other(&'a dyn Fn(&ObjectRef, Timestamp) -> bool),
+    /// Whether they could read this object while its namespace had one of these UIDs.
+    Other(&'a dyn Fn(&ObjectRef, &[String]) -> bool),
 }
 
 pub(super) fn of_issue(name: &str, issue: &HealthIssueStatus, reader: &Reader<'_>) -> Vec<ProblemPeriod> {
@@ -26,17 +26,20 @@ pub(super) fn of_issue(name: &str, issue: &HealthIssueStatus, reader: &Reader<'_
     if issue.severity == Severity::Info || is_approval {
         return Vec::new();
     }
-    let past = issue.earlier.iter().map(|PastOccurrence { title, affects, since, resolved_at }| {
-        (title, affects, since, Some(resolved_at))
-    });
+    let past =
+        issue.earlier.iter().map(|PastOccurrence { title, affects, namespace_uids, since, resolved_at }| {
+            (title, affects, namespace_uids, since, Some(resolved_at))
+        });
     let since = issue.returned_at.as_ref().or(issue.since.as_ref());
-    let latest = since.map(|since| (&issue.title, &issue.affects, since, issue.resolved_at.as_ref()));
+    let latest = since.map(|since| {
+        (&issue.title, &issue.affects, &issue.namespace_uids, since, issue.resolved_at.as_ref())
+    });
     past.chain(latest)
-        .filter_map(|(title, affects, since, end)| {
+        .filter_map(|(title, affects, namespace_uids, since, end)| {
             Some(ProblemPeriod {
                 name: name.to_owned(),
                 title: title.clone(),
-                affects: find_visible(issue, affects, since.0, reader)?,
+                affects: find_visible(issue, affects, namespace_uids, reader)?,
                 since: since.0.to_string(),
                 resolved_at: end.map(|end| end.0.to_string()),
             })
@@ -49,11 +52,11 @@ pub(super) fn of_issue(name: &str, issue: &HealthIssueStatus, reader: &Reader<'_
 fn find_visible(
     issue: &HealthIssueStatus,
     affects: &[ObjectRef],
-    since: Timestamp,
+    namespace_uids: &[String],
     reader: &Reader<'_>,
 ) -> Option<Vec<ObjectRef>> {
     let Reader::Other(could_read) = reader else { return Some(affects.to_vec()) };
-    let own = Vec::from_iter(affects.iter().filter(|object| could_read(object, since)).cloned());
+    let own = Vec::from_iter(affects.iter().filter(|object| could_read(object, namespace_uids)).cloned());
     let is_general = issue.machine_wide
         && issue.node.is_none()
         && (!issue.blocks.is_empty() || FELT_BY_ALL.contains(&issue.check.as_str()));
@@ -80,6 +83,31 @@ mod tests {
     use super::{HealthIssueStatus, ObjectRef, Reader, Severity, Timestamp, of_issue};
 
     #[test]
+    fn member_learns_nothing_of_an_earlier_namesake() {
+        let affects = vec![ObjectRef { kind: "App".into(), namespace: Some("ben".into()), name: "a".into() }];
+        let time = |second: i64| Time(Timestamp::from_second(second).unwrap());
+        // The clock was ahead while the earlier user existed.
+        let past = super::PastOccurrence {
+            title: hearth_meta::Text::default(),
+            affects: affects.clone(),
+            namespace_uids: vec!["earlier".into()],
+            since: time(500),
+            resolved_at: time(600),
+        };
+        let issue = HealthIssueStatus {
+            severity: Severity::Error,
+            affects,
+            namespace_uids: vec!["current".into()],
+            since: Some(time(100)),
+            earlier: vec![past],
+            ..HealthIssueStatus::default()
+        };
+        let is_current = |_: &ObjectRef, uids: &[String]| uids == ["current"];
+        let seen = of_issue("a", &issue, &Reader::Other(&is_current));
+        assert_eq!(Vec::from_iter(seen.into_iter().map(|it| it.since)), [time(100).0.to_string()]);
+    }
+
+    #[test]
     fn member_learns_only_of_what_concerns_them() {
         let app =
             |owner: &str| ObjectRef { kind: "App".into(), namespace: Some(owner.into()), name: "a".into() };
@@ -91,7 +119,7 @@ mod tests {
         };
         let of_machine =
             |check: &str| HealthIssueStatus { machine_wide: true, check: check.into(), ..issue(&["anna"]) };
-        let is_bens = |object: &ObjectRef, _: Timestamp| object.namespace.as_deref() == Some("ben");
+        let is_bens = |object: &ObjectRef, _: &[String]| object.namespace.as_deref() == Some("ben");
         for (issue, expected) in [
             (issue(&["ben"]), Some(vec![app("ben")])),
             (issue(&["anna"]), None),

@@ -5,6 +5,8 @@ use std::time::Duration;
 
 use hearth_api::doctor::{Check, CheckStatus};
 use hearth_api::overview::{self, Diagnosis, Issue, Overview};
+use hearth_engine::{Key, Store};
+use hearth_kinds::core::Namespace;
 use hearth_kinds::health_issue::{Blocked, Severity};
 use hearth_kinds::{HealthIssue, HealthIssueStatus};
 use hearth_meta::{CommonStatus, ObjectRef, Reason, Text, text};
@@ -39,6 +41,29 @@ pub(super) trait Sample {
 
     /// Whether it shows that something which is not among its findings is well. What it could not see is not.
     fn clears(&self, name: &str, issue: &HealthIssueStatus) -> bool;
+}
+
+/// Adds to each finding whose namespaces it affects, so that a later user with the same username does not see it.
+pub(super) struct WithNamespaceUids<'a, S> {
+    pub(super) sample: S,
+    pub(super) store: &'a Store,
+}
+
+impl<S: Sample> Sample for WithNamespaceUids<'_, S> {
+    fn findings(&self) -> Vec<Finding> {
+        let mut findings = self.sample.findings();
+        for Finding { status, .. } in &mut findings {
+            let names: BTreeSet<_> = status.affects.iter().filter_map(|it| it.namespace.clone()).collect();
+            let namespaces =
+                names.into_iter().filter_map(|name| self.store.get(&Key::of::<Namespace>("", &name)));
+            status.namespace_uids = namespaces.map(|namespace| namespace.uid().to_owned()).collect();
+        }
+        findings
+    }
+
+    fn clears(&self, name: &str, issue: &HealthIssueStatus) -> bool {
+        self.sample.clears(name, issue)
+    }
 }
 
 impl Sample for Overview {

@@ -69,12 +69,22 @@ async fn member_reads_no_history_of_earlier_namesake() {
     for path in ["/api/v1/namespaces/anna/secrets/diary", "/api/v1/namespaces/anna"] {
         server.send(Method::DELETE, path, &[], "").await;
     }
-    clock.advance(Duration::from_secs(2));
+    let set_clock_back = || clock.set_wall(hearth_engine::Clock::now(&clock) - Duration::from_hours(1));
+    set_clock_back();
     server.create_namespace("anna").await;
     let anna = server.create_user("anna", "Member", &["anna"]).await;
     let path = "/hearth/v1/history/secrets/anna/diary";
     assert_eq!(server.get(path).await.code, StatusCode::OK);
     assert_eq!(anna.get(path).await.code, StatusCode::NOT_FOUND);
+
+    set_clock_back();
+    server.post("/api/v1/namespaces/anna/secrets", &secret).await;
+    assert_eq!(anna.get(path).await.body["items"].as_array().unwrap().len(), 1);
+    let all = anna.get("/hearth/v1/history").await;
+    assert_eq!(
+        all.body["items"].as_array().unwrap().iter().filter(|it| it["object"]["name"] == "diary").count(),
+        1
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -371,9 +371,6 @@ async fn namesake_gets_no_app_data_events_or_history() {
     until(|| store.get(&Key::new("App", "ben", "diary")).unwrap().status()["summary"] == "Ready").await;
     ok(home.root.send(Method::DELETE, &format!("{USERS}/ben"), &[], String::new()).await);
     home.until_removed("ben").await;
-    // Creation times have whole seconds.
-    let removed_at = store.clock().now().as_second();
-    until(|| store.clock().now().as_second() > removed_at).await;
 
     home.add_person("ben", "Member").await;
     until(has_namespace).await;

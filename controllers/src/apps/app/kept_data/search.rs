@@ -4,6 +4,7 @@
 //! data there, and only those apps wait for it.
 
 use std::cmp::Reverse;
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use futures::future::join_all;
@@ -12,6 +13,7 @@ use hearth_engine::controller::{Desired, Unavailable};
 use hearth_engine::{Key, Object, Query, Store, WriteError, WriteOptions};
 use hearth_kinds::core::Namespace;
 use hearth_kinds::{App, DataPolicy, Database, HOUSEHOLD, Machine, User};
+use hearth_meta::Text;
 use hearth_meta::labels::KEPT_APPS;
 use hearth_meta::node::{MAIN, node_of};
 
@@ -20,9 +22,9 @@ use crate::apps::app::{AppController, AppObservation, RECORD, Record};
 use crate::support::errors::unavailable;
 use crate::support::silence::Silence;
 
-/// Annotation on a Namespace that a restore has created: when it was originally created, in seconds since 1970. It is 0 if
-/// the backup did not record that time.
-pub const FIRST_CREATED_AT: &str = "hearth.dev/first-created-at";
+/// Annotation on a Namespace that a restore has created: the UIDs of the apps that earlier users with the same username
+/// had, separated by commas. It replaces the audit log, which is not in the backup.
+pub const EARLIER_APPS: &str = "hearth.dev/earlier-apps";
 /// How long a new app waits for a joined machine other than its own.
 const SEARCH_TIMEOUT: Duration = Duration::from_secs(5);
 /// Older notes are dropped. Their data is still found while its machine is reachable.
@@ -40,36 +42,56 @@ pub async fn has_kept_data(backends: &Backends, record: &Record) -> Result<bool,
 }
 
 /// Whose data a deleted app in the namespace of the new app had.
-#[derive(Clone, Copy, PartialEq, Eq)]
-enum Owner {
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum DataOwner {
     Same,
     /// The namespace was created again, by a restore, for an admin or for a user who has adopted their earlier account.
     Unverified,
-    /// An earlier user of the same name.
+    /// An earlier user of the same name. No new app may get the data.
     Other,
 }
 
-fn find_owner(store: &Store, record: &Record) -> Owner {
-    let namespace = record.app.key().namespace;
-    let created = |object: &Object| Some(object.metadata.creation_timestamp.as_ref()?.0.as_second());
-    let stored = store.get(&Key::of::<Namespace>("", &namespace));
-    let is_app_newer =
-        |since: Option<i64>| since.zip(created(&record.app)).is_some_and(|(since, app)| since <= app);
-    if namespace == HOUSEHOLD || is_app_newer(stored.as_deref().and_then(created)) {
-        return Owner::Same;
+/// Decides by the UID of the app's namespace, which a restore keeps. Dates would depend on the clock.
+///
+/// # Errors
+/// If the audit log cannot be read.
+pub async fn find_data_owner(store: &Store, record: &Record) -> Result<DataOwner, WriteError> {
+    let name = record.app.key().namespace;
+    if name == HOUSEHOLD {
+        return Ok(DataOwner::Same);
     }
-    if is_app_newer(stored.and_then(|stored| stored.annotation(FIRST_CREATED_AT)?.parse().ok())) {
-        return Owner::Unverified;
+    let recorded = match &record.namespace_uid {
+        Some(uid) => Some(uid.clone()),
+        None => store.namespace_uids_of("App", &name).await?.remove(record.app.uid()),
+    };
+    if let Some(namespace) = store.get(&Key::of::<Namespace>("", &name)) {
+        let is_same = recorded.as_deref() == Some(namespace.uid());
+        let is_of_this_store = record.lineage.as_deref().is_none_or(|lineage| lineage == store.lineage());
+        if is_same {
+            return Ok(if is_of_this_store { DataOwner::Same } else { DataOwner::Unverified });
+        }
+        // An earlier release wrote the record, on the server that was backed up.
+        let earlier_apps = namespace.annotation(EARLIER_APPS).filter(|_| recorded.is_none());
+        if earlier_apps.is_some_and(|uids| uids.split(',').all(|uid| uid != record.app.uid())) {
+            return Ok(DataOwner::Unverified);
+        }
     }
-    match store.find::<User>("", &namespace) {
-        Some(user) if !user.spec.adopt => Owner::Other,
-        _ => Owner::Unverified,
-    }
+    Ok(match store.find::<User>("", &name) {
+        Some(user) if !user.spec.adopt => DataOwner::Other,
+        _ => DataOwner::Unverified,
+    })
 }
 
-/// Whether the deleted app belonged to an earlier user with the same username. No new app may get its data.
-pub fn is_of_earlier_user(store: &Store, record: &Record) -> bool {
-    find_owner(store, record) == Owner::Other
+/// The value of [`EARLIER_APPS`] for a backup of this Namespace.
+///
+/// # Errors
+/// If the audit log cannot be read.
+pub async fn list_earlier_apps(store: &Store, namespace: &Object) -> Result<String, WriteError> {
+    let apps = store.namespace_uids_of("App", namespace.name()).await?;
+    let earlier = apps.iter().filter(|(_, uid)| *uid != namespace.uid()).map(|(app, _)| app.as_str());
+    let restored = namespace.annotation(EARLIER_APPS).unwrap_or_default().split_terminator(',');
+    let uids: BTreeSet<&str> = earlier.chain(restored).collect();
+    Ok(Vec::from_iter(uids).join(","))
 }
 
 impl AppController {
@@ -124,19 +146,22 @@ impl AppController {
             };
             return Ok(noted.into_iter().map(unreachable).collect());
         };
-        let describe = |record: Record| {
-            let (id, owner) = (record.app.uid().to_owned(), find_owner(&self.store, &record));
+        let mut copies = Vec::new();
+        for record in records {
+            let owner = find_data_owner(&self.store, &record).await;
+            let (id, owner) =
+                (record.app.uid().to_owned(), owner.map_err(|error| Unavailable(Text::detail(error)))?);
             // A joined machine could forge a record to attract an app with its Secrets.
             let is_trusted = is_own_node || node == MAIN || noted.contains(&id);
-            (owner != Owner::Other).then(|| KeptCopy {
+            copies.extend((owner != DataOwner::Other).then(|| KeptCopy {
                 id,
                 node: node.to_owned(),
                 is_usable: is_own_node || app.spec.node.as_deref().is_none_or(|declared| declared == node),
-                is_verified: is_trusted && owner == Owner::Same && record.is_deleted,
+                is_verified: is_trusted && owner == DataOwner::Same && record.is_deleted,
                 record: Some(record),
-            })
-        };
-        Ok(records.into_iter().filter_map(describe).collect())
+            }));
+        }
+        Ok(copies)
     }
 
     /// The records of apps with this name that have data but no object.

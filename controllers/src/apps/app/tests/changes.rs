@@ -20,7 +20,7 @@ use super::super::observe::{AppObservation, Files, evaluate, is_package_copy_cur
 use super::super::plan::{compare, desired_hash, plan};
 use super::super::record::{RECORD, record};
 use super::super::status::report;
-use super::{COMPOSE, converge, desired, observe, plan_steps, read, ready, without_images};
+use super::{COMPOSE, converge, desired, observe, origin, plan_steps, read, ready, without_images};
 
 const INVALID_COMPOSE: &str = "services: { web: { image: 'web:2', privileged: true } }";
 
@@ -96,7 +96,7 @@ fn reads_package_again_on_new_path_or_request() {
             requested_at.map(|at| BTreeMap::from([(RECONCILE_REQUESTED_AT.to_owned(), at.to_owned())]));
         app
     };
-    let saved = |app: &App| Files::from([(RECORD.to_owned(), record(app, "lineage", &[]))]);
+    let saved = |app: &App| Files::from([(RECORD.to_owned(), record(app, &origin(), &[]))]);
     let kept = saved(&packaged("/p", None, |_| {}));
     let stop: fn(&mut AppSpec) = |spec| spec.state = Power::Stopped;
     assert!(is_package_copy_current(&packaged("/p", None, stop), &kept));
@@ -135,7 +135,7 @@ fn route_targets_main_service_while_it_runs() {
 fn updated(compose: &str, change: impl FnOnce(&mut AppSpec)) -> (Desired<App>, Files) {
     let before = desired(|_| {});
     let mut saved = inline_files(COMPOSE, &[]);
-    saved.insert(RECORD.to_owned(), record(&before.object, "lineage", &[]));
+    saved.insert(RECORD.to_owned(), record(&before.object, &origin(), &[]));
     let after = desired(|spec| {
         spec.compose = Some(compose.to_owned());
         change(spec);

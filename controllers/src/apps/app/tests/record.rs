@@ -14,7 +14,7 @@ use super::super::children::Children;
 use super::super::observe::{AppObservation, Files, evaluate};
 use super::super::plan::{compare, plan};
 use super::super::record::{RECORD, Record, belongs_to_existing_app, deletion_record, record};
-use super::{COMPOSE, converge, desired, ready};
+use super::{COMPOSE, converge, desired, origin, ready};
 
 fn arcs(children: Vec<Object>) -> Vec<Arc<Object>> {
     children.into_iter().map(Arc::new).collect()
@@ -49,12 +49,13 @@ fn record_restores_children_without_secret_values() {
         child
     };
     let children = arcs(children.iter().map(complete).collect());
-    let bytes = record(&desired.object, "lineage", &children);
+    let bytes = record(&desired.object, &origin(), &children);
     let read = Record::parse(&bytes).unwrap();
     assert_eq!(
         (read.app.uid(), read.lineage.as_deref(), read.is_deleted),
         ("uid-app", Some("lineage"), false)
     );
+    assert_eq!(read.namespace_uid.as_deref(), Some("uid-namespace"));
     let is_recorded = |child: &&Arc<Object>| !["Revision", "MdnsName"].contains(&child.kind.as_str());
     let mut recorded = children.iter().filter(is_recorded).peekable();
     assert!(recorded.peek().is_some());
@@ -76,7 +77,7 @@ fn record_restores_children_without_secret_values() {
         [("photos".to_owned(), "pw".to_owned())],
         "the names of secrets, not their values"
     );
-    assert_eq!(record(&desired.object, "lineage", &children), bytes, "equal apps give equal records");
+    assert_eq!(record(&desired.object, &origin(), &children), bytes, "equal apps give equal records");
 }
 
 #[test]
@@ -97,9 +98,9 @@ fn parses_records_of_earlier_versions() {
 fn saves_record_after_all_other_steps() {
     let (desired, children) = running_app();
     let mut files = inline_files(COMPOSE, &[]);
-    files.insert(RECORD.to_owned(), record(&desired.object, "lineage", &children));
+    files.insert(RECORD.to_owned(), record(&desired.object, &origin(), &children));
     let mut outdated = inline_files(COMPOSE, &[]);
-    outdated.insert(RECORD.to_owned(), record(&desired.object, "lineage", &[]));
+    outdated.insert(RECORD.to_owned(), record(&desired.object, &origin(), &[]));
     let steps = |saved: Option<&Files>, children: &[Arc<Object>]| {
         plan(&desired, &observe(&desired, &files, saved, children)).steps
     };
@@ -115,10 +116,10 @@ fn records_deletion_before_deleting_children() {
     let (desired, children) = running_app();
     let deleting = Desired { deleting: true, ..desired };
     let files = |record: Vec<u8>| Files::from([(RECORD.to_owned(), record)]);
-    let live = files(record(&deleting.object, "lineage", &children));
+    let live = files(record(&deleting.object, &origin(), &children));
     let observed = observe(&deleting, &Files::new(), Some(&live), &children);
     assert_eq!(plan(&deleting, &observed).steps, [AppStep::RecordDeletion]);
-    let deleted = files(deletion_record(&deleting.object, "lineage", &children));
+    let deleted = files(deletion_record(&deleting.object, &origin(), &children));
     assert!(belongs_to_existing_app(&live) && !belongs_to_existing_app(&deleted));
     let read = Record::parse(&deleted[RECORD]).unwrap();
     let has_volume = read.children.iter().any(|child| child.kind == "Volume");

@@ -15,7 +15,7 @@ use super::logs::SavedLogs;
 use super::sources::Sources;
 use crate::apps::app::AppSettings;
 use crate::apps::app::observe::Files;
-use crate::apps::app::record::{RECORD, record};
+use crate::apps::app::record::{Origin, RECORD, record};
 use crate::apps::completed_jobs::COMPLETED_JOBS_FILE;
 
 /// For an App that exists. As after a rollback its spec stays, and what is newer than the backup is held back.
@@ -51,7 +51,7 @@ pub(crate) fn in_place(mut live: Files, saved: &Files) -> Result<Files, String> 
 }
 
 /// For an App that is created again.
-pub(crate) fn recreated(app: &App, lineage: &str, mut saved: Files) -> Result<Files, String> {
+pub(crate) fn recreated(app: &App, origin: &Origin, mut saved: Files) -> Result<Files, String> {
     let journal = Journal {
         transaction: None,
         last: None,
@@ -59,7 +59,7 @@ pub(crate) fn recreated(app: &App, lineage: &str, mut saved: Files) -> Result<Fi
         ..Journal::parse(&saved)?
     };
     journal.write(&Sources::read(&saved), &mut saved);
-    saved.insert(RECORD.to_owned(), record(app, lineage, &[]));
+    saved.insert(RECORD.to_owned(), record(app, origin, &[]));
     Ok(saved)
 }
 

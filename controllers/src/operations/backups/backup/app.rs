@@ -104,7 +104,8 @@ impl AppContents {
         let mut children = Vec::from_iter(store.dependents(app.uid()).iter().map(|it| Object::clone(it)));
         children
             .extend(recorded.into_iter().flat_map(|bytes| Record::parse(bytes)).flat_map(|it| it.children));
-        let record = Record { app: object.clone(), lineage: None, is_deleted: false, children };
+        let record =
+            Record { app: object.clone(), lineage: None, namespace_uid: None, is_deleted: false, children };
         let used = record.secrets().into_iter().map(|(name, _)| name);
         let names = BTreeSet::from_iter(
             used.chain(app.spec.image_pull_secrets.iter().map(|secret| secret.name.clone())),

@@ -16,7 +16,7 @@ use hearth_meta::{Reason, Text, Time, text};
 
 use super::app::{claim, read, snapshot_id};
 use super::{copy, files, machine, secrets};
-use crate::apps::app::{databases, owner, restored};
+use crate::apps::app::{Origin, databases, owner, restored};
 use crate::hold::Holder;
 use crate::operations::backups::description::Description;
 use crate::operations::backups::joined::{find_outage, node_of_item};
@@ -97,7 +97,8 @@ async fn exchange(
             &restored.files,
         )
         .map_err(Text::detail)?,
-        None => restored::recreated(&restored.app, store.lineage(), restored.files).map_err(Text::detail)?,
+        None => restored::recreated(&restored.app, &Origin::of(store, &restored.app), restored.files)
+            .map_err(Text::detail)?,
     };
     if !restore.spec.test {
         restored::request_hook(live.as_ref().unwrap_or(&restored.app), restore.name(), &mut files)?;

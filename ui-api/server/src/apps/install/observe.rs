@@ -7,7 +7,7 @@ use hearth_api::install::PlanRequest;
 use hearth_api::usage::Capacity;
 use hearth_backends::Backends;
 use hearth_charts::package::PackageSpec;
-use hearth_controllers::apps::app::{has_kept_data, is_of_earlier_user};
+use hearth_controllers::apps::app::{DataOwner, find_data_owner, has_kept_data};
 use hearth_controllers::apps::host_ports::check_port;
 use hearth_engine::controller::spec_hash;
 use hearth_engine::{Key, Object, Query, Store};
@@ -223,15 +223,21 @@ impl Observer<'_> {
     async fn list_kept_instances(&self, backends: &Backends, name: &str) -> anyhow::Result<Vec<Instance>> {
         let all = read_instances(backends).await.context("searching for data of removed apps")?;
         let app = self.key("App", name);
-        // A person must not get the data of an earlier person of the same name.
-        let is_own = |removed: &Object| {
-            let created = removed.metadata.creation_timestamp.as_ref().map(|time| time.0).unwrap_or_default();
-            removed.key() == app && self.store.can_see_past(self.namespace, created)
-        };
         let mut instances = Vec::new();
         for instance in all {
-            if let Some(record) = instance.valid_record().filter(|it| it.is_deleted && is_own(&it.app))
-                && !is_of_earlier_user(self.store, record)
+            let Some(record) = instance.valid_record().filter(|it| it.is_deleted && it.app.key() == app)
+            else {
+                continue;
+            };
+            // A user must not get the data of an earlier user with the same username.
+            let owner =
+                find_data_owner(self.store, record).await.context("searching for data of removed apps")?;
+            let is_offered = match owner {
+                DataOwner::Same => true,
+                DataOwner::Unverified => self.store.can_see_all_namespaces(),
+                DataOwner::Other => false,
+            };
+            if is_offered
                 && has_kept_data(backends, record).await.context("searching for data of removed apps")?
             {
                 instances.push(instance);

@@ -36,8 +36,11 @@ pub(super) async fn of_all_objects(
         if entries.is_empty() {
             return Ok(Json(HistoryPage { items, next: None }));
         }
+        let namespaces = entries.iter().map(|entry| entry.object.namespace.clone()).collect();
+        let pasts = access.store().visible_pasts(namespaces).await.map_err(ApiError::internal)?;
         for entry in entries {
-            let item = visible_item(&entry, &access);
+            let is_visible = pasts[&entry.object.namespace].includes_version(entry.row.resource_version);
+            let item = visible_item(&entry, &access).filter(|_| is_visible);
             if item.is_some() && items.len() == limit {
                 break 'page;
             }
@@ -79,7 +82,7 @@ fn visible_item(
 ) -> Option<ChangeOfObject> {
     let kind = access.store().kinds().find(|kind| kind.kind == object.kind)?;
     let right = AccessRequest::for_kind("get", kind, &object.namespace, &object.name).subresource("history");
-    access.caller().check(&right).ok().filter(|()| access.store().can_see_past(&object.namespace, row.at))?;
+    access.caller().check(&right).ok()?;
     Some(ChangeOfObject { change: change_of(row, kind, access.caller()), object: object.reference() })
 }
 
@@ -111,7 +114,8 @@ async fn history(
         .authorize(caller, &AccessRequest::for_kind("get", kind, &namespace, &name).subresource("history"))?;
     let key = Key::new(kind.kind, namespace, name);
     let mut rows = access.store().history(&key).await.map_err(ApiError::internal)?;
-    rows.retain(|row| access.store().can_see_past(&key.namespace, row.at));
+    let past = access.store().visible_past(&key.namespace).await.map_err(ApiError::internal)?;
+    rows.retain(|row| past.includes_version(row.resource_version));
     if rows.is_empty() {
         return Err(ApiError::not_found(kind, &key.name));
     }

@@ -9,8 +9,9 @@ use hearth_api::overview::Overview;
 use hearth_api::problems::ProblemHistory;
 use hearth_engine::store::Watch;
 use hearth_engine::{Query, Store};
-use hearth_meta::{ObjectRef, Timestamp};
-use hearth_wire::{AccessRequest, Caller};
+use hearth_kinds::core::Namespace;
+use hearth_meta::ObjectRef;
+use hearth_wire::{AccessRequest, ApiError, Caller};
 use serde_json::{Value, json};
 
 use crate::diagnose::overview::{read, unapplied};
@@ -41,20 +42,25 @@ pub(super) fn read_for(store: &Store, state: &ServerState, caller: &Caller) -> O
 pub(super) async fn list_problems(
     Authorized(access): Authorized,
     Extension(caller): Extension<Caller>,
-) -> Redacted<ProblemHistory> {
+) -> Result<Redacted<ProblemHistory>, ApiError> {
     let store = access.store();
-    let could_read = |object: &ObjectRef, at: Timestamp| {
+    let namespaces =
+        store.list(&Query::of::<Namespace>()).items.iter().map(|it| it.name().to_owned()).collect();
+    let pasts = store.visible_pasts(namespaces).await.map_err(ApiError::internal)?;
+    let could_read = |object: &ObjectRef, namespace_uids: &[String]| {
         let namespace = object.namespace.as_deref().unwrap_or_default();
         let request = store
             .kind(&object.kind)
             .map(|kind| AccessRequest::for_kind("get", kind, namespace, &object.name));
-        request.is_some_and(|request| caller.is_allowed(&request)) && store.can_see_past(namespace, at)
+        let is_visible = store.can_see_all_namespaces()
+            || pasts.get(namespace).is_some_and(|past| past.includes_namespace(namespace_uids));
+        request.is_some_and(|request| caller.is_allowed(&request)) && is_visible
     };
     let is_admin =
         caller.is_allowed(&AccessRequest::resource("list", ("hearth.dev", "healthissues", ""), "", ""));
     let reader = if is_admin { Reader::Admin } else { Reader::Other(&could_read) };
     let items = access.state().issues.list_problems(&reader, store.clock().now());
-    Redacted(ProblemHistory { items }, caller)
+    Ok(Redacted(ProblemHistory { items }, caller))
 }
 
 /// A JSON response without the credentials that the caller may not read.
