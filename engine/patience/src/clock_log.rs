@@ -17,6 +17,8 @@ const DAY: i64 = 24 * 3600;
 /// A smaller jump counts as time that has passed, so that nights and time zone mistakes don't start a new period.
 const TOLERANCE: i64 = 2 * DAY;
 const MIN_SAVE_INTERVAL: i64 = 600;
+/// The inaccuracy of a clock that is not wrong.
+const DRIFT: i64 = 600;
 /// A machine with a dead clock battery starts two periods per boot.
 const MAX_PERIODS: usize = 512;
 
@@ -90,8 +92,16 @@ impl ClockLog {
     /// # Errors
     /// The file cannot be written. Ages stay correct until the process ends.
     pub fn save_if_due(&mut self) -> io::Result<()> {
+        self.save_if_reached(self.saved.map_or(i64::MIN, |it| it.end.saturating_add(it.save_interval())))
+    }
+
+    /// Writes the file if the clock has reached `time` since the last attempt, so that a restart doesn't forget that.
+    ///
+    /// # Errors
+    /// As for [`ClockLog::save_if_due`].
+    pub fn save_if_reached(&mut self, time: i64) -> io::Result<()> {
         let (Some(file), Some(current)) = (&self.file, self.periods.last().copied()) else { return Ok(()) };
-        if self.saved.is_some_and(|saved| current.end.saturating_sub(saved.end) < saved.save_interval()) {
+        if current.end < time || self.saved.is_some_and(|saved| saved.end >= time) {
             return Ok(());
         }
         self.saved = Some(current);
@@ -107,9 +117,7 @@ impl ClockLog {
     /// How much time has certainly passed since the clock showed `stamp`. Record `now` first.
     pub fn age(&self, stamp: i64, now: i64) -> Duration {
         let wall_age = now.saturating_sub(stamp);
-        // If the clock showed this time more than once, the latest occasion counts.
-        let own = self.periods.iter().enumerate().rev().min_by_key(|(_, period)| period.distance(stamp));
-        let seconds = own.map_or(wall_age, |(index, own)| {
+        let seconds = self.find_period(stamp).map_or(wall_age, |(index, own)| {
             let later = self.periods[index + 1..].iter().map(|it| it.length()).fold(0, i64::saturating_add);
             if index == 0 && stamp < own.start {
                 // Nothing is known about the clock before the log began.
@@ -119,5 +127,21 @@ impl ClockLog {
             own.end.saturating_sub(stamp.clamp(own.start, own.end)).saturating_add(later)
         });
         Duration::from_secs(seconds.max(0).unsigned_abs())
+    }
+
+    /// Whether the clock reached `end` after it showed `start`, and is now provably behind: it shows less than `start` plus
+    /// the time that has certainly passed. Record `now` first.
+    ///
+    /// A clock that went back less far may have been corrected after it was ahead. The readings cannot show which is true.
+    pub fn has_fallen_back(&self, start: i64, end: i64, now: i64) -> bool {
+        let Some((index, own)) = self.find_period(start) else { return false };
+        let earliest =
+            self.periods[index + 1..].iter().map(|it| it.length()).fold(own.end, i64::saturating_add);
+        now < earliest.saturating_sub(DRIFT) && self.periods[index..].iter().any(|period| period.end >= end)
+    }
+
+    /// The period of a timestamp, with its index. If the clock showed this time more than once, the latest occasion counts.
+    fn find_period(&self, stamp: i64) -> Option<(usize, Period)> {
+        self.periods.iter().copied().enumerate().rev().min_by_key(|(_, period)| period.distance(stamp))
     }
 }

@@ -47,6 +47,15 @@ impl Ages {
         cutoff.filter(|cutoff| self.age_of(*cutoff, clock) >= age).unwrap_or(Timestamp::UNIX_EPOCH)
     }
 
+    fn has_ended(&self, start: i64, end: i64, clock: &dyn Clock) -> bool {
+        let (mut state, now) = self.read_clock(clock);
+        if let Err(error) = state.log.save_if_reached(end) {
+            tracing::warn!(%error, "cannot save the clock log");
+        }
+        let is_used_up = start < end && state.log.age(start, now).as_secs() >= end.abs_diff(start);
+        is_used_up || state.log.has_fallen_back(start, end, now)
+    }
+
     fn read_clock(&self, clock: &dyn Clock) -> (MutexGuard<'_, AgesState>, i64) {
         let mut state = self.0.lock().unwrap_or_else(PoisonError::into_inner);
         let (now, elapsed) = (clock.now().as_second(), clock.elapsed());
@@ -64,11 +73,13 @@ impl Store {
         self.inner.ages.age_of(stamp, &*self.inner.clock)
     }
 
-    /// Whether access that was granted from `start` to `end` is over, either by the wall clock or because its lifetime is
-    /// used up. So a clock that is behind doesn't revive it, and a clock that was ahead doesn't extend it.
+    /// Whether access that was granted from `start` to `end` is over: by the wall clock, because its lifetime is used up,
+    /// or because the clock has passed `end` and is now provably behind. So a clock that is behind doesn't revive it, and a
+    /// clock that was ahead neither extends it nor ends it for good.
     pub fn has_ended(&self, start: Timestamp, end: Timestamp) -> bool {
-        let lifetime = SignedDuration::from_secs(end.as_second() - start.as_second());
-        end <= self.clock().now() || lifetime.is_positive() && self.age_of(start) >= lifetime
+        // The log comes first, since it must remember that the clock has reached `end`.
+        self.inner.ages.has_ended(start.as_second(), end.as_second(), &*self.inner.clock)
+            || end <= self.clock().now()
     }
 
     /// [`Store::has_ended`] for an object that is valid from its creation to `end`.

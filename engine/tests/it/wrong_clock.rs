@@ -68,7 +68,6 @@ fn damaged_log_is_replaced() {
 #[tokio::test]
 async fn access_is_neither_revived_nor_extended() {
     let test = TestStore::new().await;
-    let days = |count: i64| SignedDuration::from_hours(24 * count);
     let start = test.clock.now();
     test.clock.advance(days(8).unsigned_abs());
     // The log is saved after the reply to the first write, and before the second write.
@@ -87,4 +86,58 @@ async fn access_is_neither_revived_nor_extended() {
     assert!(!test.store.has_ended(ahead, ahead + days(7)));
     test.clock.advance(days(7).unsigned_abs());
     assert!(test.store.has_ended(ahead, ahead + days(7)));
+}
+
+fn days(count: i64) -> SignedDuration {
+    SignedDuration::from_hours(24 * count)
+}
+
+async fn boot_at(test: TestStore, time: Timestamp) -> TestStore {
+    test.clock.set_wall(time);
+    test.reopen().await
+}
+
+#[tokio::test]
+async fn access_that_ended_in_a_long_shutdown_stays_ended() {
+    let mut test = TestStore::new().await;
+    let start = test.clock.now();
+    test.clock.advance(days(5).unsigned_abs());
+    test.card("a").await;
+    test.card("b").await;
+    test = boot_at(test, start + days(60)).await;
+    assert!(test.store.has_ended(start, start + days(30)));
+
+    for behind in [Timestamp::UNIX_EPOCH, start + days(4)] {
+        test = boot_at(test, behind).await;
+        assert!(test.store.has_ended(start, start + days(30)), "{behind}");
+        assert!(!test.store.has_ended(start, start + days(90)), "it never expired");
+        assert!(!test.store.has_ended(behind, behind + days(7)), "an admin can sign in to fix the clock");
+    }
+}
+
+#[tokio::test]
+async fn access_returns_after_a_boot_far_in_the_future() {
+    let mut test = TestStore::new().await;
+    let start = test.clock.now();
+    test.card("a").await;
+    for wrong in [start + days(4000), Timestamp::UNIX_EPOCH] {
+        test = boot_at(test, wrong).await;
+        assert!(test.store.has_ended(start, start + days(30)), "{wrong}");
+    }
+    test = boot_at(test, start + days(1)).await;
+    assert!(!test.store.has_ended(start, start + days(30)));
+}
+
+#[tokio::test]
+async fn access_that_ended_just_before_a_reboot_stays_ended() {
+    let test = TestStore::new().await;
+    let start = test.clock.now();
+    test.clock.advance(days(7).unsigned_abs());
+    test.card("a").await;
+    test.card("b").await;
+    // The next regular save of the log is a day away.
+    test.clock.advance(Duration::from_hours(1));
+    let end = test.clock.now();
+    assert!(test.store.has_ended(start, end));
+    assert!(boot_at(test, Timestamp::UNIX_EPOCH).await.store.has_ended(start, end));
 }
