@@ -2961,6 +2961,8 @@ export interface Kinds {
                     /** Namespace of the object; absent for cluster-scoped kinds. */
                     namespace?: string | null;
                 }[];
+                /** UIDs of the affected objects' namespaces. */
+                namespaceUids?: string[];
                 /** Time at which the occurrence ended. */
                 resolvedAt: string;
                 /** Time at which the occurrence began. */
@@ -2976,6 +2978,8 @@ export interface Kinds {
             message?: string | null;
             /** `message` as codes with parameters, for translation. */
             messageCoded?: Record<string, unknown>;
+            /** UIDs of the affected objects' namespaces, which distinguish users who had the same username. */
+            namespaceUids?: string[];
             /** Time of the next attempt after a failure. */
             nextTryAt?: string | null;
             /** The joined machine that has the issue; absent for `main`. Nothing is blocked on other machines. */
@@ -5906,6 +5910,8 @@ export interface Kinds {
                 /** Digest of the swarm's certificate authority, as in its tokens. */
                 fingerprint: string;
             } | null;
+            /** Images from `status.replicaImages` that no app needs, even for a rollback. Each is removed once no container uses it. */
+            obsoleteImages?: string[];
             /** IP addresses of all members. The swarm's ports are closed to all other addresses. */
             peers?: string[];
             /** Subnet through which the machine reaches its replicas, as a /24. Defaults to a free one from Hearth's pool. */
@@ -6000,6 +6006,8 @@ export interface Kinds {
             } | null;
             /** A stable code for the state of an object. */
             reason?: Schemas["Reason"] | null;
+            /** Images that Swarm has pulled for replicas, as `repository@digest`. Only workers report them. */
+            replicaImages?: string[];
             /** State of an object in one word. */
             summary?: "Ready" | "Progressing" | "Waiting" | "NeedsYou" | "Degraded" | "Failed" | "Paused" | "Removing" | null;
         } | null;
