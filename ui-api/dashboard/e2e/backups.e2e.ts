@@ -139,6 +139,31 @@ test('a restore in place shows the package’s restore notes', { tag: '@long' },
   await expect(page.getByRole('dialog')).not.toContainText(note);
 });
 
+test('years of backups are listed by month', { tag: '@long' }, async ({ ownHome }) => {
+  const { page, server } = await ownHome(NOTES);
+  await server.apply(JSON.stringify(USB));
+  await expect(page.getByRole('region', { name: t.backups.title })).toContainText('Last backup');
+  await page.route('**/backup-targets/usb/backups', async (route) => {
+    const { items } = await (await route.fetch()).json();
+    const nights = Array.from({ length: 5 * 365 }, (_, night) => ({
+      ...items[0],
+      name: `night-${night}`,
+      time: new Date(Date.UTC(2020, 11, 31 - night, 12)).toISOString(),
+    }));
+    await route.fulfill({ json: { items: [...items, ...nights] } });
+  });
+  await page.setViewportSize(PHONE);
+  await page.goto('/backups');
+  await follow(page, t.backups.target.restore);
+  const month = page.locator('details', { has: page.getByText('February 2017', { exact: true }) });
+  await expect(month.locator('details')).toHaveCount(0);
+  await month.locator('summary').click();
+  await expect(month.locator('details')).toHaveCount(28);
+  await month.getByText('14 February 2017').click();
+  await expect(month.getByRole('button', { name: t.backups.restore.action('Notes') })).toBeVisible();
+  await expectToFit(page);
+});
+
 test('the first run looks for backups only with the setup code', async ({ browser, server }) => {
   const page = await (await newDevice(browser, server.url)).newPage();
   await page.goto('/');

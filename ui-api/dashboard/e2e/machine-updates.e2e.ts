@@ -1,6 +1,7 @@
 /** Updates of Hearth and of the system, on a simulated machine. */
 import { expectAccessible, expectToFit } from './accessibility';
 import { expect, PHONE, test } from './browser';
+import { webApp } from './server';
 import { t } from './texts';
 
 const notes = '## 2.0.0\n\n- Shows <img src=x> as text,\n  and [links](docs/a.md) too.';
@@ -40,6 +41,32 @@ test('security updates by Debian are shown only while they are on', async ({ own
   await server.cli('wait', 'hostpackage/unattended-upgrades');
   await byDebian.selectOption(t.machine.unmanaged);
   await expect(byDebian).toHaveCount(0);
+});
+
+test('the issue about missed windows leads to the update window', { tag: '@long' }, async ({ ownHome }) => {
+  const { page, server } = await ownHome({ machine: { releases }, manifests: webApp('notes'), ready: ['notes'] });
+  await server.cli('set', 'app/notes', 'updates.policy=Auto');
+  await server.apply(
+    '{ apiVersion: hearth.dev/v1, kind: Machine, metadata: { name: main }, spec: { updates: { hearth: true } } }',
+  );
+  const owners = [
+    { object: { kind: 'App', namespace: 'household', name: 'notes' }, plural: 'apps' },
+    { object: { kind: 'Machine', name: 'main' }, plural: 'machines' },
+  ];
+  for (const owner of owners) {
+    // The real issue takes three nights.
+    const fix = { id: 'MoveWindow', title: 'Change update window', params: {}, open: { ...owner, view: 'Updates' } };
+    const words = { title: 'Updates are overdue', message: 'three windows were missed', advice: '' };
+    const issue = { id: 'missed', reason: 'CheckFailed', severity: 'Warning', isMachineWide: true, ...words };
+    const issues = [{ ...issue, affected: [], cause: null, params: {}, fixes: [fix] }];
+    const replace = (key: string, value: unknown) => (key === 'issues' ? issues : value);
+    await page.routeWebSocket('**/hearth/v1/live', (socket) => {
+      socket.connectToServer().onMessage((message) => socket.send(JSON.stringify(JSON.parse(`${message}`, replace))));
+    });
+    await page.goto('/health');
+    await page.getByRole('link', { name: fix.title }).click();
+    await expect(page.getByLabel(t.update.policy.limits.start, { exact: true })).toBeFocused();
+  }
 });
 
 test("the end of the operating system's support is shown", async ({ ownHome }) => {
