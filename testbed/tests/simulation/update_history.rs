@@ -1,19 +1,32 @@
 //! Tests that compare final states have to allow for what updates leave behind on purpose.
 
-use hearth_meta::labels::RETRY_REQUESTED_AT;
+use hearth_meta::labels::{RETRY_REQUESTED_AT, USE_KEPT_DATA};
 use hearth_simulation::settle::key;
 use hearth_simulation::snapshot::Snapshot;
 use serde_json::json;
 
 use crate::simulation::Simulation;
 
-/// Settles with the version in the shop's spec, even if that is a downgrade or a fault has made it fail.
+/// Settles with the version in the shop's spec, even if that is a downgrade or a fault has made it fail. A shop that was
+/// deleted and created again with another spec continues with its kept data.
 pub(crate) fn settle_on_declared_version(simulation: &mut Simulation) {
     simulation.settle();
-    let app = simulation.store().get(&key("App", "shop"));
-    let Some(app) = app.filter(|app| app.status()["update"]["held"] == true) else { return };
-    let annotations = json!({ RETRY_REQUESTED_AT: simulation.trace.operations.to_string() });
-    let metadata = json!({ "name": "shop", "namespace": "household", "annotations": annotations });
+    let status = |simulation: &Simulation| {
+        simulation.store().get(&key("App", "shop")).map(|app| app.status().clone()).unwrap_or_default()
+    };
+    if let Some(id) = status(simulation)["keptData"][0]["id"].as_str() {
+        request(simulation, USE_KEPT_DATA, id);
+    }
+    if status(simulation)["update"]["held"] == true {
+        let value = simulation.trace.operations.to_string();
+        request(simulation, RETRY_REQUESTED_AT, &value);
+    }
+}
+
+/// Sets an annotation on the shop, and settles.
+fn request(simulation: &mut Simulation, annotation: &str, value: &str) {
+    let app = simulation.store().get(&key("App", "shop")).unwrap();
+    let metadata = json!({ "name": "shop", "namespace": "household", "annotations": { annotation: value } });
     simulation.apply(
         &json!({ "apiVersion": app.api_version, "kind": "App", "metadata": metadata, "spec": app.spec() }),
     );
