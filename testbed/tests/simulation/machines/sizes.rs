@@ -102,9 +102,13 @@ fn cost_of_install(machines: usize) -> Costs {
 #[test]
 #[ignore = "long"]
 fn long_change_costs_the_same_with_2_and_20_machines() {
-    let costs = cost_of_install(2);
+    let mut costs = cost_of_install(2);
     println!("{costs:?}");
     assert!(costs[&("box1".to_owned(), "messages")] > 0);
+    // A new app searches every machine once for the data of a deleted app with its name.
+    for name in &names(20)[2..] {
+        costs.extend(["calls", "messages"].map(|what| ((name.clone(), what), 1)));
+    }
     assert_eq!(costs, cost_of_install(20));
 }
 
