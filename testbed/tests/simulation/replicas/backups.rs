@@ -1,5 +1,6 @@
 //! Backups and restores of an app with `node: Any`.
 
+use hearth_meta::labels::IGNORE_KEPT_DATA;
 use hearth_simulation::settle::key;
 use serde_json::{Value, json};
 
@@ -94,7 +95,9 @@ fn long_backup_with_data_is_not_restored_into_replicas() {
     run(simulation, "Backup", "first", json!({}), "Succeeded");
     simulation.delete("App", "pages");
     wait_until(simulation, |it| it.store().get(&key("App", "pages")).is_none());
-    simulation.apply(&with(page("pages"), &json!({ "node": "Any", "replicas": 2 })));
+    let mut replicated = with(page("pages"), &json!({ "node": "Any", "replicas": 2 }));
+    replicated["metadata"]["annotations"] = json!({ IGNORE_KEPT_DATA: "all" });
+    simulation.apply(&replicated);
     let before = wait_for_replicas(simulation);
 
     let refused = run(simulation, "Restore", "back", json!({ "item": "app/pages" }), "Failed");
