@@ -71,12 +71,9 @@ fn long_overload_starves_no_object_and_writes_nothing() {
             simulation.engine().reconcile_all();
             simulation.step();
             operations += 1;
+            let written = (simulation.trace.commits, simulation.trace.writes);
+            assert_eq!(written, before, "nothing needs to be written:\n{}", simulation.trace.tail(12));
         }
-        assert_eq!(
-            (simulation.trace.commits, simulation.trace.writes),
-            before,
-            "nothing needs to be written"
-        );
         let waits = longest_waits(&reads.borrow());
         assert_eq!(waits.len(), APPS + 1, "some containers were never read");
         // Only the proxy has data directories, and a seed may make reading them very slow.
