@@ -72,7 +72,7 @@ fn long_overload_starves_no_object_and_writes_nothing() {
             simulation.step();
             operations += 1;
             let written = (simulation.trace.commits, simulation.trace.writes);
-            assert_eq!(written, before, "nothing needs to be written:\n{}", simulation.trace.tail(12));
+            assert_eq!(written, before, "nothing needs to be written:\n{}", simulation.describe_objects());
         }
         let waits = longest_waits(&reads.borrow());
         assert_eq!(waits.len(), APPS + 1, "some containers were never read");
