@@ -56,7 +56,7 @@ fn longest_waits(reads: &[String]) -> BTreeMap<String, usize> {
 #[test]
 #[ignore = "long"]
 fn long_overload_starves_no_object_and_writes_nothing() {
-    for_each_seed(&[61, 635_566_277, 57_009_581], |seed| {
+    for_each_seed(&[61, 635_566_277, 57_009_581, 366_552_980], |seed| {
         let mut simulation = settled(seed);
         for number in 1..=APPS {
             simulation.apply(&page(&format!("app-{number}")));
@@ -64,16 +64,22 @@ fn long_overload_starves_no_object_and_writes_nothing() {
         simulation.settle();
         simulation.check_all_ready();
         let reads = record_reads(&mut simulation);
-        let before = (simulation.trace.commits, simulation.trace.writes);
+        let (commits, writes) = (simulation.trace.commits, simulation.trace.writes);
+        // A seed may delay one kind of call beyond its timeout, which the statuses then have to report.
+        let mut has_timed_out = false;
         // A seed may make each reconcile so slow that these operations do not suffice for one round.
         let (mut operations, min_reads) = (0, MAX_WAIT_PER_CONTAINER * (APPS + 1));
         while operations < OPERATIONS || reads.borrow().len() < min_reads {
             simulation.engine().reconcile_all();
             simulation.step();
             operations += 1;
-            let written = (simulation.trace.commits, simulation.trace.writes);
-            assert_eq!(written, before, "nothing needs to be written:\n{}", simulation.describe_objects());
+            if simulation.trace.commits != commits && !has_timed_out {
+                let objects = simulation.describe_objects();
+                has_timed_out = objects.contains("did not respond within");
+                assert!(has_timed_out, "nothing needs to be written:\n{objects}");
+            }
         }
+        assert_eq!(simulation.trace.writes, writes, "nothing on the machine needs to change");
         let waits = longest_waits(&reads.borrow());
         assert_eq!(waits.len(), APPS + 1, "some containers were never read");
         // Only the proxy has data directories, and a seed may make reading them very slow.
