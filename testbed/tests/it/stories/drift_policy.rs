@@ -35,9 +35,10 @@ async fn drift_policy_decides_between_repair_and_report(server: &TestServer) {
     server.machine.replace_container(&server.docker_name("page-web"), &ContainerChange::Env).await;
     server.machine.chmod(&data_dir, 0o777).await;
     server.resync().await;
-    for (kind, name, field) in
-        [("Container", "page-web", "spec.env[BY_HAND]"), ("Volume", "volume", "spec.mode")]
-    {
+    for (kind, name, field, label) in [
+        ("Container", "page-web", "spec.env[BY_HAND]", "Environment variable BY_HAND"),
+        ("Volume", "volume", "spec.mode", "Permissions"),
+    ] {
         server.wait_for_summary(kind, name, "NeedsYou").await;
         let status = server.get(kind, name)["status"].clone();
         assert_eq!(status["reason"], "Drifted", "{kind} {name}");
@@ -48,7 +49,7 @@ async fn drift_policy_decides_between_repair_and_report(server: &TestServer) {
         );
         assert!(difference["since"].is_string());
         let output = server.why(&format!("{}/{name}", kind.to_lowercase())).await;
-        assert!(output.contains(field), "{output}");
+        assert!(output.contains(label), "{output}");
     }
     let id = server.container_id("page-web").await;
     server.machine.start_recording().await;

@@ -152,7 +152,7 @@ async fn explains_disconnected_networks(server: &TestServer) {
     };
     pause("container/trio-web").await;
     server.machine.disconnect(&network, &web).await;
-    server.wait_for_why("container/trio-web", "spec.networks[trio]").await;
+    server.wait_for_why("container/trio-web", "Network trio").await;
     server.wait_for_why("app/trio", "because of container/trio-web").await;
     resume("container/trio-web").await;
 
