@@ -85,7 +85,8 @@ pub(super) async fn pull_progress_ends_at_total(context: &TestContext<'_>) {
     outcome.expect("pull succeeds");
     assert!(reports.iter().all(|report| 0 <= report.done_bytes && report.done_bytes <= report.total_bytes));
     let last = reports.last().expect("pull reports progress");
-    assert!(last.total_bytes > 0 && last.done_bytes == last.total_bytes, "{last:?}");
+    // The total can be 0: the containerd image store reports no size for a layer that arrives between two of its samples.
+    assert_eq!(last.done_bytes, last.total_bytes);
 }
 
 pub(super) async fn pull_of_unknown_image_is_rejected(context: &TestContext<'_>) {

@@ -2,11 +2,12 @@
 //!
 //! Docker 20.10 notices this only while it receives data, so the registry keeps sending.
 
-use std::sync::Arc;
 use std::sync::atomic::{AtomicU32, Ordering};
+use std::sync::{Arc, Mutex};
 use std::time::Duration;
 
 use hearth_backends::Images;
+use hearth_backends::images::PullProgress;
 use tokio::io::{AsyncBufReadExt, AsyncWriteExt, BufReader};
 use tokio::net::{TcpListener, TcpStream};
 
@@ -138,9 +139,10 @@ async fn stuck_pull_reports_no_progress() {
     with_docker(async |fixture, _| {
         let state = Arc::new(RegistryState { is_stuck: true, ..RegistryState::default() });
         let reference = start_registry(Arc::clone(&state)).await;
-        let reports = AtomicU32::new(0);
-        let report = |_| {
+        let (reports, last) = (AtomicU32::new(0), Mutex::new(PullProgress::default()));
+        let report = |progress| {
             reports.fetch_add(1, Ordering::SeqCst);
+            *last.lock().unwrap() = progress;
         };
         let becomes_silent = async {
             wait_until("Docker requests the image", || state.started.load(Ordering::SeqCst) > 0).await;
@@ -157,6 +159,8 @@ async fn stuck_pull_reports_no_progress() {
             result = fixture.docker().pull(&reference, None, &report) => panic!("the pull ended: {result:?}"),
             is_silent = becomes_silent => assert!(is_silent, "the pull keeps reporting progress"),
         }
+        let last = last.into_inner().unwrap();
+        assert!(last.done_bytes > 0 && last.total_bytes >= 1_000_000_000, "{last:?}");
     })
     .await;
 }
