@@ -205,7 +205,8 @@ async fn older_store_changes_nothing_until_accepted(server: &TestServer) {
     server.advance_minutes(5).await;
     assert_machine_unchanged(server, "older store after five minutes").await;
     assert_eq!(server.container_id("trio-web").await, web, "the newer container keeps running");
-    assert!(server.get_page("late").await.is_from_app());
+    let page = server.get_page("late").await;
+    assert!(page.is_from_app(), "{page:?}");
 
     server.cli(&["recover", "adopt", "app/late"]).await;
     server.cli(&["recover", "accept"]).await;

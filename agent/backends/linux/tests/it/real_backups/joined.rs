@@ -7,10 +7,12 @@ use hearth_backends::volumes::DataDir;
 use super::{Fixture, PHOTOS, label, photos};
 
 /// `bad` loses its inode. The others end in a read error: `compared` has an earlier copy, and `torn` has none.
+/// The image is copied, because a mount namespace of another test may keep the original mounted, with its caches.
 const DAMAGE: &str = r#"
     photos=app/data/photos
     (cd instances/$photos; cp compared torn; touch compared; echo new > good)
-    umount instances
+    mount -o remount,ro instances; umount instances
+    cp image copy; mv copy image
     debugfs -w -R "clri $photos/bad" image
     for name in compared torn; do debugfs -w -R "sif $photos/$name block[DIND] 99999999" image; done
     mount -o loop,errors=continue image instances"#;
