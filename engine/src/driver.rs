@@ -17,7 +17,6 @@
 //! or with a failed step, and is retried.
 
 use std::collections::HashMap;
-use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -65,6 +64,7 @@ use any_value::{AnyDesired, AnyStep};
 use backoff::Retries;
 use debounce::Debounce;
 pub(crate) use initial_list::InitialList;
+use initial_list::ListStage;
 pub(crate) use quiet::Quiet;
 use repairs::Repairs;
 use slots::Slots;
@@ -101,8 +101,8 @@ pub(crate) struct ControllerRunner {
     /// The resourceVersion before this runner could create anything.
     first_version: u64,
     quiet: Arc<Quiet>,
-    /// Whether the reconciles that waited for the initial listing were triggered again.
-    has_resumed: AtomicBool,
+    /// The last stage of the initial listing for which the waiting reconciles were triggered again.
+    resumed_stage: Mutex<ListStage>,
     counters: Counters,
 }
 
@@ -156,7 +156,7 @@ impl ControllerRunner {
                 None => store.initial_resource_version(),
             },
             quiet,
-            has_resumed: AtomicBool::new(false),
+            resumed_stage: Mutex::new(ListStage::FirstAttempt),
             counters: Counters::default(),
             kind,
             store,
@@ -296,8 +296,7 @@ impl ControllerRunner {
 
     /// Whether every change was processed, and no reconcile is running or due.
     pub(crate) fn is_idle(&self) -> bool {
-        let is_waiting_to_resume =
-            self.initial_list.is_complete() && !self.has_resumed.load(Ordering::Acquire);
+        let is_waiting_to_resume = self.initial_list.stage() > *lock(&self.resumed_stage);
         let is_caught_up = self.processed_version.has_reached(self.store.latest_change())
             && !lock(&self.inventory).is_busy()
             && !is_waiting_to_resume;

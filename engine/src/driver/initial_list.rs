@@ -4,11 +4,11 @@
 //! it: some were created at a later version than the store has reached. So the controllers whose resources
 //! record a version must list them first.
 //!
-//! So nothing changes, not even a route, while Docker does not respond after a start. An older copy is not noticed if
-//! no resource was created since.
+//! So nothing changes, not even a route, while Docker does not respond after a start. Only restrictions are applied once
+//! the listing has failed, because access must be revocable without Docker. An older copy is not noticed if no resource
+//! was created since.
 
-use std::collections::BTreeSet;
-use std::sync::atomic::Ordering;
+use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
 use hearth_meta::{Reason, text};
@@ -22,54 +22,73 @@ use crate::store::WriteError;
 /// The store continues above a reported version, so a joined machine could otherwise use up all numbers.
 const MAX_REPORTED_LEAD: u64 = 1 << 32;
 
+/// How far the initial listing has come. Each stage allows more changes than the one before.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum ListStage {
+    FirstAttempt,
+    Retrying,
+    Complete,
+}
+
 /// Controllers that have yet to list their resources. Shared by all controllers of an engine.
 #[derive(Default)]
 pub(crate) struct InitialList {
-    pending: Mutex<BTreeSet<&'static str>>,
+    pending: Mutex<BTreeMap<&'static str, ListStage>>,
     /// Not a tokio `watch`, which wakes tasks in random order: simulations must be repeatable.
-    completed: Notify,
+    advanced: Notify,
 }
 
 impl InitialList {
     pub(super) fn expect(&self, controller: &'static str) {
-        lock(&self.pending).insert(controller);
+        lock(&self.pending).insert(controller, ListStage::FirstAttempt);
     }
 
     fn complete(&self, controller: &'static str) {
-        let mut pending = lock(&self.pending);
-        pending.remove(controller);
-        if pending.is_empty() {
-            self.completed.notify_waiters();
+        lock(&self.pending).remove(controller);
+        self.advanced.notify_waiters();
+    }
+
+    /// Called after every listing. If the controller is still pending, the listing has failed.
+    pub(super) fn end_attempt(&self, controller: &'static str) {
+        if let Some(stage) = lock(&self.pending).get_mut(controller) {
+            *stage = ListStage::Retrying;
+            self.advanced.notify_waiters();
         }
     }
 
     pub(super) fn pending(&self) -> Vec<&'static str> {
-        lock(&self.pending).iter().copied().collect()
+        lock(&self.pending).keys().copied().collect()
     }
 
-    pub(super) fn is_complete(&self) -> bool {
-        lock(&self.pending).is_empty()
+    /// The stage of the slowest controller.
+    pub(super) fn stage(&self) -> ListStage {
+        lock(&self.pending).values().copied().min().unwrap_or(ListStage::Complete)
     }
 
-    /// Returns when all controllers are done.
-    pub(super) async fn completed(&self) {
-        // Subscribe before the check, so that no notification is missed.
-        let completed = self.completed.notified();
-        if !self.is_complete() {
-            completed.await;
+    /// Returns the stage once it is later than `known`.
+    async fn stage_after(&self, known: ListStage) -> ListStage {
+        loop {
+            // Subscribe before the check, so that no notification is missed.
+            let advanced = self.advanced.notified();
+            match self.stage() {
+                stage if stage > known => return stage,
+                _ => advanced.await,
+            }
         }
     }
 }
 
 impl ControllerRunner {
-    /// Reconciles every object once changes are allowed.
+    /// Reconciles every object whenever more changes are allowed.
     pub(super) async fn resume_after_initial_list(self: Arc<Self>, stop: CancellationToken) {
-        tokio::select! { biased;
-            () = stop.cancelled() => {}
-            () = self.initial_list.completed() => {
-                self.enqueue_all();
-                self.has_resumed.store(true, Ordering::Release);
-            }
+        let mut known = ListStage::FirstAttempt;
+        while known != ListStage::Complete {
+            known = tokio::select! { biased;
+                () = stop.cancelled() => return,
+                stage = self.initial_list.stage_after(known) => stage,
+            };
+            self.enqueue_all();
+            *lock(&self.resumed_stage) = known;
         }
     }
 

@@ -79,6 +79,7 @@ impl ControllerRunner {
                 lock(&self.inventory).is_available = false;
                 Vec::new()
             });
+            self.initial_list.end_attempt(self.name);
             for orphan in orphans {
                 if lock(&self.inventory).removing.insert(orphan_key(&orphan)) {
                     removals.spawn(self.clone().remove_in_pool(orphan));

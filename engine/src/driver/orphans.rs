@@ -10,6 +10,7 @@ use hearth_meta::labels::{SYSTEM, keep_orphans, remove_orphans};
 use hearth_meta::orphans::{Orphan, OrphanGroup, OrphanSet};
 use sha2::{Digest, Sha256};
 
+use super::initial_list::ListStage;
 use super::inventory::{Inventory, orphan_key};
 use super::{ControllerRunner, lock};
 use crate::breaker;
@@ -131,7 +132,7 @@ impl ControllerRunner {
         let mut inventory = lock(&self.inventory);
         let Inventory { review, former_objects, .. } = &mut *inventory;
         // An older copy of the store does not know the newer objects, so their resources are no orphans.
-        if self.store.observe_only().is_some() || !self.initial_list.is_complete() {
+        if self.store.observe_only().is_some() || self.initial_list.stage() != ListStage::Complete {
             *review = OrphanReview::default();
             return Vec::new();
         }

@@ -4,12 +4,14 @@
 //! paused, held by a drift policy, slow, failing, blocked or waiting, the restriction runs instead. Until that has
 //! succeeded, the outcome is its progress or its failure, so the object is not ready.
 //!
-//! Two things are exempt. A store that is only observed may be outdated, so it restricts nothing. And drift is a manual
-//! change made after the spec was applied, which is what a pause is meant to protect.
+//! Two things are exempt. A store that may be outdated restricts nothing: one that is only observed, or one that the
+//! initial listing is about to check. And drift is a manual change made after the spec was applied, which is what a
+//! pause is meant to protect.
 
 use super::any_value::{AnyDesired, AnyObserved, AnyStep};
 use super::classify::SyncState;
 use super::execute::{NextAction, StepHistory};
+use super::initial_list::ListStage;
 use super::reconcile::Assessment;
 use super::{ControllerRunner, lock};
 use crate::controller::{Outcome, Plan};
@@ -61,7 +63,10 @@ impl ControllerRunner {
         assessments: &[Assessment],
     ) -> Option<AnyStep> {
         let has_drifted = |assessment: &Assessment| assessment.sync_state == SyncState::Drifted;
-        if self.store.observe_only().is_some() || !self.is_set && assessments.iter().any(has_drifted) {
+        // In this order: the listing marks an older store before it advances.
+        let may_be_outdated =
+            self.initial_list.stage() == ListStage::FirstAttempt || self.store.observe_only().is_some();
+        if may_be_outdated || !self.is_set && assessments.iter().any(has_drifted) {
             return None;
         }
         let held_for_drift = desired.iter().zip(assessments).map(|(desired, assessment)| AnyDesired {

@@ -36,6 +36,7 @@ pub(crate) struct State {
     pub(crate) observations: usize,
     pub(crate) is_unavailable: bool,
     pub(crate) hanging: Vec<String>,
+    pub(crate) is_listing_hanging: bool,
     /// Words in the descriptions of steps that fail, or that succeed without effect.
     pub(crate) failing: Vec<String>,
     pub(crate) without_effect: Vec<String>,
@@ -189,6 +190,9 @@ impl Controller for Lamps {
 
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
         self.0.panic_if("list_external");
+        if self.0.lock().is_listing_hanging {
+            std::future::pending::<()>().await;
+        }
         let state = self.0.lock();
         if state.is_unavailable {
             return Err(Unavailable(Text::detail("The fake backend is unavailable")));

@@ -122,6 +122,20 @@ async fn detects_older_data_directory_by_newer_resources() {
 }
 
 #[tokio::test]
+async fn restriction_waits_until_the_initial_listing_has_failed() {
+    let (test, backend) = TestEngine::new().await.end(false).await;
+    backend.lock().is_listing_hanging = true;
+    let engine = TestEngine::start(test, backend, None);
+    let sign =
+        json!({"kind": "Sign", "metadata": {"name": "s", "namespace": "den"}, "spec": {"text": "closed"}});
+    engine.test.create(sign).await.unwrap();
+    engine.advance_without_settling(5).await;
+    assert!(engine.backend.lock().signs.is_empty(), "the store could still turn out to be an older copy");
+    engine.advance_without_settling(90).await;
+    engine.wait_for("the restriction", |engine| engine.backend.lock().signs.contains_key("s")).await;
+}
+
+#[tokio::test]
 async fn own_new_resources_do_not_indicate_older_copy() {
     let engine = TestEngine::new().await;
     for n in 0..5 {
