@@ -188,6 +188,14 @@ fn long_stopped_app_is_protected_when_started_weeks_later() {
 }
 
 #[test]
+fn rollback_finds_its_snapshot_after_the_revision_was_deleted() {
+    let (mut simulation, ledger) = updated();
+    let undo = undo(&simulation);
+    simulation.delete("Revision", &ledger.first_revision);
+    leads_to(&mut simulation, &ledger, &undo, OLD);
+}
+
+#[test]
 fn rollback_on_full_disk_leaves_app_running() {
     let (mut simulation, ledger) = updated();
     simulation.machine.set_disk_full(&ledger.directory("rows"), true);

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use hearth_engine::Query;
+use hearth_engine::{Clock, Query};
 use hearth_fake::Backend;
 use hearth_meta::labels;
 use hearth_simulation::{Simulation, SimulationError};
@@ -81,7 +81,14 @@ impl Interruption {
                     simulation.settle_for(QUIET)
                 })
             }
-            Self::NextVersion => simulation.apply(&ledger::manifest(FIXED)),
+            Self::NextVersion => {
+                // A rollback holds the spec that it finds when it begins, so an edit has to come after that.
+                let deadline = simulation.clock.elapsed() + QUIET;
+                while ledger::is_rollback_unseen(simulation) && simulation.clock.elapsed() < deadline {
+                    simulation.step()?;
+                }
+                simulation.apply(&ledger::manifest(FIXED))
+            }
             Self::Rollback => {
                 let target = format!("{}@again", ledger.first_revision);
                 simulation.apply(&ledger::request(simulation, labels::ROLLBACK, &target))

@@ -70,6 +70,12 @@ pub(crate) fn last_update(simulation: &Simulation) -> Value {
     stored(simulation)["status"]["update"].take()
 }
 
+/// Whether a rollback was requested, and the status does not show it yet.
+pub(crate) fn is_rollback_unseen(simulation: &Simulation) -> bool {
+    stored(simulation)["metadata"]["annotations"][labels::ROLLBACK].is_string()
+        && last_update(simulation)["trigger"] != "Rollback"
+}
+
 /// The stored app with one more request.
 pub(crate) fn request(simulation: &Simulation, annotation: &str, value: &str) -> Value {
     let (stored, mut app) = (stored(simulation), manifest(OLD));

@@ -112,9 +112,16 @@ pub fn snapshot_for_rollback<'a>(
     snapshots: impl IntoIterator<Item = &'a Snapshot>,
 ) -> Option<&'a Snapshot> {
     let alike = revisions.into_iter().filter(|revision| revision.spec.images == target.spec.images);
-    let alike: Vec<&str> = alike.map(ResourceExt::name).collect();
+    newest_snapshot_of(&Vec::from_iter(alike.map(ResourceExt::name)), snapshots)
+}
+
+/// The newest data that one of these Revisions has left, preferably not when it failed.
+pub(super) fn newest_snapshot_of<'a>(
+    revisions: &[&str],
+    snapshots: impl IntoIterator<Item = &'a Snapshot>,
+) -> Option<&'a Snapshot> {
     let usable =
-        snapshots.into_iter().filter(|it| it.is_usable() && alike.contains(&it.spec.revision.as_str()));
+        snapshots.into_iter().filter(|it| it.is_usable() && revisions.contains(&it.spec.revision.as_str()));
     let (of_updates, others): (Vec<&Snapshot>, Vec<&Snapshot>) =
         usable.partition(|it| transaction_number(it).is_some());
     // A wrong clock may have dated a snapshot, so dates decide only where there are no numbers.

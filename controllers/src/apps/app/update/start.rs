@@ -7,7 +7,7 @@ use hearth_kinds::snapshot::SnapshotReason;
 use hearth_meta::labels::{AUTOMATIC_REQUEST_PREFIX, ROLLBACK};
 use hearth_meta::{Text, Time, text};
 
-use super::data::{snapshot_for_rollback, state_paths};
+use super::data::{newest_snapshot_of, snapshot_for_rollback, state_paths};
 use super::images::has_lost_image_for_good;
 use super::journal::{Journal, Transaction};
 use super::machine::{Cancellation, Event, Stage, advance};
@@ -70,9 +70,11 @@ fn aim_rollback(transaction: &mut Transaction, request: &str, observed: &AppObse
         return Ok(());
     }
     let revisions = || children.revisions.iter().map(AsRef::as_ref);
-    let newest = || {
-        let revision = children.revisions.iter().find(|revision| revision.name() == name)?;
-        snapshot_for_rollback(revision, revisions(), children.snapshots.iter().map(AsRef::as_ref))
+    let snapshots = children.snapshots.iter().map(AsRef::as_ref);
+    let newest = || match children.revisions.iter().find(|revision| revision.name() == name) {
+        Some(revision) => snapshot_for_rollback(revision, revisions(), snapshots),
+        // The Revision was deleted after the request, but the journal still has its version.
+        None => newest_snapshot_of(&[name], snapshots),
     };
     let snapshot = named.or_else(newest).filter(|snapshot| snapshot.is_usable()).ok_or_else(|| {
         text!(RollbackDataGone, "The data snapshot for {name} is no longer available, and that version may not work with the current data; to \
