@@ -86,10 +86,10 @@ fn prune(target: &Target) -> Work {
 }
 
 /// Saves one more snapshot of the photos with restic alone, as the manual does.
-fn backdate(fixture: &Fixture, repository: &str, time: &str) {
+fn backdate(fixture: &Fixture, repository: &str, days: u32) {
     fixture.shell(&format!(
         "export RESTIC_PASSWORD_FILE=$PWD/state/target/key RESTIC_REPOSITORY={repository} RESTIC_CACHE_DIR=$PWD/cache
-         restic backup -q --host hearth-home --tag backup=old,item=folder/photos --time '{time} 03:30:00' expected"
+         restic backup -q --host hearth-home --tag backup=old,item=folder/photos --time \"$(date -d '{days} days ago' '+%F %T')\" expected"
     ));
 }
 
@@ -144,8 +144,8 @@ async fn long_prune_removes_the_lock_of_a_crash() {
     let fixture = Fixture::new();
     let target = target(&json!({ "folder": fixture.path("repository") }));
     round_trip(&fixture, &target).await;
-    for time in ["2020-01-01", "2020-02-01", "2020-02-02"] {
-        backdate(&fixture, "repository", time);
+    for days in [40, 21, 20] {
+        backdate(&fixture, "repository", days);
     }
     // An exclusive lock, as a prune that was killed leaves it.
     fixture.shell(
@@ -172,8 +172,8 @@ async fn long_append_only_rest_server_keeps_everything() {
     assert_refused(&fixture, &signed_in(target.clone(), "anna", "wrong"), "rejected the credentials").await;
     round_trip(&fixture, &target).await;
     fixture.complete(survey(&target)).await;
-    for time in ["2020-01-01", "2020-02-01"] {
-        backdate(&fixture, "rest/family", time);
+    for days in [40, 20] {
+        backdate(&fixture, "rest/family", days);
     }
     fixture.complete(survey(&target)).await;
     assert_failure(&fixture, prune(&target), "appendOnly").await;
