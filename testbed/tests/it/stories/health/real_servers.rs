@@ -33,6 +33,15 @@ async fn serve(server: &TestServer, command: &[&str]) -> (Program, String) {
     (program, address)
 }
 
+/// Without a rate limit, which polling would reach after 60 requests.
+async fn serve_ntfy(server: &TestServer) -> (Program, String) {
+    serve(
+        server,
+        &["ntfy", "serve", "--listen-http=ADDRESS", "--visitor-request-limit-exempt-hosts=127.0.0.1"],
+    )
+    .await
+}
+
 async fn serve_smtp(server: &TestServer, mailbox: &Path) -> (Program, String) {
     let command = ["/usr/bin/python3", "-m", "aiosmtpd", "--nosetuid", "--listen=ADDRESS"];
     let handler = ["--class=aiosmtpd.handlers.Mailbox", mailbox.to_str().unwrap()];
@@ -68,7 +77,7 @@ fn real_failed_backup_reaches_ntfy_and_mail_once() {
     on_real(async |server| {
         let folder = tempfile::tempdir().unwrap();
         let (mailbox, repository) = (folder.path().join("mail"), folder.path().join("backups"));
-        let (_ntfy, ntfy) = serve(server, &["ntfy", "serve", "--listen-http=ADDRESS"]).await;
+        let (_ntfy, ntfy) = serve_ntfy(server).await;
         let ((_smtp, smtp), topic) = (serve_smtp(server, &mailbox).await, format!("http://{ntfy}/home"));
         server.cli(&["notify", "add", "phone", "--ntfy", &topic, "--severity=error"]).await;
         server.advance_clock(std::time::Duration::from_secs(5));
@@ -123,7 +132,7 @@ fn real_sandbox_sends_outage_over_its_one_connection() {
         outage_sender::check(TestEnvironment::from_env().binary).await.unwrap();
         let folder = tempfile::tempdir().unwrap();
         let mailbox = folder.path().join("mail");
-        let (_ntfy, ntfy) = serve(server, &["ntfy", "serve", "--listen-http=ADDRESS"]).await;
+        let (_ntfy, ntfy) = serve_ntfy(server).await;
         let ((_smtp, smtp), topic) = (serve_smtp(server, &mailbox).await, format!("http://{ntfy}/home"));
         for is_over in [false, true] {
             assert!(send_outage(json!({ "ntfy": { "url": topic } }), &ntfy, is_over).await);
