@@ -25,7 +25,7 @@ async fn idle_server_writes_nothing(server: &TestServer) {
     server.wait_until_served("trio").await;
     // Searches for updates now. While the clock jumps, the search would time out and report that.
     server.cli(&["upgrade"]).await;
-    server.wait_until_idle().await;
+    server.wait_until_settled().await;
 
     server.machine.start_recording().await;
     let (version, reloads) = (server.store().resource_version(), server.machine.count_proxy_reloads().await);

@@ -95,11 +95,13 @@ async fn manifests_are_applied_restored_and_deleted(server: &TestServer) {
     assert_eq!(history[0].actor, "manifests/one.yaml");
 
     // An unchanged manifest causes no write.
-    server.wait_until_idle().await;
+    server.wait_until_settled().await;
     let version = server.store().resource_version();
     write_manifest(server, "one.yaml", &[&app_with_level(server, "one", "1").await]);
     server.advance_minutes(3).await;
-    assert_eq!(server.store().resource_version(), version);
+    let written =
+        Vec::from_iter(server.store().all().into_iter().filter(|it| it.resource_version() > version));
+    assert_eq!(server.store().resource_version(), version, "{written:#?}");
 
     write_manifest(server, "one.yaml", &[&app_with_level(server, "one", "2").await]);
     wait_for_level(server, "one", "2").await;

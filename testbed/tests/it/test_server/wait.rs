@@ -81,6 +81,18 @@ impl TestServer {
         .await;
     }
 
+    /// Waits until no write is left. An idle engine may still be collecting changes of routes or names for a few seconds.
+    pub(crate) async fn wait_until_settled(&self) {
+        self.wait_for("nothing is written anymore", async || {
+            let version = self.store().resource_version();
+            self.wait_until_idle().await;
+            self.clock.advance(Duration::from_secs(3));
+            self.wait_until_idle().await;
+            (self.store().resource_version() == version).then_some(())
+        })
+        .await;
+    }
+
     /// Reconciles every object once.
     pub(crate) async fn resync(&self) {
         self.engine().reconcile_all();
