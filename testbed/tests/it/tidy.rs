@@ -108,8 +108,7 @@ fn plan_diff_and_status_are_pure() {
 
 /// A plain `cargo test` must stay quick and need nothing but Rust. `testbed/test` runs the ignored tests.
 #[test]
-#[ignore = "long"]
-fn long_and_real_tests_are_ignored() {
+fn real_and_long_tests_are_ignored() {
     let mut violations = Vec::new();
     for file in rust_files() {
         let (mut is_test, mut is_ignored) = (false, false);

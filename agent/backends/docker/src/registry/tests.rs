@@ -100,7 +100,7 @@ async fn refused_or_broken_page_is_requested_again() {
 }
 
 #[tokio::test]
-async fn long_pause_or_repeated_page_ends_the_listing() {
+async fn rate_limit_or_repeated_page_ends_the_listing() {
     for (responses, expected) in [
         (vec![("429 Too Many Requests\r\nretry-after: 3600", String::new())], "rate limit"),
         (vec![(WITH_NEXT_PAGE, page(0..2)), (WITH_NEXT_PAGE, page(0..2))], "does not advance"),

@@ -185,6 +185,7 @@ async fn sops_has_no_network_no_host_files_and_no_root() {
 }
 
 #[tokio::test]
+#[ignore = "needs the real machine"]
 async fn damaged_keys_are_reported_and_never_quoted() {
     let fixture = Fixture::new();
     let export = fixture.backend.export(None).await.unwrap();
