@@ -25,6 +25,7 @@ mod request;
 #[path = "../../../agent/receiver/src"]
 mod receiver {
     pub(crate) mod protocol;
+    #[expect(dead_code, reason = "no request reaches the record of the clock")]
     pub(crate) mod space;
 }
 

@@ -1,4 +1,4 @@
-//! Runs the program that sends an outage notification, in a [`Sandbox`] without network access.
+//! Runs the program that sends an outage notification, in a `Sandbox` without network access.
 //!
 //! The caller opens one TCP connection, and this module copies its bytes to and from the sandbox's standard streams. The
 //! sandbox never gets the socket, because a process can disconnect a TCP socket and connect it to another address. TLS,
