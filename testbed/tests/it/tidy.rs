@@ -108,7 +108,7 @@ fn plan_diff_and_status_are_pure() {
 
 /// A plain `cargo test` must stay quick and need nothing but Rust. `testbed/test` runs the ignored tests.
 #[test]
-fn real_and_long_tests_are_ignored() {
+fn plain_run_skips_long_and_real_tests() {
     let mut violations = Vec::new();
     for file in rust_files() {
         let (mut is_test, mut is_ignored) = (false, false);
