@@ -12,7 +12,7 @@ use percent_encoding::percent_decode;
 
 #[path = "../../../ui-api/server/src/auth/app_sessions/public_paths.rs"]
 mod public_paths;
-#[allow(dead_code, reason = "the target uses only the check of the path")]
+#[allow(dead_code, reason = "this fuzz target only calls `contains`")]
 #[path = "../../../ui-api/server/src/http/middleware/sign_in_pages.rs"]
 mod sign_in_pages;
 

@@ -25,7 +25,7 @@ mod request;
 #[path = "../../../agent/receiver/src"]
 mod receiver {
     pub(crate) mod protocol;
-    #[expect(dead_code, reason = "no request reaches the record of the clock")]
+    #[expect(dead_code, reason = "requests never write to the clock log")]
     pub(crate) mod space;
 }
 
