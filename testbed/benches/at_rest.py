@@ -32,6 +32,8 @@ def write_full_history(hearth: Hearth) -> None:
 
     apps = json.loads(hearth.run("get", "apps", "-o", "json").stdout)["items"]
     subjects = {app["metadata"]["uid"]: {name: [steps(*it) for it in PERIODS] for name in METRICS} for app in apps}
+    # The server saves its own history when it stops, which would overwrite this one.
+    hearth.stop()
     (hearth.folder / "data/usage.json").write_text(json.dumps({"format": 1, "subjects": subjects}))
 
 

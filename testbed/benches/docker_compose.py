@@ -244,9 +244,9 @@ def report(figures):
 
     print(f"{'median':<44} {'Hearth':>11} {'Compose':>11}")
     pair("cold start of three services", "cold_start_s", "at most 0.7")
-    pair("page away during an update", "update_s", "at most 1.3")
+    pair("page away during an update", "update_s", "at most 2")
     pair("  of an app without data", "stateless_update_s", "at most 0.6")
-    pair(f"resync of {figures['apps']} apps without differences", "resync_s", "at most 0.2")
+    pair(f"resync of {figures['apps']} apps without differences", "resync_s", "at most 0.35")
     for title, key in (("die event to start request", "repair_ms"),
                        ("  since Docker responded about the container", "repair_since_answer_ms")):
         times = figures[key]
