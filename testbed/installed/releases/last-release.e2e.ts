@@ -29,35 +29,18 @@ import { ARCHITECTURE, Releases } from '../support/release-directory';
 
 const { HEARTH_TEST_RELEASED_DEB = '', HEARTH_TEST_REAL_APPS, HEARTH_TEST_KEEP_BOXES } = process.env;
 /** Both follow the last release closely, since a joined machine may be only one minor version behind. */
-const [BROKEN_VERSION, NEXT_VERSION] = ['0.2.1', '0.3.0'];
+const [BROKEN_VERSION, NEXT_VERSION] = ['0.3.1', '0.4.0'];
 const TANK_UUID = '7b0e4d6a-9c41-48e2-907a-6b133f1c9a52';
 const PHOTOS_ON_TANK = '/mnt/hearth-disks/tank/hearth-data/folders/household/photos';
 const SHARES = 'net conf list';
+/** A failed upgrade restores only the databases, so no upgrade may rewrite these files. */
+const APP_RECORDS = 'sha256sum /var/lib/hearth/instances/*/files/.hearth/*.json';
 const COMPOSE = `services:
   db:
     image: postgres:17
     environment: { POSTGRES_PASSWORD: secret }
     volumes: [./data:/var/lib/postgresql/data]
     healthcheck: { test: pg_isready -h 127.0.0.1, interval: 1s, retries: 120 }`;
-
-/** The labels that `installHome` needs and that were reworded after the last release. */
-const RELEASED_TEXTS: typeof t = {
-  ...t,
-  add: { ...t.add, own: { ...t.add.own, next: 'See what it needs' } },
-  app: { ...t.app, states: { ...t.app.states, ready: { ...t.app.states.ready, short: 'Working' } } },
-  home: { ...t.home, moreFor: (name) => `More for ${name}` },
-  people: {
-    ...t.people,
-    title: 'People',
-    invite: { ...t.people.invite, title: 'Invite a person', action: 'Create the link' },
-  },
-  signIn: {
-    ...t.signIn,
-    name: 'Name',
-    setup: { ...t.signIn.setup, submit: 'Start' },
-    recovery: { ...t.signIn.recovery, saved: 'I have saved it' },
-  },
-};
 
 test.skip(!HEARTH_TEST_RELEASED_DEB || !HEARTH_TEST_REAL_APPS, 'needs what `testbed/test --box` or `--long` builds');
 test.describe.configure({ timeout: 35 * 60_000 });
@@ -68,7 +51,7 @@ test(
   ({ launchOptions }) =>
     withDisksAndAttic(launchOptions, async (boxes, attic) => {
       const deb = await releaseForTests(boxes);
-      const home = await installHome({ ...boxes, deb: HEARTH_TEST_RELEASED_DEB, texts: RELEASED_TEXTS });
+      const home = await installHome({ ...boxes, deb: HEARTH_TEST_RELEASED_DEB });
       const { server, laptop, anna } = home;
       await installLedger(server);
       await movePhotosToTank(home);
@@ -87,12 +70,13 @@ test(
         server.run(
           `docker inspect --format '{{.Id}} {{.State.StartedAt}}' ${containersOf('diary')} ${containersOf('ledger')}`,
         );
-      const before = await startTimes();
+      const [before, records] = [await startTimes(), await server.run(APP_RECORDS)];
       await heals(home, 'upgrade from the release', async () => {
         expect(await server.install(deb)).toContain(`${NEXT_VERSION} is running`);
       });
       await expectAllReady(server);
       expect(await startTimes(), 'no app was restarted').toBe(before);
+      expect(await server.run(APP_RECORDS), 'no record of an app was rewritten').toBe(records);
       await expectPhotos(home);
       await upgradeAttic(home, attic, deb);
       await openTabWithoutServer(anna, server);
