@@ -143,6 +143,7 @@ pub struct Store {
 
 struct Inner {
     kinds: BTreeMap<&'static str, KindInfo>,
+    formats: migrations::Formats,
     lineage: String,
     epoch: i64,
     initial_resource_version: u64,
@@ -406,7 +407,9 @@ impl Store {
     /// A storage error.
     pub async fn history(&self, key: &Key) -> Result<Vec<HistoryRow>, WriteError> {
         let _reading = self.inner.hooks.start_read().await;
-        self.inner.reader.history(key).await
+        let mut rows = self.inner.reader.history(key).await?;
+        rows.iter_mut().for_each(|row| self.inner.formats.migrate_entry(self.kind(&key.kind), key, row));
+        Ok(rows)
     }
 
     /// A page of the audit log of all objects, newest entry first.
@@ -415,7 +418,11 @@ impl Store {
     /// A storage error.
     pub async fn history_page(&self, query: HistoryQuery) -> Result<Vec<HistoryEntry>, WriteError> {
         let _reading = self.inner.hooks.start_read().await;
-        self.inner.reader.history_page(query).await
+        let mut entries = self.inner.reader.history_page(query).await?;
+        for HistoryEntry { object, row, .. } in &mut entries {
+            self.inner.formats.migrate_entry(self.kind(&object.kind), object, row);
+        }
+        Ok(entries)
     }
 
     /// The entries of the audit log for objects that may no longer exist, by UID. An object without an entry never

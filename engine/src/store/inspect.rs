@@ -61,7 +61,7 @@ async fn inspect(data_dir: &Path) -> Result<Option<StoreInspection>, OpenError> 
     }
     load::check_index(&mut connection, found).await?;
     let min_watch_version = stored.number(meta::MIN_WATCH_VERSION);
-    let resource_version = if found == known {
+    let resource_version = if found >= meta::SCHEMA_WITH_STANDING {
         let compacted_up_to = stored.number(meta::COMPACTED);
         load::check_changes(&mut connection, compacted_up_to.max(min_watch_version)).await?;
         load::check_history(&mut connection).await?;

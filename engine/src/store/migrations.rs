@@ -1,7 +1,7 @@
 //! Migrations of the database schema. There is no way back to an older schema.
 //!
 //! The file is copied first, and each migration runs in a transaction. An older program refuses a newer schema
-//! without changing the file.
+//! without changing the file. Once the tables are current, [`objects`] migrates the objects in them.
 #![expect(clippy::disallowed_methods, reason = "the store keeps its own files")]
 
 use std::path::Path;
@@ -11,12 +11,17 @@ use sqlx::{Connection, Executor, SqliteConnection};
 use super::error::OpenError;
 use crate::private_file;
 
+mod objects;
+
+pub(super) use objects::Formats;
+
 /// The migrations in order. Never change one that was released; add another.
 const MIGRATIONS: &[&str] = &[
     include_str!("schema/1.sql"),
     include_str!("schema/2.sql"),
     include_str!("schema/3.sql"),
     include_str!("schema/4.sql"),
+    include_str!("schema/5.sql"),
 ];
 
 /// How many copies from before migrations are kept.

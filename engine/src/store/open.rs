@@ -21,6 +21,7 @@ use super::high_water_mark::{self, HighWaterMark, StorePosition};
 use super::hooks::StoreHooks;
 use super::load::{self, Loaded};
 use super::lock::StoreLock;
+use super::migrations::Formats;
 use super::reader::Reader;
 use super::recent::Recent;
 use super::recovery::RecoveryState;
@@ -79,7 +80,7 @@ impl Store {
         }
         let file = data_dir.join("store.db");
         let (connection, cipher, contents) =
-            load_file(&file, &data_dir, &hooks.new_uid().to_string(), hooks.key).await?;
+            load_file(&file, &data_dir, &kinds, &hooks.new_uid().to_string(), hooks.key).await?;
         let Contents { lineage, epoch, intent_commits, compacted_up_to, observe_only, .. } = contents;
         let kinds: BTreeMap<&'static str, KindInfo> =
             kinds.into_iter().map(|kind| (kind.kind, kind)).collect();
@@ -101,6 +102,7 @@ impl Store {
                 ..build_state(contents.loaded, &kinds)
             })),
             kinds,
+            formats: contents.formats,
             requests,
             is_scratch: false,
             reader: Reader::new(database::connect(&file, true).await?),
@@ -141,6 +143,7 @@ impl Opened {
 async fn load_file(
     file: &Path,
     data_dir: &Path,
+    kinds: &[KindInfo],
     new_lineage: &str,
     new_key: Option<[u8; KEY_BYTES]>,
 ) -> Result<(SqliteConnection, Cipher, Contents), OpenError> {
@@ -148,7 +151,7 @@ async fn load_file(
     loop {
         let attempt = async {
             let (mut connection, cipher) = open_file(file, data_dir, new_key).await?;
-            let contents = read_contents(&mut connection, &cipher, data_dir, new_lineage).await?;
+            let contents = read_contents(&mut connection, &cipher, data_dir, kinds, new_lineage).await?;
             Ok::<_, OpenError>((connection, cipher, contents))
         };
         match attempt.await {
@@ -209,6 +212,7 @@ struct Contents {
     observe_only: Option<String>,
     min_watch_version: u64,
     recovery: RecoveryState,
+    formats: Formats,
     loaded: Loaded,
 }
 
@@ -216,6 +220,7 @@ async fn read_contents(
     connection: &mut SqliteConnection,
     cipher: &Cipher,
     data_dir: &Path,
+    kinds: &[KindInfo],
     new_lineage: &str,
 ) -> Result<Contents, OpenError> {
     let lineage = meta::get_or_set(connection, meta::LINEAGE, new_lineage).await?;
@@ -249,6 +254,11 @@ async fn read_contents(
     };
     let mark = mark.filter(|mark| mark.lineage == lineage);
     let min_watch_version = skip_used_versions(connection, mark, min_watch_version, &mut loaded).await?;
+    // After the comparison with the mark, since the new versions would make an older copy look current.
+    let mut formats = Formats::load(&stored);
+    if formats.migrate(connection, cipher, kinds, &loaded).await? {
+        loaded = load::load(connection, cipher, compacted_up_to).await?;
+    }
     Ok(Contents {
         lineage,
         epoch,
@@ -257,6 +267,7 @@ async fn read_contents(
         observe_only,
         min_watch_version,
         recovery: RecoveryState::load(&stored),
+        formats,
         loaded,
     })
 }

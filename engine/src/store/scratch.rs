@@ -28,6 +28,7 @@ impl Store {
         };
         let inner = Inner {
             kinds: original.kinds.clone(),
+            formats: original.formats.clone(),
             lineage: original.lineage.clone(),
             epoch: original.epoch,
             initial_resource_version: original.initial_resource_version,

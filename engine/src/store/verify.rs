@@ -65,7 +65,7 @@ async fn read_all(
         return Err(OpenError::Key { key: key.display().to_string(), folder: String::new() });
     }
     let min_watch_version = stored.number(meta::MIN_WATCH_VERSION);
-    if schema == migrations::newest() {
+    if schema >= meta::SCHEMA_WITH_STANDING {
         check_changes(connection, min_watch_version.max(stored.number(meta::COMPACTED))).await?;
         check_history(connection).await?;
     }

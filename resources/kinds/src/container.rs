@@ -125,7 +125,7 @@ pub struct ContainerSpec {
     #[serde(default, skip_serializing_if = "Limits::is_empty")]
     pub resources: Limits,
     /// Less common runtime options.
-    #[serde(default, alias = "surroundings", skip_serializing_if = "RuntimeOptions::is_empty")]
+    #[serde(default, skip_serializing_if = "RuntimeOptions::is_empty")]
     pub runtime_options: RuntimeOptions,
     /// Devices that the container may use, as paths under `/dev`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -482,7 +482,7 @@ impl Kind for Container {
     }
 
     fn extend(info: KindInfo, _: &Settings) -> KindInfo {
-        KindInfo { default: runtime_options::default, guarded_secrets: Some(guarded_secrets), ..info }
+        KindInfo { guarded_secrets: Some(guarded_secrets), ..info }
     }
 }
 

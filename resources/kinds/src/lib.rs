@@ -64,6 +64,7 @@ pub mod kind;
 mod members;
 mod restrictions;
 pub mod registry;
+pub mod migrations;
 mod editor_schema;
 
 pub use access::{Access, Audience};

@@ -116,12 +116,8 @@ impl fmt::Display for Pool {
     }
 }
 
-/// Keeps the subnet of an existing Network. Manifests of earlier versions also list `guests`, which have no meaning
-/// any more.
+/// Keeps the subnet of an existing Network.
 pub(crate) fn default(new: &mut Value, old: Option<&Value>) {
-    if let Some(spec) = new["spec"].as_object_mut() {
-        spec.remove("guests");
-    }
     if let Some(subnet) = old.and_then(|old| old["spec"]["subnet"].as_str())
         && new["spec"].is_object()
         && new["spec"]["subnet"].is_null()
@@ -212,7 +208,7 @@ mod tests {
     use hearth_meta::{Claim, ClaimHolder};
     use serde_json::{Value, json};
 
-    use super::{Pool, allocate, default};
+    use super::{Pool, allocate};
 
     #[test]
     fn member_cannot_use_up_all_subnets() {
@@ -232,12 +228,5 @@ mod tests {
         assert_eq!([create("anna"), create("anna"), create("anna")], [true, true, false]);
         assert_eq!([create("ben"), create("ben")], [true, false]);
         assert_eq!([create("household"), create("household")], [true, false]);
-    }
-
-    #[test]
-    fn ignores_guests_of_earlier_versions() {
-        let mut network = json!({"spec": {"internal": true, "guests": [{"container": "system/caddy"}]}});
-        default(&mut network, None);
-        assert_eq!(network, json!({"spec": {"internal": true}}));
     }
 }

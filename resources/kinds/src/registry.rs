@@ -237,6 +237,7 @@ fn extend<K: Kind>(info: KindInfo, settings: &Settings) -> KindInfo {
         has_routine_history: K::HAS_ROUTINE_HISTORY,
         locality: K::LOCALITY,
         override_rules: crate::restrictions::of_kind(info.kind),
+        migrations: crate::migrations::of_kind(info.kind),
         ..info
     };
     K::extend(info, settings)

@@ -8,6 +8,7 @@
 //! - [`problem`], [`schema`], [`name`], [`quantity`]: validation of input.
 //! - [`labels`]: the labels, annotations and finalizers that Hearth sets.
 //! - [`members`]: what people who are no admins may change.
+//! - [`migration`]: how objects that were stored in an older format are rewritten.
 //! - [`database`]: how an app asks for a database.
 //! - [`oidc`]: the names and rules of the sign-in with OpenID Connect.
 //! - [`mod@reference`]: how one object refers to another ([`ObjectRef`]).
@@ -35,6 +36,7 @@ pub mod path;
 pub mod quantity;
 pub mod labels;
 pub mod members;
+pub mod migration;
 pub mod overrides;
 pub mod capability;
 pub mod oidc;

@@ -9,6 +9,7 @@ use serde::de::DeserializeOwned;
 use serde_json::Value;
 
 use crate::members::{Exists, MemberRules};
+use crate::migration::Migration;
 use crate::node::Locality;
 use crate::overrides::OverrideRules;
 use crate::{HasCommonStatus, Lazy, Problem, Text, schema};
@@ -160,6 +161,8 @@ pub struct KindInfo {
     pub schema: Option<Lazy<Value>>,
     /// Finalizers that every new object gets in the write that creates it.
     pub finalizers: Vec<String>,
+    /// The one-time rewrites of stored objects, in rising order of their formats.
+    pub migrations: Vec<Migration>,
     /// Sets default values. On an update, `old` is the stored object, so that generated values can be kept.
     pub default: fn(new: &mut Value, old: Option<&Value>),
     /// Validation that the schema cannot express, after defaults are set. `old` is the stored object of an update.
@@ -202,6 +205,7 @@ impl KindInfo {
             columns: Vec::new().into(),
             schema: None,
             finalizers: Vec::new(),
+            migrations: Vec::new(),
             default: |_, _| {},
             validate: |_, _| Vec::new(),
             slow_validation: None,

@@ -11,17 +11,19 @@ use std::process::{Child, Command, Stdio};
 use std::sync::Arc;
 
 use hearth_engine::{Key, OpenOptions, Store, SystemClock};
+use hearth_kinds::migrations::ObjectFormat;
 use serde_json::{Value, json};
 
 use self::record::{listed, unpack};
 
 const HEARTH: &str = env!("CARGO_BIN_EXE_hearth");
 /// Each with the directory of its server.
-const RELEASES: [(&str, &str); 4] = [
+const RELEASES: [(&str, &str); 5] = [
     ("aa934a7", "data"),
     ("62fcddb", "data/server"),
     ("80deae0f", "data/server"),
     ("7b08db05", "data/server"),
+    ("06ecc917", "data/server"),
 ];
 /// These fields depend on what the checks find, and the fake machine has neither the recorded disks nor the recorded ports.
 const OF_FINDINGS: [&str; 4] = [
@@ -58,17 +60,17 @@ async fn assert_whole(record: &Path, data_dir: PathBuf) {
     let store = Store::open(options).await.unwrap();
     let objects = Vec::from_iter(answers(record, "api").iter().flat_map(|path| listed(record, path)));
     assert!(objects.len() > 10, "{objects:?}");
-    for object in objects {
+    for mut object in objects {
         let uid = object["metadata"]["uid"].as_str().unwrap();
         let stored = store.by_uid(uid).unwrap_or_else(|| panic!("lost: {object}")).to_value();
+        ObjectFormat::default().migrate(&mut object);
         // The store adds defaults.
         for (name, field) in object["spec"].as_object().into_iter().flatten() {
             assert!(contains(&stored["spec"][name], field), "spec.{name} is lost: {stored}");
         }
         let kind = kinds.iter().find(|kind| stored["kind"] == kind.kind).unwrap();
-        let mut changed = stored.clone();
-        hearth_meta::former_names::accept_in_object(&mut changed, &stored);
-        assert_eq!(kind.validate_fully(&changed), [], "cannot be changed any more: {stored}");
+        assert_eq!(stored["metadata"]["generation"], object["metadata"]["generation"], "{stored}");
+        assert_eq!(kind.validate_fully(&stored), [], "cannot be changed any more: {stored}");
     }
     let secret = store.get(&Key::new("Secret", "household", "ledger")).unwrap();
     assert_eq!(secret.to_value()["data"]["password"], "a2VwdA==");
@@ -86,9 +88,28 @@ async fn stores_and_backups_open_whole() {
     }
 }
 
+#[tokio::test]
+async fn objects_and_their_history_are_migrated() {
+    let record = unpack("aa934a7");
+    let (data_dir, kinds) =
+        (record.path().join("data"), hearth_kinds::all(&hearth_kinds::Settings::default()));
+    let store =
+        Store::open(OpenOptions { data_dir, kinds, clock: Arc::new(SystemClock::start()) }).await.unwrap();
+    let key = Key::new("Container", "household", "ledger-db");
+    let (container, history) = (store.get(&key).unwrap(), store.history(&key).await.unwrap());
+    for spec in [container.spec(), &history.last().unwrap().spec] {
+        assert!(spec["runtimeOptions"].is_object() && spec["surroundings"].is_null(), "{spec}");
+    }
+    store.close().await;
+    // The schema version is what makes an older program refuse the migrated objects.
+    let [file, key] = ["data/store.db", "data/store.key"].map(|name| record.path().join(name));
+    let schema = hearth_engine::store::verify(&file, &key).await.unwrap().schema;
+    assert_eq!(schema, i64::from(ObjectFormat::CURRENT.0));
+}
+
 #[test]
 fn packages_are_valid_and_have_the_same_index() {
-    for release in ["62fcddb", "80deae0f", "7b08db05"] {
+    for release in ["62fcddb", "80deae0f", "7b08db05", "06ecc917"] {
         let record = unpack(release);
         let index = run(Command::new(HEARTH).args(["package", "index", "packages"]).current_dir(&record));
         assert_eq!(index, std::fs::read_to_string(record.path().join("index.json")).unwrap());
@@ -104,7 +125,7 @@ fn appliance_keeps_its_layout() {
         Some(Vec::from_iter(text.lines().filter(|line| !line.starts_with('#')).map(str::to_owned)))
     };
     let folders = ["mkosi.repart", "mkosi.extra/usr/lib/repart.d", "mkosi.extra/usr/lib/sysupdate.d"];
-    for record in ["80deae0f", "7b08db05"].map(unpack) {
+    for record in ["80deae0f", "7b08db05", "06ecc917"].map(unpack) {
         for recorded in std::fs::read_dir(record.path().join("appliance")).unwrap().map(Result::unwrap) {
             let current = folders.iter().find_map(|it| settings(&system.join(it).join(recorded.file_name())));
             assert_eq!(current, settings(&recorded.path()), "{:?}", recorded.file_name());
@@ -197,8 +218,33 @@ fn answers_keep_their_fields() {
 }
 
 #[test]
+fn git_source_keeps_its_commit_and_overrides() {
+    let record = unpack("06ecc917");
+    std::fs::rename(record.path().join("data/server"), record.path().join("alone")).unwrap();
+    let server = Server::start(record.path().join("alone"), &["--fake"], &[]);
+    let field =
+        |object, path| run(&mut server.hearth(&["get", object, "-o", &format!("jsonpath={{{path}}}")]));
+    // The fake machine has no such repository, so only the saved commit can revert this.
+    run(&mut server.hearth(&["set", "app/site", "backup.mode=Stop"]));
+    let is_reverted = (0..600).any(|_| {
+        std::thread::sleep(std::time::Duration::from_millis(100));
+        field("app/site", ".spec.backup.mode").trim() == "Freeze"
+    });
+    assert!(is_reverted, "{}", field("gitsource/homelab", ".status"));
+    assert_eq!(field("app/wiki", ".spec.state").trim(), "Stopped");
+    assert_eq!(field("user/ben", ".spec.enabled").trim(), "false");
+    assert!(!run(&mut server.hearth(&["get", "shares"])).contains("media"));
+    let overrides = run(&mut server.hearth(&["overrides"]));
+    assert!(["wiki", "ben", "media"].iter().all(|name| overrides.contains(name)), "{overrides}");
+}
+
+#[test]
 fn share_link_keeps_its_secret_and_password() {
-    let record = unpack("7b08db05");
+    ["7b08db05", "06ecc917"].into_iter().for_each(assert_share_link_opens);
+}
+
+fn assert_share_link_opens(release: &str) {
+    let record = unpack(release);
     let url = std::fs::read_to_string(record.path().join("share-link")).unwrap();
     let (_, secret) = url.trim().rsplit_once('#').unwrap();
     std::fs::rename(record.path().join("data/server"), record.path().join("alone")).unwrap();

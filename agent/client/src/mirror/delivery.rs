@@ -10,6 +10,7 @@ use hearth_backends::BackendError;
 use hearth_engine::controller::spec_hash;
 use hearth_engine::store::{EventKind, NewEvent};
 use hearth_engine::{Object, Store, pause};
+use hearth_kinds::migrations::ObjectFormat;
 use hearth_meta::labels::PAUSED_UNTIL;
 use hearth_meta::{Text, Timestamp, text};
 
@@ -59,7 +60,8 @@ impl<'a> Delivery<'a> {
         let copies = objects.iter().filter_map(|object| self.changed_copy(object)).collect();
         for copies in split_into_requests(copies) {
             let deletions = std::mem::take(&mut deletions);
-            let changes = Changes { lineage: store.lineage().to_owned(), deletions, copies };
+            let (lineage, object_format) = (store.lineage().to_owned(), ObjectFormat::CURRENT);
+            let changes = Changes { lineage, copies, object_format, deletions };
             if changes.copies.is_empty() && changes.deletions.is_empty() {
                 continue;
             }

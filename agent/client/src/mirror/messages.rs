@@ -5,6 +5,7 @@ use std::time::Duration;
 
 use hearth_engine::Object;
 use hearth_engine::store::NewEvent;
+use hearth_kinds::migrations::ObjectFormat;
 use hearth_meta::{FieldDiff, ObjectRef, Timestamp};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -53,6 +54,9 @@ pub struct Connect {
 pub struct Changes {
     pub lineage: String,
     pub copies: Vec<Object>,
+    /// The format of the copies. An agent can be upgraded before its server.
+    #[serde(default, rename = "objectFormat")]
+    pub object_format: ObjectFormat,
     /// The UIDs of objects that somebody deleted.
     pub deletions: BTreeSet<String>,
 }

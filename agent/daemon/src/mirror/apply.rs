@@ -99,7 +99,7 @@ impl Mirror {
         applied.rejected.extend(excess.into_iter().map(refusal));
         // Namespaces come first. The writes of each group share a commit.
         for group in copies.chunk_by(|one, next| is_namespace(one) == is_namespace(next)) {
-            let results = join_all(group.iter().map(|copy| self.save(copy, &changes.lineage))).await;
+            let results = join_all(group.iter().map(|copy| self.save(copy, changes))).await;
             for (copy, result) in group.iter().zip(results) {
                 match result {
                     Err(error @ WriteError::Invalid(_)) => {
@@ -119,11 +119,18 @@ impl Mirror {
         Ok(applied)
     }
 
-    async fn save(&self, object: &Object, lineage: &str) -> Result<(), WriteError> {
+    async fn save(&self, object: &Object, changes: &Changes) -> Result<(), WriteError> {
         let is_cleaned_up = object.is_terminating()
             && is_run_by_agent(&object.kind)
             && self.store.by_uid(object.uid()).is_none();
-        if is_cleaned_up { Ok(()) } else { self.write(object, lineage, &options_for(object)).await.map(drop) }
+        if is_cleaned_up {
+            return Ok(());
+        }
+        let mut value = object.to_value();
+        changes.object_format.migrate(&mut value);
+        let invalid = |message| WriteError::Invalid(vec![Problem::new("", message)]);
+        let object = Object::from_value(value).map_err(invalid)?;
+        self.write(&object, &changes.lineage, &options_for(&object)).await.map(drop)
     }
 
     /// Trusts nothing: the object is reduced to a copy again, and the store validates it.

@@ -19,6 +19,7 @@ async fn copies_of_objects_open_whole() {
     assert_copies_whole("62fcddb", &[]).await;
     assert_copies_whole("80deae0f", &["disks"]).await;
     assert_copies_whole("7b08db05", &["disks"]).await;
+    assert_copies_whole("06ecc917", &["disks", "gitsources"]).await;
 }
 
 async fn assert_copies_whole(release: &str, further_kinds: &[&str]) {
@@ -41,6 +42,7 @@ async fn assert_copies_whole(release: &str, further_kinds: &[&str]) {
 fn approvals_of_disks_and_targets_still_hold() {
     assert_approvals_hold("80deae0f");
     assert_approvals_hold("7b08db05");
+    assert_approvals_hold("06ecc917");
 }
 
 fn assert_approvals_hold(release: &str) {
@@ -49,10 +51,10 @@ fn assert_approvals_hold(release: &str) {
     let mut file: Value = serde_json::from_slice(&text).unwrap();
     let lists = ["approved", "alsoApproved"].map(|list| serde_json::from_value(file[list].take()).unwrap());
     let approved: Vec<Grant> = lists.map(Option::<Vec<Grant>>::unwrap_or_default).concat();
-    let objects =
-        ["backuptargets", "disks"].map(|it| listed(record.path(), &format!("apis+hearth.dev+v1+{it}")));
-    let needed =
-        objects.concat().into_iter().flat_map(|it| Grant::list(&serde_json::from_value(it).unwrap()));
+    let plurals =
+        ["backuptargets", "disks"].into_iter().chain((release == "06ecc917").then_some("gitsources"));
+    let objects = plurals.flat_map(|it| listed(record.path(), &format!("apis+hearth.dev+v1+{it}")));
+    let needed = objects.flat_map(|it| Grant::list(&serde_json::from_value(it).unwrap()));
     // A target adopts its `keep` without an approval.
     let needed = needed.filter(|grant| !matches!(grant.privilege, Privilege::BackupRetention(_)));
     let missing = Vec::from_iter(needed.filter(|grant| !approved.contains(grant)));
@@ -61,7 +63,7 @@ fn assert_approvals_hold(release: &str) {
 
 #[test]
 fn joined_machine_stays_a_member() {
-    for record in ["80deae0f", "7b08db05"].map(unpack) {
+    for record in ["80deae0f", "7b08db05", "06ecc917"].map(unpack) {
         assert_eq!(joined::find_name(&record.path().join("attic")).unwrap().as_deref(), Some("attic"));
     }
 }

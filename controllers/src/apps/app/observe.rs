@@ -24,7 +24,8 @@ use super::image_volumes::image_mounts;
 use super::kept_data::KeptCopies;
 use super::moving::Moving;
 use super::record::{
-    Origin, RECORD, belongs_to_existing_app, has_same_source, read_app, reconcile_request, record,
+    Origin, RECORD, belongs_to_existing_app, has_same_source, prefer_saved, read_app, reconcile_request,
+    record,
 };
 use super::render::Rendering;
 use super::storage::StorageObservation;
@@ -223,7 +224,8 @@ impl AppController {
             },
             (None, None) => Files::new(),
         };
-        files.insert(RECORD.to_owned(), record(app, &Origin::of(&self.store, app), children));
+        let record = record(app, &Origin::of(&self.store, app), children);
+        files.insert(RECORD.to_owned(), prefer_saved(record, saved));
         Ok(Ok(files))
     }
 }

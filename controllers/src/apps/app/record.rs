@@ -12,6 +12,7 @@ use hearth_engine::{Key, Object, Store};
 use hearth_kinds::container::{EnvVar, MountedFile};
 use hearth_kinds::core::Namespace;
 use hearth_kinds::kind::AppPart;
+use hearth_kinds::migrations::ObjectFormat;
 use hearth_kinds::registry::Entry;
 use hearth_kinds::{App, Container, ContainerSpec, HOUSEHOLD};
 use hearth_meta::{OwnerReference, labels};
@@ -24,6 +25,7 @@ use super::update::journal::is_journal_file;
 pub const RECORD: &str = ".hearth/app.json";
 
 const CHILDREN_FIELD: &str = "parts";
+const FORMAT_FIELD: &str = "objectFormat";
 const LINEAGE_FIELD: &str = "lineage";
 const NAMESPACE_UID_FIELD: &str = "namespaceUid";
 /// Set when the app is deleted. Recovery then restores it only if a person names it.
@@ -50,8 +52,7 @@ impl Record {
     /// # Errors
     /// Why the record is invalid.
     pub fn parse(bytes: &[u8]) -> Result<Self, String> {
-        let mut value: Value =
-            serde_json::from_slice(bytes).map_err(|error| format!("is not JSON: {error}"))?;
+        let mut value = read_migrated(bytes).map_err(|error| format!("is not JSON: {error}"))?;
         let fields = value.as_object_mut().ok_or("is not a JSON object")?;
         let lineage = fields.remove(LINEAGE_FIELD).and_then(|lineage| lineage.as_str().map(str::to_owned));
         let namespace_uid =
@@ -89,6 +90,26 @@ impl Record {
         secrets.dedup();
         secrets
     }
+}
+
+/// Reads a record with its objects in the current format, and without the field that names the format.
+fn read_migrated(bytes: &[u8]) -> serde_json::Result<Value> {
+    let mut record: Value = serde_json::from_slice(bytes)?;
+    let format = record.as_object_mut().and_then(|fields| fields.remove(FORMAT_FIELD));
+    let format: ObjectFormat = format.map(serde_json::from_value).transpose()?.unwrap_or_default();
+    format.migrate(&mut record);
+    let children = record.get_mut(CHILDREN_FIELD).and_then(Value::as_array_mut);
+    children.into_iter().flatten().for_each(|child| format.migrate(child));
+    Ok(record)
+}
+
+/// Returns the saved record if only its format differs. A failed upgrade returns to a version that reads the same file,
+/// so an upgrade alone must not rewrite it.
+pub(super) fn prefer_saved(record: Vec<u8>, saved: Option<&Files>) -> Vec<u8> {
+    let is_equivalent =
+        |saved: &&Vec<u8>| **saved != record && read_migrated(saved).ok() == read_migrated(&record).ok();
+    let saved = saved.and_then(|files| files.get(RECORD)).filter(is_equivalent).cloned();
+    saved.unwrap_or(record)
 }
 
 fn parse_child(child: &Value, app: &Object) -> Result<Object, String> {
@@ -143,6 +164,7 @@ pub(super) fn record(app: &App, origin: &Origin, children: &[Arc<Object>]) -> Ve
             "creationTimestamp": metadata.creation_timestamp,
         },
         "spec": app.spec,
+        FORMAT_FIELD: ObjectFormat::CURRENT,
         LINEAGE_FIELD: origin.lineage,
         CHILDREN_FIELD: render_children(children),
     });
@@ -218,7 +240,7 @@ pub(super) fn reconcile_request(app: &App) -> Option<&String> {
 
 /// The App as it was when these files were saved.
 pub(super) fn read_app(files: &Files) -> Option<App> {
-    serde_json::from_slice(files.get(RECORD)?).ok()
+    serde_json::from_value(read_migrated(files.get(RECORD)?).ok()?).ok()
 }
 
 /// Whether these files belong to an app that is not deleted.
@@ -232,7 +254,7 @@ pub(super) fn has_same_source(saved: &Files, desired: &Files) -> bool {
     let source = |files: &Files| {
         let mut files = files.clone();
         files.retain(|path, _| !is_journal_file(path));
-        let record = files.remove(RECORD).and_then(|record| serde_json::from_slice::<Value>(&record).ok());
+        let record = files.remove(RECORD).and_then(|record| read_migrated(&record).ok());
         let app = record.map(|record| [record["metadata"].clone(), record["spec"].clone()]);
         (files, app)
     };

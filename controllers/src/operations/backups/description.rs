@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 
 use hearth_engine::Object;
 use hearth_kinds::app::DataClass;
+use hearth_kinds::migrations::ObjectFormat;
 use hearth_kinds::revision::RevisionImage;
 use hearth_kinds::{App, GitSource};
 use hearth_meta::labels::{AWAITS_FILES, DECLARED_IN, RECONCILE_REQUESTED_AT, is_user_request};
@@ -21,6 +22,7 @@ pub(super) struct Description {
     format: u64,
     /// The version of Hearth that wrote it.
     program: String,
+    object_format: ObjectFormat,
     /// An App with its Secrets, a Folder, or the objects of the home.
     pub(super) objects: Vec<Object>,
     /// The files of an instance, or the server's own.
@@ -69,6 +71,7 @@ impl Description {
         Self {
             format: FORMAT,
             program: VERSION.into(),
+            object_format: ObjectFormat::CURRENT,
             objects: objects.into_iter().map(portable).collect(),
             files: files.into_iter().map(|(name, bytes)| (name, ByteString(bytes))).collect(),
             ..Self::default()
@@ -83,7 +86,7 @@ impl Description {
     pub(super) fn parse(text: &str) -> Result<Self, Text> {
         let damaged =
             |_| text!(DescriptionDamaged, "The backup's metadata is damaged; restore an earlier backup");
-        let value: Value = serde_json::from_str(text).map_err(damaged)?;
+        let mut value: Value = serde_json::from_str(text).map_err(damaged)?;
         let program = value["program"].as_str().unwrap_or_default();
         if value["format"].as_u64() > Some(FORMAT) || numbers(program) > numbers(VERSION) {
             let program = String::from_iter(program.chars().take(40));
@@ -93,7 +96,12 @@ impl Description {
                 version = VERSION
             ));
         }
-        serde_json::from_value(value).map_err(damaged)
+        let format = Option::<ObjectFormat>::deserialize(&value["objectFormat"]).map_err(damaged)?;
+        for list in ["/objects", "/access/objects"] {
+            let objects = value.pointer_mut(list).and_then(Value::as_array_mut).into_iter().flatten();
+            objects.for_each(|object| format.unwrap_or_default().migrate(object));
+        }
+        Ok(Self { object_format: ObjectFormat::CURRENT, ..serde_json::from_value(value).map_err(damaged)? })
     }
 
     pub(super) fn files(&self) -> BTreeMap<String, Vec<u8>> {
@@ -165,6 +173,7 @@ mod tests {
     fn descriptions_of_earlier_releases_open() {
         assert_descriptions_open("80deae0f");
         assert_descriptions_open("7b08db05");
+        assert_descriptions_open("06ecc917");
     }
 
     fn assert_descriptions_open(release: &str) {
@@ -178,9 +187,23 @@ mod tests {
         let folder = read_released(release, "folder+documents").find::<hearth_kinds::Folder>().unwrap();
         assert_eq!(folder.spec.storage.as_deref(), Some("tank"));
         let home = read_released(release, "home");
-        assert!(home.access.is_none());
+        assert_eq!(home.access.is_some(), release == "06ecc917");
         assert!(home.items.contains(&"folder/anna/files".to_owned()));
         assert!(home.find::<hearth_kinds::User>().is_ok() && home.find::<hearth_kinds::Disk>().is_ok());
+    }
+
+    #[test]
+    fn objects_are_migrated_by_the_format_of_their_backup() {
+        let container = serde_json::json!({
+            "apiVersion": "hearth.dev/v1", "kind": "Container", "metadata": { "name": "web" },
+            "spec": { "surroundings": { "tty": true } },
+        });
+        let old = serde_json::json!({ "format": 1, "program": "0.3.0", "objects": [container] });
+        let old = Description::parse(&old.to_string()).unwrap();
+        assert_eq!(old.objects[0].spec()["runtimeOptions"]["tty"], true);
+        let container = serde_json::from_value(container).unwrap();
+        let current = Description::parse(&Description::new([&container], [].into()).render()).unwrap();
+        assert_eq!(current.objects[0].spec(), container.spec());
     }
 
     #[test]

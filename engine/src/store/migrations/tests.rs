@@ -8,6 +8,7 @@ use crate::store::database::connect;
 use crate::store::error::OpenError;
 use crate::store::load::{check_changes, check_history};
 
+mod objects;
 mod older_store;
 
 const FIRST: &str = "CREATE TABLE a (x INTEGER) STRICT; INSERT INTO a VALUES (1);";

@@ -79,12 +79,3 @@ impl RuntimeOptions {
         problems
     }
 }
-
-/// Renames `spec.surroundings`, which stores and recovery records of earlier versions contain.
-pub(crate) fn default(new: &mut serde_json::Value, _old: Option<&serde_json::Value>) {
-    if let Some(spec) = new.get_mut("spec").and_then(|spec| spec.as_object_mut())
-        && let Some(options) = spec.remove("surroundings")
-    {
-        spec.entry("runtimeOptions").or_insert(options);
-    }
-}

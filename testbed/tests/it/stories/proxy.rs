@@ -163,7 +163,7 @@ fn fake_network_of_older_proxy_is_removed() {
         let network = json!({
             "apiVersion": "hearth.dev/v1", "kind": "Network",
             "metadata": { "name": "control", "namespace": "system" },
-            "spec": { "guests": [{ "container": "system/caddy" }] },
+            "spec": {},
         });
         let network = Object::from_value(network).unwrap();
         server.store().create(network, &WriteOptions::controller("test")).await.unwrap();

@@ -85,6 +85,7 @@ fn full_history_is_small_and_survives_a_restart() {
 fn history_of_an_earlier_release_opens() {
     assert_history_opens("80deae0f");
     assert_history_opens("7b08db05");
+    assert_history_opens("06ecc917");
 }
 
 fn assert_history_opens(release: &str) {

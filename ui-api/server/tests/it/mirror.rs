@@ -198,6 +198,20 @@ async fn agent_validates_every_copy() {
 }
 
 #[tokio::test]
+async fn agent_migrates_copies_of_an_older_server() {
+    let host = Host::new();
+    let (agent, server) = (host.start_agent().await, host.start_server("server").await);
+    eventually("the agent is bound", async || server.mirror.delivered().await.is_ok()).await;
+    let image = json!({ "ref": "web", "digest": format!("sha256:{:064}", 0) });
+    let mut copy = manifest("Container", "web", json!({ "image": image, "surroundings": { "tty": true } }));
+    (copy["metadata"]["uid"], copy["metadata"]["generation"]) = (json!("web"), json!(1));
+    let message = json!({ "lineage": server.store.lineage(), "copies": [copy], "deletions": [] });
+    let applied = agent.mirror.apply(&serde_json::from_value(message).unwrap()).await.unwrap();
+    assert_eq!(applied.rejected, [].into());
+    assert_eq!(agent.store.by_uid("web").unwrap().spec()["runtimeOptions"]["tty"], true);
+}
+
+#[tokio::test]
 async fn agent_guards_shares_and_takes_only_networks_from_a_server() {
     let host = Host::new();
     let agent = host.start_agent().await;

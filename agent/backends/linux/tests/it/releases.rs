@@ -125,6 +125,7 @@ async fn releases_keep_their_contract() {
 async fn record_and_manifest_of_an_earlier_release_open() {
     assert_record_and_manifest_open("80deae0f").await;
     assert_record_and_manifest_open("7b08db05").await;
+    assert_record_and_manifest_open("06ecc917").await;
 }
 
 #[cfg(target_arch = "x86_64")]

@@ -13,7 +13,7 @@ use super::super::admission::inline_files;
 use super::super::children::Children;
 use super::super::observe::{AppObservation, Files, evaluate};
 use super::super::plan::{compare, plan};
-use super::super::record::{RECORD, Record, belongs_to_existing_app, deletion_record, record};
+use super::super::record::{RECORD, Record, belongs_to_existing_app, deletion_record, prefer_saved, record};
 use super::{COMPOSE, converge, desired, origin, ready};
 
 fn arcs(children: Vec<Object>) -> Vec<Arc<Object>> {
@@ -129,4 +129,33 @@ fn records_deletion_before_deleting_children() {
     let without_children = observe(&deleting, &Files::new(), Some(&live), &[]);
     let comparison = compare(&deleting, &without_children);
     assert_ne!(comparison, Comparison::Absent, "the App stays until its deletion is recorded");
+}
+
+/// The record of a running app without its format, and with a Container in the format before 5.
+fn record_of_format_4(current: &[u8]) -> Vec<u8> {
+    let mut record: serde_json::Value = serde_json::from_slice(current).unwrap();
+    record.as_object_mut().unwrap().remove("objectFormat").unwrap();
+    record.to_string().replace("runtimeOptions", "surroundings").into_bytes()
+}
+
+#[test]
+fn older_record_is_migrated_without_being_rewritten() {
+    let (desired, children) = running_app();
+    let with_terminal = |child: &Arc<Object>| {
+        let mut child = Object::clone(child);
+        if child.kind == "Container" {
+            child.body["spec"]["runtimeOptions"] = json!({ "tty": true });
+        }
+        child
+    };
+    let children = arcs(children.iter().map(with_terminal).collect());
+    let current = record(&desired.object, &origin(), &children);
+    let old = record_of_format_4(&current);
+    assert!(String::from_utf8_lossy(&old).contains("surroundings"));
+    assert_eq!(Record::parse(&old).unwrap().children, Record::parse(&current).unwrap().children);
+
+    let saved = Files::from([(RECORD.to_owned(), old.clone())]);
+    assert_eq!(prefer_saved(current, Some(&saved)), old);
+    let changed = record(&desired.object, &origin(), &[]);
+    assert_eq!(prefer_saved(changed.clone(), Some(&saved)), changed);
 }

@@ -90,7 +90,7 @@ async fn rejects_older_store_with_damaged_index() {
     let refused = open(&folder).await.err().unwrap();
     assert!(refused.is_damage() && refused.to_string().contains("index"), "{refused}");
     assert_eq!(read_version(&mut connect(&file, true).await.unwrap()).await.unwrap(), 3);
-    assert!(!folder.path().join("store.before-4.db").exists());
+    assert!(!folder.path().join("store.before-5.db").exists());
 }
 
 #[tokio::test]

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use hearth_engine::Store;
+use hearth_kinds::migrations::ObjectFormat;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
@@ -21,8 +22,11 @@ pub(super) struct SavedCommits {
 }
 
 #[derive(Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
 struct SavedCommit {
     commit: String,
+    #[serde(default)]
+    object_format: ObjectFormat,
     /// Each object with the path of its file.
     objects: Vec<(String, Value)>,
 }
@@ -34,7 +38,9 @@ impl SavedCommits {
 
     pub(super) fn save(&self, uid: &str, checkout: &Checkout) -> anyhow::Result<()> {
         let objects = checkout.tree.objects.iter().map(|it| (it.file.clone(), it.value.clone())).collect();
-        let plain = serde_json::to_vec(&SavedCommit { commit: checkout.commit.clone(), objects })?;
+        let saved =
+            SavedCommit { commit: checkout.commit.clone(), object_format: ObjectFormat::CURRENT, objects };
+        let plain = serde_json::to_vec(&saved)?;
         let encrypted = self.store.encrypt(&context(uid), &plain)?;
         private_file::create_folder(&self.directory)?;
         Ok(hearth_engine::private_file::write(&self.directory.join(uid), &encrypted)?)
@@ -44,7 +50,8 @@ impl SavedCommits {
     pub(super) fn load(&self, uid: &str) -> Option<Checkout> {
         let encrypted = std::fs::read(self.directory.join(uid)).ok()?;
         let plain = self.store.decrypt(&context(uid), &encrypted)?;
-        let SavedCommit { commit, objects } = serde_json::from_slice(&plain).ok()?;
+        let SavedCommit { commit, object_format, mut objects } = serde_json::from_slice(&plain).ok()?;
+        objects.iter_mut().for_each(|(_, object)| object_format.migrate(object));
         Some(Checkout { commit, tree: Arc::new(Declarations::from_saved(objects, &self.store)?) })
     }
 

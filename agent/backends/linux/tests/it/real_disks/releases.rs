@@ -60,9 +60,9 @@ fn documents() -> FolderRef {
     FolderRef { namespace: "household".into(), name: "documents".into(), path: None }
 }
 
-/// A data directory of the app `album`, with its marker.
-async fn find_data(backends: &Backends, record: &TempDir, path: &str) -> (String, Option<String>) {
-    let instance = text(&find(record, "apps", "album")["metadata"]["uid"]);
+/// A data directory of an app, with its marker.
+async fn find_data(backends: &Backends, record: &TempDir, app: &str, path: &str) -> (String, Option<String>) {
+    let instance = text(&find(record, "apps", app)["metadata"]["uid"]);
     match backends.volumes.inspect(&DataDir { instance, path: path.into() }).await.unwrap() {
         DataDirState::Present(found) => (found.host_path, found.marker),
         other => panic!("{other:?}"),
@@ -81,11 +81,17 @@ async fn moved_data_of_7b08db05_is_found() {
     assert_moved_folder_and_app_are_found("7b08db05").await;
 }
 
+#[tokio::test]
+#[ignore = "needs the real machine"]
+async fn moved_data_of_06ecc917_is_found() {
+    assert_moved_folder_and_app_are_found("06ecc917").await;
+}
+
 async fn assert_moved_folder_and_app_are_found(release: &str) {
     let Some((fixture, record)) = upgraded_machine(release).await else { return };
     let folder = fixture.backends.folders.inspect(&documents(), &[].into()).await.unwrap();
     assert_eq!(shell(&format!("cat {}/letter.txt", folder.path)), "third");
-    let (library, marker) = find_data(&fixture.backends, &record, "library").await;
+    let (library, marker) = find_data(&fixture.backends, &record, "album", "library").await;
     assert_eq!(marker, Some(text(&find(&record, "volumes", "album-library")["metadata"]["uid"])));
     assert_eq!(shell(&format!("cat {library}/beach.jpg")), "beach");
 
@@ -131,6 +137,12 @@ async fn backups_of_7b08db05_are_restored() {
     assert_backups_are_listed_and_restored("7b08db05").await;
 }
 
+#[tokio::test]
+#[ignore = "needs the real machine"]
+async fn backups_of_06ecc917_are_restored() {
+    assert_backups_are_listed_and_restored("06ecc917").await;
+}
+
 async fn assert_backups_are_listed_and_restored(release: &str) {
     let Some((fixture, record)) = upgraded_machine(release).await else { return };
     let (backups, target, saved) = open_target(&fixture, &record).await;
@@ -156,37 +168,55 @@ async fn assert_backups_are_listed_and_restored(release: &str) {
 #[tokio::test]
 #[ignore = "long, and needs the real machine"]
 async fn long_app_state_of_80deae0f_is_restored() {
-    assert_app_state_is_restored("80deae0f").await;
+    assert_app_state_is_restored("80deae0f", "album", "rows").await;
 }
 
 #[tokio::test]
 #[ignore = "long, and needs the real machine"]
 async fn long_app_state_of_7b08db05_is_restored() {
-    assert_app_state_is_restored("7b08db05").await;
+    assert_app_state_is_restored("7b08db05", "album", "rows").await;
 }
 
-async fn assert_app_state_is_restored(release: &str) {
+#[tokio::test]
+#[ignore = "long, and needs the real machine"]
+async fn long_frozen_app_state_of_06ecc917_is_restored() {
+    assert_app_state_is_restored("06ecc917", "site", "visits").await;
+}
+
+async fn assert_app_state_is_restored(release: &str, app: &str, path: &str) {
     let Some((fixture, record)) = upgraded_machine(release).await else { return };
     let (backups, target, saved) = open_target(&fixture, &record).await;
-    let (rows, marker) = find_data(&fixture.backends, &record, "rows").await;
+    let (rows, marker) = find_data(&fixture.backends, &record, app, path).await;
     let born = shell(&format!("cat {rows}/born; echo later >{rows}/born"));
-    let snapshot = saved.into_iter().find(|it| it.label.item == "app/album").unwrap().snapshot;
-    let (from, instance) =
-        (Saved { target, snapshot }, text(&find(&record, "apps", "album")["metadata"]["uid"]));
+    let snapshot = saved.into_iter().find(|it| it.label.item == format!("app/{app}")).unwrap().snapshot;
+    let (from, instance) = (Saved { target, snapshot }, text(&find(&record, "apps", app)["metadata"]["uid"]));
     let description = complete(&*backups, &Work::Describe { from: from.clone() }).await.description.unwrap();
     assert!(description.contains(&instance), "{description}");
     let id = SnapshotId { instance, uid: "replaced".into() };
-    complete(&*backups, &Work::Download { from, id: id.clone(), paths: vec!["rows".into()] }).await;
-    let markers = [("rows".into(), marker.unwrap())].into();
+    complete(&*backups, &Work::Download { from, id: id.clone(), paths: vec![path.into()] }).await;
+    let markers = [(path.into(), marker.unwrap())].into();
     complete(&*backups, &Work::Exchange { id, markers, taken_at: Time(Timestamp::UNIX_EPOCH) }).await;
-    assert_eq!(shell(&format!("cat {}/born", find_data(&fixture.backends, &record, "rows").await.0)), born);
+    assert_eq!(
+        shell(&format!("cat {}/born", find_data(&fixture.backends, &record, app, path).await.0)),
+        born
+    );
 }
 
 /// Without its record, the machine would forget which backups are incomplete or damaged until the next survey.
 #[tokio::test]
 #[ignore = "needs the real machine"]
-async fn target_record_and_nas_credentials_open() {
-    let Some((fixture, record)) = upgraded_machine("7b08db05").await else { return };
+async fn target_record_and_nas_of_7b08db05_open() {
+    assert_target_record_and_nas_credentials_open("7b08db05").await;
+}
+
+#[tokio::test]
+#[ignore = "needs the real machine"]
+async fn target_record_and_nas_of_06ecc917_open() {
+    assert_target_record_and_nas_credentials_open("06ecc917").await;
+}
+
+async fn assert_target_record_and_nas_credentials_open(release: &str) {
+    let Some((fixture, record)) = upgraded_machine(release).await else { return };
     let data = fixture.path("data");
     let folders = LinuxFolders::new(data.clone(), "/run/hearth-folders/test".into());
     let volumes = LinuxVolumes::new(data.join("instances")).unwrap();

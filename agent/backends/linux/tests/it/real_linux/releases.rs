@@ -15,7 +15,7 @@ async fn data_directories_keep_their_markers() {
     if !private_host::enter(&[]) {
         return;
     }
-    for release in ["aa934a7", "62fcddb", "80deae0f", "7b08db05"] {
+    for release in ["aa934a7", "62fcddb", "80deae0f", "7b08db05", "06ecc917"] {
         let record = unpack(release);
         let volumes = LinuxVolumes::new(record.path().join("data/instances")).unwrap();
         let found: Vec<ListedDataDir> = Volumes::list(&volumes).await.unwrap();
@@ -35,7 +35,7 @@ async fn snapshot_is_restored() {
         return;
     }
     // The first is compressed, and the others are plain copies.
-    for release in ["62fcddb", "80deae0f", "7b08db05"] {
+    for release in ["62fcddb", "80deae0f", "7b08db05", "06ecc917"] {
         restore_snapshot(release).await;
     }
 }
@@ -44,7 +44,10 @@ async fn restore_snapshot(release: &str) {
     let record = unpack(release);
     let instances = record.path().join("data/instances");
     let volumes = LinuxVolumes::new(instances.clone()).unwrap();
-    let snapshots = Snapshots::list(&volumes).await.unwrap();
+    let apps = listed(record.path(), "apis+hearth.dev+v1+apps");
+    let ledger = apps.iter().find(|app| app["metadata"]["name"] == "ledger").unwrap();
+    let mut snapshots = Snapshots::list(&volumes).await.unwrap();
+    snapshots.retain(|(id, _)| ledger["metadata"]["uid"] == id.instance);
     let [(id, SnapshotState::Complete(_))] = snapshots.as_slice() else { panic!("{snapshots:?}") };
     let restore = NewSnapshot {
         id: SnapshotId { uid: "undo".into(), ..id.clone() },

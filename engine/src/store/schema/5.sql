@@ -1,0 +1,1 @@
+-- The tables stay as they are. Objects have format 5, which a program for an older schema would misread.

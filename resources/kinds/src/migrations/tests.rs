@@ -1,0 +1,47 @@
+use serde_json::{Value, json};
+
+use super::{MIGRATIONS, ObjectFormat};
+use crate::registry::Entry;
+
+fn migrated(format: ObjectFormat, mut object: Value) -> Value {
+    format.migrate(&mut object);
+    object
+}
+
+#[test]
+fn migrations_are_ordered_and_name_existing_kinds() {
+    assert!(MIGRATIONS.is_sorted_by_key(|migration| migration.format));
+    for migration in MIGRATIONS {
+        assert!(Entry::find(migration.kind).is_some(), "{migration:?}");
+        assert!((ObjectFormat::default().0 + 1..=ObjectFormat::CURRENT.0).contains(&migration.format));
+    }
+}
+
+#[test]
+fn only_objects_of_an_older_format_are_migrated() {
+    let old = json!({ "kind": "Container", "spec": { "surroundings": { "tty": true } } });
+    let new = json!({ "kind": "Container", "spec": { "runtimeOptions": { "tty": true } } });
+    assert_eq!(migrated(ObjectFormat::default(), old.clone()), new);
+    assert_eq!(migrated(ObjectFormat::CURRENT, old.clone()), old);
+    assert_eq!(migrated(ObjectFormat(99), old.clone()), old);
+}
+
+#[test]
+fn network_loses_only_its_guests() {
+    let spec = json!({ "internal": true, "guests": [{ "container": "system/caddy" }] });
+    let network = migrated(ObjectFormat::default(), json!({ "kind": "Network", "spec": spec }));
+    assert_eq!(network["spec"], json!({ "internal": true }));
+    let other = json!({ "kind": "Share", "spec": spec });
+    assert_eq!(migrated(ObjectFormat::default(), other.clone()), other);
+}
+
+/// A joined machine writes its own recovery records, so they can contain anything.
+#[test]
+fn malformed_objects_stay_as_they_are() {
+    for migration in MIGRATIONS {
+        for part in [json!(null), json!(7), json!("text"), json!([])] {
+            let object = json!({ "kind": migration.kind, "metadata": part, "spec": part, "status": part });
+            assert_eq!(migrated(ObjectFormat::default(), object.clone()), object);
+        }
+    }
+}

@@ -1,0 +1,14 @@
+//! [`Migration`]: a one-time rewrite of the stored objects of a kind.
+
+use serde_json::Value;
+
+/// Rewrites an object that was stored in an older format.
+#[derive(Clone, Copy, Debug)]
+pub struct Migration {
+    /// The format that the rewritten object has. It is also the first schema version of the store with that format.
+    pub format: u32,
+    pub kind: &'static str,
+    /// Gets the object as JSON. Only its kind and name are always present: an entry of the history has no status, and a
+    /// manifest has only the fields that its file declares.
+    pub apply: fn(&mut Value),
+}
