@@ -88,6 +88,21 @@ test('the package is removed and purged without the docker command', LONG, ({ la
   }),
 );
 
+test('a purge keeps the passwords that belong to the kept data', LONG, ({ launchOptions }) =>
+  withBoxes(launchOptions, [], async (boxes) => {
+    const { server, deb } = boxes;
+    await server.install(deb);
+    await startApp(boxes);
+    await server.run(`echo '{ apiVersion: v1, kind: Secret, metadata: { name: notes }, stringData: { key: kept } }' |
+      hearth apply --filename -; apt-get purge --yes hearth
+      cd /var/lib/hearth; mv instances-purged-* instances; mv server-purged-* server`);
+    await server.load(`${WEB_IMAGE}:1`);
+    await server.install(deb);
+    await eventually(() => server.run('hearth wait app/notes --timeout 5s'));
+    expect(await server.run("hearth get secret/notes -o 'jsonpath={.data.key}'")).toBe(btoa('kept'));
+  }),
+);
+
 test('OpenRC starts, restarts and stops the agent', LONG, ({ launchOptions }) =>
   withBoxes(launchOptions, [], async (boxes) => {
     const { server, laptop, directory } = boxes;
