@@ -97,6 +97,10 @@ pub struct ShareLinkStatus {
     /// Fields that every status has.
     #[serde(flatten)]
     pub common: CommonStatus,
+    /// Whether the link doesn't work because its owner is disabled or lacks the permission, or because its Share leads
+    /// to another directory. It works again once that change is undone.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub suspended: bool,
     /// Number of times the link was opened. All visits within ten minutes count as one.
     #[serde(default)]
     #[schemars(with = "i64")]

@@ -65,8 +65,8 @@ pub struct UserSpec {
     pub language: String,
     /// What the user may do in Hearth. No role includes `sudo`.
     pub role: UserRole,
-    /// Whether the user may sign in. Disabling a user ends their sessions but keeps their apps, files and
-    /// password.
+    /// Whether the user may sign in. Disabling a user ends their sessions and suspends their share links, but
+    /// keeps their apps, files and password.
     pub enabled: bool,
     /// SSH public keys, each as the line from a `.pub` file. They work only if `allow` contains `SSH`.
     #[serde(skip_serializing_if = "Vec::is_empty")]
@@ -119,7 +119,7 @@ impl From<UserRole> for Role {
 /// A way to connect to the machine.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub enum Allow {
-    /// Shared folders.
+    /// Shared folders over SMB. Files in the dashboard and share links work without it.
     Files,
     /// Shell access. Admins only.
     #[serde(rename = "SSH")]

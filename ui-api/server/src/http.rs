@@ -183,7 +183,7 @@ impl Server {
         let closing = CancellationToken::new();
         let tokens = Tokens::new(store.clone(), credential, closing.clone());
         tokio::spawn(tokens.clone().watch_revocations());
-        tokio::spawn(crate::files::links::remove_ended(store.clone(), closing.clone()));
+        tokio::spawn(crate::files::links::maintain(store.clone(), closing.clone()));
         let port = proxy.as_ref().map(|proxy| proxy.port);
         let app_sessions = AppSessions::open(&store, &tokens, &data_dir, port, addresses.clone())?;
         let oidc = Provider::new(&store, &tokens, &data_dir, options.app_settings, addresses.clone());

@@ -197,7 +197,13 @@ async fn list(client: &Client, out: &Output) -> Result<(), Failure> {
                 "{:?}{}{}",
                 spec.access,
                 if spec.has_password { ", password protected" } else { "" },
-                if spec.disabled { " (disabled)" } else { "" }
+                if spec.disabled {
+                    " (disabled)"
+                } else if status.as_ref().is_some_and(|status| status.suspended) {
+                    " (suspended)"
+                } else {
+                    ""
+                }
             ),
             match spec.expires_at {
                 Some(end) if end.0 <= client.now() => "expired".to_owned(),

@@ -1,19 +1,18 @@
 //! Whether a link works at this moment, and the removal of those that have ended.
 //!
-//! Every request and every block of a transfer asks [`check`], so nothing waits for the removal. The removal only keeps a link
-//! from returning together with a right that was taken away.
+//! Every request and every block of a transfer asks [`check`], so nothing waits for the removal. A link ends when its user
+//! or its Share is deleted. A change that can be undone, such as disabling the user, only suspends it.
 
-use std::sync::Arc;
 use std::time::Duration;
 
 use axum::http::StatusCode;
 use hearth_controllers::network::home::is_hosted;
-use hearth_engine::{Object, Query, Store, WriteOptions};
+use hearth_engine::{Key, Object, Query, Store, WriteOptions};
 use hearth_kinds::share_link::LinkAccess;
-use hearth_kinds::user::Allow;
-use hearth_kinds::{Folder, HOUSEHOLD, Share, ShareLink, User};
+use hearth_kinds::{Folder, HOUSEHOLD, Share, ShareLink, ShareLinkStatus, User};
 use hearth_meta::{SignedDuration, text};
 use hearth_wire::ApiError;
+use serde_json::json;
 use tokio_util::sync::CancellationToken;
 
 use super::{find_folder, find_share};
@@ -28,8 +27,10 @@ const CHECK_INTERVAL: Duration = Duration::from_hours(1);
 /// Why a link does not work.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(crate) enum Refusal {
-    /// Visitors do not learn whether its person has revoked it or has lost their right.
+    /// The link, its user or its Share was deleted.
     Revoked,
+    /// Its user is disabled or lacks the permission, or its Share leads elsewhere. Visitors do not learn which.
+    Suspended,
     Expired,
     /// It was restored from a backup, and has not been re-enabled.
     Disabled,
@@ -44,6 +45,11 @@ impl From<Refusal> for ApiError {
                 StatusCode::GONE,
                 "LinkRevoked",
                 text!(ShareLinkRevoked, "this link was revoked; ask for a new one"),
+            ),
+            Refusal::Suspended => (
+                StatusCode::GONE,
+                "LinkSuspended",
+                text!(ShareLinkSuspended, "this link is suspended; contact the sender"),
             ),
             Refusal::Expired => (
                 StatusCode::GONE,
@@ -84,7 +90,7 @@ pub(crate) fn may_link(person: &Person, share: &Object, access: LinkAccess) -> b
     let namespace = share.key().namespace;
     let is_allowed = links || namespace == person.name() || namespace == HOUSEHOLD && person.is_admin();
     let has_right = writes || reads && access == LinkAccess::Download;
-    is_allowed && has_right && person.settings().allow.contains(&Allow::Files)
+    is_allowed && has_right
 }
 
 fn find_person(store: &Store, link: &Object) -> Result<Person, Refusal> {
@@ -97,14 +103,16 @@ fn find_person(store: &Store, link: &Object) -> Result<Person, Refusal> {
             Refusal::Disabled
         });
     }
-    let person = Person::find(store, &link.key().namespace).ok_or(Refusal::Revoked)?;
-    let share = find_share(store, &spec.share).ok_or(Refusal::Revoked)?;
+    let user = store.get(&Key::of::<User>("", link.key().namespace));
+    let user = user.filter(|it| !it.is_terminating()).ok_or(Refusal::Revoked)?;
+    let share = find_share(store, &spec.share).filter(|it| !it.is_terminating()).ok_or(Refusal::Revoked)?;
+    let person = Person::new(user).ok_or(Refusal::Suspended)?;
     let declared = share.read::<Share>().map_err(|_| Refusal::Unavailable)?;
-    let folder = find_folder(store, declared).filter(|it| !it.is_terminating()).ok_or(Refusal::Revoked)?;
+    let folder = find_folder(store, declared).filter(|it| !it.is_terminating()).ok_or(Refusal::Suspended)?;
     folder.read::<Folder>().map_err(|_| Refusal::Unavailable)?;
     let is_same = binding(&person, &share, &folder) == spec.binding;
     let works = is_same && may_link(&person, &share, spec.access) && !is_hosted(store);
-    works.then_some(person).ok_or(Refusal::Revoked)
+    works.then_some(person).ok_or(Refusal::Suspended)
 }
 
 /// Whether the link has been expired for at least `since`.
@@ -132,24 +140,35 @@ pub(crate) async fn remove_all(store: &Store, options: &WriteOptions) -> Result<
     Ok(())
 }
 
-/// Deletes the links that have lost their right or have expired long ago, until the server stops.
-pub(crate) async fn remove_ended(store: Store, closing: CancellationToken) {
-    let options = WriteOptions::controller("links");
-    let has_ended = |link: &Arc<Object>| {
-        store.observe_only().is_none()
-            && (find_person(&store, link).err() == Some(Refusal::Revoked)
-                || has_expired(&store, link, KEPT_AFTER_EXPIRY))
-    };
+/// Deletes a link that has ended or has expired long ago, and otherwise records whether it is suspended.
+async fn update(store: &Store, link: &Object) -> Result<(), ApiError> {
+    let (options, refusal) = (WriteOptions::controller("links"), find_person(store, link).err());
+    if refusal == Some(Refusal::Revoked) || has_expired(store, link, KEPT_AFTER_EXPIRY) {
+        return remove_object(store, link, &options).await;
+    }
+    let suspended = refusal == Some(Refusal::Suspended);
+    if suspended != link.status_of::<ShareLink>().is_some_and(|status| status.suspended) {
+        let change = move |old: &Object| {
+            let status = old.status_of::<ShareLink>().cloned().unwrap_or_default();
+            Ok(json!(ShareLinkStatus { suspended, ..status }))
+        };
+        store.change_status(&link.key(), &options, change).await.map_err(ApiError::internal)?;
+    }
+    Ok(())
+}
+
+/// Keeps the stored links in step with their users and Shares, until the server stops.
+pub(crate) async fn maintain(store: Store, closing: CancellationToken) {
     while !store.is_closed() {
         let Ok(mut users) = store.watch(Query::of::<User>(), None) else { return };
         let Ok(mut shares) = store.watch(Query::of::<Share>(), None) else { return };
         let Ok(mut folders) = store.watch(Query::of::<Folder>(), None) else { return };
         loop {
-            let mut ended = store.list(&Query::of::<ShareLink>()).items;
-            ended.retain(has_ended);
-            for link in ended {
-                if let Err(error) = remove_object(&store, &link, &options).await {
-                    tracing::warn!(?error, "cannot delete a link that has ended");
+            for link in store.list(&Query::of::<ShareLink>()).items {
+                if store.observe_only().is_none()
+                    && let Err(error) = update(&store, &link).await
+                {
+                    tracing::warn!(?error, name = link.name(), "cannot update a share link");
                 }
             }
             tokio::select! {

@@ -73,6 +73,7 @@ function LinkRow({ link, onOpen }: { link: ShareLink; onOpen: (dialog: DialogNam
   const { name: me, hasAccount } = usePerson();
   const person = metadata.namespace ?? me;
   const isOwn = hasAccount && person === me;
+  const isActive = !spec.disabled && !status?.suspended;
   const button = (dialog: DialogName, label: string, fullLabel: (title: string) => string) => (
     <Button look="link" aria-label={fullLabel(titleOf(link))} unavailable={unavailable} onClick={() => onOpen(dialog)}>
       {label}
@@ -97,6 +98,7 @@ function LinkRow({ link, onOpen }: { link: ShareLink; onOpen: (dialog: DialogNam
               <a href={paths.restoreChecklist}>{t.restores.checklist.disabled}</a>
             </p>
           )}
+          {status?.suspended && <p className="small">{texts.suspended}</p>}
           {spec.hasPassword && <p className="small soft">{texts.withPassword}</p>}
           {spec.access === 'Upload' && (
             <p className="small soft">{texts.received(bytes(status?.receivedBytes ?? 0), bytes(spec.maxBytes ?? 0))}</p>
@@ -112,8 +114,8 @@ function LinkRow({ link, onOpen }: { link: ShareLink; onOpen: (dialog: DialogNam
       <td data-label={texts.ends}>{endOrExpired ?? texts.forever}</td>
       <td>
         <div className="link-actions">
-          {isOwn && !spec.disabled && button('copy', texts.copy, texts.copyAction)}
-          {(isOwn || !hasAccount) && !spec.disabled && button('edit', texts.edit, texts.editAction)}
+          {isOwn && isActive && button('copy', texts.copy, texts.copyAction)}
+          {(isOwn || !hasAccount) && isActive && button('edit', texts.edit, texts.editAction)}
           {button('revoke', texts.revoke, texts.revokeAction)}
         </div>
       </td>

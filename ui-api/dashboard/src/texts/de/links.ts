@@ -49,6 +49,7 @@ export const links: Translation['links'] = {
   emptyHint: 'Wähle eine Datei oder einen Ordner aus und sende jemandem ohne Konto einen Link.',
   item: 'Datei oder Ordner',
   of: (name: string) => `Erstellt von ${name}`,
+  suspended: 'Gesperrt, bis der Besitzer wieder Zugriff auf den ursprünglichen Ordner hat',
   withPassword: 'Passwortgeschützt',
   received: (used: string, most: string) => `${used} von ${most} empfangen`,
   visits: 'Besuche',

@@ -46,7 +46,8 @@ export const people: Translation['people'] = {
   connections: 'Erlaubte Dienste',
   allow: { Files: 'Freigegebene Ordner (SMB)', SSH: 'SSH' },
   allowHints: {
-    Files: 'Vom Finder, Explorer oder Handy aus, mit demselben Passwort.',
+    Files:
+      'Vom Finder, Explorer oder Handy aus, mit demselben Passwort. Die Seite Dateien und Freigabelinks sind davon nicht betroffen.',
     SSH: 'Eine Befehlszeile auf dem Server. Damit lässt sich der Server übernehmen. Erlaube es deshalb nur Personen, denen du voll vertraust.',
   },
   folders: 'Ordner',
@@ -55,7 +56,7 @@ export const people: Translation['people'] = {
   enable: 'Entsperren',
   leaving: 'Benutzer sperren oder entfernen',
   disableHint:
-    'Beim Sperren wird die Person überall abgemeldet. Ihre Apps, ihre Dateien und ihr Passwort bleiben, und du kannst es rückgängig machen.',
+    'Beim Sperren wird die Person überall abgemeldet, und ihre Freigabelinks werden ausgesetzt. Ihre Apps, ihre Dateien und ihr Passwort bleiben, und du kannst es rückgängig machen.',
   lastAdmin: 'Das ist der einzige Admin, der sich anmelden kann. Mach zuerst jemand anderen zum Admin.',
   yourself: 'Das bist du. Nur ein anderer Admin kann deine Rolle ändern oder deinen Zugang beenden.',
   invite: {

@@ -46,7 +46,7 @@ export const shares: Translation['shares'] = {
   notConnected: 'Nicht verbunden',
   cannotConnect: {
     disabled: 'Kann sich nicht verbinden: Dieses Konto ist gesperrt',
-    notAllowed: 'Keine Verbindung möglich: Freigegebene Ordner sind für diesen Benutzer deaktiviert',
+    notAllowed: 'Keine Verbindung möglich: SMB ist für diesen Benutzer deaktiviert',
     noPassword: 'Hat noch kein Passwort',
     needsSignIn: 'Muss sich hier noch einmal mit dem Passwort anmelden und kann sich dann verbinden',
   },

@@ -46,6 +46,7 @@ export const links = {
   emptyHint: 'Select a file or folder and create a link to share it with someone who has no account.',
   item: 'File or folder',
   of: (name: string) => `Created by ${name}`,
+  suspended: 'Suspended until its owner has access to the original folder again',
   withPassword: 'Password protected',
   received: (used: string, most: string) => `Received ${used} of ${most}`,
   visits: 'Visits',

@@ -43,7 +43,8 @@ export const people = {
   connections: 'Allowed services',
   allow: { Files: 'Shared folders (SMB)', SSH: 'SSH' },
   allowHints: {
-    Files: 'Connect from Finder, File Explorer or a phone with the same password.',
+    Files:
+      'Connect from Finder, File Explorer or a phone with the same password. This doesn’t affect Files or share links.',
     SSH: 'Shell access to the server. It can be used to take over the server, so only allow it for people you fully trust.',
   },
   folders: 'Folders',
@@ -52,7 +53,7 @@ export const people = {
   enable: 'Enable',
   leaving: 'Disable or remove user',
   disableHint:
-    'Disabling a user signs them out everywhere. Their apps, files and password are kept, and you can enable them again later.',
+    'Disabling a user signs them out everywhere and suspends their share links. Their apps, files and password are kept, and you can enable them again later.',
   lastAdmin: 'This is the only admin who can sign in. Make another user an admin first.',
   yourself: 'This is your account. Only another admin can change your role, or disable or remove your account.',
   invite: {

@@ -46,7 +46,7 @@ export const shares = {
   notConnected: 'Not connected',
   cannotConnect: {
     disabled: 'Can’t connect: this account is disabled',
-    notAllowed: 'Can’t connect: shared folders are disabled for this user',
+    notAllowed: 'Can’t connect: SMB is turned off for this user',
     noPassword: 'No password set yet',
     needsSignIn: 'Must sign in to the dashboard with their password again before connecting',
   },

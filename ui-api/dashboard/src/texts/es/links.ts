@@ -49,6 +49,7 @@ export const links: Translation['links'] = {
   emptyHint: 'Selecciona un archivo o una carpeta y envía un enlace a alguien sin cuenta.',
   item: 'Archivo o carpeta',
   of: (name: string) => `Creado por ${name}`,
+  suspended: 'Suspendido hasta que su propietario vuelva a tener acceso a la carpeta original',
   withPassword: 'Protegido con contraseña',
   received: (used: string, most: string) => `Recibido: ${used} de ${most}`,
   visits: 'Visitas',

@@ -48,7 +48,8 @@ export const people: Translation['people'] = {
   connections: 'Servicios permitidos',
   allow: { Files: 'Carpetas compartidas (SMB)', SSH: 'SSH' },
   allowHints: {
-    Files: 'Desde el Finder, el Explorador o un teléfono, con la misma contraseña.',
+    Files:
+      'Desde el Finder, el Explorador o un teléfono, con la misma contraseña. No afecta a Archivos ni a los enlaces compartidos.',
     SSH: 'Una línea de comandos en el servidor. Basta para adueñarse de él, así que permítelo solo a personas de tu total confianza.',
   },
   folders: 'Carpetas',
@@ -57,7 +58,7 @@ export const people: Translation['people'] = {
   enable: 'Activar',
   leaving: 'Desactivar o quitar el usuario',
   disableHint:
-    'Al desactivar la cuenta se cierran todas sus sesiones. Sus apps, sus archivos y su contraseña se conservan, y puedes deshacerlo.',
+    'Al desactivar la cuenta se cierran todas sus sesiones y se suspenden sus enlaces compartidos. Sus apps, sus archivos y su contraseña se conservan, y puedes deshacerlo.',
   lastAdmin: 'Es el único administrador que puede iniciar sesión. Nombra antes administrador a otra persona.',
   yourself: 'Eres tú. Solo otro administrador puede cambiar tu rol o retirar tu acceso.',
   invite: {

@@ -46,7 +46,7 @@ export const shares: Translation['shares'] = {
   notConnected: 'Sin conexión',
   cannotConnect: {
     disabled: 'No puede conectarse: esta cuenta está desactivada',
-    notAllowed: 'No puede conectarse: este usuario tiene desactivadas las carpetas compartidas',
+    notAllowed: 'No puede conectarse: este usuario tiene SMB desactivado',
     noPassword: 'Aún no tiene contraseña',
     needsSignIn: 'Podrá conectarse cuando vuelva a iniciar sesión aquí con su contraseña',
   },

@@ -49,6 +49,7 @@ export const links: Translation['links'] = {
   emptyHint: 'Sélectionnez un fichier ou un dossier, et envoyez un lien à quelqu’un qui n’a pas de compte.',
   item: 'Fichier ou dossier',
   of: (name: string) => `Créé par ${name}`,
+  suspended: 'Suspendu jusqu’à ce que son propriétaire ait de nouveau accès au dossier d’origine',
   withPassword: 'Protégé par mot de passe',
   received: (used: string, most: string) => `Reçu : ${used} sur ${most}`,
   visits: 'Visites',

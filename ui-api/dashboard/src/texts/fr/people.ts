@@ -51,7 +51,8 @@ export const people: Translation['people'] = {
   connections: 'Services autorisés',
   allow: { Files: 'Dossiers partagés (SMB)', SSH: 'SSH' },
   allowHints: {
-    Files: 'Depuis le Finder, l’Explorateur ou un téléphone, avec le même mot de passe.',
+    Files:
+      'Depuis le Finder, l’Explorateur ou un téléphone, avec le même mot de passe. Sans effet sur Fichiers et les liens de partage.',
     SSH: 'Une ligne de commande sur le serveur. Cela suffit pour en prendre le contrôle : ne l’accordez qu’aux personnes en qui vous avez toute confiance.',
   },
   folders: 'Dossiers',
@@ -60,7 +61,7 @@ export const people: Translation['people'] = {
   enable: 'Activer',
   leaving: 'Désactiver ou retirer l’utilisateur',
   disableHint:
-    'Désactiver son compte déconnecte cette personne partout. Ses applis, ses fichiers et son mot de passe sont conservés, et vous pouvez revenir en arrière.',
+    'Désactiver son compte déconnecte cette personne partout et suspend ses liens de partage. Ses applis, ses fichiers et son mot de passe sont conservés, et vous pouvez revenir en arrière.',
   lastAdmin: 'C’est le seul admin qui peut se connecter. Nommez d’abord un autre admin.',
   yourself: 'C’est vous. Seul un autre admin peut changer votre rôle ou mettre fin à votre accès.',
   invite: {

@@ -47,7 +47,7 @@ export const shares: Translation['shares'] = {
   notConnected: 'Aucune connexion',
   cannotConnect: {
     disabled: 'Connexion impossible : ce compte est désactivé',
-    notAllowed: 'Connexion impossible : les dossiers partagés sont désactivés pour cet utilisateur',
+    notAllowed: 'Connexion impossible : SMB est désactivé pour cet utilisateur',
     noPassword: 'N’a pas encore de mot de passe',
     needsSignIn: 'Doit d’abord se reconnecter ici avec son mot de passe',
   },

@@ -17,7 +17,6 @@ use hearth_backends::{Backends, Files};
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::paths::split_reference;
 use hearth_kinds::share_link::LinkAccess;
-use hearth_kinds::user::Allow;
 use hearth_kinds::{Folder, Share, User};
 use hearth_meta::node::MAIN;
 use hearth_meta::{labels, text};
@@ -48,8 +47,7 @@ fn find_right(access: &ServerAccess, share: &Object) -> Option<ShareRight> {
     let Some(uid) = uid_of_caller(caller) else {
         return tokens::is_admin(caller).then_some(ShareRight::Write);
     };
-    let person =
-        Person::find_by_uid(access.store(), uid).filter(|it| it.settings().allow.contains(&Allow::Files))?;
+    let person = Person::find_by_uid(access.store(), uid)?;
     // A token of the person may be limited to reading, or to other namespaces than their own.
     let may = |verb| {
         caller.is_allowed(&AccessRequest::resource(verb, (labels::GROUP, "shares", ""), person.name(), ""))

@@ -3,7 +3,7 @@
 use axum::http::{Method, Request};
 use hearth_backends::BackendError;
 use hearth_backends::files::BLOCK_BYTES;
-use hearth_engine::{Key, Query};
+use hearth_engine::Query;
 use hearth_fake::Op;
 use hearth_kinds::ShareLink;
 use http_body_util::BodyExt as _;
@@ -11,11 +11,12 @@ use serde_json::{Value, json};
 use tokio::io::AsyncWriteExt as _;
 
 use super::files::join;
-use super::{Household, USERS, ok, until};
+use super::{Household, ok, until};
 use crate::test_server::{Answer, ApiClient};
 
 mod owners;
 mod resumable_uploads;
+mod suspension;
 
 const KINDS: &str = "/apis/hearth.dev/v1/namespaces";
 
@@ -274,42 +275,6 @@ async fn nobody_links_or_redirects_for_somebody_else() {
     let viewer = json!({ "user": "anna", "role": "Viewer", "namespaces": ["anna"] });
     let viewer = home.create_token(&home.root, "reader", viewer).await;
     assert_eq!(create(&viewer, "anna", json!({})).await.code, 403);
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn link_ends_with_the_right_and_never_returns() {
-    let (home, _) = start().await;
-    let (share, user) = (format!("{KINDS}/anna/shares/anna"), format!("{USERS}/anna"));
-    let link_to_all = async |access: &str| {
-        let share = || home.running.store.get(&Key::new("Share", "anna", "anna"));
-        until(|| share().is_some_and(|it| it.is_observed() && it.is_ready())).await;
-        ok(create(&home.root, "anna", json!({ "person": "anna", "access": access })).await)
-    };
-    let link = link_to_all("Download").await;
-    // Hearth creates a person's Share again.
-    ok(delete(&home.root, &share).await);
-    until(|| count_links(&home) == 0).await;
-    assert_eq!(begin(&home, &link, None).await.body["reason"], "LinkRevoked");
-    for (access, path, change, undo) in [
-        (
-            "Upload",
-            &share,
-            json!({ "write": [], "read": ["anna"] }),
-            json!({ "write": ["anna"], "read": [] }),
-        ),
-        ("Download", &share, json!({ "write": [] }), json!({ "write": ["anna"] })),
-        ("Download", &user, json!({ "allow": [] }), json!({ "allow": ["Files"] })),
-        ("Download", &user, json!({ "enabled": false }), json!({ "enabled": true })),
-        ("Download", &share, json!({ "folder": "files/trip" }), json!({ "folder": "files" })),
-    ] {
-        let link = link_to_all(access).await;
-        let visitor = Visitor::open(&home, &link, None).await;
-        ok(home.root.merge(path, &json!({ "spec": change })).await);
-        assert_eq!(visitor.get("entries").await.code, 410, "{change}");
-        until(|| count_links(&home) == 0).await;
-        ok(home.root.merge(path, &json!({ "spec": undo })).await);
-        assert_eq!(begin(&home, &link, None).await.body["reason"], "LinkRevoked", "{change}");
-    }
 }
 
 #[tokio::test(flavor = "multi_thread")]

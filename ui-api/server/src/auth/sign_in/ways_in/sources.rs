@@ -118,7 +118,9 @@ impl<'a> Sources<'a> {
         let describe = |object: &Arc<Object>| {
             let link = object.typed::<ShareLink>().ok()?;
             let way = self.checked_by_server(WayInKind::ShareLink, object.name(), link.spec.title());
-            let way = if link.spec.disabled { WayIn { state: WayInState::Suspended, ..way } } else { way };
+            let is_suspended =
+                link.spec.disabled || link.status.as_ref().is_some_and(|status| status.suspended);
+            let way = if is_suspended { WayIn { state: WayInState::Suspended, ..way } } else { way };
             let is_current = !object.is_terminating()
                 && link.spec.expires_at.is_none_or(|end| !store.has_expired(&object.metadata, end.0));
             let last_used_at = link.status.and_then(|status| status.last_visit_at);
