@@ -11,9 +11,14 @@ pub const TEMPORARY_SUFFIX: &str = ".next";
 
 /// Whether a spec refers to a Secret that only existed during a save.
 pub fn is_interim(spec: &Value) -> bool {
+    names_secret(spec, &|name| name.ends_with(TEMPORARY_SUFFIX))
+}
+
+/// Whether a spec refers to a Secret whose name matches.
+pub fn names_secret(spec: &Value, matches: &dyn Fn(&str) -> bool) -> bool {
     spec.as_object().into_iter().flatten().any(|(field, value)| match field.as_str() {
-        "credentials" | "urlSecret" => value.as_str().is_some_and(|name| name.ends_with(TEMPORARY_SUFFIX)),
-        _ => is_interim(value),
+        "credentials" | "urlSecret" => value.as_str().is_some_and(matches),
+        _ => names_secret(value, matches),
     })
 }
 
@@ -33,7 +38,8 @@ pub struct SaveRequest {
     #[serde(default)]
     pub mode: SaveMode,
     /// The Secret's keys and values, such as `password`. The server names the Secret, and refers to it in the spec. Without
-    /// this field, the spec decides which Secret is used. A Secret that the server has named is deleted once it is unused.
+    /// this field, the spec decides which Secret is used. A Secret that the server has named is deleted once it is unused,
+    /// unless a manifest declares the object.
     pub credentials: Option<BTreeMap<String, String>>,
     /// Only validate the request.
     #[serde(default)]

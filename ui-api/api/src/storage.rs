@@ -144,7 +144,9 @@ pub struct ServerAccount {
     /// The username. For a Disk that already has an account, it defaults to the current username.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub username: Option<String>,
-    pub password: String,
+    /// The password. For a Disk that already has an account, it defaults to the current password.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub password: Option<String>,
 }
 
 /// The body of `POST /hearth/v1/storage/shares`, which stores nothing.

@@ -22,17 +22,19 @@ pub(crate) fn secret_name(store: &Store, disk: &str) -> String {
     names.find(|name| !is_used(name)).expect("there are more numbers than Disks")
 }
 
-/// Creates the Secret, or changes it. Without `username`, that stays as it is.
+/// Creates the Secret, or changes it. An omitted username or password stays as it is.
 pub(crate) async fn save_account(
     store: &Store,
     name: &str,
-    (username, password): (Option<&str>, &str),
+    (username, password): (Option<&str>, Option<&str>),
     options: &WriteOptions,
 ) -> Result<(), WriteError> {
-    let mut keys = BTreeMap::from([(PASSWORD_KEY.to_owned(), password.to_owned())]);
+    let mut keys =
+        BTreeMap::from_iter(password.map(|password| (PASSWORD_KEY.to_owned(), password.to_owned())));
     keys.extend(username.map(|username| (USERNAME_KEY.to_owned(), username.to_owned())));
     let key = secret_key(name);
     if store.get(&key).is_none() {
+        keys.entry(PASSWORD_KEY.to_owned()).or_default();
         let (name, namespace) = (Some(name.to_owned()), Some(labels::SYSTEM.to_owned()));
         let metadata = ObjectMeta { name, namespace, ..ObjectMeta::default() };
         let secret = Secret { metadata, string_data: Some(keys), ..Secret::default() };

@@ -182,7 +182,9 @@ impl Notifier {
             let pause = progress.note(result, &channel);
             progress.wait = pause.map(|pause| (settings, self.store.clock().elapsed() + pause));
         }
-        progress.status.common = common_status(progress.failure.as_deref(), object);
+        // A missing Secret must show before the first issue fails to arrive.
+        let unusable = deliver::resolve(&channel, &self.find_secrets(&channel)).err();
+        progress.status.common = common_status(unusable.as_deref().or(progress.failure.as_deref()), object);
         if let Some(coverage) = self.find_coverage(object.uid()) {
             progress.status.outages = Some(coverage);
         }

@@ -7,14 +7,14 @@
 use std::collections::BTreeMap;
 use std::sync::Arc;
 
-use hearth_api::saving::{SaveMode, SaveRequest, SavedKind, TEMPORARY_SUFFIX};
+use hearth_api::saving::{SaveMode, SaveRequest, SavedKind, TEMPORARY_SUFFIX, names_secret};
 use hearth_engine::store::{Deletion, Preconditions};
-use hearth_engine::{Key, Object, Store, WriteError, WriteOptions};
+use hearth_engine::{Key, Object, Query, Store, WriteError, WriteOptions};
 use hearth_kinds::core::Secret;
 use hearth_kinds::mail_server::USUAL_SECRET;
 use hearth_kinds::{BackupTarget, Domain, GitSource, HOUSEHOLD, MailServer, NotificationChannel};
 use hearth_meta::ObjectMeta;
-use hearth_meta::labels::SYSTEM;
+use hearth_meta::labels::{DECLARED_IN, SYSTEM};
 use hearth_wire::record_own_write;
 use serde_json::{Value, json};
 
@@ -110,7 +110,10 @@ pub(crate) async fn save(
     // A URL is only validated while it is in the spec.
     let dry_run = WriteOptions { dry_run: true, ..options.clone() };
     let mut saved = write_spec(store, request, spec.clone(), &dry_run).await?;
-    let writes = plan(stored_spec, spec, &references);
+    let mut writes = plan(stored_spec, spec, &references);
+    if let Some(stored) = &stored {
+        writes.retain(|write| !matches!(write, Write::DeleteSecret(name) if is_needed(store, stored, name)));
+    }
     for options in [&dry_run, options] {
         for write in &writes {
             match write {
@@ -126,6 +129,21 @@ pub(crate) async fn save(
         }
     }
     Ok(saved)
+}
+
+/// Whether a Secret has to stay although `stored` stops using it. Another object may use it too, and a manifest brings
+/// back the reference but not the Secret.
+fn is_needed(store: &Store, stored: &Object, secret: &str) -> bool {
+    if secret.ends_with(TEMPORARY_SUFFIX) {
+        return false;
+    }
+    let is_user = |other: &Arc<Object>| {
+        other.uid() != stored.uid()
+            && other.metadata.namespace == stored.metadata.namespace
+            && names_secret(other.spec(), &|name| name == secret)
+    };
+    stored.annotation(DECLARED_IN).is_some()
+        || store.list(&Query::of_kind(&stored.kind)).items.iter().any(is_user)
 }
 
 /// The first reference is for the request's credentials.

@@ -192,6 +192,27 @@ fn fake_absent_channel_is_an_issue_and_catches_up() {
 }
 
 #[test]
+fn fake_channel_without_its_secret_is_not_ready() {
+    on_fake(async |server| {
+        let webhook = Webhook::start();
+        server.start_observers().await;
+        // Nothing is critical, so no delivery reveals the problem.
+        let spec = json!({ "webhook": { "urlSecret": "hook" }, "minimumSeverity": "Critical" });
+        server.apply(&object("NotificationChannel", "household", "hook", &spec)).await;
+        until(server, "it is an issue", || open_issue(server, "DeliveryFailed").is_some()).await;
+        assert!(server.cli(&["get", "channels"]).await.contains("The Secret hook does not exist"));
+
+        let (metadata, data) =
+            (json!({ "name": "hook", "namespace": "household" }), json!({ "url": webhook.url }));
+        server
+            .apply(&json!({ "apiVersion": "v1", "kind": "Secret", "metadata": metadata, "stringData": data }))
+            .await;
+        until(server, "it works", || open_issue(server, "DeliveryFailed").is_none()).await;
+        assert_eq!(webhook.titles().len(), 0);
+    });
+}
+
+#[test]
 fn fake_channel_of_member_does_not_reach_the_machine() {
     on_fake(async |server| {
         let webhook = Webhook::start();

@@ -14,7 +14,7 @@ import {
   objectPath,
   type Restore,
 } from './resources';
-import { removeSecret } from './secrets';
+import { removeSecretOf } from './secrets';
 
 export type BackupDisk = Schemas['BackupDisk'];
 export type SavedBackup = Schemas['SavedBackup'];
@@ -34,7 +34,6 @@ export interface Place {
 }
 
 const API_VERSION = 'hearth.dev/v1';
-const SYSTEM = 'system';
 const ACCEPTED = 'hearth.dev/accepted';
 const BACKUP_KINDS = ['BackupTarget', 'Backup', 'Restore'];
 
@@ -51,10 +50,10 @@ export function itemOf(kind: 'app' | 'folder', { namespace = HOUSEHOLD, name }: 
   return namespace === HOUSEHOLD ? `${kind}/${name}` : `${kind}/${namespace}/${name}`;
 }
 
-/** Asks for backups of a folder whose files were on another NAS already, or withdraws that. */
+/** Decides whether a folder on a NAS is backed up. */
 export function requestFolderBackup(item: string, isRequested: boolean): Promise<unknown> {
   const [name = '', namespace = HOUSEHOLD] = item.split('/').slice(1).toReversed();
-  const [body, contentType] = [{ spec: { backUp: isRequested || null } }, 'application/merge-patch+json'];
+  const [body, contentType] = [{ spec: { backUp: isRequested } }, 'application/merge-patch+json'];
   return request(`${collectionPath('folders', namespace)}/${encodeURIComponent(name)}`, {
     method: 'PATCH',
     body,
@@ -110,9 +109,9 @@ export function moveTarget(
 }
 
 /** The backups stay in their place. A Secret that somebody made by hand stays too. */
-export async function removeTarget({ metadata, spec }: BackupTarget): Promise<void> {
-  await request(objectPath('backuptargets', metadata), { method: 'DELETE' });
-  if (spec.credentials === `backup-${metadata.name}`) await removeSecret({ namespace: SYSTEM, name: spec.credentials });
+export async function removeTarget(target: BackupTarget): Promise<void> {
+  await request(objectPath('backuptargets', target.metadata), { method: 'DELETE' });
+  await removeSecretOf('backuptargets', target, `backup-${target.metadata.name}`);
 }
 
 export const showKey = async ({ metadata: path }: BackupTarget, password?: string) =>

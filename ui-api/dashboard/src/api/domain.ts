@@ -2,12 +2,10 @@
 import { call, request } from './client';
 import { useObjects } from './live';
 import { type Domain, objectPath } from './resources';
-import { removeSecret } from './secrets';
+import { removeSecretOf } from './secrets';
 
 export type Provider = Domain['spec']['dns']['provider'];
 export const PROVIDERS: Provider[] = ['desec', 'duckdns', 'cloudflare', 'rfc2136'];
-
-const CREDENTIALS = { namespace: 'system', name: 'dns-token' };
 
 export function useDomain(): { domain?: Domain; isComplete: boolean } {
   const { items, isComplete } = useObjects<Domain>('domains');
@@ -44,7 +42,7 @@ export function checkAgain(domain: Domain): Promise<unknown> {
   });
 }
 
-export async function removeDomain({ metadata, spec }: Domain): Promise<void> {
-  await request(objectPath('domains', metadata), { method: 'DELETE' });
-  if (spec.dns.credentials === CREDENTIALS.name) await removeSecret(CREDENTIALS);
+export async function removeDomain(domain: Domain): Promise<void> {
+  await request(objectPath('domains', domain.metadata), { method: 'DELETE' });
+  await removeSecretOf('domains', domain, 'dns-token');
 }

@@ -3,7 +3,7 @@ import { useQuery } from '@tanstack/react-query';
 import { call, request } from './client';
 import { useObjects } from './live';
 import { type GitSource, objectPath } from './resources';
-import { removeSecret } from './secrets';
+import { removeSecretOf } from './secrets';
 
 const PLURAL = 'gitsources';
 const SYNC_REQUEST = 'hearth.dev/reconcile-requested-at';
@@ -45,10 +45,9 @@ export const isSyncing = ({ metadata, status }: GitSource) =>
   status?.observedGeneration !== metadata.generation ||
   (status?.lastHandledReconcileAt ?? undefined) !== metadata.annotations?.[SYNC_REQUEST];
 
-export async function disconnectGitSource({ metadata, spec }: GitSource): Promise<void> {
-  await request(objectPath(PLURAL, metadata), { method: 'DELETE' });
-  const name = `git-${metadata.name}`;
-  if (spec.credentials === name) await removeSecret({ namespace: 'system', name });
+export async function disconnectGitSource(source: GitSource): Promise<void> {
+  await request(objectPath(PLURAL, source.metadata), { method: 'DELETE' });
+  await removeSecretOf(PLURAL, source, `git-${source.metadata.name}`);
 }
 
 /** The objects that the fetched commit declares, and whether adoption would change or create them. */

@@ -3,7 +3,7 @@
 import { call, request } from './client';
 import type { Schemas } from './generated/api';
 import { type MailServer, objectPath } from './resources';
-import { removeSecret } from './secrets';
+import { removeSecretOf } from './secrets';
 
 const NAME = 'home';
 
@@ -16,9 +16,9 @@ export async function saveMailServer(settings: Spec, password: string, stored?: 
   await call('POST /hearth/v1/save', { body: { kind: 'MailServer', name: NAME, spec, credentials } });
 }
 
-export async function removeMailServer(): Promise<void> {
-  await request(objectPath('mailservers', { name: NAME }), { method: 'DELETE' });
-  await removeSecret({ namespace: 'system', name: 'mail-password' });
+export async function removeMailServer(server: MailServer): Promise<void> {
+  await request(objectPath('mailservers', server.metadata), { method: 'DELETE' });
+  await removeSecretOf('mailservers', server, 'mail-password');
 }
 
 /** Fails with the reason if the mail server has not accepted the mail. */

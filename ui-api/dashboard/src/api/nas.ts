@@ -1,11 +1,11 @@
 /** Another NAS: finding it and its shares, adding one as a Disk, and its account. */
 
 import { useQuery } from '@tanstack/react-query';
-import { call, request } from './client';
+import { call } from './client';
 import type { Schemas } from './generated/api';
 import { nodeField, onMachine } from './machines';
-import { collectionPath, type Disk } from './resources';
-import { removeSecret } from './secrets';
+import type { Disk } from './resources';
+import { removeSecretOf } from './secrets';
 import { removeDisk } from './storage';
 
 export type ServerAccount = Schemas['ServerAccount'];
@@ -36,13 +36,10 @@ export const createNetworkDisk = (machine: string, body: Schemas['NetworkDiskReq
 export const changeAccount = (name: string, body: ServerAccount) =>
   call('POST /hearth/v1/storage/disks/{name}/account', { path: { name }, body });
 
-/** Removes any Disk. The password that Hearth has saved for it goes too, unless a Disk of any machine uses that. */
+/** Removes any Disk. The password that Hearth has saved for it goes too, unless it is still needed. */
 export async function removeWithAccount(disk: Disk): Promise<void> {
   await removeDisk(disk);
   const name = disk.spec.smb?.credentials;
   // The server adds a number to a name that is taken.
-  if (!name || name.replace(/\.\d+$/, '') !== `disk-${disk.metadata.name}`) return;
-  const { items } = await request<{ items: Disk[] }>(collectionPath('disks'));
-  const others = items.filter(({ metadata }) => metadata.name !== disk.metadata.name);
-  if (others.every(({ spec }) => spec.smb?.credentials !== name)) await removeSecret({ name, namespace: 'system' });
+  if (name?.replace(/\.\d+$/, '') === `disk-${disk.metadata.name}`) await removeSecretOf('disks', disk, name);
 }

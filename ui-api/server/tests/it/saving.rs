@@ -1,7 +1,8 @@
 //! Saving an object together with its Secret.
 
-use hearth_engine::{Key, Query};
+use hearth_engine::{Key, Object, Query, WriteOptions};
 use hearth_kinds::core::Secret;
+use hearth_meta::labels::DECLARED_IN;
 use serde_json::{Value, json};
 
 use crate::test_server::{TestServer, fields};
@@ -52,6 +53,37 @@ async fn password_follows_its_mail_server() {
     assert_eq!(server.store.resource_version(), version);
     assert_eq!(server.post(SAVE, &mail_server("c.example.org", None)).await.code, 200);
     assert_eq!(secrets(&server, "system"), [""; 0]);
+}
+
+#[tokio::test]
+async fn secret_stays_for_another_channel_or_a_manifest() {
+    let server = TestServer::start().await;
+    server.create_namespace("anna").await;
+    let save = async |name: &str, secret: Option<&str>, more: Value| {
+        let mail = json!({ "host": "smtp.example.org", "from": "a@example.org", "to": ["a@example.org"] });
+        let spec = json!({ "mail": mail, "credentials": secret });
+        let mut request =
+            json!({ "kind": "NotificationChannel", "namespace": "anna", "name": name, "spec": spec });
+        json_patch::merge(&mut request, &more);
+        let saved = server.post(SAVE, &request).await;
+        assert_eq!(saved.code, 200, "{}", saved.text);
+    };
+    let with_password = json!({ "credentials": { "password": "p" } });
+    for name in ["alone", "declared", "shared"] {
+        save(name, None, with_password.clone()).await;
+    }
+    save("other", Some("notify-shared"), json!({})).await;
+    let declare = |old: &Object| {
+        let mut new = old.clone();
+        new.metadata.annotations.get_or_insert_default().insert(DECLARED_IN.into(), "channels.yaml".into());
+        Ok(new)
+    };
+    let key = Key::new("NotificationChannel", "anna", "declared");
+    server.store.update(&key, &WriteOptions::controller("manifests"), declare).await.unwrap();
+    for name in ["alone", "declared", "shared"] {
+        save(name, None, json!({})).await;
+    }
+    assert_eq!(secrets(&server, "anna"), ["notify-declared password=p", "notify-shared password=p"]);
 }
 
 #[tokio::test]

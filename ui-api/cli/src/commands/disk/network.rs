@@ -85,7 +85,7 @@ impl Account {
         }
         Ok(ServerAccount {
             username: self.user.clone(),
-            password: line.trim_end_matches(['\r', '\n']).to_owned(),
+            password: Some(line.trim_end_matches(['\r', '\n']).to_owned()),
         })
     }
 }

@@ -15,11 +15,12 @@ export const needsAccount = ({ spec, status }: Disk) =>
 
 interface AccountFieldsProps {
   hint: string;
+  passwordHint?: string;
   problem: (field: string) => string | undefined;
 }
 
 /** A browser must not fill in the person's account of Hearth, which would go to the other device. */
-export function AccountFields({ hint, problem }: AccountFieldsProps) {
+export function AccountFields({ hint, passwordHint, problem }: AccountFieldsProps) {
   return (
     <>
       <Field
@@ -36,6 +37,7 @@ export function AccountFields({ hint, problem }: AccountFieldsProps) {
         name="nas-password"
         autoComplete="new-password"
         label={texts.password}
+        hint={passwordHint}
         problem={problem('password')}
       />
     </>
@@ -44,13 +46,14 @@ export function AccountFields({ hint, problem }: AccountFieldsProps) {
 
 export function AccountForm({ disk, onSaved }: { disk: Disk; onSaved: () => void }) {
   const send = (value: (name: string) => string) => {
-    const account = { username: value('nas-user').trim() || undefined, password: value('nas-password') };
+    const account = { username: value('nas-user').trim() || undefined, password: value('nas-password') || undefined };
     return changeAccount(disk.metadata.name, account).then(onSaved);
   };
   const hint = disk.spec.smb?.credentials ? texts.userStays : texts.userOfNas;
+  const passwordHint = disk.spec.smb?.credentials ? t.notifications.form.passwordKept : undefined;
   return (
     <CredentialForm button={texts.savePassword} send={send}>
-      {(problem) => <AccountFields {...{ hint, problem }} />}
+      {(problem) => <AccountFields {...{ hint, passwordHint, problem }} />}
     </CredentialForm>
   );
 }

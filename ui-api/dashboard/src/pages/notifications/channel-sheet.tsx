@@ -1,13 +1,15 @@
 /** Adds a notification channel, or changes one. */
 import { useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
+import { RequestError } from '../../api/errors';
 import {
-  CHANNEL_URLS,
+  CHANNEL_SECRETS,
   type ChannelSpec,
   saveChannel,
   TRANSPORTS,
   type Transport,
   transportOf,
+  useChannelCredentials,
   useChannels,
   useChannelUrl,
 } from '../../api/notifications';
@@ -16,9 +18,10 @@ import { isMember } from '../../api/role';
 import { t } from '../../texts/texts';
 import { Field, Select, Tick } from '../../ui/field';
 import { Sheet } from '../../ui/sheet';
-import { Loading } from '../../ui/states';
+import { Failure, Loading } from '../../ui/states';
 import { freeName } from '../backups/location';
 import { CredentialForm, VERBATIM } from '../sign-in/credential-form';
+import { changeCredentials, savedUsername } from './credentials';
 import { readServer, serverFields } from './mail-fields';
 import './notifications.css';
 
@@ -61,21 +64,23 @@ export function ChannelForm({ namespace, channel, button, onSaved }: ChannelForm
   const [isQuiet, setQuiet] = useState(!!spec?.quietHours);
   const [topic] = useState(inventTopic);
   const taken = useChannels().items.map(({ metadata }) => metadata.name);
-  const { url, isLoading } = useChannelUrl(channel);
+  const address = useChannelUrl(channel);
+  const account = useChannelCredentials(channel);
   const queries = useQueryClient();
-  if (isLoading) return <Loading />;
+  if (address.isLoading || account.isLoading) return <Loading />;
+  const error = (!address.url && address.error) || (!account.data && account.error);
+  if (error) return <Failure title={t.shell.loadFailed(t.notifications.title)} error={error} />;
+  const [url, saved] = [address.url, account.data ?? {}];
   const isHeartbeat = transport === 'heartbeat';
   const send = async (value: (name: string) => string) => {
-    const [username, password] = [value('username').trim(), value('password')];
-    const credentials: Record<string, string> = username ? { username, password } : { token: password };
+    const change = changeCredentials(saved, value('username').trim(), value('password'));
+    if (!change) {
+      const message = t.settings.mail.needsPassword;
+      throw new RequestError(422, message, 'Invalid', [{ field: 'password', message }]);
+    }
     const name = channel?.metadata.name ?? freeName(transport, taken);
-    await saveChannel(
-      { namespace, name },
-      readSpec(transport, value, spec),
-      password ? credentials : undefined,
-      channel,
-    );
-    await queries.invalidateQueries({ queryKey: [CHANNEL_URLS] });
+    await saveChannel({ namespace, name }, readSpec(transport, value, spec, url), change, channel);
+    await queries.invalidateQueries({ queryKey: [CHANNEL_SECRETS] });
     onSaved({ namespace, name });
   };
   const offered = TRANSPORTS.filter((name) => name !== 'heartbeat' || !isMember());
@@ -106,7 +111,7 @@ export function ChannelForm({ namespace, channel, button, onSaved }: ChannelForm
               problem={problem(`spec.${transport}`)}
             />
           )}
-          <AccountFields transport={transport} isSaved={!!spec?.credentials} />
+          <AccountFields {...{ transport, saved }} problem={problem('password')} />
           <Select
             key={`${isHeartbeat}`}
             name="severity"
@@ -158,22 +163,37 @@ function Introduction({ transport }: { transport: Transport }) {
   );
 }
 
-function AccountFields({ transport, isSaved }: { transport: Transport; isSaved: boolean }) {
+interface AccountFieldsProps {
+  transport: Transport;
+  saved: Record<string, string>;
+  problem?: string;
+}
+
+function AccountFields({ transport, saved, problem }: AccountFieldsProps) {
+  const isSaved = !!(saved.password ?? saved.token);
   const fields = (
     <>
-      <Field name="username" {...VERBATIM} required={false} autoComplete="off" label={texts.username} />
+      <Field
+        name="username"
+        {...VERBATIM}
+        required={false}
+        autoComplete="off"
+        label={texts.username}
+        defaultValue={savedUsername(saved)}
+      />
       <Field
         name="password"
         type="password"
         autoComplete="new-password"
         label={transport === 'mail' ? texts.password : texts.passwordOrToken}
         hint={isSaved ? texts.passwordKept : texts.passwordHint}
+        problem={problem}
       />
     </>
   );
   if (transport !== 'ntfy') return fields;
   return (
-    <details className="channel-account" open={isSaved}>
+    <details className="channel-account" open={isSaved || !!problem}>
       <summary>{texts.ntfyAccount}</summary>
       {fields}
     </details>
@@ -207,7 +227,15 @@ function mailFields(mail: Mail | undefined, problem: Problems) {
   );
 }
 
-function readSpec(transport: Transport, value: (name: string) => string, stored?: ChannelSpec): ChannelSpec {
+function readSpec(
+  transport: Transport,
+  value: (name: string) => string,
+  stored?: ChannelSpec,
+  savedUrl?: string,
+): ChannelSpec {
+  const url = value('url').trim();
+  // An unchanged URL stays where it is, which may be a Secret that a manifest declares.
+  const address = url === savedUrl?.trim() ? {} : { url, urlSecret: undefined };
   const mail = {
     to: value('to')
       .split(',')
@@ -215,8 +243,7 @@ function readSpec(transport: Transport, value: (name: string) => string, stored?
     ...readServer(value),
   };
   return {
-    [transport]:
-      transport === 'mail' ? mail : { ...stored?.[transport], url: value('url').trim(), urlSecret: undefined },
+    [transport]: transport === 'mail' ? mail : { ...stored?.[transport], ...address },
     minimumSeverity: value('severity') as ChannelSpec['minimumSeverity'],
     quietHours: value('start') ? { start: value('start'), end: value('end') } : undefined,
   };

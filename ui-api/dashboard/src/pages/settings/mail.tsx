@@ -36,7 +36,8 @@ export function Mail() {
   );
 }
 
-function Entered({ server: { metadata, spec, status } }: { server: MailServer }) {
+function Entered({ server }: { server: MailServer }) {
+  const { metadata, spec, status } = server;
   const [testedGeneration, setTestedGeneration] = useState<number>();
   const apps = (status?.apps ?? []).map((app) => app.split('/')).map(([namespace, name = '']) => ({ namespace, name }));
   return (
@@ -62,7 +63,7 @@ function Entered({ server: { metadata, spec, status } }: { server: MailServer })
         <SheetButton look="plain" sheet={(onClose) => <ServerSheet stored={spec} onClose={onClose} />}>
           {texts.change}
         </SheetButton>
-        <SheetButton look="plain" sheet={(onClose) => <RemovalSheet onClose={onClose} />}>
+        <SheetButton look="plain" sheet={(onClose) => <RemovalSheet server={server} onClose={onClose} />}>
           {texts.remove}
         </SheetButton>
       </div>
@@ -124,8 +125,8 @@ function TestSheet({ onClose, onSent }: { onClose: () => void; onSent: () => voi
   );
 }
 
-function RemovalSheet({ onClose }: { onClose: () => void }) {
-  const { run, error, unavailable, isAsked } = useAction(removeMailServer, onClose);
+function RemovalSheet({ server, onClose }: { server: MailServer; onClose: () => void }) {
+  const { run, error, unavailable, isAsked } = useAction(() => removeMailServer(server), onClose);
   const foot = (
     <Button look="risk" unavailable={unavailable || (isAsked && t.signIn.working)} onClick={() => run()}>
       {t.notifications.remove}

@@ -173,7 +173,7 @@ impl NewShare {
         if let Some((name, account)) = secret.zip(self.account.as_ref()).filter(|_| self.planned.is_new_disk)
         {
             let saved =
-                save_account(store, name, (Some(&account.username), &account.password), options).await;
+                save_account(store, name, (Some(&account.username), Some(&account.password)), options).await;
             saved.map_err(|error| (secret_key(name), error))?;
         }
         for object in self.objects() {

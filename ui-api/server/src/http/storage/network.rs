@@ -49,6 +49,7 @@ pub(super) async fn list_shares(
 ) -> Result<Json<ServerShares>, ApiError> {
     let ServerSharesRequest { server, account } = body.parse()?;
     let ServerAccount { username, password } = account.unwrap_or_default();
+    let password = password.unwrap_or_default();
     let query = ShareQuery { server, username: username.unwrap_or_default(), password };
     query.check().map_err(|(field, problem)| invalid(field, Text::detail(problem)))?;
     let backends = placed::backends(&access, &placed::requested_node(&access, node)?)?;
@@ -124,9 +125,9 @@ pub(super) async fn create(
     // The password of a Disk that exists must not change.
     store.create(Object::from_typed(&disk), &access.write_options(true)).await.map_err(failed)?;
     if let Some((secret, ServerAccount { username, password })) = secret.zip(account) {
-        let saved =
-            save_account(store, &secret, (username.as_deref(), &password), &access.write_options(false))
-                .await;
+        // A Secret that a removed Disk has left must not pass on its password.
+        let account = (username.as_deref(), Some(password.as_deref().unwrap_or_default()));
+        let saved = save_account(store, &secret, account, &access.write_options(false)).await;
         saved.map_err(|error| write_error(error, "Secret", &secret, &access))?;
     }
     store.create(Object::from_typed(&disk), &access.write_options(false)).await.map_err(failed)?;
@@ -146,8 +147,8 @@ pub(super) async fn change_account(
     let secret = known.clone().unwrap_or_else(|| secret_name(store, &name));
     check_account(&account, known.is_none() || store.get(&secret_key(&secret)).is_none())?;
     let options = access.write_options(false);
-    let saved =
-        save_account(store, &secret, (account.username.as_deref(), &account.password), &options).await;
+    let password = account.password.as_deref().or(known.is_none().then_some(""));
+    let saved = save_account(store, &secret, (account.username.as_deref(), password), &options).await;
     saved.map_err(|error| write_error(error, "Secret", &secret, &access))?;
     if known.is_none() {
         let name_secret = move |spec: &mut DiskSpec| {
@@ -190,7 +191,7 @@ fn check_account(account: &ServerAccount, needs_username: bool) -> Result<(), Ap
         let problem = text!(NasUsernameUnusable, "must be a username without commas or quotes");
         return Err(invalid("username", problem));
     }
-    if !is_usable("any", &account.password) {
+    if account.password.as_deref().is_some_and(|password| !is_usable("any", password)) {
         let problem = text!(
             NasPasswordUnusable,
             "must be at most {limit} bytes long and contain no NUL characters",

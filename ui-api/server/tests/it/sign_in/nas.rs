@@ -64,6 +64,9 @@ async fn taken_name_leaves_the_password_of_its_disk() {
     ok(home.root.post("/hearth/v1/storage/disks/films/account", &json!({ "password": "two" })).await);
     assert_eq!(password().unwrap()["data"]["username"], saved["data"]["username"]);
     until(|| home.machine.nas_attempts().contains(&Some("two".to_owned()))).await;
+    let two = password().unwrap()["data"]["password"].clone();
+    ok(home.root.post("/hearth/v1/storage/disks/films/account", &json!({ "username": "ben" })).await);
+    assert_eq!(password().unwrap()["data"], json!({ "username": "YmVu", "password": two }));
 
     // No status that answers the request is from the mount with the earlier password.
     let disk = || home.running.store.get(&Key::of::<Disk>("", "films")).unwrap().to_value();
