@@ -313,7 +313,8 @@ fn connecting_again_keeps_the_branch_and_no_prune() {
     on_fake(async |server: &TestServer| {
         push_to(server, URL, &[&secret("door", "1")]);
         server.cli(&["git", "connect", URL, "--no-prune"]).await;
-        assert_eq!(server.try_cli(&["git", "connect", URL]).await.exit, Exit::Conflict);
+        server.cli(&["git", "connect", URL]).await;
+        assert!(server.cli(&["get", "gitsource/homelab", "-o", "yaml"]).await.contains("prune: false"));
         let output = server.try_cli(&["git", "connect", URL, "--no-prune", "--branch", "next"]).await;
         assert_eq!(output.exit, Exit::Conflict);
     });

@@ -52,7 +52,7 @@ enum Action {
 pub(super) async fn run(args: Catalog, client: &Client, out: &Output) -> Outcome {
     let Action::Add { name, url, archive, key } = args.action;
     let known = KnownCatalog::ALL.into_iter().find(|known| known.name() == name);
-    let spec = match (url, archive, known) {
+    let mut spec = match (url, archive, known) {
         (Some(url), ..) => json!({ "url": url, "publicKey": key }),
         (_, Some(archive), _) => json!({ "archive": archive, "refreshMinutes": ARCHIVE_REFRESH_MINUTES }),
         (.., Some(known)) => json!({ "catalog": known, "refreshMinutes": ARCHIVE_REFRESH_MINUTES }),
@@ -64,6 +64,15 @@ pub(super) async fn run(args: Catalog, client: &Client, out: &Output) -> Outcome
         }
     };
     let target = Target::new(find_kind("catalogsource")?, "", &name);
+    // Adding a catalog again must not turn off its signature check, or reset its other settings.
+    let stored = client.find(&target).await?.unwrap_or_default();
+    if ["url", "archive", "catalog"].iter().all(|field| stored.spec()[field] == spec[field]) {
+        let key = spec["publicKey"].take();
+        spec = stored.spec().clone();
+        if !key.is_null() {
+            spec["publicKey"] = key;
+        }
+    }
     let source = json!({ "apiVersion": "hearth.dev/v1", "kind": "CatalogSource", "metadata": { "name": name }, "spec": spec });
     super::notify::save(&target, source, client).await?;
     let (ready, timeout) = (Goal::Summary(Summary::Ready), client.wait_timeout(READ_TIMEOUT));

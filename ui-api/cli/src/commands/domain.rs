@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use clap::{Args, Subcommand, ValueEnum};
 use hearth_api::endpoints::objects::SaveWithCredentials;
-use hearth_api::saving::{SaveRequest, SavedKind};
+use hearth_api::saving::{SaveMode, SaveRequest, SavedKind};
 use hearth_kinds::domain::{DnsProvider, DomainAcme, DomainCheckResult, DomainDns};
 use hearth_kinds::{Domain, DomainSpec};
 use hearth_meta::{CommonStatus, Reason, Summary};
@@ -102,7 +102,7 @@ pub(super) async fn run(args: DomainArgs, client: &Client, out: &Output) -> Outc
     }
 }
 
-/// Keeps the settings that have no flag.
+/// Keeps the settings that are omitted.
 async fn set(args: &Set, client: &Client, out: &Output) -> Result<(), Failure> {
     let provider = match args.provider {
         Provider::Cloudflare => DnsProvider::Cloudflare,
@@ -112,18 +112,24 @@ async fn set(args: &Set, client: &Client, out: &Output) -> Result<(), Failure> {
     };
     let (name, spec) =
         find(client).await?.map(|domain| (domain.metadata.name, domain.spec)).unwrap_or_default();
-    let server =
-        args.name_server.clone().or(spec.dns.server.clone().filter(|_| spec.dns.provider == provider));
+    let domain = args.name.trim().trim_end_matches('.').to_lowercase();
+    let has_same_provider = name.is_some() && spec.dns.provider == provider;
+    let server = args.name_server.clone().or(spec.dns.server.clone().filter(|_| has_same_provider));
     let dns = DomainDns {
         provider,
         server,
         credentials: CREDENTIALS.into(),
-        replace_record: args.replace_record,
+        replace_record: args.replace_record || spec.dns.replace_record && spec.name == domain,
         ..spec.dns
     };
     let acme = DomainAcme { email: args.email.clone().or(spec.acme.email.clone()), ..spec.acme };
-    let spec = DomainSpec { name: args.name.trim().trim_end_matches('.').to_lowercase(), dns, acme, ..spec };
+    let spec = DomainSpec { name: domain, dns, acme, ..spec };
     let mut body = SaveRequest::new(SavedKind::Domain, name.as_deref().unwrap_or("home"), json!(spec));
+    if has_same_provider {
+        // A merge keeps the TSIG algorithm in the Secret.
+        body.mode = SaveMode::Merge;
+        body.spec["dns"]["replaceRecord"] = spec.dns.replace_record.into();
+    }
     // It ends the pause after a failure, also if nothing else has changed.
     body.annotations.insert(hearth_meta::labels::RECONCILE_REQUESTED_AT.to_owned(), client.now().to_string());
     // Before the token is asked for.

@@ -12,7 +12,7 @@ use hearth_meta::Summary;
 use serde_json::json;
 
 use super::notify::{Security, parse_server};
-use crate::client::{Client, parse_answer};
+use crate::client::{Client, parse_answer, parse_object};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, prompt};
 use crate::resource::{Target, find_kind};
@@ -39,9 +39,9 @@ enum MailCommand {
     },
 }
 
-/// Set up the SMTP server, or replace its settings.
+/// Set up the SMTP server, or change its settings.
 ///
-/// Apps with the `mail` permission restart with the new settings, and can read the password.
+/// Settings that you omit are kept, unless you enter another host. To remove a setting, use `hearth set`. Apps with the `mail` permission restart with the new settings, and can read the password.
 #[derive(Debug, Args)]
 #[command(
     after_help = "Examples:\n  hearth email set smtp.example.org --username home@example.org\n  hearth email set 192.168.1.4:25 --security none --sender home@example.org"
@@ -64,26 +64,36 @@ struct Set {
 pub(super) async fn run(args: MailArgs, client: &Client, out: &Output) -> Outcome {
     let target = Target::new(find_kind("mailserver")?, "", NAME);
     match args.command {
-        Some(MailCommand::Set(args)) => set(&args, client, out).await,
+        Some(MailCommand::Set(args)) => set(&args, &target, client, out).await,
         Some(MailCommand::Test { to }) => test(to, client, out).await,
         None => show(&target, client, out).await,
     }
 }
 
-async fn set(args: &Set, client: &Client, out: &Output) -> Outcome {
+async fn set(args: &Set, target: &Target, client: &Client, out: &Output) -> Outcome {
+    let stored = client.find(target).await?.as_ref().map(parse_object::<MailServer>).transpose()?;
+    let server = stored.as_ref().map(|stored| stored.spec.mail_to(""));
+    let (host, port, security) = parse_server(&args.address, args.security, server.as_ref());
+    // An account and its sender address belong to one provider.
+    let stored = stored.map(|stored| stored.spec).filter(|stored| stored.host == host);
     let account = args.username.as_ref().filter(|name| name.contains('@'));
-    let from = args.sender.as_ref().or(account).cloned().ok_or_else(|| {
-        Failure::usage("the sender address is missing").hint("add --sender home@example.org")
-    })?;
-    let (host, port, security) = parse_server(&args.address, args.security);
-    let credentials = args.username.as_ref().map(|_| USUAL_SECRET.to_owned());
-    let spec = MailServerSpec { host, port, security, from, username: args.username.clone(), credentials };
+    // A sender that was only the previous username follows the new one.
+    let kept = stored.as_ref().filter(|it| account.is_none() || it.username.as_ref() != Some(&it.from));
+    let from =
+        args.sender.as_ref().or(kept.map(|kept| &kept.from)).or(account).cloned().ok_or_else(|| {
+            Failure::usage("the sender address is missing").hint("add --sender home@example.org")
+        })?;
+    let (username, credentials) = match &args.username {
+        Some(username) => (Some(username.clone()), Some(USUAL_SECRET.to_owned())),
+        None => stored.map(|stored| (stored.username, stored.credentials)).unwrap_or_default(),
+    };
+    let spec = MailServerSpec { host, port, security, from, username, credentials };
     // Before the password is asked for.
     if let Some(problem) = spec.problems().first() {
         return Err(Failure::usage(problem.to_string()));
     }
     let mut body = SaveRequest::new(SavedKind::MailServer, NAME, json!(spec));
-    if spec.credentials.is_some() {
+    if args.username.is_some() {
         body.credentials = Some([(PASSWORD_KEY.into(), prompt::read_hidden("Password", out).await?)].into());
     }
     out.answer(client.call(SaveWithCredentials { body }).await?);

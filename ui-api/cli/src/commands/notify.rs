@@ -5,19 +5,20 @@ use hearth_api::endpoints::objects::SaveWithCredentials;
 use hearth_api::endpoints::people::TestNotificationChannel;
 use hearth_api::notifications::TestResult;
 use hearth_api::saving::{SaveRequest, SavedKind};
-use hearth_kinds::NotificationChannelSpec;
+use hearth_kinds::core::Secret;
 use hearth_kinds::health_issue::Severity;
 use hearth_kinds::notification_channel::{
     Destination, Heartbeat, Mail, MailSecurity, QuietHours, WebAddress,
 };
+use hearth_kinds::{NotificationChannel, NotificationChannelSpec};
 use hearth_server::resource::namespace_flag;
-use http::Method;
+use http::{Method, Uri};
 use serde_json::{Value, json};
 
-use crate::client::{Client, JSON};
+use crate::client::{Client, JSON, parse_answer, parse_object};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, prompt};
-use crate::resource::Target;
+use crate::resource::{Target, find_kind};
 
 /// A controller may write the status between the read and the write.
 const SAVE_ATTEMPTS: u32 = 5;
@@ -43,9 +44,11 @@ enum NotifyCommand {
     },
 }
 
-/// Add or replace a notification channel, and send a test notification.
+/// Add or change a notification channel, and send a test notification.
 ///
-/// Passwords and tokens are stored in the Secret notify-NAME, and URLs in the Secret notify-NAME.url.
+/// An existing channel keeps the settings that you omit, including its credentials for the same server. To remove a
+/// setting, use `hearth set`. Passwords and tokens are stored in the Secret notify-NAME, and URLs in the Secret
+/// notify-NAME.url.
 #[derive(Debug, Args)]
 #[command(
     group = clap::ArgGroup::new("destination").required(true),
@@ -116,8 +119,13 @@ fn parse_hours(text: &str) -> Result<QuietHours, String> {
     Ok(QuietHours { start: start.trim().into(), end: end.trim().into() })
 }
 
-/// Splits `HOST[:PORT]`. Unless the encryption is chosen, it follows from the port.
-pub(super) fn parse_server(server: &str, chosen: Option<Security>) -> (String, Option<i32>, MailSecurity) {
+/// Splits `HOST[:PORT]`. Unless the encryption is chosen, it follows from the port. If nothing contradicts the `stored`
+/// server, its port and encryption are kept.
+pub(super) fn parse_server(
+    server: &str,
+    chosen: Option<Security>,
+    stored: Option<&Mail>,
+) -> (String, Option<i32>, MailSecurity) {
     let with_port = server.rsplit_once(':').and_then(|(host, port)| Some((host, Some(port.parse().ok()?))));
     let (host, port) = with_port.unwrap_or((server, None));
     let security = match (chosen, port) {
@@ -125,38 +133,56 @@ pub(super) fn parse_server(server: &str, chosen: Option<Security>) -> (String, O
         (Some(Security::None), _) => MailSecurity::None,
         _ => MailSecurity::StartTls,
     };
-    (host.trim_matches(['[', ']']).into(), port, security)
+    let host = host.trim_matches(['[', ']']);
+    let same = stored.filter(|stored| {
+        stored.host == host
+            && port.is_none_or(|port| port == i32::from(stored.port()))
+            && (chosen.is_none() || security == stored.security)
+    });
+    let (port, security) = same.map_or((port, security), |same| (port.or(same.port), same.security));
+    (host.into(), port, security)
 }
 
 impl Add {
-    fn spec(&self) -> NotificationChannelSpec {
+    /// Omitted settings come from `stored`, except for the credentials.
+    fn spec(&self, stored: Option<&NotificationChannelSpec>) -> NotificationChannelSpec {
+        // A heartbeat has no quiet hours, and its severity means something else.
+        let stored =
+            stored.filter(|stored| stored.destination.heartbeat.is_some() == self.heartbeat.is_some());
+        let Destination { mail, heartbeat, .. } = stored.map(|it| it.destination.clone()).unwrap_or_default();
+        let every_minutes = heartbeat.map_or_else(Heartbeat::default_minutes, |it| it.every_minutes);
         let address = |url: &Option<String>| url.clone().map(WebAddress::new);
         let destination = Destination {
-            mail: self.smtp.as_deref().map(|server| self.mail_through(server)),
+            mail: self.smtp.as_deref().map(|server| self.mail_through(server, mail.as_ref())),
             ntfy: address(&self.ntfy),
             webhook: address(&self.webhook),
-            heartbeat: address(&self.heartbeat)
-                .map(|address| Heartbeat { address, every_minutes: Heartbeat::default_minutes() }),
+            heartbeat: address(&self.heartbeat).map(|address| Heartbeat { address, every_minutes }),
         };
         let minimum_severity = match self.severity {
             Some(Level::Info) => Severity::Info,
             Some(Level::Critical) => Severity::Critical,
             Some(Level::Error) => Severity::Error,
-            None if self.heartbeat.is_some() => Severity::Error,
-            Some(Level::Warning) | None => Severity::Warning,
+            Some(Level::Warning) => Severity::Warning,
+            None => match stored {
+                Some(stored) => stored.minimum_severity,
+                None if self.heartbeat.is_some() => Severity::Error,
+                None => Severity::Warning,
+            },
         };
         NotificationChannelSpec {
             destination,
             credentials: None,
             minimum_severity,
-            quiet_hours: self.quiet_hours.clone(),
+            quiet_hours: self.quiet_hours.clone().or_else(|| stored?.quiet_hours.clone()),
         }
     }
 
-    fn mail_through(&self, server: &str) -> Mail {
-        let (host, port, security) = parse_server(server, self.security);
+    fn mail_through(&self, server: &str, stored: Option<&Mail>) -> Mail {
+        let (host, port, security) = parse_server(server, self.security, stored);
+        let kept = stored.filter(|stored| stored.host == host).map(|stored| &stored.from);
         let account = self.username.as_ref().filter(|name| name.contains('@'));
-        let from = self.sender.as_ref().or(account).or(self.mail.first()).cloned().unwrap_or_default();
+        let from =
+            self.sender.as_ref().or(kept).or(account).or(self.mail.first()).cloned().unwrap_or_default();
         Mail { host, port, security, from, to: self.mail.clone() }
     }
 }
@@ -187,8 +213,23 @@ pub(super) async fn run(args: Notify, client: &Client, out: &Output) -> Outcome 
 }
 
 async fn add(args: &Add, client: &Client, out: &Output) -> Result<(), Failure> {
-    let spec = args.spec();
-    spec.destination.transport().map_err(|problem| Failure::usage(problem.to_string()))?;
+    args.spec(None).destination.transport().map_err(|problem| Failure::usage(problem.to_string()))?;
+    let stored = client.find(&Target::new(find_kind("channel")?, client.namespace(), &args.name)).await?;
+    let stored = stored.as_ref().map(parse_object::<NotificationChannel>).transpose()?.map(|it| it.spec);
+    let mut spec = args.spec(stored.as_ref());
+    let has_new_credentials = args.username.is_some() || args.token;
+    if let Some(stored) = stored.filter(|stored| stored.credentials.is_some() && !has_new_credentials) {
+        let before = find_server(&stored.destination, client).await?;
+        if before.is_none() || before != find_server(&spec.destination, client).await? {
+            let message = format!("the credentials of channel/{} were saved for another server", args.name);
+            let flag = namespace_flag(Some(client.namespace()), hearth_kinds::HOUSEHOLD);
+            return Err(Failure::usage(message).hint(format!(
+                "add --username or --token, or remove them first with `hearth set channel/{} credentials-{flag}`",
+                args.name
+            )));
+        }
+        spec.credentials = stored.credentials;
+    }
     let mut body = SaveRequest::new(SavedKind::NotificationChannel, &args.name, json!(spec));
     body.namespace = Some(client.namespace().to_owned());
     if let Some(name) = &args.username {
@@ -200,6 +241,24 @@ async fn add(args: &Add, client: &Client, out: &Output) -> Result<(), Failure> {
     client.call(SaveWithCredentials { body }).await?;
     out.note(&format!("saved channel/{}", args.name));
     Ok(())
+}
+
+/// The server that receives a channel's credentials. `None` if its URL is missing.
+async fn find_server(destination: &Destination, client: &Client) -> Result<Option<String>, Failure> {
+    let Some(address) = destination.web_address() else {
+        return Ok(destination.mail.as_ref().map(|mail| mail.host.clone()));
+    };
+    let url = match &address.url_secret {
+        Some(name) => {
+            let secret = client.find(&Target::new(find_kind("secret")?, client.namespace(), name)).await?;
+            let secret = secret.map(|secret| parse_answer::<Secret>(&secret.json)).transpose()?;
+            let url = secret.and_then(|secret| secret.data?.remove(WebAddress::KEY));
+            url.map(|url| String::from_utf8_lossy(&url.0).into_owned())
+        }
+        None => address.url.clone(),
+    };
+    let uri = url.and_then(|url| url.trim().parse::<Uri>().ok());
+    Ok(uri.and_then(|uri| Some(format!("{}://{}", uri.scheme()?, uri.authority()?))))
 }
 
 /// Creates or replaces an object. An object that is replaced keeps its metadata and its status.

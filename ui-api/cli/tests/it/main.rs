@@ -22,6 +22,7 @@ mod edit;
 mod set;
 mod oidc;
 mod mail;
+mod omitted_settings;
 mod share;
 mod remote;
 mod line;

@@ -5,21 +5,22 @@ use std::path::PathBuf;
 
 use clap::Args;
 use hearth_api::endpoints::objects::SaveWithCredentials;
-use hearth_api::saving::{SaveRequest, SavedKind};
+use hearth_api::saving::{SaveMode, SaveRequest, SavedKind};
 use hearth_kinds::git_remote::GitUrl;
 use hearth_kinds::{GitSource, GitSourceSpec};
 use hearth_meta::Reason;
 use serde_json::json;
 
 use super::{decide, status, sync, target};
-use crate::client::Client;
+use crate::client::{Client, parse_answer};
 use crate::commands::approval;
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, prompt};
 
-/// Follow a branch of a Git repository, or replace the settings of a connected one.
+/// Follow a branch of a Git repository, or change the settings of a connected one.
 ///
-/// For an SSH URL, Hearth prints a deploy key to add to the repository. For a private HTTPS repository, use --token.
+/// For an SSH URL, Hearth prints a deploy key to add to the repository. For a private HTTPS repository, use --token. A
+/// connected source keeps the settings that you omit. To remove a setting, use `hearth set`.
 #[derive(Debug, Args)]
 #[command(
     after_help = "Examples:\n  hearth git connect git@git.example.org:anna/homelab.git\n  hearth git connect https://git.example.org/anna/homelab.git --token --path server"
@@ -31,15 +32,15 @@ pub(super) struct Connect {
     /// Name of the Git source [default: the repository's name].
     #[arg(long, value_name = "NAME")]
     name: Option<String>,
-    /// Branch to follow.
-    #[arg(long, value_name = "NAME", default_value = "main")]
-    branch: String,
+    /// Branch to follow [default: main].
+    #[arg(long, value_name = "NAME")]
+    branch: Option<String>,
     /// Subdirectory that contains the manifests.
     #[arg(long, value_name = "DIR")]
     path: Option<String>,
-    /// Polling interval.
-    #[arg(long, value_name = "DURATION", default_value = "5m", value_parser = hearth_server::duration::parse)]
-    interval: std::time::Duration,
+    /// Polling interval [default: 5m].
+    #[arg(long, value_name = "DURATION", value_parser = hearth_server::duration::parse)]
+    interval: Option<std::time::Duration>,
     /// Authenticate with an access token, which is read from a prompt or standard input.
     #[arg(long)]
     token: bool,
@@ -64,16 +65,19 @@ pub(super) struct Connect {
 }
 
 impl Connect {
-    fn spec(&self) -> GitSourceSpec {
+    /// Omitted settings come from `stored`. Credentials and a host key belong to one URL.
+    fn spec(&self, stored: GitSourceSpec) -> GitSourceSpec {
+        let has_same_url = stored.url == self.url;
+        let interval = self.interval.map(|interval| interval.as_secs().try_into().unwrap_or(i64::MAX));
         GitSourceSpec {
             url: self.url.clone(),
-            branch: self.branch.clone(),
-            path: self.path.clone(),
-            interval_seconds: self.interval.as_secs().try_into().unwrap_or(i64::MAX),
-            credentials: None,
-            host_key: self.host_key.clone(),
-            prune: !self.no_prune,
-            suspend: false,
+            branch: self.branch.clone().unwrap_or(stored.branch),
+            path: self.path.clone().or(stored.path),
+            interval_seconds: interval.unwrap_or(stored.interval_seconds),
+            credentials: stored.credentials.filter(|_| has_same_url),
+            host_key: self.host_key.clone().or(stored.host_key.filter(|_| has_same_url)),
+            prune: stored.prune && !self.no_prune,
+            suspend: stored.suspend,
         }
     }
 
@@ -128,31 +132,28 @@ pub(super) async fn run(args: Connect, client: &Client, out: &Output) -> Outcome
 }
 
 async fn save(args: &Connect, name: &str, client: &Client, out: &Output) -> Result<(), Failure> {
-    let mut spec = args.spec();
     let sources = client.list_as::<GitSource>().await?;
-    if let Some(old) = sources.into_iter().find(|source| source.metadata.name.as_deref() == Some(name)) {
+    let old =
+        sources.into_iter().find(|source| source.metadata.name.as_deref() == Some(name)).map(|it| it.spec);
+    let spec = args.spec(match &old {
+        Some(old) => old.clone(),
+        None => parse_answer(&json!({ "url": args.url }))?,
+    });
+    let mut body = SaveRequest::new(SavedKind::GitSource, name, json!(spec));
+    if let Some(old) = old {
         // Other files would prune the source's objects, so that must not happen because two names are alike.
-        let has_other_files = old.spec.url != spec.url
-            || old.spec.branch != spec.branch
-            || old.spec.subdirectory() != spec.subdirectory();
+        let has_other_files =
+            old.url != spec.url || old.branch != spec.branch || old.subdirectory() != spec.subdirectory();
         if args.name.is_none() && has_other_files {
             let message = format!("gitsource/{name} already follows another URL, branch or path");
-            let hint = format!("add --name {name} to replace its settings, or choose another name");
+            let hint = format!("add --name {name} to change its settings, or choose another name");
             return Err(Failure::new(Exit::Conflict, message).hint(hint));
         }
-        if args.name.is_none() && spec.prune && !old.spec.prune {
-            let message = format!(
-                "gitsource/{name} keeps objects whose files were removed, and this would delete them"
-            );
-            let hint = format!("add --no-prune to keep them, or --name {name} to turn pruning on");
-            return Err(Failure::new(Exit::Conflict, message).hint(hint));
-        }
-        if old.spec.url == spec.url {
-            spec.credentials = old.spec.credentials;
-            spec.host_key = spec.host_key.or(old.spec.host_key);
+        if old.url == spec.url {
+            // A new token keeps the CA certificate, and a new certificate keeps the token.
+            body.mode = SaveMode::Merge;
         }
     }
-    let mut body = SaveRequest::new(SavedKind::GitSource, name, json!(spec));
     (body.credentials, body.dry_run) = (args.read_credentials(out).await?, args.dry_run);
     client.call(SaveWithCredentials { body }).await?;
     Ok(())
