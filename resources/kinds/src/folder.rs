@@ -13,6 +13,8 @@ use crate::health_issue::gates;
 use crate::kind::{Kind, Locality, Placement, Rights};
 use crate::paths::split_reference;
 
+pub mod writers;
+
 /// A Folder that every household has.
 pub struct StandardFolder {
     pub name: &'static str,
@@ -69,10 +71,11 @@ pub struct FolderSpec {
     /// moves the files.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub storage: Option<String>,
-    /// Whether to back up the folder even though its `path` is on a network share Disk. All other Folders are
-    /// backed up without this setting.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub back_up: bool,
+    /// Whether to back up a folder whose `path` is on a network share Disk. Until this is set, the folder isn't
+    /// backed up, and is rated `Undecided` if an app or a user can write to it. An update that omits the field keeps
+    /// its value. All other Folders are backed up without this setting.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub back_up: Option<bool>,
     /// Name of the Machine that stores the files. Defaults to `main`. Immutable. Only apps on that machine
     /// can use the Folder.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -169,7 +172,11 @@ impl Kind for Folder {
     });
 
     fn extend(info: KindInfo, _: &crate::Settings) -> KindInfo {
-        KindInfo { default: crate::placement::keep_node, ..info }
+        let default = |new: &mut _, old: Option<&_>| {
+            crate::placement::keep_node(new, old);
+            writers::keep_backup_choice(new, old);
+        };
+        KindInfo { default, ..info }
     }
 
     fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {

@@ -39,6 +39,9 @@ pub enum Rating {
     Changed,
     /// The item is new or has a new directory, and the first backup of that data is not overdue yet.
     Pending,
+    /// Apps or users can write to the item, which is a Folder on a NAS. It isn't backed up, and no admin has included
+    /// or excluded it.
+    Undecided,
     /// The item's backup is on the same hardware as its data.
     SameHardware,
     /// A restore test failed for the item, and none has succeeded since.
@@ -51,7 +54,7 @@ pub enum Rating {
     Damaged,
     /// The item has no complete backup.
     NoBackup,
-    /// An admin excluded the item, or it was already on another NAS and no backup has been requested.
+    /// An admin excluded the item, or it is a Folder on a NAS that nothing writes to and that no admin has included.
     Excluded,
 }
 

@@ -44,3 +44,22 @@ test('a NAS is found, its share becomes a disk, and its films a folder', { tag: 
     await expect(row).toContainText(expected);
   }
 });
+
+test('write access to a NAS folder asks whether to back it up', { tag: '@long' }, async ({ ownHome }) => {
+  const { page, server } = await ownHome();
+  await server.cli('disk', 'add', 'attic', 'nfs://attic.local/volume1/video');
+  await page.goto('/backups');
+  const object = (kind: string, spec: object) =>
+    server.apply(JSON.stringify({ apiVersion: 'hearth.dev/v1', kind, metadata: { name: 'films' }, spec }));
+  await object('Folder', { path: '/mnt/hearth-disks/attic/Films' });
+  await object('App', {
+    compose: 'services: { web: { image: registry.home/web:1 } }',
+    permissions: { folders: [{ folder: 'films', path: '/films', access: 'Write' }] },
+  });
+  const sheet = page.getByRole('dialog');
+  await expect(sheet).toContainText(t.safety.onNas.question);
+  await expectAccessible(page);
+  await sheet.getByRole('button', { name: t.safety.onNas.leaveOut }).click();
+  await expect(sheet).toBeHidden();
+  expect(await server.cli('get', 'folder/films', '-o', 'yaml')).toContain('backUp: false');
+});

@@ -131,7 +131,7 @@ impl Situation {
             MAIN,
             hardware.unwrap_or_else(|| vec![Hardware::unknown("a disk that is not plugged in")]),
         );
-        let included = self.items.iter().filter(|data| data.inclusion != Inclusion::NotRequested);
+        let included = self.items.iter().filter(|data| data.inclusion.is_included());
         let shared = included.filter(|data| data.site.separation(&site) == Separation::Shared);
         PlaceSafety { holds: shared.map(|data| data.item.clone()).collect(), hardware: site.hardware }
     }
@@ -171,8 +171,11 @@ impl Situation {
     fn assess_item(&self, data: &Data, targets: &[Located<'_>]) -> ItemSafety {
         let mut backups = Vec::from_iter(targets.iter().map(|target| self.assess_backup(data, target)));
         backups.sort_by_key(|backup| (backup.rating, std::cmp::Reverse(backup.time.clone())));
-        let without_target =
-            if data.inclusion == Inclusion::NotRequested { Rating::Excluded } else { Rating::NoBackup };
+        let without_target = match data.inclusion {
+            Inclusion::NotRequested => Rating::Excluded,
+            Inclusion::Undecided => Rating::Undecided,
+            Inclusion::Always | Inclusion::Requested => Rating::NoBackup,
+        };
         let best = backups.first().map_or(without_target, |backup| backup.rating);
         // A target that has not seen the change yet must not hide it.
         let has_changed = targets.iter().any(|target| target.has_mass_change(&data.item));
@@ -195,6 +198,7 @@ impl Situation {
         let separation = data.site.separation(&target.site);
         let rating = match latest {
             _ if target.excludes(data) => Rating::Excluded,
+            _ if data.inclusion == Inclusion::Undecided => Rating::Undecided,
             Some(_) if target.presence == Presence::Missing => Rating::Missing,
             Some(_) if status.unusable.is_some() => Rating::Unusable,
             Some(latest) if latest.newer_is_damaged => Rating::Damaged,
@@ -332,6 +336,9 @@ pub(crate) fn describe(rating: Rating, items: &[&str]) -> Text {
         Rating::Overdue => text!(BackupTooOld, "the last backup of {names} is too old"),
         Rating::Changed => text!(MostFilesChanged, "most files in {names} have changed or disappeared"),
         Rating::Pending => text!(FirstBackupPending, "the first backup of {names} has not run yet"),
+        Rating::Undecided => {
+            text!(NasBackupUndecided, "files that apps or users save to the NAS in {names} are not backed up")
+        }
         Rating::SameHardware => {
             text!(BackupOnSameDrive, "the only backup of {names} is on the same disk as the data")
         }

@@ -32,7 +32,7 @@ use hearth_meta::{CommonStatus, ObjectRef, Reason, Text, text};
 use super::description::Description;
 use super::procedure::{Halt, Phase, Procedure};
 use super::waits::{check_not_moving_in, is_stopped, not_stopped, wait_for_stop, wait_for_target};
-use super::{Home, Inclusion, find_inclusion, find_target, home, joined, missing_files, network, relay};
+use super::{Home, find_inclusion, find_target, home, joined, missing_files, network, relay};
 use crate::apps::app::databases::find_unsaved;
 use crate::hold::Holder;
 use crate::storage::folder::{find_problem, folder_ref};
@@ -179,8 +179,7 @@ impl BackupProcedure {
                     .iter()
                     .map(|item| text!(LeftOutAsExcluded, "{item}: excluded in the backup settings")),
             );
-            let is_included =
-                |item: &Item| find_inclusion(store, &item.to_string()) != Inclusion::NotRequested;
+            let is_included = |item: &Item| find_inclusion(store, &item.to_string()).is_included();
             left_out.extend(items.iter().filter(|item| !is_included(item)).map(|item| {
                 text!(LeftOutOnNas, "{item}: already stored on a NAS and not selected for backup")
             }));

@@ -1,7 +1,8 @@
 //! What backups have to know about the Disks that another NAS serves.
 //!
 //! The files that were on such a NAS already may be many terabytes, and may have a backup of their own. So a Folder with
-//! a path there is backed up only on request. What Hearth has put there is backed up like everything else.
+//! a path there is backed up only on request, and an admin has to decide once an app or a user can write to it. What
+//! Hearth has put there is backed up like everything else.
 
 use std::collections::BTreeSet;
 use std::time::Duration;
@@ -9,8 +10,9 @@ use std::time::Duration;
 use hearth_backends::folders::{FolderState, ObservedFolder};
 use hearth_engine::{Object, Query, Store};
 use hearth_kinds::backup::ItemStatus;
+use hearth_kinds::folder::writers::{written_by_app, written_by_share};
 use hearth_kinds::paths::{mount_point, split_path};
-use hearth_kinds::{App, BackupSpace, BackupTarget, Disk, Folder};
+use hearth_kinds::{App, BackupSpace, BackupTarget, Disk, Folder, Share};
 use hearth_meta::{Text, text};
 
 use super::Home;
@@ -18,7 +20,7 @@ use super::joined::find_object;
 use super::lost::list_folders;
 use super::procedure::{Halt, Phase};
 use crate::storage::disk::is_usable;
-use crate::storage::folder::folder_ref;
+use crate::storage::folder::{find_folder, folder_ref};
 
 /// A backup that was missed begins right after a boot, before the NAS is mounted.
 const MOUNTING_TIME: Duration = Duration::from_secs(45);
@@ -32,18 +34,38 @@ pub enum Inclusion {
     Always,
     Requested,
     NotRequested,
+    /// Apps or users can write to it, and no admin has chosen whether to back it up.
+    Undecided,
+}
+
+impl Inclusion {
+    pub fn is_included(self) -> bool {
+        matches!(self, Self::Always | Self::Requested)
+    }
 }
 
 pub fn find_inclusion(store: &Store, item: &str) -> Inclusion {
-    let object = find_object(store, item);
-    let Some(spec) = object.as_ref().and_then(|object| object.spec_of::<Folder>()) else {
-        return Inclusion::Always;
-    };
-    match spec.path.as_deref().and_then(split_path) {
-        Some((disk, _)) if is_network(store, disk) && spec.back_up => Inclusion::Requested,
-        Some((disk, _)) if is_network(store, disk) => Inclusion::NotRequested,
-        _ => Inclusion::Always,
+    let Some(folder) = find_object(store, item) else { return Inclusion::Always };
+    let is_on_nas = |path: &str| split_path(path).is_some_and(|(disk, _)| is_network(store, disk));
+    let spec = folder.spec_of::<Folder>().filter(|spec| spec.path.as_deref().is_some_and(is_on_nas));
+    match spec.map(|spec| spec.back_up) {
+        None => Inclusion::Always,
+        Some(Some(true)) => Inclusion::Requested,
+        Some(None) if has_writer(store, &folder) => Inclusion::Undecided,
+        Some(_) => Inclusion::NotRequested,
     }
+}
+
+fn has_writer(store: &Store, folder: &Object) -> bool {
+    let store = store.on_all_nodes();
+    let is_writing_app = |app: &Object| {
+        app.spec_of::<App>().is_some_and(|spec| written_by_app(spec).any(|name| name == folder.name()))
+            && find_folder(&store, &app.key().namespace, folder.name())
+                .is_some_and(|found| found.uid() == folder.uid())
+    };
+    let shares = store.list(&Query::of::<Share>().in_namespace(&folder.key().namespace)).items;
+    shares.iter().any(|share| share.spec_of::<Share>().and_then(written_by_share) == Some(folder.name()))
+        || store.list(&Query::of::<App>()).items.iter().any(|app| is_writing_app(app))
 }
 
 pub(super) fn is_network(store: &Store, disk: &str) -> bool {

@@ -12,6 +12,7 @@ use hearth_meta::Problem;
 use http::Method;
 use serde_json::Value;
 
+use super::backup::WritableFolders;
 use super::rollback::undo_hint;
 use crate::client::{ApiError, ApiObject, Client, ClientError, JSON, as_kind, resource_version};
 use crate::exit::{Exit, Failure, Outcome};
@@ -97,11 +98,13 @@ pub(super) async fn apply_manifests(
         return Ok(exit);
     }
     let (mut applied, mut apps, mut is_changed) = (Vec::new(), Vec::new(), false);
+    let mut writable = WritableFolders::default();
     for manifest in &manifests.items {
         match apply_manifest(manifest, precondition, client).await {
             Ok((result, before, object)) => {
                 print_result(manifest, result, false, out);
                 is_changed |= result != ApplyResult::Unchanged;
+                writable.add(before.as_deref(), &object);
                 let can_be_undone = result == ApplyResult::Changed && !manifest.target.kind.is_secret;
                 if let Some(undo_hint) = before
                     .filter(|_| can_be_undone)
@@ -121,6 +124,7 @@ pub(super) async fn apply_manifests(
             }
         }
     }
+    writable.ask_about_backups(false, client, out).await;
     applied.retain(Target::has_summary);
     let exit = options.wait_if_requested(&applied, client, out).await?;
     if options.wait {

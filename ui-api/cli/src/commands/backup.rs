@@ -17,6 +17,7 @@ mod drive;
 mod include;
 mod key;
 mod lost_disk;
+mod nas_question;
 mod restore;
 mod run;
 mod show;
@@ -24,6 +25,7 @@ mod space;
 mod status;
 pub(super) mod store_file;
 
+pub(super) use nas_question::WritableFolders;
 pub(super) use run::follow_run;
 pub(super) use show::seconds;
 pub(super) use status::{Placement, last_backup, load_safety, print_safety};

@@ -10,6 +10,7 @@ use hearth_meta::Problem;
 use http::Method;
 use serde_json::{Value, json};
 
+use super::backup::WritableFolders;
 use super::diff::{change_lines, preview_change};
 use super::rollback::undo_hint;
 use crate::client::{ApiObject, Client, ClientError, JSON};
@@ -194,6 +195,8 @@ impl EditSession<'_> {
                     if let Some(undo_hint) = undo_hint(self.target, self.client, &desired.into(), &written) {
                         out.note(&undo_hint);
                     }
+                    let writable = WritableFolders::of(Some(&ApiObject::from(theirs)), &written);
+                    writable.ask_about_backups(args.yes, self.client, out).await;
                     return Ok(Exit::Done);
                 }
             }

@@ -9,6 +9,7 @@ use hearth_server::object_diff;
 use http::Method;
 use serde_json::{Value, json};
 
+use super::backup::WritableFolders;
 use super::diff::{Change, change_lines, preview_change};
 use super::edit::editable_fields;
 use super::rollback::{spec_change_error, undo_hint};
@@ -95,6 +96,7 @@ pub(super) async fn run(args: Set, client: &Client, out: &Output) -> Outcome {
             if let Some(undo_hint) = undo_hint(&target, client, &before, &after) {
                 out.note(&undo_hint);
             }
+            WritableFolders::of(Some(&before), &after).ask_about_backups(false, client, out).await;
         }
         None => {
             out.record(&target, "unchanged");

@@ -14,8 +14,9 @@ use hearth_server::resource::collection;
 use http::Method;
 use serde_json::{Value, json};
 
+use super::backup::WritableFolders;
 use super::power::patch_as_manifest;
-use crate::client::{Client, as_kind, parse_known};
+use crate::client::{ApiObject, Client, as_kind, parse_known};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
 use crate::resource::parse_one;
@@ -185,16 +186,16 @@ pub(super) async fn run(args: Share, client: &Client, out: &Output) -> Outcome {
         out.record_fields(&target, json!({ "dryRun": true, "spec": spec }));
         return Ok(Exit::Done);
     }
-    if !before.json.is_null() {
-        client.patch(&target, &json!({ "spec": spec })).await?;
+    let saved = if !before.json.is_null() {
+        client.patch(&target, &json!({ "spec": spec })).await?
     } else if args.read.is_empty() && args.write.is_empty() {
         return Err(Failure::usage(format!(
             "{target} does not exist; add users with --read or --write, or select another share with --name"
         )));
     } else {
         let path = format!("{}?fieldManager=hearth", collection(&target.kind, target.namespace.as_deref()));
-        client.send(Method::POST, &path, "application/json", &manifest).await?;
-    }
+        client.send(Method::POST, &path, "application/json", &manifest).await?
+    };
     out.record_fields(
         &target,
         json!({ "result": if before.json.is_null() { "created" } else { "changed" }, "spec": spec }),
@@ -203,5 +204,6 @@ pub(super) async fn run(args: Share, client: &Client, out: &Output) -> Outcome {
         "{target} saved; `hearth get {target}{}` shows its address",
         target.namespace_flag(HOUSEHOLD)
     ));
+    WritableFolders::of(Some(&before), &ApiObject::from(saved)).ask_about_backups(false, client, out).await;
     Ok(Exit::Done)
 }

@@ -8,6 +8,7 @@ use new_version::NewVersion;
 use serde_json::{Value, json};
 
 use super::apply::ApplyOptions;
+use super::backup::WritableFolders;
 use super::edit::editable_fields;
 use super::export::remove_requests;
 use super::install::planned::reject_problems;
@@ -151,6 +152,9 @@ async fn start(
     let before = client.get_existing(target).await?;
     version.save_secrets(client).await?;
     let plan = send(target, &UpdateOptions { dry_run: false, ..version.options }, client).await?;
+    if let Ok(Some(after)) = client.find(target).await {
+        WritableFolders::of(Some(&before), &after).ask_about_backups(args.yes, client, out).await;
+    }
     if !plan.is_update() || !status_text::has_run(&before) {
         out.record(target, "changed");
         out.line(&format!("{target} changed"));

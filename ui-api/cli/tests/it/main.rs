@@ -9,6 +9,7 @@ mod watch;
 mod backup;
 mod backup_choice;
 mod backup_status;
+mod backup_nas;
 mod full_server;
 mod git_keys;
 mod files;

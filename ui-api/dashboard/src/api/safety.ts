@@ -6,7 +6,7 @@ import { call } from './client';
 import type { Schemas } from './generated/api';
 import { useConnection, useObjects } from './live';
 import { MAIN } from './machines';
-import type { App, Disk, Folder } from './resources';
+import type { App, Disk, Folder, Share } from './resources';
 
 export type Safety = Schemas['Safety'];
 export type ItemSafety = Schemas['ItemSafety'];
@@ -32,10 +32,12 @@ function useFingerprint(): string | undefined {
   const targets = useTargets();
   const backups = useBackups();
   const data = [useObjects<App>('apps'), useObjects<Folder>('folders')];
+  const shares = useObjects<Share>('shares').items;
   const disks = useObjects<Disk>('disks');
   if (![targets, backups, disks, ...data].every(({ isComplete }) => isComplete)) return undefined;
   return String([
     [...targets.items, ...disks.items].map(({ metadata }) => metadata.resourceVersion),
+    shares.map(({ metadata }) => [metadata.uid, metadata.generation]),
     backups.items.map(({ status }) => status?.phase),
     data.map(({ items }) =>
       items.map(({ metadata, status }) => [metadata.uid, metadata.generation, status?.summary, status?.storage]),

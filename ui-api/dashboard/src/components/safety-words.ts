@@ -13,6 +13,7 @@ export const RATING_MARKS: Record<Rating, MarkName> = {
   Overdue: 'flaw',
   Changed: 'need',
   Pending: 'wait',
+  Undecided: 'need',
   SameHardware: 'flaw',
   TestFailed: 'fault',
   Unusable: 'fault',

@@ -311,6 +311,9 @@ fn assess_storage(check: &Check) -> Option<Assessment> {
         ("backup-overdue", Warning) => {
             (Severity::Warning, text!(TitleBackupTooOld, "The last backup is too old"), &[])
         }
+        ("backup-undecided", Warning) => {
+            (Severity::Warning, text!(TitleNasBackupUndecided, "A NAS folder is not backed up"), &[])
+        }
         (crate::phone_backups::CHECK, Warning) => (
             Severity::Warning,
             text!(TitlePhoneBackupOverdue, "{user}'s phone backup is overdue", user = check.subject),

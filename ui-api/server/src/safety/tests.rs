@@ -245,3 +245,12 @@ fn files_that_were_on_a_nas_are_named_but_no_alarm() {
     assert!(home.assess_place(&Place::Disk("1".into())).holds.is_empty());
     assert_eq!(rating(home, |it| it.items[1].inclusion = Inclusion::Requested), NoBackup);
 }
+
+#[test]
+fn writable_nas_folder_is_not_green_until_decided() {
+    let undecided = |home: &mut Situation| home.items[0].inclusion = Inclusion::Undecided;
+    // Its earlier backups are good, but lack what is written from here on.
+    assert_eq!(rating(home(|_| {}), undecided), Rating::Undecided);
+    let excluding = home(|target| target["spec"]["exclude"] = json!(["folder/photos"]));
+    assert_eq!(rating(excluding, undecided), Excluded);
+}

@@ -8,7 +8,7 @@ use hearth_kinds::hardware::{Hardware, HardwareClass};
 use hearth_meta::Timestamp;
 use serde_json::json;
 
-use super::accept;
+use super::{accept, include};
 use crate::client::Client;
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::table::{Table, age};
@@ -35,10 +35,13 @@ pub(super) async fn run(client: &Client, out: &Output) -> Outcome {
         ]);
     }
     table.lines(out).iter().for_each(|line| out.line(line));
-    for ItemSafety { item, .. } in safety.items.iter().filter(|item| item.is_requested == Some(false)) {
-        out.line(&format!(
-            "\n{item} already existed on a NAS and is not backed up; include it with `hearth backup include {item}`"
-        ));
+    for ItemSafety { item, rating, .. } in safety.items.iter().filter(|item| item.is_requested == Some(false))
+    {
+        let advice = match rating {
+            Rating::Undecided => include::describe_choices(item),
+            _ => format!("include it with `hearth backup include {item}`"),
+        };
+        out.line(&format!("\n{item} is on a NAS and is not backed up; {advice}"));
     }
     let objects = client.list_as::<BackupTarget>().await?;
     for target in &safety.targets {

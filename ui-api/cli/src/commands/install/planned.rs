@@ -7,6 +7,7 @@ use hearth_api::endpoints::apps::{InstallApp, PlanInstall};
 use hearth_api::install::{ConflictKind, InstallPlan, PlanRequest};
 use hearth_charts::package::{COMPOSE_FILE, PACKAGE_FILE, Question, QuestionType};
 use hearth_charts::yaml;
+use hearth_engine::Object;
 use hearth_kinds::access::{Access, Audience};
 use hearth_meta::{Problem, Summary};
 use hearth_server::apps::catalog::source::read_package_files;
@@ -15,7 +16,7 @@ use serde_json::json;
 
 use super::{Install, PULL_TIMEOUT, dialog, parse_app, progress_output, read_compose};
 use crate::client::{Client, parse_known};
-use crate::commands::backup::Placement;
+use crate::commands::backup::{Placement, WritableFolders};
 use crate::commands::package::offline;
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, one_line, prompt};
@@ -70,6 +71,7 @@ pub(super) async fn install(args: &Install, client: &Client, data: &Output) -> O
     let plan = client.call(InstallApp { body: request }).await?;
     out.record(&target, "created");
     out.line(&format!("{target} created"));
+    WritableFolders::of(None, &Object::from_typed(&plan.app)).ask_about_backups(args.yes, client, out).await;
     let mut outcome = Ok(Exit::Done);
     if !args.no_wait {
         if is_interactive {

@@ -40,9 +40,7 @@ export function ItemList({ items, targets }: { items: ItemSafety[]; targets: Bac
                   {describeBackup(backup)}
                 </p>
               ))}
-              {typeof item.isRequested === 'boolean' && (
-                <OptionalItem item={item.item} name={nameOf(item.item)} isRequested={item.isRequested} />
-              )}
+              {typeof item.isRequested === 'boolean' && <OptionalItem item={item} name={nameOf(item.item)} />}
             </div>
           </li>
         ))}

@@ -1,4 +1,5 @@
 import { requestFolderBackup } from '../../api/backup-targets';
+import type { ItemSafety } from '../../api/safety';
 import { useAction } from '../../components/use-action';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
@@ -6,16 +7,30 @@ import { Failure } from '../../ui/states';
 
 const texts = t.safety.onNas;
 
-/** Says whether files that were on another NAS already are backed up, and lets an admin change that. */
-export function OptionalItem({ item, name, isRequested }: { item: string; name: string; isRequested: boolean }) {
-  const { run, error, unavailable } = useAction(() => requestFolderBackup(item, !isRequested));
-  const label = isRequested ? texts.leaveOut : texts.include;
+/** Says whether a folder on a NAS is backed up, and lets an admin decide or change that. */
+export function OptionalItem({ item: { item, rating, isRequested }, name }: { item: ItemSafety; name: string }) {
+  const { run, error, unavailable } = useAction((isIncluded: boolean) => requestFolderBackup(item, isIncluded));
+  const isUndecided = rating === 'Undecided';
+  const choices = isUndecided ? [true, false] : [!isRequested];
   return (
     <>
-      <p className="small soft">{isRequested ? texts.requested : texts.notRequested}</p>
-      <Button look="plain" unavailable={unavailable} aria-label={t.safety.pair(label, name)} onClick={() => run()}>
-        {label}
-      </Button>
+      <p className="small soft">{isUndecided ? texts.undecided : isRequested ? texts.requested : texts.notRequested}</p>
+      <div className="acts">
+        {choices.map((isIncluded) => {
+          const label = isIncluded ? texts.include : texts.leaveOut;
+          return (
+            <Button
+              key={label}
+              look={isUndecided && isIncluded ? 'main' : 'plain'}
+              unavailable={unavailable}
+              aria-label={t.safety.pair(label, name)}
+              onClick={() => run(isIncluded)}
+            >
+              {label}
+            </Button>
+          );
+        })}
+      </div>
       {error && <Failure title={t.backups.failed} error={error} />}
     </>
   );

@@ -16,6 +16,7 @@ const texts = t.backups;
 const CHECKS: Partial<Record<Rating, string>> = {
   SameHardware: 'backup-drive',
   UnknownHardware: 'backup-hardware',
+  Undecided: 'backup-undecided',
   Missing: 'backup-missing',
   Overdue: 'backup-overdue',
 };

@@ -18,6 +18,7 @@ import { Button } from '../../ui/button';
 import { Sheet } from '../../ui/sheet';
 import { Forbidden } from '../../ui/states';
 import { Announcer } from './announcer';
+import { BackupQuestion } from './backup-question';
 import { AwayNotice, ConnectionStrip } from './connection-strip';
 import { Keys } from './keys';
 import { Logo } from './logo';
@@ -83,6 +84,7 @@ export function Shell({ person }: { person: string }) {
       </div>
       {overview && <Announcer overview={overview} />}
       <ContinuedSheet />
+      {!isMember() && !openedBundle() && <BackupQuestion />}
       <Tray work={work} />
       <Suspense>{hasUploads && <UploadPanel />}</Suspense>
       <PhoneBar current={place} needed={needed} person={person} />

@@ -11,6 +11,7 @@ export const safety: Translation['safety'] = {
     Overdue: 'Eine Sicherung ist überfällig.',
     Changed: 'Ungewöhnlich viele Dateien sind geändert oder verschwunden.',
     Pending: 'Einige Elemente warten auf ihre erste Sicherung.',
+    Undecided: 'Ein NAS-Ordner wird nicht gesichert.',
     SameHardware: 'Daten und ihre Sicherung liegen auf derselben Festplatte.',
     TestFailed: 'Ein Wiederherstellungstest ist fehlgeschlagen.',
     Unusable: 'Ein Sicherungsziel funktioniert nicht.',
@@ -24,6 +25,7 @@ export const safety: Translation['safety'] = {
     Overdue: 'Sicherung überfällig',
     Changed: 'Die meisten Dateien geändert oder verschwunden',
     Pending: 'Wartet auf die erste Sicherung',
+    Undecided: 'Nicht gesichert, Entscheidung nötig',
     SameHardware: 'Sicherung auf derselben Festplatte',
     TestFailed: 'Wiederherstellungstest fehlgeschlagen',
     Unusable: 'Sicherungsziel funktioniert nicht',
@@ -37,6 +39,10 @@ export const safety: Translation['safety'] = {
   listTitle: 'Inhalt der Sicherungen',
   dataOn: (drives) => `Gespeichert auf: ${drives}`,
   onNas: {
+    question: 'Diesen NAS-Ordner sichern?',
+    undecided:
+      'Apps oder Benutzer können in diesem Ordner auf dem NAS Dateien speichern, und Hearth sichert ihn nicht. Beim Mitsichern werden auch die vorhandenen Dateien gesichert. Achte deshalb auf genug Platz im Sicherungsziel. Schließe ihn aus, wenn das NAS eigene Sicherungen hat.',
+    later: 'Später entscheiden',
     notRequested: 'Diese Dateien lagen schon auf dem NAS. Hearth sichert sie nur, wenn du das möchtest.',
     requested: 'Diese Dateien lagen schon auf dem NAS, und du hast ihre Sicherung gewählt.',
     include: 'Mitsichern',
@@ -56,6 +62,11 @@ export const safety: Translation['safety'] = {
       title: 'Daten und ihre einzige Sicherung liegen auf derselben Festplatte',
       advice:
         'Fällt sie aus, ist beides verloren. Verschiebe die Daten, oder füge ein Sicherungsziel auf einer anderen Festplatte hinzu.',
+    },
+    'backup-undecided': {
+      title: 'Ein NAS-Ordner wird nicht gesichert',
+      advice:
+        'Apps oder Benutzer können dort Dateien speichern. Entscheide auf der Seite Sicherungen, ob der Ordner mitgesichert oder ausgeschlossen wird.',
     },
     'backup-hardware': {
       title: 'Hearth kann nicht erkennen, ob die Sicherung auf einer anderen Festplatte liegt',

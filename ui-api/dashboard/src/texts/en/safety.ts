@@ -11,6 +11,7 @@ export const safety = {
     Overdue: 'A backup is overdue.',
     Changed: 'An unusual number of files have changed or disappeared.',
     Pending: 'Some items are waiting for their first backup.',
+    Undecided: 'A NAS folder isn’t backed up.',
     SameHardware: 'Some data is on the same disk as its backup.',
     TestFailed: 'A restore test failed.',
     Unusable: 'A backup target isn’t working.',
@@ -25,6 +26,7 @@ export const safety = {
     Overdue: 'Backup overdue',
     Changed: 'Most files changed or missing',
     Pending: 'Waiting for the first backup',
+    Undecided: 'Not backed up, decision needed',
     SameHardware: 'Backup on the same disk',
     TestFailed: 'Restore test failed',
     Unusable: 'Backup target not working',
@@ -38,6 +40,10 @@ export const safety = {
   listTitle: 'Backup contents',
   dataOn: (drives: string) => `Stored on: ${drives}`,
   onNas: {
+    question: 'Back up this NAS folder?',
+    undecided:
+      'Apps or users can save files to this folder on the NAS, and Hearth doesn’t back it up. Including it also backs up its existing files, so make sure that your backup target has enough space. Exclude it if the NAS has its own backups.',
+    later: 'Decide later',
     notRequested: 'These files were already on the NAS. They aren’t backed up unless you include them.',
     requested: 'These files were already on the NAS, and you included them in backups.',
     include: 'Include in backups',
@@ -58,6 +64,10 @@ export const safety = {
     'backup-drive': {
       title: 'Data and its only backup are on the same disk',
       advice: 'If that disk fails, you lose both. Move the data, or add a backup target on another disk.',
+    },
+    'backup-undecided': {
+      title: 'A NAS folder isn’t backed up',
+      advice: 'Apps or users can save files there. On the Backups page, include the folder in backups or exclude it.',
     },
     'backup-hardware': {
       title: 'Can’t verify that the backup is on a separate disk',

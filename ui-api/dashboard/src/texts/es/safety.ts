@@ -11,6 +11,7 @@ export const safety: Translation['safety'] = {
     Overdue: 'Una copia de seguridad está atrasada.',
     Changed: 'Han cambiado o desaparecido muchos más archivos de lo normal.',
     Pending: 'Algunos elementos esperan su primera copia.',
+    Undecided: 'Una carpeta del NAS no tiene copia de seguridad.',
     SameHardware: 'Hay datos en el mismo disco que su copia.',
     TestFailed: 'Una prueba de restauración ha fallado.',
     Unusable: 'Un destino de copias no funciona.',
@@ -24,6 +25,7 @@ export const safety: Translation['safety'] = {
     Overdue: 'Copia atrasada',
     Changed: 'La mayoría de los archivos cambió o desapareció',
     Pending: 'A la espera de la primera copia',
+    Undecided: 'Sin copia, falta decidir',
     SameHardware: 'Copia en el mismo disco',
     TestFailed: 'Prueba de restauración fallida',
     Unusable: 'El destino de copias no funciona',
@@ -37,6 +39,10 @@ export const safety: Translation['safety'] = {
   listTitle: 'Contenido de las copias',
   dataOn: (drives) => `Datos en: ${drives}`,
   onNas: {
+    question: '¿Copiar esta carpeta del NAS?',
+    undecided:
+      'Hay apps o usuarios que pueden guardar archivos en esta carpeta del NAS, y Hearth no la copia. Si la incluyes, también se copian los archivos que ya tiene, así que comprueba que el destino tenga espacio suficiente. Exclúyela si el NAS tiene sus propias copias.',
+    later: 'Decidir más tarde',
     notRequested: 'Estos archivos ya estaban en el NAS. Hearth solo los copia si lo pides.',
     requested: 'Estos archivos ya estaban en el NAS, y has pedido que se copien.',
     include: 'Incluir en las copias',
@@ -55,6 +61,11 @@ export const safety: Translation['safety'] = {
     'backup-drive': {
       title: 'Hay datos en el mismo disco que su única copia',
       advice: 'Si ese disco falla, se pierde todo. Mueve los datos, o añade un destino de copias en otro disco.',
+    },
+    'backup-undecided': {
+      title: 'Una carpeta del NAS no tiene copia de seguridad',
+      advice:
+        'Hay apps o usuarios que pueden guardar archivos en ella. En la página de copias de seguridad, incluye la carpeta o exclúyela.',
     },
     'backup-hardware': {
       title: 'Hearth no puede saber si la copia está en otro disco',

@@ -11,6 +11,7 @@ export const safety: Translation['safety'] = {
     Overdue: 'Une sauvegarde est en retard.',
     Changed: 'Un nombre inhabituel de fichiers ont changé ou disparu.',
     Pending: 'Certains éléments attendent leur première sauvegarde.',
+    Undecided: 'Un dossier du NAS n’est pas sauvegardé.',
     SameHardware: 'Des données et leur sauvegarde sont sur le même disque.',
     TestFailed: 'Un test de restauration a échoué.',
     Unusable: 'Une destination de sauvegarde ne fonctionne pas.',
@@ -24,6 +25,7 @@ export const safety: Translation['safety'] = {
     Overdue: 'Sauvegarde en retard',
     Changed: 'La plupart des fichiers ont changé ou disparu',
     Pending: 'En attente de la première sauvegarde',
+    Undecided: 'Non sauvegardé, décision requise',
     SameHardware: 'Sauvegarde sur le même disque',
     TestFailed: 'Échec du test de restauration',
     Unusable: 'Destination de sauvegarde en panne',
@@ -37,6 +39,10 @@ export const safety: Translation['safety'] = {
   listTitle: 'Contenu des sauvegardes',
   dataOn: (drives) => `Données sur : ${drives}`,
   onNas: {
+    question: 'Sauvegarder ce dossier du NAS ?',
+    undecided:
+      'Des applis ou des utilisateurs peuvent enregistrer des fichiers dans ce dossier du NAS, et Hearth ne le sauvegarde pas. L’inclure sauvegarde aussi ses fichiers existants. Vérifiez donc que la destination a assez d’espace. Excluez-le si le NAS a ses propres sauvegardes.',
+    later: 'Décider plus tard',
     notRequested: 'Ces fichiers étaient déjà sur le NAS. Hearth ne les sauvegarde que si vous le demandez.',
     requested: 'Ces fichiers étaient déjà sur le NAS, et vous avez demandé leur sauvegarde.',
     include: 'Inclure dans les sauvegardes',
@@ -56,6 +62,11 @@ export const safety: Translation['safety'] = {
       title: 'Des données et leur seule sauvegarde sont sur le même disque',
       advice:
         'S’il tombe en panne, tout est perdu. Déplacez les données, ou ajoutez une destination de sauvegarde sur un autre disque.',
+    },
+    'backup-undecided': {
+      title: 'Un dossier du NAS n’est pas sauvegardé',
+      advice:
+        'Des applis ou des utilisateurs peuvent y enregistrer des fichiers. Sur la page Sauvegardes, incluez le dossier ou excluez-le.',
     },
     'backup-hardware': {
       title: 'Hearth ne peut pas savoir si la sauvegarde est sur un autre disque',

@@ -10,7 +10,7 @@ use super::backends::with_timeout;
 use crate::machine::MachineAccess;
 use crate::safety::{Situation, describe};
 
-const CHECKS: [(&str, Rating, Advice); 4] = [
+const CHECKS: [(&str, Rating, Advice); 5] = [
     ("backup-drive", Rating::SameHardware, || {
         text!(
             AddTargetOnOtherDrive,
@@ -21,6 +21,12 @@ const CHECKS: [(&str, Rating, Advice); 4] = [
         text!(PlugInTarget, "connect the disk, or add another backup target with `hearth backup add`")
     }),
     ("backup-overdue", Rating::Overdue, || text!(RunBackupNow, "run `hearth backup now`")),
+    ("backup-undecided", Rating::Undecided, || {
+        text!(
+            DecideNasBackup,
+            "back up the folder with `hearth backup include folder/NAME`, or add --undo to exclude it"
+        )
+    }),
     ("backup-hardware", Rating::UnknownHardware, || {
         text!(
             SeeBackupDrives,
@@ -47,7 +53,8 @@ pub(super) async fn check_backups(store: &Store, machine: &MachineAccess) -> Vec
             Vec::from_iter(safety.items.iter().filter(|item| item.rating == rating && !is_reported(item)));
         let affects = items.iter().filter_map(|item| find_reference(&item.item)).collect();
         let names = Vec::from_iter(items.iter().map(|item| item.item.as_str()));
-        (!items.is_empty())
+        // Without a target, the only finding is that nothing is backed up.
+        (!items.is_empty() && !safety.targets.is_empty())
             .then(|| Check { affects, ..Check::warning(name, describe(rating, &names), next()) })
     };
     let mut checks = Vec::from_iter(CHECKS.iter().filter_map(check));
