@@ -2221,7 +2221,7 @@ export interface Schemas {
     /** The kind of answer to a question. */
     QuestionType: "Text" | "Password" | "Number" | "Boolean" | "Choice";
     /** How well data is protected by backups. Values are listed from best to worst. Only `Safe` is shown in green. */
-    Rating: "Safe" | "UnknownHardware" | "Overdue" | "Changed" | "Pending" | "SameHardware" | "TestFailed" | "Unusable" | "Missing" | "Damaged" | "NoBackup" | "Excluded";
+    Rating: "Safe" | "UnknownHardware" | "Overdue" | "Changed" | "Pending" | "Undecided" | "SameHardware" | "TestFailed" | "Unusable" | "Missing" | "Damaged" | "NoBackup" | "Excluded";
     /** One setting with its name and both values, formatted for display. It contains no secrets. */
     ReadableDifference: {
         desired: string;
@@ -2456,7 +2456,7 @@ export interface Schemas {
         annotations?: {
             [key: string]: string;
         };
-        /** The Secret's keys and values, such as `password`. The server names the Secret, and refers to it in the spec. Without this field, the spec decides which Secret is used. A Secret that the server has named is deleted once it is unused. */
+        /** The Secret's keys and values, such as `password`. The server names the Secret, and refers to it in the spec. Without this field, the spec decides which Secret is used. A Secret that the server has named is deleted once it is unused, unless a manifest declares the object. */
         credentials?: {
             [key: string]: string;
         } | null;
@@ -2563,7 +2563,8 @@ export interface Schemas {
     };
     /** An account on an SMB server, and the body of `POST /hearth/v1/storage/disks/NAME/account`. */
     ServerAccount: {
-        password: string;
+        /** The password. For a Disk that already has an account, it defaults to the current password. */
+        password?: string | null;
         /** The username. For a Disk that already has an account, it defaults to the current username. */
         username?: string | null;
     };

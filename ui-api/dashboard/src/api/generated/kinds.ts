@@ -2615,8 +2615,8 @@ export interface Kinds {
     Folder: {
         /** Desired state of a Folder. */
         spec: {
-            /** Whether to back up the folder even though its `path` is on a network share Disk. All other Folders are backed up without this setting. */
-            backUp?: boolean;
+            /** Whether to back up a folder whose `path` is on a network share Disk. Until this is set, the folder isn't backed up, and is rated `Undecided` if an app or a user can write to it. An update that omits the field keeps its value. All other Folders are backed up without this setting. */
+            backUp?: boolean | null;
             /** What the folder is for. */
             description?: string | null;
             /** Name of the Machine that stores the files. Defaults to `main`. Immutable. Only apps on that machine can use the Folder. */
@@ -5658,6 +5658,8 @@ export interface Kinds {
             receivedFiles?: number;
             /** State of an object in one word. */
             summary?: "Ready" | "Progressing" | "Waiting" | "NeedsYou" | "Degraded" | "Failed" | "Paused" | "Removing" | null;
+            /** Whether the link doesn't work because its owner is disabled or lacks the permission, or because its Share leads to another directory. It works again once that change is undone. */
+            suspended?: boolean;
             /** Number of times the link was opened. All visits within ten minutes count as one. */
             visits?: number;
         } | null;
@@ -6126,7 +6128,7 @@ export interface Kinds {
             driftPolicy?: "Enforce" | "Report";
             /** The user's email address, which apps receive at sign-in. Some apps match accounts by email, so only admins can set it and it must be unique. If omitted, apps receive `NAME@hearth.local`. */
             email?: string;
-            /** Whether the user may sign in. Disabling a user ends their sessions but keeps their apps, files and password. */
+            /** Whether the user may sign in. Disabling a user ends their sessions and suspends their share links, but keeps their apps, files and password. */
             enabled?: boolean;
             /** The user's dashboard language: `en`, `de`, `fr` or `es`. Defaults to the browser's language. */
             language?: string;
