@@ -7,13 +7,12 @@ use hearth_meta::{CommonStatus, HasCommonStatus, KindInfo, Problem, Time};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 
 use crate::disk;
 use crate::health_issue::gates;
 use crate::kind::{Kind, Locality, Placement, Rights};
 use crate::paths::split_reference;
-
-pub mod writers;
 
 /// A Folder that every household has.
 pub struct StandardFolder {
@@ -174,7 +173,7 @@ impl Kind for Folder {
     fn extend(info: KindInfo, _: &crate::Settings) -> KindInfo {
         let default = |new: &mut _, old: Option<&_>| {
             crate::placement::keep_node(new, old);
-            writers::keep_backup_choice(new, old);
+            keep_backup_choice(new, old);
         };
         KindInfo { default, ..info }
     }
@@ -192,6 +191,14 @@ impl Kind for Folder {
         name.into_iter()
             .chain(others.filter_map(|(field, message)| Some(Problem::new(field, message?))))
             .collect()
+    }
+}
+
+/// A manifest that doesn't mention backups must not end them, or discard an admin's decision.
+fn keep_backup_choice(new: &mut Value, old: Option<&Value>) {
+    let stored = old.and_then(|old| old["spec"].get("backUp"));
+    if let Some(choice) = stored.filter(|_| new["spec"].is_object() && new["spec"]["backUp"].is_null()) {
+        new["spec"]["backUp"] = choice.clone();
     }
 }
 

@@ -31,6 +31,7 @@ pub mod erasure;
 pub mod hardware;
 pub mod exposure;
 pub mod folder;
+pub mod folder_writers;
 pub mod git_source;
 pub mod image;
 pub mod import;

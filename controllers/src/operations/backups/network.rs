@@ -10,7 +10,7 @@ use std::time::Duration;
 use hearth_backends::folders::{FolderState, ObservedFolder};
 use hearth_engine::{Object, Query, Store};
 use hearth_kinds::backup::ItemStatus;
-use hearth_kinds::folder::writers::{written_by_app, written_by_share};
+use hearth_kinds::folder_writers::{written_by_app, written_by_share};
 use hearth_kinds::paths::{mount_point, split_path};
 use hearth_kinds::{App, BackupSpace, BackupTarget, Disk, Folder, Share};
 use hearth_meta::{Text, text};

@@ -7,7 +7,7 @@ use std::collections::BTreeSet;
 use hearth_api::safety::Rating;
 use hearth_engine::Object;
 use hearth_kinds::backup::Item;
-use hearth_kinds::folder::writers::{written_by_app, written_by_share};
+use hearth_kinds::folder_writers::{written_by_app, written_by_share};
 use hearth_kinds::paths::split_path;
 use hearth_kinds::{App, Folder, Share};
 

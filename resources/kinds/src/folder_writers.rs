@@ -1,7 +1,5 @@
 //! Which Folders an App or a Share writes to. For such a Folder on a NAS, an admin decides whether it is backed up.
 
-use serde_json::Value;
-
 use crate::paths::split_reference;
 use crate::permissions::FolderAccess;
 use crate::{AppSpec, ShareSpec};
@@ -16,12 +14,4 @@ pub fn written_by_app(app: &AppSpec) -> impl Iterator<Item = &str> {
 /// Returns the name of a Share's Folder, if any user has write access.
 pub fn written_by_share(share: &ShareSpec) -> Option<&str> {
     (!share.write.is_empty()).then(|| split_reference(&share.folder).0)
-}
-
-/// A manifest that doesn't mention backups must not end them, or discard an admin's decision.
-pub(super) fn keep_backup_choice(new: &mut Value, old: Option<&Value>) {
-    let stored = old.and_then(|old| old["spec"].get("backUp"));
-    if let Some(choice) = stored.filter(|_| new["spec"].is_object() && new["spec"]["backUp"].is_null()) {
-        new["spec"]["backUp"] = choice.clone();
-    }
 }
