@@ -1,7 +1,8 @@
 //! Contract tests of people's files.
 
 use hearth_backends::files::{
-    Block, FilePath, FileRef, FileTop, LatestArrival, Order, Page, PictureRequest, Rendition, into_itself,
+    Block, FilePath, FileRef, FileTop, LatestArrival, Order, Page, PictureRequest, Rendition, TRASH,
+    into_itself,
 };
 use hearth_backends::folders::FolderRef;
 use hearth_backends::{BackendError, FileChanges, Files, Folders};
@@ -39,6 +40,7 @@ pub async fn run_tests(folders: &dyn Folders, files: &(impl Files + FileChanges)
     upload_continues_and_appears_whole(files).await;
     changes_replace_nothing(files).await;
     deleted_files_return_under_their_names(files).await;
+    folder_returns_after_one_of_its_files_did(files).await;
     file_that_is_no_picture_is_rejected(files).await;
     only_new_photos_count_as_arrivals(files).await;
 }
@@ -76,6 +78,19 @@ async fn deleted_files_return_under_their_names(files: &(impl Files + FileChange
     assert!(matches!(files.restore(&at("Film 10")).await, Err(BackendError::Rejected(_))));
     assert!(matches!(files.recycle(&at("")).await, Err(BackendError::Rejected(_))));
     assert_eq!(files.list_purges().await, Ok(Vec::new()));
+}
+
+async fn folder_returns_after_one_of_its_files_did(files: &(impl Files + FileChanges)) {
+    assert_eq!(files.create_directory(&at("Taxes/2026")).await, Ok(()));
+    assert_eq!(upload(files, "Taxes/2026/a.txt", b"content").await, Ok(()));
+    for path in ["Taxes/2026/a.txt", "Taxes"] {
+        let in_bin = at(&format!("{TRASH}/{path}"));
+        assert_eq!(files.recycle(&at(path)).await.as_ref(), Ok(&in_bin.path));
+        assert_eq!(files.restore(&in_bin).await, Ok(at(path).path));
+        assert_eq!(names(files, TRASH, Order::Name).await, [""; 0]);
+    }
+    assert_eq!(names(files, "Taxes/2026", Order::Name).await, ["a.txt"]);
+    assert_eq!(files.remove(&at("Taxes")).await, Ok(()));
 }
 
 /// A machine without the programs must name them instead.

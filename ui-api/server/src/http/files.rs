@@ -118,7 +118,8 @@ async fn list(
             Order::Taken => dates.list(&share, &at, page).await?,
             _ => (share.backends.files.list(&at, page).await.map_err(refusal)?, TakenAt::default()),
         };
-        let listing = listing.or_else(|| (at.path == FilePath::trash()).then(Listing::default));
+        // A bin is created with its first file, and a folder in it is removed when its last file is restored.
+        let listing = listing.or_else(|| at.path.below(&FilePath::trash()).map(|_| Listing::default()));
         (listing.ok_or_else(|| refusal(not_found(&at.path)))?, taken)
     };
     let missing_programs = list_missing_programs(&share, &listing.entries).await;

@@ -35,6 +35,16 @@ impl SharedFolders {
     }
 
     pub(super) fn restore(&mut self, at: &FileRef, now: i64) -> Result<FilePath, BackendError> {
+        let restored = self.restore_entry(at, now)?;
+        let mut parent = at.at(at.path.parent().unwrap_or_default());
+        while parent.path != FilePath::trash() && self.visible(&self.locate(&parent)?, |_| true).is_empty() {
+            self.delete(&parent)?;
+            parent = at.at(parent.path.parent().unwrap_or_default());
+        }
+        Ok(restored)
+    }
+
+    fn restore_entry(&mut self, at: &FileRef, now: i64) -> Result<FilePath, BackendError> {
         let deleted = at.path.below(&FilePath::trash()).filter(|path| !path.is_empty());
         let deleted = deleted.ok_or_else(|| BackendError::Rejected("name something in the bin".into()))?;
         let (is_directory, mut place) = (self.get(at)?.is_directory, at.at(FilePath::default()));
@@ -51,7 +61,7 @@ impl SharedFolders {
             return self.rename(at, &place).map(|()| place.path);
         }
         for child in self.visible(&self.locate(at)?, |path| !path.contains('/')) {
-            self.restore(&at.at(at.path.join(&child.name)?), now)?;
+            self.restore_entry(&at.at(at.path.join(&child.name)?), now)?;
         }
         self.delete(at).map(|()| place.path)
     }

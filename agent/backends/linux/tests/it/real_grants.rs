@@ -11,6 +11,7 @@ use hearth_kinds::permissions::Protocol;
 use hearth_linux::{LinuxFolders, LinuxHost};
 use tempfile::TempDir;
 
+mod emptied_folders;
 mod files;
 mod killed_move;
 

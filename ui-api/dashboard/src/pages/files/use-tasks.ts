@@ -20,6 +20,12 @@ import { t } from '../../texts/texts';
 
 const texts = t.files;
 
+/** Restoring a folder can also restore its `Copy #1 of …`, which a later request would then fail to find. */
+function versionsFirst(paths: string[]): string[] {
+  const isVersion = (path: string) => nameOf(path).startsWith('Copy #');
+  return [...paths.filter(isVersion), ...paths.filter((path) => !isVersion(path))];
+}
+
 /** For `erase`, the empty path is the whole trash. */
 export interface Question {
   kind: 'newFolder' | 'newFile' | 'rename' | 'move' | 'copy' | 'erase' | 'replace' | 'link' | 'versions';
@@ -96,7 +102,8 @@ export function useTasks(place: FilePlace, onChanged: () => void) {
     return result.failures.length === 0 && result.changes.every(({ skipped }) => !skipped);
   }
 
-  const restore = (paths: string[]) => runEach(paths, (path) => restoreFile(place.share, path), texts.done.restore);
+  const restore = (paths: string[]) =>
+    runEach(versionsFirst(paths), (path) => restoreFile(place.share, path), texts.done.restore);
   const erase = (paths: string[]) =>
     runEach(
       paths,

@@ -19,6 +19,8 @@ use super::change::{c_name, create_directory, inherit, rename_new};
 use super::read::inspect;
 use super::top::{FileResultExt as _, Top, stat_entry};
 
+mod emptied;
+
 /// Marks a path directory, once its owner no longer shows what it is.
 pub(crate) const CREATED_IN_BIN: &str = "user.hearth.recycled";
 /// Marks a deleted directory, which may have the owner and mode of a path directory by chance.
@@ -67,6 +69,7 @@ pub(super) fn recycle(top: &Top, path: &FilePath) -> Result<FilePath, BackendErr
         // Without extended attributes, the owner and mode have to tell.
         let _ = rustix::fs::fsetxattr(deleted, DELETED_WHOLE, b"", XattrFlags::empty());
     }
+    layout.remove_if_emptied(&directory, name.as_bytes(), 0).about(name)?;
     let candidates = bin_paths(name, is_directory || !is_long_name(name));
     let candidates = candidates.filter(|relative| kept.join(relative).is_ok());
     let ((), relative) = layout.find_place(&directory, candidates, moving(&source, name)).about(name)?;
@@ -96,17 +99,27 @@ pub(super) fn restore(top: &Top, path: &FilePath) -> Result<FilePath, BackendErr
     let above = path.parent().and_then(|parent| parent.below(&FilePath::trash()).map(str::to_owned));
     let above = above.ok_or_else(|| BackendError::Rejected("name something in the recycle bin".into()))?;
     let (name, bin) = (path.name(), top.open_directory(&FilePath::trash()).map_err(|_| not_found(path))?);
-    inspect(top, path)?.ok_or_else(|| not_found(path))?;
     let mut names = above.split('/').chain([name]).filter(|name| !is_wrapper(name)).map(original_name);
-    top.check_uncovered(&names.try_fold(FilePath::default(), |path, name| path.join(name))?)?;
+    let destination = names.try_fold(FilePath::default(), |path, name| path.join(name))?;
     let (layout, mut restored) = (Layout(rustix::fs::fstat(&bin).about(name)?), FilePath::default());
+    let is_missing = top.find_directory(&destination)?.is_none();
+    let displaced = layout.find_displaced(&top.open_parent(path)?, name, is_missing).about(name)?;
+    // The displaced folder goes first, so that it returns with its owner and mode.
+    let entries = Vec::from_iter(displaced.into_iter().chain(inspect(top, path)?.map(|_| name.to_owned())));
+    entries.first().ok_or_else(|| not_found(path))?;
+    top.check_uncovered(&destination)?;
     let mut level = Level { from: bin, into: top.open_directory(&restored)?, kind: LevelKind::Path };
     for directory in above.split('/').filter(|name| !name.is_empty()) {
         let (inner, new_name) = layout.descend(&level, directory.as_bytes()).about(directory)?;
         (level, restored) = (inner, restored.join(&String::from_utf8_lossy(&new_name))?);
     }
-    let new_name = layout.restore_entry(&level, name.as_bytes(), 0).about(name)?;
+    let mut new_name = Vec::new();
+    for entry in entries {
+        new_name = layout.restore_entry(&level, entry.as_bytes(), 0).about(name)?;
+    }
     rustix::fs::fsync(&level.into).about(name)?;
+    // The entry is restored, even if another request has just removed one of its parents.
+    let _ = emptied::remove_parents(top, path);
     restored.join(&String::from_utf8_lossy(&new_name))
 }
 
@@ -216,8 +229,12 @@ impl Layout {
     fn merge(&self, level: &Level, name: &[u8], depth: usize) -> Result<Vec<u8>, Errno> {
         let (inner, new_name) = self.descend(level, name)?;
         let mut entries = live::list(&inner.from)?;
-        // The first version of a file gets the original name.
-        entries.sort_by_key(|entry| entry.name().count_bytes());
+        // The first version of a file gets the original name. A deleted directory goes before the path directory with
+        // its name, so that it returns with its owner and mode.
+        entries.sort_by_cached_key(|entry| {
+            let directory = entry.enter(&inner.from, depth).ok().flatten();
+            (directory.is_some_and(|it| self.is_path_directory(&it) == Ok(true)), entry.name().count_bytes())
+        });
         for entry in entries {
             self.restore_entry(&inner, entry.name().to_bytes(), depth + 1)?;
         }

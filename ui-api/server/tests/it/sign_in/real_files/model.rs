@@ -292,8 +292,12 @@ impl Model {
         for (share, _) in SHARES {
             let route = format!("{share}/entries?trash=true&limit=1000");
             let page = ok(send(self.home.user_of(share), Method::GET, &route, "").await);
-            for entry in page["items"].as_array().unwrap() {
-                self.restore(share, entry["path"].as_str().unwrap()).await;
+            let entries = page["items"].as_array().unwrap().iter();
+            let mut paths = Vec::from_iter(entries.map(|entry| entry["path"].as_str().unwrap()));
+            // A folder's plain name also stands for its version.
+            paths.sort_by_key(|path| !path.starts_with("Copy #"));
+            for path in paths {
+                self.restore(share, path).await;
             }
             assert_eq!(self.bins[share], []);
         }
