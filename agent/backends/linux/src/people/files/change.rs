@@ -8,7 +8,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use hearth_backends::BackendError;
 use hearth_backends::files::{FilePath, TRASH, UPLOADS, changed_meanwhile, check_upload, name_taken};
-use hearth_trees::directory::Directory;
+use hearth_trees::directory::{Directory, FUSE, file_system_type};
 use hearth_trees::live;
 use rustix::fs::{Advice, FileType, Gid, Mode, OFlags, RenameFlags, Stat, Timespec, Timestamps, Uid};
 use rustix::io::Errno;
@@ -102,7 +102,9 @@ pub(super) fn finish(
     inherit(&file, &rustix::fs::fstat(&parent).about(name)?, FileType::RegularFile);
     set_modified(&file, modified).about(name)?;
     file.sync_all().about(name)?;
-    move_entry((&uploads, upload.name()), (&parent, name))
+    move_entry((&uploads, upload.name()), (&parent, name))?;
+    // mergerfs doesn't flush directories, but flushing a renamed file also stores its new name.
+    if file_system_type(&top.directory)? == FUSE { file.sync_all().about(name) } else { Ok(()) }
 }
 
 pub(super) fn c_name(path: &FilePath) -> CString {

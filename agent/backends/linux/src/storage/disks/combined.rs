@@ -3,20 +3,26 @@
 //! mergerfs opens paths on its parts with root's rights, after the kernel has checked those of the caller. It gets the
 //! parts through mounts that follow no link, so an app cannot lead it anywhere else.
 
+use std::path::Path;
 use std::time::Duration;
 
 use hearth_backends::BackendError;
 use hearth_backends::disks::{DiskState, ObservedDisk};
 use hearth_kinds::paths::mount_point;
+use rustix::fs::XattrFlags;
+use rustix::io::Errno;
 
 use super::network::NETWORK;
 use super::{Machine, open_top};
-use crate::base::transient::DISKS;
+use crate::base::transient::{DISKS, host_path};
 use crate::base::{private_files, program};
 
 /// A new file goes to the part with the most free space. SQLite and torrent clients need the cache, to map files.
+///
+/// With `moveonenospc`, a file on a full part is copied to another part and deleted. Other handles and hard links stay with
+/// the deleted file, so their writes succeed and are lost. It is on by default since mergerfs 2.41.
 const OPTIONS: &str = "fsname=hearth,nosuid,nodev,allow_other,use_ino,posix_acl=true,category.create=mfs,\
-                       minfreespace=16M,moveonenospc=true,cache.files=partial,dropcacheonclose=true";
+                       minfreespace=16M,moveonenospc=false,cache.files=partial,dropcacheonclose=true";
 /// Begins the note of a combined disk, which continues with the notes of its parts.
 const COMBINED: &str = "combined";
 
@@ -48,6 +54,9 @@ impl Machine {
         let (expected, note) = (self.describe_parts(parts)?, private_files::load(&self.note_path(name))?);
         let (is_mounted, is_running) =
             (note.is_some() && note == expected && is_answering(name), is_running(name));
+        if is_mounted && let Err(error) = disable_moves_between_parts(name) {
+            tracing::warn!(%error, pool = name, "cannot turn off moveonenospc");
+        }
         let has_rest = note.is_some() || !is_running && !self.mounts.list(&format!(".{name}."))?.is_empty();
         let is_changing = was_changing || self.memory().in_progress.contains(name);
         let state = match expected {
@@ -102,6 +111,18 @@ impl Machine {
         let prefix = format!(".{name}.");
         self.mounts.list(&prefix)?.iter().try_for_each(|part| self.mounts.unbind(&format!("{prefix}{part}")))
     }
+}
+
+/// A pool stays mounted across upgrades, with the options that it was started with. This changes only the memory of mergerfs,
+/// so apps keep their open files. It is no step of the controller, because it must also work while that is paused.
+fn disable_moves_between_parts(name: &str) -> Result<(), Errno> {
+    const OPTION: &str = "user.mergerfs.moveonenospc";
+    let (control_file, mut value) = (host_path(&Path::new(&mount_point(name)).join(".mergerfs")), [0_u8; 32]);
+    let length = rustix::fs::lgetxattr(&control_file, OPTION, &mut value[..])?;
+    if value[..length] == *b"false" {
+        return Ok(());
+    }
+    rustix::fs::lsetxattr(&control_file, OPTION, b"false", XattrFlags::empty())
 }
 
 fn is_answering(name: &str) -> bool {
