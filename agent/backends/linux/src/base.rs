@@ -12,3 +12,4 @@ pub(crate) mod remote;
 pub(crate) mod hardware;
 pub(crate) mod room;
 pub(crate) mod samba;
+pub(crate) mod writers;

@@ -1,7 +1,8 @@
 //! [`Moves`] on this machine.
 //!
 //! `work` has the steps of a move. `users` finds what still has a directory mounted, `network` what a NAS would lose, and
-//! `take_over` turns a data directory into a folder. `place` has the records that make each step safe to interrupt.
+//! `late_writes` what the copy has missed. `take_over` turns a data directory into a folder. `place` has the records that
+//! make each step safe to interrupt.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -21,6 +22,7 @@ use crate::base::blocking::run_blocking;
 use crate::storage::folders::{LinuxFolders, check_names};
 use crate::storage::volumes::LinuxVolumes;
 
+mod late_writes;
 mod network;
 mod take_over;
 mod users;

@@ -4,6 +4,7 @@
 //! DATA/folders/NAMESPACE/NAME                  the directory, unless the next line exists
 //!                        .place.NAME           -> the name of its Disk
 //!                        .copy.NAME.PLACE      -> a random token
+//!                        .left.NAME.PLACE      -> when the last pass away from that place began
 //! DISK/hearth-data/folders/NAMESPACE/NAME      the directory on a Disk; `combined` instead of `folders` on a combined one
 //!                               .token.NAME    -> the same token, if this is a copy
 //! ```
@@ -304,7 +305,24 @@ impl Movable {
 
     pub(crate) fn unmark_copy(&self, place: &Place, parent: Option<&Directory>) -> Result<(), BackendError> {
         parent.map_or(Ok(()), |parent| set_link(parent, &self.token_name(), None))?;
+        self.set_copied_at(place, None)?;
         set_link(&self.ensure_records()?, &self.copy_name(place), None)
+    }
+
+    fn left_name(&self, place: &Place) -> String {
+        format!(".left.{}.{}", self.name, place.disk().unwrap_or(DATA_DIRECTORY))
+    }
+
+    /// In nanoseconds since 1970. `None` unless the copy in this place is the original that a move has left behind.
+    pub(crate) fn find_copied_at(&self, place: &Place) -> Result<Option<i128>, BackendError> {
+        Ok(read_link(&self.ensure_records()?, &self.left_name(place))?.and_then(|time| time.parse().ok()))
+    }
+
+    pub(crate) fn set_copied_at(&self, place: &Place, time: Option<i128>) -> Result<(), BackendError> {
+        if self.find_copied_at(place)? == time {
+            return Ok(());
+        }
+        set_link(&self.ensure_records()?, &self.left_name(place), time.map(|it| it.to_string()).as_deref())
     }
 }
 

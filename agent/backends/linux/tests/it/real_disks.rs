@@ -28,6 +28,7 @@ mod encryption;
 mod hardware;
 mod layout;
 mod moving;
+mod open_files;
 mod parts;
 mod releases;
 mod windows;

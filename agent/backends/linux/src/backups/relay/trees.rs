@@ -14,7 +14,18 @@ pub(super) fn open(
     side: &Side,
 ) -> Result<Directory, BackendError> {
     match (&side.tree, side.is_destination) {
-        (Tree::Data(data_dir), false) => volumes.disk.open_marked(&data_dir.instance, &data_dir.path),
+        (Tree::Data(data_dir), false) => {
+            let directory = volumes.disk.open_marked(&data_dir.instance, &data_dir.path)?;
+            // The original is deleted after the last pass of a move.
+            let path = directory.path().canonicalize().ok().filter(|_| !side.is_in_use);
+            match path.and_then(|path| crate::base::writers::find_process(&path)) {
+                Some(writer) => Err(BackendError::Failed(format!(
+                    "{writer} has a file in {} open for writing; stop that program, and try again",
+                    directory.path().display()
+                ))),
+                None => Ok(directory),
+            }
+        }
         (Tree::Backup(tree), is_destination) => {
             crate::backups::repositories::relay::open_tree(volumes, folders, tree, is_destination)
         }

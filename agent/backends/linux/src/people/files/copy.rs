@@ -12,7 +12,7 @@ use std::sync::LazyLock;
 
 use hearth_backends::BackendError;
 use hearth_backends::files::{FilePath, changed_meanwhile, into_itself, name_taken, not_found};
-use hearth_trees::directory::{FUSE, file_system_type};
+use hearth_trees::directory::{FUSE, file_system_type, flush};
 use hearth_trees::{entry, live, walk};
 use rustix::fs::{Advice, AtFlags, FileType, Mode, OFlags, Stat};
 use rustix::io::Errno;
@@ -22,6 +22,7 @@ use super::original::{Original, Strictness};
 use super::top::{FileResultExt as _, Top, id_of, open_file, stat_entry};
 use crate::base::private_files::random_id;
 use crate::base::room;
+use crate::base::writers::Writers;
 
 /// The free space is checked again after this much.
 const CHUNK_BYTES: u64 = 4 << 20;
@@ -67,6 +68,9 @@ pub(super) fn copy(
     if original.contains(id_of(&parent_stat)) {
         return Err(into_itself());
     }
+    if purpose == Purpose::Move {
+        check_closed(&original, &source_parent)?;
+    }
     target.spare_bins(ENTRY_BYTES)?;
     let uploads = create_directory(target, &FilePath::uploads())?;
     let unfinished = FilePath::uploads().join(&format!("{}{}", *OWN_PREFIX, random_id()?))?;
@@ -83,8 +87,25 @@ pub(super) fn copy(
     if purpose == Purpose::Copy {
         return Ok(original.count_skipped());
     }
-    let left = original.remove_copied(&source_parent);
+    if file_system_type(&target.directory)? == FUSE {
+        // mergerfs doesn't flush directories, and reports a rename as successful if it worked on one of its parts.
+        flush(&target.directory).map_err(|_| Errno::IO).about(name)?;
+        original.unmark_missing(&parent, &c_name(to)).about(name)?;
+    }
+    let left = original.remove_copied(&source_parent, &mut Writers::default());
     rustix::fs::fsync(&source_parent).about(from.name()).map(|()| left)
+}
+
+/// An upload can pause for longer than its copy takes, so sizes and times don't show that it is incomplete.
+fn check_closed(original: &Original, parent: &OwnedFd) -> Result<(), BackendError> {
+    match original.find_open(parent, &mut Writers::default()).about(&original.name.to_string_lossy())? {
+        Some(name) => Err(BackendError::Conflict(format!(
+            "{:?} is open for writing, so nothing was moved; wait for its upload to finish or close the file, and \
+             try again",
+            name.to_string_lossy()
+        ))),
+        None => Ok(()),
+    }
 }
 
 struct TreeCopy {

@@ -1,5 +1,6 @@
 //! [`Original`]: the state of a tree before it is copied, against which later changes are detected.
 
+use std::collections::BTreeSet;
 use std::ffi::{CStr, CString};
 use std::os::fd::OwnedFd;
 
@@ -10,6 +11,7 @@ use rustix::io::Errno;
 
 use super::change::ENTRY_BYTES;
 use super::top::{id_of, stat_entry};
+use crate::base::writers::Writers;
 
 pub(super) struct Original {
     pub(super) name: CString,
@@ -111,15 +113,41 @@ impl Original {
         Ok(self.is_same(parent)? && list_copied(&directory)?.len() == self.children.len())
     }
 
-    /// Deletes the entries that were copied and are still unchanged. Returns how many stay.
-    pub(super) fn remove_copied(&self, parent: &OwnedFd) -> u64 {
+    /// The name of a file in the tree that is open for writing.
+    pub(super) fn find_open(&self, parent: &OwnedFd, writers: &mut Writers) -> Result<Option<&CStr>, Errno> {
+        let Some(directory) = live::enter(parent, &self.name)? else {
+            return Ok(writers.check(parent, &self.name)?.is_none().then_some(self.name.as_c_str()));
+        };
+        self.children.iter().find_map(|child| child.find_open(&directory, writers).transpose()).transpose()
+    }
+
+    /// Stops counting the entries as copied that the copy lacks. It reads the directories, since lookups are cached.
+    pub(super) fn unmark_missing(&mut self, parent: &OwnedFd, copy: &CStr) -> Result<(), Errno> {
+        if self.kind != FileType::Directory {
+            return Ok(());
+        }
+        let directory = live::enter(parent, copy)?.ok_or(Errno::NOENT)?;
+        let names = BTreeSet::from_iter(live::list(&directory)?.iter().map(|entry| entry.name().to_owned()));
+        for child in &mut self.children {
+            let name = child.name.clone();
+            child.is_copied =
+                child.is_copied && names.contains(&name) && child.unmark_missing(&directory, &name).is_ok();
+        }
+        Ok(())
+    }
+
+    /// Deletes the entries that were copied, are still unchanged and aren't open for writing. Returns how many stay.
+    pub(super) fn remove_copied(&self, parent: &OwnedFd, writers: &mut Writers) -> u64 {
+        // First, so that no write falls between the comparison and the deletion.
+        let Ok(Some(unwritten)) = writers.check(parent, &self.name) else { return 1 };
         if !self.is_copied || self.is_same(parent) != Ok(true) {
             return 1;
         }
         let Ok(Some(directory)) = live::enter(parent, &self.name) else {
-            return u64::from(rustix::fs::unlinkat(parent, &self.name, AtFlags::empty()).is_err());
+            let remove = || rustix::fs::unlinkat(parent, &self.name, AtFlags::empty());
+            return u64::from(unwritten.is_requested() || remove().is_err());
         };
-        let left: u64 = self.children.iter().map(|child| child.remove_copied(&directory)).sum();
+        let left: u64 = self.children.iter().map(|child| child.remove_copied(&directory, writers)).sum();
         // This fails if the directory has received a new file.
         let is_removed = rustix::fs::unlinkat(parent, &self.name, AtFlags::REMOVEDIR).is_ok();
         if is_removed { 0 } else { left.max(1) }
@@ -149,7 +177,7 @@ mod tests {
         let top = tempfile::tempdir().unwrap();
         let path = |name: &str| top.path().join("album").join(name);
         fs::create_dir_all(path("inner")).unwrap();
-        for name in ["inner/same", "edited", "swapped", "skipped"] {
+        for name in ["inner/same", "edited", "swapped", "skipped", "open", "lost"] {
             fs::write(path(name), "old").unwrap();
         }
         fs::hard_link(path("inner/same"), path("second name")).unwrap();
@@ -164,10 +192,18 @@ mod tests {
         let modified = fs::metadata(path("swapped")).unwrap().modified().unwrap();
         fs::File::open(path("twin")).unwrap().set_modified(modified).unwrap();
         fs::rename(path("twin"), path("swapped")).unwrap();
-        assert_eq!((album.is_unchanged(&parent), album.remove_copied(&parent)), (Ok(false), 3));
+        fs::create_dir_all(top.path().join("copy/inner")).unwrap();
+        for name in ["inner/same", "second name", "edited", "swapped", "open"] {
+            fs::write(top.path().join("copy").join(name), "old").unwrap();
+        }
+        album.unmark_missing(&parent, c"copy").unwrap();
+        let (_writer, writers) =
+            (fs::File::options().append(true).open(path("open")).unwrap(), &mut Writers::default());
+        assert_eq!(album.find_open(&parent, writers), Ok(Some(c"open")));
+        assert_eq!((album.is_unchanged(&parent), album.remove_copied(&parent, writers)), (Ok(false), 5));
         let mut left =
             Vec::from_iter(fs::read_dir(path("")).unwrap().map(|entry| entry.unwrap().file_name()));
         left.sort();
-        assert_eq!(left, ["added", "edited", "skipped", "swapped"]);
+        assert_eq!(left, ["added", "edited", "lost", "open", "skipped", "swapped"]);
     }
 }

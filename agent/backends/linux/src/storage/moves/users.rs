@@ -1,4 +1,5 @@
-//! Finds a process that has a directory mounted. The kernel is asked and not Docker, so that no container is missed.
+//! Finds a process that has a directory mounted, or writes to a file in it. The kernel is asked and not Docker, so that no
+//! container is missed.
 
 use std::collections::BTreeSet;
 use std::fs;
@@ -7,6 +8,7 @@ use hearth_backends::BackendError;
 use hearth_trees::directory::Directory;
 
 use crate::base::mounts::{Mount, list_mounts};
+use crate::base::writers;
 use crate::storage::folders::system_directories::locate;
 use crate::storage::remapping::bindfs;
 
@@ -34,5 +36,5 @@ pub(super) fn find(directory: &Directory) -> Result<Option<String>, BackendError
             return Ok(Some(format!("{} (process {})", read("comm").trim(), process.file_name().display())));
         }
     }
-    Ok(None)
+    Ok(writers::find_process(&path))
 }

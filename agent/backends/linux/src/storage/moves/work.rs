@@ -14,7 +14,7 @@ use hearth_trees::verified::{self, Use};
 use hearth_trees::{pass, walk};
 use rustix::fs::FlockOperation;
 
-use super::{network, users};
+use super::{late_writes, network, users};
 use crate::base::room;
 use crate::base::samba::disconnect;
 use crate::storage::disks;
@@ -140,6 +140,11 @@ impl Move<'_> {
             let path = existing.path().display();
             return Err(BackendError::Rejected(format!("{path} holds {content}; move them away")));
         }
+        if movable.is_copy(to, &parent)? {
+            // The move is being reversed, so the pass would overwrite the former directory.
+            self.check_late_writes(to)?;
+        }
+        movable.set_copied_at(to, None)?;
         movable.mark_copy(to, &parent)?;
         let mut pairs = vec![(original, parent.ensure_own(&movable.name)?)];
         if movable.is_app() {
@@ -240,11 +245,12 @@ impl Move<'_> {
                 Some(_) => self.pause()?,
             }
         }
-        let pairs = self.prepare_copy(to)?;
+        let (pairs, copied_at) = (self.prepare_copy(to)?, late_writes::now());
         self.catch_up(&pairs, Use::Ended, to)?;
         pairs.iter().try_for_each(|(original, copy)| self.check_parts(original, Some(copy)))?;
         pairs.first().map_or(Ok(()), |(_, copy)| flush(copy))?;
         movable.mark_copy(&from, &movable.ensure_parent(&from)?)?;
+        movable.set_copied_at(&from, Some(copied_at))?;
         movable.set_place(to)?;
         self.remove_copy(to)
     }
@@ -256,11 +262,28 @@ impl Move<'_> {
         let is_copy = movable.is_copy(place, &parent)?;
         if is_copy && *place != present {
             self.check_parts(&self.open_original()?, None)?;
+            self.check_late_writes(place)?;
             parent.delete(&movable.name)?;
             let beside = LEFT_BEHIND.iter().chain([&SNAPSHOTS_DIR]);
             beside.filter(|_| movable.is_app()).try_for_each(|name| parent.delete(name))?;
         }
         movable.unmark_copy(place, is_copy.then_some(&parent))
+    }
+
+    /// Fails if the directory that a move has left in this place holds data that exists nowhere else.
+    fn check_late_writes(&self, place: &Place) -> Result<(), BackendError> {
+        let Some(copied_at) = self.movable.find_copied_at(place)? else { return Ok(()) };
+        let Some(old) = self.movable.find(place)? else { return Ok(()) };
+        let new = self.open_original()?;
+        match late_writes::find(&old, &new, copied_at).map_err(|error| failed(&error, place))? {
+            Some(path) => Err(BackendError::Failed(format!(
+                "{} is open for writing or has changed since it was copied, so the old directory is kept; close the \
+                 file, and move it to {} or delete it",
+                path.display(),
+                new.path().display()
+            ))),
+            None => Ok(()),
+        }
     }
 
     fn pause(&self) -> Result<(), BackendError> {

@@ -1,6 +1,7 @@
-//! A process that is killed during a move between two file systems loses no file.
+//! A move between two file systems loses no file, even if it is killed or a file is being uploaded.
 
 use std::fs;
+use std::io::Write as _;
 use std::path::Path;
 use std::process::{Command, Stdio};
 
@@ -67,15 +68,39 @@ fn kill_move_when(root: &Path, is_due: impl Fn() -> bool) {
     child.wait().unwrap();
 }
 
+async fn mount_two_disks() -> Fixture {
+    let fixture = Fixture::new();
+    for name in ["source", "target"] {
+        assert!(fixture.shell(&format!("mkdir {name}; mount -t tmpfs -o mode=755 disk {name}")));
+        fixture.folders.mount(&folder(fixture.directory.path(), name), "").await.unwrap();
+    }
+    fixture
+}
+
+#[tokio::test]
+#[ignore = "needs the real machine"]
+async fn folder_with_a_paused_upload_is_not_moved() {
+    let fixture = mount_two_disks().await;
+    let root = fixture.directory.path();
+    assert!(fixture.shell("mkdir source/album; echo photo >source/album/photo"));
+    let mut upload = fs::File::create(root.join("source/album/film")).unwrap();
+    upload.write_all(b"first half, ").unwrap();
+    let refusal = move_album(root).await.unwrap_err();
+    assert!(refusal.message().starts_with("\"film\" is open for writing"), "{refusal}");
+    assert!(root.join("source/album/photo").exists() && !root.join("target/album").exists());
+
+    upload.write_all(b"second half").unwrap();
+    drop(upload);
+    let _reader = fs::File::open(root.join("source/album/film")).unwrap();
+    assert_eq!(move_album(root).await, Ok(0));
+    assert_eq!(fs::read_to_string(root.join("target/album/film")).unwrap(), "first half, second half");
+}
+
 #[tokio::test]
 #[ignore = "needs the real machine"]
 async fn kill_during_a_move_between_mounts_loses_no_file() {
-    let fixture = Fixture::new();
+    let fixture = mount_two_disks().await;
     let root = fixture.directory.path();
-    for name in ["source", "target"] {
-        assert!(fixture.shell(&format!("mkdir {name}; mount -t tmpfs -o mode=755 disk {name}")));
-        fixture.folders.mount(&folder(root, name), "").await.unwrap();
-    }
     let (source, target) = (root.join("source/album"), root.join("target/album"));
     let staging = root.join("target").join(FilePath::uploads().as_str());
     let is_copying =
