@@ -28,6 +28,7 @@ pub(crate) mod apply;
 mod json;
 mod strategic;
 
+const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
 const STRATEGIC_MERGE_PATCH: &str = "application/strategic-merge-patch+json";
 
 pub(crate) enum Patch {
@@ -59,6 +60,11 @@ impl Patch {
                 "a patch of type {media} is not supported; use application/merge-patch+json, application/json-patch+json or {APPLY_PATCH}"
             ))),
         }
+    }
+
+    /// Whether `kubectl apply` has computed it. Such a patch removes each field that the manifest has dropped.
+    fn is_from_manifest(&self) -> bool {
+        matches!(self, Self::Merge(patch) if patch["metadata"]["annotations"][LAST_APPLIED].is_string())
     }
 
     /// Returns the patched object.
@@ -96,7 +102,7 @@ pub(crate) async fn patch(
     let recorded = warnings.clone();
     let lenient_kind =
         (request.field_validation() != FieldValidation::Strict).then(|| Arc::new(request.kind.clone()));
-    let record = write::record_manager(request);
+    let (record, keep_omitted) = (write::record_manager(request), request.kind.keep_omitted);
     let before = request.store().get(&request.key());
     let changed = write::update_object(request, move |old| {
         let mut value = patch.apply(old)?;
@@ -104,7 +110,11 @@ pub(crate) async fn patch(
             let unknown = unknown_fields::remove_unknown_fields(&mut value, kind);
             *recorded.lock().unwrap_or_else(std::sync::PoisonError::into_inner) = unknown;
         }
-        record(&old.to_value(), &mut value)?;
+        let old = old.to_value();
+        if patch.is_from_manifest() {
+            keep_omitted(&mut value, &old);
+        }
+        record(&old, &mut value)?;
         Ok(value)
     })
     .await?;

@@ -101,11 +101,12 @@ pub(crate) async fn update(request: &ResourceRequest<'_>, mut value: Value) -> R
         return Err(ApiError::invalid(request.kind, request.name(), &[problem]));
     }
     let warnings = drop_unknown_fields(request, &mut value);
-    let record = record_manager(request);
+    let (record, keep_omitted) = (record_manager(request), request.kind.keep_omitted);
     let changed = update_object(request, move |old| {
         check_preconditions(&value, old)?;
-        let mut new = value.clone();
-        record(&old.to_value(), &mut new)?;
+        let (old, mut new) = (old.to_value(), value.clone());
+        keep_omitted(&mut new, &old);
+        record(&old, &mut new)?;
         Ok(new)
     })
     .await?;

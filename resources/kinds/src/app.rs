@@ -170,7 +170,8 @@ pub struct AppSpec {
     #[schemars(range(min = 1, max = crate::container::MAX_REPLICAS))]
     pub replicas: Option<i32>,
     /// Name of the Disk that stores all of the app's data. It cannot be a storage pool or a network share.
-    /// Defaults to Hearth's data disk. Changing it moves the data.
+    /// Defaults to Hearth's data disk. Changing it moves the data. If omitted later, the current value is kept. An
+    /// empty string selects the data disk again.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub storage: Option<String>,
     /// Files and directories of class `Files` that the app needs to start, such as `./photos/.marker`.
@@ -239,6 +240,7 @@ pub(crate) fn default(new: &mut Value, old: Option<&Value>) {
     address::keep_local_name(new, old);
     keep_access(new, old);
     crate::placement::keep_node(new, old);
+    crate::placement::remove_empty_locations(new);
     // Members may only remove it, and so bring their app home.
     if let Some(spec) = new
         .get_mut("spec")
@@ -281,6 +283,7 @@ impl Kind for App {
         let host_name = settings.host_name.clone();
         KindInfo {
             default,
+            keep_omitted: crate::placement::keep_app_location,
             claims: Some(claims),
             member_rules: Some(members::RULES),
             guarded_secrets: Some(members::guarded_secrets),

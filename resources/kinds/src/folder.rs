@@ -63,11 +63,12 @@ pub struct FolderSpec {
     pub description: Option<String>,
     /// Existing directory to use, such as `/mnt/disk/media`. Its files keep their owners and permissions. Its
     /// parent directories must be owned by root or by an account that can become root. Defaults to a
-    /// directory that Hearth creates. Changing it does not move any files.
+    /// directory that Hearth creates. Changing it does not move any files. If omitted later, the current value
+    /// is kept. An empty string selects the default again.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub path: Option<String>,
     /// Name of the Disk for the directory that Hearth creates. Defaults to Hearth's data disk. Changing it
-    /// moves the files.
+    /// moves the files. If omitted later, the current value is kept. An empty string selects the data disk again.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub storage: Option<String>,
     /// Whether to back up a folder whose `path` is on a network share Disk. Until this is set, the folder isn't
@@ -171,11 +172,12 @@ impl Kind for Folder {
     });
 
     fn extend(info: KindInfo, _: &crate::Settings) -> KindInfo {
-        let default = |new: &mut _, old: Option<&_>| {
+        let default = |new: &mut serde_json::Value, old: Option<&serde_json::Value>| {
             crate::placement::keep_node(new, old);
+            crate::placement::remove_empty_locations(new);
             keep_backup_choice(new, old);
         };
-        KindInfo { default, ..info }
+        KindInfo { default, keep_omitted: crate::placement::keep_folder_location, ..info }
     }
 
     fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {

@@ -11,6 +11,11 @@ use serde_json::Value;
 use crate::HOUSEHOLD;
 use crate::paths::{split_path, split_reference};
 
+mod location;
+
+pub use location::{describe_move, mark_removed_locations};
+pub(crate) use location::{keep_app_location, keep_folder_location, remove_empty_locations};
+
 /// A manifest that says nothing of machines must not move data back, and neither may a member.
 pub(crate) fn keep_node(new: &mut Value, old: Option<&Value>) {
     let stored = old.and_then(|old| old["spec"].get("node"));

@@ -165,6 +165,9 @@ pub struct KindInfo {
     pub migrations: Vec<Migration>,
     /// Sets default values. On an update, `old` is the stored object, so that generated values can be kept.
     pub default: fn(new: &mut Value, old: Option<&Value>),
+    /// Copies stored fields into a manifest that omits them. Unlike `default`, it doesn't apply to patches and to
+    /// controllers, which start from the stored object and so remove a field only on purpose.
+    pub keep_omitted: fn(new: &mut Value, old: &Value),
     /// Validation that the schema cannot express, after defaults are set. `old` is the stored object of an update.
     pub validate: fn(new: &Value, old: Option<&Value>) -> Vec<Problem>,
     pub slow_validation: Option<SlowValidation>,
@@ -207,6 +210,7 @@ impl KindInfo {
             finalizers: Vec::new(),
             migrations: Vec::new(),
             default: |_, _| {},
+            keep_omitted: |_, _| {},
             validate: |_, _| Vec::new(),
             slow_validation: None,
             gate: None,

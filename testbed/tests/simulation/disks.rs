@@ -92,8 +92,12 @@ fn only_apps_on_a_missing_disk_wait_for_it() {
     simulation.settle();
     simulation.check_resync();
 
+    // A manifest that omits the locations leaves the files where they are.
+    apply_and_wait(&mut simulation, &[album(None), object("Folder", "photos", &json!({}))]);
+    check_moved(&simulation);
+
     // It never starts on an empty directory instead.
-    apply_and_wait(&mut simulation, &[album(None)]);
+    apply_and_wait(&mut simulation, &[album(Some(""))]);
     assert_eq!(status(&simulation, "Volume", "album-library")["reason"], "DataMissing");
     apply_and_wait(&mut simulation, &[object("Folder", "empty", &json!({})), album(Some("empty"))]);
     assert_eq!(status(&simulation, "Volume", "album-library")["reason"], "DataMissing");
@@ -147,7 +151,7 @@ fn move_completes_despite_failing_calls() {
 }
 
 fn album_on(disk: Option<&str>) -> Value {
-    with(album(None), &json!({ "storage": disk }))
+    with(album(None), &json!({ "storage": disk.unwrap_or_default() }))
 }
 
 /// The app runs on its data, which is in this place and nowhere else.

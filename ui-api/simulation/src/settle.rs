@@ -130,7 +130,12 @@ pub(crate) async fn apply_object(store: &Store, object: Value) -> Result<(), Wri
         Err(WriteError::AlreadyExists(_)) => {}
         other => return other.map(drop),
     }
-    let change = move |old: &Object| Ok(merge(old, &desired));
+    let keep_omitted = store.kind(&key.kind).map(|kind| kind.keep_omitted);
+    let change = move |old: &Object| {
+        let mut new = merge(old, &desired).to_value();
+        keep_omitted.iter().for_each(|keep| keep(&mut new, &old.to_value()));
+        Object::from_value(new).map_err(|problem| WriteError::Invalid(vec![Problem::new("", problem)]))
+    };
     store.update(&key, &admin(), change).await.map(drop)
 }
 

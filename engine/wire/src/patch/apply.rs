@@ -118,14 +118,18 @@ async fn update(
     let (cell, config) = (conflicts_cell.clone(), config.clone());
     let (manager, schema) = (request.manager(), request.schema());
     let (force, has_status) = (request.parameters.force, request.kind.has_status);
+    let keep_omitted = request.kind.keep_omitted;
     let changed = write::update_object(request, move |old| {
         write::check_preconditions(&config, old)?;
         let merge_schema = MergeSchema::new(schema.as_deref(), has_status);
         let apply_request = ApplyRequest { config: &config, manager: &manager, force };
-        apply(&old.to_value(), &apply_request, &merge_schema).map_err(|conflicts| {
+        let old = old.to_value();
+        let mut new = apply(&old, &apply_request, &merge_schema).map_err(|conflicts| {
             *cell.lock().unwrap_or_else(PoisonError::into_inner) = conflicts;
             WriteError::Conflict(Text::default())
-        })
+        })?;
+        keep_omitted(&mut new, &old);
+        Ok(new)
     });
     let changed = changed.await;
     let conflicts = std::mem::take(&mut *conflicts_cell.lock().unwrap_or_else(PoisonError::into_inner));

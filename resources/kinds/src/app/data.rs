@@ -15,7 +15,8 @@ pub struct AppData {
     /// How the directory's contents are handled.
     pub class: DataClass,
     /// For class `Files`: a Folder, or a directory in a Folder, to use instead, such as `photos/immich`.
-    /// Existing files are moved there. They can then be shared or moved to another disk.
+    /// Existing files are moved there. They can then be shared or moved to another disk. If omitted later, the
+    /// current value is kept. An empty string removes it, but doesn't move the files back.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub folder: Option<String>,
 }

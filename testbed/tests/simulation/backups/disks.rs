@@ -62,7 +62,7 @@ fn app_returns_after_its_disk_is_lost() {
 
     simulation.machine.plug_drive("FAKE-7F2K", None);
     wait_until(&mut simulation, "the loss", |it| status(it, "App", "ledger")["reason"] == "DiskMissing");
-    simulation.apply(&with(ledger::manifest(OLD), &json!({ "storage": null })));
+    simulation.apply(&with(ledger::manifest(OLD), &json!({ "storage": "" })));
     simulation.delete("Disk", "/tank");
     wait_until(&mut simulation, "giving it up", |it| status(it, "App", "ledger")["reason"] == "DataMissing");
     succeed(&mut simulation, &restore("back", json!({ "item": "app/ledger" })));

@@ -121,7 +121,7 @@ fn long_cancelled_restore_leaves_folder_out_of_backups() {
     let mut new = park(false);
     new.delete("Restore", "/move");
     new.delete("Disk", "/tank");
-    new.apply(&object("Folder", "photos", &json!({ "storage": null })));
+    new.apply(&object("Folder", "photos", &json!({ "storage": "" })));
     wait_until(&mut new, "the folder", |it| status(it, "Folder", "photos")["summary"] == "Ready");
     assert_eq!(list_waiting(&mut new, "second"), ["folder/photos"]);
     let mut folder = object("Folder", "photos", &json!({}));

@@ -236,7 +236,8 @@ async fn create_or_update(
         let created = client.send(Method::POST, &path, JSON, &manifest.value).await?;
         return Ok((ApplyResult::Created, created));
     };
-    let desired = merge_manifest(&before.json, &manifest.value);
+    let mut desired = merge_manifest(&before.json, &manifest.value);
+    (target.kind.keep_omitted)(&mut desired, &before.json);
     // Omitting a default value would change `managedFields`, and so count as a change.
     let mut with_defaults = desired.clone();
     target.kind.set_defaults(&mut with_defaults, Some(&before.json));

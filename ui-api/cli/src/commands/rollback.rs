@@ -116,6 +116,7 @@ fn restored_spec(earlier: &Value, current: &Value, out: &Output) -> Value {
         spec["node"] = current["node"].clone();
         out.note("the app stays on its current machine; use `hearth move` to move it");
     }
+    keep_disk(&mut spec, current, out);
     if let Some(fields) = spec.as_object_mut().filter(|_| earlier["exposure"] != current["exposure"]) {
         out.note("public access is not rolled back; change it with `hearth expose`");
         fields.remove("exposure");
@@ -134,6 +135,19 @@ fn restored_spec(earlier: &Value, current: &Value, out: &Output) -> Value {
     spec
 }
 
+/// A rollback moves no data. Changing a Folder's path moves none either, so that is rolled back.
+fn keep_disk(spec: &mut Value, current: &Value, out: &Output) {
+    let Some(fields) = spec.as_object_mut().filter(|fields| !fields.contains_key("path")) else { return };
+    if current["path"].is_string() {
+        // An omitted path would be kept.
+        fields.insert("path".to_owned(), "".into());
+    } else if fields.get("storage") != current.get("storage") {
+        out.note("the data stays on its current disk; use `hearth disk move` to move it");
+        fields.remove("storage");
+        fields.extend(current.get("storage").map(|disk| ("storage".to_owned(), disk.clone())));
+    }
+}
+
 /// The command that undoes a write, if the write changed the spec.
 pub(super) fn undo_hint(
     target: &Target,
@@ -141,8 +155,10 @@ pub(super) fn undo_hint(
     before: &ApiObject,
     written: &ApiObject,
 ) -> Option<String> {
-    // A rollback leaves an app on its machine.
-    if before.spec()["node"] != written.spec()["node"] {
+    // A rollback moves no data.
+    if hearth_kinds::placement::describe_move(&before.json, &written.json).is_some()
+        || before.spec()["node"] != written.spec()["node"]
+    {
         return None;
     }
     let (before, written) = (before.metadata.generation?, written.metadata.generation?);

@@ -140,7 +140,7 @@ fn parse_assignments(fields: &[String]) -> Result<Vec<Assignment>, Failure> {
 }
 
 fn with_assignments(target: &Target, object: &Value, assignments: &[Assignment]) -> Result<Value, Failure> {
-    assign(&target.kind, object, assignments).map_err(|errors| {
+    let mut desired = assign(&target.kind, object, assignments).map_err(|errors| {
         let is_usage_error = errors.iter().any(|error| error.exit == Exit::Usage);
         let exit = if is_usage_error { Exit::Usage } else { Exit::Rejected };
         let mut lines: Vec<String> = errors.iter().map(|error| error.problem.to_string()).collect();
@@ -148,7 +148,9 @@ fn with_assignments(target: &Target, object: &Value, assignments: &[Assignment])
         Failure::new(exit, last)
             .with_details(lines)
             .hint(format!("list the fields with `hearth explain {}`", target.kind.singular))
-    })
+    })?;
+    hearth_kinds::placement::mark_removed_locations(&mut desired, object);
+    Ok(desired)
 }
 
 /// The differences and effects of a write, from a dry run.

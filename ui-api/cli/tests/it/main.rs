@@ -28,6 +28,7 @@ mod share;
 mod remote;
 mod line;
 mod disk;
+mod disk_location;
 mod other_machine;
 mod install;
 mod upgrade;

@@ -164,6 +164,24 @@ async fn unknown_user_is_an_error_only_with_strict() {
 }
 
 #[tokio::test]
+async fn only_an_explicit_disk_is_reported_as_a_move() {
+    let home = |spec: &str| {
+        format!(
+            "{{ apiVersion: hearth.dev/v1, kind: Disk, metadata: {{ name: tank }}, spec: {{ uuid: {} }} }}\n---\n\
+             {{ apiVersion: hearth.dev/v1, kind: Folder, metadata: {{ name: films }}, spec: {{ {spec} }} }}\n",
+            hearth_fake::FILMS_UUID
+        )
+    };
+    for (spec, is_moved) in [("", false), ("storage: ''", true)] {
+        let parent =
+            folder(&[("base/home.yaml", &*home("storage: tank")), ("change/home.yaml", &*home(spec))]);
+        let output = run_in(&parent, "hearth test change --base base").await;
+        assert_eq!(output.exit, Exit::Done, "{}{}", output.stdout, output.stderr);
+        assert_eq!(output.stdout.contains("moved from disk tank"), is_moved, "{}", output.stdout);
+    }
+}
+
+#[tokio::test]
 async fn passes_without_secrets_or_a_valid_base() {
     let with_secret =
         format!("{PAGE}  values: [{{ name: A, valueFrom: {{ secretKeyRef: {{ name: a, key: b }} }} }}]\n")

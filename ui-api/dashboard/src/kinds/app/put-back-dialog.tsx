@@ -49,8 +49,8 @@ export function PutBackDialog({ app, change, onClose }: PutBackDialogProps) {
 
 function SpecDialog({ app, change, onClose }: PutBackDialogProps) {
   const texts = t.details.changes;
-  // It stays on its machine, which does not have the disk of an earlier one.
-  const { node, storage } = change.spec.node === app.spec.node ? change.spec : app.spec;
+  // A rollback moves no data.
+  const { node, storage } = app.spec;
   const wanted = { ...app, spec: { ...restoredSpec(change.spec, app.spec), node, storage } };
   const keepsAccess = wanted.spec.access === app.spec.access && !isSame(change.spec.access, app.spec.access);
   const plan = useQuery({

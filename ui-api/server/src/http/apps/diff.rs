@@ -23,7 +23,9 @@ pub(super) async fn preview(
 ) -> Result<Json<Preview>, ApiError> {
     let body = body.parse()?;
     let kind = kind_of(&authorizer, &body)?;
-    let object = Object::from_value(body).map_err(|cause| ApiError::bad_request(request_invalid(&cause)))?;
+    let parse =
+        |body| Object::from_value(body).map_err(|cause| ApiError::bad_request(request_invalid(&cause)));
+    let mut object = parse(body)?;
     let key = key_of(kind, &object)?;
     let request = |verb: &str| AccessRequest::for_kind(verb, kind, &key.namespace, &key.name);
     for verb in ["get", "create"] {
@@ -32,6 +34,11 @@ pub(super) async fn preview(
     let access = authorizer.authorize(&caller, &request("patch"))?;
     let (store, options) = (access.store(), access.write_options(true));
     let old = store.get(&key);
+    if let Some(old) = &old {
+        let mut value = object.to_value();
+        (kind.keep_omitted)(&mut value, &old.to_value());
+        object = parse(value)?;
+    }
     let result = match &old {
         None => store.create(object, &options).await,
         Some(_) => store.update(&key, &options, move |old| Ok(apply(old, object.clone()))).await,
@@ -42,6 +49,7 @@ pub(super) async fn preview(
     let differences = object_diff::diff(&before, &after, kind);
     let mut effects_unknown = None;
     let mut sentences = new_grants::sentences(old.as_deref(), &new);
+    sentences.extend(hearth_kinds::placement::describe_move(&before, &after));
     let mut results = Vec::new();
     if access.state().machine.is_some() {
         let find_backends = |node: &str| placed::find_backends(&access, node);

@@ -27,6 +27,7 @@ pub(super) fn find(transition: &Transition<'_>) -> Vec<Finding> {
             _ => {}
         }
         findings.extend(app_effects(transition, key));
+        findings.extend(data_move(transition, key));
         // A problem of the base is not the fault of this change.
         let is_new_problem = old != Some(new) || !before.unready.contains_key(key);
         if let Some(why) = after.unready.get(key).filter(|_| is_new_problem) {
@@ -71,6 +72,12 @@ fn deletion(transition: &Transition<'_>, key: &Key) -> Option<Finding> {
         }
         Some(_) => Some(Finding::new(Effect::Changed, key, "is no longer declared, but the server keeps it")),
     }
+}
+
+fn data_move(transition: &Transition<'_>, key: &Key) -> Option<Finding> {
+    let (old, new) = (transition.before.objects.get(key)?, transition.after.objects.get(key)?);
+    let description = hearth_kinds::placement::describe_move(&old.to_value(), &new.to_value())?;
+    Some(Finding::new(Effect::Changed, key, format!("is relocated: {description}")))
 }
 
 /// The new permissions of an app, and the result of its update.

@@ -165,7 +165,7 @@ impl<'a> Home<'a> {
     }
 
     async fn place_folder(&self, item: &str, disk: Option<&str>) {
-        self.declare_folder(item, &disk.map_or(json!({}), |disk| json!({ "storage": disk }))).await;
+        self.declare_folder(item, &json!({ "storage": disk.unwrap_or_default() })).await;
     }
 
     async fn declare_folder(&self, item: &str, spec: &Value) {
@@ -178,7 +178,8 @@ impl<'a> Home<'a> {
                 Some(path) if spec["path"].is_null() => path.ends_with(name),
                 _ => status["path"] == spec["path"],
             };
-            status["summary"] == "Ready" && status["storage"] == spec["storage"] && has_path
+            let [disk, desired] = [status, spec].map(|it| it["storage"].as_str().unwrap_or_default());
+            status["summary"] == "Ready" && disk == desired && has_path
         };
         self.wait("namespaces/household/folders", name, is_there).await;
     }
