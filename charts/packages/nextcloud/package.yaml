@@ -19,10 +19,6 @@ spec:
       it normally blocks.
   restoreNotes:
     - >-
-      Pause the sync clients on all devices first, or they may delete their copies of newer files. Hearth rescans the
-      files afterward. Before you resume syncing, run `hearth exec nextcloud -- su -p www-data -s /bin/sh -c 'php occ
-      maintenance:data-fingerprint'`, so that the clients upload missing files instead of deleting them.
-    - >-
       Changes to calendars, contacts and shares since then are lost, and files that were moved since then lose their
       shares and comments. Export newer calendars and contacts first, and import them afterward.
   icon: nextcloud
@@ -54,7 +50,7 @@ spec:
     - { path: ./database, class: State }
     - { path: ./locks, class: Cache }
   neededFiles: [./files/.ncdata]
-  # The database is the index of the files, and goes back without them.
+  # The database is the index of the files, and goes back without them. Hearth itself renews the data fingerprint.
   hooks:
     - { on: afterRestore, service: nextcloud, user: www-data, command: [php, /var/www/html/occ, "files:scan", --all] }
     - { on: afterRollback, service: nextcloud, user: www-data, command: [php, /var/www/html/occ, "files:scan", --all] }
@@ -79,10 +75,6 @@ spec:
       de: Verschickt Einladungen, Hinweise auf geteilte Dateien und Links zum Zurücksetzen eines Passworts
       es: Envía invitaciones, avisos de archivos compartidos y enlaces para restablecer una contraseña
       fr: Envoie des invitations, des avis de partage et des liens pour réinitialiser un mot de passe
-    - en: Pause the sync clients on all devices first, or they may delete their copies of newer files. Hearth rescans the files afterward. Before you resume syncing, run `hearth exec nextcloud -- su -p www-data -s /bin/sh -c 'php occ maintenance:data-fingerprint'`, so that the clients upload missing files instead of deleting them.
-      de: Pausiere zuerst die Sync-Clients auf allen Geräten, sonst löschen sie eventuell ihre Kopien neuerer Dateien. Hearth liest die Dateien danach neu ein. Führe vor dem Fortsetzen `hearth exec nextcloud -- su -p www-data -s /bin/sh -c 'php occ maintenance:data-fingerprint'` aus, damit die Clients fehlende Dateien hochladen, statt sie zu löschen.
-      es: Pausa primero los clientes de sincronización en todos los dispositivos, o podrían borrar sus copias de los archivos más recientes. Después, Hearth vuelve a escanear los archivos. Antes de reanudar, ejecuta `hearth exec nextcloud -- su -p www-data -s /bin/sh -c 'php occ maintenance:data-fingerprint'` para que los clientes suban los archivos que faltan en lugar de borrarlos.
-      fr: Mettez d’abord en pause les clients de synchronisation de tous les appareils, sinon ils risquent de supprimer leurs copies des fichiers récents. Hearth réanalyse ensuite les fichiers. Avant de reprendre, lancez `hearth exec nextcloud -- su -p www-data -s /bin/sh -c 'php occ maintenance:data-fingerprint'` pour que les clients envoient les fichiers manquants au lieu de les supprimer.
     - en: Changes to calendars, contacts and shares since then are lost, and files that were moved since then lose their shares and comments. Export newer calendars and contacts first, and import them afterward.
       de: Seitdem geänderte Kalender, Kontakte und Freigaben werden zurückgesetzt, und seitdem verschobene Dateien verlieren ihre Freigaben und Kommentare. Exportiere neuere Kalender und Kontakte vorher und importiere sie danach.
       es: Se pierden los cambios hechos desde entonces en calendarios, contactos y recursos compartidos, y los archivos movidos dejan de estar compartidos y pierden sus comentarios. Exporta antes los calendarios y contactos recientes, e impórtalos después.

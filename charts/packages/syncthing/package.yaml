@@ -12,12 +12,6 @@ spec:
   description: |
     Syncs changes directly between your devices, without the cloud. Because your server is always on, your other devices
     don't need to be online at the same time.
-  restoreNotes:
-    - >-
-      Syncthing treats files that are in its restored index but missing on disk as deleted, and deletes them on your
-      other devices. Pause this server on those devices first. If a folder is incomplete afterward, remove it in
-      Syncthing on this server and add it again with the same folder ID before you resume. Syncthing then downloads the
-      missing files.
   icon: syncthing
   categories: [Files]
   links:
@@ -82,7 +76,3 @@ spec:
       de: Deine Geräte finden den Server zu Hause und kopieren mit vollem Tempo
       es: Tus dispositivos encuentran el servidor en casa y copian a toda velocidad
       fr: Vos appareils trouvent le serveur à la maison et copient à pleine vitesse
-    - en: Syncthing treats files that are in its restored index but missing on disk as deleted, and deletes them on your other devices. Pause this server on those devices first. If a folder is incomplete afterward, remove it in Syncthing on this server and add it again with the same folder ID before you resume. Syncthing then downloads the missing files.
-      de: Dateien, die im wiederhergestellten Index stehen, aber auf der Festplatte fehlen, löscht Syncthing auch auf deinen anderen Geräten. Pausiere dort zuerst diesen Server. Ist ein Ordner danach unvollständig, entferne ihn vor dem Fortsetzen in Syncthing auf diesem Server und füge ihn mit derselben Ordnerkennung neu hinzu. Syncthing lädt dann die fehlenden Dateien herunter.
-      es: Si un archivo figura en el índice restaurado pero falta en el disco, Syncthing lo borra también en tus otros dispositivos. Pausa primero este servidor en ellos. Si después una carpeta está incompleta, quítala de Syncthing en este servidor y añádela con el mismo ID de carpeta antes de reanudar. Syncthing descargará los archivos que faltan.
-      fr: Si un fichier figure dans l’index restauré mais manque sur le disque, Syncthing le supprime aussi sur vos autres appareils. Mettez-y d’abord ce serveur en pause. Si un dossier est ensuite incomplet, retirez-le de Syncthing sur ce serveur et rajoutez-le avec le même ID avant de reprendre. Syncthing télécharge alors les fichiers manquants.

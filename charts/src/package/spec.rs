@@ -183,6 +183,7 @@ pub enum PackageHookEvent {
     AfterRestore,
     BeforeUpdate,
     AfterRollback,
+    Repair,
 }
 
 /// A group of apps in the catalogue.

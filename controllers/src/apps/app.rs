@@ -7,6 +7,7 @@
 //! - **Updates** in a transaction that puts back the old version and its data if the new one fails (`update`). It
 //!   deletes data only if the App itself is deleted with `dataPolicy: Delete`.
 //! - **Never** starts a new app empty while a deleted app of the same name has left data, unless a user decides so (`kept_data`).
+//! - **Never** starts an app on half-restored files (`awaited_files`), or on restored data that needs a `repair`.
 //! - **On an invalid compose file** the status shows `InvalidSpec` with every problem, and the app keeps
 //!   running as it was last admitted. Otherwise the status shows the worst problem of the children.
 
@@ -34,6 +35,8 @@ use update::observe::NotesByApp;
 mod admission;
 pub(crate) mod hold;
 pub(crate) mod hooks;
+pub(crate) mod awaited_files;
+mod repair;
 pub(crate) mod freeze;
 pub(crate) mod moving;
 mod address;
@@ -182,6 +185,7 @@ impl Controller for AppController {
             related: related
                 .chain([granted, silent, moves, imports, disks, domain, restarted])
                 .chain(holds)
+                .chain(awaited_files::watches())
                 .chain([own_proxy::watch()])
                 .chain(mail::watches())
                 .collect(),

@@ -32,6 +32,7 @@ mod machines;
 mod network;
 mod new_machine;
 mod pruning;
+mod repairs;
 mod retention;
 mod unreported;
 mod vpn;

@@ -36,7 +36,7 @@ impl AppController {
                 let observed = self.observe_again(desired).await?;
                 self.files.save_files(desired.uid(), &observed.files).await.map_err(step_error)
             }
-            AppStep::Decide(journal) | AppStep::RecordHook(journal) => {
+            AppStep::Decide(journal) | AppStep::RecordHook(journal) | AppStep::RecordRepair(journal) => {
                 self.save_journal(journal, desired).await
             }
             AppStep::CheckSpace { paths } => self.check_space(paths, desired).await,

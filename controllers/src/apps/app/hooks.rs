@@ -73,7 +73,11 @@ pub(super) fn plan(
         service.summary() == Some(Summary::Ready) && serving.steps.is_empty() && serving.wait.is_none();
     // The job copies the grants of the service, and without them a member may have written the hook.
     let has_revoked = super::grants::has_revoked(&service.spec, &desired.object.spec);
-    if desired.object.spec.state == Power::Stopped || has_revoked || job.is_none() && !is_ready {
+    if desired.object.spec.state == Power::Stopped
+        || observed.repair.holds_app()
+        || has_revoked
+        || job.is_none() && !is_ready
+    {
         return skip();
     }
     let steps = apply_changed(
@@ -98,7 +102,7 @@ fn is_starting(child: &Child) -> bool {
 }
 
 /// It has nothing that only one container can have, or that needs an approval.
-fn job_spec(service: &Container, hook: &Hook, occasion: &str) -> ContainerSpec {
+pub(super) fn job_spec(service: &Container, hook: &Hook, occasion: &str) -> ContainerSpec {
     let service = service.spec.clone();
     // With this variable, each occasion is another job.
     let own = EnvVar { name: OCCASION.into(), value: Some(occasion.to_owned()), value_from: None };

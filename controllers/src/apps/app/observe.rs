@@ -18,6 +18,7 @@ use hearth_kinds::{App, AppSpec, Container};
 use hearth_meta::{Problem, Text, labels};
 
 use super::admission::{admit_app, inline_files};
+use super::awaited_files::AwaitedFiles;
 use super::children::Children;
 use super::databases::Unsaved;
 use super::image_volumes::image_mounts;
@@ -28,6 +29,7 @@ use super::record::{
     record,
 };
 use super::render::Rendering;
+use super::repair::RepairObservation;
 use super::storage::StorageObservation;
 use super::update::observe::UpdateObservation;
 use super::update::version::Version;
@@ -63,6 +65,7 @@ pub struct AppObservation {
     /// The hosts of other apps that this one may call, and those of its issuer.
     pub(super) granted_hosts: Vec<String>,
     pub(super) updates: UpdateObservation,
+    pub(super) repair: RepairObservation,
     /// What the operations of other controllers need of the app.
     pub(super) requests: Requests,
     /// The one of them for which the app is to be stopped.
@@ -117,6 +120,7 @@ impl Source {
             subnet,
             granted_hosts: &[],
             closed_services: &[],
+            held_services: &[],
             is_migrating: false,
             main_image: None,
             image_mounts: BTreeMap::new(),
@@ -136,7 +140,14 @@ impl AppObservation {
     pub(super) fn render<'a>(&'a self, source: &'a Source) -> Rendering<'a> {
         let (granted_hosts, closed_services) = (&self.granted_hosts, &self.updates.closed_services);
         let is_migrating = self.updates.journal.is_migrating();
-        Rendering { granted_hosts, closed_services, is_migrating, ..source.rendering(&self.children) }
+        let held_services = &self.repair.held_services;
+        Rendering {
+            granted_hosts,
+            closed_services,
+            held_services,
+            is_migrating,
+            ..source.rendering(&self.children)
+        }
     }
 
     /// The source that runs once a pending update has succeeded.
@@ -158,6 +169,7 @@ impl AppController {
         // Before the files, which a restore changes until it releases the app.
         let moving = Moving::read(&self.store, desired);
         let requests = Requests::load(&self.store, desired.uid());
+        let awaited = AwaitedFiles::find(&self.store, &desired.object);
         let saved = self.files.load_files(desired.uid()).await.map_err(unavailable)?;
         let is_orphaning = is_orphaning(desired);
         let mut objects = list_children(&self.store, desired);
@@ -178,6 +190,7 @@ impl AppController {
         ));
         observed.granted_hosts.extend(settings.issuer_hosts(&desired.object));
         (observed.moving, observed.requests) = (moving, requests);
+        observed.repair.awaited = awaited;
         observed.storage = self.observe_storage(desired).await?;
         observed.holder = super::hold::find(desired, &observed);
         observed.unsaved = super::hold::find_agreement(&self.store, observed.holder.as_ref());
@@ -257,6 +270,7 @@ pub(super) fn evaluate(
         settings: settings.clone(),
         granted_hosts: Vec::new(),
         updates: UpdateObservation::default(),
+        repair: RepairObservation::default(),
         requests: Requests::default(),
         holder: None,
         unsaved: Unsaved::Keep,

@@ -23,7 +23,8 @@ use super::step::{AppStep, delete};
 use super::stop::stop;
 use super::update::images::needed_images;
 use super::{
-    data_folders, databases, freeze, hold, hooks, kept_data, local_name, restart, storage, teardown, update,
+    data_folders, databases, freeze, hold, hooks, kept_data, local_name, repair, restart, storage, teardown,
+    update,
 };
 use crate::apps::image::History;
 use crate::support::typed::ResourceExt;
@@ -146,6 +147,9 @@ fn plan_app(desired: &Desired<App>, observed: &AppObservation) -> Plan<AppStep> 
         // Stopping needs neither an image nor a valid compose file.
         return Plan::steps(stops);
     }
+    if let Some(plan) = repair::plan_request(observed) {
+        return plan;
+    }
     if observed.moving.is_on_trial() {
         // A return to the old machine would undo an update or a hook.
         return plan_source(observed);
@@ -209,9 +213,11 @@ fn plan_children(rendering: &Rendering<'_>, observed: &AppObservation) -> Plan<A
     if let Some(plan) = databases::plan(rendering, children, &containers) {
         return plan;
     }
-    let mut steps = delete_removed_services(&containers, children);
+    let repairs = repair::declared_jobs(rendering, observed, &pins);
+    let declared = [containers.as_slice(), &repairs].concat();
+    let mut steps = delete_removed_services(&declared, children);
     steps.extend(update_revisions(rendering, observed, &pins, &containers));
-    steps.extend(apply_changed(&containers, children));
+    steps.extend(apply_changed(&declared, children));
     // After all Containers, because their users and images decide how a data directory is created.
     steps.extend(apply_changed(&rendering.volumes(), children));
     // An app that is stopped changes no container, so it must not take an install slot from another.
@@ -228,7 +234,9 @@ fn plan_children(rendering: &Rendering<'_>, observed: &AppObservation) -> Plan<A
     if !steps.is_empty() {
         return Plan { holds_slot, ..Plan::steps(steps) };
     }
-    Plan { holds_slot, ..wait_for_children(rendering, children) }
+    let plan =
+        repair::plan(rendering, observed, &repairs).unwrap_or_else(|| wait_for_children(rendering, children));
+    Plan { holds_slot, ..plan }
 }
 
 fn wait_for_children(rendering: &Rendering<'_>, children: &Children) -> Plan<AppStep> {
@@ -384,7 +392,7 @@ fn update_route(rendering: &Rendering<'_>, observed: &AppObservation) -> Vec<App
     let route = |page: &Page<'_>| {
         if observed.updates.journal.keeps_app_closed() && is_running {
             page.route(rendering, RouteMode::Splash, Splash::Updating)
-        } else if observed.moving.is_on_trial() && is_running {
+        } else if (observed.moving.is_on_trial() || observed.repair.holds_app()) && is_running {
             page.route(rendering, RouteMode::Splash, Splash::Starting)
         } else {
             declared_route(rendering, children, page)

@@ -38,6 +38,8 @@ pub(super) struct Rendering<'a> {
     pub(super) granted_hosts: &'a [String],
     /// The services whose granted ports are not published yet.
     pub(super) closed_services: &'a [String],
+    /// The services that stay stopped until the app's data is restored and repaired.
+    pub(super) held_services: &'a [String],
     /// Whether a new version starts for the first time, and may be migrating the data.
     pub(super) is_migrating: bool,
     /// The Image of the main service, if it exists.

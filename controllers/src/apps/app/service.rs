@@ -17,7 +17,7 @@ use hearth_kinds::container::{
 };
 use hearth_kinds::fields::{Label, Limits, SecretKeyRef};
 use hearth_kinds::mail_server::password_reference;
-use hearth_kinds::{App, Container, ContainerSpec};
+use hearth_kinds::{App, Container, ContainerSpec, Power};
 use hearth_meta::{Text, text};
 
 use super::address::MainPort;
@@ -59,7 +59,7 @@ pub(super) fn container(rendering: &Rendering<'_>, service: &Service, pin: Strin
             RestartPolicy::Never => Restart::Never,
         },
         replicas: super::replicas::count(&app.spec, service),
-        power: app.spec.state,
+        power: if rendering.held_services.contains(&service.name) { Power::Stopped } else { app.spec.state },
         stop: Stop {
             grace_seconds: service.stop_grace.map_or(10, seconds),
             signal: service.stop_signal.clone(),

@@ -21,7 +21,7 @@ use super::observe::AppObservation;
 use super::render::Rendering;
 use super::teardown::must_revert_update;
 use super::update::machine::Stage;
-use super::{hold, local_name, restart, update};
+use super::{awaited_files, hold, local_name, repair, restart, update};
 use crate::support::typed::ResourceExt;
 
 /// The stages of an installation: pull, start, route.
@@ -78,6 +78,7 @@ pub(super) fn report(
                 if hold::active(observed).is_some() || observed.storage.keeps_app_stopped() => {}
             Outcome::Waiting(_) if restart::active(desired, observed).is_some() => {}
             Outcome::Waiting(_) if common.reason == Some(Reason::DiskMissing) => {}
+            Outcome::Waiting(_) if observed.repair.awaited.is_some() => {}
             Outcome::Waiting(_) => match observed.updates.journal.transaction.as_ref().map(|it| it.stage) {
                 None => summarize_idle(&mut common, &rendering, children),
                 Some(stage) => summarize_update(&mut common, stage, observed),
@@ -104,7 +105,9 @@ pub(super) fn report(
     }
     status.common = common;
     let admitted = admitted_condition(desired, observed).into_iter();
-    let conditions = admitted.chain(conditions(&status, &observed.children));
+    let awaits_files = repair::has_stopped_for_files(observed)
+        .then(|| Condition::new(awaited_files::CONDITION, true, Reason::DataMissing, ""));
+    let conditions = admitted.chain(awaits_files).chain(conditions(&status, &observed.children));
     StatusReport { conditions: conditions.collect(), status }
 }
 
@@ -176,6 +179,7 @@ fn is_main_service_ready(rendering: &Rendering<'_>, children: &Children) -> bool
     let container =
         rendering.main().and_then(|main| children.container(&rendering.container_name(&main.name)));
     rendering.app().spec.state == Power::Running
+        && rendering.held_services.is_empty()
         && container.is_some_and(|container| container.summary() == Some(Summary::Ready))
 }
 
@@ -213,7 +217,10 @@ fn summarize(common: &mut CommonStatus, rendering: &Rendering<'_>, children: &Ch
         Some(Summary::Removing) => Some(Reason::Removing),
         Some(_) => worst.status.as_ref().and_then(|status| status.reason).or(common.reason),
     };
-    common.message = Some(message_of(worst));
+    common.message = Some(match common.message.take() {
+        Some(repair) if repair.code() == Some("RepairingData") => repair.followed_by(": ", message_of(worst)),
+        _ => message_of(worst),
+    });
     common.blocked_by = unready.iter().map(|child| child.object.key().reference()).collect();
     if common.summary == Some(Summary::Progressing) {
         common.progress = Some(progress(rendering, children));

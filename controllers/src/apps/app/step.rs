@@ -33,6 +33,8 @@ pub enum AppStep {
     Decide(Box<Journal>),
     /// Saves the journal with the result of a hook.
     RecordHook(Box<Journal>),
+    /// Saves the journal with a repair that has become due or has succeeded.
+    RecordRepair(Box<Journal>),
     /// Measures whether these data directories can be copied, and copies most of them while the app still runs.
     CheckSpace { paths: Vec<String> },
     /// Finds out whether the old and new PostgreSQL images have the same base system.
@@ -80,6 +82,7 @@ impl Step for AppStep {
             Self::Decide(journal) => activity(journal)
                 .map_or(text!(EndUpdate, "Finish the update"), |it| text!(BeginActivity, "Begin {it}")),
             Self::RecordHook(_) => text!(RecordHook, "Record the hook's result"),
+            Self::RecordRepair(_) => text!(RecordRepair, "Record whether the app's data needs a repair"),
             Self::CheckSpace { .. } => text!(CheckUpdateSpace, "Check disk space for the update"),
             Self::CompareBaseSystems(_) => {
                 text!(CompareBaseSystems, "Compare the base systems of the PostgreSQL images")
@@ -156,6 +159,7 @@ impl Step for AppStep {
                     None => ("HookEnded", text!(HookEnded, "Recorded the hook's result")),
                 }
             }
+            Self::RecordRepair(journal) => super::repair::event(journal),
             Self::CheckSpace { .. } => {
                 ("Updating", text!(UpdateSpaceChecked, "Checked disk space for the update"))
             }

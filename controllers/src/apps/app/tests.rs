@@ -68,6 +68,7 @@ fn observe(desired: &Desired<App>, children: Vec<Object>) -> AppObservation {
         is_recorded: false,
         has_files: true,
         updates: Default::default(),
+        repair: Default::default(),
         requests: Default::default(),
         holder: None,
         unsaved: super::databases::Unsaved::Keep,

@@ -10,8 +10,8 @@
 //! Only [`observe`] and [`logs`] have side effects.
 
 use hearth_engine::controller::{Desired, Plan};
-use hearth_kinds::App;
 use hearth_kinds::app::HookEvent;
+use hearth_kinds::{App, Power};
 
 use super::hooks;
 use super::observe::AppObservation;
@@ -70,6 +70,7 @@ pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Option<
             transaction.warnings.push(warning);
         }
     }
+    transaction.needs_repair_if_reverted |= transaction.stage == Stage::Starting && is_reachable(observed);
     // An app waits for its install slot while it still serves.
     let holds_slot = transaction.stage == Stage::Checking && event == Event::Done;
     let has_restored =
@@ -89,6 +90,13 @@ pub(super) fn need(desired: &Desired<App>, observed: &AppObservation) -> Option<
         Stage::Reverting if stages::has_lost_snapshot(transaction, desired, observed) => Need::Restore,
         _ => Need::Control,
     })
+}
+
+/// Whether clients can connect although the app's address shows the maintenance page.
+fn is_reachable(observed: &AppObservation) -> bool {
+    let mut specs = observed.children.containers.iter().map(|container| &container.spec);
+    specs
+        .any(|it| it.power == Power::Running && (it.host_network || !it.ports.is_empty() && !it.ports_closed))
 }
 
 fn occasion(journal: &Journal) -> String {

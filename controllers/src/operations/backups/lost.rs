@@ -24,13 +24,11 @@ use super::description::{Description, find_class};
 use super::joined::{find_object, find_outage, node_of_item};
 use super::missing_files::is_given_up;
 use super::procedure::{Halt, write_options};
+pub(super) use crate::apps::app::awaited_files::RECOVERING_FROM;
 use crate::apps::volume::data_dir;
 use crate::operations::move_machine::{assign_app, find_move_with_original, is_original_complete};
 use crate::storage::disk::is_usable;
 use crate::support::typed::ResourceExt;
-
-/// Annotation on a Folder, with the name of the lost machine.
-pub(super) const RECOVERING_FROM: &str = "hearth.dev/recovering-from";
 
 /// An app or a folder that is not recovered yet.
 pub struct LostItem {

@@ -4,6 +4,7 @@
 //! Restore that has set it. A complete restore sets it to `restored`, and a person who does not want the files to `false`.
 
 use std::collections::BTreeSet;
+use std::time::Duration;
 
 use hearth_backends::repositories::Target;
 use hearth_backends::saved_item::SavedItem;
@@ -15,13 +16,24 @@ use hearth_meta::text;
 use serde::Deserialize;
 
 use super::joined::find_object;
-use super::procedure::{Halt, write_options};
+use super::procedure::{Halt, Phase, write_options};
 use super::{Home, find_series, lost};
+use crate::apps::app::awaited_files::have_users_stopped;
 use crate::storage::folder::folder_ref;
 
 /// Annotation on a Folder of a combined disk: that disk and the UUIDs of its parts at the last backup or restore, such as
 /// `big:UUID,UUID`.
 const PARTS: &str = "hearth.dev/parts";
+
+/// An app that is paused or does not respond must not hold up a restore for long.
+const STOP_DEADLINE: Duration = Duration::from_mins(3);
+
+/// Waits until the apps of a marked Folder have stopped, so that none sees a part of its files or misses its repair.
+pub(super) async fn wait_for_apps(store: &Store, phase: &Phase<'_>) {
+    let have_stopped =
+        || find_object(store, &phase.item.item).is_none_or(|it| have_users_stopped(store, &it));
+    phase.wait_for(STOP_DEADLINE, || have_stopped().then_some(())).await;
+}
 
 /// Fails if the item must not be backed up yet.
 pub(super) async fn check(home: &Home, target: &Target, item: &str) -> Result<(), Halt> {

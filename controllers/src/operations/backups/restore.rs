@@ -245,6 +245,7 @@ impl RestoreProcedure {
             Item::Folder { .. } => {
                 let folder = Box::pin(files::ensure_folder(on, restore, &description, phase)).await?;
                 files::inherit_history(&on.store, restore, &folder, &description).await?;
+                missing_files::wait_for_apps(&on.store, phase).await;
                 files::restore_folder(folder, restore, from, phase).await?;
                 if restore.spec.paths.is_empty() && files::has_all_files(&phase.item) {
                     missing_files::release(&on.store, &phase.item.item).await?;

@@ -5,7 +5,7 @@ use hearth_meta::{Problem, Text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-/// A command that runs once in a separate container while the app is running. It uses a service's image,
+/// A command that runs once in a separate container. It uses a service's image,
 /// environment variables, data and network, but not its ports, devices or extra capabilities. It may run
 /// again after a crash.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -36,6 +36,10 @@ pub enum HookEvent {
     BeforeUpdate,
     /// After the app has started with the data restored by a manual rollback.
     AfterRollback,
+    /// After a restore or a rollback has replaced data, before the service starts. Only the services that it depends
+    /// on are running. If the hook fails, the app stays stopped. It replaces Hearth's own repair for Nextcloud and
+    /// Syncthing.
+    Repair,
 }
 
 /// The result of a hook.

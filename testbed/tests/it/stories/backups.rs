@@ -9,6 +9,7 @@ mod hooks;
 mod kills;
 mod order;
 mod promise;
+mod syncthing;
 
 #[test]
 #[ignore = "long, and needs the real machine"]

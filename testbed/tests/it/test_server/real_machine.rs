@@ -428,6 +428,11 @@ impl RealMachine {
         self.registry.rebuild(sample, os_release).await;
     }
 
+    /// The reference under which the test's registry has a copy of an image in Docker.
+    pub(crate) async fn image_of(&self, local: &str, name: &str) -> String {
+        self.registry.image_of(local, name).await
+    }
+
     /// Runs a program in a container and returns its exit code and output.
     pub(crate) async fn exec(&self, container: &str, words: &[&str]) -> (i64, String) {
         let options = CreateExecOptions {

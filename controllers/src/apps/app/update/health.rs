@@ -5,9 +5,9 @@ use hearth_kinds::{Container, ContainerSpec, ContainerStatus};
 use hearth_meta::{Reason, SignedDuration, Summary, Text, Timestamp, text};
 
 use super::journal::Transaction;
-use crate::apps::app::MAINTENANCE_GRACE;
 use crate::apps::app::children::Children;
 use crate::apps::app::render::Rendering;
+use crate::apps::app::{MAINTENANCE_GRACE, repair};
 use crate::support::typed::ResourceExt;
 
 /// How long a new image without a health check has to run. Most that reject their data or settings exit sooner.
@@ -71,6 +71,15 @@ pub(super) fn judge(
                     "Service {name}: {message}",
                     name = service.name
                 ));
+            }
+            Health::Open(until) => open.push(until),
+        }
+    }
+    for job in repair::find_jobs(rendering, children).into_iter().filter(|it| !it.is_terminating()) {
+        match judge_container(Some(job), false, &clock) {
+            Health::Healthy => {}
+            Health::Failed(cause) => {
+                return Health::Failed(text!(RepairFailed, "Could not repair the restored data: {cause}"));
             }
             Health::Open(until) => open.push(until),
         }

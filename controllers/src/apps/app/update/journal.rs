@@ -51,6 +51,9 @@ pub struct Journal {
     pub(in crate::apps::app) due_hook: Option<(HookEvent, String)>,
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(in crate::apps::app) last_hook: Option<HookResult>,
+    /// Whether the data was replaced, and has to be repaired before clients connect.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(in crate::apps::app) needs_repair: bool,
 }
 
 /// An update or a rollback that is in progress.
@@ -72,6 +75,9 @@ pub(in crate::apps::app) struct Transaction {
     pub(super) snapshot: Option<String>,
     /// The Snapshot that a rollback restores.
     pub(super) restore_from: Option<String>,
+    /// Whether the data in `snapshot` needs a repair if it is put back.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(in crate::apps::app) needs_repair_if_reverted: bool,
     pub(super) hazards: Vec<UpdateHazard>,
     /// Unchanged services that were failing before, and so say nothing about the new version.
     pub(super) failing_before: Vec<String>,
@@ -111,6 +117,7 @@ impl Transaction {
             closed_at: None,
             snapshot: None,
             restore_from: None,
+            needs_repair_if_reverted: false,
             hazards: Vec::new(),
             failing_before: Vec::new(),
             is_needless: false,

@@ -118,6 +118,12 @@ pub(super) fn advance(
     if transaction.stage == Stage::Stopping {
         transaction.closed_at = Some(Time(now));
     }
+    match (before, &event) {
+        (Stage::Stopping, Event::Done) => transaction.needs_repair_if_reverted = journal.needs_repair,
+        (Stage::Restoring, Event::Done) => journal.needs_repair = true,
+        (Stage::Reverting, Event::Done) => journal.needs_repair = transaction.needs_repair_if_reverted,
+        _ => {}
+    }
     if before.ending().is_none() {
         transaction.record(event);
         if let Some(ending) = transaction.stage.ending() {

@@ -42,8 +42,8 @@ pub(in crate::apps::app) struct UpdateObservation {
 /// What this process has observed during the current stage. After a restart it is observed again.
 #[derive(Clone, Debug, Default)]
 pub(super) struct StageNotes {
-    /// The number of the transaction, and its stage.
-    stage: (u64, Stage),
+    /// The number of the transaction, its stage, and whether a repair is due, after which the services get their full time.
+    stage: (u64, Stage, bool),
     /// Deadlines count from here, so that an outage does not use them up.
     pub(super) since: Timestamp,
     was_suspended: bool,
@@ -81,7 +81,7 @@ impl NotesByApp {
         let Some(transaction) = journal.transaction.as_ref().filter(|_| !desired.deleting) else {
             return StageNotes::default();
         };
-        let stage = (journal.transactions, transaction.stage);
+        let stage = (journal.transactions, transaction.stage, journal.needs_repair);
         let new = StageNotes { stage, since: desired.now, ..StageNotes::default() };
         let mut notes = before.filter(|notes| notes.stage == stage).unwrap_or(new);
         notes.since = desired.counted_from(notes.since);
@@ -116,6 +116,7 @@ impl AppController {
             self.begin_journal(desired, saved, observed);
         }
         self.choose_source(desired, observed);
+        crate::apps::app::repair::observe(observed);
         observed.updates.closed_services = closed_services(observed);
         if let Some(source) = observed.source.as_ref().filter(|source| source.is_kept) {
             add_completed_jobs(&mut observed.files, Some(saved), source, &observed.children);

@@ -63,11 +63,12 @@ pub(crate) fn recreated(app: &App, origin: &Origin, mut saved: Files) -> Result<
     Ok(saved)
 }
 
-/// Makes the hook `afterRestore` due, if the App has one.
+/// Makes the repair and the hook `afterRestore` due, if the App has them.
 pub(crate) fn request_hook(app: &App, occasion: &str, files: &mut Files) -> Result<(), Text> {
     let has_hook = app.spec.hooks.iter().any(|hook| hook.on == HookEvent::AfterRestore);
     let due_hook = has_hook.then(|| (HookEvent::AfterRestore, occasion.to_owned()));
-    Journal { due_hook, last_hook: None, ..Journal::parse(files)? }.write(&Sources::read(files), files);
+    Journal { due_hook, last_hook: None, needs_repair: true, ..Journal::parse(files)? }
+        .write(&Sources::read(files), files);
     Ok(())
 }
 

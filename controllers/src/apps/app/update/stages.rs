@@ -76,6 +76,10 @@ fn pull(transaction: &mut Transaction, target: &Source, observed: &AppObservatio
         // The new version would start without the data. The user has to decide.
         return while_serving(Plan::blocked(Reason::InvalidSpec, Text::join(abandoned, "; ")), observed);
     }
+    if observed.repair.awaited.is_some() {
+        // The new version could not be tried, and the later stages would keep the restore waiting.
+        return Work::Pending(plan_source(observed));
+    }
     let images = apply_changed(&needed_images(observed), children);
     if !images.is_empty() {
         return steps(images);
@@ -299,6 +303,12 @@ fn revert(transaction: &Transaction, desired: &Desired<App>, observed: &AppObser
 
 fn start(transaction: &Transaction, target: &Rendering<'_>, observed: &AppObservation) -> Work {
     let children = &observed.children;
+    if observed.repair.awaited.is_some() {
+        return Work::Failed(text!(
+            FilesLostDuringUpdate,
+            "Files that the app uses have to be restored first"
+        ));
+    }
     let mut containers = target.containers(&known_image_pins(target, children).0);
     let since = observed.updates.notes.since;
     let is_running = target.app().spec.state == Power::Running;
@@ -333,6 +343,7 @@ fn start(transaction: &Transaction, target: &Rendering<'_>, observed: &AppObserv
         return if transaction.is_rollback() { Work::Done } else { Work::Pending(plan_source(observed)) };
     }
     match judge(transaction, target, children, since) {
+        Health::Healthy if observed.repair.holds_app() => Work::Pending(plan_source(observed)),
         Health::Healthy => Work::Done,
         Health::Failed(message) => Work::Failed(message),
         Health::Open(until) => {

@@ -121,6 +121,7 @@ fn app_hook(hook: &package::PackageHook) -> Hook {
         package::PackageHookEvent::AfterRestore => HookEvent::AfterRestore,
         package::PackageHookEvent::BeforeUpdate => HookEvent::BeforeUpdate,
         package::PackageHookEvent::AfterRollback => HookEvent::AfterRollback,
+        package::PackageHookEvent::Repair => HookEvent::Repair,
     };
     Hook { on, service: hook.service.clone(), command: hook.command.clone(), user: hook.user.clone() }
 }

@@ -1,0 +1,114 @@
+//! Keeps an app stopped while its own files, or a Folder that it uses, are not completely restored.
+//!
+//! Many apps take a missing file for a deleted one, and drop it from their library or from other devices.
+
+use std::sync::Arc;
+
+use hearth_engine::controller::{Plan, Wait, Watch};
+use hearth_engine::{Key, Object, Query, Store};
+use hearth_kinds::backup::Item;
+use hearth_kinds::paths::split_reference;
+use hearth_kinds::{App, Folder, Restore};
+use hearth_meta::labels::AWAITS_FILES;
+use hearth_meta::{Reason, text};
+
+use super::step::AppStep;
+use crate::storage::folder::find_folder;
+use crate::support::runs::{run_of, unfinished};
+
+/// Annotation on a Folder, with the name of the lost machine.
+pub(crate) const RECOVERING_FROM: &str = "hearth.dev/recovering-from";
+/// The condition of an App that has stopped for missing files, and will be repaired before it starts again.
+pub(super) const CONDITION: &str = "AwaitsFiles";
+
+/// The first item of a backup whose files an app lacks.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(super) struct AwaitedFiles {
+    item: String,
+    is_being_restored: bool,
+}
+
+impl AwaitedFiles {
+    pub(super) fn find(store: &Store, app: &App) -> Option<Self> {
+        let item = list_awaited(store, app).into_iter().next()?.to_string();
+        let restores_item = |restore: Arc<Object>| {
+            let mut items = run_of(&restore).into_iter().flat_map(|run| &run.items);
+            items.any(|it| it.item == item && !it.phase.is_finished())
+        };
+        Some(Self { is_being_restored: unfinished::<Restore>(store).any(restores_item), item })
+    }
+
+    pub(super) fn plan(&self) -> Plan<AppStep> {
+        let item = &self.item;
+        if self.is_being_restored {
+            let message = text!(StoppedUntilRestored, "Stopped until the files of {item} are restored");
+            return Plan::wait(Wait::new(Reason::DependencyNotReady, message));
+        }
+        let message = text!(
+            StoppedWithoutFiles,
+            "Stopped because the files of {item} are not completely restored; restore them with `hearth backup restore \
+             {item}`, or start without them with `hearth backup skip-restore {item}`"
+        );
+        Plan::blocked(Reason::DataMissing, message)
+    }
+}
+
+fn awaits_files(object: &Object) -> bool {
+    match object.annotation(AWAITS_FILES) {
+        Some("false") => false,
+        value => {
+            value == Some("true") || object.is::<Folder>() && object.annotation(RECOVERING_FROM).is_some()
+        }
+    }
+}
+
+/// The names of the Folders that an app uses.
+fn list_references(app: &App) -> impl Iterator<Item = &str> {
+    let granted = app.spec.permissions.folders.iter().map(|grant| &grant.folder);
+    let references = granted.chain(app.spec.data.iter().filter_map(|data| data.folder.as_ref()));
+    references.map(|reference| split_reference(reference).0)
+}
+
+fn list_folders(store: &Store, app: &App) -> Vec<Arc<Object>> {
+    let namespace = app.metadata.namespace.as_deref().unwrap_or_default();
+    list_references(app).filter_map(|name| find_folder(store, namespace, name)).collect()
+}
+
+fn list_awaited(store: &Store, app: &App) -> Vec<Item> {
+    let own = app.metadata.uid.as_deref().and_then(|uid| store.by_uid(uid));
+    let item = |object: Arc<Object>| {
+        let Key { namespace, name, .. } = object.key();
+        if object.is::<App>() { Item::App { namespace, name } } else { Item::Folder { namespace, name } }
+    };
+    list_folders(store, app).into_iter().chain(own).filter(|it| awaits_files(it)).map(item).collect()
+}
+
+fn list_users(folder: &Object, store: &Store) -> Vec<Key> {
+    let apps = store.list(&Query::of::<App>()).items;
+    let uses_it = |app: &App| list_folders(store, app).iter().any(|it| it.uid() == folder.uid());
+    apps.iter().filter(|it| it.read::<App>().is_ok_and(|app| uses_it(app))).map(|it| it.key()).collect()
+}
+
+/// Whether every app that has to wait for the files of this Folder has stopped for them.
+pub(crate) fn have_users_stopped(store: &Store, folder: &Object) -> bool {
+    let has_stopped = |app: Arc<Object>| app.common().conditions.iter().any(|it| it.type_ == CONDITION);
+    !awaits_files(folder)
+        || list_users(folder, store).iter().filter_map(|key| store.get(key)).all(has_stopped)
+}
+
+pub(super) fn watches() -> [Watch; 2] {
+    let waiting_apps = |_: &Object, store: &Store| {
+        let apps = store.list(&Query::of::<App>()).items;
+        let waits =
+            |it: &&Arc<Object>| it.read::<App>().is_ok_and(|app| !list_awaited(store, app).is_empty());
+        apps.iter().filter(waits).map(|it| it.key()).collect()
+    };
+    // By name, since a Folder that was deleted cannot be found.
+    let naming_apps = |folder: &Object, store: &Store| {
+        store.keys_where::<App>(None, |app| list_references(app).any(|name| name == folder.name()))
+    };
+    [
+        Watch::of::<Folder>(naming_apps).if_changed(|old, new| awaits_files(old) != awaits_files(new)),
+        Watch::of::<Restore>(waiting_apps).if_changed(crate::hold::has_changed),
+    ]
+}

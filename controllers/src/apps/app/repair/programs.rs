@@ -1,0 +1,103 @@
+//! The repairs of programs whose clients would delete their own files after a restore.
+//!
+//! They are found by the image and not declared in a package, so that imported apps, custom apps and apps from any backup
+//! get them too.
+
+use hearth_charts::admit::{Service, ValuePart};
+use hearth_kinds::app::{Hook, HookEvent};
+use hearth_meta::labels::PACKAGE;
+
+use super::Repair;
+use crate::apps::app::render::Rendering;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Program {
+    Nextcloud,
+    Syncthing,
+}
+
+fn find_in_reference(reference: &str) -> Option<Program> {
+    let mut parts = reference.split('@').next()?.rsplit('/');
+    match parts.next()?.split(':').next()? {
+        // That image only works after its own start scripts have run.
+        "nextcloud" if parts.next() != Some("linuxserver") => Some(Program::Nextcloud),
+        "syncthing" => Some(Program::Syncthing),
+        _ => None,
+    }
+}
+
+/// An app from the catalog may have been given a custom build of its image.
+fn find(rendering: &Rendering<'_>, service: &Service) -> Option<Program> {
+    let labels = rendering.app().metadata.labels.as_ref();
+    let package = labels.and_then(|all| all.get(PACKAGE)).filter(|package| **package == service.name);
+    let is_custom_build = |_: &&String| !service.image.contains("linuxserver/");
+    let program =
+        find_in_reference(&service.image).or_else(|| find_in_reference(package.filter(is_custom_build)?));
+    program.filter(|_| !service.job)
+}
+
+pub(super) fn is_known(rendering: &Rendering<'_>, service: &Service) -> bool {
+    find(rendering, service).is_some()
+}
+
+pub(super) fn list_repairs(rendering: &Rendering<'_>) -> Vec<Repair> {
+    let running =
+        |program| rendering.services().iter().filter(move |it| find(rendering, it) == Some(program));
+    let hook = |service: &Service, script: &str| Hook {
+        on: HookEvent::Repair,
+        service: service.name.clone(),
+        command: ["sh", "-c", script, "hearth-repair"].map(str::to_owned).into(),
+        user: None,
+    };
+    // Its other services, such as the one for background jobs, share the settings of the web server.
+    let is_main = |service: &Service| rendering.admitted.main_service.as_ref() == Some(&service.name);
+    let nextcloud =
+        running(Program::Nextcloud).min_by_key(|it| (!is_main(it), it.entrypoint.is_some())).map(|it| {
+            // `occ` runs only as the owner of the settings.
+            let user = Some(find_unprivileged_user(it).unwrap_or("www-data").to_owned());
+            Repair { hook: Hook { user, ..hook(it, include_str!("nextcloud.sh")) }, has_network: true }
+        });
+    let syncthing = running(Program::Syncthing).map(|service| {
+        let mut hook = hook(service, include_str!("syncthing.sh"));
+        hook.command.extend(service.entrypoint.iter().chain(&service.command).flatten().cloned());
+        Repair { hook: Hook { user: Some(find_syncthing_user(service)), ..hook }, has_network: false }
+    });
+    nextcloud.into_iter().chain(syncthing).collect()
+}
+
+fn find_unprivileged_user(service: &Service) -> Option<&str> {
+    service.user.as_deref().filter(|user| !matches!(user.split(':').next(), Some("0" | "root")))
+}
+
+/// The user that the start script of the image switches to.
+fn find_syncthing_user(service: &Service) -> String {
+    let default = if service.image.contains("linuxserver/") { "911" } else { "1000" };
+    let id = |name: &str| {
+        let parts = service.environment.iter().filter(|it| it.name == name).flat_map(|it| &it.parts);
+        let text = String::from_iter(
+            parts.map(|part| if let ValuePart::Text(text) = part { text.as_str() } else { "" }),
+        );
+        if text.is_empty() { default.to_owned() } else { text }
+    };
+    find_unprivileged_user(service).map_or_else(|| format!("{}:{}", id("PUID"), id("PGID")), str::to_owned)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Program, find_in_reference};
+
+    #[test]
+    fn program_is_found_in_any_registry() {
+        for (reference, expected) in [
+            ("nextcloud:34.0.3", Some(Program::Nextcloud)),
+            ("mirror.lan:5000/library/nextcloud@sha256:00", Some(Program::Nextcloud)),
+            ("lscr.io/linuxserver/nextcloud", None),
+            ("nextcloud/all-in-one", None),
+            ("syncthing/syncthing:2.1.3", Some(Program::Syncthing)),
+            ("lscr.io/linuxserver/syncthing", Some(Program::Syncthing)),
+            ("syncthing/relaysrv", None),
+        ] {
+            assert_eq!(find_in_reference(reference), expected, "{reference}");
+        }
+    }
+}
