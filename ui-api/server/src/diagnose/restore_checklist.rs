@@ -128,6 +128,25 @@ pub(crate) fn list_notes(
     notes
 }
 
+/// What the packages of the restored apps say about a restore.
+pub(crate) fn list_package_notes(
+    store: &Store,
+    record: &ChecklistRecord,
+    find_notes: impl Fn(&App) -> Vec<String>,
+) -> Vec<ChecklistEntry> {
+    let restore = store.get(&Key::of::<Restore>("", &record.restore));
+    let items = restore.iter().filter_map(|it| it.status_of::<Restore>()).flat_map(|it| &it.run.items);
+    let mut notes = Vec::new();
+    for app in items.filter_map(|item| store.by_uid(item.instance.as_deref()?)) {
+        for note in app.read::<App>().map(|app| find_notes(app)).unwrap_or_default() {
+            let message =
+                Text::verbatim(app.name()).followed_by(": ", Text::verbatim(note.trim_end_matches('.')));
+            notes.push(entry_about(app.key().reference(), Topic::App, message));
+        }
+    }
+    notes
+}
+
 /// What belongs to one installation, and is therefore new on this server.
 fn list_differences(store: &Store, record: &ChecklistRecord, hostname: Option<&str>) -> Vec<ChecklistEntry> {
     let exists = |query: Query| !store.list(&query).items.is_empty();

@@ -12,6 +12,7 @@ use hearth_meta::labels::GROUP;
 use hearth_meta::text;
 use hearth_wire::{AccessRequest, ApiError, Caller};
 
+use crate::apps::install::versions::find_entry;
 use crate::auth::person::Person;
 use crate::auth::sign_in::internal;
 use crate::auth::{sessions, tokens};
@@ -54,7 +55,12 @@ pub(super) async fn show(Authorized(access): Authorized) -> Json<RestoreChecklis
         };
         let issues = overview::read(store, state.mirror(), state.issues.list_open(store), caller).issues;
         checklist.tasks = restore_checklist::list_tasks(store, &record, &issues);
-        checklist.notes = restore_checklist::list_notes(store, &record, hostname.as_deref());
+        let catalog = state.catalog.list(store).await;
+        checklist.notes = restore_checklist::list_package_notes(store, &record, |app| {
+            let entry = find_entry(&catalog, app);
+            entry.map(|(_, entry)| entry.package.file.spec.restore_notes.clone()).unwrap_or_default()
+        });
+        checklist.notes.extend(restore_checklist::list_notes(store, &record, hostname.as_deref()));
         checklist.restored_at = record.restored_at;
     }
     Json(checklist)
