@@ -86,8 +86,8 @@ push_family() {
 }
 
 make_postgres() {
-    add_files usr/lib/postgresql/15/{bin/{postgres,initdb,pg_isready,pg_dump,psql},lib/{plpgsql,dict_snowball}.so} \
-        usr/share/postgresql/15/{'*.*',extension/'plpgsql*',timezonesets,tsearch_data} usr/share/zoneinfo/UTC
+    add_files usr/lib/postgresql/15/{bin/{postgres,initdb,pg_isready,pg_dump,psql},lib/{amcheck,plpgsql,dict_snowball}.so} \
+        usr/share/postgresql/15/{'*.*',extension/{'amcheck*','plpgsql*'},timezonesets,tsearch_data} usr/share/zoneinfo/UTC
     add_user postgres 999 /var/lib/postgresql/data /var/run/postgresql
     # initdb asks it for the locales of the system.
     printf '#!/bin/sh\necho C\n' | install /dev/stdin "$ROOT/bin/locale"

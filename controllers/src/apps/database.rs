@@ -1,9 +1,9 @@
 //! Finds updates after which a database server could not read its data, and says what to do instead.
 //!
 //! `detect` recognizes the server in an image, `versions` knows which changes each engine survives, and `migration`
-//! renders the jobs that dump and restore PostgreSQL. Everything here is pure.
+//! renders the jobs that dump and restore PostgreSQL. These are pure.
 //!
-//! Another C library within one major version can change sort orders. That stops only an automatic update; the plan says so.
+//! Another C library within one major version can change sort orders, for which `reindex` rebuilds the indexes.
 
 use std::path::Path;
 
@@ -17,6 +17,7 @@ use hearth_meta::{Text, text};
 mod detect;
 mod versions;
 pub(crate) mod migration;
+pub(crate) mod reindex;
 
 pub(crate) use detect::find_database;
 
@@ -70,7 +71,7 @@ impl Server {
         variable.value.as_deref().filter(|value| !value.is_empty())
     }
 
-    fn data_path(&self) -> &str {
+    pub(crate) fn data_path(&self) -> &str {
         let chosen = self.variable("PGDATA").filter(|_| self.database.engine == DatabaseEngine::PostgreSQL);
         chosen.unwrap_or(&self.database.data_path)
     }
@@ -81,6 +82,11 @@ impl Server {
         let mounts = self.spec.mounts.iter().filter(|mount| !mount.read_only);
         let parents = mounts.filter_map(|mount| Some((mount, path.strip_prefix(&mount.path).ok()?)));
         parents.max_by_key(|(mount, _)| mount.path.len())
+    }
+
+    /// The name of the Volume that contains the data.
+    pub(crate) fn data_volume(&self) -> Option<&str> {
+        self.data_mount().map(|(mount, _)| mount.volume.as_str())
     }
 
     /// Whether the data outlives the container.

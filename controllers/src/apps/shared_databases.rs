@@ -7,6 +7,7 @@
 //! ```
 //!
 //! - `server` runs the server, connects it to the network of each app, and runs the job.
+//! - `new_image` rebuilds the indexes of PostgreSQL before it runs on another base system.
 //! - `database` creates the server for its first user, and reports on one account.
 //! - `account` says what a Database needs of its server; both controllers read it.
 //! - The app's own job is in `app/databases.rs`.
@@ -14,10 +15,12 @@
 //! The administrator has no password. It connects only through a socket in the server's data directory, which no app
 //! can mount. A user connects only from the subnet of its app, so a copy of an app cannot reach the original's data.
 
+use hearth_backends::Backends;
 use hearth_engine::{Engine, Store};
 
 mod account;
 mod database;
+mod new_image;
 mod render;
 mod server;
 
@@ -26,6 +29,11 @@ pub fn add_database_controller(engine: &mut Engine, store: &Store) {
 }
 
 /// For the engine of each machine.
-pub fn add_server_controller(engine: &mut Engine, store: &Store) {
-    engine.add(server::DatabaseServerController { store: store.clone() });
+pub fn add_server_controller(engine: &mut Engine, store: &Store, backends: &Backends) {
+    let (store, images) = (store.clone(), backends.images.clone());
+    engine.add(server::DatabaseServerController {
+        store,
+        images,
+        comparisons: new_image::Comparisons::default(),
+    });
 }

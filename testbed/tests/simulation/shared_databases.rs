@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use hearth_fake::Behaviour;
+use hearth_meta::labels::{PULL_REQUESTED_AT, RECONCILE_REQUESTED_AT};
 use hearth_simulation::crash::{Change, CrashPoint, for_each_crash};
 use hearth_simulation::invariants::all_containers;
 use hearth_simulation::settle::key;
@@ -113,4 +114,89 @@ fn long_second_user_installs_despite_crash() {
             simulation.check_all_ready()
         });
     assert!(crashes.unwrap() >= 10);
+}
+
+const REINDEX_JOB: &str = "hearth-system_postgresql-17-reindex";
+
+fn server_digest(simulation: &hearth_simulation::Simulation) -> Value {
+    simulation.store().get(&key("Container", "system/postgresql-17")).unwrap().spec()["image"]["digest"]
+        .clone()
+}
+
+/// The update of the app `one` that pulls a new build on this release of Debian.
+fn publish_base(simulation: &Simulation, release: u32) -> Value {
+    simulation
+        .machine
+        .publish_on_system("postgres:17", &format!("ID=debian\nVERSION_ID={release}\n"))
+        .unwrap();
+    let mut app = user("one", "PostgreSQL", 17);
+    app["metadata"]["annotations"] =
+        json!({ PULL_REQUESTED_AT: format!("{}", simulation.store().resource_version()) });
+    app
+}
+
+fn home_on_debian_12() -> Simulation {
+    let mut simulation = settled(66);
+    publish_base(&simulation, 12);
+    simulation.checker = Some(Box::new(|observation| {
+        let running = all_containers(observation.machine).into_iter().filter(|it| it.state.running);
+        let on_data =
+            running.filter(|it| [REINDEX_JOB, "hearth-system_postgresql-17"].contains(&it.name.as_str()));
+        if on_data.count() < 2 { Ok(()) } else { Err("the server runs during the rebuild".into()) }
+    }));
+    home(simulation, &[user("one", "PostgreSQL", 17)])
+}
+
+fn count_rebuilds(simulation: &hearth_simulation::Simulation) -> u64 {
+    simulation.writes().get(&format!("start container {REINDEX_JOB}")).copied().unwrap_or_default()
+}
+
+fn pass_minutes(simulation: &mut hearth_simulation::Simulation, minutes: u64) {
+    simulation.wait(Duration::from_mins(minutes)).unwrap();
+}
+
+#[test]
+fn server_rebuilds_indexes_only_for_another_base() {
+    let mut simulation = home_on_debian_12();
+    simulation
+        .machine
+        .set_behaviour(REINDEX_JOB, Behaviour::Exits { after: Duration::from_mins(3), code: 0 });
+    for (release, rebuilds) in [(12, 0), (13, 1)] {
+        let (before, update) = (server_digest(&simulation), publish_base(&simulation, release));
+        simulation.apply(&update);
+        pass_minutes(&mut simulation, 6);
+        simulation.check_all_ready();
+        assert_ne!(server_digest(&simulation), before);
+        assert_eq!(count_rebuilds(&simulation), rebuilds);
+        let app = simulation.store().get(&key("App", "one")).unwrap();
+        assert_eq!(app.status()["update"]["phase"], "Succeeded", "{:#}", app.status());
+    }
+}
+
+#[test]
+fn failed_rebuild_returns_server_to_its_old_image() {
+    let mut simulation = home_on_debian_12();
+    let (before, update) = (server_digest(&simulation), publish_base(&simulation, 13));
+    simulation
+        .machine
+        .set_behaviour(REINDEX_JOB, Behaviour::Exits { after: Duration::from_secs(90), code: 32 });
+    simulation.apply(&update);
+    pass_minutes(&mut simulation, 1);
+    assert_eq!((count_rebuilds(&simulation), networks_of(&simulation, "postgresql-17")), (1, None));
+    simulation.machine.reset_behaviour(REINDEX_JOB);
+    simulation.crash();
+    simulation.start();
+    pass_minutes(&mut simulation, 4);
+    assert_eq!((count_rebuilds(&simulation), server_digest(&simulation)), (2, before.clone()));
+    assert!(networks_of(&simulation, "postgresql-17").is_some());
+    let mut server = simulation.store().get(&key("DatabaseServer", "/postgresql-17")).unwrap().to_value();
+    assert_eq!(server["status"]["messageCoded"]["code"], "ServerKeepsOldImage", "{server:#}");
+
+    server["metadata"] =
+        json!({ "name": "postgresql-17", "annotations": { RECONCILE_REQUESTED_AT: "again" } });
+    server.as_object_mut().unwrap().remove("status");
+    simulation.apply(&server);
+    pass_minutes(&mut simulation, 2);
+    simulation.check_all_ready();
+    assert_ne!(server_digest(&simulation), before);
 }

@@ -13,7 +13,7 @@ use hearth_meta::{APP_CAPABILITIES, Text, text};
 use super::{DatabaseUpdate, Server};
 
 const SCRIPT: &str = include_str!("postgres.sh");
-const SCRIPT_NAME: &str = "hearth-migration";
+pub(super) const SCRIPT_NAME: &str = "hearth-migration";
 /// Where the restore job mounts the volume with the old data and the dump.
 const OLD_VOLUME: &str = "/hearth-old";
 /// The variables of the service that influence a new database.
@@ -62,7 +62,7 @@ pub(crate) fn describe_failure(exit_code: Option<i64>) -> Text {
     }
 }
 
-fn job(server: &Server, action: &str) -> Option<ContainerSpec> {
+pub(super) fn job(server: &Server, action: &str) -> Option<ContainerSpec> {
     let service = &server.spec;
     let is_root = |user: &&str| matches!(user.split(':').next(), Some("0" | "root"));
     let owner = service.user.as_deref().filter(|user| !is_root(user)).unwrap_or("postgres");

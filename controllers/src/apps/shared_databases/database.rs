@@ -20,6 +20,7 @@ use hearth_meta::node::{MAIN, node_of};
 use hearth_meta::{Reason, Summary, Text, text};
 
 use super::account;
+use super::new_image::REBUILDING;
 use crate::support::ready::ready_condition;
 use crate::support::triggers::all_keys;
 use crate::support::typed::ResourceExt;
@@ -112,9 +113,12 @@ impl Controller for DatabaseController {
             return Ok(DatabaseState::AsDeclared);
         }
         let cause = server.common().message.clone().unwrap_or_default();
+        // An update of the app waits for that instead of failing.
+        let reason =
+            if cause.code() == Some(REBUILDING) { Reason::Starting } else { Reason::DependencyNotReady };
         let message =
             text!(DatabaseServerAwaited, "Waiting for database server {name}").followed_by(": ", cause);
-        let wait = Wait::new(Reason::DependencyNotReady, message);
+        let wait = Wait::new(reason, message);
         Ok(DatabaseState::Waiting(wait.on(vec![key.reference()])))
     }
 

@@ -24,6 +24,7 @@ use k8s_openapi::ByteString;
 
 use super::account::{Account, Need};
 use crate::apps::app::owner;
+use crate::apps::database::reindex;
 use crate::support::naming::image_name;
 
 /// The user and the group of the server in the official images of both engines.
@@ -43,7 +44,11 @@ impl Rendering<'_> {
         format!("{}-accounts", self.server.name())
     }
 
-    fn reference(&self) -> String {
+    pub(super) fn reindex_job_name(&self) -> String {
+        format!("{}-reindex", self.server.name())
+    }
+
+    pub(super) fn reference(&self) -> String {
         self.server.object.spec.engine.image(self.server.object.spec.version)
     }
 
@@ -154,6 +159,24 @@ impl Rendering<'_> {
             ..self.script("accounts", digest)
         };
         self.dependent(Object::from_typed(&Container::new(&self.job_name(), spec)))
+    }
+
+    /// It opens the data without a network, so the server must be stopped.
+    pub(super) fn reindex_job(&self, digest: &str, is_reverting: bool) -> Object {
+        let variables = [("PGDATA", "/data/server".to_owned()), ("IS_REVERTING", is_reverting.to_string())];
+        let spec = ContainerSpec {
+            entrypoint: Some(["sh", "-c", reindex::SCRIPT, "hearth-reindex"].map(str::to_owned).into()),
+            env: variables
+                .map(|(name, value)| EnvVar { name: name.into(), value: Some(value), value_from: None })
+                .into(),
+            health: Some(HealthCheck::disabled()),
+            r#type: ContainerType::Job,
+            restart: Restart::Never,
+            stop: Stop { grace_seconds: 0, signal: None },
+            resources: self.server.object.spec.resources.clone(),
+            ..self.script("postgres", digest)
+        };
+        self.dependent(Object::from_typed(&Container::new(&self.reindex_job_name(), spec)))
     }
 
     /// The entrypoints of the images are not used, because they insist on a password for the administrator.

@@ -3,6 +3,7 @@
 //! - **Reads** the Databases of its engine, version and machine, with their passwords and networks.
 //! - **Owns** an Image, a Network, a Secret and two Containers in the namespace `system`: the server, and the job that
 //!   sets up the accounts. It creates a Volume once, and never deletes it.
+//! - **Gives** the server a new build of its image as soon as the machine has one; see [`super::new_image`].
 //! - **Triggered by** changes of all of those.
 //! - **When the server or the job fails** the status has their message. Accounts that work keep working, and a database
 //!   that cannot be dropped keeps no other from being opened.
@@ -11,6 +12,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use async_trait::async_trait;
+use hearth_backends::Images;
 use hearth_engine::controller::{
     Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step, StepContext,
     StepError, Unavailable, Wait, Watch, Watches,
@@ -21,12 +23,15 @@ use hearth_kinds::core::Secret;
 use hearth_kinds::{
     Container, Database, DatabaseServer, DatabaseServerStatus, Image, Network, SYSTEM, Volume,
 };
-use hearth_meta::{Reason, Text, text};
+use hearth_meta::database::ManagedEngine;
+use hearth_meta::{Reason, Summary, Text, text};
 
 use super::account::{self, Account, Need};
 use super::database::find_users;
+use super::new_image::{Comparisons, Decision, FAILED_IMAGE, FailedImage, ImageChange, ImageStep};
 use super::render::Rendering;
 use crate::apps::app::{matches_declared, with_declared_fields};
+use crate::apps::database::reindex::{Build, has_same_base};
 use crate::support::ready::ready_condition;
 use crate::support::triggers::all_keys;
 use crate::support::typed::ResourceExt;
@@ -36,6 +41,8 @@ const ONLY_OPENED: i64 = 20;
 
 pub(super) struct DatabaseServerController {
     pub(super) store: Store,
+    pub(super) images: Arc<dyn Images>,
+    pub(super) comparisons: Comparisons,
 }
 
 pub(super) struct ServerObservation {
@@ -44,12 +51,15 @@ pub(super) struct ServerObservation {
     objects: Vec<Arc<Object>>,
     /// The image on this machine, so that a pull for any app also updates the server.
     digest: Option<String>,
+    comparison: Option<([Build; 2], bool)>,
 }
 
 #[derive(Clone, PartialEq)]
 pub(super) enum ServerStep {
     Apply(Box<Object>),
     Delete(Key),
+    CompareBaseSystems([Build; 2]),
+    HoldImage(FailedImage),
 }
 
 impl ServerObservation {
@@ -63,13 +73,33 @@ impl ServerObservation {
         })
     }
 
+    /// `None` unless a PostgreSQL server has run before.
+    fn image_change<'a>(&'a self, rendering: &'a Rendering<'a>) -> Option<ImageChange<'a>> {
+        let find = |name: &str| self.find(&container_key(name))?.typed::<Container>().ok();
+        let is_postgres = rendering.server.object.spec.engine == ManagedEngine::PostgreSQL;
+        let server = find(rendering.server.name()).filter(|_| is_postgres)?;
+        let job = find(&rendering.reindex_job_name());
+        Some(ImageChange { rendering, server, job, comparison: self.comparison.as_ref() })
+    }
+
+    /// `None` until the image is pulled.
+    fn decide(&self, rendering: &Rendering<'_>) -> Option<Decision> {
+        let newest = self.digest.as_ref()?;
+        Some(
+            self.image_change(rendering)
+                .map_or_else(|| Decision::Run(newest.clone()), |it| it.decide(newest)),
+        )
+    }
+
     /// Whether the job for the present accounts has opened them all, although it has failed.
     fn has_only_opened(&self, desired: &Desired<DatabaseServer>) -> bool {
         let rendering = Rendering { server: desired, accounts: &self.accounts };
-        let Some((digest, volume)) = self.digest.as_ref().zip(self.find(&rendering.volume().key())) else {
+        let Some((Decision::Run(digest), volume)) =
+            self.decide(&rendering).zip(self.find(&rendering.volume().key()))
+        else {
             return false;
         };
-        let declared = rendering.job(digest, volume.uid());
+        let declared = rendering.job(&digest, volume.uid());
         let job = self.find(&declared.key()).and_then(|job| job.typed::<Container>().ok());
         self.is_applied(&declared)
             && job.is_some_and(|job| job.current_status().is_some_and(|it| it.exit_code == Some(ONLY_OPENED)))
@@ -102,9 +132,23 @@ fn plan(desired: &Desired<DatabaseServer>, observed: &ServerObservation) -> Plan
     if let Some(missing) = rendering.prerequisites().into_iter().find(|it| !observed.is_applied(it)) {
         return apply(missing);
     }
-    let Some(digest) = &observed.digest else {
-        let wait = Wait::new(Reason::Pulling, text!(PullingImage, "Pulling the image"));
-        return Plan::wait(observed.wait_for(&Key::of::<Image>("", rendering.image_name())).unwrap_or(wait));
+    let digest = &match observed.decide(&rendering) {
+        Some(Decision::Run(digest)) => digest,
+        Some(Decision::Wait(wait)) => return Plan::wait(wait),
+        Some(Decision::Step(step)) => {
+            return Plan::steps(vec![match step {
+                ImageStep::Compare(builds) => ServerStep::CompareBaseSystems(builds),
+                ImageStep::Apply(object) => ServerStep::Apply(object),
+                ImageStep::Hold(failure) => ServerStep::HoldImage(failure),
+                ImageStep::DeleteJob => ServerStep::Delete(container_key(&rendering.reindex_job_name())),
+            }]);
+        }
+        None => {
+            let wait = Wait::new(Reason::Pulling, text!(PullingImage, "Pulling the image"));
+            return Plan::wait(
+                observed.wait_for(&Key::of::<Image>("", rendering.image_name())).unwrap_or(wait),
+            );
+        }
     };
     // The Container first, because its image decides how the data directory is created.
     if let Some(changed) =
@@ -179,7 +223,8 @@ impl Controller for DatabaseServerController {
         let image = objects.iter().find(|object| object.is::<Image>()).map(|image| image.typed::<Image>());
         let status = image.transpose().map_err(Unavailable)?.and_then(|image| image.status);
         let digest = status.and_then(|status| status.pinned_id().map(str::to_owned));
-        Ok(ServerObservation { accounts: accounts.into_values().collect(), objects, digest })
+        let comparison = self.comparisons.find(desired.name());
+        Ok(ServerObservation { accounts: accounts.into_values().collect(), objects, digest, comparison })
     }
 
     /// Its dependents follow the Databases, so their changes are no drift.
@@ -198,7 +243,7 @@ impl Controller for DatabaseServerController {
     async fn act(
         &self,
         step: &ServerStep,
-        _: &Desired<DatabaseServer>,
+        desired: &Desired<DatabaseServer>,
         _: &StepContext,
     ) -> Result<(), StepError> {
         let (store, options) = (&self.store, WriteOptions::controller(Self::NAME));
@@ -215,6 +260,19 @@ impl Controller for DatabaseServerController {
                     Ok(new)
                 };
                 store.update(&key, &options, change).await.map(drop)
+            }
+            ServerStep::CompareBaseSystems(builds) => {
+                let is_same = has_same_base(&*self.images, &builds).await?;
+                self.comparisons.record(desired.name(), builds, is_same);
+                Ok(())
+            }
+            ServerStep::HoldImage(failure) => {
+                let change = move |stored: &Object| {
+                    let (mut new, value) = (stored.clone(), serde_json::json!(failure).to_string());
+                    new.metadata.annotations.get_or_insert_default().insert(FAILED_IMAGE.into(), value);
+                    Ok(new)
+                };
+                store.update(&container_key(desired.name()), &options, change).await.map(drop)
             }
             ServerStep::Delete(key) => store
                 .delete(Deletion { key, preconditions: Preconditions::default() }, &options)
@@ -254,7 +312,15 @@ impl Controller for DatabaseServerController {
                 ready = Reason::Stopped;
             }
         }
-        let common = outcome.common_status(desired.deleting, observed.map(|_| ()), ready);
+        let mut common = outcome.common_status(desired.deleting, observed.map(|_| ()), ready);
+        let hold = observed.ok().filter(|_| is_in_sync).and_then(|observed| {
+            let rendering = Rendering { server: desired, accounts: &observed.accounts };
+            observed.image_change(&rendering)?.describe_hold(observed.digest.as_ref()?)
+        });
+        if hold.is_some() {
+            (common.summary, common.reason, common.message) =
+                (Some(Summary::Degraded), Some(Reason::JobFailed), hold);
+        }
         let conditions = vec![ready_condition(observed.map(|_| is_in_sync), &common)];
         StatusReport { status: DatabaseServerStatus { common, ..status }, conditions }
     }
@@ -276,7 +342,15 @@ impl Step for ServerStep {
             Self::Delete(key) => {
                 text!(DeleteObject, "Delete {kind} {name}", kind = key.kind, name = key.name)
             }
+            Self::CompareBaseSystems(_) => {
+                text!(CompareBaseSystems, "Compare the base systems of the PostgreSQL images")
+            }
+            Self::HoldImage(_) => text!(HoldServerImage, "Put the new image on hold"),
         }
+    }
+
+    fn is_slow(&self) -> bool {
+        matches!(self, Self::CompareBaseSystems(_))
     }
 
     fn event(&self) -> (&'static str, Text) {
@@ -288,6 +362,13 @@ impl Step for ServerStep {
             Self::Delete(key) => {
                 ("Deleted", text!(ObjectDeleted, "Deleted {kind} {name}", kind = key.kind, name = key.name))
             }
+            Self::CompareBaseSystems(_) => {
+                ("Updating", text!(BaseSystemsCompared, "Compared the base systems of the PostgreSQL images"))
+            }
+            Self::HoldImage(_) => (
+                "ImageHeld",
+                text!(ServerImageHeld, "Put the new image on hold because the indexes could not be rebuilt"),
+            ),
         }
     }
 }

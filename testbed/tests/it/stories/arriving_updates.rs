@@ -11,9 +11,10 @@ use hearth_kinds::Image;
 use serde_json::{Value, json};
 
 use super::new_versions::{check, edit, wait_for_status};
-use crate::test_server::{TestServer, app, on_fake, on_real, web_app};
+use crate::test_server::{TestServer, app, on_fake, web_app};
 
 mod busy_registry;
+mod collation;
 mod confirmations;
 
 const REPOSITORY: &str = "registry.home/notes";
@@ -157,6 +158,10 @@ fn fake_restore_notes_are_in_plans_that_replace_data() {
             let is_plan = plan.contains("Roll back app/notes") || plan.contains("would be restored");
             assert!(is_plan && plan.contains(NOTE) == expected, "{command}: {plan}");
         }
+
+        server.cli(&["uninstall", "notes", "--data", "--yes"]).await;
+        let report = read_output(server, &["backup", "restore", "home", "--yes"]).await;
+        assert!(report.contains("notes: Rescan the library afterward"), "{report}");
     });
 }
 
@@ -230,7 +235,7 @@ fn long_fake_dns_server_is_updated_without_the_registry() {
         machine.publish(&server.machine.image("web:1").await).unwrap();
         check(server).await;
         let plan = read_output(server, &["upgrade", "notes", "--dry-run"]).await;
-        assert!(plan.contains("DNS is interrupted") && plan.contains("REINDEX DATABASE"), "{plan}");
+        assert!(plan.contains("DNS is interrupted") && plan.contains("rebuilds the indexes"), "{plan}");
 
         // From the first stop on, no name resolves. That also holds for the way back.
         machine.hang(Op::StopContainer);
@@ -248,27 +253,5 @@ fn long_fake_dns_server_is_updated_without_the_registry() {
         server.cli(&["rollback", "notes", "--yes"]).await;
         server.wait_until_ready("notes").await;
         assert!(pulls > 0 && count_pulls(server) == pulls);
-    });
-}
-
-#[test]
-#[ignore = "long, and needs the real machine"]
-fn long_real_repair_in_the_manual_fixes_changed_collation() {
-    let read = |path: &str| fs::read_to_string(Path::new(env!("CARGO_MANIFEST_DIR")).join(path)).unwrap();
-    let (manual, story) =
-        (read("../docs/apps/updates.md"), read("tests/it/stories/arriving_updates/collation.sh"));
-    let repair = manual.split_once("```sql").unwrap().1.split_once("```").unwrap().0;
-    on_real(async |server| {
-        let db = json!({
-            "image": server.machine.image("postgres:1").await, "environment": ["POSTGRES_PASSWORD=secret"],
-            "volumes": ["./db:/var/lib/postgresql/data"],
-            "healthcheck": { "test": ["CMD", "pg_isready", "-h", "db"], "interval": "1s", "retries": 100 },
-        });
-        let mut notes = app("notes", &json!({ "db": db }));
-        notes["spec"]["slug"].take();
-        server.install(&notes).await;
-        let (machine, container) = (server.machine.real().unwrap(), server.docker_name("notes-db"));
-        let (code, output) = machine.exec(&container, &["sh", "-c", story.as_str(), "story", repair]).await;
-        assert_eq!(code, 0, "{output}");
     });
 }

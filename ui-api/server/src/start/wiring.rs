@@ -273,7 +273,7 @@ pub(super) fn add_app_controllers(
         AppController::new(store.on_all_nodes(), backends).with_packages(of_main.instance_files.clone());
     let apps = apps.with_settings(app_settings::load(config)).with_findings(findings).with_machines(machines);
     engine.add_with_slots(apps, INSTALL_SLOTS);
-    hearth_controllers::apps::shared_databases::add_server_controller(engine, store);
+    hearth_controllers::apps::shared_databases::add_server_controller(engine, store, backends);
 }
 
 /// Adds the controllers that an agent would run, for a machine that has none.

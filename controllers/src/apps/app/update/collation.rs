@@ -1,79 +1,123 @@
-//! Keeps an automatic update from moving PostgreSQL's data to another base system.
-//!
-//! PostgreSQL sorts text with the C library or ICU of its image. If a new build sorts differently, existing indexes
-//! silently miss rows, and no health check notices. Sort orders stay the same within one release of a distribution, so the
-//! releases of the old and the new image are compared. That happens after the pull, because a tag can move at any time.
+//! Finds the PostgreSQL services whose indexes a transaction has to [rebuild](reindex), and plans their jobs.
 
-use hearth_backends::BackendError;
+use hearth_charts::admit::Service;
 use hearth_engine::controller::StepError;
-use hearth_kinds::app::{UpdateHazard, UpdateTrigger};
 use hearth_kinds::image::DatabaseEngine;
 use hearth_meta::{Text, text};
 
-use super::databases::find_update;
+use super::data::only_state;
+use super::databases::{find_new_server, run_job};
 use super::journal::Transaction;
-use super::stages::Work;
+use super::stages::{Work, steps};
+use super::version::ServiceImage;
 use crate::apps::app::AppController;
+use crate::apps::app::children::Children;
 use crate::apps::app::observe::AppObservation;
 use crate::apps::app::render::Rendering;
 use crate::apps::app::step::AppStep;
-use crate::apps::database::can_change_collation;
-use crate::apps::image::pinned;
-use crate::support::errors::step_error;
-
-/// Distributions with fixed releases. Others, such as Wolfi, replace their libraries without changing their version.
-const DISTRIBUTIONS: [&str; 7] = ["debian", "ubuntu", "alpine", "rhel", "rocky", "almalinux", "ol"];
+use crate::apps::database::reindex::{self, Build};
 
 /// A PostgreSQL service whose image is replaced.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct ReplacedImage {
     service: String,
-    /// The reference and digest of the old and the new image.
-    images: [(String, String); 2],
+    /// The old and the new image.
+    builds: [Build; 2],
 }
 
-/// Returns `None` if the transaction can continue. Otherwise it compares the images first, or fails with their hazards.
+/// Records the services to reindex, and returns `None` if the transaction can continue. Otherwise it compares the images
+/// first, or fails because a failed rebuild could not be undone.
 pub(super) fn check(
     transaction: &mut Transaction,
     target: &Rendering<'_>,
     observed: &AppObservation,
 ) -> Option<Work> {
-    let replaced = list_replaced_images(transaction, target, observed);
+    let children = &observed.children;
+    let find_replaced = |service: &Service| find_replaced_image(transaction, target, service, children);
+    let replaced = Vec::from_iter(target.services().iter().filter_map(find_replaced));
     if replaced.is_empty() {
         return None;
     }
-    let Some(hazards) = &observed.updates.notes.collation else {
-        return Some(super::stages::steps(vec![AppStep::CompareBaseSystems(replaced)]));
+    let Some(changed) = &observed.updates.notes.collation else {
+        return Some(steps(vec![AppStep::CompareBaseSystems(replaced)]));
     };
-    let message = hazards.first()?.message.clone();
-    transaction.hazards.clone_from(hazards);
-    Some(Work::Failed(message))
+    let paths = only_state(transaction, transaction.from.data.keys().chain(transaction.to.data.keys()));
+    for service in changed {
+        let server = find_new_server(transaction, target, service, children)?;
+        if !paths.iter().any(|path| Some(target.volume_name(path).as_str()) == server.data_volume()) {
+            return Some(Work::Failed(text!(
+                ReindexNeedsState,
+                "The new PostgreSQL image of {service} may sort text differently, and Hearth only rebuilds indexes that it \
+                 can snapshot first. Store {path} in a data directory of class State (spec.data), or use a tag with the \
+                 same base system as the current image.",
+                path = server.data_path()
+            )));
+        }
+    }
+    transaction.reindexed.clone_from(changed);
+    None
 }
 
-/// Empty for an update that a user has requested, since its plan has named the risk.
-fn list_replaced_images(
+/// `None` if the service keeps its image, has no data yet, or gets new indexes anyway.
+fn find_replaced_image(
     transaction: &Transaction,
     target: &Rendering<'_>,
-    observed: &AppObservation,
-) -> Vec<ReplacedImage> {
+    service: &Service,
+    children: &Children,
+) -> Option<ReplacedImage> {
     let Transaction { from, to, .. } = transaction;
-    // The policy also starts an update without a request, if the old image is no longer available.
-    let replaces_lost_image = transaction.requests.is_empty() && !to.is_other_release(from);
-    if transaction.trigger != UpdateTrigger::Auto && !replaces_lost_image {
-        return Vec::new();
+    // A snapshot has the indexes of its own version, and a migration builds new ones.
+    if transaction.restore_from.is_some() || transaction.hazards.iter().any(|it| it.service == service.name) {
+        return None;
     }
-    let find_replaced = |service: &String| {
-        let server = find_update(transaction, target, service, &observed.children)?.old;
-        let (old, new) = (from.images.get(service)?, to.images.get(service)?);
-        let images =
-            [(old.reference.clone(), old.digest.clone()?), (new.reference.clone(), new.digest.clone()?)];
-        let is_at_risk = server.database.engine == DatabaseEngine::PostgreSQL
-            && server.keeps_data()
-            && old.digest != new.digest
-            && can_change_collation(&old.reference, &new.reference, true);
-        is_at_risk.then(|| ReplacedImage { service: service.clone(), images })
+    let server = find_new_server(transaction, target, &service.name, children)?;
+    let has_data =
+        server.keeps_data() && server.data_volume().is_none_or(|name| children.volume(name).is_some());
+    let new = to.images.get(&service.name)?;
+    // The service may have been renamed, or removed for a while.
+    let earlier = || from.images.iter().chain(&from.removed);
+    let shares_data = |old: &ServiceImage| {
+        old.writes.iter().any(|path| Some(target.volume_name(path).as_str()) == server.data_volume())
     };
-    to.changed_services(from).filter_map(find_replaced).collect()
+    let (_, old) = earlier()
+        .find(|(name, _)| **name == service.name)
+        .or_else(|| earlier().find(|(_, old)| shares_data(old)))?;
+    let build = |image: &ServiceImage| {
+        Some(Build { reference: image.reference.clone(), digest: image.digest.clone()? })
+    };
+    let builds = [build(old)?, build(new)?];
+    let is_at_risk =
+        server.database.engine == DatabaseEngine::PostgreSQL && has_data && old.digest != new.digest;
+    is_at_risk.then(|| ReplacedImage { service: service.name.clone(), builds })
+}
+
+/// Runs one job at a time, in the stage `Migrating`.
+pub(super) fn rebuild_indexes(
+    transaction: &Transaction,
+    target: &Rendering<'_>,
+    children: &Children,
+) -> Work {
+    for service in &transaction.reindexed {
+        let failure = |cause: Text| {
+            Work::Failed(text!(
+                ReindexFailed,
+                "Could not rebuild the indexes of the {service} database: {cause}"
+            ))
+        };
+        let job = find_new_server(transaction, target, service, children).and_then(|it| reindex::job(&it));
+        let Some(job) = job else {
+            return failure(text!(
+                ChangedDuringMigration,
+                "its container or image changed during the migration"
+            ));
+        };
+        match run_job(service, ("reindex", job), reindex::describe_failure, target, children) {
+            Work::Done => {}
+            Work::Failed(cause) => return failure(cause),
+            pending @ Work::Pending(_) => return pending,
+        }
+    }
+    Work::Done
 }
 
 impl AppController {
@@ -82,84 +126,13 @@ impl AppController {
         replaced: &[ReplacedImage],
         uid: &str,
     ) -> Result<(), StepError> {
-        let mut hazards = Vec::new();
-        for ReplacedImage { service, images: [old, new] } in replaced {
-            let (old, new) = (self.find_base_system(old).await?, self.find_base_system(new).await?);
-            if let Some(message) = describe_change(service, old, new) {
-                hazards.push(UpdateHazard { service: service.clone(), message, can_migrate: false });
+        let mut changed = Vec::new();
+        for ReplacedImage { service, builds } in replaced {
+            if !reindex::has_same_base(&*self.images, builds).await? {
+                changed.push(service.clone());
             }
         }
-        self.notes.record_collation(uid, hazards);
+        self.notes.record_collation(uid, changed);
         Ok(())
-    }
-
-    async fn find_base_system(
-        &self,
-        (reference, digest): &(String, String),
-    ) -> Result<Option<String>, StepError> {
-        // An image that was never pushed is pinned by its ID.
-        for name in [pinned(reference, digest), digest.clone()] {
-            match self.images.read_os_release(&name).await {
-                Ok(Some(os_release)) => return Ok(parse_release(&os_release)),
-                Err(error @ BackendError::Unavailable(_)) => return Err(step_error(error)),
-                // The user decides about an image that cannot be read.
-                Ok(None) | Err(_) => {}
-            }
-        }
-        Ok(None)
-    }
-}
-
-fn describe_change(service: &str, old: Option<String>, new: Option<String>) -> Option<Text> {
-    match old.zip(new) {
-        Some((old, new)) if old == new => None,
-        Some((old, new)) => Some(text!(
-            PostgresBaseChanges,
-            "The new PostgreSQL image of {service} is based on {new} instead of {old}, so it may sort text differently. \
-             Install this update manually, and then rebuild the indexes as the update plan describes"
-        )),
-        None => Some(text!(
-            PostgresBaseUnknown,
-            "Hearth cannot tell whether the new PostgreSQL image of {service} has the same base system, so it may sort \
-             text differently. Install this update manually, and then rebuild the indexes as the update plan describes"
-        )),
-    }
-}
-
-/// The distribution and its release, such as `debian 13` or `alpine 3.22`. A third number is only a patch level.
-fn parse_release(os_release: &str) -> Option<String> {
-    let find = |key: &str| {
-        let value = os_release.lines().find_map(|line| line.strip_prefix(key)?.strip_prefix('='))?;
-        Some(value.trim().trim_matches(['"', '\'']))
-    };
-    let distribution = find("ID").filter(|id| DISTRIBUTIONS.contains(id))?;
-    let version = find("VERSION_ID")?;
-    // Development versions, such as Alpine's `3.23.0_alpha20250612`, keep changing.
-    let is_release = version.len() <= 16 && version.split('.').all(|number| number.parse::<u32>().is_ok());
-    is_release.then(|| format!("{distribution} {}", version.split('.').take(2).collect::<Vec<_>>().join(".")))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::{describe_change, parse_release};
-
-    #[test]
-    fn only_the_same_fixed_release_keeps_the_collation() {
-        let debian = |version: &str| format!("NAME=\"Debian\"\nVERSION_ID=\"{version}\"\nID=debian\n");
-        let alpine = |version: &str| format!("ID_LIKE=none\r\nID=alpine\r\nVERSION_ID={version}\r\n");
-        let twice = |text: &str| (text.to_owned(), text.to_owned());
-        for ((old, new), expected) in [
-            (twice(&debian("13")), None),
-            ((alpine("3.22.0"), alpine("3.22.2")), None),
-            ((debian("12"), debian("13")), Some("PostgresBaseChanges")),
-            ((alpine("3.21.4"), alpine("3.22.0")), Some("PostgresBaseChanges")),
-            (twice(&alpine("3.23.0_alpha20250612")), Some("PostgresBaseUnknown")),
-            (twice("ID=debian\n"), Some("PostgresBaseUnknown")),
-            (twice("ID=wolfi\nVERSION_ID=20230201\n"), Some("PostgresBaseUnknown")),
-            ((String::new(), debian("13")), Some("PostgresBaseUnknown")),
-        ] {
-            let change = describe_change("db", parse_release(&old), parse_release(&new));
-            assert_eq!(change.as_ref().and_then(|text| text.code()), expected, "{old} to {new}");
-        }
     }
 }

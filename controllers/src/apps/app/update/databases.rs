@@ -6,6 +6,7 @@ use hearth_backends::images::ObservedImage;
 use hearth_charts::admit::Service;
 use hearth_engine::controller::{Plan, Wait};
 use hearth_kinds::app::UpdateHazard;
+use hearth_kinds::image::ImageDatabase;
 use hearth_kinds::{Container, ContainerSpec, ContainerStatus, Power};
 use hearth_meta::{Reason, Summary, Text, text};
 
@@ -47,18 +48,21 @@ pub(super) fn migrate(transaction: &Transaction, target: &Rendering<'_>, childre
             );
         };
         for job in jobs {
-            match run_job(service, job, target, children) {
+            match run_job(service, job, migration::describe_failure, target, children) {
                 Work::Done => {}
-                unfinished => return unfinished,
+                Work::Failed(cause) => return failure(service, cause),
+                pending @ Work::Pending(_) => return pending,
             }
         }
     }
     Work::Done
 }
 
-fn run_job(
+/// A failure has only its cause, which `describe_exit` derives from the exit code.
+pub(super) fn run_job(
     service: &str,
     (action, spec): (&str, ContainerSpec),
+    describe_exit: fn(Option<i64>) -> Text,
     target: &Rendering<'_>,
     children: &Children,
 ) -> Work {
@@ -78,10 +82,10 @@ fn run_job(
     match job.current_status().filter(|_| !job.is_terminating()) {
         Some(status) if status.completed_at.is_some() => Work::Done,
         Some(status) if has_failed(status) && status.state.as_deref() != Some("running") => {
-            failure(service, migration::describe_failure(status.exit_code))
+            Work::Failed(describe_exit(status.exit_code))
         }
         Some(status) if has_failed(status) || status.common.summary == Some(Summary::NeedsYou) => {
-            failure(service, status.common.message.clone().unwrap_or_default())
+            Work::Failed(status.common.message.clone().unwrap_or_default())
         }
         _ => {
             let wait = Wait::new(
@@ -98,26 +102,42 @@ fn failure(service: &str, cause: Text) -> Work {
 }
 
 /// `None` unless the service is a known database before and after the update.
-pub(super) fn find_update(
+fn find_update(
     transaction: &Transaction,
     target: &Rendering<'_>,
     name: &str,
     children: &Children,
 ) -> Option<DatabaseUpdate> {
-    let service = target.services().iter().find(|service| service.name == name && !service.job)?;
     let stored = children.container(&target.container_name(name))?;
-    let by_tag = |reference: &str| find_database(reference, &ObservedImage::default());
-    let observed = stored.status.as_ref().and_then(|status| status.database.clone());
-    let old = observed.or_else(|| by_tag(&transaction.from.images.get(name)?.reference))?;
+    Some(DatabaseUpdate {
+        old: Server { database: find_old_database(transaction, name, stored)?, spec: stored.spec.clone() },
+        new: find_new_server(transaction, target, name, children)?,
+        new_reference: target.services().iter().find(|service| service.name == name)?.image.clone(),
+    })
+}
 
+fn find_old_database(transaction: &Transaction, name: &str, stored: &Container) -> Option<ImageDatabase> {
+    let observed = stored.status.as_ref().and_then(|status| status.database.clone());
+    observed.or_else(|| find_by_tag(&transaction.from.images.get(name)?.reference))
+}
+
+fn find_by_tag(reference: &str) -> Option<ImageDatabase> {
+    find_database(reference, &ObservedImage::default())
+}
+
+/// `None` unless the service is a known database after the update.
+pub(super) fn find_new_server(
+    transaction: &Transaction,
+    target: &Rendering<'_>,
+    name: &str,
+    children: &Children,
+) -> Option<Server> {
+    let service = target.services().iter().find(|service| service.name == name && !service.job)?;
     let digest = transaction.to.pinned_image(name)?.digest.clone()?;
     let images = children.images.iter().filter_map(|image| image.status.as_ref());
     let pulled = images.filter(|it| it.pinned_id() == Some(&digest)).find_map(|it| it.database.clone());
-    let unchanged = (stored.spec.image.digest == digest).then(|| old.clone());
-    let new = unchanged.or(pulled).or_else(|| by_tag(&service.image))?;
-    Some(DatabaseUpdate {
-        old: Server { database: old, spec: stored.spec.clone() },
-        new: Server { database: new, spec: container(target, service, digest).spec },
-        new_reference: service.image.clone(),
-    })
+    let stored = children.container(&target.container_name(name)).filter(|it| it.spec.image.digest == digest);
+    let unchanged = stored.and_then(|stored| find_old_database(transaction, name, stored));
+    let database = unchanged.or(pulled).or_else(|| find_by_tag(&service.image))?;
+    Some(Server { database, spec: container(target, service, digest).spec })
 }

@@ -30,13 +30,21 @@ pub(super) enum Health {
 
 /// Whether the statuses of the containers say nothing about the version, because Hearth cannot see or start them.
 pub(in crate::apps::app) fn is_suspended(children: &Children) -> bool {
-    let children = ["Container", "Volume", "Network"].into_iter().flat_map(|kind| children.of_kind(kind));
-    children.filter_map(|child| child.status.as_ref()?.reason).any(|reason| {
-        matches!(
-            reason,
-            Reason::BackendUnavailable | Reason::AgentUnavailable | Reason::Paused | Reason::ObserveOnly
-        )
-    })
+    let parts = ["Container", "Volume", "Network"].into_iter().flat_map(|kind| children.of_kind(kind));
+    is_database_rebuilt(children)
+        || parts.filter_map(|child| child.status.as_ref()?.reason).any(|reason| {
+            matches!(
+                reason,
+                Reason::BackendUnavailable | Reason::AgentUnavailable | Reason::Paused | Reason::ObserveOnly
+            )
+        })
+}
+
+/// Whether a shared server is stopped while it rebuilds its indexes, which the pull for this very update may have caused.
+pub(super) fn is_database_rebuilt(children: &Children) -> bool {
+    children
+        .of_kind("Database")
+        .any(|it| it.status.as_ref().is_some_and(|it| it.reason == Some(Reason::Starting)))
 }
 
 /// When the last service has had its time, even if each has to wait for the one before.

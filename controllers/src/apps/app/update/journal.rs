@@ -79,6 +79,9 @@ pub(in crate::apps::app) struct Transaction {
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub(in crate::apps::app) needs_repair_if_reverted: bool,
     pub(super) hazards: Vec<UpdateHazard>,
+    /// The PostgreSQL services whose indexes are rebuilt, because their base system changes.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub(super) reindexed: Vec<String>,
     /// Unchanged services that were failing before, and so say nothing about the new version.
     pub(super) failing_before: Vec<String>,
     /// Whether the pull found only what runs already or is held back.
@@ -119,6 +122,7 @@ impl Transaction {
             restore_from: None,
             needs_repair_if_reverted: false,
             hazards: Vec::new(),
+            reindexed: Vec::new(),
             failing_before: Vec::new(),
             is_needless: false,
             cancellation: None,

@@ -86,7 +86,9 @@ fn next_stage(transaction: &Transaction, event: &Event) -> Stage {
         (Checking, Done) if has_state => Stopping,
         (Stopping, Done) if transaction.restore_from.is_some() => Restoring,
         (Stopping, Done) => Snapshotting,
-        (Snapshotting, Done) if !transaction.hazards.is_empty() => Migrating,
+        (Snapshotting, Done) if !transaction.hazards.is_empty() || !transaction.reindexed.is_empty() => {
+            Migrating
+        }
         (Checking | Snapshotting | Migrating | Restoring, Done) => Starting,
         (Starting, Done) => Reopening(Succeeded),
 

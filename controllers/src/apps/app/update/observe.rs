@@ -5,7 +5,6 @@ use std::collections::BTreeMap;
 use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use hearth_engine::controller::{Desired, Unavailable};
-use hearth_kinds::app::UpdateHazard;
 use hearth_kinds::{App, Power};
 use hearth_meta::labels::PULL_REQUESTED_AT;
 use hearth_meta::{Problem, Text, Timestamp, text};
@@ -50,7 +49,7 @@ pub(super) struct StageNotes {
     /// Whether the data can be copied.
     pub(super) space: Option<Result<(), Text>>,
     /// The PostgreSQL services whose collation may change, once their images have been compared.
-    pub(super) collation: Option<Vec<UpdateHazard>>,
+    pub(super) collation: Option<Vec<String>>,
 }
 
 /// By the uid of the App.
@@ -64,9 +63,9 @@ impl NotesByApp {
         }
     }
 
-    pub(super) fn record_collation(&self, uid: &str, hazards: Vec<UpdateHazard>) {
+    pub(super) fn record_collation(&self, uid: &str, services: Vec<String>) {
         if let Some(notes) = self.lock().get_mut(uid) {
-            notes.collation = Some(hazards);
+            notes.collation = Some(services);
         }
     }
 

@@ -13,7 +13,7 @@ use hearth_meta::{Reason, Summary, Text, Timestamp, text};
 
 use super::data::{FAILED, only_state, restored_paths, state_paths};
 use super::databases::migrate;
-use super::health::{Health, final_deadline, is_any_working, is_suspended, judge};
+use super::health::{Health, final_deadline, is_any_working, is_database_rebuilt, is_suspended, judge};
 use super::images::{needed_images, resolve};
 use super::journal::Transaction;
 use super::machine::Stage;
@@ -62,7 +62,11 @@ pub(super) fn work(transaction: &mut Transaction, desired: &Desired<App>, observ
         (Stage::Pulling, Some(target)) => pull(transaction, target, observed),
         (Stage::Checking, Some(target)) => check(transaction, &observed.render(target), observed),
         (Stage::Migrating, Some(target)) => {
-            migrate(transaction, &observed.render(target), &observed.children)
+            let (target, children) = (observed.render(target), &observed.children);
+            match migrate(transaction, &target, children) {
+                Work::Done => super::collation::rebuild_indexes(transaction, &target, children),
+                work => work,
+            }
         }
         (Stage::Starting, Some(target)) => start(transaction, &observed.render(target), observed),
     }
@@ -199,6 +203,12 @@ fn stop(desired: &Desired<App>, children: &Children) -> Work {
 
 fn save_databases(observed: &AppObservation) -> Work {
     let children = &observed.children;
+    if is_database_rebuilt(children) {
+        return Work::Pending(wait_for(
+            children.of_kind("Database"),
+            text!(DatabaseAwaited, "Waiting for the database"),
+        ));
+    }
     match plan_dump(observed) {
         Some(plan) => Work::Pending(plan),
         None => {

@@ -7,11 +7,11 @@ use serde_json::{Value, json};
 
 use super::super::new_versions::{check, edit, wait_for_status};
 use super::{REPOSITORY, publish, read_output, upgrade_to};
-use crate::test_server::{TestServer, app, on_fake, on_real};
+use crate::test_server::{TestServer, on_fake};
 use crate::third_party_controller::client;
 
 /// Turns on automatic updates with a window that is open in every time zone, and moves the clock to the next night.
-async fn open_window(server: &TestServer) {
+pub(super) async fn open_window(server: &TestServer) {
     let since_midnight = server.store().clock().now().as_second().unsigned_abs() % 86_400;
     server.advance_clock(Duration::from_secs(86_400 - since_midnight + 190 * 60));
     let auto = json!({ "policy": "Auto", "window": { "start": "00:00", "end": "23:59" } });
@@ -58,66 +58,4 @@ fn fake_update_waits_for_confirmation_if_package_says_so() {
         let status = wait_for_status(server, "/update/toVersion", "1.0.0-3").await;
         assert_eq!(status["update"]["trigger"], "Auto");
     });
-}
-
-/// PostgreSQL gets one new build on the same Debian release, and then one on the next release.
-async fn hold_postgres_on_new_base(server: &TestServer) {
-    let image = server.machine.image("postgres:1").await;
-    let rebuild = async |release: u32| {
-        let os_release = format!("ID=debian\nVERSION_ID={release}\n");
-        match server.machine.fake() {
-            Some(machine) => machine.publish_on_system(&image, &os_release).unwrap(),
-            None => server.machine.real().unwrap().rebuild_image("postgres:1", &os_release).await,
-        }
-    };
-    rebuild(12).await;
-    let db = json!({
-        "image": image, "environment": ["POSTGRES_PASSWORD=secret"], "volumes": ["./db:/var/lib/postgresql/data"],
-        "healthcheck": { "test": ["CMD", "true"], "interval": "1s" },
-    });
-    let web_image = server.machine.image("web:1").await;
-    let web = json!({
-        "image": web_image, "expose": ["8080"], "stop_grace_period": "1s",
-        "healthcheck": { "test": ["CMD", "true"], "interval": "1s" },
-    });
-    let mut notes = app("notes", &json!({ "web": web, "db": db }));
-    notes["spec"]["mainService"] = "web".into();
-    server.install(&notes).await;
-    let running = || server.get("Container", "notes-db")["spec"]["image"]["digest"].take();
-    let first = running();
-
-    rebuild(12).await;
-    check(server).await;
-    open_window(server).await;
-    wait_for_status(server, "/update/phase", "Succeeded").await;
-    let (patched, container) = (running(), server.container_id("notes-db").await);
-    assert_ne!(patched, first);
-
-    rebuild(13).await;
-    check(server).await;
-    open_window(server).await;
-    wait_for_status(server, "/update/phase", "Aborted").await;
-    assert_eq!(server.container_id("notes-db").await, container);
-    let cause = read_output(server, &["why", "app/notes"]).await;
-    assert!(cause.contains("based on debian 13 instead of debian 12"), "{cause}");
-    let plan = read_output(server, &["upgrade", "notes", "--dry-run"]).await;
-    assert!(plan.contains("debian 13") && plan.contains("REINDEX DATABASE"), "{plan}");
-
-    // A newer image of another service neither releases the hold nor hides the repair.
-    server.machine.move_tag(&web_image, "web:2").await;
-    let plan = read_output(server, &["upgrade", "notes", "--dry-run"]).await;
-    assert!(plan.contains("needs your confirmation") && plan.contains("REINDEX DATABASE"), "{plan}");
-    server.cli(&["upgrade", "notes", "--yes"]).await;
-    assert_ne!(running(), patched);
-}
-
-#[test]
-fn fake_postgres_on_new_base_is_not_installed_unasked() {
-    on_fake(async |server| hold_postgres_on_new_base(server).await);
-}
-
-#[test]
-#[ignore = "long, and needs the real machine"]
-fn long_real_postgres_on_new_base_is_not_installed_unasked() {
-    on_real(async |server| hold_postgres_on_new_base(server).await);
 }

@@ -1,7 +1,6 @@
-//! Side effects of replacing an app's images that its plan has to name: a changed collation, and an outage of DNS.
+//! Side effects of replacing an app's images that its plan has to name: rebuilt indexes, and an outage of DNS.
 
 use hearth_api::update::{ImageChange, VersionChange};
-use hearth_controllers::apps::app::outline;
 use hearth_controllers::apps::database::can_change_collation;
 use hearth_engine::{Key, Store};
 use hearth_kinds::image::DatabaseEngine;
@@ -22,34 +21,19 @@ pub(crate) fn about_collation(store: &Store, app: &App, change: &VersionChange) 
             app.spec.databases.iter().find(|it| service.strip_suffix("-data") == Some(it.name.as_str()));
         Some(match shared {
             Some(database) => text!(
-                SharedCollationMayChange,
-                "The shared PostgreSQL server of the database {name} restarts with a new image, which can sort text \
-                 differently. Its default collation is not affected. If one of its apps uses another collation, run \
-                 `REINDEX DATABASE` in that app's database afterward; see \"Collation changes\" in the manual.",
+                SharedIndexesMayBeRebuilt,
+                "The shared PostgreSQL server of the database {name} restarts with a new image. If its base system has \
+                 changed, Hearth first rebuilds the indexes, and all apps that use the server have to wait.",
                 name = database.name
             ),
             None => text!(
-                CollationMayChange,
-                "The PostgreSQL image of {service} changes and can sort text differently (collation), so that queries \
-                 miss rows. Afterward, run `REINDEX DATABASE` and `ALTER DATABASE … REFRESH COLLATION VERSION` in each \
-                 database; \"Collation changes\" in the manual has the commands."
+                IndexesMayBeRebuilt,
+                "If the new PostgreSQL image of {service} has another base system, Hearth rebuilds the indexes before the \
+                 app starts, which makes the downtime longer."
             ),
         })
     };
     change.images.iter().filter(|_| !change.data.is_empty()).filter_map(note).collect()
-}
-
-/// Whether a new package brings a PostgreSQL tag that needs the note above. No policy installs that unread.
-pub(crate) fn has_new_postgres_tag(store: &Store, installed: &App, planned: &App) -> bool {
-    // A planned App has no UID yet, which admission may need.
-    let planned = App { spec: planned.spec.clone(), ..installed.clone() };
-    let (Some(old), Some(new)) = (outline(installed), outline(&planned)) else { return false };
-    new.images.iter().any(|(service, to)| {
-        old.images.get(service).is_some_and(|from| {
-            from.split('@').next() != to.split('@').next()
-                && can_change_collation(from, to, runs_postgres(store, installed, service))
-        })
-    })
 }
 
 pub(crate) fn about_dns(app: &App) -> Option<Text> {

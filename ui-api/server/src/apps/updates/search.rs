@@ -24,7 +24,6 @@ use crate::apps::catalog::Entries;
 use crate::apps::install::observe::Observer;
 use crate::apps::install::origin::Origin;
 use crate::apps::install::{OWN_FILE, docker_version, upgrade, versions};
-use crate::apps::update_plan::cautions;
 
 /// The images of a new app were just pulled, and a machine that has just started may have no network yet.
 const FIRST_DELAY: Duration = Duration::from_secs(30 * 60);
@@ -327,12 +326,6 @@ impl Updater {
             return Some(text!(
                 AppDeclaredInFile,
                 "The app is declared in {file}; edit that file to update the app."
-            ));
-        }
-        if cautions::has_new_postgres_tag(&self.store, app, &plan.app) {
-            return Some(text!(
-                UpdateMayChangeCollation,
-                "This update can change PostgreSQL's collation; the update plan explains how to rebuild the indexes."
             ));
         }
         let dry_run = WriteOptions { dry_run: true, ..WriteOptions::controller("updates") };

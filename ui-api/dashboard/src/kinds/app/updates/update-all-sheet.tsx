@@ -2,7 +2,6 @@ import { useQueries } from '@tanstack/react-query';
 import type { App } from '../../../api/resources';
 import { requestUpdate, type UpdatePlan } from '../../../api/updates';
 import { useAction } from '../../../components/use-action';
-import { codeOf } from '../../../texts/server';
 import { t } from '../../../texts/texts';
 import { Button } from '../../../ui/button';
 import { Fact, Facts } from '../../../ui/facts';
@@ -18,11 +17,6 @@ const texts = t.update.all;
 function obstacleOf({ confirmations, grants, hazards, problems }: UpdatePlan): string | undefined {
   if (confirmations?.[0]) return confirmations[0];
   return grants.length > 0 ? t.update.offer.asksMore : (hazards[0] ?? problems[0])?.message;
-}
-
-/** This sheet shows no other notes, but this one names a repair that is needed after the update. */
-function collationNote(plan?: UpdatePlan): string | undefined {
-  return plan?.notes.find((_, index) => codeOf(plan.notesCoded?.[index]) === 'CollationMayChange');
 }
 
 /** An app that is refused does not keep the others from being updated. */
@@ -55,11 +49,7 @@ export function UpdateAllSheet({ apps, onClose }: { apps: App[]; onClose: () => 
     <Sheet isOpen onClose={onClose} title={texts.title} subtitle={texts.safety}>
       <Facts>
         {rows.map(({ app, plan, obstacle }) => (
-          <Fact
-            key={app.metadata.uid}
-            label={appName(app)}
-            note={obstacle ?? collationNote(plan) ?? app.status?.available?.message}
-          >
+          <Fact key={app.metadata.uid} label={appName(app)} note={obstacle ?? app.status?.available?.message}>
             {obstacle ? <Mark name="need">{texts.leftOut}</Mark> : plan ? versionLines(plan)[0] : <Loading lines={1} />}
           </Fact>
         ))}
