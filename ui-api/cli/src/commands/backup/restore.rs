@@ -81,8 +81,9 @@ pub(super) struct Restore {
 
 /// Skip restoring a folder or an app, and resume its backups.
 ///
-/// After a failed restore or a lost disk, Hearth pauses the item's backups until its files are back. This command
-/// resumes them with the item's current contents. Existing backups are kept, but expire as usual.
+/// After a failed restore or a lost disk, Hearth pauses the item's backups and stops the apps that use it until its
+/// files are back. This command resumes both with the item's current contents. Existing backups are kept, but expire as
+/// usual.
 #[derive(Debug, Args)]
 #[command(after_help = "Examples:\n  hearth backup give-up folder/films")]
 pub(super) struct GiveUp {

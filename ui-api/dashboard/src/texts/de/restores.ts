@@ -81,6 +81,7 @@ export const restores: Translation['restores'] = {
     restore: 'Sicherung wählen',
     giveUp: 'Nicht wiederherstellen',
     question: (name) => `${name} ohne Wiederherstellung behalten?`,
-    effect: 'Ab jetzt wird wieder gesichert. Die Sicherungen mit den früheren Dateien können dann verfallen.',
+    effect:
+      'Apps, die diese Dateien verwenden, starten ohne sie. Ab jetzt wird wieder gesichert. Die Sicherungen mit den früheren Dateien können dann verfallen.',
   },
 };

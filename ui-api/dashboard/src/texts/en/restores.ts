@@ -78,6 +78,7 @@ export const restores = {
     restore: 'Choose a backup',
     giveUp: 'Skip restore',
     question: (name: string) => `Keep ${name} without restoring its files?`,
-    effect: 'Backups will resume. Older backups that contain the original files may then expire.',
+    effect:
+      'Apps that use these files will start without them. Backups will resume. Older backups that contain the original files may then expire.',
   },
 };

@@ -80,6 +80,7 @@ export const restores: Translation['restores'] = {
     restore: 'Elegir una copia',
     giveUp: 'No restaurar',
     question: (name) => `¿Conservar ${name} sin restaurar sus archivos?`,
-    effect: 'Desde ahora se vuelve a copiar. Las copias con sus archivos anteriores podrán caducar.',
+    effect:
+      'Las apps que usan estos archivos se iniciarán sin ellos. Desde ahora se vuelve a copiar. Las copias con sus archivos anteriores podrán caducar.',
   },
 };

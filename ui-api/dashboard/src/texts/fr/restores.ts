@@ -79,6 +79,7 @@ export const restores: Translation['restores'] = {
     restore: 'Choisir une sauvegarde',
     giveUp: 'Ne pas restaurer',
     question: (name) => `Garder ${name} sans restaurer ses fichiers ?`,
-    effect: 'Les sauvegardes reprennent. Celles qui ont ses anciens fichiers pourront alors expirer.',
+    effect:
+      'Les applis qui utilisent ces fichiers démarreront sans eux. Les sauvegardes reprennent. Celles qui ont ses anciens fichiers pourront alors expirer.',
   },
 };
