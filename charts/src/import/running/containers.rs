@@ -134,8 +134,7 @@ pub(super) fn container_name<'a>(inspected: &Inspected<'a>) -> &'a str {
 fn service(inspected: &Inspected<'_>, is_any_running: bool) -> Value {
     let Inspected { container, image, reference, .. } = inspected;
     let (config, host, defaults) = (&container["Config"], &container["HostConfig"], &image["Config"]);
-    let own_variables =
-        items(&config["Env"]).filter(|it| items(&defaults["Env"]).all(|default| default != *it));
+    let own_variables = own_variables(&config["Env"], &defaults["Env"]).into_iter();
     let own_labels = entries(&config["Labels"]).filter(|(name, value)| {
         !name.starts_with("com.docker.") && defaults["Labels"].get(name) != Some(value)
     });
@@ -168,6 +167,21 @@ fn service(inspected: &Inspected<'_>, is_any_running: bool) -> Value {
     add_host_settings(&mut service, host);
     add_networks(&mut service, container);
     service
+}
+
+/// The variables that the user set, even to the image's default, which a later image may change.
+///
+/// Docker lists them first, and appends the image's other variables in the image's order.
+fn own_variables<'a>(variables: &'a Value, defaults: &Value) -> Vec<&'a Value> {
+    let (mut own, defaults) = (Vec::from_iter(items(variables)), Vec::from_iter(items(defaults)));
+    for default in defaults.iter().rev() {
+        own.pop_if(|last| **last == **default);
+    }
+    // A tool that recreates containers may have passed all of the image's variables, including its versions.
+    if own.iter().any(|it| text(it).starts_with("PATH=") && defaults.contains(it)) {
+        own.retain(|it| !defaults.contains(it));
+    }
+    own
 }
 
 /// Docker lists them in a random order, and a plan must be the same when it is confirmed.

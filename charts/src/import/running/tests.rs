@@ -102,6 +102,28 @@ fn containers_keep_settings_data_and_passwords() {
 }
 
 #[test]
+fn variable_that_repeats_image_default_is_kept() {
+    let image = json!({ "Config": { "Env": ["PATH=/bin", "MODE=prod", "VERSION=1"] } });
+    for (variables, expected) in [
+        (json!(["MODE=prod", "PATH=/bin", "VERSION=1"]), json!({ "MODE": "prod" })),
+        (json!(["VERSION=1", "A=b", "PATH=/bin", "MODE=prod"]), json!({ "A": "b", "VERSION": "1" })),
+        (json!(["MODE=prod", "PATH=/opt", "VERSION=1"]), json!({ "MODE": "prod", "PATH": "/opt" })),
+        (json!(["PATH=/bin", "MODE=prod", "VERSION=1"]), Value::Null),
+        // A tool has copied the image's variables.
+        (json!(["MODE=prod", "PATH=/bin", "VERSION=1", "Z=1"]), json!({ "Z": "1" })),
+    ] {
+        let container = container("web", json!({ "Image": "web:1", "Env": variables }), json!({}), json!([]));
+        let inspected =
+            Inspected { container: &container, image: &image, reference: "web:1", internal_networks: &[] };
+        assert_eq!(
+            containers::model(&[inspected]).0["services"]["web"]["environment"],
+            expected,
+            "{variables}"
+        );
+    }
+}
+
+#[test]
 fn container_that_needs_the_machine_is_refused() {
     let config = json!({ "Image": "monitor:1", "Cmd": ["serve"] });
     let root = json!([{ "Type": "bind", "Source": "/", "Destination": "/host", "RW": false }]);
