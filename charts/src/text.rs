@@ -97,6 +97,15 @@ pub fn decode(bytes: &[u8]) -> Result<String, TextError> {
     Ok(text)
 }
 
+/// Whether this is the placeholder that Git stores for a file in Git LFS.
+#[must_use]
+pub fn is_lfs_pointer(bytes: &[u8]) -> bool {
+    const MAX_POINTER_BYTES: usize = 1024;
+    let text = str::from_utf8(bytes).ok().filter(|text| text.len() < MAX_POINTER_BYTES).unwrap_or_default();
+    text.starts_with("version https://git-lfs.github.com/spec/")
+        && ["oid sha256:", "size "].iter().all(|key| text.lines().any(|line| line.starts_with(key)))
+}
+
 /// Also returns whether all bytes were valid.
 fn from_utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> (String, bool) {
     let units: Vec<u16> = bytes.chunks(2).map(|pair| pair.try_into().map_or(0, unit)).collect();

@@ -128,6 +128,17 @@ pub(super) fn find_files(conversion: &Conversion<'_>, source: &str) -> Vec<(Stri
         .collect()
 }
 
+/// Rejects a placeholder of Git LFS among the results of [`find_files`].
+pub(super) fn check_lfs(source: &str, files: &[(String, String)]) -> Result<(), String> {
+    let pointer = files.iter().find(|(_, content)| crate::text::is_lfs_pointer(content.as_bytes()));
+    pointer.map_or(Ok(()), |(rest, _)| {
+        Err(format!(
+            "`{}{rest}` is a Git LFS pointer instead of the file's content; run `git lfs pull`, and try again",
+            local(source).unwrap_or(source)
+        ))
+    })
+}
+
 /// Whether a folder has content that cannot be part of a compose file.
 pub(super) fn has_other_content(conversion: &Conversion<'_>, source: &str) -> bool {
     local(source).is_some_and(|local| conversion.request.files.contains_key(&format!("{local}/")))

@@ -3,7 +3,7 @@
 use hearth_meta::{Text, text};
 
 use super::ServiceConverter;
-use crate::import::mounted_files::find_files;
+use crate::import::mounted_files::{check_lfs, find_files};
 use crate::import::variables::names;
 use crate::import::{items_of, render, text_of, values};
 use crate::node::Node;
@@ -48,6 +48,7 @@ impl ServiceConverter<'_, '_> {
         }
         let file = text_of(entry, "file");
         let found = find_files(self.conversion, file).pop().filter(|(inner, _)| inner.is_empty());
+        check_lfs(file, found.as_slice())?;
         if self.key == "configs" {
             return found
                 .map(|(_, content)| content)

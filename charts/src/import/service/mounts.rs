@@ -5,7 +5,7 @@ use hearth_meta::text;
 use super::ServiceConverter;
 use crate::admit::{LOCAL_TIME, has_moved_data};
 use crate::compose::path;
-use crate::import::mounted_files::{self, find_files};
+use crate::import::mounted_files::{self, check_lfs, find_files};
 use crate::import::report::UnsupportedReason;
 use crate::import::volumes::{self, HostPath, is_under};
 use crate::import::{SOURCE_FOLDER, images, items_of, render, siblings, text_of};
@@ -228,6 +228,9 @@ impl ServiceConverter<'_, '_> {
     fn mount_own(&mut self, mount: Mount<'_>) {
         let Mount { source, target, read_only } = mount;
         let files = self.find_files_or_substitute(source);
+        if let Err(reason) = check_lfs(source, &files) {
+            return self.reject(reason);
+        }
         if let [(inner, content)] = files.as_slice()
             && inner.is_empty()
         {

@@ -152,3 +152,15 @@ fn published_files_keep_their_values_and_header() {
         assert_eq!(paste(&text).compose.lines().next(), text.lines().next());
     }
 }
+
+#[test]
+fn git_lfs_pointer_is_rejected() {
+    let pointer = "version https://git-lfs.github.com/spec/v1\noid sha256:0a\nsize 12\n";
+    for compose in [
+        "services: {web: {image: sample/web, volumes: ['./site:/www:ro']}}",
+        "{services: {web: {image: sample/web, configs: [a]}}, configs: {a: {file: site/a}}}",
+    ] {
+        let rejected = imported(compose, &[("site/a", pointer)]).report.rejected;
+        assert!(rejected.iter().any(|it| it.reason.contains("`site/a` is a Git LFS pointer")), "{compose}");
+    }
+}

@@ -180,6 +180,12 @@ impl Package<'_> {
                           them in spec.values";
             return Err(PackageError::Invalid(reason.to_owned()));
         }
+        if text::is_lfs_pointer(&content.bytes) {
+            let reason = "is a Git LFS pointer instead of the file's content, and Hearth does not download from Git LFS; \
+                          commit the file itself (`git lfs untrack`, then `git add --renormalize`), or put it into the \
+                          image or into a shared folder";
+            return Err(PackageError::Invalid(reason.to_owned()));
+        }
         decode(&content.bytes)
     }
 

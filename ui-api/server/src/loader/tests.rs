@@ -248,3 +248,17 @@ fn reports_a_submodule_that_replaces_declaring_files() {
     assert!(problems(&load(Source::Tree(&files), &options).unwrap()).contains("is a submodule"));
     assert!(load(Source::Tree(&files), &Options::default()).unwrap().problems.is_empty());
 }
+
+#[test]
+fn rejects_git_lfs_pointer_in_place_of_a_file() {
+    let pointer =
+        format!("version https://git-lfs.github.com/spec/v1\noid sha256:{}\nsize 12\n", "a".repeat(64));
+    for (usage, is_used) in
+        [("volumes: ['./site:/www:ro']", true), ("env_file: site/a", true), ("init: true", false)]
+    {
+        let compose = format!("{COMPOSE}    {usage}\n");
+        let files = [("app.yaml", APP), ("compose.yaml", compose.as_str()), ("site/a", pointer.as_str())];
+        let found = problems(&load_both(&files, &Options::default()));
+        assert_eq!(found.contains("site/a: is a Git LFS pointer"), is_used, "{usage}: {found}");
+    }
+}
