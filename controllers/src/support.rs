@@ -6,6 +6,7 @@ pub(crate) mod typed;
 pub mod runs;
 pub(crate) mod errors;
 pub(crate) mod ready;
+pub(crate) mod secrets;
 pub(crate) mod triggers;
 pub(crate) mod backend_events;
 pub(crate) mod baseline;

@@ -111,6 +111,8 @@ strict! {
 
     struct Tmpfs {
         target: String,
+        #[serde(skip_serializing_if = "Option::is_none")]
+        read_only: Option<bool>,
         tmpfs_options: Option<TmpfsOptions>,
     }
 

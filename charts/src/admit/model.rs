@@ -43,6 +43,8 @@ pub struct Service {
     pub tmpfs: Vec<Tmpfs>,
     /// Mounted `configs` and `secrets`, sorted by target.
     pub files: Vec<ServiceFile>,
+    /// Where it mounts directories of the package, sorted. Their content is in `files`.
+    pub directories: Vec<String>,
     /// Where it mounts `/etc/localtime` of the machine.
     pub local_time_paths: Vec<String>,
     /// The Linux capabilities of the service, sorted.

@@ -20,6 +20,8 @@ pub(super) struct Mounts {
     pub local_time: Vec<String>,
     /// Files of the package that are mounted read-only.
     pub files: Vec<ServiceFile>,
+    /// The targets of those mounts that are directories.
+    pub directories: Vec<String>,
 }
 
 pub(super) fn admit_mounts(review: &mut AdmissionReview<'_>, name: &str, service: &Node) -> Mounts {
@@ -37,6 +39,7 @@ pub(super) fn admit_mounts(review: &mut AdmissionReview<'_>, name: &str, service
     }
     out.data.sort();
     out.tmpfs.sort();
+    out.directories.sort();
     out
 }
 
@@ -97,6 +100,9 @@ fn admit_bind(
             let files = package_files(review, &inside, into);
             if !files.is_empty() && read_only && !inside.starts_with(".hearth") {
                 out.files.extend(files);
+                if !review.package.files.contains_key(&inside) {
+                    out.directories.push(path::clean(into));
+                }
                 if out.files.len() > MAX_MOUNTED_FILES {
                     out.files.clear();
                     review.reject(

@@ -54,6 +54,7 @@ fn admit_service(review: &mut AdmissionReview<'_>, services: &Map, name: &str, n
         devices: mounts::admit_devices(review, name, node),
         tmpfs: mounted.tmpfs,
         files: mounted.files,
+        directories: mounted.directories,
         local_time_paths: mounted.local_time,
         capabilities: capabilities::capabilities(review, name, node),
         read_only: flag("read_only") == Some(true),

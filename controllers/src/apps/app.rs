@@ -63,7 +63,7 @@ mod time_zone;
 mod grants;
 mod image_pins;
 mod image_volumes;
-mod renamed_folders;
+mod data_changes;
 mod step;
 mod plan;
 mod stop;
@@ -186,7 +186,7 @@ impl Controller for AppController {
                 .chain([granted, silent, moves, imports, disks, domain, restarted])
                 .chain(holds)
                 .chain(awaited_files::watches())
-                .chain([own_proxy::watch()])
+                .chain([own_proxy::watch(), data_changes::watch()])
                 .chain(mail::watches())
                 .collect(),
         }

@@ -64,7 +64,6 @@ mod status;
 mod replicas;
 
 pub use observe::ContainerObservation;
-pub(crate) use observe::secret_value;
 pub use plan::{ContainerAction, ContainerStep};
 pub use replicas::WithReplicas;
 

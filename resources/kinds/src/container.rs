@@ -9,6 +9,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+mod initial_settings;
 mod mounted_file;
 mod name_servers;
 mod readiness;
@@ -17,6 +18,8 @@ mod rules;
 mod runtime_options;
 mod status;
 
+pub(crate) use initial_settings::check_secret;
+pub use initial_settings::{InitialSetting, initial_settings};
 pub use mounted_file::{AppFile, MountedFile};
 pub use name_servers::NameServers;
 pub use readiness::{EarlyCheck, ListeningPorts, PortState, PortStatus};
@@ -274,12 +277,15 @@ pub struct Tmpfs {
     /// Maximum size, such as `64Mi`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub size_limit: Option<String>,
-    /// Mode in octal, such as `1777`. Defaults to Docker's default.
+    /// Mode in octal, such as `1777`. Defaults to Docker's default. With `555`, it is mounted read-only.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub mode: Option<String>,
 }
 
 impl Tmpfs {
+    /// The mode of a tmpfs that not even root may write to. It only holds the mount points of files.
+    pub const READ_ONLY_MODE: u32 = 0o555;
+
     pub fn mode_bits(&self) -> Option<u32> {
         let mode = self.mode.as_deref()?;
         u32::from_str_radix(mode, 8).ok().filter(|bits| (1..=0o7777).contains(bits))

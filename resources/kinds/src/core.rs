@@ -21,7 +21,7 @@ pub(crate) const SECRET_MEMBER_RULES: MemberRules = MemberRules::new(&[
         rights: [Right::Change; 3],
         fields: &["data", "immutable", "stringData", "type"],
         labels: &[labels::APP, labels::PACKAGE],
-        annotations: &[labels::PACKAGE_DIGEST],
+        annotations: &[labels::ACCEPT_DATA_CHANGE, labels::PACKAGE_DIGEST],
     },
 ]);
 

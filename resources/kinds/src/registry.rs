@@ -190,6 +190,7 @@ fn core_kinds() -> [KindInfo; 2] {
         KindInfo {
             default: core::default_secret,
             validate: core::validate_secret,
+            gate: Some(crate::container::check_secret),
             is_secret: true,
             // A domain's Secret changes with every DNS update and every attempt to get a certificate.
             has_routine_history: true,

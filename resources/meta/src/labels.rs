@@ -10,6 +10,8 @@ pub const API_VERSION: &str = "hearth.dev/v1";
 pub const APP: &str = "hearth.dev/app";
 /// Label on an App and its Secret: the package that it was installed from.
 pub const PACKAGE: &str = "hearth.dev/package";
+/// The value of [`PACKAGE`] for a user's own files. Names in the catalog have no `_`.
+pub const OWN_FILE: &str = "own_file";
 /// Annotation on the Secret of an installed app: the digest of the package that it was created for.
 pub const PACKAGE_DIGEST: &str = "hearth.dev/package-digest";
 /// Annotation on an App: the version of the package that its spec was made from.
@@ -24,6 +26,9 @@ pub const EXPORTING_UNTIL: &str = "hearth.dev/exporting-until";
 pub const USE_KEPT_DATA: &str = "hearth.dev/use-kept-data";
 /// Annotation on a new App: the IDs of the kept data that it does not use, separated by commas, or `all`.
 pub const IGNORE_KEPT_DATA: &str = "hearth.dev/ignore-kept-data";
+/// Annotation on an App: the IDs of the changes that may separate a service from its data, separated by commas. On a
+/// Secret, a new value allows the same write to change a database's password.
+pub const ACCEPT_DATA_CHANGE: &str = "hearth.dev/accept-data-change";
 /// Annotation on a joined Machine: the deleted apps whose data it keeps, as `NAMESPACE/NAME=UID`, separated by commas.
 pub const KEPT_APPS: &str = "hearth.dev/kept-apps";
 /// Annotation on the HomeNetwork: whether the reverse proxy has applied its current spec. The server maintains it.
@@ -152,7 +157,8 @@ pub fn is_user_request(annotation: &str) -> bool {
         .contains(&annotation)
         || updates.contains(&annotation)
         || [DELETED_OBJECTS, OVERRIDES].contains(&annotation)
-        || [IGNORE_KEPT_DATA, LAST_COMMAND, LAST_EDIT, USE_KEPT_DATA].contains(&annotation)
+        || [ACCEPT_DATA_CHANGE, IGNORE_KEPT_DATA, LAST_COMMAND, LAST_EDIT, USE_KEPT_DATA]
+            .contains(&annotation)
         || annotation
             .strip_prefix(GROUP)
             .and_then(|rest| rest.strip_prefix('/'))

@@ -200,6 +200,11 @@ impl Text {
         }
     }
 
+    /// Whether this sentence, or one inside it, has the code.
+    pub fn has_code(&self, code: &str) -> bool {
+        self.as_coded().is_some_and(|coded| coded.find(code).is_some())
+    }
+
     pub fn as_str(&self) -> &str {
         &self.english
     }

@@ -38,6 +38,8 @@ mod budgets;
 mod case_file;
 mod case_steps;
 mod crash;
+#[cfg(test)]
+mod data_changes;
 mod disks;
 mod domain;
 #[cfg(test)]

@@ -1,6 +1,6 @@
 //! Tests that compare final states have to allow for what updates leave behind on purpose.
 
-use hearth_meta::labels::{RETRY_REQUESTED_AT, USE_KEPT_DATA};
+use hearth_meta::labels::{ACCEPT_DATA_CHANGE, RETRY_REQUESTED_AT, USE_KEPT_DATA};
 use hearth_simulation::settle::key;
 use hearth_simulation::snapshot::Snapshot;
 use serde_json::json;
@@ -17,10 +17,19 @@ pub(crate) fn settle_on_declared_version(simulation: &mut Simulation) {
     if let Some(id) = status(simulation)["keptData"][0]["id"].as_str() {
         request(simulation, USE_KEPT_DATA, id);
     }
+    if let Some(ids) = refused_data_changes(simulation, "shop") {
+        request(simulation, ACCEPT_DATA_CHANGE, &ids);
+    }
     if status(simulation)["update"]["held"] == true {
         let value = simulation.trace.operations.to_string();
         request(simulation, RETRY_REQUESTED_AT, &value);
     }
+}
+
+/// The value of the annotation that accepts what an app refuses.
+pub(crate) fn refused_data_changes(simulation: &Simulation, name: &str) -> Option<String> {
+    let app = simulation.store().get(&key("App", name))?;
+    app.common().message.as_ref()?.find_param("DataChangeRefused", "ids").map(str::to_owned)
 }
 
 /// Sets an annotation on the shop, and settles.

@@ -77,8 +77,19 @@ impl Containers for Docker {
             body.entrypoint = Some(check::entrypoint_for_empty_command(config, &image.defaults.entrypoint)?);
         }
         self.remap_new(config, body.host_config.get_or_insert_default()).await?;
-        let options = CreateContainerOptionsBuilder::default().name(&config.name).build();
-        match self.write(WRITE_TIMEOUT, self.api.create_container(Some(options), body)).await {
+        let send = |body| {
+            let options = CreateContainerOptionsBuilder::default().name(&config.name).build();
+            self.write(WRITE_TIMEOUT, self.api.create_container(Some(options), body))
+        };
+        let fallback = create::without_read_only_tmpfs(&body);
+        let response = match (send(body).await, fallback) {
+            // The gate of an earlier release refuses the option. The mode still keeps out every user but root.
+            (Err(BackendError::Rejected(message)), Some(body)) if message.contains("ReadOnly") => {
+                send(body).await
+            }
+            (response, _) => response,
+        };
+        match response {
             Ok(created) => Ok(created.id),
             Err(BackendError::NotFound(message)) => Err(BackendError::NotFound(format!(
                 "{} for {}: {message}",

@@ -41,7 +41,7 @@ impl AppController {
             }
             AppStep::CheckSpace { paths } => self.check_space(paths, desired).await,
             AppStep::CompareBaseSystems(images) => self.compare_base_systems(images, desired.uid()).await,
-            AppStep::Refuse(_) => Ok(()),
+            AppStep::Refuse(_) | AppStep::ChangeData(_) => Ok(()),
             AppStep::RecordDeletion => self.record_deletion(desired).await,
             AppStep::Rename { local_name } => self.rename(desired, local_name.clone()).await,
             AppStep::RequestRestart { .. } => self.request_restart(desired).await,

@@ -98,6 +98,6 @@ fn is_mounted(rendering: &Rendering<'_>, service: &Service, path: &str) -> bool 
     let folders =
         grants.filter(|grant| is_for(rendering.admitted, &grant.service, service)).map(|grant| &grant.path);
     let tmpfs = service.tmpfs.iter().map(|tmpfs| &tmpfs.target);
-    let files = service.files.iter().map(|file| &file.target);
+    let files = service.files.iter().map(|file| &file.target).chain(rendering.directories(service));
     mounts.chain(folders).chain(tmpfs).chain(files).any(|target| Path::new(target) == Path::new(path))
 }

@@ -9,15 +9,15 @@ use hearth_engine::Object;
 use hearth_engine::controller::{Comparison, Desired, Plan, Step, Wait, join_problems, spec_hash};
 use hearth_kinds::route::{RouteMode, Splash};
 use hearth_kinds::{App, Container, DataPolicy, Image, Power};
-use hearth_meta::{FieldDiff, Reason, Text, text};
+use hearth_meta::{FieldDiff, Reason, text};
 
 use super::address::{close_removed_pages, declared_route, routes_with_new_access, routes_without_images};
 use super::children::{Children, matches_declared};
+use super::data_changes::{abandoned_data, describe_effects};
 use super::image_pins::{ImagePins, image_pins, known_image_pins};
 use super::observe::AppObservation;
 use super::pages::{self, Page};
 use super::record::RECORD;
-use super::renamed_folders::abandoned_data;
 use super::render::{Rendering, versioned_spec};
 use super::step::{AppStep, delete};
 use super::stop::stop;
@@ -177,10 +177,11 @@ pub(super) fn plan_source(observed: &AppObservation) -> Plan<AppStep> {
 
 fn plan_children(rendering: &Rendering<'_>, observed: &AppObservation) -> Plan<AppStep> {
     let children = &observed.children;
-    let abandoned = abandoned_data(rendering, children);
-    if !abandoned.is_empty() && !observed.source.as_ref().is_some_and(|source| source.is_kept) {
+    if !observed.source.as_ref().is_some_and(|source| source.is_kept)
+        && let Some(cause) = abandoned_data(rendering, observed)
+    {
         // The app would start without its data. The user has to decide.
-        return Plan::blocked(Reason::InvalidSpec, Text::join(abandoned, "; "));
+        return Plan::blocked(Reason::InvalidSpec, cause);
     }
     if !observed.files_saved {
         // Containers mount files of the package from the instance folder.
@@ -288,6 +289,7 @@ pub(super) fn preview(desired: &Desired<App>, observed: &AppObservation) -> Vec<
     steps.extend(apply_changed(&containers, children));
     steps.extend(update_route(&rendering, observed));
     steps.extend(super::exposure::plan(desired, children));
+    steps.extend(describe_effects(&rendering, observed).map(AppStep::ChangeData));
     steps
 }
 

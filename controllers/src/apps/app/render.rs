@@ -76,6 +76,11 @@ impl<'a> Rendering<'a> {
         service.mounts.iter().chain(self.image_mounts.get(&service.name).into_iter().flatten())
     }
 
+    /// The paths at which a service sees only a directory of the app's files.
+    pub(super) fn directories<'s>(&self, service: &'s Service) -> &'s [String] {
+        if self.version.mounts_directories { &service.directories } else { &[] }
+    }
+
     /// The Image of a service.
     pub(super) fn image_name(&self, service: &Service) -> String {
         image_name(self.desired.namespace(), self.desired.name(), &service.name, &service.image)

@@ -4,6 +4,7 @@
 //! need to start, no new privileges, and an image pinned by digest. Services restart automatically; jobs run
 //! once.
 
+use std::path::Path;
 use std::time::Duration;
 
 use hearth_charts::admit::{
@@ -84,6 +85,7 @@ pub(super) fn container(rendering: &Rendering<'_>, service: &Service, pin: Strin
     };
     add_data_mounts(rendering, service, &mut spec);
     super::grants::apply(rendering, service, &mut spec);
+    cover_directories(rendering, service, &mut spec);
     super::time_zone::add_zone_files(&mut spec, &service.local_time_paths, rendering.settings);
     Container::new(&rendering.container_name(&service.name), spec)
 }
@@ -114,6 +116,19 @@ fn add_data_mounts(rendering: &Rendering<'_>, service: &Service, spec: &mut Cont
         match super::data_folders::find(rendering.app(), &mount.source) {
             Some(folder) => spec.folders.push(FolderMount { folder: folder.clone(), path, read_only }),
             None => spec.mounts.push(Mount { volume: rendering.volume_name(&mount.source), path, read_only }),
+        }
+    }
+}
+
+/// The files of a mounted directory are mounted one by one, into an empty read-only tmpfs. The service then sees exactly
+/// these files, and their mount points leave nothing behind in a data directory.
+fn cover_directories(rendering: &Rendering<'_>, service: &Service, spec: &mut ContainerSpec) {
+    for path in rendering.directories(service) {
+        let others = spec.mounts.iter().map(|it| &it.path).chain(spec.folders.iter().map(|it| &it.path));
+        if others.chain(spec.tmpfs.iter().map(|it| &it.path)).all(|other| Path::new(other) != Path::new(path))
+        {
+            let mode = Some(format!("{:o}", Tmpfs::READ_ONLY_MODE));
+            spec.tmpfs.push(Tmpfs { path: path.clone(), size_limit: None, mode });
         }
     }
 }

@@ -51,6 +51,8 @@ pub enum AppStep {
     Move(MoveWork),
     /// Changes nothing. A preview uses it to report why the new spec would not take effect.
     Refuse(Text),
+    /// Changes nothing. A preview uses it to report data that the app would no longer have.
+    ChangeData(Text),
 }
 
 pub(super) fn delete(kind: &str, metadata: &ObjectMeta) -> AppStep {
@@ -93,6 +95,9 @@ impl Step for AppStep {
             Self::Delete { kind, name, .. } => text!(DeleteObject, "Delete {kind} {name}"),
             Self::RemoveFiles => text!(DeleteAppFiles, "Delete the app's files"),
             Self::Move(work) => crate::storage::moves::describe(work).0,
+            Self::ChangeData(effects) => {
+                text!(AppDataAffected, "The change affects the app's data: {effects}")
+            }
             Self::Refuse(cause) => {
                 text!(
                     AppChangeRefused,
@@ -177,6 +182,7 @@ impl Step for AppStep {
                 (reason, message)
             }
             Self::Refuse(_) => ("Refused", self.description()),
+            Self::ChangeData(_) => ("Applied", self.description()),
         }
     }
 }

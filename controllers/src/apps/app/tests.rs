@@ -57,6 +57,9 @@ fn observe(desired: &Desired<App>, children: Vec<Object>) -> AppObservation {
     let package = Package { files: &files, values: &values, devices: &[], main_service: Some("web") };
     let admitted = admit(&package);
     let source = admitted.map(|admitted| Source::new(desired.clone(), admitted, &Default::default()));
+    let children = read(children);
+    let mut updates = super::update::observe::UpdateObservation::default();
+    updates.baseline = super::data_changes::Baseline::stored(&children);
     AppObservation {
         moving: Default::default(),
         kept_data: Default::default(),
@@ -67,7 +70,7 @@ fn observe(desired: &Desired<App>, children: Vec<Object>) -> AppObservation {
         record_saved: true,
         is_recorded: false,
         has_files: true,
-        updates: Default::default(),
+        updates,
         repair: Default::default(),
         requests: Default::default(),
         holder: None,
@@ -75,7 +78,7 @@ fn observe(desired: &Desired<App>, children: Vec<Object>) -> AppObservation {
         preparing_for: None,
         freezing_for: None,
         storage: Default::default(),
-        children: read(children),
+        children,
         settings: super::AppSettings::default(),
         granted_hosts: desired
             .object

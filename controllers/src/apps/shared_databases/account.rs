@@ -7,7 +7,7 @@ use hearth_kinds::network::Subnet;
 use hearth_kinds::{DataPolicy, Database, Network, Power};
 use hearth_meta::{Reason, text};
 
-use crate::apps::container::secret_value;
+use crate::support::secrets::secret_value;
 use crate::support::typed::ResourceExt;
 
 const MAX_PASSWORD_LENGTH: usize = 256;

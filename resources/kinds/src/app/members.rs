@@ -21,6 +21,7 @@ const DECISIONS: &[Decision] = &[
     // How it runs, and what becomes of its own data.
     Decision {
         annotations: &[
+            labels::ACCEPT_DATA_CHANGE,
             labels::CHECK_REQUESTED_AT,
             labels::EXPORTING_UNTIL,
             labels::FIRST_STEPS_DONE,

@@ -20,6 +20,31 @@ fn real_changed_configs_and_secrets_recreate_containers() {
     on_real(changed_configs_and_secrets_recreate_containers);
 }
 
+#[test]
+#[ignore = "needs the real machine"]
+fn real_mounted_directory_shows_only_its_files() {
+    on_real(async |server| {
+        let web = json!({
+            "image": server.machine.image("web:1").await, "expose": ["8080"], "stop_grace_period": "1s",
+            "volumes": ["./data:/data", "./site:/data/site:ro", "./site:/usr/share:ro"],
+        });
+        for names in [&["a", "b"][..], &["a"]] {
+            let mut site = app("site", &json!({ "web": web }));
+            let file = |name: &&str| json!({ "path": format!("site/{name}"), "content": "text" });
+            site["spec"]["files"] = names.iter().map(file).collect();
+            server.install(&site).await;
+            let (machine, container) = (server.machine.real().unwrap(), server.docker_name("site-web"));
+            for directory in ["/data/site", "/usr/share"] {
+                let (_, listing) = machine.exec(&container, &["ls", "-A", directory]).await;
+                assert_eq!(Vec::from_iter(listing.split_whitespace()), names, "{directory}");
+                let (_, error) =
+                    machine.exec(&container, &["sh", "-c", &format!("touch {directory}/new 2>&1")]).await;
+                assert!(error.contains("Read-only"), "{error}");
+            }
+        }
+    });
+}
+
 async fn changed_configs_and_secrets_recreate_containers(server: &TestServer) {
     server.apply(&secret(FIRST)).await;
     server.install(&door(server, "one", FIRST).await).await;

@@ -108,12 +108,18 @@ async fn diff_runs_the_checks_of_the_update() {
         ("postgres:15", "postgres:17", "PostgreSQL 17 cannot read data from PostgreSQL 15"),
         ("wiki:2", "wiki:1", "Service web would run an older image"),
         ("./pages", "./texts", "would change to the empty folder"),
+        ("postgresql/data", "postgres/data", "./db would move to /var/lib/postgres/data"),
+        ("\"./pages:/pages\"", "", "./pages would no longer be mounted"),
+        ("PASSWORD: secret", "PASSWORD: other", "reads POSTGRES_PASSWORD only on its first start"),
     ] {
         let (exit, out) = diff_output(&server, &updated.replace(from, to)).await;
         assert_eq!(exit, Exit::Differs);
         assert!(out.contains("→ app/wiki: the change will be refused") && out.contains(cause), "{out}");
         assert!(!out.contains("is recreated") && !out.contains("data is kept"), "{out}");
     }
+    let (without_db, _) = updated.split_once("      db:").unwrap();
+    let (_, out) = diff_output(&server, without_db).await;
+    assert!(out.contains("./db is no longer mounted") && !out.contains("data is kept"), "{out}");
     let (_, out) = diff_output(&server, &updated.replace("wiki:2", "wiki:3")).await;
     assert!(out.contains("→ container/wiki-web is recreated") && !out.contains("refused"), "{out}");
     server.running.stop().await;

@@ -33,7 +33,8 @@ pub(crate) async fn of(preview: &Preview<'_>, object: &Object) -> Result<Vec<Tex
         )))
     })?;
     let is_disruptive = effects.iter().any(|effect| effect.is_disruptive);
-    if object.is::<App>() && is_disruptive && has_data(preview.store, object) {
+    let affects_data = effects.iter().any(|effect| effect.description.has_code("AppDataAffected"));
+    if object.is::<App>() && is_disruptive && !affects_data && has_data(preview.store, object) {
         effects.push(Effect::of(text!(DataIsKept, "the app's data is kept")));
     }
     Ok(effects.into_iter().map(|effect| effect.description).collect())

@@ -44,8 +44,7 @@ mod tests;
 /// The most unknown answers or decisions that are reported. Each message lists all known names.
 const MAX_UNKNOWN_NAMES: usize = 5;
 
-/// The value of [`labels::PACKAGE`] for a person's own files. Names in the catalogue have no `_`.
-pub const OWN_FILE: &str = "own_file";
+pub use labels::OWN_FILE;
 
 /// Files by path.
 pub type Files = BTreeMap<String, Vec<u8>>;

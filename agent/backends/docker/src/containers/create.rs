@@ -14,7 +14,7 @@ use bollard::models::{
 };
 use hearth_backends::BackendError;
 use hearth_backends::containers::{BindMount, NetworkAttachment, NewContainer, TmpfsMount};
-use hearth_kinds::container::{HealthCheck, PublishedPort, Restart, RuntimeOptions, Ulimit};
+use hearth_kinds::container::{HealthCheck, PublishedPort, Restart, RuntimeOptions, Tmpfs, Ulimit};
 
 use super::check;
 
@@ -167,9 +167,19 @@ fn tmpfs_for(mount: &TmpfsMount) -> Mount {
     Mount {
         typ: Some(MountType::TMPFS),
         target: Some(mount.path.clone()),
+        read_only: (mount.mode == Some(Tmpfs::READ_ONLY_MODE)).then_some(true),
         tmpfs_options: has_options.then_some(options),
         ..Mount::default()
     }
+}
+
+/// `None` if the request has no read-only tmpfs.
+pub(super) fn without_read_only_tmpfs(body: &ContainerCreateBody) -> Option<ContainerCreateBody> {
+    let mut body = body.clone();
+    let mounts = body.host_config.as_mut()?.mounts.iter_mut().flatten();
+    let tmpfs = mounts.filter(|mount| mount.typ == Some(MountType::TMPFS));
+    let removed = tmpfs.filter_map(|mount| mount.read_only.take()).count();
+    (removed > 0).then_some(body)
 }
 
 fn bindings_for(ports: &[PublishedPort]) -> PortMap {

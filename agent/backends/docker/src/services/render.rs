@@ -96,7 +96,11 @@ fn container(service: &NewService, secrets: &[(String, String)]) -> Value {
 
 fn tmpfs(mount: &Tmpfs) -> Value {
     let size = mount.size_limit.as_deref().and_then(|size| parse_bytes(size).ok());
-    json!({ "Type": "tmpfs", "Target": escape(&mount.path), "TmpfsOptions": { "SizeBytes": size, "Mode": mount.mode_bits() } })
+    let mut rendered = json!({ "Type": "tmpfs", "Target": escape(&mount.path), "TmpfsOptions": { "SizeBytes": size, "Mode": mount.mode_bits() } });
+    if mount.mode_bits() == Some(Tmpfs::READ_ONLY_MODE) {
+        rendered["ReadOnly"] = true.into();
+    }
+    rendered
 }
 
 /// Swarm expands Go templates in some fields. They would change a password, or a path after the gate has checked it.

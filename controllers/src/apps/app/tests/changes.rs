@@ -446,7 +446,6 @@ fn deletes_dependents_before_their_dependencies() {
 fn changing_source_of_used_mount_blocks_app_update() {
     let (children, ..) = converge(&desired(|_| {}), Vec::new(), ready);
     let renamed = desired(|spec| spec.compose = Some(COMPOSE.replace("./pg:/data", "./other:/data")));
-    let without = desired(|spec| spec.compose = Some(COMPOSE.replace(", volumes: ['./pg:/data']", "")));
     // A service that has never run has no data.
     let (new, _, plan_of_new) = converge(&renamed, children.clone(), ready);
     assert!(new.iter().any(|child| child.name() == "photos-other") && plan_of_new == Plan::nothing());
@@ -459,14 +458,16 @@ fn changing_source_of_used_mount_blocks_app_update() {
     let blocked = plan.blocked.unwrap();
     assert_eq!(blocked.reason, Reason::InvalidSpec);
     let message = status(&renamed, &observed).status.common.message.unwrap_or_default();
-    for part in ["services.db.volumes", "./pg", "remove the mount"] {
+    for part in ["services.db.volumes", "./pg", "accept-data-change"] {
         assert!(message.contains(part), "{message}");
     }
 
-    // Reverting the change is fine, and so is removing the mount and adding it again.
+    // Reverting the change is fine, and so is accepting it.
     assert_eq!(converge(&desired(|_| {}), children.clone(), ready).2, Plan::nothing());
-    let (children, ..) = converge(&without, children, ready);
-    let (children, ..) = converge(&renamed, children, ready);
+    let (mut app, ids) =
+        (App::clone(&renamed.object), message.find_param("DataChangeRefused", "ids").unwrap());
+    app.metadata.annotations = Some([(hearth_meta::labels::ACCEPT_DATA_CHANGE.into(), ids.into())].into());
+    let (children, ..) = converge(&Desired { object: app.into(), ..renamed }, children, ready);
     assert!(children.iter().any(|child| child.kind == "Volume" && child.name() == "photos-other"));
     let is_old_volume = |child: &Object| child.kind == "Volume" && child.name() == "photos-pg";
     assert!(children.iter().any(is_old_volume), "the old data stays");

@@ -16,6 +16,7 @@ use super::ports::closed_services;
 use super::sources::Sources;
 use super::version::Version;
 use crate::apps::app::AppController;
+use crate::apps::app::data_changes::{Baseline, find_unaccepted};
 use crate::apps::app::image_pins::image_pins;
 use crate::apps::app::observe::{AppObservation, Files, Source, add_completed_jobs, last_admitted};
 use crate::apps::app::record::has_same_source;
@@ -35,6 +36,7 @@ pub(in crate::apps::app) struct UpdateObservation {
     pub(super) problem: Option<Text>,
     /// The services whose granted ports stay closed until the commit.
     pub(in crate::apps::app) closed_services: Vec<String>,
+    pub(in crate::apps::app) baseline: Baseline,
     pub(super) notes: StageNotes,
 }
 
@@ -115,6 +117,9 @@ impl AppController {
             self.begin_journal(desired, saved, observed);
         }
         self.choose_source(desired, observed);
+        let current = || self.admit_current(desired, observed);
+        observed.updates.baseline = Baseline::load(&self.store, desired, observed, current);
+        self.hold_back_data_change(desired, observed);
         crate::apps::app::repair::observe(observed);
         observed.updates.closed_services = closed_services(observed);
         if let Some(source) = observed.source.as_ref().filter(|source| source.is_kept) {
@@ -159,6 +164,10 @@ impl AppController {
             &mut observed.updates;
         if let Some(source) = &mut observed.source {
             source.version = sources.keep(source, &observed.files);
+            source.version.mounts_directories = journal.current.as_ref().is_none_or(|current| {
+                current.mounts_directories
+                    || !sources.have_same_files(&current.source, &source.version.source)
+            });
             if journal.transaction.is_none() {
                 journal.follow_edit(&source.version, sources);
             }
@@ -190,6 +199,25 @@ impl AppController {
         if observed.source.is_none() {
             observed.problems.extend(problem.clone().map(|problem| Problem::new("status.revision", problem)));
         }
+    }
+
+    /// The current version runs in place of an edit that is refused, so that the app still starts after a backup, and
+    /// without a permission that was revoked.
+    fn hold_back_data_change(&self, desired: &Desired<App>, observed: &mut AppObservation) -> Option<()> {
+        let rendering = observed.render(observed.source.as_ref().filter(|source| !source.is_kept)?);
+        // A kept version is not checked, but would get the replicas of the spec.
+        let cause = find_unaccepted(&rendering, observed).filter(|_| !rendering.has_replicas())?;
+        observed.source = Some(self.admit_current(desired, observed)?);
+        observed.problems.push(Problem::new("", cause));
+        Some(())
+    }
+
+    fn admit_current(&self, desired: &Desired<App>, observed: &AppObservation) -> Option<Source> {
+        let UpdateObservation { journal, sources, .. } = &observed.updates;
+        let (mut source, files) =
+            sources.admit(journal.current.as_ref()?, desired, &observed.settings).ok()?;
+        self.hash_mounted_files(&mut source, &files);
+        Some(source)
     }
 }
 

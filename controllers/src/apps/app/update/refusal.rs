@@ -9,9 +9,9 @@ use super::data::state_paths;
 use super::databases::hazards;
 use super::journal::Transaction;
 use crate::apps::app::children::Children;
+use crate::apps::app::data_changes::abandoned_data;
 use crate::apps::app::image_pins::{ImagePins, known_image_pins};
 use crate::apps::app::observe::AppObservation;
-use crate::apps::app::renamed_folders::abandoned_data;
 use crate::apps::app::render::Rendering;
 
 /// Whether the transaction takes a snapshot before other code runs on the data.
@@ -61,9 +61,8 @@ pub(in crate::apps::app) fn predict_refusal(
         // The held version is not tried again.
         return None;
     }
-    let abandoned = abandoned_data(target, children);
-    if !abandoned.is_empty() {
-        return Some(Text::join(abandoned, "; "));
+    if let Some(cause) = abandoned_data(target, observed) {
+        return Some(cause);
     }
     if journal.transaction.is_some() || !declared.is_other_release(current) {
         return None;

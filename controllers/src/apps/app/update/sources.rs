@@ -115,6 +115,7 @@ impl Sources {
             package_version,
             images: images.collect(),
             data: declared_classes(&app.spec, &source.admitted, package.as_ref()),
+            mounts_directories: true,
             ..Version::default()
         }
     }
@@ -191,6 +192,12 @@ impl Sources {
             kept.resources = after.resources;
         }
         Some(self.insert_source(&kept))
+    }
+
+    /// Whether two sources have the same compose file, and the same files next to it.
+    pub(super) fn have_same_files(&self, one: &str, other: &str) -> bool {
+        let files = |id| self.find(id).map(|kept| (kept.compose, kept.files));
+        one == other || files(one) == files(other)
     }
 
     fn find(&self, id: &str) -> Option<KeptSource> {

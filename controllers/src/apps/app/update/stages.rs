@@ -20,13 +20,13 @@ use super::machine::Stage;
 use super::refusal::{copies_data, find_refusal};
 use super::version::Version;
 use crate::apps::app::children::{Child, Children};
+use crate::apps::app::data_changes::abandoned_data;
 use crate::apps::app::databases::{
     Unsaved, check_replaceable, find_save_failure, is_job, plan_dump, plan_save,
 };
 use crate::apps::app::image_pins::known_image_pins;
 use crate::apps::app::observe::{AppObservation, Source};
 use crate::apps::app::plan::{apply_changed, plan_source};
-use crate::apps::app::renamed_folders::abandoned_data;
 use crate::apps::app::render::{Rendering, child_metadata, versioned_spec};
 use crate::apps::app::step::{AppStep, apply_one, delete};
 use crate::apps::app::stop::{show_page, stop_container};
@@ -75,10 +75,11 @@ pub(super) fn work(transaction: &mut Transaction, desired: &Desired<App>, observ
 fn pull(transaction: &mut Transaction, target: &Source, observed: &AppObservation) -> Work {
     let children = &observed.children;
     let rendering = observed.render(target);
-    let abandoned = abandoned_data(&rendering, children);
-    if !abandoned.is_empty() && !transaction.is_rollback() {
-        // The new version would start without the data. The user has to decide.
-        return while_serving(Plan::blocked(Reason::InvalidSpec, Text::join(abandoned, "; ")), observed);
+    // The new version would start without the data. The user has to decide.
+    let refuse = |cause| while_serving(Plan::blocked(Reason::InvalidSpec, cause), observed);
+    // A request may pull another image under the same tag, which keeps its data elsewhere.
+    if let Some(cause) = abandoned_data(&rendering, observed).filter(|_| transaction.requests.is_empty()) {
+        return refuse(cause);
     }
     if observed.repair.awaited.is_some() {
         // The new version could not be tried, and the later stages would keep the restore waiting.
@@ -100,6 +101,9 @@ fn pull(transaction: &mut Transaction, target: &Source, observed: &AppObservatio
     };
     let target = Source { version, ..target.clone() };
     let rendering = observed.render(&target);
+    if let Some(cause) = abandoned_data(&rendering, observed).filter(|_| !transaction.is_rollback()) {
+        return refuse(cause);
+    }
     let pins = known_image_pins(&rendering, children).0;
     let revision = rendering.revision_name(&pins, &rendering.containers(&pins));
     transaction.to = Version::rendered(&rendering, &pins, revision);

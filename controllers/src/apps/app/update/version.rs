@@ -32,6 +32,10 @@ pub(in crate::apps::app) struct Version {
     pub(in crate::apps::app) jobs: CompletedJobs,
     /// Digests of the images that its data was updated from, newest first.
     pub(super) outgrown: Vec<String>,
+    /// Whether a mounted directory of the app's files hides what is below it. A version that was recorded without this
+    /// keeps its containers, also after a rollback.
+    #[serde(skip_serializing_if = "std::ops::Not::not")]
+    pub(in crate::apps::app) mounts_directories: bool,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
@@ -77,6 +81,18 @@ impl Version {
         self.package_version != other.package_version
             || self.images.iter().any(is_changed)
             || has_more(self, other) && has_more(other, self)
+    }
+
+    pub(in crate::apps::app) fn has_other_package(&self, other: &Self) -> bool {
+        self.package_version != other.package_version
+    }
+
+    pub(in crate::apps::app) fn data_paths(&self) -> impl Iterator<Item = &String> {
+        self.data.keys()
+    }
+
+    pub(in crate::apps::app) fn is_cache(&self, path: &str) -> bool {
+        self.data.get(path) == Some(&DataClass::Cache)
     }
 
     fn has_state_of(&self, service: &ServiceImage) -> bool {

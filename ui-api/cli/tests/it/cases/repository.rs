@@ -151,6 +151,18 @@ async fn long_workflow_fails_on_what_the_server_refuses() {
 }
 
 #[tokio::test]
+#[ignore = "long"]
+async fn long_workflow_fails_on_mount_path_until_accepted() {
+    let typo = (COMPOSE, "./database:/var/lib/postgresql", "./database:/var/lib/postgres");
+    let (output, report) = run_workflow(&pull_request(&[typo])).await;
+    assert!(output.exit == Exit::Differs && report.contains("would move to"), "{report}");
+    let id = &report.split_once("accept-data-change]=").unwrap().1[..8];
+    let accepted = format!("name: news, annotations: {{ hearth.dev/accept-data-change: {id} }} }}");
+    let (output, report) = run_workflow(&pull_request(&[typo, (NEWS, "name: news }", &accepted)])).await;
+    assert_eq!(output.exit, Exit::Done, "{report}");
+}
+
+#[tokio::test]
 async fn unknown_user_is_an_error_only_with_strict() {
     let parent = pull_request(&[(NEWS, "[ben]", "[benn]")]);
     let output = run_in(&parent, "hearth validate -R -f change").await;

@@ -106,6 +106,10 @@ export const issues: Translation['issues'] = {
       title: () => 'Neu beginnen',
       effect: () => 'Die App startet leer. Die früheren Daten bleiben auf der Festplatte, werden aber nicht gesichert.',
     },
+    AcceptDataChange: {
+      title: () => 'Trotzdem anwenden',
+      effect: () => 'Die App startet möglicherweise ohne einen Teil ihrer Daten. Diese bleiben auf der Festplatte.',
+    },
     ReviewRollback: {
       title: () => 'Rollback prüfen',
       effect: () => 'Zeigt den Rollback, der die konfigurierte Version mit ihren Daten wiederherstellt.',

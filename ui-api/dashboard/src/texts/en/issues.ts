@@ -106,6 +106,10 @@ export const issues = {
       title: () => 'Start fresh',
       effect: () => 'The app starts with no data. The previous data stays on the disk but isn’t backed up.',
     },
+    AcceptDataChange: {
+      title: () => 'Apply anyway',
+      effect: () => 'The app may start without some of its data. That data stays on the disk.',
+    },
     ReviewRollback: {
       title: () => 'Review rollback',
       effect: () => 'Shows the rollback that restores the configured version with its data.',

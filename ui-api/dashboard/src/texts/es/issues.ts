@@ -97,6 +97,10 @@ export const issues: Translation['issues'] = {
       title: () => 'Empezar de cero',
       effect: () => 'La app se inicia vacía. Los datos anteriores siguen en el disco, pero sin copia de seguridad.',
     },
+    AcceptDataChange: {
+      title: () => 'Aplicar de todos modos',
+      effect: () => 'La app puede iniciarse sin parte de sus datos. Esos datos permanecen en el disco.',
+    },
     ReviewRollback: {
       title: () => 'Revisar la reversión',
       effect: () => 'Muestra la reversión que restaura la versión configurada con sus datos.',

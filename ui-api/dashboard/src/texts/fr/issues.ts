@@ -109,6 +109,10 @@ export const issues: Translation['issues'] = {
       title: () => 'Repartir de zéro',
       effect: () => 'L’appli démarre vide. Les anciennes données restent sur le disque, mais ne sont pas sauvegardées.',
     },
+    AcceptDataChange: {
+      title: () => 'Appliquer quand même',
+      effect: () => 'L’appli peut démarrer sans une partie de ses données. Celles-ci restent sur le disque.',
+    },
     ReviewRollback: {
       title: () => 'Examiner le retour en arrière',
       effect: () => 'Affiche le retour en arrière qui restaure la version configurée avec ses données.',

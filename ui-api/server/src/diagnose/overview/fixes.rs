@@ -13,7 +13,9 @@ use hearth_api::overview::{Action, Diagnosis, Fix, Input, View};
 use hearth_engine::Object;
 use hearth_kinds::app::KeptData;
 use hearth_kinds::{App, Container, Erasure, Folder, HealthIssueStatus, Machine};
-use hearth_meta::labels::{ACCEPTED, IGNORE_KEPT_DATA, PAUSED_UNTIL, RECONCILE_REQUESTED_AT, USE_KEPT_DATA};
+use hearth_meta::labels::{
+    ACCEPT_DATA_CHANGE, ACCEPTED, IGNORE_KEPT_DATA, PAUSED_UNTIL, RECONCILE_REQUESTED_AT, USE_KEPT_DATA,
+};
 use hearth_meta::node::MAIN;
 use hearth_meta::{ObjectRef, Reason, Text, Timestamp};
 use hearth_wire::{AccessRequest, Caller};
@@ -93,7 +95,8 @@ impl Situation<'_> {
             R::FolderMissing => vec![self.create_subfolder(), self.configure()],
             R::JobFailed => vec![self.logs(), self.retry(), self.configure()],
             R::HealthCheckFailing | R::HealthDeadlineExceeded | R::Restarting | R::CrashLoopBackOff => vec![self.logs(), self.configure()],
-            R::InvalidSpec | R::NameConflict | R::PortUnavailable | R::DeviceMissing | R::DataNotWritable | R::ImageNotPresent => vec![self.configure()],
+            R::InvalidSpec => vec![self.configure(), self.accept_data_change()],
+            R::NameConflict | R::PortUnavailable | R::DeviceMissing | R::DataNotWritable | R::ImageNotPresent => vec![self.configure()],
             // A person has to act on the machine, or to review more than a button can show.
             R::ConflictingWriters | R::ObserveOnly | R::NotManaged | R::DataMissing | R::DiskFull | R::UnsafePath
             | R::AgentUnavailable | R::AgentRefused
@@ -171,6 +174,13 @@ impl Situation<'_> {
             .chain([start_fresh])
             .map(Some)
             .collect()
+    }
+
+    fn accept_data_change(&self) -> Option<Fix> {
+        let ids = self.cause.common().message.as_ref()?.find_param("DataChangeRefused", "ids")?;
+        let target = allowed(self.caller, "patch", &self.cause.key().reference(), "")?;
+        let body = json!({ "metadata": { "annotations": { ACCEPT_DATA_CHANGE: ids } } });
+        Some(Fix::new("AcceptDataChange", "Apply anyway", merge_patch(&target, body, None)))
     }
 
     fn continue_update(&self) -> Option<Fix> {

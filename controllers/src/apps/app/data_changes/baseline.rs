@@ -1,0 +1,65 @@
+//! The Containers that the app's data belongs to.
+
+use std::sync::Arc;
+
+use hearth_backends::images::ObservedImage;
+use hearth_engine::Store;
+use hearth_engine::controller::Desired;
+use hearth_kinds::{App, Container, ContainerStatus};
+use hearth_meta::labels::SERVICE;
+
+use super::accounts::SecretValues;
+use crate::apps::app::children::Children;
+use crate::apps::app::databases::is_job;
+use crate::apps::app::image_pins::known_image_pins;
+use crate::apps::app::observe::{AppObservation, Source};
+use crate::apps::app::service::container;
+use crate::apps::database::find_database;
+use crate::support::typed::ResourceExt;
+
+/// What a new version is compared with.
+#[derive(Debug, Default)]
+pub(in crate::apps::app) struct Baseline {
+    /// Those of the services, without Hearth's own jobs.
+    pub(super) containers: Vec<Arc<Container>>,
+    pub(super) secrets: SecretValues,
+}
+
+impl Baseline {
+    pub(in crate::apps::app) fn stored(children: &Children) -> Self {
+        let is_service = |container: &&Arc<Container>| {
+            let has_label = container.metadata.labels.as_ref().is_some_and(|all| all.contains_key(SERVICE));
+            has_label && !container.is_terminating() && !is_job(container)
+        };
+        Self {
+            containers: children.containers.iter().filter(is_service).cloned().collect(),
+            ..Self::default()
+        }
+    }
+
+    /// A restored or reinstalled app has data but no Containers. They are then rendered from the version of its data.
+    pub(in crate::apps::app) fn load(
+        store: &Store,
+        desired: &Desired<App>,
+        observed: &AppObservation,
+        current: impl FnOnce() -> Option<Source>,
+    ) -> Self {
+        let mut containers = Self::stored(&observed.children).containers;
+        if containers.is_empty() {
+            containers = current().map(|source| render(&source, observed)).unwrap_or_default();
+        }
+        Self { secrets: SecretValues::load(store, &desired.object, &containers), containers }
+    }
+}
+
+fn render(source: &Source, observed: &AppObservation) -> Vec<Arc<Container>> {
+    let rendering = observed.render(source);
+    let pins = known_image_pins(&rendering, &observed.children).0;
+    let containers = rendering.services().iter().map(|service| {
+        let database = find_database(&service.image, &ObservedImage::default());
+        let status = Some(ContainerStatus { database, ..ContainerStatus::default() });
+        let pin = pins.get(&service.name).cloned().unwrap_or_default();
+        Arc::new(Container { status, ..container(&rendering, service, pin) })
+    });
+    containers.filter(|container| !is_job(container)).collect()
+}
