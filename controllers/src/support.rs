@@ -11,6 +11,7 @@ pub(crate) mod triggers;
 pub(crate) mod backend_events;
 pub(crate) mod baseline;
 pub(crate) mod moves;
+pub mod saved_layers;
 pub mod approval;
 pub mod machines;
 pub mod silence;

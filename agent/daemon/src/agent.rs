@@ -103,6 +103,7 @@ pub(crate) fn connect_backends(config: &Config) -> anyhow::Result<(Backends, Arc
         other_files: Arc::new(
             hearth_linux::LinuxOriginals::new(folders.clone(), (*volumes).clone()).without_links(),
         ),
+        writable_layers: Arc::new(hearth_linux::LinuxLayers::new((*volumes).clone(), docker.clone(), prefix)),
         other_containers: docker.clone(),
         containers: docker.clone(),
         probes: docker.clone(),

@@ -79,6 +79,7 @@ backends! {
     volumes: Volumes, VolumesRequest;
     instance_files: InstanceFiles, InstanceFilesRequest;
     snapshots: Snapshots, SnapshotsRequest;
+    writable_layers: WritableLayers, WritableLayersRequest;
     file_systems: FileSystems, FileSystemsRequest;
     disks: Disks, DisksRequest;
     disk_keys: DiskKeys, DiskKeysRequest;

@@ -75,6 +75,7 @@ pub mod target_record;
 pub mod transfers;
 pub mod volumes;
 pub mod instance_files;
+pub mod writable_layers;
 pub mod git;
 pub mod git_keys;
 
@@ -130,3 +131,4 @@ pub use transfers::Transfers;
 pub use tunnel::Tunnel;
 pub use uplink::Uplink;
 pub use volumes::Volumes;
+pub use writable_layers::WritableLayers;

@@ -34,6 +34,7 @@ pub mod events;
 pub mod proxy;
 pub mod names;
 pub mod volumes;
+pub mod writable_layers;
 pub mod disks;
 pub mod disk_checks;
 pub mod domain;

@@ -9,6 +9,7 @@
 //!   and one whose network stack has ended with its owner. It runs an interrupted job again.
 //! - **Adds** the names of its app to the hosts file of a new container, and reports one with former name servers.
 //! - **Stops** a container while one of its folders or devices is missing.
+//! - **Carries** the data outside a service's volumes from one container to the next.
 //! - **Accepts** what Docker makes of a request, unless the sandbox is weaker than declared.
 //! - **Never** restarts a container that Docker itself restarts, starts one whose data is missing, runs a
 //!   completed job again, or removes a container before its replacement can be created.
@@ -40,6 +41,7 @@ mod observe;
 mod known_images;
 mod mounted_files;
 mod mounts;
+mod outside_data;
 mod grants;
 mod stack;
 mod own_hosts;
@@ -163,11 +165,11 @@ impl Controller for ContainerController {
 
     fn plan(&self, desired: &Desired<Container>, observed: &ContainerObservation) -> Plan<ContainerStep> {
         let Plan { steps, wait, blocked, holds_slot } = plan::plan(desired, observed);
-        Plan { steps: ContainerStep::for_container(desired, steps), wait, blocked, holds_slot }
+        Plan { steps: outside_data::steps(desired, observed, steps), wait, blocked, holds_slot }
     }
 
     fn preview(&self, desired: &Desired<Container>, observed: &ContainerObservation) -> Vec<ContainerStep> {
-        ContainerStep::for_container(desired, plan::preview(desired, observed))
+        outside_data::steps(desired, observed, plan::preview(desired, observed))
     }
 
     fn restriction(
@@ -182,9 +184,9 @@ impl Controller for ContainerController {
         &self,
         step: &ContainerStep,
         desired: &Desired<Container>,
-        _cx: &StepContext,
+        cx: &StepContext,
     ) -> Result<(), StepError> {
-        self.execute(&step.action, desired).await
+        self.execute(&step.action, desired, cx).await
     }
 
     fn status(

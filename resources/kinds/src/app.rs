@@ -25,6 +25,7 @@ use crate::policy::{DataPolicy, DriftPolicy, Power};
 
 mod address;
 mod data;
+mod extra_volumes;
 mod files;
 mod hooks;
 mod members;
@@ -37,6 +38,7 @@ mod updates;
 
 pub(crate) use address::check_further_host;
 pub use data::{AppData, DataClass};
+pub use extra_volumes::ExtraVolume;
 pub use files::{MAX_FILES, MAX_FILES_BYTES, SourceFile};
 pub use hooks::{Hook, HookEvent, HookResult};
 pub use oidc::Oidc;
@@ -157,6 +159,10 @@ pub struct AppSpec {
     /// `State`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub data: Vec<AppData>,
+    /// Paths that get a data directory although the compose file mounts nothing there. Each directory starts with the
+    /// files that the service has at that path. If omitted later, the current value is kept.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub extra_volumes: Vec<ExtraVolume>,
     /// Databases that Hearth runs for the app. They are part of its snapshots and backups.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub databases: Vec<DatabaseRequest>,
@@ -238,6 +244,7 @@ pub struct ValueSource {
 /// Keeps the slug of an existing App. A new App without a preferred slug gets its own name.
 pub(crate) fn default(new: &mut Value, old: Option<&Value>) {
     address::keep_local_name(new, old);
+    extra_volumes::keep_if_omitted(new, old);
     keep_access(new, old);
     crate::placement::keep_node(new, old);
     crate::placement::remove_empty_locations(new);
@@ -361,6 +368,7 @@ pub fn validate(new: &App, old: Option<&App>) -> Vec<Problem> {
     problems.extend(oidc::validate(spec));
     problems.extend(replicas::validate(new, old));
     problems.extend(data::validate(&spec.data));
+    problems.extend(extra_volumes::validate(spec));
     problems.extend(check_databases(spec));
     let disk = spec.storage.as_deref().and_then(|disk| hearth_meta::name::check_dns_label(disk).err());
     problems.extend(disk.map(|message| Problem::new("spec.storage", message)));

@@ -9,6 +9,7 @@ mod backup_fixes;
 mod friends;
 mod manual_changes;
 mod data_directories;
+mod outside_data;
 mod proxy;
 mod local_network;
 mod addresses;

@@ -73,6 +73,7 @@ mod moving_apps;
 mod names;
 mod nas;
 mod nightly;
+mod outside_data;
 mod overload;
 mod people;
 #[cfg(test)]

@@ -79,8 +79,8 @@ const EXCLUDED: &[(Op, &str)] = &[
     (Op::ReadOsRelease, "called only during an automatic update of PostgreSQL"),
 ];
 
-/// Backends that the random households do not use. `host_calls`, `people`, `backups`, `disks`, `domain` and `moving_in` make
-/// their calls fail. No controller reads `Sensors` or uses `DiskKeys`.
+/// Backends that the random households do not use. `host_calls`, `people`, `backups`, `disks`, `domain`, `moving_in` and
+/// `outside_data` make their calls fail. No controller reads `Sensors` or uses `DiskKeys`.
 const UNUSED_BACKENDS: &[&str] = &[
     "Services",
     "Swarm",
@@ -117,6 +117,7 @@ const UNUSED_BACKENDS: &[&str] = &[
     "Transfers",
     "Tunnel",
     "Uplink",
+    "WritableLayers",
     "Relay",
 ];
 

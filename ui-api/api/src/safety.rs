@@ -31,6 +31,8 @@ pub struct Safety {
 pub enum Rating {
     /// There is a complete backup on separate hardware that is neither overdue nor known to be damaged.
     Safe,
+    /// The app has data outside its volumes, which no backup contains.
+    OutsideVolumes,
     /// There is a complete, current backup, but it is not known whether it is on separate hardware.
     UnknownHardware,
     /// The item's backup on separate hardware is too old.

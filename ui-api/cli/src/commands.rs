@@ -65,6 +65,7 @@ mod overrides;
 mod pause;
 mod person;
 mod power;
+mod add_volume;
 mod reconcile;
 mod recover;
 mod restore;
@@ -253,6 +254,7 @@ enum Remote {
     Edit(edit::Edit),
     Set(set::Set),
     Scale(set::scale::Scale),
+    AddVolume(add_volume::AddVolume),
     Move(move_app::MoveApp),
     Export(export::Export),
     Install(install::Install),
@@ -430,6 +432,7 @@ async fn run_remote(verb: Remote, client: &Client, out: &Output) -> Outcome {
         Remote::Edit(args) => edit::run(args, client, out).await,
         Remote::Set(args) => set::run(args, client, out).await,
         Remote::Scale(args) => set::run(args.into(), client, out).await,
+        Remote::AddVolume(args) => add_volume::run(args, client, out).await,
         Remote::Move(args) => Box::pin(move_app::run(args, client, out)).await,
         Remote::Export(args) => export::run(args, client, out).await,
         Remote::Install(args) => install::install(args, client, out).await,

@@ -13,7 +13,7 @@ use hearth_controllers::Naming;
 use hearth_docker::commands::gate::GateCommands;
 use hearth_engine::Clock;
 use hearth_fake::Machine;
-use hearth_linux::LinuxBackups;
+use hearth_linux::{LinuxBackups, LinuxLayers};
 
 use crate::addresses::Addresses;
 use crate::certificates::web_authority::WebAuthority;
@@ -126,6 +126,7 @@ fn backends_of_host(
         relay: Arc::new(hearth_linux::LinuxRelay::new(folders.clone(), (*volumes).clone())),
         moves: Arc::new(hearth_linux::LinuxMoves::new(folders.clone(), (*volumes).clone())),
         other_files: Arc::new(hearth_linux::LinuxOriginals::new(folders.clone(), (*volumes).clone())),
+        writable_layers: Arc::new(LinuxLayers::new((*volumes).clone(), Arc::new(docker.clone()), prefix)),
         other_containers: Arc::new(docker.clone()),
         containers: Arc::new(docker.clone().with_remapping(volumes.clone())),
         probes: Arc::new(docker.clone()),

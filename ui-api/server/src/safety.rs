@@ -35,6 +35,8 @@ pub(crate) struct Situation {
     targets: Vec<BackupTarget>,
     /// The Disks by name, and without a name the disk of Hearth's own data.
     disks: Vec<(Option<String>, Site)>,
+    /// The items of the apps that have data outside their volumes.
+    outside_volumes: BTreeSet<String>,
     /// Those of the first machine.
     mounts: Vec<Mount>,
     /// The file systems on the first machine that could hold a repository.
@@ -177,6 +179,8 @@ impl Situation {
             Inclusion::Always | Inclusion::Requested => Rating::NoBackup,
         };
         let best = backups.first().map_or(without_target, |backup| backup.rating);
+        let best =
+            if self.outside_volumes.contains(&data.item) { best.max(Rating::OutsideVolumes) } else { best };
         // A target that has not seen the change yet must not hide it.
         let has_changed = targets.iter().any(|target| target.has_mass_change(&data.item));
         ItemSafety {
@@ -329,6 +333,9 @@ pub(crate) fn describe(rating: Rating, items: &[&str]) -> Text {
                 AllSafeExcept,
                 "everything is backed up to separate hardware, except {names}, which you excluded"
             )
+        }
+        Rating::OutsideVolumes => {
+            text!(NotAllDataInVolumes, "the data outside the volumes of {names} is not backed up")
         }
         Rating::UnknownHardware => {
             text!(HardwareUnknown, "Hearth cannot tell whether the backup of {names} is on separate hardware")

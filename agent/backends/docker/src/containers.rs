@@ -28,7 +28,7 @@ use hearth_backends::{BackendError, Containers};
 use hearth_meta::labels;
 
 pub(crate) use create::{endpoint_for, health_for, limited_log};
-pub(crate) use inspect::endpoints;
+pub(crate) use inspect::{endpoints, time_from};
 
 use crate::client::{Docker, READ_TIMEOUT, WRITE_TIMEOUT};
 use crate::error::{Call, has_message, is_address_taken, none_if_absent};

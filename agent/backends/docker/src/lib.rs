@@ -7,7 +7,7 @@
 //! - `transport`: one connection for each request, and the negotiation of the API version.
 //! - `error`: converts Docker's errors to `BackendError`.
 //! - `names`: validates names and image references.
-//! - `containers`, [`commands`], `networks`, `images`, `events`, `probes`, `swarm`, `services`: one capability each.
+//! - `containers`, [`commands`], `networks`, `images`, `events`, `probes`, `layers`, `swarm`, `services`: one capability each.
 //! - `registry`, [`https`]: ask registries for newer images.
 //! - `remapping`: what a Docker with `userns-remap` needs.
 //! - [`system`]: Hearth's own images and the server's container.
@@ -29,6 +29,7 @@ mod checks;
 pub mod host_routes;
 mod events;
 mod probes;
+mod layers;
 mod swarm;
 mod services;
 mod registry;

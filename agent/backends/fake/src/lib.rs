@@ -58,6 +58,7 @@ mod proxy;
 mod names;
 mod volumes;
 mod snapshots;
+mod writable_layers;
 mod file_systems;
 mod file_servers;
 mod disks;

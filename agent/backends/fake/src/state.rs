@@ -53,6 +53,7 @@ pub(crate) struct State {
     pub(crate) samba: Samba,
     pub(crate) swarm: crate::swarm::Cluster,
     pub(crate) disk: Disk,
+    pub(crate) saved_layers: crate::writable_layers::SavedLayers,
     pub(crate) storage: Storage,
     pub(crate) checks: crate::disks::checks::Checks,
     pub(crate) accounts: AccountTable,

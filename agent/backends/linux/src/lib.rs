@@ -32,6 +32,7 @@ pub use storage::folders::LinuxFolders;
 pub use storage::moves::LinuxMoves;
 pub use storage::originals::LinuxOriginals;
 pub use storage::volumes::LinuxVolumes;
+pub use storage::volumes::layers::LinuxLayers;
 pub use system::dlna::LinuxDlna;
 pub use system::git::LinuxGit;
 pub use system::host::LinuxHost;

@@ -7,6 +7,7 @@ use anyhow::{Context, Result};
 use hearth_backends::Backends;
 use hearth_backends::perimeter::PortFilter;
 use hearth_controllers::Naming;
+use hearth_controllers::support::saved_layers::save_outside_data;
 use hearth_trees::deletion::remove_tree;
 
 use crate::membership::if_exists;
@@ -39,6 +40,7 @@ pub(super) async fn clear_machine(agent: &Agent) -> Result<()> {
     for container in containers.list(None).await? {
         if naming.key("Container", &container.name).is_some() {
             containers.stop(&container.id, launch::STOP_GRACE).await?;
+            save_outside_data(&agent.backends, &container.id).await?;
             containers.remove(&container.id).await?;
         }
     }

@@ -2,6 +2,7 @@
 
 #[path = "../../../backends/linux/tests/it/real_linux/fixture.rs"]
 mod disk;
+mod writable_layers;
 
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
@@ -50,14 +51,21 @@ struct Served {
 
 /// Serves a fake machine, without the policy for accounts and folders.
 async fn serve(folder: &Path, volumes: Option<Arc<hearth_linux::LinuxVolumes>>) -> Served {
+    serve_with(folder, |backends| {
+        if let Some(volumes) = volumes {
+            backends.snapshots = volumes.clone();
+            backends.instance_files = volumes.clone();
+            backends.volumes = volumes;
+        }
+    })
+    .await
+}
+
+async fn serve_with(folder: &Path, replace: impl FnOnce(&mut Backends)) -> Served {
     let machine = Machine::new(Arc::new(SystemClock::start()));
     machine.set_latency(Latency::NONE);
     let mut backends = Backends::of(machine.clone());
-    if let Some(volumes) = volumes {
-        backends.snapshots = volumes.clone();
-        backends.instance_files = volumes.clone();
-        backends.volumes = volumes;
-    }
+    replace(&mut backends);
     let config = Config { data_dir: folder.into(), ..Config::in_folder(folder) };
     let mut agent = Agent::open(config.clone(), backends.clone()).await.unwrap();
     Arc::get_mut(&mut agent).unwrap().backends = backends;

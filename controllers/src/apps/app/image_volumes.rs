@@ -1,4 +1,5 @@
-//! Data directories for the paths that an image declares with `VOLUME` and the compose file does not mount.
+//! Data directories for the paths that an image declares with `VOLUME` and the compose file does not mount, and for
+//! those in `spec.extraVolumes`.
 //!
 //! Docker would keep that data in an anonymous volume, which is deleted with the container. It does so even below
 //! another mount, so only a mount at the very path counts.
@@ -20,6 +21,9 @@ use crate::support::naming::dns_label;
 const MAX_LABEL_LENGTH: usize = 63;
 /// For one service. Other apps wait while directories are created; further paths only get a warning.
 const MAX_DIRECTORIES: usize = 20;
+
+/// Label of the Volumes of `spec.extraVolumes`. Their files are older than they are.
+pub(super) const EXTRA_VOLUME: &str = "hearth.dev/extra-volume";
 
 /// Additional mounts by service.
 pub(super) type ImageMounts = BTreeMap<String, Vec<DataMount>>;
@@ -48,12 +52,28 @@ pub(super) fn image_mounts(rendering: &Rendering<'_>, children: &Children) -> Im
                 .filter(|path| paths.contains(*path));
             paths = kept.map(|mount| &mount.path).chain(others).cloned().collect();
         }
+        paths.extend(extra_paths(rendering, service).cloned());
         let unmounted = paths.into_iter().filter(|path| !is_mounted(rendering, service, path));
         let mount =
             |target: String| DataMount { source: directory_name(service, &target), target, read_only: false };
         (service.name.clone(), unmounted.take(MAX_DIRECTORIES).map(mount).collect())
     };
     rendering.services().iter().map(mounts_of).collect()
+}
+
+fn extra_paths<'a>(
+    rendering: &Rendering<'a>,
+    service: &'a Service,
+) -> impl Iterator<Item = &'a String> + use<'a> {
+    let volumes = rendering.app().spec.extra_volumes.iter();
+    volumes.filter(|volume| volume.service == service.name && !service.job).map(|volume| &volume.path)
+}
+
+/// Whether a data directory is one of `spec.extraVolumes`.
+pub(super) fn is_extra(rendering: &Rendering<'_>, directory: &str) -> bool {
+    let has_it =
+        |service| extra_paths(rendering, service).any(|path| directory_name(service, path) == directory);
+    rendering.services().iter().any(has_it)
 }
 
 /// Warnings about data that is still in an anonymous volume.

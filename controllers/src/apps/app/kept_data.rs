@@ -165,6 +165,9 @@ impl AppController {
                     // Settings that the new spec omits must neither open the app nor move its data.
                     spec.access = spec.access.take().or_else(|| kept.as_ref()?.access.clone());
                     spec.storage = spec.storage.take().or_else(|| kept.as_ref()?.storage.clone());
+                    if spec.extra_volumes.is_empty() {
+                        spec.extra_volumes.extend(kept.iter().flat_map(|it| it.extra_volumes.clone()));
+                    }
                     spec.node = other_node.clone().or(spec.node.take());
                 })
                 .map_err(|error| WriteError::Conflict(Text::detail(error)))?;

@@ -14,7 +14,7 @@ use kube::Resource;
 use super::address::MainPort;
 use super::grants::is_other_protocol;
 use super::image_pins::{ImagePins, has_moving_tag};
-use super::image_volumes::ImageMounts;
+use super::image_volumes::{EXTRA_VOLUME, ImageMounts, is_extra};
 use super::pages;
 use super::record::owner;
 use super::settings::AppSettings;
@@ -173,7 +173,10 @@ impl<'a> Rendering<'a> {
                 drift_policy: self.app().spec.drift_policy,
                 ..VolumeSpec::default()
             };
-            self.child(Volume::new(&self.volume_name(path), spec), None)
+            let mut volume = self.child(Volume::new(&self.volume_name(path), spec), None);
+            let label = is_extra(self, path).then(|| (EXTRA_VOLUME.to_owned(), "true".to_owned()));
+            volume.metadata.labels.get_or_insert_default().extend(label);
+            volume
         };
         self.data_paths().into_iter().map(volume).collect()
     }

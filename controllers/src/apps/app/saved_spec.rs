@@ -14,6 +14,7 @@ pub(super) fn may_be_forged(app: &App) -> bool {
 pub(super) fn confine(saved: &mut AppSpec, app: &App) {
     let current = &app.spec;
     saved.node.clone_from(&current.node);
+    saved.extra_volumes.clone_from(&current.extra_volumes);
     let as_it_was = |page: &AppPage| {
         let earlier = saved.pages.iter().find(|earlier| earlier.name == page.name)?;
         Some(AppPage { service: earlier.service.clone(), port: earlier.port, ..page.clone() })

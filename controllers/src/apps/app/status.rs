@@ -345,6 +345,9 @@ fn services(rendering: &Rendering<'_>, children: &Children) -> Vec<ServiceStatus
                 .stop_grace
                 .filter(|_| !is_job)
                 .map(|grace| grace.as_secs().cast_signed()),
+            outside_data: container
+                .and_then(|it| Some(it.status.as_ref()?.outside_data.clone()))
+                .unwrap_or_default(),
             container: name,
         }
     };

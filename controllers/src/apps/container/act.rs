@@ -7,7 +7,7 @@ use std::time::Duration;
 use hearth_backends::containers::{BindMount, LimitKind, NetworkAttachment, NewContainer, ObservedContainer};
 use hearth_charts::admit::MAX_STOP_GRACE;
 use hearth_engine::Object;
-use hearth_engine::controller::{Desired, StepError, Unavailable, spec_hash};
+use hearth_engine::controller::{Desired, StepContext, StepError, Unavailable, spec_hash};
 use hearth_kinds::container::{NetworkLink, RuntimeOptions};
 use hearth_kinds::{Container, SYSTEM};
 use hearth_meta::labels::{DEVICE_NUMBERS, OWNER_UID, SECRET_ENV, TYPE, ULIMITS};
@@ -18,6 +18,7 @@ use super::observe::{ContainerObservation, resolve_env};
 use super::{ContainerAction, ContainerController, diff, limits};
 use crate::apps::image::pinned;
 use crate::support::errors::step_error;
+use crate::support::saved_layers::save_outside_data;
 
 /// Docker's default for containers without a stop timeout.
 const DEFAULT_GRACE: Duration = Duration::from_secs(10);
@@ -30,6 +31,7 @@ impl ContainerController {
     pub(super) async fn remove_with_files(&self, container: &ObservedContainer) -> Result<(), StepError> {
         let containers = &self.backends.containers;
         containers.stop(&container.id, allowed_grace(container.stop_grace)).await.map_err(step_error)?;
+        save_outside_data(&self.backends, &container.id).await.map_err(step_error)?;
         let key = self.naming.key("Container", &container.name);
         if let (Some(key), Some(instance)) = (key, container.labels.get(OWNER_UID)) {
             let successor = self.store.get(&key).filter(|object| owner_uid(object) == instance);
@@ -46,6 +48,7 @@ impl ContainerController {
         &self,
         action: &ContainerAction,
         desired: &Desired<Container>,
+        cx: &StepContext,
     ) -> Result<(), StepError> {
         let containers = &self.backends.containers;
         match action {
@@ -62,11 +65,12 @@ impl ContainerController {
                 self.backends.networks.disconnect(network, &name).await.map_err(step_error)
             }
             ContainerAction::Start(id) => {
+                self.restore_outside_data(desired, id, cx).await?;
                 containers.start(id).await.map_err(step_error)?;
                 self.record_start(desired, id).await
             }
             ContainerAction::Stop { id, grace } => self.stop(desired, id, *grace).await,
-            ContainerAction::Remove(id) => containers.remove(id).await.map_err(step_error),
+            ContainerAction::Remove(id) => self.save_and_remove(desired, id, cx).await,
             ContainerAction::RemoveMountedFiles => {
                 let files = &self.backends.instance_files;
                 files.remove_mounted_files(desired.owner_uid(), desired.name()).await.map_err(step_error)

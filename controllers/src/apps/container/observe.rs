@@ -21,6 +21,7 @@ use super::crashes::{CrashHistory, crash_history};
 use super::grants::ResolvedGrants;
 use super::known_images::FoundImage;
 use super::mounted_files::{Blocker, MountedFilesState};
+use super::outside_data::OutsideData;
 use super::own_hosts::needs_new_hosts;
 use super::readiness::Readiness;
 use super::runs::may_complete;
@@ -60,6 +61,7 @@ pub struct ContainerObservation {
     pub(super) files: Result<MountedFilesState, Blocker>,
     /// Whether mounted files exist although no container of this object does.
     pub(super) has_leftover_files: bool,
+    pub(super) outside_data: OutsideData,
     pub(super) grants: ResolvedGrants,
     /// Networks by the name of their Network object.
     pub(super) networks: BTreeMap<String, NetworkRef>,
@@ -160,6 +162,7 @@ impl ContainerController {
             last_exit: self.last_exit(desired, own_container).await,
             last_run: self.last_run(desired, own_container).await?,
             replaced_mounts: self.find_replaced_mounts(own_container).await,
+            outside_data: self.observe_outside_data(desired, own_container).await,
             user_problem: self.find_user_problem(desired, image.as_ref(), own_container).await?,
             needs_new_hosts: own_container.is_some_and(|own| needs_new_hosts(&self.store, desired, own)),
             name_servers: self.observe_name_servers(desired, own_container).await,

@@ -16,6 +16,7 @@ use super::diff;
 use super::last_exit;
 use super::mounts::replaced_mounts;
 use super::observe::{ContainerObservation, UnmetDependency};
+use super::outside_data::wait_for_agent;
 use super::runs::{RunResult, is_requested_after, plan_interrupted_job, run_result};
 use super::stack;
 use super::user::UserProblem;
@@ -29,6 +30,8 @@ pub struct ContainerStep {
     /// The name of the Container, for events.
     pub container: String,
     pub action: ContainerAction,
+    /// The paths outside the container's volumes that it is expected to save or restore.
+    pub copied_paths: Vec<String>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -180,7 +183,8 @@ fn plan_running(
     }
     if !differences.is_empty() {
         // The old container keeps running until everything that the new one needs is ready.
-        return wait_for_requirements(desired, observed).unwrap_or_else(|| stop_and_remove(container));
+        let wait = wait_for_requirements(desired, observed).or_else(|| wait_for_agent(desired, observed));
+        return wait.unwrap_or_else(|| stop_and_remove(container));
     }
     if !replaced_mounts(observed, container).is_empty() {
         return plan_replaced_mounts(desired, observed, container);
@@ -411,7 +415,7 @@ fn describe_condition(unmet: &UnmetDependency) -> Text {
 
 impl ContainerStep {
     pub(super) fn for_container(desired: &Desired<Container>, actions: Vec<ContainerAction>) -> Vec<Self> {
-        let step = |action| Self { container: desired.name().to_owned(), action };
+        let step = |action| Self { container: desired.name().to_owned(), action, copied_paths: Vec::new() };
         actions.into_iter().map(step).collect()
     }
 }
@@ -419,7 +423,7 @@ impl ContainerStep {
 impl Step for ContainerStep {
     /// Stopping takes as long as the grace period, so it must not block other reconciles.
     fn is_slow(&self) -> bool {
-        matches!(self.action, ContainerAction::Stop { .. })
+        !self.copied_paths.is_empty() || matches!(self.action, ContainerAction::Stop { .. })
     }
 
     fn timeout(&self) -> Duration {
@@ -442,6 +446,11 @@ impl Step for ContainerStep {
             }
             ContainerAction::Start(_) => text!(StartContainer, "Start container {name}"),
             ContainerAction::Stop { .. } => text!(StopContainer, "Stop container {name}"),
+            ContainerAction::Remove(_) if !self.copied_paths.is_empty() => text!(
+                SaveAndRemoveContainer,
+                "Save the files in {paths} and remove container {name}",
+                paths = self.copied_paths.join(", ")
+            ),
             ContainerAction::Remove(_) => text!(RemoveContainer, "Remove container {name}"),
             ContainerAction::RemoveMountedFiles => {
                 text!(RemoveMountedFiles, "Remove mounted files for container {name}")

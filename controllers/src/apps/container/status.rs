@@ -47,6 +47,8 @@ pub(super) fn report(
         early_check: observed.readiness.early_check.clone(),
         port: observed.readiness.port,
         listening: observed.readiness.listening.clone(),
+        outside_data: observed.outside_data.paths.clone(),
+        files_set_aside: observed.outside_data.set_aside.clone(),
         ..observed_status(desired, container, observed)
     };
     status.waiting_since = waiting_since(desired, &before, outcome);
@@ -109,6 +111,7 @@ fn observed_status(
         warnings: limits::warnings(&desired.object.spec, &observed.host, container)
             .into_iter()
             .chain(missing_secret(observed))
+            .chain(super::outside_data::warning(observed))
             .chain(deviations::warnings(desired, observed))
             .chain(observed.readiness.warning(desired))
             .chain(name_servers::warning(desired, observed.name_servers.as_ref()))

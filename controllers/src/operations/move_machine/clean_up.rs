@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use futures::future::try_join_all;
 use hearth_backends::volumes::DataDir;
+use hearth_backends::writable_layers::is_unsupported;
 use hearth_backends::{BackendError, Backends};
 use hearth_engine::Query;
 use hearth_kinds::r#move::MOVE_LABEL;
@@ -13,6 +14,7 @@ use hearth_meta::labels::OWNER_UID;
 use super::copy::list_directories;
 use super::{MoveOperation, Presence, parts, presence};
 use crate::support::moves::list_moves;
+use crate::support::saved_layers::{has_saved_layers, save_outside_data};
 use crate::support::typed::ResourceExt;
 
 /// Lets a database of an old copy close its files.
@@ -25,6 +27,12 @@ pub(super) async fn remove_containers(machine: &Backends, instance: &str) -> Res
     let removals = containers.into_iter().map(|container| async move {
         if container.state == "running" {
             machine.containers.stop(&container.id, GRACE).await?;
+        }
+        // A move is refused for an app with such data, so only what it has written since stays on this machine.
+        match save_outside_data(machine, &container.id).await {
+            // Two copies of the app must never run, whatever the version of the agent.
+            Err(error) if is_unsupported(&error) => {}
+            saved => saved?,
         }
         machine.containers.remove(&container.id).await
     });
@@ -52,7 +60,9 @@ async fn clear(machine: &Backends, record: &Move) -> Result<(), BackendError> {
                 machine.snapshots.remove(&snapshot).await?;
             }
         }
-        machine.instance_files.remove_files(instance).await?;
+        if !has_saved_layers(machine, instance).await? {
+            machine.instance_files.remove_files(instance).await?;
+        }
     }
     for network in machine.networks.list().await? {
         if network.labels.get(OWNER_UID) == Some(instance) {

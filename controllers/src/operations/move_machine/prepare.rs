@@ -89,6 +89,7 @@ impl Check<'_> {
         let mut containers: Vec<Container> = parts::list_typed(self.store, &self.record.spec.instance)?;
         containers.retain(|container| !container.is_terminating());
         for container in &containers {
+            self.check_outside_data(container).await?;
             self.check_grants(&container.spec).await?;
         }
         for container in &containers {
@@ -152,6 +153,25 @@ impl Check<'_> {
             ));
         }
         Ok(super::copy::check_vacant(&self.to, spec).await?)
+    }
+
+    /// Only data directories are copied between machines.
+    async fn check_outside_data(&self, container: &Container) -> Result<(), Halt> {
+        let status = container.status.as_ref();
+        let Some(id) = status.and_then(|status| status.container_id.as_deref()) else { return Ok(()) };
+        let Some(paths) = self.from.writable_layers.inspect_layer(id, true).await?.paths else {
+            let message = text!(OutsideDataSearched, "Checking the app for data outside its volumes");
+            return self.wait(Reason::Applying, message);
+        };
+        paths.first().map_or(Ok(()), |first| {
+            refuse(text!(
+                OutsideDataDoesNotMove,
+                "The app has data in {path}, outside its volumes; run `hearth add-volume {app}` to make that a data \
+                 directory, and move the app again",
+                path = first.path,
+                app = self.record.spec.app
+            ))
+        })
     }
 
     async fn check_grants(&self, container: &ContainerSpec) -> Result<(), Halt> {

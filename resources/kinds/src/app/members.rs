@@ -83,6 +83,8 @@ const DECISIONS: &[Decision] = &[
                 "spec.databases[].name",
                 "spec.databases[].password",
                 "spec.databases[].version",
+                "spec.extraVolumes[].path",
+                "spec.extraVolumes[].service",
                 "spec.files[].content",
                 "spec.files[].path",
                 "spec.hooks[].command",

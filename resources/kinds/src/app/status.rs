@@ -168,4 +168,7 @@ pub struct ServiceStatus {
     /// update, and 10 seconds otherwise.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stop_grace_seconds: Option<i64>,
+    /// Up to ten paths at which the service has data outside its volumes.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub outside_data: Vec<crate::container::OutsidePath>,
 }

@@ -5,7 +5,7 @@ use hearth_meta::{CommonStatus, HasCommonStatus, Text, Time};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{EarlyCheck, ListeningPorts, NameServers, PortStatus};
+use super::{EarlyCheck, ListeningPorts, NameServers, OutsidePath, PortStatus};
 use crate::baseline::Baseline;
 use crate::fields::Limits;
 use crate::image::ImageDatabase;
@@ -97,6 +97,12 @@ pub struct ContainerStatus {
     /// DNS servers of a service that has outbound network access.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub name_servers: Option<NameServers>,
+    /// Up to ten paths at which the container has data outside its volumes.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub outside_data: Vec<OutsidePath>,
+    /// Directories on the machine with files from outside the app's volumes that no container could take over.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub files_set_aside: Vec<String>,
     /// Limits that are in effect, including defaults.
     #[serde(default, skip_serializing_if = "Limits::is_empty")]
     pub limits: Limits,

@@ -77,6 +77,14 @@ impl TestMachine for FakeMachine {
         self.machine.kill(container);
     }
 
+    async fn write_in_container(&self, container: &str, path: &str, text: &str) {
+        self.machine.write_in_container(container, path, text);
+    }
+
+    async fn read_in_container(&self, container: &str, path: &str) -> Option<String> {
+        self.machine.read_in_container(container, path)
+    }
+
     async fn stop(&self, container: &str) {
         self.machine.docker_stop(container);
     }

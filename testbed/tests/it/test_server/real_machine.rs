@@ -204,6 +204,23 @@ fn now() -> String {
     format!("{}.{:09}", now.as_secs(), now.subsec_nanos())
 }
 
+impl RealMachine {
+    /// The output of a command in a container; `None` if it fails.
+    async fn run_as_root(&self, container: &str, words: &[&str]) -> Option<String> {
+        let config = bollard::models::ExecConfig {
+            cmd: Some(words.iter().map(ToString::to_string).collect()),
+            user: Some("0".into()),
+            attach_stdout: Some(true),
+            ..Default::default()
+        };
+        let exec = self.docker.create_exec(container, config).await.unwrap().id;
+        let started = self.docker.start_exec(&exec, None).await.unwrap();
+        let bollard::exec::StartExecResults::Attached { output, .. } = started else { return None };
+        let text: String = output.map_ok(|chunk| chunk.to_string()).try_collect().await.unwrap();
+        (self.docker.inspect_exec(&exec).await.unwrap().exit_code == Some(0)).then_some(text)
+    }
+}
+
 #[async_trait]
 impl TestMachine for RealMachine {
     fn backends(&self) -> Backends {
@@ -254,6 +271,15 @@ impl TestMachine for RealMachine {
         let pid = observed.state.and_then(|state| state.pid).and_then(|pid| i32::try_from(pid).ok());
         let pid = pid.and_then(rustix::process::Pid::from_raw).expect("it runs");
         rustix::process::kill_process(pid, rustix::process::Signal::KILL).unwrap();
+    }
+
+    async fn write_in_container(&self, container: &str, path: &str, text: &str) {
+        let script = r#"mkdir -p "${0%/*}" && printf %s "$1" >"$0""#;
+        self.run_as_root(container, &["sh", "-c", script, path, text]).await.expect("the file is written");
+    }
+
+    async fn read_in_container(&self, container: &str, path: &str) -> Option<String> {
+        self.run_as_root(container, &["cat", path]).await
     }
 
     async fn stop(&self, container: &str) {

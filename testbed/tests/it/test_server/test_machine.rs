@@ -34,6 +34,9 @@ pub(crate) trait TestMachine: Send + Sync {
     async fn kill(&self, container: &str);
     /// The main process of a container crashes.
     async fn crash(&self, container: &str);
+    /// Writes a file as the program in a running container would.
+    async fn write_in_container(&self, container: &str, path: &str, text: &str);
+    async fn read_in_container(&self, container: &str, path: &str) -> Option<String>;
     /// `docker stop`.
     async fn stop(&self, container: &str);
     /// `docker update --memory BYTES --memory-swap BYTES`.

@@ -15,7 +15,7 @@ const GROUPS: [(&str, &str); 9] = [
         "status install logs restart stop start upgrade why backup uninstall get dashboard",
     ),
     ("Manage apps", "rollback set scale move confirm-setup search catalog import export"),
-    ("Users and storage", "person oidc files link share disk notify mail"),
+    ("Users and storage", "person oidc files link share disk add-volume notify mail"),
     ("Remote access", "domain remote expose"),
     ("Troubleshooting", "health doctor describe events history overrides top tree support"),
     ("Repair", "exec configuration drift kept-data pause resume reconcile"),

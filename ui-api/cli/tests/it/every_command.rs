@@ -76,6 +76,7 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("oidc disable photos", "/items/0/result"),
     ("expose photos --off --dry-run", "/dryRun"),
     ("expose photos --off", "/items/0/result"),
+    ("add-volume photos", "/items/0/result"),
     ("restart photos", "/items/0/result"),
     ("stop photos", "/items/0/result"),
     ("start photos", "/items/0/result"),

@@ -33,7 +33,8 @@ pub(crate) async fn of(preview: &Preview<'_>, object: &Object) -> Result<Vec<Tex
         )))
     })?;
     let is_disruptive = effects.iter().any(|effect| effect.is_disruptive);
-    let affects_data = effects.iter().any(|effect| effect.description.has_code("AppDataAffected"));
+    let is_about_data = |code| effects.iter().any(|effect| effect.description.has_code(code));
+    let affects_data = is_about_data("AppDataAffected") || is_about_data("OutsideDataIsCopied");
     if object.is::<App>() && is_disruptive && !affects_data && has_data(preview.store, object) {
         effects.push(Effect::of(text!(DataIsKept, "the app's data is kept")));
     }
@@ -149,13 +150,21 @@ fn own_effects(object: &Object, steps: &[PreviewedStep]) -> Vec<Effect> {
     }
     let name = format!("{}/{}", object.kind.to_lowercase(), object.name());
     let is_disruptive = steps.iter().any(|step| step.is_destructive);
+    let copied = steps.iter().find_map(|step| step.description.find_param("SaveAndRemoveContainer", "paths"));
+    let copied = copied.map(|paths| {
+        let paths = Text::verbatim(paths.to_string());
+        Effect::of(text!(
+            OutsideDataIsCopied,
+            "files outside its volumes are copied, but not backed up: {paths}"
+        ))
+    });
     let description = if is_disruptive && !object.is_terminating() {
         text!(IsRecreated, "{name} is recreated")
     } else {
         let steps = Text::join(steps.iter().map(|step| step.description.clone().uncapitalized()), ", ");
         text!(StepsOfObject, "{name}: {steps}")
     };
-    vec![Effect { description, is_disruptive }]
+    [Effect { description, is_disruptive }].into_iter().chain(copied).collect()
 }
 
 /// Describes a new dependent, if people care about its kind.

@@ -10,6 +10,7 @@ mod damage;
 mod disk_space;
 mod disks;
 mod jobs;
+pub(crate) mod outside_data;
 mod phone_backups;
 mod recycle_bins;
 mod update_confirmation;

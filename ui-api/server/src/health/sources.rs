@@ -11,6 +11,7 @@ use hearth_kinds::health_issue::{Blocked, Severity};
 use hearth_kinds::{HealthIssue, HealthIssueStatus};
 use hearth_meta::{CommonStatus, ObjectRef, Reason, Text, text};
 
+use crate::diagnose::doctor::outside_data::{FILES_SET_ASIDE, OUTSIDE_VOLUMES};
 use crate::diagnose::overview::machines::{machine_of, title_on};
 use crate::diagnose::overview::records::{name, name_of_cause};
 use crate::used_disks::name_disk;
@@ -236,6 +237,7 @@ fn finding_of_check(check: &Check) -> Option<Finding> {
     let (severity, title, blocks) = assess_storage(check)
         .or_else(|| assess_machine(check))
         .or_else(|| assess_os_support(check))
+        .or_else(|| assess_outside_data(check))
         .or_else(|| assess_job(check))?;
     let status = HealthIssueStatus {
         check: check.name.clone(),
@@ -263,6 +265,16 @@ fn describe(title: &Text, message: &Text) -> HealthIssueStatus {
 
 /// How severe a finding is, its title, and what it blocks.
 type Assessment = (Severity, Text, &'static [Blocked]);
+
+fn assess_outside_data(check: &Check) -> Option<Assessment> {
+    let app = &check.subject;
+    let title = match check.name.as_str() {
+        OUTSIDE_VOLUMES => text!(TitleOutsideVolumes, "{app} has data that is not backed up"),
+        FILES_SET_ASIDE => text!(TitleFilesSetAside, "Files from {app} were set aside"),
+        _ => return None,
+    };
+    Some((Severity::Warning, title, &[]))
+}
 
 fn assess_storage(check: &Check) -> Option<Assessment> {
     use Blocked::{Apps, Users, Writes};

@@ -1,6 +1,6 @@
 //! Collects a [`Situation`] from the store and from what the machines report about their mounts.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use hearth_backends::sensors::Mount;
 use hearth_backends::{BackendError, repositories};
@@ -59,10 +59,18 @@ impl Situation {
             items: list_items(store).into_iter().filter_map(|item| reader.describe(item)).collect(),
             targets: targets.filter_map(|target| target.typed().ok()).collect(),
             disks: [(None, reader.locate_path(MAIN, None))].into_iter().chain(disks).collect(),
+            outside_volumes: list_apps_with_outside_data(store),
             mounts,
             attached,
         })
     }
+}
+
+fn list_apps_with_outside_data(store: &Store) -> BTreeSet<String> {
+    let has_data =
+        |app: &App| app.status.iter().flat_map(|it| &it.services).any(|it| !it.outside_data.is_empty());
+    let keys = store.keys_where::<App>(None, has_data).into_iter();
+    keys.map(|Key { namespace, name, .. }| Item::App { namespace, name }.to_string()).collect()
 }
 
 impl Reader<'_> {

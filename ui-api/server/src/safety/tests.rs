@@ -50,6 +50,7 @@ fn home(change: impl FnOnce(&mut Value)) -> Situation {
     Situation {
         now: "2026-03-02T12:00:00Z".parse().unwrap(),
         items: vec![photos],
+        outside_volumes: [].into(),
         targets: vec![serde_json::from_value(target).unwrap()],
         disks: vec![(Some("safe".into()), Site::on("main", vec![usb()]))],
         mounts: vec![Mount {
@@ -65,6 +66,13 @@ fn home(change: impl FnOnce(&mut Value)) -> Situation {
 fn rating(mut home: Situation, change: impl FnOnce(&mut Situation)) -> Rating {
     change(&mut home);
     home.assess().rating
+}
+
+#[test]
+fn data_outside_volumes_is_not_safe_and_hides_no_fault() {
+    let outside = |it: &mut Situation| it.outside_volumes = ["folder/photos".into()].into();
+    assert_eq!(rating(home(|_| {}), outside), Rating::OutsideVolumes);
+    assert_eq!(rating(home(|it| it["status"]["latest"] = json!([])), outside), NoBackup);
 }
 
 #[test]

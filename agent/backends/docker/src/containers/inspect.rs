@@ -312,6 +312,6 @@ fn health_from(status: HealthStatusEnum) -> Option<Health> {
 }
 
 /// Docker uses the year 1 for "never".
-fn time_from(text: Option<&str>) -> Option<Timestamp> {
+pub(crate) fn time_from(text: Option<&str>) -> Option<Timestamp> {
     text.filter(|text| !text.starts_with("0001-")).and_then(|text| text.parse().ok())
 }

@@ -26,6 +26,9 @@ pub(crate) struct Container {
     pub(crate) endpoints: BTreeMap<String, Endpoint>,
     pub(crate) run: Run,
     pub(crate) log: Vec<Line>,
+    /// The files in its writable layer.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) layer: crate::writable_layers::Files,
 }
 
 /// The effective settings.
@@ -211,6 +214,7 @@ impl Container {
             endpoints: config.network.iter().map(endpoint).collect(),
             run: Run::default(),
             log: Vec::new(),
+            layer: BTreeMap::new(),
         }
     }
 

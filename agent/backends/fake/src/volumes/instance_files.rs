@@ -52,6 +52,7 @@ impl InstanceFiles for Machine {
         check_instance(instance)?;
         self.call(Op::RemoveFiles, instance, |state| {
             state.disk.remove_files(instance);
+            state.saved_layers.remove(instance);
             Ok(())
         })
         .await

@@ -5,6 +5,7 @@
 //! instances/<instance>/given/<container>/  files that are mounted into one container (directories 0700)
 //! instances/<instance>/data/<path>         a data directory with its marker
 //! instances/<instance>/snapshots/<uid>/    copies of data directories
+//! instances/<instance>/outside/<service>/  data from outside a container's volumes, until the next container has it
 //! instances/<instance>/.hearth-copy/       the copy of its State that backups read
 //! instances/<instance>/.hearth-download/   restored State, until it replaces the data
 //! instances/<instance>/.hearth-import/     the copy of an original's directory, until it replaces the data
@@ -15,7 +16,7 @@
 //! instances/.hearth-reserve/               empty files with allocated blocks, for writes on a full disk
 //! ```
 //!
-//! All but `files` and `given` may be on another disk; see `on_disk`.
+//! All but `files`, `given` and `outside` may be on another disk; see `on_disk`.
 //!
 //! An app owns the contents of its data directory and is not trusted with it. Therefore:
 //!
@@ -37,6 +38,7 @@ mod exchange;
 mod files;
 mod fill;
 mod former_paths;
+pub(crate) mod layers;
 mod marker;
 mod mounted_files;
 pub(crate) mod on_disk;

@@ -12,7 +12,7 @@ use hearth_backends::{BackendError, Backends};
 use hearth_engine::controller::{Desired, Unavailable};
 use hearth_engine::{Key, Object, Query, Store, WriteError, WriteOptions};
 use hearth_kinds::core::Namespace;
-use hearth_kinds::{App, DataPolicy, Database, HOUSEHOLD, Machine, User};
+use hearth_kinds::{App, Container, DataPolicy, Database, HOUSEHOLD, Machine, User};
 use hearth_meta::Text;
 use hearth_meta::labels::KEPT_APPS;
 use hearth_meta::node::{MAIN, node_of};
@@ -20,6 +20,7 @@ use hearth_meta::node::{MAIN, node_of};
 use super::{KeptCopies, KeptCopy, ignored_ids};
 use crate::apps::app::{AppController, AppObservation, RECORD, Record};
 use crate::support::errors::unavailable;
+use crate::support::saved_layers::has_saved_layers;
 use crate::support::silence::Silence;
 
 /// Annotation on a Namespace that a restore has created: the UIDs of the apps that earlier users with the same username
@@ -30,7 +31,8 @@ const SEARCH_TIMEOUT: Duration = Duration::from_secs(5);
 /// Older notes are dropped. Their data is still found while its machine is reachable.
 const MAX_NOTES: usize = 100;
 
-/// Whether a deleted app left any data: a directory, possibly on a disk that is missing, or a database.
+/// Whether a deleted app left any data: a directory, possibly on a disk that is missing, a database, or files from
+/// outside its volumes.
 ///
 /// # Errors
 /// If its machine cannot be read.
@@ -38,7 +40,8 @@ pub async fn has_kept_data(backends: &Backends, record: &Record) -> Result<bool,
     let uid = record.app.uid();
     Ok(record.children.iter().any(|child| child.is::<Database>())
         || backends.volumes.list().await?.iter().any(|listed| listed.data_dir.instance == uid)
-        || backends.moves.find_placement(uid).await?.place.disk().is_some())
+        || backends.moves.find_placement(uid).await?.place.disk().is_some()
+        || has_saved_layers(backends, uid).await?)
 }
 
 /// Whose data a deleted app in the namespace of the new app had.
@@ -206,7 +209,7 @@ impl AppController {
             .store
             .dependents(desired.uid())
             .iter()
-            .any(|it| ["Volume", "Database"].contains(&it.kind.as_str()));
+            .any(|it| ["Volume", "Database"].contains(&it.kind.as_str()) || has_outside_data(it));
         let is_kept = has_data && desired.object.spec.data_policy == DataPolicy::Retain;
         let change = move |stored: &Object| {
             let others = notes(stored).filter(|other| *other != note);
@@ -229,6 +232,10 @@ impl AppController {
             Err(error) => Err(error),
         }
     }
+}
+
+fn has_outside_data(child: &Object) -> bool {
+    child.is::<Container>() && child.status_of::<Container>().is_some_and(|it| !it.outside_data.is_empty())
 }
 
 fn is_uid(name: &str) -> bool {

@@ -13,6 +13,7 @@ use super::journal::Transaction;
 use crate::apps::app::AppSettings;
 use crate::apps::app::admission::{admit_app, inline_files};
 use crate::apps::app::children::Children;
+use crate::apps::app::image_volumes::EXTRA_VOLUME;
 use crate::support::typed::ResourceExt;
 
 /// Ends the name of a Snapshot with what a failed version has left.
@@ -74,6 +75,8 @@ pub(super) fn restored_paths(
     children: &Children,
 ) -> Vec<String> {
     let newer = existing_volumes(children).filter(|volume| made_at(volume) >= taken_at(source));
+    // The app had those files outside its volumes when the snapshot was taken.
+    let newer = newer.filter(|it| it.metadata.labels.iter().all(|all| !all.contains_key(EXTRA_VOLUME)));
     only_state(transaction, newer.map(|volume| &volume.spec.path).chain(&source.spec.paths))
 }
 

@@ -13,6 +13,7 @@ use crate::apps::app::data_changes::abandoned_data;
 use crate::apps::app::image_pins::{ImagePins, known_image_pins};
 use crate::apps::app::observe::AppObservation;
 use crate::apps::app::render::Rendering;
+use crate::support::saved_layers::find_old_agent;
 
 /// Whether the transaction takes a snapshot before other code runs on the data.
 pub(super) fn copies_data(transaction: &Transaction, children: &Children) -> bool {
@@ -27,6 +28,10 @@ pub(super) fn find_refusal(
     target: &Rendering<'_>,
     children: &Children,
 ) -> Option<Text> {
+    // Once the app is stopped, neither the new version nor the old one would get a container.
+    if let Some(warning) = children.containers.iter().find_map(|container| find_old_agent(container)) {
+        return Some(warning.clone());
+    }
     let copies = copies_data(transaction, children);
     let is_deliberate =
         transaction.is_rollback() || transaction.is_retry() && transaction.trigger == UpdateTrigger::Manual;

@@ -37,6 +37,7 @@ pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) 
         storage: request.storage.clone().or_else(|| observed.earlier_spec()?.storage.clone()),
         node: request.node.clone().filter(|node| node != hearth_meta::node::MAIN),
         needed_files: package.needed_files.clone(),
+        extra_volumes: observed.earlier_spec().map(|it| it.extra_volumes.clone()).unwrap_or_default(),
         backup: package.backup,
         hooks: package.hooks.iter().map(app_hook).collect(),
         ..AppSpec::default()

@@ -31,7 +31,7 @@ pub(super) fn unpack(
     into: &Directory,
     owner: Option<(u32, u32)>,
 ) -> Result<(), BackendError> {
-    let mut reader = BlockingReader { archive: archive.fuse().boxed(), chunk: Cursor::default() };
+    let mut reader = BlockingReader::new(archive);
     let new_owner = |original| owner.unwrap_or_else(|| ids.map_or(original, |ids| ids.unshift(original)));
     let unpacked = unpack_entries(&mut reader, into.path(), new_owner);
     // The source cleans up at its end.
@@ -102,9 +102,15 @@ fn set_owner(path: &Path, owner: Option<(u32, u32)>) -> io::Result<()> {
     owner.map_or(Ok(()), |(uid, gid)| lchown(path, Some(uid), Some(gid)))
 }
 
-struct BlockingReader {
+pub(super) struct BlockingReader {
     archive: Archive,
     chunk: Cursor<Vec<u8>>,
+}
+
+impl BlockingReader {
+    pub(super) fn new(archive: Archive) -> Self {
+        Self { archive: archive.fuse().boxed(), chunk: Cursor::default() }
+    }
 }
 
 impl Read for BlockingReader {

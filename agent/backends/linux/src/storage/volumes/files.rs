@@ -72,6 +72,7 @@ impl Disk {
         };
         deletion::mark_deleted(&directory, FILES_DIR)?;
         deletion::mark_deleted(&directory, MOUNTED_FILES_DIR)?;
+        deletion::mark_deleted(&directory, super::layers::OUTSIDE_DIR)?;
         deletion::mark_deleted(&directory, super::snapshots::COPY_DIR)?;
         deletion::mark_deleted(&directory, super::edits::EDITS_DIR)?;
         deletion::purge_deleted(&directory)?;

@@ -1,0 +1,173 @@
+//! Carries the data that a service has outside its volumes from one container to the next.
+//!
+//! Every removal saves it first, and every start restores what is saved. Neither depends on an observation, which may be
+//! minutes old. The observation only feeds the status.
+
+use std::collections::BTreeSet;
+
+use hearth_backends::BackendError;
+use hearth_backends::containers::ObservedContainer;
+use hearth_backends::writable_layers::{LayerRestore, SavedLayer, is_unsupported};
+use hearth_engine::Object;
+use hearth_engine::controller::{Desired, Plan, StepContext, StepError};
+use hearth_kinds::container::{ContainerType, Mount, OutsidePath};
+use hearth_kinds::{App, Container, DataPolicy, Power, SYSTEM, Volume};
+use hearth_meta::{ObjectMeta, Reason, Text, labels, text};
+
+use super::observe::ContainerObservation;
+use super::{ContainerAction, ContainerController, ContainerStep};
+use crate::apps::app::Journal;
+use crate::support::errors::step_error;
+use crate::support::saved_layers::{agent_too_old, complete, list_saved};
+use crate::support::triggers::wait_for_machine;
+
+/// What is known about the data outside a container's volumes.
+#[derive(Debug, Default)]
+pub(super) struct OutsideData {
+    pub(super) paths: Vec<OutsidePath>,
+    /// Host paths of the app's saved files that no container will get.
+    pub(super) set_aside: Vec<String>,
+    /// Whether the machine's agent is too old to save the data.
+    is_unsupported: bool,
+}
+
+fn service_name(metadata: &ObjectMeta) -> Option<&str> {
+    metadata.labels.as_ref()?.get(labels::SERVICE).map(String::as_str)
+}
+
+/// The name of its service, unless it is a job, which starts from the beginning each time, or one of Hearth's own.
+fn find_service(desired: &Desired<Container>) -> Option<&str> {
+    let has_data = desired.namespace() != SYSTEM && desired.object.spec.r#type == ContainerType::Service;
+    service_name(&desired.object.metadata).filter(|_| has_data)
+}
+
+/// The steps for these actions. Those that copy files may take long.
+pub(super) fn steps(
+    desired: &Desired<Container>,
+    observed: &ContainerObservation,
+    actions: Vec<ContainerAction>,
+) -> Vec<ContainerStep> {
+    let mut steps = ContainerStep::for_container(desired, actions);
+    for step in &mut steps {
+        if matches!(step.action, ContainerAction::Remove(_) | ContainerAction::Start(_)) {
+            step.copied_paths.extend(observed.outside_data.paths.iter().map(|it| it.path.clone()));
+        }
+    }
+    steps
+}
+
+/// Keeps a container running that could not be removed once it is stopped.
+pub(super) fn wait_for_agent(
+    desired: &Desired<Container>,
+    observed: &ContainerObservation,
+) -> Option<Plan<ContainerAction>> {
+    let wait = || wait_for_machine(Reason::DependencyNotReady, agent_too_old(), desired.now);
+    observed.outside_data.is_unsupported.then(|| Plan::wait(wait()))
+}
+
+/// Tells users, and the App's updates, that the container cannot be replaced.
+pub(super) fn warning(observed: &ContainerObservation) -> Option<Text> {
+    observed.outside_data.is_unsupported.then(agent_too_old)
+}
+
+impl ContainerController {
+    /// What cannot be read stays as it is in the status.
+    pub(super) async fn observe_outside_data(
+        &self,
+        desired: &Desired<Container>,
+        container: Option<&ObservedContainer>,
+    ) -> OutsideData {
+        let status = desired.object.status.as_ref();
+        let mut known = OutsideData {
+            paths: status.map(|status| status.outside_data.clone()).unwrap_or_default(),
+            set_aside: status.map(|status| status.files_set_aside.clone()).unwrap_or_default(),
+            is_unsupported: false,
+        };
+        let should_run = desired.object.spec.power == Power::Running && !desired.deleting;
+        let container =
+            container.filter(|it| it.state.running && should_run && find_service(desired).is_some());
+        let Some(container) = container else { return known };
+        let must_scan = super::runs::requested_at(desired)
+            .is_some_and(|requested_at| desired.now.duration_since(requested_at).as_secs() < 5);
+        match self.backends.writable_layers.inspect_layer(&container.id, must_scan).await {
+            Ok(state) => {
+                known.paths = state.paths.unwrap_or(known.paths);
+                known.set_aside = self.find_set_aside(desired, state.saved);
+            }
+            Err(error) => known.is_unsupported = is_unsupported(&error),
+        }
+        known
+    }
+
+    /// The files of a removed or renamed service count too.
+    fn find_set_aside(&self, desired: &Desired<Container>, mut saved: Vec<SavedLayer>) -> Vec<String> {
+        if !saved.is_empty() {
+            let children = self.store.dependents(desired.owner_uid());
+            let containers = children.iter().filter(|child| child.is::<Container>());
+            let services = BTreeSet::from_iter(containers.filter_map(|child| service_name(&child.metadata)));
+            saved.retain(|it| it.is_set_aside || !services.contains(it.service.as_str()));
+        }
+        saved.into_iter().map(|it| it.host_path).collect()
+    }
+
+    pub(super) async fn save_and_remove(
+        &self,
+        desired: &Desired<Container>,
+        id: &str,
+        cx: &StepContext,
+    ) -> Result<(), StepError> {
+        // Deleting an app with its data must work on a full disk.
+        let deletes_data = |app: &Object| {
+            app.is_terminating()
+                && app.spec_of::<App>().is_some_and(|it| it.data_policy == DataPolicy::Delete)
+        };
+        let is_discarded = self.store.by_uid(desired.owner_uid()).is_some_and(|app| deletes_data(&app));
+        if find_service(desired).is_some() && !is_discarded {
+            complete(Some(cx), || self.backends.writable_layers.save_layer(id)).await.map_err(save_failed)?;
+        }
+        self.backends.containers.remove(id).await.map_err(step_error)
+    }
+
+    pub(super) async fn restore_outside_data(
+        &self,
+        desired: &Desired<Container>,
+        id: &str,
+        cx: &StepContext,
+    ) -> Result<(), StepError> {
+        let (layers, instance) = (&self.backends.writable_layers, desired.owner_uid());
+        let Some(service) = find_service(desired) else { return Ok(()) };
+        let saved = list_saved(&self.backends, instance).await.map_err(step_error)?;
+        if !saved.iter().any(|it| it.service == service && !it.is_set_aside) {
+            return Ok(());
+        }
+        let files = self.backends.instance_files.load_files(instance).await.map_err(step_error)?;
+        let is_on_trial =
+            Journal::parse(&files.unwrap_or_default()).ok().is_none_or(|it| it.keeps_app_closed());
+        let data_dir = |mount: &Mount| {
+            let volume = self.store.find::<Volume>(desired.namespace(), &mount.volume)?;
+            (!mount.read_only).then(|| (hearth_meta::path::clean(&mount.path), volume.spec.path.clone()))
+        };
+        let data_dirs = desired.object.spec.mounts.iter().filter_map(data_dir).collect();
+        let request = LayerRestore { id: id.to_owned(), data_dirs, is_on_trial };
+        complete(Some(cx), || layers.restore_layer(&request)).await.map_err(|error| {
+            let StepError { reason, message: cause } = step_error(error);
+            let message = text!(
+                OutsideDataNotRestored,
+                "The container is not started until it has the files from outside its volumes: {cause}"
+            );
+            StepError::new(reason, message)
+        })
+    }
+}
+
+fn save_failed(error: BackendError) -> StepError {
+    if is_unsupported(&error) {
+        return StepError::new(Reason::StepFailed, agent_too_old());
+    }
+    let StepError { reason, message: cause } = step_error(error);
+    let message = text!(
+        OutsideDataNotSaved,
+        "The container is not removed until the files outside its volumes are saved: {cause}"
+    );
+    StepError::new(reason, message)
+}

@@ -1,0 +1,62 @@
+//! Calls about the data outside an app's volumes that several controllers make. A joined machine's agent may not know them.
+
+use hearth_backends::snapshots::Creation;
+use hearth_backends::writable_layers::{SavedLayer, is_unsupported};
+use hearth_backends::{BackendError, Backends};
+use hearth_engine::controller::StepContext;
+use hearth_kinds::Container;
+use hearth_meta::{Progress, Text, text};
+
+pub(crate) fn agent_too_old() -> Text {
+    text!(
+        AgentCannotKeepFiles,
+        "The app's containers cannot be replaced, because its machine's agent cannot keep files outside volumes; update \
+         Hearth on that machine"
+    )
+}
+
+/// The warning of a Container whose agent is too old to save its data.
+pub(crate) fn find_old_agent(container: &Container) -> Option<&Text> {
+    container.status.as_ref()?.warnings.iter().find(|warning| warning.code() == Some("AgentCannotKeepFiles"))
+}
+
+/// Repeats a call until its copy is complete. Each response restarts the timeout of a slow step.
+pub(crate) async fn complete<F: Future<Output = Result<Creation, BackendError>>>(
+    cx: Option<&StepContext>,
+    call: impl Fn() -> F,
+) -> Result<(), BackendError> {
+    while call().await? != Creation::Complete {
+        let progress = Progress {
+            step: "Copying".into(),
+            index: 1,
+            total: 1,
+            unit: None,
+            done: None,
+            of: None,
+            started_at: None,
+            last_advance_at: None,
+        };
+        cx.inspect(|cx| (cx.progress)(progress));
+    }
+    Ok(())
+}
+
+/// Saves the data of a container that is removed without its controller.
+///
+/// # Errors
+/// If the data may not be saved. The container must then stay.
+pub async fn save_outside_data(machine: &Backends, id: &str) -> Result<(), BackendError> {
+    complete(None, || machine.writable_layers.save_layer(id)).await
+}
+
+pub(crate) async fn list_saved(machine: &Backends, instance: &str) -> Result<Vec<SavedLayer>, BackendError> {
+    match machine.writable_layers.list_saved_layers(instance).await {
+        Err(error) if is_unsupported(&error) => Ok(Vec::new()),
+        saved => saved,
+    }
+}
+
+/// Whether a machine has files from outside the volumes of an app's removed containers.
+pub(crate) async fn has_saved_layers(machine: &Backends, instance: &str) -> Result<bool, BackendError> {
+    Ok(!list_saved(machine, instance).await?.is_empty())
+}
