@@ -1,6 +1,7 @@
 /**
  * Each program of the catalogue that the registries have: installed from Hearth's package, used from a second box, and
- * brought back from a backup after its removal. `--grep ' ntfy '` chooses one.
+ * brought back from a backup after its removal. None may be reported for data outside its volumes.
+ * `--grep ' ntfy '` chooses one.
  *
  * It needs the images of `testbed/images/programs.sh` and `real-apps.sh`. The programs call public servers, so the boxes
  * must have no way out.

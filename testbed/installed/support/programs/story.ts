@@ -51,6 +51,7 @@ export async function useAndRestore(home: Boxes, program: Program): Promise<void
     job = await timed('the first visit', () => program.open({ ...home, id, password, brokerPassword }));
     await timed('it does its job', async () => job?.add('first'));
     await expectEntries('first');
+    await expectNoOutsideData(server, apps);
 
     await timed('the backup', () => server.run(`hearth backup now app/${program.name} ${PATIENCE}`));
     await expectEntries('first');
@@ -59,6 +60,7 @@ export async function useAndRestore(home: Boxes, program: Program): Promise<void
     await expectEntries('first');
     await timed('it does its job again', async () => job?.add('second'));
     await expectEntries('first', 'second');
+    await expectNoOutsideData(server, apps);
   } catch (error) {
     console.log(await server.run(`set +e; hearth describe app/${apps[0]}; hearth logs app/${apps[0]} --tail 80; true`));
     throw error;
@@ -66,6 +68,17 @@ export async function useAndRestore(home: Boxes, program: Program): Promise<void
     await job?.close?.();
   }
   for (const app of apps) await remove(server, app);
+}
+
+/** A reconcile makes Hearth scan each container's writable layer at once. */
+async function expectNoOutsideData(server: Box, apps: string[]): Promise<void> {
+  for (const app of apps) {
+    const containers = `$(hearth get containers -o name | grep /${app}-)`;
+    await server.run(`for container in ${containers}; do hearth reconcile $container; done; sleep 5`);
+    const status = await server.run(`for container in ${containers}; do hearth get $container -o json; done`);
+    expect(status).toContain('containerId');
+    expect(status).not.toMatch(/outsideData|filesSetAside/);
+  }
 }
 
 /** Returns the first password, if the package has one. */
