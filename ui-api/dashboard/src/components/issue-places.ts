@@ -64,6 +64,8 @@ function placesOfApp({ reason, affected, fixes, params }: Issue): IssuePlace[] {
     return [place(control('registry'), t.update.registry.title, texts.registry, KeyRound)];
   if (reason === 'HealthDeadlineExceeded' && canConfigure)
     return [place(control('startup'), fieldName('spec.healthDeadlineSeconds'), texts.startup, Timer)];
+  if (params.check === 'outside-volumes')
+    return [place(paths.app(app), t.details.outsideData.add, t.details.outsideData.note, HardDrive)];
   if (params.check === 'app-update')
     return [place(paths.app(app, 'updates'), t.details.tabs.updates, texts.waitingUpdate, Download)];
   if (reason === 'UpdateRolledBack' && params.savedLogs)

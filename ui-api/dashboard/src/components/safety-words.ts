@@ -9,6 +9,7 @@ const texts = t.safety;
 
 export const RATING_MARKS: Record<Rating, MarkName> = {
   Safe: 'ready',
+  OutsideVolumes: 'flaw',
   UnknownHardware: 'flaw',
   Overdue: 'flaw',
   Changed: 'need',

@@ -27,6 +27,8 @@ import { BackupFact } from './backup-fact';
 import { describeChange } from './changes';
 import { ExposureFact } from './exposure-fact';
 import { OidcFact } from './oidc-fact';
+import { outsidePaths } from './outside-data';
+import { OutsideDataFact } from './outside-data-fact';
 import { PageFacts } from './page-facts';
 import { SignInFact } from './passwords';
 import { PlacementFact } from './placement/fact';
@@ -124,7 +126,10 @@ function AppFacts({ app }: { app: App }) {
             ? facts.memoryOf(memory(used), memory(parseBytes(limit)))
             : facts.memoryLimit(memory(parseBytes(limit)))}
       </Fact>
-      <Fact label={facts.data}>{volumes.length > 0 ? facts.folders(volumes.length) : facts.noData}</Fact>
+      {(volumes.length > 0 || outsidePaths(app).length === 0) && (
+        <Fact label={facts.data}>{volumes.length > 0 ? facts.folders(volumes.length) : facts.noData}</Fact>
+      )}
+      <OutsideDataFact app={app} />
       {spec.databases && (
         <Fact label={facts.database} note={facts.databaseNote}>
           {spec.databases.map(({ engine, version }) => `${engine} ${version}`).join(', ')}

@@ -14,6 +14,7 @@ const texts = t.backups;
 
 /** The checks whose issue says the same as this line. */
 const CHECKS: Partial<Record<Rating, string>> = {
+  OutsideVolumes: 'outside-volumes',
   SameHardware: 'backup-drive',
   UnknownHardware: 'backup-hardware',
   Undecided: 'backup-undecided',

@@ -51,6 +51,16 @@ export const details: Translation['details'] = {
     noData: 'Die App speichert nichts auf diesem Server',
     version: 'Version',
   },
+  outsideData: {
+    label: 'Außerhalb der Volumes',
+    note: 'Hearth behält diese Dateien, wenn es einen Container neu erstellt, sichert sie aber nicht.',
+    fileNote:
+      'Um eine einzelne Datei zu sichern, stelle die App so ein, dass sie die Datei in einem Datenverzeichnis speichert.',
+    add: 'Datenverzeichnis hinzufügen',
+    effect: 'Die App wird neu gestartet. Jedes Verzeichnis übernimmt seine aktuellen Dateien und wird gesichert.',
+    confirm: 'Hinzufügen und neu starten',
+    failed: 'Das Datenverzeichnis konnte nicht hinzugefügt werden',
+  },
   phone: {
     title: 'Auf dem Handy öffnen',
     text: 'Scanne den Code, während du im Heimnetz bist.',

@@ -7,6 +7,7 @@ export const safety: Translation['safety'] = {
   itemUnknown: 'Sicherungsstatus unbekannt',
   sentences: {
     Safe: 'Alles ist gesichert.',
+    OutsideVolumes: 'Einige App-Daten liegen außerhalb der Volumes und werden nicht gesichert.',
     UnknownHardware: 'Hearth kann nicht erkennen, ob die Sicherung auf einer anderen Festplatte liegt.',
     Overdue: 'Eine Sicherung ist überfällig.',
     Changed: 'Ungewöhnlich viele Dateien sind geändert oder verschwunden.',
@@ -21,6 +22,7 @@ export const safety: Translation['safety'] = {
   },
   ratings: {
     Safe: 'Gesichert',
+    OutsideVolumes: 'Einige Daten nicht gesichert',
     UnknownHardware: 'Sicherung vielleicht auf derselben Festplatte',
     Overdue: 'Sicherung überfällig',
     Changed: 'Die meisten Dateien geändert oder verschwunden',
@@ -71,6 +73,11 @@ export const safety: Translation['safety'] = {
     'backup-hardware': {
       title: 'Hearth kann nicht erkennen, ob die Sicherung auf einer anderen Festplatte liegt',
       advice: 'Prüfe das selbst, oder füge eine USB-Festplatte oder einen anderen Computer als Sicherungsziel hinzu.',
+    },
+    'outside-volumes': {
+      title: 'Eine App speichert Daten außerhalb ihrer Volumes',
+      advice:
+        'Diese Dateien fehlen in den Sicherungen. Auf der Seite der App siehst du, wo sie liegen, und kannst ein Datenverzeichnis hinzufügen.',
     },
     'backup-missing': {
       title: 'Eine Sicherung fehlt',

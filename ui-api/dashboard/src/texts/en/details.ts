@@ -50,6 +50,15 @@ export const details = {
     noData: 'No data stored on this server',
     version: 'Version',
   },
+  outsideData: {
+    label: 'Outside volumes',
+    note: 'Hearth keeps these files when it recreates a container, but doesn’t back them up.',
+    fileNote: 'To back up a single file, configure the app to store it in a data directory.',
+    add: 'Add data directory',
+    effect: 'The app will restart. Each directory starts with its current files and is included in backups.',
+    confirm: 'Add and restart',
+    failed: 'Couldn’t add the data directory',
+  },
   phone: {
     title: 'Open on your phone',
     text: 'Scan this code while connected to your local network.',

@@ -7,6 +7,7 @@ export const safety = {
   /** About the whole home, or one place for backups. */
   sentences: {
     Safe: 'Everything is backed up.',
+    OutsideVolumes: 'Some app data is outside its volumes and isn’t backed up.',
     UnknownHardware: 'Hearth can’t verify that the backup is on a separate disk.',
     Overdue: 'A backup is overdue.',
     Changed: 'An unusual number of files have changed or disappeared.',
@@ -22,6 +23,7 @@ export const safety = {
   /** About one app or folder. */
   ratings: {
     Safe: 'Backed up',
+    OutsideVolumes: 'Some data isn’t backed up',
     UnknownHardware: 'Backup may be on the same disk',
     Overdue: 'Backup overdue',
     Changed: 'Most files changed or missing',
@@ -72,6 +74,11 @@ export const safety = {
     'backup-hardware': {
       title: 'Can’t verify that the backup is on a separate disk',
       advice: 'Check this yourself, or add a USB disk or another computer as a backup target.',
+    },
+    'outside-volumes': {
+      title: 'An app stores data outside its volumes',
+      advice:
+        'Backups don’t include these files. Open the app’s page to see where they are and to add a data directory.',
     },
     'backup-missing': {
       title: 'A backup is missing',

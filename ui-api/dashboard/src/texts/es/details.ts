@@ -51,6 +51,16 @@ export const details: Translation['details'] = {
     noData: 'No guarda nada en este servidor',
     version: 'Versión',
   },
+  outsideData: {
+    label: 'Fuera de los volúmenes',
+    note: 'Hearth conserva estos archivos al recrear un contenedor, pero no los incluye en las copias de seguridad.',
+    fileNote: 'Para incluir un archivo suelto, configura la app para que lo guarde en un directorio de datos.',
+    add: 'Añadir directorio de datos',
+    effect:
+      'La app se reiniciará. Cada directorio empieza con sus archivos actuales y se incluye en las copias de seguridad.',
+    confirm: 'Añadir y reiniciar',
+    failed: 'No se pudo añadir el directorio de datos',
+  },
   phone: {
     title: 'Abrir en el teléfono',
     text: 'Escanea este código desde tu red local.',

@@ -7,6 +7,7 @@ export const safety: Translation['safety'] = {
   itemUnknown: 'Estado de la copia desconocido',
   sentences: {
     Safe: 'Todo tiene copia de seguridad.',
+    OutsideVolumes: 'Hay datos de apps fuera de sus volúmenes que no tienen copia de seguridad.',
     UnknownHardware: 'Hearth no puede saber si la copia está en otro disco.',
     Overdue: 'Una copia de seguridad está atrasada.',
     Changed: 'Han cambiado o desaparecido muchos más archivos de lo normal.',
@@ -21,6 +22,7 @@ export const safety: Translation['safety'] = {
   },
   ratings: {
     Safe: 'Con copia de seguridad',
+    OutsideVolumes: 'Algunos datos sin copia',
     UnknownHardware: 'Copia quizá en el mismo disco',
     Overdue: 'Copia atrasada',
     Changed: 'La mayoría de los archivos cambió o desapareció',
@@ -70,6 +72,11 @@ export const safety: Translation['safety'] = {
     'backup-hardware': {
       title: 'Hearth no puede saber si la copia está en otro disco',
       advice: 'Compruébalo tú, o añade un disco USB u otro ordenador como destino de copias.',
+    },
+    'outside-volumes': {
+      title: 'Una app guarda datos fuera de sus volúmenes',
+      advice:
+        'Las copias de seguridad no incluyen estos archivos. Abre la página de la app para ver dónde están y añadir un directorio de datos.',
     },
     'backup-missing': {
       title: 'Falta una copia de seguridad',

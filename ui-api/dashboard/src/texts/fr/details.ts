@@ -52,6 +52,16 @@ export const details: Translation['details'] = {
     noData: 'Elle ne conserve rien sur ce serveur',
     version: 'Version',
   },
+  outsideData: {
+    label: 'Hors des volumes',
+    note: 'Hearth conserve ces fichiers lorsqu’il recrée un conteneur, mais ne les sauvegarde pas.',
+    fileNote:
+      'Pour sauvegarder un fichier isolé, configurez l’appli pour qu’elle le stocke dans un répertoire de données.',
+    add: 'Ajouter un répertoire de données',
+    effect: 'L’appli va redémarrer. Chaque répertoire reprend ses fichiers actuels et est inclus dans les sauvegardes.',
+    confirm: 'Ajouter et redémarrer',
+    failed: 'Impossible d’ajouter le répertoire de données',
+  },
   phone: {
     title: 'Ouvrir sur un téléphone',
     text: 'Scannez ce code depuis votre réseau local.',

@@ -7,6 +7,7 @@ export const safety: Translation['safety'] = {
   itemUnknown: 'État de la sauvegarde inconnu',
   sentences: {
     Safe: 'Tout est sauvegardé.',
+    OutsideVolumes: 'Des données d’applis sont hors de leurs volumes et ne sont pas sauvegardées.',
     UnknownHardware: 'Hearth ne peut pas savoir si la sauvegarde est sur un autre disque.',
     Overdue: 'Une sauvegarde est en retard.',
     Changed: 'Un nombre inhabituel de fichiers ont changé ou disparu.',
@@ -21,6 +22,7 @@ export const safety: Translation['safety'] = {
   },
   ratings: {
     Safe: 'Sauvegarde faite',
+    OutsideVolumes: 'Certaines données non sauvegardées',
     UnknownHardware: 'Sauvegarde peut-être sur le même disque',
     Overdue: 'Sauvegarde en retard',
     Changed: 'La plupart des fichiers ont changé ou disparu',
@@ -71,6 +73,11 @@ export const safety: Translation['safety'] = {
     'backup-hardware': {
       title: 'Hearth ne peut pas savoir si la sauvegarde est sur un autre disque',
       advice: 'Vérifiez-le vous-même, ou ajoutez un disque USB ou un autre ordinateur comme destination de sauvegarde.',
+    },
+    'outside-volumes': {
+      title: 'Une appli stocke des données hors de ses volumes',
+      advice:
+        'Les sauvegardes ne contiennent pas ces fichiers. Ouvrez la page de l’appli pour voir où ils sont et ajouter un répertoire de données.',
     },
     'backup-missing': {
       title: 'Il manque une sauvegarde',
