@@ -28,6 +28,7 @@ mod arrivals;
 mod change;
 mod copy;
 mod edit;
+mod moved_links;
 mod original;
 mod permissions;
 mod pictures;

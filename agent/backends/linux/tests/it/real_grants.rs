@@ -14,6 +14,7 @@ use tempfile::TempDir;
 mod emptied_folders;
 mod files;
 mod killed_move;
+mod moved_links;
 
 struct Fixture {
     directory: TempDir,

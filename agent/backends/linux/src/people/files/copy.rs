@@ -18,6 +18,7 @@ use rustix::fs::{Advice, AtFlags, FileType, Mode, OFlags, Stat};
 use rustix::io::Errno;
 
 use super::change::{ENTRY_BYTES, c_name, create_directory, inherit, move_entry, remove, set_modified};
+use super::moved_links::MovedLinks;
 use super::original::{Original, Strictness};
 use super::top::{FileResultExt as _, Top, id_of, open_file, stat_entry};
 use crate::base::private_files::random_id;
@@ -74,7 +75,11 @@ pub(super) fn copy(
     target.spare_bins(ENTRY_BYTES)?;
     let uploads = create_directory(target, &FilePath::uploads())?;
     let unfinished = FilePath::uploads().join(&format!("{}{}", *OWN_PREFIX, random_id()?))?;
-    let mut copy = TreeCopy { purpose, parent: parent_stat, remaining_bytes: original.total_bytes() };
+    if purpose == Purpose::Move {
+        original.count_links_once(&mut Default::default());
+    }
+    let links = MovedLinks::new(rustix::io::fcntl_dupfd_cloexec(&uploads, 0).about(name)?);
+    let mut copy = TreeCopy { purpose, parent: parent_stat, remaining_bytes: original.total_bytes(), links };
     let copied = copy.entry(&source_parent, &mut original, (&uploads, &c_name(&unfinished)));
     // A file that Samba still writes would be copied in part.
     let placed = match (copied.about(from.name()), original.is_unchanged(&source_parent).about(from.name())) {
@@ -113,6 +118,7 @@ struct TreeCopy {
     /// The directory that receives the copy.
     parent: Stat,
     remaining_bytes: u64,
+    links: MovedLinks,
 }
 
 impl TreeCopy {
@@ -128,6 +134,11 @@ impl TreeCopy {
             FileType::Directory => {
                 self.remaining_bytes = remaining_after;
                 return self.directory(from, original, (to, new));
+            }
+            FileType::RegularFile
+                if self.purpose == Purpose::Move && self.links.link((from, &original.name), (to, new))? =>
+            {
+                true
             }
             FileType::RegularFile => self.file((from, &original.name), (to, new)).map(|()| true)?,
             FileType::Symlink if self.purpose == Purpose::Move => {
@@ -149,10 +160,12 @@ impl TreeCopy {
         let Some(source) = live::enter(from, &original.name)? else { return Ok(()) };
         rustix::fs::mkdirat(to, new, Mode::RWXU)?;
         let target = live::enter(to, new)?.ok_or(Errno::NOENT)?;
+        self.links.directories.push(new.to_owned());
         for child in &mut original.children {
             let name = child.name.clone();
             self.entry(&source, child, (&target, &name))?;
         }
+        self.links.directories.pop();
         let target = File::from(target);
         self.set_metadata(&source.into(), &target)?;
         original.is_copied = true;

@@ -87,6 +87,14 @@ impl Original {
         self.children.iter().map(Self::total_bytes).fold(self.bytes, u64::saturating_add)
     }
 
+    /// Makes the further names of a file take no space in a copy.
+    pub(super) fn count_links_once(&mut self, seen: &mut std::collections::HashSet<(u64, u64)>) {
+        if !seen.insert((self.id.device, self.id.inode)) {
+            self.bytes = ENTRY_BYTES;
+        }
+        self.children.iter_mut().for_each(|child| child.count_links_once(seen));
+    }
+
     pub(super) fn contains(&self, id: FileId) -> bool {
         self.id == id || self.children.iter().any(|child| child.contains(id))
     }

@@ -3,12 +3,13 @@
 //! An entry with the default mode of its old share gets the owner, mode and ACL of a new entry in the other share. Any other
 //! entry, such as a private directory, stays as it is, with all that is in it. Between equal shares nothing changes.
 
+use std::collections::HashMap;
 use std::ffi::CStr;
 use std::os::fd::{AsFd, OwnedFd};
 
 use hearth_backends::BackendError;
 use hearth_backends::files::FilePath;
-use hearth_trees::live;
+use hearth_trees::{live, walk};
 use rustix::fs::{FileType, Gid, Mode, OFlags, Uid, XattrFlags};
 use rustix::io::Errno;
 
@@ -32,7 +33,7 @@ pub(super) fn adapt(source: &Top, target: &Top, moved: &FilePath) {
     if let (Ok(old), Ok(new), Ok(parent)) =
         (Defaults::of(source), Defaults::of(target), target.open_parent(moved))
         && old != new
-        && let Err(error) = adapt_entry(&parent, &c_name(moved), (&old, &new), 0)
+        && let Err(error) = adapt_entry(&parent, &c_name(moved), (&old, &new), &mut HashMap::new(), 0)
     {
         tracing::warn!(%error, "cannot give moved files the permissions of their new folder");
     }
@@ -60,10 +61,12 @@ impl Defaults {
     }
 }
 
+/// `names` counts how often each inode with several hard links was found.
 fn adapt_entry(
     parent: &OwnedFd,
     name: &CStr,
     (old, new): (&Defaults, &Defaults),
+    names: &mut HashMap<u64, u64>,
     depth: usize,
 ) -> Result<(), Errno> {
     let has_own_acl = |entry: &OwnedFd| {
@@ -78,15 +81,20 @@ fn adapt_entry(
         let entries = live::list(&directory)?;
         let mut inside =
             entries.iter().filter(|entry| !entry.name().to_str().is_ok_and(FilePath::is_reserved));
-        return inside.try_for_each(|entry| adapt_entry(&directory, entry.name(), (old, new), depth + 1));
+        return inside
+            .try_for_each(|entry| adapt_entry(&directory, entry.name(), (old, new), names, depth + 1));
     }
     let is_file = super::top::stat_entry(parent, name)?
         .is_some_and(|stat| FileType::from_raw_mode(stat.st_mode) == FileType::RegularFile);
-    // A file with further hard links also belongs to another place.
+    // A file with hard links outside the moved tree also belongs to another place.
+    let mut is_last_name = |inode: u64, links: u64| {
+        links == 1 || *names.entry(inode).and_modify(|count| *count += 1).or_insert(1) == links
+    };
     if is_file
         && let Ok((file, stat)) = open_file(parent, name, OFlags::RDONLY)
         && let file = OwnedFd::from(file)
-        && stat.st_nlink == 1
+        && let Ok(found) = walk::stat(file.as_fd(), c"")
+        && is_last_name(found.stx_ino, found.stx_nlink.into())
         && stat.st_mode & 0o666 == old.mode & 0o666
         && !has_own_acl(&file)
     {
