@@ -15,6 +15,10 @@ use rustix::fs::{AtFlags, Dir, FileType, Mode, OFlags, SeekFrom, Statx, StatxFla
 use rustix::io::Errno;
 use serde::{Deserialize, Serialize};
 
+use crate::directory::FUSE;
+use crate::holes;
+use crate::job::Job;
+
 /// Each level keeps a directory open in the source and one in the copy, and a process may have only 1024 open files.
 const MAX_DEPTH: usize = 200;
 
@@ -257,8 +261,16 @@ pub fn extents(file: &File, stat: &Statx) -> io::Result<Vec<Range<u64>>> {
             start => start?,
         };
         end = rustix::fs::seek(file, SeekFrom::Hole(start))?;
+        if start == 0 && end >= stat.stx_size && holes::is_sparse(stat) && hides_holes(file) {
+            return holes::find_data(file, &(0..stat.stx_size), &Job::default());
+        }
         extents.push(start..end);
     }
+}
+
+/// mergerfs and NFS 3 report all of a sparse file as data.
+fn hides_holes(file: &File) -> bool {
+    is_network(file.as_fd()) || rustix::fs::fstatfs(file).is_ok_and(|found| found.f_type as u32 == FUSE)
 }
 
 pub fn without_holes(length: u64) -> Vec<Range<u64>> {
