@@ -39,7 +39,7 @@ macro_rules! backends {
         /// A call that is marked `remote`. It may hold passwords and secrets, so it cannot be printed.
         #[derive(Serialize, Deserialize)]
         #[serde(untagged)]
-        #[expect(clippy::large_enum_variant, reason = "a request exists only while it is sent or handled")]
+        #[allow(clippy::large_enum_variant, reason = "a request exists only while it is sent or handled")]
         pub enum Request {
             $($backend(crate::$field::$requests),)*
         }

@@ -70,6 +70,7 @@ pub mod snapshot_index;
 pub mod snapshots;
 pub mod receivers;
 pub mod repositories;
+pub mod restore_space;
 pub mod retention;
 pub mod target_record;
 pub mod transfers;

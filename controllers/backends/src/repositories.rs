@@ -10,6 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
 use crate::layer::Observation;
+use crate::restore_space::{RequiredSpace, SpaceQuery};
 use crate::saved_item::SavedItem;
 use crate::target_record::Contents;
 
@@ -76,6 +77,14 @@ pub trait Repositories: Send + Sync {
         snapshots: &[String],
         path: &str,
     ) -> Result<Vec<Option<SavedFile>>, BackendError>;
+
+    /// The description of an item. Unlike the work of a restore, this changes nothing on the machine.
+    #[read(ReadBackupDescription, target = target.uid, needs_declaration, remote = SavedDescription)]
+    async fn read_description(&self, target: &Target, snapshot: &str) -> Result<String, BackendError>;
+
+    /// The space that a restore would need on each file system that reports its size. It may take minutes.
+    #[read(MeasureRestore, target = target.uid, needs_declaration, remote = RestoreSpace)]
+    async fn measure(&self, target: &Target, query: &SpaceQuery) -> Result<Vec<RequiredSpace>, BackendError>;
 }
 
 impl dyn Repositories {

@@ -1,8 +1,9 @@
 //! The long work of backups and restores.
 //!
-//! An item in a repository has its data in `data/`, and in `hearth/backup.json` a description, which the backend does not
-//! read. The home also has `hearth/accounts.json` with password hashes and, if the machine has one, the private key of the
-//! VPN in `hearth/wireguard.key` and the Git keys in `hearth/git-keys.txt`. No call of this backend returns them.
+//! An item in a repository has its data in `data/`, and in `hearth/backup.json` a description, to which the backend adds
+//! the list of sparse files. The home also has `hearth/accounts.json` with password hashes and, if the machine has one, the
+//! private key of the VPN in `hearth/wireguard.key` and the Git keys in `hearth/git-keys.txt`. No call of this backend
+//! returns them.
 
 use std::collections::BTreeMap;
 use std::time::Duration;
@@ -100,8 +101,14 @@ pub enum Work {
     FetchFiles { from: Saved, owner: String, path: String, selection: Selection },
     /// Ends like [`Work::Download`], with the directories of [`BackupTree::Received`].
     AcceptDownload { id: SnapshotId, paths: Vec<String> },
-    /// Ends like [`Work::RestoreFiles`], with the files of [`BackupTree::Received`].
-    AcceptFiles { into: Destination, keep_changed_as: Option<String> },
+    /// Ends like [`Work::RestoreFiles`], with the files of [`BackupTree::Received`]. Those outside the selection only
+    /// show what the others are hard links to.
+    AcceptFiles {
+        into: Destination,
+        keep_changed_as: Option<String>,
+        #[serde(default)]
+        selection: Selection,
+    },
 }
 
 impl Work {
@@ -274,8 +281,9 @@ impl Destination {
 }
 
 /// Which files of a [`Destination`] are restored.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Selection {
+    #[default]
     All,
     /// Only those that are absent.
     Missing,

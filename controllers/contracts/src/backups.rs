@@ -1,9 +1,11 @@
 //! Contract tests of repositories and transfers. An implementation provides a [`BackupFixture`] and calls [`run_tests`].
 
+use hearth_backends::moves::Moved;
 use hearth_backends::repositories::{Connection, Target};
+use hearth_backends::restore_space::{DiskName, SpaceDestination, SpaceQuery};
 use hearth_backends::saved_item::ItemLabel;
 use hearth_backends::snapshots::{SnapshotId, SnapshotState};
-use hearth_backends::transfers::{Lane, Report, Saved, Seal, Source, Transfer, Work};
+use hearth_backends::transfers::{Lane, Report, Saved, Seal, Selection, Source, Transfer, Work};
 use hearth_backends::volumes::{DataDir, DataDirState};
 use hearth_backends::{BackendError, Backends, Transfers};
 use hearth_kinds::backup_target::Location;
@@ -55,6 +57,7 @@ pub async fn run_tests(fixture: &dyn BackupFixture) {
     };
     repository_opens_only_with_its_key(fixture.backends(), &target).await;
     sealed_state_replaces_live_data(fixture, target.clone()).await;
+    download_needs_space_beside_live_data(fixture.backends(), &target).await;
     survey_records_the_newest_backup(fixture.backends(), target.clone()).await;
     backups_are_listed_in_order_whatever_their_dates(fixture, &target).await;
     only_the_caches_of_other_targets_are_removed(fixture.backends(), &target).await;
@@ -79,6 +82,21 @@ async fn repository_opens_only_with_its_key(Backends { repositories, .. }: &Back
         Ok(Connection::Open)
     );
     assert_eq!(repositories.inspect(&second.uid).await.map(|state| state.id), Ok(first.id));
+}
+
+async fn download_needs_space_beside_live_data(Backends { repositories, .. }: &Backends, target: &Target) {
+    let snapshot = repositories.list(target).await.expect("the repository is readable").remove(0).snapshot;
+    assert_eq!(repositories.read_description(target, &snapshot).await.as_deref(), Ok("{}"));
+    let query = SpaceQuery {
+        snapshot,
+        destination: SpaceDestination::Existing(Moved::AppData("notes".into())),
+        selection: Selection::All,
+        downloaded: vec!["var/db".into()],
+        replaces_changed: true,
+    };
+    let spaces = repositories.measure(target, &query).await.expect("the backup is readable");
+    assert_eq!(Vec::from_iter(spaces.iter().map(|it| (&it.disk, it.min_bytes))), [(&DiskName::System, 4096)]);
+    assert!(spaces[0].max_bytes <= spaces[0].free_bytes, "{spaces:?}");
 }
 
 async fn survey_records_the_newest_backup(

@@ -7,6 +7,7 @@ use async_trait::async_trait;
 use hearth_backends::repositories::{
     Connection, Disk, RepositoryState, SavedFile, SavedPage, Target, format_key, proves_key, tidy_key,
 };
+use hearth_backends::restore_space::{RequiredSpace, SpaceQuery};
 use hearth_backends::saved_item::SavedItem;
 use hearth_backends::target_record::TargetRecord;
 use hearth_backends::{BackendError, Op, Repositories};
@@ -24,6 +25,7 @@ mod folders;
 pub(crate) mod journal;
 pub(crate) mod relay;
 mod findings;
+mod space;
 mod transfers;
 
 const DISK_UUID: &str = "3f1c9a52-7b0e-4d6a-9c41-58e2d07a6b13";
@@ -313,6 +315,17 @@ impl Repositories for Machine {
             Ok(snapshots.iter().map(find).collect())
         })
         .await
+    }
+
+    async fn read_description(&self, target: &Target, snapshot: &str) -> Result<String, BackendError> {
+        self.call(Op::ReadBackupDescription, &target.uid, |state| {
+            Ok(state.backups.open(target)?.find(snapshot)?.description.clone())
+        })
+        .await
+    }
+
+    async fn measure(&self, target: &Target, query: &SpaceQuery) -> Result<Vec<RequiredSpace>, BackendError> {
+        self.call(Op::MeasureRestore, &target.uid, |state| space::measure(state, target, query)).await
     }
 }
 

@@ -7,7 +7,9 @@ use std::collections::BTreeSet;
 
 use hearth_backends::BackendError;
 use hearth_backends::folders::{FolderRef, FolderState};
+use hearth_backends::moves::Moved;
 use hearth_backends::repositories::{RepositoriesRequest, Target};
+use hearth_backends::restore_space::SpaceDestination;
 use hearth_backends::transfers::{BackupTree, Destination, Source, TransfersRequest, Work};
 use hearth_engine::Query;
 use hearth_kinds::{BackupTarget, RemoteDevice, Restore};
@@ -23,7 +25,16 @@ pub(super) async fn check_repositories(
         RepositoriesRequest::ConnectRepository { target, .. }
         | RepositoriesRequest::SavedPage { target, .. }
         | RepositoriesRequest::SavedVersions { target, .. }
+        | RepositoriesRequest::SavedDescription { target, .. }
         | RepositoriesRequest::SavedFiles { target, .. } => check_target(agent, target).map(drop),
+        RepositoriesRequest::RestoreSpace { target, query } => {
+            check_target(agent, target)?;
+            match &query.destination {
+                SpaceDestination::Existing(Moved::Folder(folder)) => check_folder(agent, folder).await,
+                SpaceDestination::Existing(Moved::AppData(instance)) => check_instance(instance),
+                SpaceDestination::New(_) => Ok(()),
+            }
+        }
         RepositoriesRequest::ShowKey { uid, password } => {
             match (agent.backends.repositories.inspect(uid).await?.key_confirmed_at, password) {
                 (None, _) => Ok(()),

@@ -117,9 +117,10 @@ impl Relay<'_> {
                     )
                     .into());
                 }
-                let fetched = self.on_first(Work::FetchFiles { from, owner, path, selection }).await?;
                 let instance = into.data_dir().map(|data_dir| data_dir.instance.clone());
-                match (fetched, self.deliver(instance, Work::AcceptFiles { into, keep_changed_as }).await?) {
+                let accept = Work::AcceptFiles { into, keep_changed_as, selection: selection.clone() };
+                let fetched = self.on_first(Work::FetchFiles { from, owner, path, selection }).await?;
+                match (fetched, self.deliver(instance, accept).await?) {
                     (Transfer::Done(report), Transfer::Done(Report { kept_files, .. })) => {
                         Ok(Transfer::Done(Report { kept_files, ..report }))
                     }

@@ -122,9 +122,9 @@ fn execute(state: &mut State, work: &Work) -> Result<Transfer, BackendError> {
             state.backups.download =
                 Some((id.uid.clone(), state.backups.relayed.take().ok_or_else(relay::lost)?))
         }
-        Work::AcceptFiles { into, keep_changed_as } => {
+        Work::AcceptFiles { into, keep_changed_as, selection } => {
             let received = state.backups.relayed.take().ok_or_else(relay::lost)?;
-            report.kept_files = merge(state, received, into, &Selection::All, keep_changed_as.as_deref())?;
+            report.kept_files = merge(state, received, into, selection, keep_changed_as.as_deref())?;
         }
         Work::RestorePasswords { from, .. } => state
             .accounts

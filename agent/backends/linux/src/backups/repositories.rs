@@ -7,7 +7,8 @@
 //! - `restic` runs the program, and `diagnosis` names the cause of its failures.
 //! - `keys` is what the machine remembers of a target, `target` reaches it, and `disks` finds disks.
 //! - `creation` makes a new repository, and `hardware` records what holds one.
-//! - `catalog` reads a repository, `upload` adds to it, and `download` and `merge` restore from it.
+//! - `catalog` reads a repository, `upload` adds to it, and `download`, `batches` and `merge` restore from it.
+//! - `footprint` measures an upload. `outline` finds a restore's `hard_links` and its `demand`, which `space` checks.
 //! - `record` is what the machine knows about the backups. `survey` keeps it current with an `inventory`, and prunes.
 //! - `listings` returns long lists in pages, and `caches` removes the caches that restic leaves behind.
 //! - `changes` compares an upload with the one before. `damage` checks the `samples`, and `repair` heals what it finds.
@@ -18,7 +19,9 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 
 use async_trait::async_trait;
+use hearth_backends::moves::Moved;
 use hearth_backends::repositories::{Connection, Disk, RepositoryState, SavedFile, SavedPage, Target};
+use hearth_backends::restore_space::{RequiredSpace, SpaceDestination, SpaceQuery};
 use hearth_backends::transfers::{Lane, Report, Transfer, Work};
 use hearth_backends::{BackendError, Containers, Repositories, Transfers};
 use hearth_meta::Time;
@@ -33,26 +36,33 @@ use crate::storage::volumes::LinuxVolumes;
 use crate::storage::volumes::snapshots::{CopyResult, Writers};
 use crate::system::git::LinuxGit;
 
+mod batches;
 mod caches;
 mod catalog;
 mod changes;
 mod creation;
 mod damage;
 mod damaged_files;
+mod demand;
 mod diagnosis;
 mod disks;
 mod download;
+mod footprint;
+mod hard_links;
 mod hardware;
 mod inventory;
 pub(crate) mod keys;
 mod listings;
 mod lossy_names;
 mod merge;
+mod outline;
 mod record;
 pub(crate) mod relay;
 mod repair;
 mod restic;
 mod samples;
+mod space;
+mod sparse_download;
 mod supervision;
 mod survey;
 mod target;
@@ -235,6 +245,29 @@ impl Repositories for LinuxBackups {
         })
         .await
     }
+
+    async fn read_description(&self, target: &Target, snapshot: &str) -> Result<String, BackendError> {
+        let snapshot = snapshot.to_owned();
+        self.call_target(target, move |machine, target, job| {
+            catalog::read(&machine.open(target, job)?, &snapshot, upload::DESCRIPTION)
+        })
+        .await
+    }
+
+    async fn measure(&self, target: &Target, query: &SpaceQuery) -> Result<Vec<RequiredSpace>, BackendError> {
+        let (machine, target, query) = (self.machine.clone(), target.clone(), query.clone());
+        run_blocking(move || {
+            let mut paths = Vec::from_iter(NetworkPath::of_target(&target)?);
+            if let SpaceDestination::Existing(Moved::Folder(folder)) = &query.destination {
+                paths.extend(machine.find_network_folder(folder)?);
+            }
+            supervision::run(&paths, &Job::default(), move |job| {
+                machine.measure(&machine.open(&target, job)?, &query)
+            })
+            .map_err(Failure::into_error)
+        })
+        .await
+    }
 }
 
 #[async_trait]
@@ -358,8 +391,8 @@ impl Machine {
                 .and(self.remove_description())
                 .and(self.remove_relayed())?,
             Work::AcceptDownload { id, paths } => self.accept_download(id, paths, job)?,
-            Work::AcceptFiles { into, keep_changed_as } => {
-                report = self.accept_files(into, keep_changed_as.as_deref(), job)?
+            Work::AcceptFiles { into, keep_changed_as, selection } => {
+                report = self.accept_files(into, selection, keep_changed_as.as_deref(), job)?
             }
             _ => return Err(Failure::Other(format!("{} needs a target", work.name()))),
         }

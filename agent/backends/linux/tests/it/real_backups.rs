@@ -30,6 +30,8 @@ mod git_keys;
 mod joined;
 mod network;
 mod pruning;
+mod random_tree;
+mod round_trip;
 mod scale;
 mod state;
 mod targets;

@@ -8,6 +8,7 @@ use hearth_backends::folders::FolderRef;
 use hearth_backends::moves::{MoveWork, Moved, MovesRequest};
 use hearth_backends::placement::Place;
 use hearth_backends::repositories::{RepositoriesRequest, Target};
+use hearth_backends::restore_space::{SpaceDestination, SpaceQuery};
 use hearth_backends::saved_item::ItemLabel;
 use hearth_backends::snapshots::SnapshotId;
 use hearth_backends::transfers::{
@@ -95,6 +96,13 @@ async fn transfer(agent: &Agent, work: Work) -> &'static str {
 async fn hashes_go_only_to_an_approved_place() {
     let directory = TempDir::new().unwrap();
     let agent = start(&directory, false).await;
+    let query = SpaceQuery {
+        snapshot: "a".into(),
+        destination: SpaceDestination::New(Place::DataDirectory),
+        selection: Selection::All,
+        downloaded: Vec::new(),
+        replaces_changed: false,
+    };
     let send = async |folder: &str| {
         let answers = [
             transfer(&agent, upload(target(folder), Source::Home { description: String::new() })).await,
@@ -118,6 +126,13 @@ async fn hashes_go_only_to_an_approved_place() {
                 },
             )
             .await,
+            ask(
+                &agent,
+                RepositoriesRequest::SavedDescription { target: target(folder), snapshot: "a".into() },
+            )
+            .await,
+            ask(&agent, RepositoriesRequest::RestoreSpace { target: target(folder), query: query.clone() })
+                .await,
         ];
         assert!(answers.iter().all(|answer| *answer == answers[0]), "{answers:?}");
         answers[0]
@@ -161,7 +176,11 @@ async fn transfers_reach_only_approved_directories() {
     let id = SnapshotId { instance: crate::gate::proxy::INSTANCE.into(), uid: "1".into() };
     for work in [
         upload(target("/mnt/nas"), Source::Folder { folder: folder.clone(), description: String::new() }),
-        Work::AcceptFiles { into: Destination::Folder(folder.clone()), keep_changed_as: None },
+        Work::AcceptFiles {
+            into: Destination::Folder(folder.clone()),
+            keep_changed_as: None,
+            selection: Selection::All,
+        },
         Work::AcceptDownload { id: id.clone(), paths: Vec::new() },
         Work::Fetch { from: Saved { target: target("/mnt/other"), ..saved() }, paths: Vec::new() },
         Work::RestoreFiles {

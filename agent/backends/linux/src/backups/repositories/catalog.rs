@@ -12,6 +12,7 @@ use hearth_meta::Time;
 use serde::Deserialize;
 
 use super::diagnosis::Failure;
+use super::footprint::SIZE_TAG;
 use super::keys::TargetFiles;
 use super::record::now;
 use super::restic::{Call, Line, Restic, Summary};
@@ -121,7 +122,9 @@ impl Snapshot {
     /// Its changes count no removed files yet, since that takes the size of its parent.
     fn find_item(&self) -> Option<SavedItem> {
         let item = describe(self.find_label()?, &self.id, &self.time, &self.summary)?;
+        let size = self.find_tag(SIZE_TAG).and_then(|bytes| bytes.parse().ok());
         Some(SavedItem {
+            bytes: item.bytes.min(size.unwrap_or(u64::MAX)),
             is_incomplete: item.is_incomplete || self.is_repaired(),
             sequence: self.find_tag(SEQUENCE_TAG).and_then(|number| number.parse().ok()),
             changes: Some(count_changes(&item, &self.summary, 0)),

@@ -6,15 +6,29 @@ use std::ffi::{CStr, CString};
 use std::fs::File;
 use std::io::{self, Read as _};
 use std::os::fd::{AsFd as _, BorrowedFd};
+use std::path::{Path, PathBuf};
 
-use crate::base::room;
+use hearth_backends::transfers::Selection;
+use hearth_kinds::restore::lossy_name;
+use hearth_trees::directory::Directory;
 use hearth_trees::job::Job;
+use hearth_trees::pass::changed_at;
+use hearth_trees::verified::name_file;
 use hearth_trees::walk::{self, file_type};
-use hearth_trees::{entry, write};
+use hearth_trees::{entry, holes, write};
 use rustix::fs::{AtFlags, FileType, Mode, RenameFlags, Statx};
 use rustix::io::Errno;
 
-/// A copy from another file system has this name until it is complete.
+use super::diagnosis::Failure;
+use super::outline::is_selected;
+use super::space::Room;
+use crate::base::room;
+
+mod anchors;
+
+use anchors::{Anchors, have_same_metadata, is_linked};
+
+/// A new link, or a copy from another file system, has this name until it is complete.
 const UNFINISHED: &CStr = c".hearth-restoring";
 const SET_ID_BITS: u16 = 0o6000;
 const BLOCK_BYTES: u64 = 1 << 20;
@@ -41,77 +55,35 @@ pub(super) fn make_harmless(directory: &File, depth: usize) -> io::Result<()> {
 pub(super) struct Merge<'a> {
     /// What is added to the name of a file that somebody has changed; `None` to replace it.
     pub(super) keep_changed_as: Option<&'a str>,
-    /// Whether all that exists is left as it is.
-    pub(super) only_missing: bool,
-    pub(super) kept_files: u64,
+    /// What may change. Other staged files only show what the selected ones are hard links to.
+    pub(super) selection: &'a Selection,
+    /// The disk of the live directory.
+    pub(super) room: &'a Room,
     pub(super) job: &'a Job,
 }
 
 impl Merge<'_> {
-    pub(super) fn directory(
-        &mut self,
-        from: BorrowedFd<'_>,
-        into: BorrowedFd<'_>,
-        depth: usize,
-    ) -> io::Result<()> {
-        walk::check_depth(depth)?;
-        for name in walk::names(from)? {
-            self.job.advance(0)?;
-            let named = |error: io::Error| {
-                io::Error::new(error.kind(), format!("{}/{error}", name.to_string_lossy()))
-            };
-            self.entry(from, into, &name, depth).map_err(named)?;
-        }
-        Ok(())
+    /// Returns how many changed files it has kept.
+    pub(super) fn run(&self, from: &Directory, into: &Directory) -> Result<u64, Failure> {
+        let (from, into) = (walk::open_dir(from.fd(), b".")?, walk::open_dir(into.fd(), b".")?);
+        // After a power failure, no name may lead to half a file.
+        rustix::fs::syncfs(&from).map_err(io::Error::from)?;
+        let anchors = Anchors::find(self, &from, &into)?;
+        let mut pass = Pass { merge: self, top: &into, anchors, path: b".".to_vec(), kept_files: 0 };
+        let merged =
+            pass.directory(from.as_fd(), into.as_fd(), 0).map_err(|error| name_file(&pass.path, &error));
+        let synced = merged.and_then(|()| Ok(rustix::fs::syncfs(&into)?));
+        synced.map(|()| pass.kept_files).map_err(|error| self.room.explain(error))
     }
 
-    fn entry(
-        &mut self,
-        from: BorrowedFd<'_>,
-        into: BorrowedFd<'_>,
-        name: &CStr,
-        depth: usize,
-    ) -> io::Result<()> {
-        let (stat, live) = (walk::stat(from, name)?, walk::unless_deleted(walk::stat(into, name))?);
-        let is_directory = |stat: &Statx| file_type(stat) == FileType::Directory;
-        let merge_below = |merge: &mut Self, live: &File| {
-            merge.directory(walk::open_dir(from, name.to_bytes())?.as_fd(), live.as_fd(), depth + 1)
-        };
-        if is_directory(&stat) && live.as_ref().is_some_and(is_directory) {
-            return merge_below(self, &walk::open_dir(into, name.to_bytes())?);
-        }
-        // Names that are not UTF-8 cannot always be distinguished, so more may have been fetched than differs.
-        if let Some(live) = &live
-            && (self.only_missing || self.is_equal((from, &stat), (into, live), name)?)
-        {
-            return Ok(());
-        }
-        let is_copied = !walk::is_same_mount(from, into)?;
-        // A pipe holds no data, and setting its owner would open whatever an app has put in its place.
-        if is_copied && file_type(&stat) == FileType::Fifo {
-            return Ok(());
-        }
-        if is_copied && !is_directory(&stat) {
-            self.copy(from, into, name, &stat)?;
-        }
-        // Even with the same time, a file may have been edited, as programs that tag photos do.
-        if live
-            .is_some_and(|live| self.keep_changed_as.is_some() || is_directory(&live) || is_directory(&stat))
-        {
-            self.set_aside(into, name)?;
-        }
-        match (is_copied, is_directory(&stat)) {
-            (false, _) => Ok(rustix::fs::renameat(from, name, into, name)?),
-            (true, false) => Ok(rustix::fs::renameat(into, UNFINISHED, into, name)?),
-            (true, true) => {
-                let node = walk::read_top(walk::open_dir(from, name.to_bytes())?.as_fd())?;
-                let live = write::create_dir(into, name.to_bytes())?;
-                // Also at first, since a restore that is repeated leaves existing directories as they are.
-                entry::set_exact_metadata(&live, &node)?;
-                merge_below(self, &live)?;
-                entry::set_exact_metadata(&live, &node)
-            }
-        }
+    fn is_selected(&self, path: &[u8]) -> bool {
+        is_selected(self.selection, &as_listed(path))
+    }
+
+    fn is_above_selected(&self, path: &[u8]) -> bool {
+        let Selection::Paths(selected) = self.selection else { return false };
+        let path = as_listed(path);
+        selected.iter().any(|selected| Path::new(selected).starts_with(&path))
     }
 
     fn is_equal(
@@ -143,17 +115,157 @@ impl Merge<'_> {
             }
         }
     }
+}
 
-    fn copy(&self, from: BorrowedFd<'_>, into: BorrowedFd<'_>, name: &CStr, stat: &Statx) -> io::Result<()> {
-        walk::unless_deleted(rustix::fs::unlinkat(into, UNFINISHED, AtFlags::empty()).map_err(Into::into))?;
-        room::spare_bins(into, stat.stx_blocks * 512)?;
-        let copied = entry::copy((from, name, stat), (into, UNFINISHED.to_bytes()), self.job);
-        let synced = copied.and_then(|file| file.map_or(Ok(()), |file| file.sync_all()));
-        synced.inspect_err(|_| _ = rustix::fs::unlinkat(into, UNFINISHED, AtFlags::empty()))
+/// A path such as `./a/b`, as restic lists it.
+fn as_listed(path: &[u8]) -> PathBuf {
+    lossy_name(path.strip_prefix(b"./").unwrap_or(path)).into()
+}
+
+fn is_directory(stat: &Statx) -> bool {
+    file_type(stat) == FileType::Directory
+}
+
+fn remove_unfinished(directory: BorrowedFd<'_>) -> io::Result<()> {
+    walk::unless_deleted(rustix::fs::unlinkat(directory, UNFINISHED, AtFlags::empty()).map_err(Into::into))
+        .map(drop)
+}
+
+struct Pass<'a> {
+    merge: &'a Merge<'a>,
+    /// The live directory at which the paths begin.
+    top: &'a File,
+    anchors: Anchors,
+    /// The path of the current entry, which after an error is the one that failed.
+    path: Vec<u8>,
+    kept_files: u64,
+}
+
+/// One name in a staged directory and in the live one.
+struct Entry<'a> {
+    from: BorrowedFd<'a>,
+    into: BorrowedFd<'a>,
+    name: &'a CStr,
+    staged: Statx,
+    live: Option<Statx>,
+}
+
+impl Pass<'_> {
+    fn directory(&mut self, from: BorrowedFd<'_>, into: BorrowedFd<'_>, depth: usize) -> io::Result<()> {
+        walk::check_depth(depth)?;
+        let length = self.path.len();
+        for name in &walk::names(from)? {
+            self.merge.job.advance(0)?;
+            self.path.push(b'/');
+            self.path.extend(name.to_bytes());
+            let staged = walk::stat(from, name)?;
+            if self.merge.is_selected(&self.path)
+                || is_directory(&staged) && self.merge.is_above_selected(&self.path)
+            {
+                let entry =
+                    Entry { from, into, name, staged, live: walk::unless_deleted(walk::stat(into, name))? };
+                if is_directory(&staged) { self.subdirectory(&entry, depth + 1)? } else { self.file(&entry)? }
+            }
+            self.path.truncate(length);
+        }
+        Ok(())
+    }
+
+    fn subdirectory(&mut self, entry: &Entry<'_>, depth: usize) -> io::Result<()> {
+        let &Entry { from, into, name, staged, live } = entry;
+        let source = walk::open_dir(from, name.to_bytes())?;
+        match live {
+            Some(live) if is_directory(&live) => {
+                let (directory, kept_files) = (walk::open_dir(into, name.to_bytes())?, self.kept_files);
+                let times = write::times(&walk::describe(b"", walk::Kind::Directory, &staged, None)?);
+                self.directory(source.as_fd(), directory.as_fd(), depth)?;
+                // An earlier batch has created it. A NAS may refuse to set the time, which loses no data.
+                let modified_at = |stat: &Statx| (stat.stx_mtime.tv_sec, stat.stx_mtime.tv_nsec);
+                if modified_at(&live) == modified_at(&staged) && self.kept_files == kept_files {
+                    _ = rustix::fs::futimens(&directory, &times);
+                }
+                return Ok(());
+            }
+            Some(_) if *self.merge.selection == Selection::Missing => return Ok(()),
+            Some(_) => self.set_aside(into, name)?,
+            None => {}
+        }
+        if self.anchors.is_empty() && self.merge.is_selected(&self.path) && walk::is_same_mount(from, into)? {
+            return Ok(rustix::fs::renameat(from, name, into, name)?);
+        }
+        let (node, directory) = (walk::read_top(source.as_fd())?, write::create_dir(into, name.to_bytes())?);
+        // Also at first, since a restore that is repeated leaves existing directories as they are.
+        entry::set_exact_metadata(&directory, &node)?;
+        self.directory(source.as_fd(), directory.as_fd(), depth)?;
+        entry::set_exact_metadata(&directory, &node)
+    }
+
+    /// Restores a file, a symlink or a pipe.
+    fn file(&mut self, entry: &Entry<'_>) -> io::Result<()> {
+        let &Entry { from, into, name, staged, live } = entry;
+        let anchor = self.anchors.get(&staged);
+        if let Some(live) = &live {
+            let only_missing = *self.merge.selection == Selection::Missing;
+            if anchor.map_or(only_missing, |anchor| anchor.is(live)) {
+                return Ok(());
+            }
+            // Names that are not UTF-8 cannot always be distinguished, so more may have been fetched than differs.
+            if self.merge.is_equal((from, &staged), (into, live), name)? {
+                return self.relink(entry, live);
+            }
+            if only_missing {
+                return Ok(());
+            }
+        }
+        let is_link = anchor.map_or(Ok(false), |anchor| anchor.link(self.top, into))?;
+        let is_copied = !is_link && !walk::is_same_mount(from, into)?;
+        // A pipe holds no data, and setting its owner would open whatever an app has put in its place.
+        if is_copied && file_type(&staged) == FileType::Fifo {
+            return Ok(());
+        }
+        if is_copied {
+            self.copy(entry).inspect_err(|_| drop(remove_unfinished(into)))?;
+        }
+        // Even with the same time, a file may have been edited, as programs that tag photos do.
+        if live.is_some_and(|live| self.merge.keep_changed_as.is_some() || is_directory(&live)) {
+            self.set_aside(into, name)?;
+        }
+        let (directory, source) = if is_link || is_copied { (into, UNFINISHED) } else { (from, name) };
+        Ok(rustix::fs::renameat(directory, source, into, name)?)
+    }
+
+    /// Replaces an identical copy with the hard link that it was in the backup.
+    fn relink(&self, &Entry { into, name, ref staged, .. }: &Entry<'_>, live: &Statx) -> io::Result<()> {
+        if self.anchors.get(staged).map_or(Ok(false), |anchor| anchor.link(self.top, into))? {
+            let is_unchanged =
+                |now: Statx| now.stx_ino == live.stx_ino && changed_at(&now) == changed_at(live);
+            if have_same_metadata((into, UNFINISHED), (into, name))
+                && walk::stat(into, name).is_ok_and(is_unchanged)
+            {
+                rustix::fs::renameat(into, UNFINISHED, into, name)?;
+            }
+            remove_unfinished(into)?;
+        }
+        Ok(())
+    }
+
+    /// Creates [`UNFINISHED`] as a copy, to which the file's other names are then linked.
+    fn copy(&mut self, &Entry { from, into, name, ref staged, .. }: &Entry<'_>) -> io::Result<()> {
+        remove_unfinished(into)?;
+        self.merge.room.check(into, holes::allocated_bytes(staged))?;
+        room::spare_bins(into, holes::allocated_bytes(staged))?;
+        if let Some(file) = entry::copy((from, name, staged), (into, UNFINISHED.to_bytes()), self.merge.job)?
+        {
+            file.sync_all()?;
+            if is_linked(staged) {
+                self.anchors.insert(staged, self.path.clone(), walk::stat(file.as_fd(), c"")?);
+            }
+        }
+        Ok(())
     }
 
     fn set_aside(&mut self, directory: BorrowedFd<'_>, name: &CStr) -> io::Result<()> {
-        let mark = self.keep_changed_as.unwrap_or("before-restore");
+        let mark = self.merge.keep_changed_as.unwrap_or("before-restore");
         for number in 1.. {
             let mark = if number == 1 { format!(".{mark}") } else { format!(".{mark}-{number}") };
             let aside = CString::new(name_with_mark(name.to_bytes(), mark.as_bytes()))?;

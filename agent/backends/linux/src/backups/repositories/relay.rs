@@ -8,12 +8,9 @@
 //!
 //! Another machine chooses the owner and the mode of a tree, so each is in a directory that only root may enter.
 
-use std::io;
-use std::os::fd::AsFd as _;
-
 use hearth_backends::BackendError;
 use hearth_backends::snapshots::SnapshotId;
-use hearth_backends::transfers::{BackupTree, Destination, Report};
+use hearth_backends::transfers::{BackupTree, Destination, Report, Selection};
 use hearth_trees::directory::Directory;
 use hearth_trees::error::ReadResultExt;
 use hearth_trees::job::Job;
@@ -146,14 +143,15 @@ impl Machine {
         paths: &[String],
         job: &Job,
     ) -> Result<(), Failure> {
-        self.volumes
-            .disk
-            .download(id, paths, |tree| self.accept(Some(&id.instance), tree, None, job).map(drop))
+        self.volumes.disk.download(id, paths, |tree| {
+            self.accept(Some(&id.instance), tree, &Selection::All, None, job).map(drop)
+        })
     }
 
     pub(super) fn accept_files(
         &self,
         into: &Destination,
+        selection: &Selection,
         keep_changed_as: Option<&str>,
         job: &Job,
     ) -> Result<Report, Failure> {
@@ -162,25 +160,22 @@ impl Machine {
             .transpose()
             .map_err(BackendError::Rejected)?;
         let live = self.open_existing(&BackupTree::Live(into.clone()))?;
-        self.accept(into.data_dir().map(|it| it.instance.as_str()), &live, keep_changed_as, job)
+        self.accept(into.data_dir().map(|it| it.instance.as_str()), &live, selection, keep_changed_as, job)
     }
 
     fn accept(
         &self,
         instance: Option<&str>,
         into: &Directory,
+        selection: &Selection,
         keep_changed_as: Option<&str>,
         job: &Job,
     ) -> Result<Report, Failure> {
         let received = self.open_existing(&BackupTree::Received { instance: instance.map(str::to_owned) })?;
-        let (from, into) = (walk::open_dir(received.fd(), b".")?, walk::open_dir(into.fd(), b".")?);
-        make_harmless(&from, 0)?;
-        // After a power failure, no name may lead to half a file.
-        rustix::fs::syncfs(&from).map_err(io::Error::from)?;
-        let mut merge = Merge { keep_changed_as, only_missing: false, kept_files: 0, job };
-        merge.directory(from.as_fd(), into.as_fd(), 0)?;
-        rustix::fs::syncfs(&into).map_err(io::Error::from)?;
+        make_harmless(&walk::open_dir(received.fd(), b".")?, 0)?;
+        let merge = Merge { keep_changed_as, selection, room: &self.find_room(into)?, job };
+        let kept_files = merge.run(&received, into)?;
         self.remove_relayed()?;
-        Ok(Report { kept_files: merge.kept_files, ..Report::default() })
+        Ok(Report { kept_files, ..Report::default() })
     }
 }

@@ -21,6 +21,7 @@ use hearth_trees::walk;
 
 use super::changes::{Comparison, Loss, Outcome};
 use super::diagnosis::{Failure, shorten};
+use super::footprint::Footprint;
 use super::record::{Record, RecordFile, UploadEvent, name_uploader, now};
 use super::restic::{Call, Ending, Line, Message, Restic, Summary};
 use super::{Machine, catalog};
@@ -84,6 +85,10 @@ impl Machine {
                 MAX_DESCRIPTION_BYTES >> 20
             )));
         }
+        directories.iter().try_for_each(|(directory, _)| check_source(directory, restic))?;
+        let footprint =
+            (!directories.is_empty()).then(|| Footprint::measure(&directories, restic.job)).flatten();
+        let description = footprint.iter().fold(description, |text, footprint| footprint.add_to(text));
         // A NAS may have held this work up for so long that a later upload has the view and the record.
         restic.job.advance(0)?;
         let view = self.views.of_item(&label.item)?;
@@ -94,14 +99,14 @@ impl Machine {
             self.write_credentials(&top)?;
         }
         for (directory, path) in &directories {
-            check_source(directory, restic)?;
             restic.job.advance(0)?;
             view.add(format!("data/{path}").trim_end_matches('/'), directory)?;
         }
         restic.job.advance(0)?;
         let before = file.load()?;
         let sequence = before.known.next_sequence(&now());
-        let tags = format_tags(label, sequence)?;
+        let mut tags = format_tags(label, sequence)?;
+        tags.extend(footprint.as_ref().map(|footprint| footprint.format_tags(&description)));
         file.append(UploadEvent::Started { label: label.clone(), uploader: name_uploader(&label.backup) })?;
         let started_at = now().0.as_second();
         let (mut item, summary, mut report) = save(restic, label, &tags, &top)?;
@@ -119,7 +124,9 @@ impl Machine {
         report
             .unreadable
             .extend(directories.iter().flat_map(|(it, _)| parts::find_unreadable(it, reading, restic.job)));
-        report.bytes = summary.total_bytes_processed.saturating_sub(description.len() as u64);
+        let size = footprint.map_or(u64::MAX, |footprint| footprint.bytes + description.len() as u64);
+        item.bytes = item.bytes.min(size);
+        report.bytes = summary.total_bytes_processed.min(size).saturating_sub(description.len() as u64);
         item.is_incomplete |= !report.unreadable.is_empty();
         let paths = Vec::from_iter(directories.into_iter().map(|(_, path)| path));
         let upload = Upload { restic, live: &top.join("data"), paths: &paths, summary: &summary };

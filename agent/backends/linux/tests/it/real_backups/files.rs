@@ -88,11 +88,7 @@ async fn long_restores_odd_names_without_duplicates() {
 #[ignore = "long, and needs the real machine"]
 async fn long_restores_onto_another_disk_in_batches() {
     let fixture = Fixture::new();
-    fixture
-        .fill_photos(&format!(
-            "{TREE}; rm 2025/linked.jpg; for name in $(seq 900); do echo $name > 2026/$name; done"
-        ))
-        .await;
+    fixture.fill_photos(&format!("{TREE}; for name in $(seq 900); do echo $name > 2026/$name; done")).await;
     let from = fixture.save_photos(&fixture.open_folder().await).await;
     // Its own directory, since a Folder must not overlap the data directory.
     let disk = tempfile::tempdir().unwrap();

@@ -112,12 +112,18 @@ async fn restore_damaged_files((joined, first): (&Fixture, &Fixture), mkfs: &str
         assert_eq!(list_damaged(), damaged);
         assert_eq!(!keep(Some(&selection)).await.is_empty(), is_noticed);
         let (owner, path) = (owner.clone(), String::new());
-        first.complete(Work::FetchFiles { from: saved.clone(), owner, path, selection }).await;
+        first
+            .complete(Work::FetchFiles { from: saved.clone(), owner, path, selection: selection.clone() })
+            .await;
         let (fetched, received) =
             (Tree::Backup(BackupTree::Fetched), Tree::Backup(BackupTree::Received { instance: None }));
         assert_eq!(copy_tree((to, &fetched), (from, &received), false, &drop).await, Ok(Copied::Complete));
         joined
-            .complete(Work::AcceptFiles { into: Destination::Folder(photos()), keep_changed_as: None })
+            .complete(Work::AcceptFiles {
+                into: Destination::Folder(photos()),
+                keep_changed_as: None,
+                selection,
+            })
             .await;
         assert_eq!(list_damaged(), "", "{mkfs}");
     }

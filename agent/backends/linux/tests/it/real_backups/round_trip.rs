@@ -1,0 +1,313 @@
+//! A restore returns what was there, in the space that it took.
+
+use std::time::UNIX_EPOCH;
+
+use hearth_backends::moves::Moved;
+use hearth_backends::relay::{Copied, Tree, copy_readable, copy_tree};
+use hearth_backends::restore_space::{DiskName, RequiredSpace, SpaceDestination, SpaceQuery};
+use hearth_backends::snapshots::SnapshotId;
+use hearth_backends::transfers::{BackupTree, Destination, Saved, Selection, Source, Work};
+use hearth_backends::volumes::DataDir;
+
+use super::random_tree::{self, Fingerprint, Random};
+use super::{Fixture, PHOTOS, label, photos, restore_photos, upload_photos};
+
+const MIB: u64 = 1 << 20;
+/// One file with five names, as Sonarr and Radarr leave it.
+const LIBRARY: &str = "mkdir downloads movies; head -c 6M /dev/urandom > downloads/f
+    for name in 1 2 3 4; do ln downloads/f movies/$name; done";
+
+impl Fixture {
+    /// Puts the photos on an empty disk.
+    fn add_disk(&self, size: &str) {
+        self.shell(&format!("mount -t tmpfs -o size={size} disk {PHOTOS}"));
+    }
+
+    /// The same with a storage pool of two disks.
+    fn add_pool(&self) {
+        self.shell(&format!(
+            "for part in one two; do mkdir $part; mount -t tmpfs -o size=200M disk $part; done
+             mergerfs -o use_ino,posix_acl=true,category.create=mfs,minfreespace=1M,cache.files=partial,cache.attr=0 \
+                 $PWD/one:$PWD/two {PHOTOS}"
+        ));
+    }
+
+    async fn replace(&self, from: &Saved, selection: Selection) {
+        let into = Destination::Folder(photos());
+        let work = Work::RestoreFiles { from: from.clone(), into, selection, keep_changed_as: None };
+        let report = self.complete(work).await;
+        assert_eq!((report.unreadable, report.kept_files), (vec![], 0));
+    }
+
+    async fn measure(&self, from: &Saved) -> Vec<RequiredSpace> {
+        let query = SpaceQuery {
+            snapshot: from.snapshot.clone(),
+            destination: SpaceDestination::Existing(Moved::Folder(photos())),
+            selection: Selection::All,
+            downloaded: Vec::new(),
+            replaces_changed: false,
+        };
+        self.backends.repositories.measure(&from.target, &query).await.unwrap()
+    }
+
+    /// The number of names of each distinct file.
+    fn count_links(&self) -> String {
+        self.shell(&format!(
+            "find {PHOTOS} -type f -printf '%i\\n' | sort | uniq -c | awk '{{print $1}}' | sort -u | xargs"
+        ))
+    }
+}
+
+async fn save_random_tree(fixture: &Fixture, entries: usize, random: &mut Random) -> (Saved, Fingerprint) {
+    fixture.fill_photos("true").await;
+    random_tree::fill(&fixture.path(PHOTOS), entries, random);
+    (fixture.save_photos(&fixture.open_quick_folder().await).await, Fingerprint::take(&fixture.path(PHOTOS)))
+}
+
+#[tokio::test]
+#[ignore = "needs the real machine"]
+async fn random_tree_survives_a_round_trip() {
+    let (fixture, random) = (Fixture::new(), &mut Random::new(1));
+    let ((from, saved), top) = (save_random_tree(&fixture, 80, random).await, fixture.path(PHOTOS));
+    assert!(fixture.count_links().contains('3'), "the seed has hard links");
+    random_tree::damage(&top, random);
+    fixture.replace(&from, Selection::All).await;
+    saved.assert_restored(&top, "damaged tree");
+    fixture.add_disk("20M");
+    fixture.replace(&from, Selection::All).await;
+    saved.assert_restored(&top, "second disk");
+}
+
+fn list_seeds(count: u64) -> std::ops::Range<u64> {
+    let chosen = std::env::var("HEARTH_TEST_SEED").ok().and_then(|seed| seed.parse().ok());
+    let first: u64 = chosen.unwrap_or_else(|| UNIX_EPOCH.elapsed().unwrap().as_secs());
+    first..first + count
+}
+
+#[tokio::test]
+#[ignore = "long, and needs the real machine"]
+async fn long_random_trees_survive_round_trips() {
+    for seed in list_seeds(6) {
+        let (fixture, random) = (Fixture::new(), &mut Random::new(seed));
+        // The large tree takes several batches.
+        let entries = if seed % 3 == 0 { 1200 } else { 150 };
+        let ((from, saved), top) = (save_random_tree(&fixture, entries, random).await, fixture.path(PHOTOS));
+        for disk in ["system disk", "second disk", "pool"] {
+            match disk {
+                "system disk" => drop(fixture.shell(&format!("find {PHOTOS} -mindepth 1 -delete"))),
+                "second disk" => fixture.add_disk("100M"),
+                _ => {
+                    fixture.shell(&format!("umount {PHOTOS}; find {PHOTOS} -mindepth 1 -delete"));
+                    fixture.add_pool();
+                }
+            }
+            fixture.replace(&from, Selection::All).await;
+            saved.assert_restored(&top, &format!("seed {seed}, empty {disk}"));
+            random_tree::damage(&top, random);
+            fixture.replace(&from, Selection::All).await;
+            saved.assert_restored(&top, &format!("seed {seed}, damaged {disk}"));
+            for path in random_tree::list(&top).into_iter().filter(|_| random.below(4) == 0) {
+                drop(std::fs::remove_file(&path).or_else(|_| std::fs::remove_dir_all(&path)));
+            }
+            fixture.replace(&from, Selection::Missing).await;
+            saved.assert_restored(&top, &format!("seed {seed}, missing files on {disk}"));
+        }
+    }
+}
+
+#[tokio::test]
+#[ignore = "long, and needs the real machine"]
+async fn long_random_trees_return_to_a_joined_machine() {
+    for seed in list_seeds(4) {
+        let (joined, main, random) = (Fixture::new(), Fixture::new(), &mut Random::new(seed));
+        joined.fill_photos("true").await;
+        if seed % 2 == 0 {
+            joined.add_pool();
+        }
+        let top = joined.path(PHOTOS);
+        random_tree::fill(&top, 150, random);
+        let (owner, path, saved) = ("photos@attic".to_owned(), String::new(), Fingerprint::take(&top));
+        let live = Tree::Backup(BackupTree::Live(Destination::Folder(photos())));
+        let kept = Tree::Backup(BackupTree::Kept { owner: owner.clone(), path: path.clone() });
+        let keep = async |restored: Option<&Selection>| {
+            let copied =
+                copy_readable((&joined.backends, &live), (&main.backends, &kept), true, restored, &drop)
+                    .await;
+            assert_eq!(copied, Ok((Copied::Complete, vec![])));
+        };
+        keep(None).await;
+        let source = Source::Kept {
+            owner: owner.clone(),
+            paths: vec![path.clone()],
+            description: "{}".into(),
+            unreadable: vec![],
+        };
+        let target = main.open_quick_folder().await;
+        let upload = Work::Upload { target: target.clone(), label: label("folder/photos"), source };
+        let from = Saved { target, snapshot: main.complete(upload).await.snapshot.unwrap() };
+
+        random_tree::damage(&top, random);
+        keep(Some(&Selection::All)).await;
+        main.complete(Work::FetchFiles { from, owner, path, selection: Selection::All }).await;
+        let (fetched, received) =
+            (Tree::Backup(BackupTree::Fetched), Tree::Backup(BackupTree::Received { instance: None }));
+        let copied = copy_tree((&main.backends, &fetched), (&joined.backends, &received), false, &drop).await;
+        assert_eq!(copied, Ok(Copied::Complete));
+        let into = Destination::Folder(photos());
+        joined.complete(Work::AcceptFiles { into, keep_changed_as: None, selection: Selection::All }).await;
+        saved.assert_restored(&top, &format!("seed {seed}"));
+    }
+}
+
+#[tokio::test]
+#[ignore = "needs the real machine"]
+async fn linked_file_is_counted_once_and_must_fit() {
+    let fixture = Fixture::new();
+    fixture.fill_photos(&format!("{LIBRARY}; truncate -s 20M empty.img")).await;
+    let target = fixture.open_quick_folder().await;
+    let report = fixture.complete(upload_photos(&target)).await;
+    let listed = fixture.backends.repositories.list(&target).await.unwrap();
+    assert_eq!((report.bytes, listed[0].bytes / MIB), (6 * MIB, 6));
+    let from = Saved { target, snapshot: report.snapshot.unwrap() };
+    fixture.add_disk("5M");
+    let (plan, path) = (fixture.measure(&from).await, fixture.path(PHOTOS).display().to_string());
+    assert_eq!(
+        Vec::from_iter(plan.iter().map(|it| (&it.disk, it.min_bytes, it.min_bytes <= it.free_bytes))),
+        [(&DiskName::Path(path.clone()), 6 * MIB, false), (&DiskName::System, 6 * MIB, true)]
+    );
+    let refusal = fixture.fail(restore_photos(&from, &[])).await;
+    assert!(refusal.contains(&format!("{path}: the restore needs 7 MB")), "{refusal}");
+    assert_eq!(fixture.shell(&format!("ls -A {PHOTOS}")), "");
+}
+
+#[tokio::test]
+#[ignore = "long, and needs the real machine"]
+async fn long_restored_path_is_linked_to_its_intact_twin() {
+    for has_disk in [false, true] {
+        let fixture = Fixture::new();
+        fixture.fill_photos("true").await;
+        if has_disk {
+            // It has no room for a second copy.
+            fixture.add_disk("7M");
+        }
+        fixture.shell(&format!("cd {PHOTOS}; {LIBRARY}"));
+        let from = fixture.save_photos(&fixture.open_quick_folder().await).await;
+        fixture.shell(&format!("rm -r {PHOTOS}/movies"));
+        fixture.complete(restore_photos(&from, &["movies/2"])).await;
+        assert_eq!(
+            (fixture.count_links(), fixture.shell(&format!("ls {PHOTOS}/movies"))),
+            ("2".into(), "2".into())
+        );
+        fixture.shell(&format!("find {PHOTOS} -mindepth 1 -delete"));
+        fixture.complete(restore_photos(&from, &[])).await;
+        assert_eq!(fixture.count_links(), "5");
+    }
+}
+
+#[tokio::test]
+#[ignore = "long, and needs the real machine"]
+async fn long_unselected_twin_is_never_changed_or_exposed() {
+    let fixture = Fixture::new();
+    fixture.fill_photos("for name in edited private; do echo saved > $name; ln $name $name-twin; done").await;
+    let from = fixture.save_photos(&fixture.open_quick_folder().await).await;
+    fixture.shell(&format!(
+        "cd {PHOTOS}; touch -r edited ../time; rm edited private; echo SAVED > edited-twin; touch -r ../time edited-twin
+         chown 1001 private-twin"
+    ));
+    fixture.replace(&from, Selection::Paths(vec!["edited".into(), "private".into()])).await;
+    let found =
+        fixture.shell(&format!("cd {PHOTOS}; cat edited edited-twin; stat -c %u private private-twin"));
+    assert_eq!((found.as_str(), fixture.count_links().as_str()), ("saved\nSAVED\n0\n1001", "1"));
+}
+
+#[tokio::test]
+#[ignore = "long, and needs the real machine"]
+async fn long_links_survive_batches() {
+    let pairs =
+        "for name in $(seq 450); do echo $name > downloads/$name; ln downloads/$name movies/$name; done";
+    let many = "echo one > downloads/f; for name in $(seq 899); do ln downloads/f movies/$name; done";
+    for (script, links) in [(pairs, "2"), (many, "900")] {
+        let fixture = Fixture::new();
+        fixture.fill_photos(&format!("mkdir downloads movies; {script}")).await;
+        let from = fixture.save_photos(&fixture.open_quick_folder().await).await;
+        let saved = fixture.shell(&format!("describe {PHOTOS}"));
+        fixture.shell(&format!("find {PHOTOS} -type f -delete"));
+        fixture.complete(restore_photos(&from, &[])).await;
+        assert_eq!(fixture.count_links(), links);
+        fixture.add_disk("10M");
+        fixture.complete(restore_photos(&from, &[])).await;
+        assert_eq!(fixture.shell(&format!("describe {PHOTOS}")), saved);
+    }
+}
+
+#[tokio::test]
+#[ignore = "long, and needs the real machine"]
+async fn long_backup_without_sizes_stops_before_disk_is_full() {
+    let fixture = Fixture::new();
+    fixture.fill_photos("true").await;
+    let target = fixture.open_quick_folder().await;
+    fixture.with_restic(
+        "repository",
+        &format!(
+            "mkdir data; (cd data; {LIBRARY}; truncate -s 100M disk.img; echo boot | dd of=disk.img conv=notrunc)
+             restic backup -q --host hearth-home --tag backup=old,item=folder/photos data"
+        ),
+    );
+    let snapshot = fixture.backends.repositories.list(&target).await.unwrap().remove(0).snapshot;
+    let from = Saved { target, snapshot };
+    fixture.add_disk("5M");
+    let plan = fixture.measure(&from).await;
+    assert_eq!((plan[0].min_bytes, plan[0].max_bytes / MIB), (0, 106));
+    let failure = fixture.fail(restore_photos(&from, &[])).await;
+    assert!(failure.contains(&format!("{PHOTOS} for the restored data")), "{failure}");
+    fixture.shell(&format!("mount -o remount,size=7M {PHOTOS}"));
+    fixture.complete(restore_photos(&from, &[])).await;
+    assert_eq!(
+        fixture.shell(&format!("stat -c %h {PHOTOS}/movies/1; du -k {PHOTOS}/disk.img | cut -f1")),
+        "5\n4"
+    );
+}
+
+#[tokio::test]
+#[ignore = "long, and needs the real machine"]
+async fn long_downloaded_state_keeps_its_size_and_must_fit() {
+    let fixture = Fixture::new();
+    fixture.shell("mount -t tmpfs -o size=40M,mode=700 disk instances");
+    let data_dir = DataDir { instance: "notes".into(), path: "db".into() };
+    fixture.backends.volumes.create(&data_dir, "marker", None, None, None).await.unwrap();
+    let live = fixture.path("instances/notes/data/db");
+    random_tree::fill(&live, 60, &mut Random::new(2));
+    fixture.shell("head -c 6M /dev/urandom > instances/notes/data/db/rows");
+    let (target, paths) = (fixture.open_quick_folder().await, vec!["db".to_owned()]);
+    let source =
+        Source::LiveApp { instance: "notes".into(), live_paths: paths.clone(), description: "{}".into() };
+    let upload = Work::Upload { target: target.clone(), label: label("app/notes"), source };
+    let from = Saved { target, snapshot: fixture.complete(upload).await.snapshot.unwrap() };
+    let download =
+        Work::Download { from, id: SnapshotId { instance: "notes".into(), uid: "one".into() }, paths };
+    fixture.complete(download.clone()).await;
+    Fingerprint::take(&live).assert_restored(&fixture.path("instances/notes/.hearth-download/0"), "download");
+    fixture.complete(Work::RemoveDownload).await;
+    fixture.shell("mount -o remount,size=11M instances");
+    let refusal = fixture.fail(download).await;
+    assert!(refusal.contains("Not enough free space on the system disk: the restore needs"), "{refusal}");
+}
+
+/// restic alone would write 30 MiB for this file.
+#[tokio::test]
+#[ignore = "long, and needs the real machine"]
+async fn long_scattered_sparse_file_fits_on_a_small_disk() {
+    let fixture = Fixture::new();
+    fixture.shell("mount -t tmpfs -o size=8M,mode=700 disk instances");
+    fixture
+        .fill_photos(
+            "mkdir vm; for block in $(seq 60); do echo $block | dd of=vm/disk bs=1M seek=$block conv=notrunc status=none; done
+             truncate -s 70M vm/disk; ln vm/disk vm/again; chown -R 1000 vm",
+        )
+        .await;
+    let saved = Fingerprint::take(&fixture.path(PHOTOS));
+    let from = fixture.save_photos(&fixture.open_quick_folder().await).await;
+    fixture.add_disk("1M");
+    fixture.replace(&from, Selection::All).await;
+    saved.assert_restored(&fixture.path(PHOTOS), "small disk");
+}
