@@ -102,6 +102,23 @@ pub struct ChosenItem {
     pub source: RestoreSource,
 }
 
+/// An item of `POST /hearth/v1/restore-space`: what a restore needs on one disk.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct RestoreSpace {
+    pub machine: String,
+    /// The name of the Disk. If this and `path` are both null, it is the system disk.
+    pub disk: Option<String>,
+    /// The folder's path, if it is on a file system that isn't a Disk.
+    pub path: Option<String>,
+    /// The restore is refused unless this much is free.
+    pub min_bytes: u64,
+    /// Also counts the files that may have changed, and holes that the backup did not record.
+    pub max_bytes: u64,
+    /// The free space, without the reserve that a restore leaves for apps and recycle bins.
+    pub free_bytes: u64,
+}
+
 #[derive(Debug, Default, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
 pub struct SavedDirectoryQuery {

@@ -7,11 +7,13 @@ use axum::http::StatusCode;
 use hearth_api::List;
 use hearth_api::backups::{BackupDisk, SavedBackup, SavedBackupItem, SavedDirectory, SavedEntry};
 use hearth_backends::repositories::{Connection, Disk, MAX_ENTRIES, SavedFile, Target};
+use hearth_backends::restore_space::RequiredSpace;
 use hearth_backends::saved_item::{SavedItem, is_future};
 use hearth_backends::{BackendError, Repositories};
-use hearth_controllers::operations::backups::{find_target, request_reconcile};
+use hearth_controllers::operations::backups::{find_target, measure_space, request_reconcile};
+use hearth_controllers::support::machines::Machines;
 use hearth_engine::{Key, Store};
-use hearth_kinds::BackupTarget;
+use hearth_kinds::{BackupTarget, Restore};
 use hearth_meta::{Text, Time, Timestamp, text};
 use hearth_wire::ApiError;
 use tokio::sync::Semaphore;
@@ -95,6 +97,17 @@ impl OpenTarget {
             is_truncated: files.len() > MAX_ENTRIES,
             entries: files.into_iter().take(MAX_ENTRIES).map(entry).collect(),
         })
+    }
+
+    /// The space that restoring this snapshot needs, by machine.
+    pub(crate) async fn measure_space(
+        &self,
+        machines: &dyn Machines,
+        restore: &Restore,
+        snapshot: &str,
+    ) -> Result<Vec<(String, RequiredSpace)>, BackendError> {
+        let _turn = READERS.acquire().await;
+        measure_space(&self.store, machines, restore, (&self.target, snapshot)).await
     }
 
     pub(crate) async fn show_key(&self, password: Option<&str>) -> Result<String, BackendError> {

@@ -38,6 +38,7 @@ mod lost_disks;
 mod machine;
 mod parking;
 mod secrets;
+mod space;
 mod storage;
 mod start;
 mod superseded;
@@ -46,6 +47,7 @@ mod survivor;
 pub(super) use first_backup::wait_for_home;
 pub(super) use lost_disks::relocate;
 pub(super) use parking::is_parked;
+pub use space::measure_space;
 pub(super) use superseded::list_superseded;
 
 /// The first item of a test.

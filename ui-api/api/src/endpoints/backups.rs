@@ -1,9 +1,11 @@
 //! Backups, restores and the recovery of the configuration database. Backups are read from their target on request, and
 //! their keys are in no object.
 
+use hearth_kinds::RestoreSpec;
+
 use crate::backups::{
-    BackupDisk, BackupKey, BackupSpaceCode, KeyRequest, RestoreChoice, RestoreChoiceQuery, SavedBackup,
-    SavedDirectory, SavedDirectoryQuery,
+    BackupDisk, BackupKey, BackupSpaceCode, KeyRequest, RestoreChoice, RestoreChoiceQuery, RestoreSpace,
+    SavedBackup, SavedDirectory, SavedDirectoryQuery,
 };
 use crate::endpoint::endpoints;
 use crate::git_keys::{GitKeysExport, GitKeysExportRequest, GitKeysImportRequest, GitPublicKeys};
@@ -29,6 +31,9 @@ endpoints! {
     /// Shows which snapshots a Restore with the given fields would use.
     ShowRestoreChoice(name): GET "/hearth/v1/backup-targets/{name}/choice"
         { access: Admins, query: RestoreChoiceQuery, returns: RestoreChoice }
+
+    /// Compares the space that restoring an app or a folder would need with the free space on each disk.
+    ShowRestoreSpace: POST "/hearth/v1/restore-space" { access: Admins, body: RestoreSpec, returns: List<RestoreSpace> }
 
     /// Lists the files of one directory in a backup.
     ListBackupFiles(name): GET "/hearth/v1/backup-targets/{name}/files"

@@ -19,6 +19,7 @@ mod key;
 mod lost_disk;
 mod nas_question;
 mod restore;
+mod restore_space;
 mod run;
 mod show;
 mod space;

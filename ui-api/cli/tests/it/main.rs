@@ -8,6 +8,7 @@ mod lifecycle;
 mod watch;
 mod backup;
 mod backup_choice;
+mod restore_space;
 mod backup_status;
 mod backup_nas;
 mod full_server;

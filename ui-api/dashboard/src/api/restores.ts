@@ -18,6 +18,8 @@ export const loadChoice = (
   { name: backup, installation }: Schemas['SavedBackup'],
 ) => call('GET /hearth/v1/backup-targets/{name}/choice', { path: metadata, query: { item, backup, installation } });
 
+export const loadSpace = (body: Schemas['RestoreSpec']) => call('POST /hearth/v1/restore-space', { body });
+
 /** Without `to`, what was on the disk goes to that of Hearth's data. */
 export function declareLost({ metadata, spec }: Restore, name: string, to?: string) {
   const others = (spec.lostDisks ?? []).filter((disk) => disk.name !== name);

@@ -14,6 +14,7 @@ mod machine_recovery;
 mod orphans;
 mod recover;
 mod restore_checklist;
+mod restore_space;
 
 pub(super) fn routes() -> Router<ServerAuthorizer> {
     Router::new()
@@ -22,6 +23,7 @@ pub(super) fn routes() -> Router<ServerAuthorizer> {
         .endpoint::<api::ListBackupDisks, _>(backup_targets::list_disks)
         .endpoint::<api::ListBackups, _>(backup_targets::list_backups)
         .endpoint::<api::ShowRestoreChoice, _>(backup_targets::show_choice)
+        .endpoint::<api::ShowRestoreSpace, _>(restore_space::show)
         .endpoint::<api::ListBackupFiles, _>(backup_targets::list_files)
         .endpoint::<api::EnterBackupKey, _>(backup_targets::enter_key)
         .endpoint::<api::ShowBackupKey, _>(backup_targets::show_key)

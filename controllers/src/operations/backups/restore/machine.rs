@@ -32,13 +32,22 @@ pub(super) fn choose(
         return home.on(node_of_item(item));
     }
     let live = find_object(&home.store, &item.item);
-    let former = saved.objects.first().map(Object::node).filter(|node| has_machine(&home.store, node));
-    let node = restore.spec.node.as_deref().or(live.as_deref().map(Object::node)).or(former).unwrap_or(MAIN);
+    let node = &find_node(&home.store, restore, live.as_deref(), saved);
     home.place(item, node).map_err(|halt| match halt {
         Halt::Failed(outage) if restore.spec.node.is_none() && !restore.spec.test => Halt::Failed(text!(RestoreWhenBack, "{outage}; restore again once it is back online. If the machine is permanently lost, run `hearth backup \
              restore {item} --node {main}`", item = item.item, main = MAIN)),
         other => other,
     })
+}
+
+pub(super) fn find_node(
+    store: &Store,
+    restore: &Restore,
+    live: Option<&Object>,
+    saved: &Description,
+) -> String {
+    let former = saved.objects.first().map(Object::node).filter(|node| has_machine(store, node));
+    restore.spec.node.as_deref().or(live.map(Object::node)).or(former).unwrap_or(MAIN).to_owned()
 }
 
 fn has_machine(store: &Store, node: &str) -> bool {

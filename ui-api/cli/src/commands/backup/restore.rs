@@ -15,7 +15,7 @@ use serde_json::json;
 
 use super::add::{PlaceOptions, Tested, wait_until_tested};
 use super::run::{follow, start};
-use super::{KINDS_PATH, TargetChoice, checklist, key, lost_disk, parse_item, show};
+use super::{KINDS_PATH, TargetChoice, checklist, key, lost_disk, parse_item, restore_space, show};
 use crate::client::{ApiObject, Client, JSON, MERGE_PATCH};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, prompt};
@@ -64,7 +64,8 @@ pub(super) struct Restore {
     /// Continue even if the app's shared database cannot be saved first. Its current data is then lost.
     #[arg(long, conflicts_with_all = ["paths", "copy", "test"])]
     discard_database: bool,
-    /// Show which backup would be used and what would be replaced, without changing anything.
+    /// Show which backup would be used, what would be replaced and whether there is enough space, without
+    /// changing anything.
     #[arg(long, conflicts_with = "location")]
     dry_run: bool,
     /// Do not ask for confirmation.
@@ -146,6 +147,7 @@ pub(super) async fn run(mut args: Restore, client: &Client, out: &Output) -> Out
     }
     if args.dry_run {
         out.add_fields(json!({ "spec": spec }));
+        restore_space::check(&spec, client, out).await?;
         return Ok(Exit::Done);
     }
     let outcome = start(("Restore", "restore-"), json!(spec), args.no_wait, client, out).await;

@@ -23,6 +23,7 @@ import { Sheet } from '../../ui/sheet';
 import { Failure } from '../../ui/states';
 import { VERBATIM } from '../sign-in/credential-form';
 import { freeName } from './location';
+import { RestoreSpace } from './restore-space';
 import { describeSource, flawsOf, sourceNotes } from './source';
 import { restoreSubject } from './status';
 import { useItems } from './use-items';
@@ -145,6 +146,7 @@ export function RestoreSheet({ target, backup, item, files, onClose }: RestoreSh
           />
         )}
         {way === 'inPlace' && <DiscardDatabase app={app} checked={discards} onChange={setDiscards} />}
+        {way !== 'home' && <RestoreSpace spec={spec} />}
         {error && !nameProblem && <Failure title={t.backups.failed} error={error} />}
         {choice.error && (
           <Failure title={t.backups.failed} error={choice.error} onRetry={() => void choice.refetch()} />

@@ -281,6 +281,16 @@ export const backups: Translation['backups'] = {
         'Was dieser Server schon hat, wird nicht ersetzt.',
       ],
     },
+    space: {
+      checking: 'Freier Speicherplatz wird geprüft …',
+      unknown: (cause) => `Der freie Speicherplatz konnte nicht geprüft werden: ${cause}`,
+      systemDisk: 'Systemfestplatte',
+      fits: (disk, needed, free) => `${disk}: bis zu ${needed} benötigt, ${free} verfügbar.`,
+      uncertain: (disk, needed, free) =>
+        `${disk}: bis zu ${needed} benötigt, aber nur ${free} verfügbar. Reicht der Platz nicht, endet die Wiederherstellung vorzeitig.`,
+      short: (disk, needed, free) =>
+        `${disk}: ${needed} benötigt, aber nur ${free} verfügbar. Gib Speicherplatz frei oder stelle weniger Dateien wieder her.`,
+    },
     replace: 'Seitdem geänderte Dateien überschreiben',
     replaceHint: 'Die geänderten Dateien gehen verloren.',
     keepHint: 'Eine geänderte Datei bleibt neben der wiederhergestellten liegen, mit „before-restore“ im Namen.',

@@ -273,6 +273,16 @@ export const backups = {
         'Nothing that is already on this server is replaced.',
       ],
     },
+    space: {
+      checking: 'Checking free space…',
+      unknown: (cause: string) => `Couldn’t check the free space: ${cause}`,
+      systemDisk: 'System disk',
+      fits: (disk: string, needed: string, free: string) => `${disk}: needs up to ${needed}, and ${free} is available.`,
+      uncertain: (disk: string, needed: string, free: string) =>
+        `${disk}: needs up to ${needed}, but only ${free} is available. If the files don’t fit, the restore stops early.`,
+      short: (disk: string, needed: string, free: string) =>
+        `${disk}: needs ${needed}, but only ${free} is available. Free up space, or restore fewer files.`,
+    },
     replace: 'Overwrite files changed since the backup',
     replaceHint: 'Changes to these files will be lost.',
     keepHint: 'Changed files are kept next to the restored files, with “before-restore” in their names.',

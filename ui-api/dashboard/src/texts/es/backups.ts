@@ -281,6 +281,16 @@ export const backups: Translation['backups'] = {
         'Lo que este servidor ya tiene no se reemplaza.',
       ],
     },
+    space: {
+      checking: 'Comprobando el espacio libre…',
+      unknown: (cause) => `No se pudo comprobar el espacio libre: ${cause}`,
+      systemDisk: 'Disco del sistema',
+      fits: (disk, needed, free) => `${disk}: se necesitan hasta ${needed} y hay ${free} disponibles.`,
+      uncertain: (disk, needed, free) =>
+        `${disk}: se necesitan hasta ${needed}, pero solo hay ${free} disponibles. Si los archivos no caben, la restauración se detiene.`,
+      short: (disk, needed, free) =>
+        `${disk}: se necesitan ${needed}, pero solo hay ${free} disponibles. Libera espacio o restaura menos archivos.`,
+    },
     replace: 'Reemplazar los archivos que cambiaron después',
     replaceHint: 'Los archivos cambiados se pierden.',
     keepHint: 'Un archivo cambiado se queda junto al restaurado, con «before-restore» en el nombre.',

@@ -287,6 +287,16 @@ export const backups: Translation['backups'] = {
         'Ce qui est déjà sur ce serveur n’est pas remplacé.',
       ],
     },
+    space: {
+      checking: 'Vérification de l’espace libre…',
+      unknown: (cause) => `Impossible de vérifier l’espace libre : ${cause}`,
+      systemDisk: 'Disque système',
+      fits: (disk, needed, free) => `${disk} : jusqu’à ${needed} nécessaires, ${free} disponibles.`,
+      uncertain: (disk, needed, free) =>
+        `${disk} : jusqu’à ${needed} nécessaires, mais seulement ${free} disponibles. Si la place manque, la restauration s’arrête.`,
+      short: (disk, needed, free) =>
+        `${disk} : ${needed} nécessaires, mais seulement ${free} disponibles. Libérez de l’espace ou restaurez moins de fichiers.`,
+    },
     replace: 'Remplacer les fichiers modifiés depuis',
     replaceHint: 'Les fichiers modifiés seront perdus.',
     keepHint: 'Un fichier modifié reste à côté du fichier restauré, avec « before-restore » dans son nom.',
