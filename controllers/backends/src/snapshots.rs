@@ -107,6 +107,13 @@ pub struct ObservedSnapshot {
     pub taken_at: Time,
 }
 
+impl SnapshotState {
+    /// Whether it is complete, and has data that a rollback or a restore has moved aside.
+    pub fn has_replaced_data(&self) -> bool {
+        matches!(self, Self::Complete(copy) if copy.method == SnapshotMethod::Move && copy.bytes > 0)
+    }
+}
+
 /// The space that a snapshot needs.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Estimate {

@@ -1,11 +1,13 @@
-//! The Snapshot controller copies the data of an app, restores such a copy, and deletes it after seven days.
+//! The Snapshot controller copies the data of an app, restores such a copy, and deletes it once it has expired.
 //!
 //! - **Reads** the copy on the disk, the update in the App's status, and the other Snapshots of the namespace.
 //! - **Owns** the copy. The App controller creates the Snapshots, and keeps the app stopped until they are taken.
 //! - **Triggered by** changes of Snapshots and of the App's update, and by the periodic listing once it has expired.
 //! - **Never** takes or restores a Snapshot twice, since the data is newer by then, and never deletes one that a
 //!   running update or restore needs. A copy that has lost its object is kept until it expires.
-//! - **Keeps** data that a restore found on a surviving disk until an admin has rolled back to it or declined it.
+//! - **Keeps** work that a rollback or a restore has displaced until a user deletes its Snapshot, or the app with its
+//!   data. If it loses its object in any other way, it stays on the disk and gets a new one; see [`unclaimed`].
+//!   Data that a restore found on a surviving disk expires once an admin has rolled back to it or declined it.
 //! - **When a copy fails** `status.failure` says why, and the app can run again. A restore is retried until it
 //!   succeeds, unless its source is absent or damaged, or a rollback on request fails before it has changed any data.
 
@@ -25,7 +27,7 @@ use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, Object, Query, Store, WriteOptions};
 use hearth_kinds::app::UpdatePhase;
 use hearth_kinds::snapshot::RETENTION;
-use hearth_kinds::{App, Snapshot};
+use hearth_kinds::{App, DataPolicy, Snapshot};
 use hearth_meta::labels::ROLLBACK;
 use hearth_meta::{ObjectRef, Progress, Reason, Text, Time, Timestamp, Unit};
 
@@ -33,12 +35,15 @@ use crate::support::errors::{step_error, unavailable};
 use crate::support::typed::ResourceExt;
 
 pub use plan::SnapshotStep;
+pub(crate) use unclaimed::{replaced_data, replaced_data_name};
 
 mod plan;
+mod unclaimed;
 
 pub struct SnapshotController {
     store: Store,
     snapshots: Arc<dyn Snapshots>,
+    unclaimed: unclaimed::UnclaimedCopies,
 }
 
 /// Observed state of a Snapshot, and of the objects that use it.
@@ -54,11 +59,15 @@ pub struct SnapshotObservation {
     /// Whether the App's last rollback has succeeded in restoring this Snapshot.
     is_restored: bool,
     has_expired: bool,
+    /// Whether the copy is older than the retention of Snapshots that expire.
+    is_old: bool,
+    /// Whether the object is being deleted, but its data has to stay.
+    outlives_object: bool,
 }
 
 impl SnapshotController {
     pub fn new(store: Store, snapshots: Arc<dyn Snapshots>) -> Self {
-        Self { store, snapshots }
+        Self { store, snapshots, unclaimed: unclaimed::UnclaimedCopies::default() }
     }
 
     async fn take(&self, desired: &Desired<Snapshot>, cx: &StepContext) -> Result<(), StepError> {
@@ -113,6 +122,18 @@ impl SnapshotController {
         self.store.clock().now().saturating_add(left).ok().filter(|_| !left.is_zero())
     }
 
+    /// Whether the Snapshot is deleted only because its App was uninstalled without its data, or has left this machine.
+    fn is_left_by_app(&self, snapshot: &Snapshot) -> bool {
+        match self.store.by_uid(&snapshot.spec.instance) {
+            Some(app) => {
+                let deletes_data =
+                    app.spec_of::<App>().is_some_and(|it| it.data_policy == DataPolicy::Delete);
+                app.is_terminating() && !deletes_data || !self.store.is_in_view(&app)
+            }
+            None => snapshot.metadata.owner_references.as_ref().is_some_and(|owners| !owners.is_empty()),
+        }
+    }
+
     async fn expire(&self, desired: &Desired<Snapshot>) -> Result<(), StepError> {
         let deletion = Deletion {
             key: Key::of::<Snapshot>(desired.namespace(), desired.name()),
@@ -155,6 +176,8 @@ impl Controller for SnapshotController {
     }
 
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
+        let listed = self.snapshots.list().await.map_err(unavailable)?;
+        self.unclaimed.create_objects(&self.store, &listed).await;
         let resource = |(SnapshotId { instance, uid }, state)| {
             let copy = if let SnapshotState::Complete(copy) = &state { Some(copy) } else { None };
             ExternalResource {
@@ -163,10 +186,14 @@ impl Controller for SnapshotController {
                 lineage: self.store.lineage().to_owned(),
                 fingerprint: copy.is_some_and(|copy| !self.has_expired(copy)).to_string(),
                 store_version: 0,
-                keep_until: copy.and_then(|copy| self.kept_until(copy)),
+                keep_until: if state.has_replaced_data() {
+                    Some(Timestamp::MAX)
+                } else {
+                    copy.and_then(|copy| self.kept_until(copy))
+                },
             }
         };
-        Ok(self.snapshots.list().await.map_err(unavailable)?.into_iter().map(resource).collect())
+        Ok(listed.into_iter().map(resource).collect())
     }
 
     async fn observe(&self, desired: &Desired<Snapshot>) -> Result<SnapshotObservation, Unavailable> {
@@ -198,7 +225,12 @@ impl Controller for SnapshotController {
         let is_restored =
             others.iter().any(|it| Some(it.name()) == set_aside && is_this(&it.spec.restore_from));
         let expires_at = desired.object.status.as_ref().and_then(|status| status.expires_at.as_ref());
-        let has_expired = expires_at.is_some_and(|time| self.time_left(time).is_zero());
+        let is_displaced = desired.object.holds_displaced_work();
+        let has_expired = !is_displaced && expires_at.is_some_and(|time| self.time_left(time).is_zero());
+        let copy = if let Some(SnapshotState::Complete(copy)) = &state { Some(copy) } else { None };
+        let is_old = copy.is_some_and(|copy| self.has_expired(copy));
+        let outlives_object =
+            desired.deleting && is_displaced && copy.is_some() && self.is_left_by_app(&desired.object);
         Ok(SnapshotObservation {
             state,
             is_app_updating,
@@ -206,11 +238,14 @@ impl Controller for SnapshotController {
             needed_by,
             is_restored,
             has_expired,
+            is_old,
+            outlives_object,
         })
     }
 
     fn diff(&self, desired: &Desired<Snapshot>, observed: &SnapshotObservation) -> Comparison {
         match observed.state {
+            _ if observed.outlives_object && observed.needed_by.is_empty() => Comparison::Absent,
             Some(SnapshotState::Complete(_)) => Comparison::Owned(Vec::new()),
             Some(_) if desired.deleting => Comparison::Owned(Vec::new()),
             _ => Comparison::Absent,
@@ -252,6 +287,8 @@ impl Controller for SnapshotController {
         let instance = orphan.name.split('/').next().unwrap_or_default().to_owned();
         let id = SnapshotId { instance, uid: orphan.uid.clone() };
         match self.snapshots.inspect(&id).await.map_err(step_error)? {
+            // A restore may have completed since the listing.
+            Some(state) if state.has_replaced_data() => Ok(()),
             Some(SnapshotState::Complete(copy)) if self.has_expired(&copy) => {
                 self.snapshots.remove(&id).await
             }

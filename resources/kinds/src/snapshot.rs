@@ -12,10 +12,13 @@ use serde::{Deserialize, Serialize};
 use crate::kind::{AppPart, Kind, Locality, Placement, Rights};
 use crate::volume::{instance_problem, path_problems};
 
-/// How long a Snapshot is kept: long enough for an app that people use once a week.
+/// How long a Snapshot that expires is kept: long enough for an app that people use once a week.
 pub const RETENTION: Duration = Duration::from_hours(7 * 24);
+/// Ends the name of a Snapshot with what a failed version has left.
+pub const FAILED: &str = "failed";
 
-/// Data of an App as it was before an update or a rollback. It is kept for 7 days.
+/// Data of an App as it was before an update, a rollback or a restore. Data that a rollback or restore replaced is kept until
+/// you delete the Snapshot. Other Snapshots are kept for 7 days.
 #[derive(CustomResource, Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[kube(
     group = "hearth.dev",
@@ -30,6 +33,8 @@ pub const RETENTION: Duration = Duration::from_hours(7 * 24);
     printcolumn = r#"{"name":"Status","type":"string","jsonPath":".status.summary","description":"Summary of the state"}"#,
     printcolumn = r#"{"name":"Revision","type":"string","jsonPath":".spec.revision","description":"Revision that the data belongs to"}"#,
     printcolumn = r#"{"name":"Reason","type":"string","jsonPath":".spec.reason","description":"Reason for the snapshot"}"#,
+    printcolumn = r#"{"name":"Size","type":"string","jsonPath":".status.size","description":"Size on disk"}"#,
+    printcolumn = r#"{"name":"Expires","type":"string","jsonPath":".status.expiresAt","description":"Expiry time, unless it is kept until you delete it"}"#,
     printcolumn = r#"{"name":"Why","type":"string","jsonPath":".status.message","description":"Why it is not Ready"}"#,
     printcolumn = r#"{"name":"Age","type":"date","jsonPath":".metadata.creationTimestamp","description":"Time since creation"}"#
 )]
@@ -41,7 +46,7 @@ pub struct SnapshotSpec {
     pub instance: String,
     /// Why the Snapshot is taken.
     pub reason: SnapshotReason,
-    /// Name of the Revision that the data belongs to. It is empty for `FoundOnDisk`, where that is unknown.
+    /// Name of the Revision that the data belongs to. It is empty if that is unknown, as for `FoundOnDisk`.
     pub revision: String,
     /// Data directories, identified by their Volume paths.
     pub paths: Vec<String>,
@@ -49,6 +54,10 @@ pub struct SnapshotSpec {
     /// named Snapshot's data. Paths missing from the named Snapshot become empty.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub restore_from: Option<String>,
+    /// For the data of a failed version: whether clients could connect to that version through a published port or
+    /// the host network. The Snapshot is then kept until you delete it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub was_reachable: bool,
 }
 
 /// Why a Snapshot is taken.
@@ -57,7 +66,7 @@ pub enum SnapshotReason {
     /// A new version is about to use the data.
     #[default]
     BeforeUpdate,
-    /// A rollback replaces the data.
+    /// A rollback or a restore replaces the data.
     BeforeRollback,
     /// A restore found the data on a disk that survived the old server, and replaced it with the backup. The data may be
     /// newer than the backup, so the Snapshot does not expire until an admin has chosen between the two.
@@ -88,6 +97,9 @@ pub struct SnapshotStatus {
     /// Size on disk, in bytes, including blocks shared with the app's data.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bytes: Option<i64>,
+    /// The same size for display, such as `1.3 GB`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub size: Option<String>,
     /// How the Snapshot is stored.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub method: Option<SnapshotMethod>,
@@ -99,10 +111,13 @@ pub struct SnapshotStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
     pub taken_at: Option<Time>,
-    /// Time after which the Snapshot is deleted.
+    /// Time after which the Snapshot is deleted. Absent if it is kept until you delete it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
     pub expires_at: Option<Time>,
+    /// Whether the Snapshot has kept replaced data for 7 days, so that Hearth reminds you of it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub reminder_due: bool,
     /// Why the Snapshot could not be taken. The app's data is unchanged, and Hearth does not retry.
     #[serde(flatten, with = "field::failure", default, skip_serializing_if = "Option::is_none")]
     #[schemars(!flatten, with = "Option<Text>")]
@@ -135,6 +150,27 @@ impl Snapshot {
         self.spec.reason == SnapshotReason::FoundOnDisk
             && self.status.as_ref().is_none_or(|status| status.expires_at.is_none())
             && self.metadata.annotations.as_ref().is_none_or(|all| !all.contains_key(ACCEPTED))
+    }
+
+    /// Whether it holds work that a rollback or a restore has displaced, which only a user may discard.
+    pub fn holds_displaced_work(&self) -> bool {
+        let is_empty =
+            self.status.as_ref().is_some_and(|status| status.bytes == Some(0) || status.failure.is_some());
+        let is_of_failed_version = self.metadata.name.as_ref().is_some_and(|name| name.ends_with(FAILED));
+        match self.spec.reason {
+            SnapshotReason::BeforeUpdate => false,
+            SnapshotReason::BeforeRollback => !is_empty && (!is_of_failed_version || self.spec.was_reachable),
+            SnapshotReason::FoundOnDisk => self.awaits_decision(),
+        }
+    }
+
+    pub fn is_reminder_due(&self) -> bool {
+        self.status.as_ref().is_some_and(|status| status.reminder_due)
+    }
+
+    /// Whether it was found on a disk without a record of the version that wrote it.
+    pub fn has_unknown_version(&self) -> bool {
+        self.spec.reason != SnapshotReason::BeforeUpdate && self.spec.revision.is_empty()
     }
 
     /// Why it will never be taken.

@@ -106,6 +106,11 @@ pub const FIRST_STEPS_DONE: &str = "hearth.dev/first-steps-done";
 /// object that members may write, any new value agrees to the settings that they have made. On a Folder it dismisses the
 /// warning about left-behind files, and on a Snapshot of surviving data it lets the Snapshot expire.
 pub const ACCEPTED: &str = "hearth.dev/accepted";
+/// Annotation on an App: the names of the Snapshots that a user has chosen to keep, separated by commas. It ends their reminders.
+pub const KEEP_SNAPSHOTS: &str = "hearth.dev/keep-snapshots";
+/// Annotation on an App whose `State` data was rolled back or restored: the time of that data, which lists no newer files.
+/// An admin removes it to dismiss the issue about those files.
+pub const UNLISTED_FILES_SINCE: &str = "hearth.dev/unlisted-files-since";
 /// Annotation on an App or a Folder: `true` while it waits for files from a backup, and is therefore not backed up itself.
 pub const AWAITS_FILES: &str = "hearth.dev/awaits-files";
 
@@ -157,8 +162,7 @@ pub fn is_user_request(annotation: &str) -> bool {
         .contains(&annotation)
         || updates.contains(&annotation)
         || [DELETED_OBJECTS, OVERRIDES].contains(&annotation)
-        || [ACCEPT_DATA_CHANGE, IGNORE_KEPT_DATA, LAST_COMMAND, LAST_EDIT, USE_KEPT_DATA]
-            .contains(&annotation)
+        || [ACCEPT_DATA_CHANGE, IGNORE_KEPT_DATA, KEEP_SNAPSHOTS, LAST_COMMAND, LAST_EDIT, USE_KEPT_DATA].contains(&annotation)
         || annotation
             .strip_prefix(GROUP)
             .and_then(|rest| rest.strip_prefix('/'))

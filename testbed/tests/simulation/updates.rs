@@ -10,6 +10,7 @@ use hearth_simulation::{ErrorKind, SimulationError};
 use crate::seeds::for_each_seed;
 use crate::simulation::Simulation;
 
+mod displaced;
 mod edge_cases;
 mod interruptions;
 pub(crate) mod ledger;

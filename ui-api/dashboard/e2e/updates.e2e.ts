@@ -143,10 +143,16 @@ test('undoing a change of version also puts the data back', LONG, async ({ ownHo
   await main
     .getByRole('listitem')
     .filter({ hasText: t.update.copies.reasons.BeforeRollback })
-    .getByRole('button')
+    .getByRole('button', { name: t.details.changes.goBack })
     .click();
   await confirm(t.update.rollback.action('Diary'));
   await expect(main).toContainText(t.update.outcome.putBack('2'));
+
+  const discard = main.getByRole('button', { name: t.update.discard.start });
+  await expect(discard).toHaveCount(2);
+  await discard.first().click();
+  await confirm(t.app.deleteData.action);
+  await expect(discard).toHaveCount(1);
 });
 
 test('an update that does not end is cancelled', LONG, async ({ ownHome }) => {

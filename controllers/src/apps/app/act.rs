@@ -4,7 +4,7 @@ use futures::future::join_all;
 use hearth_backends::BackendError;
 use hearth_backends::snapshots::Creation;
 use hearth_backends::volumes::ListedDataDir;
-use hearth_engine::controller::{Desired, StepContext, StepError};
+use hearth_engine::controller::{Desired, StepContext, StepError, Unavailable};
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, Object, WriteError, WriteOptions};
 use hearth_kinds::{App, AppSpec};
@@ -14,7 +14,7 @@ use hearth_meta::{Reason, Text, text};
 use super::observe::list_children;
 use super::record::{Origin, RECORD, deletion_record};
 use super::update::journal::Journal;
-use super::{AppController, AppObservation, AppStep};
+use super::{AppController, AppObservation, AppStep, remove_snapshots};
 use crate::support::errors::step_error;
 
 impl AppController {
@@ -36,9 +36,11 @@ impl AppController {
                 let observed = self.observe_again(desired).await?;
                 self.files.save_files(desired.uid(), &observed.files).await.map_err(step_error)
             }
-            AppStep::Decide(journal) | AppStep::RecordHook(journal) | AppStep::RecordRepair(journal) => {
+            AppStep::Decide(journal) => {
+                self.mark_unlisted_files(journal, desired).await?;
                 self.save_journal(journal, desired).await
             }
+            AppStep::RecordHook(journal) | AppStep::RecordRepair(journal) => self.save_journal(journal, desired).await,
             AppStep::CheckSpace { paths } => self.check_space(paths, desired).await,
             AppStep::CompareBaseSystems(images) => self.compare_base_systems(images, desired.uid()).await,
             AppStep::Refuse(_) | AppStep::ChangeData(_) => Ok(()),
@@ -60,6 +62,7 @@ impl AppController {
 
     /// Also removes the restored directories that never got their Volumes, which would be in the way of the next restore.
     async fn remove_files(&self, desired: &Desired<App>) -> Result<(), StepError> {
+        remove_snapshots(&*self.snapshots, desired.uid()).await.map_err(step_error)?;
         if !self.store.reserved_uids().is_empty() {
             let mut left = self.volumes.list().await.map_err(step_error)?;
             left.retain(|it| it.data_dir.instance == desired.uid() && self.store.is_uid_reserved(&it.marker));
@@ -72,9 +75,15 @@ impl AppController {
         self.files.remove_files(desired.uid()).await.map_err(step_error)
     }
 
+    /// Observes the app for a step that overwrites its recovery record.
     async fn observe_again(&self, desired: &Desired<App>) -> Result<AppObservation, StepError> {
-        let observed = self.observe_app(desired).await;
-        observed.map_err(|error| StepError::new(Reason::BackendUnavailable, error.0))
+        let unavailable = |error: Unavailable| StepError::new(Reason::BackendUnavailable, error.0);
+        let observed = Box::pin(self.observe_app(desired)).await.map_err(unavailable)?;
+        if observed.recorded_snapshots.is_empty() {
+            return Ok(observed);
+        }
+        self.restore_snapshots(desired.uid(), observed.recorded_snapshots).await?;
+        Box::pin(self.observe_app(desired)).await.map_err(unavailable)
     }
 
     /// Also saves the recovery record if it can, so that it names the Snapshots that the journal relies on.

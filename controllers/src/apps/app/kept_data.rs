@@ -23,6 +23,7 @@ use crate::support::naming::child_name;
 use crate::support::triggers::wait_for_machine;
 
 mod search;
+pub(super) mod snapshots;
 
 pub use search::{DataOwner, EARLIER_APPS, find_data_owner, has_kept_data, list_earlier_apps};
 

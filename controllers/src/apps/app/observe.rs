@@ -23,6 +23,7 @@ use super::children::Children;
 use super::databases::Unsaved;
 use super::image_volumes::image_mounts;
 use super::kept_data::KeptCopies;
+use super::kept_data::snapshots::{RecordedSnapshot, list_recorded};
 use super::moving::Moving;
 use super::record::{
     Origin, RECORD, belongs_to_existing_app, has_same_source, prefer_saved, read_app, reconcile_request,
@@ -79,6 +80,7 @@ pub struct AppObservation {
     pub(super) moving: Moving,
     /// Empty unless the app is new.
     pub(super) kept_data: KeptCopies,
+    pub(super) recorded_snapshots: Vec<RecordedSnapshot>,
 }
 
 /// An admitted source.
@@ -201,7 +203,11 @@ impl AppController {
         if let Some(source) = &mut observed.source {
             self.hash_mounted_files(source, &observed.files);
         }
-        self.observe_updates(desired, &saved.unwrap_or_default(), &mut observed)?;
+        let saved = saved.unwrap_or_default();
+        self.observe_updates(desired, &saved, &mut observed)?;
+        if !observed.record_saved {
+            observed.recorded_snapshots = list_recorded(&self.store, &desired.object, &saved);
+        }
         Ok(observed)
     }
 
@@ -279,6 +285,7 @@ pub(super) fn evaluate(
         storage: StorageObservation::default(),
         moving: Moving::default(),
         kept_data: KeptCopies::default(),
+        recorded_snapshots: Vec::new(),
     };
     if desired.deleting {
         return without_source;

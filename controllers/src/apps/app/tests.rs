@@ -63,6 +63,7 @@ fn observe(desired: &Desired<App>, children: Vec<Object>) -> AppObservation {
     AppObservation {
         moving: Default::default(),
         kept_data: Default::default(),
+        recorded_snapshots: Vec::new(),
         problems: source.as_ref().err().cloned().unwrap_or_default(),
         source: source.ok(),
         files,

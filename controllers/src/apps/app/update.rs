@@ -64,6 +64,11 @@ pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Option<
             Work::Failed(message) => Event::Failed(message),
         },
     };
+    if transaction.stage == Stage::Starting {
+        let mut specs = observed.children.containers.iter().map(|container| &container.spec);
+        transaction.was_reachable =
+            specs.any(|it| it.host_network || !it.ports.is_empty() && !it.ports_closed);
+    }
     let started_at = transaction.started_at.0;
     for warning in observed.children.containers.iter().filter_map(|it| describe_kill(it, started_at)) {
         if !transaction.warnings.contains(&warning) {

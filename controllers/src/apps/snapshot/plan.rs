@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use hearth_backends::snapshots::SnapshotState;
+use hearth_backends::snapshots::{SnapshotState, rounded_up};
 use hearth_engine::controller::{
     DEFAULT_STEP_TIMEOUT, Desired, Outcome, Plan, StatusReport, Step, Unavailable, Wait,
 };
@@ -47,6 +47,7 @@ pub(super) fn plan(desired: &Desired<Snapshot>, observed: &SnapshotObservation) 
             );
             return Plan::wait(wait.on(observed.needed_by.clone()));
         }
+        _ if observed.outlives_object => return Plan::nothing(),
         failure if observed.state.is_some() && (desired.deleting || failure.is_some()) => {
             if is_complete {
                 SnapshotStep::Delete
@@ -90,6 +91,7 @@ pub(super) fn status(
     match observed.map(|observed| &observed.state) {
         Ok(Some(SnapshotState::Complete(copy))) if status.failure.is_none() => {
             status.bytes = copy.bytes.try_into().ok();
+            status.size = Some(rounded_up(copy.bytes));
             status.method = Some(copy.method);
             status.verified = true;
             status.taken_at = Some(copy.taken_at.clone());
@@ -99,6 +101,10 @@ pub(super) fn status(
                     let is_decided =
                         !desired.object.awaits_decision() || observed.is_ok_and(|it| it.is_restored);
                     status.expires_at.take().or_else(|| is_decided.then(|| expiry(&Time(desired.now))))
+                }
+                SnapshotReason::BeforeRollback if copy.bytes > 0 && desired.object.holds_displaced_work() => {
+                    status.reminder_due |= observed.is_ok_and(|it| it.is_old);
+                    None
                 }
                 SnapshotReason::BeforeUpdate | SnapshotReason::BeforeRollback => Some(expiry(&copy.taken_at)),
             };

@@ -13,6 +13,7 @@ use hearth_meta::labels::OWNER_UID;
 
 use super::copy::list_directories;
 use super::{MoveOperation, Presence, parts, presence};
+use crate::apps::app::remove_snapshots;
 use crate::support::moves::list_moves;
 use crate::support::saved_layers::{has_saved_layers, save_outside_data};
 use crate::support::typed::ResourceExt;
@@ -55,11 +56,7 @@ async fn clear(machine: &Backends, record: &Move) -> Result<(), BackendError> {
         }
     }
     if list_directories(machine, instance).await?.is_empty() {
-        for (snapshot, _) in machine.snapshots.list().await? {
-            if snapshot.instance == *instance {
-                machine.snapshots.remove(&snapshot).await?;
-            }
-        }
+        remove_snapshots(&*machine.snapshots, instance).await?;
         if !has_saved_layers(machine, instance).await? {
             machine.instance_files.remove_files(instance).await?;
         }

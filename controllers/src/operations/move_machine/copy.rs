@@ -9,11 +9,13 @@ use hearth_backends::relay::{Copied, Tree, copy_tree};
 use hearth_backends::snapshots::{CopyProgress, rounded_up};
 use hearth_backends::volumes::DataDir;
 use hearth_backends::{BackendError, Backends};
+use hearth_engine::Store;
 use hearth_engine::controller::StepContext;
-use hearth_kinds::{App, Move, MoveSpec, Volume};
+use hearth_kinds::{App, Move, MoveSpec, Snapshot, Volume};
 use hearth_meta::{Progress, Text, Unit, text};
 
 use super::{MoveOperation, clean_up, parts};
+use crate::apps::snapshot::replaced_data_name;
 use crate::apps::volume::find_missing_disk;
 use crate::support::typed::ResourceExt;
 
@@ -64,6 +66,32 @@ pub(super) async fn check_vacant(
     )))
 }
 
+/// Snapshots stay on the old machine and are deleted with the original, so none may hold work that exists nowhere else.
+pub(super) async fn check_no_displaced_work(
+    store: &Store,
+    from: &Backends,
+    spec: &MoveSpec,
+) -> Result<(), CopyError> {
+    let snapshots: Vec<Snapshot> = parts::list_typed(store, &spec.instance)?;
+    let kept = snapshots.iter().filter(|it| it.holds_displaced_work() && !it.is_terminating());
+    let mut names = Vec::from_iter(kept.map(|snapshot| snapshot.name().to_owned()));
+    for (id, state) in from.snapshots.list().await? {
+        // The Snapshot controller is about to give it an object.
+        if id.instance == spec.instance && state.has_replaced_data() && store.by_uid(&id.uid).is_none() {
+            names.push(replaced_data_name(&spec.app, &id));
+        }
+    }
+    if names.is_empty() {
+        return Ok(());
+    }
+    Err(CopyError::Refused(text!(
+        ReplacedDataDoesNotMove,
+        "Data that a rollback or restore replaced cannot be migrated, and would be lost; if you do not need it, discard it \
+         with `hearth delete snapshot {names}`, and try again",
+        names = names.join(" ")
+    )))
+}
+
 /// An instance without data changes its disk at once.
 async fn place(machine: &Backends, instance: &str, to: Place) -> Result<(), BackendError> {
     let from = machine.moves.find_placement(instance).await?.place;
@@ -99,6 +127,8 @@ impl MoveOperation {
         loop {
             let attempt = async {
                 let (from, to) = self.backends(record)?;
+                // A rollback or restore may have run during the first copy.
+                check_no_displaced_work(&self.store, &from, &record.spec).await?;
                 clean_up::remove_containers(&from, instance).await?;
                 let directories = self.copy_once(record, false, cx).await?;
                 if let Some(files) = from.instance_files.load_files(instance).await? {

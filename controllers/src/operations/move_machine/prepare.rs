@@ -152,6 +152,7 @@ impl Check<'_> {
                 "The app stores files in folder {folder}, and folders cannot be migrated between machines"
             ));
         }
+        super::copy::check_no_displaced_work(store, &self.from, spec).await?;
         Ok(super::copy::check_vacant(&self.to, spec).await?)
     }
 

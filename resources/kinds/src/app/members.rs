@@ -26,6 +26,7 @@ const DECISIONS: &[Decision] = &[
             labels::EXPORTING_UNTIL,
             labels::FIRST_STEPS_DONE,
             labels::IGNORE_KEPT_DATA,
+            labels::KEEP_SNAPSHOTS,
             labels::RESTART_REQUESTED_AT,
         ],
         ..Decision::of(

@@ -5,7 +5,7 @@ use hearth_backends::volumes::DataDir;
 use hearth_controllers::operations::backups::sources::list_uids;
 use hearth_engine::Clock;
 use hearth_meta::SignedDuration;
-use hearth_meta::labels::{PULL_REQUESTED_AT, ROLLBACK};
+use hearth_meta::labels::{PACKAGE, PULL_REQUESTED_AT, ROLLBACK, UNLISTED_FILES_SINCE};
 use hearth_simulation::settle::key;
 use serde_json::json;
 
@@ -77,6 +77,24 @@ fn surviving_data_is_kept_until_it_is_rolled_back_to() {
     wait_for_update(&mut new);
     assert_eq!(read_state(&new, "ledger"), ("newer".into(), OLD));
     wait_until(&mut new, "its expiry date", |it| status(it, "Snapshot", &name)["expiresAt"].is_string());
+}
+
+#[test]
+fn restore_keeps_replaced_data_and_marks_unlisted_files() {
+    let mut old = home(Simulation::split(106));
+    let mut app = ledger::manifest(OLD);
+    app["metadata"]["labels"] = json!({ PACKAGE: "ledger" });
+    old.apply(&app);
+    succeed(&mut old, &backup("first"));
+    let mut new = open_backups_of(&old);
+    for (simulation, item) in [(&mut old, "app/ledger"), (&mut new, "home")] {
+        let run = succeed(simulation, &restore("back", json!({ "item": item })));
+        let app = run["items"].as_array().unwrap().iter().find(|it| it["item"] == "app/ledger").unwrap();
+        let annotations = ledger::stored(simulation)["metadata"]["annotations"].take();
+        assert_eq!(annotations[UNLISTED_FILES_SINCE], app["source"]["time"], "{item}");
+    }
+    let snapshot = old.store().all().into_iter().find(|it| it.kind == "Snapshot").unwrap();
+    assert!(snapshot.status()["verified"] == true && snapshot.status()["expiresAt"].is_null());
 }
 
 /// The registry of the new machine has another build under the tag, and no longer has the one in the backup.

@@ -34,6 +34,10 @@ pub enum Diagnosis {
     FilesLeftBehind,
     /// A restore replaced app data on a surviving disk that may be newer. The parameter `snapshot` names its Snapshot.
     NewerDataFound,
+    /// Data that a rollback or restore replaced has been kept for 7 days. The parameter `snapshot` names its Snapshot.
+    ReplacedDataKept,
+    /// An app's database was rolled back or restored, and does not list newer files. The parameter `path` says where they are.
+    FilesUnlisted,
     /// A check of the machine found the issue. The parameter `check` names the check.
     CheckFailed,
     /// A joined machine is unreachable, so its state and the state of its apps are unknown. The parameters
@@ -61,6 +65,8 @@ impl Diagnosis {
             | Self::UpdateBlocked
             | Self::FilesLeftBehind
             | Self::NewerDataFound
+            | Self::ReplacedDataKept
+            | Self::FilesUnlisted
             | Self::ApprovalOnMachine => false,
             Self::DockerUnavailable
             | Self::ProxyDown

@@ -3,7 +3,6 @@
 use std::path::PathBuf;
 
 use clap::{ArgAction, Args, ValueEnum};
-use hearth_kinds::snapshot::SnapshotReason;
 use hearth_kinds::{AppSpec, DataPolicy, Folder, Snapshot, User, Volume};
 use hearth_meta::labels::APP;
 use http::Method;
@@ -139,9 +138,18 @@ async fn delete_all(
             Some(effect) => prompt::confirm(&effect, "add --yes to confirm", out).await?,
             None => {}
         }
+        if let Some(data) = describe_displaced_work(object) {
+            let effect = format!("{target}: this permanently deletes {data}");
+            // A script has named the snapshot, so it needs no further flag.
+            if options.is_confirmed() || !prompt::is_interactive(out) {
+                out.note(&effect);
+            } else {
+                prompt::confirm(&effect, "add --yes to confirm", out).await?;
+            }
+        }
         let keeps_data = !options.data && !has_delete_policy(object);
         if target.kind.kind == "App" && keeps_data && cascade != Some(PropagationPolicy::Orphan) {
-            warn_of_snapshots(options, target, client, out).await?;
+            note_snapshots(target, client, out).await;
         }
     }
     let mut requested = Vec::new();
@@ -213,29 +221,24 @@ async fn confirm_data_deletion(
     prompt::confirm(&question, "add --yes to confirm", out).await
 }
 
-/// An app keeps only its present data. What a rollback set aside exists nowhere else, so a person is asked; a script is not.
-async fn warn_of_snapshots(
-    options: &DeleteOptions,
-    target: &Target,
-    client: &Client,
-    out: &Output,
-) -> Result<(), Failure> {
-    let snapshots = list_dependents("Snapshot", target, client).await;
-    if snapshots.is_empty() {
-        return Ok(());
-    }
-    let names = Vec::from_iter(snapshots.iter().map(|snapshot| snapshot.name()));
-    let mut effect = format!("{target}: its snapshots will be deleted ({})", names.join(", "));
-    if snapshots.iter().any(|snapshot| {
-        as_kind::<Snapshot>(snapshot).is_some_and(|it| it.spec.reason != SnapshotReason::BeforeUpdate)
-    }) {
-        effect.push_str(", including newer data that was saved during a rollback");
-        if !options.is_confirmed() && prompt::is_interactive(out) {
-            return prompt::confirm(&effect, "add --yes to confirm", out).await;
+/// Says which snapshots stay with the data of an app that is uninstalled.
+async fn note_snapshots(target: &Target, client: &Client, out: &Output) {
+    let mut deleted = Vec::new();
+    for snapshot in list_dependents("Snapshot", target, client).await {
+        match describe_displaced_work(&snapshot) {
+            Some(data) => out.note(&format!("{target}: snapshot/{} is kept, with {data}", snapshot.name())),
+            None => deleted.push(snapshot.name().to_owned()),
         }
     }
-    out.note(&effect);
-    Ok(())
+    if !deleted.is_empty() {
+        out.note(&format!("{target}: its snapshots from updates will be deleted ({})", deleted.join(", ")));
+    }
+}
+
+/// `None` unless the object is a Snapshot with data that exists nowhere else.
+fn describe_displaced_work(object: &ApiObject) -> Option<String> {
+    let size = as_kind::<Snapshot>(object).filter(Snapshot::holds_displaced_work)?.status?.size?;
+    Some(format!("{size} of data that a rollback or restore replaced"))
 }
 
 /// What a deletion does to other objects, if that needs a confirmation.

@@ -112,6 +112,8 @@ fn concerns(issue: &Issue, object: &ObjectRef) -> bool {
         | Diagnosis::UpdateBlocked
         | Diagnosis::CheckFailed
         | Diagnosis::FilesLeftBehind
+        | Diagnosis::ReplacedDataKept
+        | Diagnosis::FilesUnlisted
         | Diagnosis::NewerDataFound => false,
         Diagnosis::ServerPaused | Diagnosis::Status(Reason::ObserveOnly) => true,
         Diagnosis::NamespacePaused => issue.params.get("namespace") == object.namespace.as_ref(),

@@ -9,7 +9,8 @@ use clap::Args;
 use hearth_charts::yaml;
 use hearth_kinds::{HOUSEHOLD, SYSTEM};
 use hearth_meta::labels::{
-    CREATED_BY_SETUP, DECLARED_IN, GIT_SOURCE, KEPT_APPS, NODE, PROXY_REPORT, is_user_request,
+    CREATED_BY_SETUP, DECLARED_IN, GIT_SOURCE, KEPT_APPS, NODE, PROXY_REPORT, UNLISTED_FILES_SINCE,
+    is_user_request,
 };
 use hearth_meta::{KindInfo, Scope};
 use hearth_server::loader::creation_order;
@@ -250,7 +251,15 @@ fn is_declared(target: &Target, object: &ApiObject, namespace: &str) -> bool {
 /// Removes one-time requests such as a pause, and the notes of other clients, from the annotations.
 pub(super) fn remove_requests(metadata: &mut Value) {
     if let Some(annotations) = metadata.get_mut("annotations").and_then(Value::as_object_mut) {
-        let omitted = [CREATED_BY_SETUP, DECLARED_IN, GIT_SOURCE, KEPT_APPS, LAST_APPLIED, PROXY_REPORT];
+        let omitted = [
+            CREATED_BY_SETUP,
+            DECLARED_IN,
+            GIT_SOURCE,
+            KEPT_APPS,
+            LAST_APPLIED,
+            PROXY_REPORT,
+            UNLISTED_FILES_SINCE,
+        ];
         annotations.retain(|name, _| !omitted.contains(&name.as_str()) && !is_user_request(name));
     }
     if let Some(fields) = metadata.as_object_mut() {

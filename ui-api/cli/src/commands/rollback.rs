@@ -22,8 +22,8 @@ const MAX_ATTEMPTS: usize = 10;
 
 /// Roll back an app update or a configuration change.
 ///
-/// An updated app is restored to its previous version and data. The newer data is kept for 7 days, and a second
-/// rollback restores it. After a failed update, a rollback skips the failed version.
+/// An updated app is restored to its previous version and data. The newer data is kept until you delete its snapshot,
+/// and a second rollback restores it. After a failed update, a rollback skips the failed version.
 ///
 /// For other resources, and for apps with --to GENERATION, an earlier configuration is restored.
 #[derive(Debug, Args)]

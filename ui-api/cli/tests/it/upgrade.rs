@@ -107,8 +107,16 @@ async fn uninstall_names_data_that_a_rollback_set_aside() {
     expect(&server, &upgrade_to(&server, "example/notes:2"), Exit::Done, &[]).await;
     expect(&server, "rollback notes --yes", Exit::Done, &[]).await;
     expect(&server, "stop notes --wait", Exit::Done, &[]).await;
-    expect(&server, "uninstall notes --yes", Exit::Done, &["notes-1-before", "saved during a rollback"])
+    expect(&server, "get snapshots", Exit::Done, &["SIZE", "48 MB"]).await;
+    expect(&server, "delete snapshot/notes-2-before --dry-run", Exit::Done, &["permanently deletes 48 MB"])
         .await;
+    expect(
+        &server,
+        "uninstall notes --yes",
+        Exit::Done,
+        &["deleted (notes-1-before)", "notes-2-before is kept, with 48 MB"],
+    )
+    .await;
     server.running.stop().await;
 }
 

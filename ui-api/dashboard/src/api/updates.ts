@@ -1,11 +1,11 @@
 /** Updates and rollbacks of an app. With `dryRun` the server only answers with the plan. */
 
-import { call } from './client';
+import { call, request } from './client';
 import type { Schemas } from './generated/api';
 import { translatePlan } from './package-translations';
 import { catalogName } from './packages';
 import { withShortFields } from './plan';
-import { type App, namespaced } from './resources';
+import { type App, namespaced, objectPath, type Snapshot } from './resources';
 
 type AppStatus = NonNullable<App['status']>;
 export type Update = NonNullable<AppStatus['update']>;
@@ -19,6 +19,11 @@ export async function requestUpdate(app: App, body: UpdateRequest): Promise<Upda
   const path = namespaced(app.metadata);
   const plan = await call('POST /hearth/v1/namespaces/{namespace}/apps/{name}/update', { path, body });
   return translatePlan(withShortFields(plan), catalogName(app));
+}
+
+export function discardSnapshot({ metadata }: Snapshot) {
+  const body = { preconditions: { uid: metadata.uid } };
+  return request(objectPath('snapshots', metadata), { method: 'DELETE', body });
 }
 
 /** `to` names a Snapshot or a Revision. By default the last update or rollback is undone. */

@@ -14,6 +14,14 @@ import { approvalTitle } from './approval-words';
 
 export const SEVERITY_MARKS = { Failed: 'fault', NeedsYou: 'need', Degraded: 'flaw' } as const;
 const MAX_NAMED = 3;
+const EXPLAINED_BY_MESSAGE = [
+  'CheckFailed',
+  'FilesLeftBehind',
+  'FilesUnlisted',
+  'ImageGone',
+  'ImageUnsupported',
+  'ReplacedDataKept',
+];
 
 export function subjectName({ object, chain }: Subject): string {
   if (object.kind === 'SwarmMember' || (object.kind === 'Machine' && object.name !== MAIN)) return object.name;
@@ -134,8 +142,7 @@ export function issueFact(issue: Issue): string | undefined {
   if (findBackupCheck(issue)) return undefined;
   if (reason === 'FilesChanged' && params.files)
     return t.safety.findings.changed(Number(params.files), Number(params.filesBefore));
-  if (['CheckFailed', 'FilesLeftBehind', 'ImageGone', 'ImageUnsupported'].includes(reason) && message)
-    return plainMessage(message).replace(/\.?$/, '.');
+  if (EXPLAINED_BY_MESSAGE.includes(reason) && message) return plainMessage(message).replace(/\.?$/, '.');
   const { image, restarts, memoryBytes, until } = params;
   const secrets = fixes.flatMap((fix) => (fix.id === 'SetSecret' && fix.params.name) || []);
   if (secrets.length > 0) return t.issues.missingSecrets(list(secrets));

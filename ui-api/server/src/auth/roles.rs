@@ -127,6 +127,8 @@ fn member_rules(namespace: &str) -> Vec<Rule> {
     vec![
         rule(&WRITE, GROUP, &writable),
         rule(&["update"], GROUP, &NAMESPACED.drift),
+        // An app's owner decides when to discard the data that a rollback has replaced.
+        rule(&["delete"], GROUP, &["snapshots"]),
         rule(&[&READ[..], &WRITE[..]].concat(), "", &["secrets"]),
         rule(&["get"], "", &["secrets/history"]),
         // The store then decides by the app, as for a change of its program.
@@ -184,6 +186,8 @@ mod tests {
             ("create", own, "containers", "anna", [false, false, false]),
             ("list", own, "snapshots", "anna", [true, true, true]),
             ("create", own, "snapshots", "anna", [false, false, false]),
+            ("delete", own, "snapshots", "anna", [true, false, false]),
+            ("delete", own, "snapshots", "household", [false, false, false]),
             ("create", own, "folders", "anna", [false, false, false]),
             ("patch", own, "volumes", "anna", [false, false, false]),
             ("get", own, "containers/log", "anna", [true, true, true]),

@@ -39,6 +39,7 @@ mod reach;
 pub(crate) mod records;
 mod title;
 pub(crate) mod unapplied;
+mod unlisted_files;
 mod updates;
 
 /// The state of the server that no status reports reliably.

@@ -136,6 +136,8 @@ fn finding_of_cause(issue: &Issue) -> Finding {
                 | Diagnosis::UpgradeFailed
                 | Diagnosis::FilesLeftBehind
                 | Diagnosis::NewerDataFound
+                | Diagnosis::ReplacedDataKept
+                | Diagnosis::FilesUnlisted
                 | Diagnosis::ApprovalOnMachine
         );
     let is_crash = matches!(issue.reason, Diagnosis::OutOfMemory | Diagnosis::Status(Reason::Restarting));

@@ -10,7 +10,7 @@ use std::time::Duration;
 
 use axum::http::StatusCode;
 use hearth_backends::volumes::{DataDir, DataDirState};
-use hearth_controllers::apps::app::Record;
+use hearth_controllers::apps::app::{Record, remove_snapshots};
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_kinds::{App, Container, DataPolicy, Database, Power, Volume};
 use hearth_meta::{Text, text};
@@ -110,5 +110,6 @@ async fn delete_beside_namesake(
             store.release_uid(&listed.marker).await.map_err(backend_failed)?;
         }
     }
+    remove_snapshots(&*backends.snapshots, uid).await.map_err(backend_failed)?;
     backends.instance_files.remove_files(uid).await.map_err(backend_failed)
 }

@@ -213,6 +213,58 @@ fn unused_data_is_an_issue_until_it_is_dismissed() {
     }
 }
 
+fn with_replaced_data() -> [Value; 2] {
+    let [mut snapshot, app] = with_found_data();
+    snapshot["spec"]["reason"] = "BeforeRollback".into();
+    snapshot["status"] = json!({
+        "summary": "Ready", "reason": "InSync", "verified": true, "size": "1.3 GB", "takenAt": "2030-01-01T03:00:00Z",
+        "reminderDue": true,
+    });
+    [app, snapshot]
+}
+
+#[test]
+fn reminder_of_replaced_data_comes_once() {
+    let mut objects = with_replaced_data();
+    assert_eq!(issues(&objects), ["ReplacedDataKept: jellyfin"]);
+    let issue = overview(&objects).issues.remove(0);
+    assert!(issue.message.contains("1.3 GB"), "{issue:?}");
+    assert!(issue.advice.contains("`hearth delete snapshot/jellyfin-restore-1`"), "{issue:?}");
+    objects[0]["metadata"]["annotations"] =
+        json!(issue.fixes[1])["request"]["body"]["metadata"]["annotations"].take();
+    assert_eq!(issues(&objects), [""; 0]);
+
+    let mut recent = with_replaced_data();
+    recent[1]["status"]["reminderDue"] = false.into();
+    assert_eq!(issues(&recent), [""; 0]);
+}
+
+fn with_unlisted_files(package: &str, directory: &str) -> [Value; 2] {
+    let mut app = object("App", package, "Ready", "AllServicesHealthy");
+    app["metadata"]["labels"] = json!({ "hearth.dev/package": package });
+    app["metadata"]["annotations"] = json!({ "hearth.dev/unlisted-files-since": "2030-01-01T03:00:00Z" });
+    let mut volume = object("Volume", directory, "Ready", "InSync");
+    volume["spec"] = json!({ "instance": package, "path": directory });
+    volume["status"]["hostPath"] = "/srv/files".into();
+    [app, volume]
+}
+
+#[test]
+fn issue_about_unlisted_files_says_where_they_are() {
+    for (package, directory, path) in [
+        ("immich", "photos", Some("/srv/files/upload, /srv/files/library")),
+        ("paperless-ngx", "documents", Some("/srv/files/documents/originals")),
+        ("jellyfin", "artwork", None),
+    ] {
+        let issue = overview(&with_unlisted_files(package, directory)).issues.pop();
+        assert_eq!(issue.as_ref().map(|issue| issue.params["path"].as_str()), path);
+        if let Some(issue) = issue {
+            let annotations = json!(issue.fixes[0])["request"]["body"]["metadata"]["annotations"].take();
+            assert_eq!(annotations, json!({ "hearth.dev/unlisted-files-since": null }));
+        }
+    }
+}
+
 #[test]
 fn only_the_proxy_container_is_blamed_on_the_proxy() {
     for (name, reason) in
@@ -328,6 +380,7 @@ fn examples() -> Vec<Overview> {
         .chain(servers)
         .chain(updates)
         .chain([overview(&[with_former_path()]), overview(&with_found_data())])
+        .chain([overview(&with_replaced_data()), overview(&with_unlisted_files("immich", "photos"))])
         .chain(homes)
         .chain(examples_on_joined_machine())
         .collect()

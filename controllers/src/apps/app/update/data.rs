@@ -6,6 +6,7 @@ use std::sync::Arc;
 use hearth_charts::admit::AdmittedApp;
 use hearth_charts::package::{self, PackageFile};
 use hearth_kinds::app::{AppData, DataClass};
+use hearth_kinds::snapshot::FAILED;
 use hearth_kinds::{App, AppSpec, Revision, Snapshot, Volume};
 use hearth_meta::Time;
 
@@ -15,9 +16,6 @@ use crate::apps::app::admission::{admit_app, inline_files};
 use crate::apps::app::children::Children;
 use crate::apps::app::image_volumes::EXTRA_VOLUME;
 use crate::support::typed::ResourceExt;
-
-/// Ends the name of a Snapshot with what a failed version has left.
-pub(super) const FAILED: &str = "failed";
 
 /// What the compose file of an App declares.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -13,7 +13,7 @@ use hearth_meta::{Text, Time, text};
 use serde::{Deserialize, Serialize};
 
 use super::logs::SavedLogs;
-use super::machine::{Cancellation, Event, Stage};
+use super::machine::{Cancellation, Ending, Event, Stage};
 use super::sources::{SOURCES_DIR, Sources};
 use super::version::Version;
 use crate::apps::app::observe::Files;
@@ -87,6 +87,9 @@ pub(in crate::apps::app) struct Transaction {
     /// Whether the pull found only what runs already or is held back.
     pub(super) is_needless: bool,
     pub(super) cancellation: Option<Cancellation>,
+    /// Whether clients could connect to the new version before the commit, bypassing the proxy.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) was_reachable: bool,
     /// What the new version logged before it failed.
     #[serde(default, skip_serializing_if = "SavedLogs::is_empty")]
     pub(super) logs: SavedLogs,
@@ -126,6 +129,7 @@ impl Transaction {
             failing_before: Vec::new(),
             is_needless: false,
             cancellation: None,
+            was_reachable: false,
             logs: SavedLogs::default(),
             warnings: Vec::new(),
             message: None,
@@ -151,6 +155,18 @@ impl Transaction {
 
     pub(super) fn is_rollback(&self) -> bool {
         self.trigger == UpdateTrigger::Rollback
+    }
+
+    /// The Snapshot that the app reopens with, if files may have been added since it was taken. `imports_files` is whether
+    /// the app adds files even while no client can connect.
+    pub(in crate::apps::app) fn snapshot_older_than_files(&self, imports_files: bool) -> Option<&str> {
+        match self.stage {
+            Stage::Reopening(Ending::Succeeded) => self.restore_from.as_deref(),
+            Stage::Reopening(Ending::RolledBack) if imports_files || self.was_reachable => {
+                self.snapshot.as_deref()
+            }
+            _ => None,
+        }
     }
 
     pub(super) fn is_retry(&self) -> bool {

@@ -6,12 +6,12 @@ use hearth_engine::Object;
 use hearth_engine::controller::{Desired, Plan, Wait};
 use hearth_kinds::app::{RollbackRequest, UpdateTrigger};
 use hearth_kinds::route::Splash;
-use hearth_kinds::snapshot::SnapshotReason;
+use hearth_kinds::snapshot::{FAILED, SnapshotReason};
 use hearth_kinds::{App, Container, Power, Snapshot, SnapshotSpec, Volume, VolumeSpec};
 use hearth_meta::labels::ROLLBACK;
 use hearth_meta::{Reason, Summary, Text, Timestamp, text};
 
-use super::data::{FAILED, only_state, restored_paths, state_paths};
+use super::data::{only_state, restored_paths, state_paths};
 use super::databases::migrate;
 use super::health::{Health, final_deadline, is_any_working, is_database_rebuilt, is_suspended, judge};
 use super::images::{needed_images, resolve};
@@ -287,7 +287,8 @@ fn restore_own_snapshot(
     desired: &Desired<App>,
     observed: &AppObservation,
 ) -> Work {
-    let aside = new_snapshot(&snapshot_name(desired, observed, FAILED), &transaction.to, desired);
+    let mut aside = new_snapshot(&snapshot_name(desired, observed, FAILED), &transaction.to, desired);
+    aside.spec.was_reachable = transaction.was_reachable;
     restore(transaction, transaction.snapshot.as_deref(), aside, &observed.children)
 }
 

@@ -3,7 +3,6 @@
 use hearth_engine::controller::Desired;
 use hearth_kinds::App;
 use hearth_kinds::app::{RollbackRequest, UpdatePolicy, UpdateTrigger};
-use hearth_kinds::snapshot::SnapshotReason;
 use hearth_meta::labels::{AUTOMATIC_REQUEST_PREFIX, ROLLBACK};
 use hearth_meta::{Text, Time, text};
 
@@ -56,9 +55,9 @@ fn aim_rollback(transaction: &mut Transaction, request: &str, observed: &AppObse
     let children = &observed.children;
     let named = children.snapshot(&target);
     let name = named.map_or(&target, |snapshot| &snapshot.spec.revision);
-    let version = match named.map(|snapshot| snapshot.spec.reason) {
+    let version = match named {
         // Nobody knows which version wrote that data, so the current version stays.
-        Some(SnapshotReason::FoundOnDisk) => Some(&transaction.from),
+        Some(snapshot) if snapshot.has_unknown_version() => Some(&transaction.from),
         _ => observed.updates.journal.revisions.get(name),
     };
     transaction.to = version.cloned().ok_or_else(|| {

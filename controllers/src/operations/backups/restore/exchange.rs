@@ -10,20 +10,20 @@ use hearth_engine::{Key, Object};
 use hearth_kinds::app::DataClass;
 use hearth_kinds::backup::{ItemPhase, ItemStatus};
 use hearth_kinds::snapshot::SnapshotReason;
-use hearth_kinds::{App, Restore, Snapshot, SnapshotSpec, SnapshotStatus, Volume};
-use hearth_meta::labels::{APP, OWNER_UID};
+use hearth_kinds::{App, Restore, SnapshotSpec, Volume};
 use hearth_meta::{Reason, Text, Time, text};
 
 use super::app::{claim, read, snapshot_id};
 use super::{copy, files, machine, secrets};
-use crate::apps::app::{Origin, databases, owner, restored};
+use crate::apps::app::{Origin, databases, restored, unlisted_files};
+use crate::apps::snapshot::replaced_data;
 use crate::hold::Holder;
 use crate::operations::backups::description::Description;
 use crate::operations::backups::joined::{find_outage, node_of_item};
 use crate::operations::backups::procedure::{Halt, Phase, write_options};
 use crate::operations::backups::waits::{is_stopped, not_stopped};
 use crate::operations::backups::{Home, lost, missing_files};
-use crate::support::naming::{child_name, dns_label};
+use crate::support::naming::child_name;
 use crate::support::typed::ResourceExt;
 
 /// Annotation on an App: the UID of the Restore that created the App in place of data on a surviving disk.
@@ -54,6 +54,9 @@ pub(super) async fn replace(home: &Home, restore: &Restore, phase: &mut Phase<'_
         return Err(Halt::Retry(StepError::new(Reason::StepFailed, message.clone())));
     }
     result?;
+    if let Some(source) = phase.item.source.as_ref().filter(|_| !copy::is_copy(restore)) {
+        unlisted_files::mark(&home.store, &id.instance, &source.time).await?;
+    }
     files::finish(phase)?;
     // The data of the next app is more urgent than the start of this one.
     if !restore.spec.is_whole_home() {
@@ -129,14 +132,14 @@ async fn exchange(
             store.restore(Object::from_typed(&snapshot), &write_options()).await?;
         }
         phase.item.message = Some(text!(
-            ReplacedStateInSnapshot,
-            "The replaced app data is kept for 7 days as snapshot {name}",
+            ReplacedStateKeptAsSnapshot,
+            "The replaced app data is kept as snapshot {name} until you delete it",
             name = snapshot.name()
         ));
     } else if replaced.is_some() || lost.is_some() && has_replaced_data(home, id).await? {
         phase.item.message = Some(text!(
-            ReplacedStateInDirectory,
-            "The replaced app data is kept for 7 days in instances/{instance}/snapshots/{uid}",
+            ReplacedStateKeptInDirectory,
+            "The replaced app data is kept in instances/{instance}/snapshots/{uid}",
             uid = id.uid
         ));
     }
@@ -212,9 +215,7 @@ async fn offer_found_data(
 
 /// The machine that gets a lost app may have had a copy of it.
 async fn has_replaced_data(home: &Home, id: &SnapshotId) -> Result<bool, Halt> {
-    Ok(
-        matches!(home.backends.snapshots.inspect(id).await?, Some(SnapshotState::Complete(it)) if it.bytes > 0),
-    )
+    Ok(home.backends.snapshots.inspect(id).await?.is_some_and(|state| state.has_replaced_data()))
 }
 
 /// The Volumes that the App creates must be those that the markers name.
@@ -235,19 +236,4 @@ fn replaced_paths(description: &Description, live: Option<&App>) -> Vec<String> 
         it.class == DataClass::State && description.data.iter().all(|saved| saved.path != it.path)
     });
     description.paths(DataClass::State).into_iter().chain(newer.map(|it| it.path.clone())).collect()
-}
-
-/// The Snapshot with which a rollback undoes the restore.
-fn replaced_data(app: &App, id: &SnapshotId, spec: SnapshotSpec, taken_at: Time) -> Snapshot {
-    let spec = SnapshotSpec { app: app.name().to_owned(), instance: id.instance.clone(), ..spec };
-    let mut snapshot =
-        Snapshot::new(&format!("{}-restore-{}", dns_label(app.name(), 44), &id.uid[..8]), spec);
-    snapshot.metadata.namespace.clone_from(&app.metadata.namespace);
-    snapshot.metadata.uid = Some(id.uid.clone());
-    snapshot.metadata.labels = Some(
-        [(APP, app.name()), (OWNER_UID, app.uid())].map(|(name, value)| (name.into(), value.into())).into(),
-    );
-    snapshot.metadata.owner_references = Some(vec![owner(app.name(), app.uid())]);
-    snapshot.status = Some(SnapshotStatus { taken_at: Some(taken_at), ..SnapshotStatus::default() });
-    snapshot
 }

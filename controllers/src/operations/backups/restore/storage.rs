@@ -68,8 +68,8 @@ pub(super) async fn place(
     }
     if home.backends.volumes.list().await?.iter().any(|it| it.data_dir.instance == instance) {
         phase.item.message = Some(text!(
-            FilesOnDiskKept,
-            "The app's files on disk {disk} were kept. The replaced app data is kept for 7 days in \
+            FilesAndStateOnDiskKept,
+            "The app's files on disk {disk} were kept. The replaced app data is kept in \
              hearth-data/apps/{instance}/snapshots on that disk"
         ));
     }

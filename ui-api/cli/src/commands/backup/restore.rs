@@ -26,7 +26,7 @@ const ADDED_TARGET: &str = "restored";
 /// Restore files, a folder, an app or the entire server from a backup.
 ///
 /// Files added since the backup are kept. An app's database, settings and version are rolled back to the backup, and
-/// the replaced data is kept for 7 days. If you pass a location such as --disk, the command first adds that target and
+/// the replaced data is kept as a snapshot. If you pass a location such as --disk, the command first adds that target and
 /// prompts for its recovery key.
 #[derive(Debug, Args)]
 #[command(
@@ -197,7 +197,7 @@ async fn show_choice(
     note_choice(&choice, out);
     if args.dry_run {
         let effect = match spec.changed_files {
-            _ if replaces_app => "its current data would be kept for 7 days",
+            _ if replaces_app => "its current data would be kept as a snapshot",
             ChangedFiles::Replace => "files changed since the backup would be overwritten",
             ChangedFiles::Keep => "files changed since the backup would be kept",
         };
@@ -208,7 +208,7 @@ async fn show_choice(
     let is_surprise = !first.is_own && args.item != Item::Home && spec.installation.is_none();
     let effect = match (replaces_app, args.replace_changed) {
         (true, _) => {
-            Some(format!("this rolls {} back to {first}; the replaced data is kept for 7 days", spec.item))
+            Some(format!("this rolls {} back to {first}; the replaced data is kept as a snapshot", spec.item))
         }
         (_, true) => Some(format!("this overwrites files that were changed after {first}")),
         _ => (is_surprise && prompt::is_interactive(out))

@@ -66,7 +66,7 @@ pub(crate) fn rollback_lines(
                 "Restored from snapshot/{snapshot}, taken {age} ago: {}",
                 change.paths_of(DataClass::State).join(", ")
             ),
-            "The current data, including everything saved since then, is kept for 7 days.".to_owned(),
+            "The current data, including everything saved since then, is kept as a snapshot until you delete it.".to_owned(),
         ];
         data.extend(other_data("Unchanged", change));
     }

@@ -70,7 +70,8 @@ export const app: Translation['app'] = {
     title: (name) => `${name} entfernen?`,
     removed: (url) => `Die App und ${url} werden entfernt.`,
     dataKept: 'Ihre Daten bleiben auf diesem Server.',
-    copiesRemoved: 'Snapshots von Updates und Rollbacks werden gelöscht.',
+    copiesRemoved:
+      'Snapshots von Updates werden gelöscht. Daten, die ein Rollback oder eine Wiederherstellung ersetzt hat, bleiben erhalten.',
     undo: 'Du kannst die App im App Store mit ihren Daten wiederherstellen.',
     dataSize: (size, count) =>
       `Das sind ${size} in ${count} Dateien, mit allen Fotos und Dokumenten, die sie aufbewahrt.`,

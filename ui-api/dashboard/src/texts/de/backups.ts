@@ -256,7 +256,7 @@ export const backups: Translation['backups'] = {
       inPlace: [
         'Datenbank, Einstellungen und Version der App werden auf diese Sicherung zurückgesetzt. Was seitdem eingegeben wurde, fehlt dann in der App.',
         'Die App stoppt für einen Moment. Andere Apps laufen weiter.',
-        'Was ersetzt wird, bleibt 7 Tage auf dem Server.',
+        'Was ersetzt wird, bleibt auf dem Server, bis du es verwirfst.',
         'Dateien, die seitdem hinzugekommen sind, bleiben.',
       ],
       beside: [

@@ -91,13 +91,25 @@ export const issues: Translation['issues'] = {
     UseFoundData: {
       title: () => 'Daten der Festplatte verwenden',
       effect: () =>
-        'Die wiederhergestellten Daten bleiben 7 Tage erhalten. Wurde die App nach der letzten Sicherung aktualisiert, aktualisiere sie zuerst erneut.',
+        'Die wiederhergestellten Daten bleiben erhalten, bis du sie verwirfst. Wurde die App nach der letzten Sicherung aktualisiert, aktualisiere sie zuerst erneut.',
     },
     KeepRestoredData: {
       title: () => 'Wiederhergestellte Daten behalten',
       effect: () => 'Die Daten von der Festplatte werden in 7 Tagen gelöscht.',
     },
     Dismiss: { title: () => 'Ausblenden', effect: () => 'Die Dateien bleiben ohne Sicherung, wo sie sind.' },
+    ReviewSnapshots: {
+      title: () => 'Snapshots ansehen',
+      effect: () => 'Kehre zu den ersetzten Daten zurück oder verwirf sie.',
+    },
+    KeepSnapshot: {
+      title: () => 'Behalten',
+      effect: () => 'Der Snapshot bleibt erhalten, und du wirst nicht noch einmal erinnert.',
+    },
+    DismissUnlistedFiles: {
+      title: () => 'Ausblenden',
+      effect: () => 'Die Dateien bleiben, wo sie sind.',
+    },
     UseKeptData: {
       title: () => 'Diese Daten verwenden',
       effect: (date) => `Die App läuft mit den Daten der App weiter, die am ${date} installiert wurde.`,

@@ -466,6 +466,18 @@ export const reasons: Translation['reasons'] = {
     advice:
       'Die App läuft mit der Sicherung. Die Daten, die noch auf ihrer Festplatte lagen, bleiben erhalten, bis du dich entscheidest.',
   },
+  ReplacedDataKept: {
+    state: 'hat ersetzte Daten',
+    title: (name) => `${name} hat noch Daten von vor einem Rollback oder einer Wiederherstellung`,
+    advice:
+      'Unter „Updates“ der App kannst du zu diesen Daten zurückkehren oder sie verwerfen. Hearth bewahrt sie auf, bis du dich entscheidest.',
+  },
+  FilesUnlisted: {
+    state: 'hat vielleicht nicht erfasste Dateien',
+    title: (name) => `${name} hat vielleicht Dateien, die nicht mehr angezeigt werden`,
+    advice:
+      'Neuere Dateien liegen noch auf der Festplatte und können die einzigen Kopien sein. Kopiere sie von dort und füge sie der App erneut hinzu. Blende dieses Problem danach aus.',
+  },
   UpdateBlocked: {
     state: 'wurde nicht aktualisiert',
     advice: 'Hearth hat das Update gestoppt, bevor es Daten geändert hat. Du kannst die App weiter nutzen.',

@@ -110,7 +110,7 @@ export const update: Translation['update'] = {
     dataFrom: (time) => `Zurück auf den Stand vom ${time}`,
     replaces: (paths) => `${paths}: Alles, was die App seitdem dort gespeichert hat, wird ersetzt.`,
     newer: 'Ersetzte Daten',
-    keptAside: 'Werden 7 Tage aufbewahrt',
+    keptAside: 'Bleiben, bis du sie verwirfst',
     keptAsideHint: 'Du kannst sie unter „Updates“ wiederherstellen.',
     dataAsBefore: 'Wie vor dem Update',
     dataStays: 'Unverändert',
@@ -123,9 +123,17 @@ export const update: Translation['update'] = {
     reasons: {
       BeforeUpdate: 'Vor einem Update',
       FoundOnDisk: 'Beim Wiederherstellen auf der Festplatte gefunden',
-      BeforeRollback: 'Vor einem Rollback',
+      BeforeRollback: 'Vor einem Rollback oder einer Wiederherstellung',
     },
     kept: (size, day) => `${size}, aufbewahrt bis zum ${day}.`,
+    keptUntilDiscarded: (size) => `${size}, aufbewahrt, bis du ihn verwirfst. Er wird nicht gesichert.`,
+  },
+  discard: {
+    start: 'Verwerfen',
+    title: 'Diesen Snapshot verwerfen?',
+    effect: (size) =>
+      `Dadurch werden ${size} ersetzte Daten endgültig gelöscht. Sie können die einzige Kopie dessen sein, was damals in der App gespeichert war. Die aktuellen Daten der App bleiben unverändert.`,
+    failed: 'Der Snapshot wurde nicht verworfen',
   },
   policy: {
     title: 'Automatische Updates',

@@ -81,7 +81,7 @@ export const app = {
     title: (name: string) => `Remove ${name}?`,
     removed: (url: string) => `The app and ${url} will be removed.`,
     dataKept: 'The app’s data stays on this server.',
-    copiesRemoved: 'Snapshots from updates and rollbacks will be deleted.',
+    copiesRemoved: 'Snapshots from updates will be deleted. Data that a rollback or restore replaced is kept.',
     undo: 'You can restore the app with its data from the App Store.',
     dataSize: (size: string, count: string) =>
       `That’s ${size} in ${count} files, including any photos and documents stored in the app.`,

@@ -251,7 +251,7 @@ export const backups = {
       inPlace: [
         'The app’s database, settings and version are rolled back to this backup. Anything entered in the app since then is removed.',
         'The app stops briefly. Other apps keep running.',
-        'The replaced data is kept on the server for 7 days.',
+        'The replaced data is kept on the server until you discard it.',
         'Files added since the backup are kept.',
       ],
       beside: [

@@ -91,13 +91,25 @@ export const issues = {
     UseFoundData: {
       title: () => 'Use data from the disk',
       effect: () =>
-        'The data from the backup is kept for 7 days. If you updated the app after its last backup, repeat that update before you continue.',
+        'The data from the backup is kept until you discard it. If you updated the app after its last backup, repeat that update before you continue.',
     },
     KeepRestoredData: {
       title: () => 'Keep restored data',
       effect: () => 'The data from the disk is deleted in 7 days.',
     },
     Dismiss: { title: () => 'Dismiss', effect: () => 'The files stay where they are and aren’t backed up.' },
+    ReviewSnapshots: {
+      title: () => 'Review snapshots',
+      effect: () => 'Return to the replaced data, or discard it.',
+    },
+    KeepSnapshot: {
+      title: () => 'Keep',
+      effect: () => 'The snapshot is kept, and you won’t be reminded again.',
+    },
+    DismissUnlistedFiles: {
+      title: () => 'Dismiss',
+      effect: () => 'The files stay where they are.',
+    },
     UseKeptData: {
       title: () => 'Use this data',
       effect: (date) => `The app takes over the data of the previous app, which was installed on ${date}.`,

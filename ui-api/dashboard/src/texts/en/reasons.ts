@@ -449,6 +449,17 @@ export const reasons: Record<string, ReasonWords> = {
     advice:
       'The app is running on data restored from the backup. The data found on its disk is kept until you choose which to use.',
   },
+  ReplacedDataKept: {
+    state: 'has replaced data',
+    title: (name) => `${name} still has data from before a rollback or restore`,
+    advice: 'Open the app’s Updates tab to return to that data or to discard it. Hearth keeps it until you decide.',
+  },
+  FilesUnlisted: {
+    state: 'may have unlisted files',
+    title: (name) => `${name} may have files that it no longer lists`,
+    advice:
+      'Newer files are still on the disk, and may be the only copies. Copy them from there and add them to the app again. Then dismiss this issue.',
+  },
   UpdateBlocked: {
     state: 'wasn’t updated',
     advice: 'Hearth stopped the update before any data changed. You can keep using the app.',

@@ -111,7 +111,7 @@ export const update = {
     dataFrom: (time: string) => `Reverts to ${time}`,
     replaces: (paths: string) => `Everything the app has saved in ${paths} since then will be replaced.`,
     newer: 'Replaced data',
-    keptAside: 'Kept for 7 days',
+    keptAside: 'Kept until you discard it',
     keptAsideHint: 'You can restore it from the app’s Updates tab.',
     dataAsBefore: 'As it was before the update',
     dataStays: 'Unchanged',
@@ -124,9 +124,17 @@ export const update = {
     reasons: {
       BeforeUpdate: 'Before an update',
       FoundOnDisk: 'Found on disk during a restore',
-      BeforeRollback: 'Before a rollback',
+      BeforeRollback: 'Before a rollback or restore',
     },
     kept: (size: string, day: string) => `${size}, kept until ${day}.`,
+    keptUntilDiscarded: (size: string) => `${size}, kept until you discard it. It isn’t backed up.`,
+  },
+  discard: {
+    start: 'Discard',
+    title: 'Discard this snapshot?',
+    effect: (size: string) =>
+      `This permanently deletes ${size} of replaced data, which may be the only copy of what was saved in the app at that time. The app’s current data isn’t affected.`,
+    failed: 'The snapshot wasn’t discarded',
   },
   policy: {
     title: 'Automatic updates',

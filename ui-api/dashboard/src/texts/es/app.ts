@@ -70,7 +70,8 @@ export const app: Translation['app'] = {
     title: (name) => `¿Quitar ${name}?`,
     removed: (url) => `Se quitan la app y ${url}.`,
     dataKept: 'Sus datos se quedan en este servidor.',
-    copiesRemoved: 'Se eliminarán las instantáneas de actualizaciones y reversiones.',
+    copiesRemoved:
+      'Se eliminarán las instantáneas de actualizaciones. Los datos reemplazados por una reversión o restauración se conservan.',
     undo: 'Puedes restaurar la app con sus datos desde la App Store.',
     dataSize: (size, count) => `Son ${size} en ${count} archivos, con todas las fotos y los documentos que guarda.`,
     dataRemoved: 'Los datos de la app se eliminarán definitivamente.',

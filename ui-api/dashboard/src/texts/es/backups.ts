@@ -256,7 +256,7 @@ export const backups: Translation['backups'] = {
       inPlace: [
         'La base de datos, los ajustes y la versión de la app vuelven a los de esta copia. Lo que se guardó en ella después desaparece de la app.',
         'La app se detiene un momento. Las demás siguen en marcha.',
-        'Lo que se reemplaza se queda 7 días en el servidor.',
+        'Lo que se reemplaza se queda en el servidor hasta que lo descartes.',
         'Los archivos añadidos después se conservan.',
       ],
       beside: [

@@ -82,13 +82,25 @@ export const issues: Translation['issues'] = {
     UseFoundData: {
       title: () => 'Usar los datos del disco',
       effect: () =>
-        'Los datos restaurados se conservan 7 días. Si actualizaste la app tras su última copia, vuelve a actualizarla antes.',
+        'Los datos restaurados se conservan hasta que los descartes. Si actualizaste la app tras su última copia, vuelve a actualizarla antes.',
     },
     KeepRestoredData: {
       title: () => 'Mantener los datos restaurados',
       effect: () => 'Los datos del disco se eliminan dentro de 7 días.',
     },
     Dismiss: { title: () => 'Descartar', effect: () => 'Los archivos se quedan donde están, sin copia de seguridad.' },
+    ReviewSnapshots: {
+      title: () => 'Revisar instantáneas',
+      effect: () => 'Vuelve a los datos reemplazados o descártalos.',
+    },
+    KeepSnapshot: {
+      title: () => 'Conservar',
+      effect: () => 'La instantánea se conserva y no se te volverá a recordar.',
+    },
+    DismissUnlistedFiles: {
+      title: () => 'Ignorar',
+      effect: () => 'Los archivos se quedan donde están.',
+    },
     UseKeptData: {
       title: () => 'Usar estos datos',
       effect: (date) => `La app continúa con los datos de la app instalada el ${date}.`,

@@ -451,6 +451,18 @@ export const reasons: Translation['reasons'] = {
     title: (name) => `${name} puede tener datos más recientes que su copia`,
     advice: 'La app usa la copia de seguridad. Los datos que seguían en su disco se conservan hasta que elijas.',
   },
+  ReplacedDataKept: {
+    state: 'tiene datos reemplazados',
+    title: (name) => `${name} aún tiene datos anteriores a una reversión o restauración`,
+    advice:
+      'Abre la pestaña Actualizaciones de la app para volver a esos datos o descartarlos. Hearth los conserva hasta que decidas.',
+  },
+  FilesUnlisted: {
+    state: 'puede tener archivos sin registrar',
+    title: (name) => `${name} puede tener archivos que ya no muestra`,
+    advice:
+      'Los archivos más recientes siguen en el disco y pueden ser las únicas copias. Cópialos desde allí y vuelve a añadirlos a la app. Después, ignora este problema.',
+  },
   UpdateBlocked: {
     state: 'no se actualizó',
     advice: 'Hearth detuvo la actualización antes de que cambiara ningún dato. Puedes seguir usando la app.',

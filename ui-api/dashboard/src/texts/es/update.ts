@@ -110,7 +110,7 @@ export const update: Translation['update'] = {
     dataFrom: (time) => `Vuelven al ${time}`,
     replaces: (paths) => `Se reemplaza todo lo que guardó en ${paths} desde entonces.`,
     newer: 'Datos reemplazados',
-    keptAside: 'Se conservan 7 días',
+    keptAside: 'Se conservan hasta que los descartes',
     keptAsideHint: 'Puedes restaurarlos en Actualizaciones.',
     dataAsBefore: 'Como antes de la actualización',
     dataStays: 'Sin cambios',
@@ -123,9 +123,17 @@ export const update: Translation['update'] = {
     reasons: {
       BeforeUpdate: 'Antes de una actualización',
       FoundOnDisk: 'Encontrada en el disco al restaurar',
-      BeforeRollback: 'Antes de una reversión',
+      BeforeRollback: 'Antes de una reversión o restauración',
     },
     kept: (size, day) => `${size}, se conserva hasta el ${day}.`,
+    keptUntilDiscarded: (size) => `${size}, se conserva hasta que la descartes. No tiene copia de seguridad.`,
+  },
+  discard: {
+    start: 'Descartar',
+    title: '¿Descartar esta instantánea?',
+    effect: (size) =>
+      `Se eliminarán definitivamente ${size} de datos reemplazados, que pueden ser la única copia de lo que había guardado en la app entonces. Los datos actuales de la app no cambian.`,
+    failed: 'No se descartó la instantánea',
   },
   policy: {
     title: 'Actualizaciones automáticas',

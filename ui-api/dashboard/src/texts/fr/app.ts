@@ -72,7 +72,8 @@ export const app: Translation['app'] = {
     title: (name) => `Retirer ${name} ?`,
     removed: (url) => `L’appli et l’adresse ${url} sont retirées.`,
     dataKept: 'Ses données restent sur ce serveur.',
-    copiesRemoved: 'Les instantanés des mises à jour et des retours en arrière seront supprimés.',
+    copiesRemoved:
+      'Les instantanés des mises à jour seront supprimés. Les données remplacées par un retour en arrière ou une restauration sont conservées.',
     undo: 'Vous pourrez restaurer l’appli avec ses données depuis l’App Store.',
     dataSize: (size, count) =>
       `Cela fait ${size} dans ${count} fichiers, avec toutes les photos et tous les documents qu’elle garde.`,

@@ -262,7 +262,7 @@ export const backups: Translation['backups'] = {
       inPlace: [
         'La base de données de l’appli, ses réglages et sa version reviennent à cette sauvegarde. Ce qui a été saisi depuis disparaît de l’appli.',
         'L’appli s’arrête un instant. Les autres restent en marche.',
-        'Ce qui est remplacé reste 7 jours sur le serveur.',
+        'Ce qui est remplacé reste sur le serveur jusqu’à ce que vous le supprimiez.',
         'Les fichiers ajoutés depuis sont conservés.',
       ],
       beside: [

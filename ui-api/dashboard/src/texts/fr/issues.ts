@@ -94,13 +94,25 @@ export const issues: Translation['issues'] = {
     UseFoundData: {
       title: () => 'Utiliser les données du disque',
       effect: () =>
-        'Les données restaurées sont conservées 7 jours. Si l’appli a été mise à jour après sa dernière sauvegarde, remettez-la d’abord à jour.',
+        'Les données restaurées sont conservées jusqu’à ce que vous les supprimiez. Si l’appli a été mise à jour après sa dernière sauvegarde, remettez-la d’abord à jour.',
     },
     KeepRestoredData: {
       title: () => 'Garder les données restaurées',
       effect: () => 'Les données du disque seront supprimées dans 7 jours.',
     },
     Dismiss: { title: () => 'Ignorer', effect: () => 'Les fichiers restent où ils sont, sans sauvegarde.' },
+    ReviewSnapshots: {
+      title: () => 'Voir les instantanés',
+      effect: () => 'Revenez aux données remplacées, ou supprimez-les.',
+    },
+    KeepSnapshot: {
+      title: () => 'Conserver',
+      effect: () => 'L’instantané est conservé, et ce rappel ne reviendra pas.',
+    },
+    DismissUnlistedFiles: {
+      title: () => 'Ignorer',
+      effect: () => 'Les fichiers restent où ils sont.',
+    },
     UseKeptData: {
       title: () => 'Utiliser ces données',
       effect: (date) => `L’appli reprend les données de l’appli installée le ${date}.`,

@@ -456,6 +456,18 @@ export const reasons: Translation['reasons'] = {
     title: (name) => `${name} a peut-être des données plus récentes que sa sauvegarde`,
     advice: 'L’appli utilise la sauvegarde. Les données restées sur son disque sont conservées jusqu’à votre choix.',
   },
+  ReplacedDataKept: {
+    state: 'a des données remplacées',
+    title: (name) => `${name} a encore des données d’avant un retour en arrière ou une restauration`,
+    advice:
+      'Ouvrez l’onglet Mises à jour de l’appli pour revenir à ces données ou les supprimer. Hearth les conserve jusqu’à votre décision.',
+  },
+  FilesUnlisted: {
+    state: 'a peut-être des fichiers non répertoriés',
+    title: (name) => `${name} a peut-être des fichiers qui ne sont plus affichés`,
+    advice:
+      'Les fichiers plus récents sont toujours sur le disque, et sont peut-être les seules copies. Copiez-les et ajoutez-les de nouveau à l’appli. Ignorez ensuite ce problème.',
+  },
   UpdateBlocked: {
     state: 'n’a pas reçu sa mise à jour',
     advice:

@@ -110,7 +110,7 @@ export const update: Translation['update'] = {
     dataFrom: (time) => `Retour au ${time}`,
     replaces: (paths) => `Tout ce qu’elle a enregistré depuis dans ${paths} est remplacé.`,
     newer: 'Données remplacées',
-    keptAside: 'Conservées 7 jours',
+    keptAside: 'Conservées jusqu’à leur suppression',
     keptAsideHint: 'Vous pouvez les restaurer dans Mises à jour.',
     dataAsBefore: 'Comme avant la mise à jour',
     dataStays: 'Aucun changement',
@@ -123,9 +123,17 @@ export const update: Translation['update'] = {
     reasons: {
       BeforeUpdate: 'Avant une mise à jour',
       FoundOnDisk: 'Trouvé sur le disque lors d’une restauration',
-      BeforeRollback: 'Avant un retour en arrière',
+      BeforeRollback: 'Avant un retour en arrière ou une restauration',
     },
     kept: (size, day) => `${size}, conservé jusqu’au ${day}.`,
+    keptUntilDiscarded: (size) => `${size}, conservé jusqu’à ce que vous le supprimiez. Il n’est pas sauvegardé.`,
+  },
+  discard: {
+    start: 'Supprimer',
+    title: 'Supprimer cet instantané ?',
+    effect: (size) =>
+      `Cela supprime définitivement ${size} de données remplacées, qui sont peut-être la seule copie de ce que l’appli contenait alors. Les données actuelles de l’appli ne changent pas.`,
+    failed: 'L’instantané n’a pas été supprimé',
   },
   policy: {
     title: 'Mises à jour automatiques',

@@ -4,7 +4,6 @@ use hearth_api::update::{RollbackOptions, RollbackPlan, VersionChange};
 use hearth_controllers::apps::app::snapshot_for_rollback;
 use hearth_engine::controller::spec_hash;
 use hearth_kinds::app::{DataClass, RollbackRequest, UpdatePhase, UpdateTrigger};
-use hearth_kinds::snapshot::SnapshotReason;
 use hearth_kinds::{Revision, Snapshot};
 use hearth_meta::labels::ROLLBACK;
 use hearth_meta::{Problem, Reason, Text, Timestamp, text};
@@ -33,7 +32,7 @@ fn try_plan(
     let name = options.to.clone().map_or_else(|| default_target(installed, current), Ok)?;
     let named = find_snapshot(installed, &name);
     // Nobody knows which version wrote the data on a surviving disk, so the current version stays.
-    let is_found = named.is_some_and(|snapshot| snapshot.spec.reason == SnapshotReason::FoundOnDisk);
+    let is_found = named.is_some_and(Snapshot::has_unknown_version);
     let target = installed.revision(named.map_or(&name, |snapshot| &snapshot.spec.revision));
     let target = target
         .or(is_found.then_some(current))
@@ -46,7 +45,9 @@ fn try_plan(
         ..VersionChange::default()
     };
     let needs_data = !change.images.is_empty() && !change.paths_of(DataClass::State).is_empty();
-    let newest = snapshot_for_rollback(target, &installed.revisions, &installed.snapshots);
+    // Replaced data may be months older than the update that is undone, so it has to be requested.
+    let candidates = installed.snapshots.iter().filter(|it| options.to.is_some() || !it.is_reminder_due());
+    let newest = snapshot_for_rollback(target, &installed.revisions, candidates);
     let snapshot = named.or(newest.filter(|_| needs_data)).filter(|_| !options.keep_data);
     if needs_data && options.keep_data {
         change.notes.push(text!(

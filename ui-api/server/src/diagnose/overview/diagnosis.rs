@@ -117,6 +117,13 @@ pub(super) fn advice(diagnosis: Diagnosis, cause: Option<&ObjectRef>) -> String 
         Diagnosis::NewerDataFound => {
             "Switch to that data with `hearth rollback KIND/NAME --to ANSWER`, or delete the snapshot if you do not need it"
         }
+        Diagnosis::ReplacedDataKept => {
+            "Return to that data with `hearth rollback KIND/NAME --to SNAPSHOT`, discard it with `hearth delete \
+             snapshot/SNAPSHOT`, or keep it with `hearth set KIND/NAME 'metadata.annotations[hearth.dev/keep-snapshots]=ANSWER'`"
+        }
+        Diagnosis::FilesUnlisted => {
+            "ANSWER Then dismiss this issue with `hearth set KIND/NAME 'metadata.annotations[hearth.dev/unlisted-files-since]-'`"
+        }
         Diagnosis::Status(Reason::DiskFull) => {
             "Run `hearth disk` to see what is using the space, and delete what you do not need"
         }

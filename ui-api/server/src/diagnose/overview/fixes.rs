@@ -14,7 +14,7 @@ use hearth_engine::Object;
 use hearth_kinds::app::KeptData;
 use hearth_kinds::{App, Container, Erasure, Folder, HealthIssueStatus, Machine};
 use hearth_meta::labels::{
-    ACCEPT_DATA_CHANGE, ACCEPTED, IGNORE_KEPT_DATA, PAUSED_UNTIL, RECONCILE_REQUESTED_AT, USE_KEPT_DATA,
+    ACCEPT_DATA_CHANGE, ACCEPTED, IGNORE_KEPT_DATA, KEEP_SNAPSHOTS, PAUSED_UNTIL, RECONCILE_REQUESTED_AT, UNLISTED_FILES_SINCE, USE_KEPT_DATA,
 };
 use hearth_meta::node::MAIN;
 use hearth_meta::{ObjectRef, Reason, Text, Timestamp};
@@ -23,7 +23,7 @@ use serde_json::{Value, json};
 
 use super::causes::{Objects, reason_of};
 use super::diagnosis::memory_limit;
-use super::{params, ports};
+use super::{left_data, params, ports};
 use crate::apps::update_plan::rollback;
 use crate::jobs::{APP_UPDATE, SYSTEM_UPDATE};
 use crate::resource::{Target, encode};
@@ -61,6 +61,8 @@ impl Situation<'_> {
             Diagnosis::NewerDataFound => {
                 vec![self.use_found_data(), self.accept("true", "KeepRestoredData", "Keep restored data")]
             }
+            Diagnosis::ReplacedDataKept => vec![self.review_snapshots(), self.keep_snapshot()],
+            Diagnosis::FilesUnlisted => vec![self.dismiss_unlisted_files()],
             Diagnosis::DockerUnavailable
             | Diagnosis::NamesUnavailable
             | Diagnosis::SambaUnavailable
@@ -212,6 +214,25 @@ impl Situation<'_> {
         let target = allowed(self.caller, "patch", &self.subject.key().reference(), "")?;
         let action = post(rollback_path(&target), json!({ "to": self.cause.name() }), None);
         Some(Fix::new("UseFoundData", "Use data from the disk", action))
+    }
+
+    /// Returning to the data and discarding it are both confirmed on the app's page.
+    fn review_snapshots(&self) -> Option<Fix> {
+        Some(Fix::new("ReviewSnapshots", "Review snapshots", self.open("patch", View::Updates)?))
+    }
+
+    fn keep_snapshot(&self) -> Option<Fix> {
+        let target = allowed(self.caller, "patch", &self.subject.key().reference(), "")?;
+        let names = left_data::list_kept_with(self.cause, self.objects);
+        let body = json!({ "metadata": { "annotations": { KEEP_SNAPSHOTS: names } } });
+        Some(Fix::new("KeepSnapshot", "Keep", merge_patch(&target, body, None)))
+    }
+
+    /// Only admins may remove the annotation, and only they can get at the files.
+    fn dismiss_unlisted_files(&self) -> Option<Fix> {
+        let target = allowed(self.caller, "grant", &self.subject.key().reference(), "")?;
+        let body = json!({ "metadata": { "annotations": { UNLISTED_FILES_SINCE: null } } });
+        Some(Fix::new("DismissUnlistedFiles", "Dismiss", merge_patch(&target, body, None)))
     }
 
     fn dismiss_former_paths(&self) -> Option<Fix> {

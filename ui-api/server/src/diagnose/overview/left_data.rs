@@ -2,25 +2,34 @@
 
 use hearth_api::overview::{Diagnosis, Issue, Link};
 use hearth_engine::Object;
-use hearth_kinds::{Folder, Snapshot};
+use hearth_kinds::{Folder, HOUSEHOLD, Snapshot};
+use hearth_meta::labels::KEEP_SNAPSHOTS;
 use hearth_meta::text::ErrorText;
-use hearth_meta::{Text, text};
+use hearth_meta::{ObjectRef, Text, text};
 use hearth_wire::Caller;
 
 use super::causes::Objects;
 use super::fixes::Situation;
+use super::unlisted_files::describe_unlisted_files;
 use super::{diagnosis, link_of, new_issue, params, subject_of};
+use crate::resource::Target;
 
 /// An issue lasts until the data is used again, or an admin dismisses it.
 pub(super) fn find_issue(object: &Object, objects: &Objects, caller: &Caller) -> Option<Issue> {
     let (reason, message, (param, value), answer) = match object.kind.as_str() {
         _ if object.is_terminating() => return None,
         "Folder" => describe_former_paths(object.read::<Folder>().ok()?, objects)?,
-        "Snapshot" => describe_found_data(object.read::<Snapshot>().ok()?)?,
+        "Snapshot" => describe_found_data(object.read::<Snapshot>().ok()?)
+            .or_else(|| describe_replaced_data(object, objects))?,
+        "App" => describe_unlisted_files(object, objects)?,
         _ => return None,
     };
     let subject = if object.is::<Snapshot>() { objects.top_owner(object) } else { object };
-    let advice = diagnosis::advice(reason, Some(&subject.key().reference())).replace("ANSWER", &answer);
+    let in_namespace = Target::from_reference(&object.key().reference())?.namespace_flag(HOUSEHOLD);
+    let advice = diagnosis::advice(reason, Some(&subject.key().reference()))
+        .replace("snapshot/SNAPSHOT", &format!("snapshot/SNAPSHOT{in_namespace}"))
+        .replace("SNAPSHOT", object.name())
+        .replace("ANSWER", &answer);
     Some(Issue {
         id: format!("{}/left-data", object.key().reference()),
         params: params([(param, value)]),
@@ -33,7 +42,7 @@ pub(super) fn find_issue(object: &Object, objects: &Objects, caller: &Caller) ->
 }
 
 /// The diagnosis, the message, a parameter for translations, and the value that the advised command needs.
-type Description = (Diagnosis, Text, (&'static str, String), String);
+pub(super) type Description = (Diagnosis, Text, (&'static str, String), String);
 
 fn describe_former_paths(folder: &Folder, objects: &Objects) -> Option<Description> {
     let node = hearth_meta::node::node_of(&folder.metadata);
@@ -63,4 +72,38 @@ fn describe_found_data(snapshot: &Snapshot) -> Option<Description> {
          snapshot {name}"
     );
     Some((Diagnosis::NewerDataFound, message, ("snapshot", name.clone()), name))
+}
+
+/// The one reminder of data that a rollback or restore has replaced.
+fn describe_replaced_data(object: &Object, objects: &Objects) -> Option<Description> {
+    let snapshot = object.read::<Snapshot>().ok().filter(|it| it.is_reminder_due() && it.is_usable())?;
+    let (name, status) = (object.name(), snapshot.status.as_ref()?);
+    if list_kept(objects.top_owner(object)).any(|kept| kept == name) {
+        return None;
+    }
+    let message = text!(
+        ReplacedDataKept,
+        "Snapshot {name} contains {size} of data that a rollback or restore replaced on {day}. It is not backed up, and stays \
+         until you discard it",
+        size = status.size.clone()?,
+        day = status.taken_at.as_ref()?.0.strftime("%Y-%m-%d").to_string()
+    );
+    Some((
+        Diagnosis::ReplacedDataKept,
+        message,
+        ("snapshot", name.to_owned()),
+        list_kept_with(object, objects),
+    ))
+}
+
+fn list_kept(app: &Object) -> impl Iterator<Item = &str> {
+    app.annotation(KEEP_SNAPSHOTS).into_iter().flat_map(|names| names.split(',')).map(str::trim)
+}
+
+/// The value of [`KEEP_SNAPSHOTS`] that also keeps this Snapshot.
+pub(super) fn list_kept_with(snapshot: &Object, objects: &Objects) -> String {
+    let exists = |name: &&str| {
+        objects.find(&ObjectRef { name: (*name).into(), ..snapshot.key().reference() }).is_some()
+    };
+    Vec::from_iter(list_kept(objects.top_owner(snapshot)).filter(exists).chain([snapshot.name()])).join(",")
 }

@@ -40,6 +40,8 @@ pub(super) fn of(issue: &Issue) -> Text {
             text!(TitleFilesLeftBehind, "Files from {name} are still in its previous directory")
         }
         D::NewerDataFound => text!(TitleNewerDataFound, "{name} may have newer data than its backup"),
+        D::ReplacedDataKept => title_of_replaced_data(&name),
+        D::FilesUnlisted => text!(TitleFilesUnlisted, "{name} may have files that it no longer lists"),
         D::Status(Reason::AgentUnavailable | Reason::AgentRefused) => {
             text!(TitleAgentAway, "Hearth cannot make changes to the machine")
         }
@@ -108,6 +110,10 @@ fn name_of_subject(issue: &Issue) -> Text {
         _ => Text::verbatim(link.label.as_ref().unwrap_or(&link.object.name)),
     });
     name.unwrap_or(text!(TheServer, "The server"))
+}
+
+fn title_of_replaced_data(name: &Text) -> Text {
+    text!(TitleReplacedDataKept, "{name} still has data from before a rollback or restore")
 }
 
 fn title_of_loopback(name: &Text) -> Text {

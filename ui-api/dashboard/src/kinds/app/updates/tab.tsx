@@ -8,6 +8,7 @@ import { Loading } from '../../../ui/states';
 import { useExistingApp } from '../use-app';
 import { RollbackButton } from './buttons';
 import { CheckButton } from './check';
+import { DiscardButton } from './discard';
 import { FailedLogs } from './failed-logs';
 import { PolicyTick } from './policy-tick';
 import { FailedCheckRow, OfferRow, OutcomeRow, ProgressRow, Row } from './rows';
@@ -63,20 +64,31 @@ function Copies({ app }: { app: App }) {
   if (copies.length === 0) return <p className="soft">{texts.copies.none}</p>;
   return (
     <ul className="updates">
-      {copies.map(({ metadata, spec, status, images }) => (
-        <Row
-          key={metadata.uid}
-          icon={<History className="i soft" aria-hidden="true" />}
-          title={texts.copies.reasons[spec.reason]}
-          at={status?.takenAt}
-          actions={<RollbackButton app={app} to={metadata.name} label={t.details.changes.goBack} />}
-        >
-          <p>{images.map(shortImage).join(', ')}</p>
-          {status?.expiresAt && (
-            <p>{texts.copies.kept(bytes(status.bytes ?? 0), dayAndTime(new Date(status.expiresAt)))}</p>
-          )}
-        </Row>
-      ))}
+      {copies.map((copy) => {
+        const { metadata, spec, status, images } = copy;
+        const size = bytes(status?.bytes ?? 0);
+        return (
+          <Row
+            key={metadata.uid}
+            icon={<History className="i soft" aria-hidden="true" />}
+            title={texts.copies.reasons[spec.reason]}
+            at={status?.takenAt}
+            actions={
+              <>
+                <RollbackButton app={app} to={metadata.name} label={t.details.changes.goBack} />
+                {!status?.expiresAt && <DiscardButton snapshot={copy} />}
+              </>
+            }
+          >
+            <p>{images.map(shortImage).join(', ')}</p>
+            <p>
+              {status?.expiresAt
+                ? texts.copies.kept(size, dayAndTime(new Date(status.expiresAt)))
+                : texts.copies.keptUntilDiscarded(size)}
+            </p>
+          </Row>
+        );
+      })}
     </ul>
   );
 }

@@ -120,7 +120,7 @@ impl Disk {
                 self.check_former_paths(&DataDir { instance: instance.into(), path: path.clone() })?;
             }
         }
-        let bytes = directories.iter().filter_map(|saved| saved.size).map(|size| size.disk_bytes).sum();
+        let bytes = directories.iter().map(SavedDir::disk_bytes).sum();
         let snapshot = ObservedSnapshot { method: SnapshotMethod::Move, bytes, taken_at: taken_at.clone() };
         Ok(Manifest { snapshot, directories, replacements })
     }

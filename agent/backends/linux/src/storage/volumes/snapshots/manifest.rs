@@ -38,6 +38,13 @@ pub(super) struct SavedDir {
     pub(super) size: Option<Size>,
 }
 
+impl SavedDir {
+    /// A directory that could not be measured must not count as empty, because empty snapshots expire.
+    pub(super) fn disk_bytes(&self) -> u64 {
+        self.size.map_or(1, |size| size.disk_bytes)
+    }
+}
+
 /// A restored directory that takes the place of a data directory.
 #[derive(Serialize, Deserialize)]
 pub(super) struct Replacement {

@@ -81,7 +81,7 @@ impl Disk {
         if self.find_source(&source_id)?.is_none() {
             return Ok(absent);
         }
-        let bytes = directories.iter().filter_map(|saved| saved.size).map(|size| size.disk_bytes).sum();
+        let bytes = directories.iter().map(SavedDir::disk_bytes).sum();
         let snapshot =
             ObservedSnapshot { method: SnapshotMethod::Move, bytes, taken_at: new.taken_at.clone() };
         Manifest { snapshot, directories, replacements }.save(into, REPLACING)?;

@@ -1,0 +1,89 @@
+//! Returns an app's Snapshots of displaced work to the store, after a reinstallation or the return of an older store.
+//!
+//! The recovery record is the only place that still says which version wrote that data. So the Snapshots are restored, with
+//! their Revisions, before the record is overwritten.
+
+use hearth_backends::snapshots::SnapshotId;
+use hearth_backends::{BackendError, Snapshots};
+use hearth_engine::controller::StepError;
+use hearth_engine::{Object, Store, WriteError, WriteOptions};
+use hearth_kinds::{App, Revision, Snapshot};
+use hearth_meta::labels::OWNER_UID;
+
+use crate::apps::app::act::write_failed;
+use crate::apps::app::observe::Files;
+use crate::apps::app::{AppController, RECORD, Record};
+use crate::support::errors::step_error;
+use crate::support::typed::ResourceExt;
+
+/// A Snapshot that the recovery record has and the store lacks. A user may also have just discarded it.
+#[derive(Clone, Debug)]
+pub(in crate::apps::app) struct RecordedSnapshot {
+    snapshot: Object,
+    revision: Option<Object>,
+}
+
+pub(in crate::apps::app) fn list_recorded(store: &Store, app: &App, saved: &Files) -> Vec<RecordedSnapshot> {
+    let record = saved.get(RECORD).and_then(|bytes| Record::parse(bytes).ok());
+    let is_own_record =
+        |it: &Record| it.app.uid() == app.uid() && it.app.metadata.namespace == app.metadata.namespace;
+    let mut parts = record.filter(is_own_record).map(|record| record.children).unwrap_or_default();
+    // A joined machine could forge a record that names the parts of another app.
+    parts.retain(|part| {
+        let owner = part.metadata.labels.as_ref().and_then(|labels| labels.get(OWNER_UID));
+        owner.is_some_and(|uid| uid == app.uid())
+            && part.spec()["app"] == app.name()
+            && store.get(&part.key()).is_none()
+            && !store.is_uid_reserved(part.uid())
+    });
+    let recorded = |part: &Object| {
+        let snapshot = part.typed::<Snapshot>().ok()?;
+        let revision = parts.iter().find(|it| it.is::<Revision>() && it.name() == snapshot.spec.revision);
+        (snapshot.spec.instance == app.uid() && snapshot.is_taken() && snapshot.holds_displaced_work())
+            .then(|| RecordedSnapshot { snapshot: part.clone(), revision: revision.cloned() })
+    };
+    parts.iter().filter(|part| part.is::<Snapshot>()).filter_map(recorded).collect()
+}
+
+/// Deletes all snapshots of an instance whose data is deleted, including those without an object.
+///
+/// # Errors
+/// If its machine cannot be read or changed.
+pub async fn remove_snapshots(snapshots: &dyn Snapshots, instance: &str) -> Result<(), BackendError> {
+    for (id, _) in snapshots.list().await?.iter().filter(|(id, _)| id.instance == instance) {
+        snapshots.remove(id).await?;
+    }
+    Ok(())
+}
+
+impl AppController {
+    /// Restores those whose data is still on the disk.
+    pub(in crate::apps::app) async fn restore_snapshots(
+        &self,
+        instance: &str,
+        recorded: Vec<RecordedSnapshot>,
+    ) -> Result<(), StepError> {
+        for RecordedSnapshot { snapshot, revision } in recorded {
+            let id = SnapshotId { instance: instance.to_owned(), uid: snapshot.uid().to_owned() };
+            if !self
+                .snapshots
+                .inspect(&id)
+                .await
+                .map_err(step_error)?
+                .is_some_and(|it| it.has_replaced_data())
+            {
+                continue;
+            }
+            for object in revision.into_iter().chain([snapshot]) {
+                match self.store.restore(object, &WriteOptions::controller("app")).await {
+                    // The data stays in any case, and the Snapshot controller gives it an object.
+                    Ok(_)
+                    | Err(WriteError::AlreadyExists(_) | WriteError::Conflict(_) | WriteError::Invalid(_)) => {
+                    }
+                    Err(error) => return Err(write_failed(error)),
+                }
+            }
+        }
+        Ok(())
+    }
+}

@@ -1,0 +1,50 @@
+//! Notes on an App that its `State` data has returned to an earlier time, while its `Files` data has not.
+//!
+//! The app's database does not list the newer files. The overview reports them until an admin removes the annotation.
+
+use hearth_engine::controller::{Desired, StepError};
+use hearth_engine::{Key, Object, Store, WriteError, WriteOptions};
+use hearth_kinds::permissions::FolderAccess;
+use hearth_kinds::{App, Snapshot};
+use hearth_meta::labels::{PACKAGE, UNLISTED_FILES_SINCE};
+use hearth_meta::{Time, Timestamp};
+
+use super::AppController;
+use super::act::write_failed;
+use super::update::journal::Journal;
+
+/// `since` is the time of the restored data. An earlier time that an admin has not dismissed stays.
+pub(crate) async fn mark(store: &Store, instance: &str, since: &Time) -> Result<(), WriteError> {
+    // Only for a package is it known whether the app keeps an index of its files.
+    let is_package = |app: &Object| app.metadata.labels.as_ref().is_some_and(|all| all.contains_key(PACKAGE));
+    let Some(app) = store.by_uid(instance).filter(|app| is_package(app)) else { return Ok(()) };
+    let since = since.0;
+    let change = move |stored: &Object| {
+        let noted = stored.annotation(UNLISTED_FILES_SINCE).and_then(|time| time.parse::<Timestamp>().ok());
+        let (mut new, since) = (stored.clone(), noted.map_or(since, |noted| noted.min(since)));
+        new.metadata
+            .annotations
+            .get_or_insert_default()
+            .insert(UNLISTED_FILES_SINCE.into(), format!("{since:.0}"));
+        Ok(new)
+    };
+    store.update(&app.key(), &WriteOptions::controller("app"), change).await.map(drop)
+}
+
+impl AppController {
+    /// Runs before the journal that ends a transaction is saved, so that a crash cannot lose the mark.
+    pub(super) async fn mark_unlisted_files(
+        &self,
+        next: &Journal,
+        desired: &Desired<App>,
+    ) -> Result<(), StepError> {
+        // A failed version needs no client to import files from an inbox.
+        let has_inbox =
+            desired.object.spec.permissions.folders.iter().any(|it| it.access == FolderAccess::Write);
+        let name = next.transaction.as_ref().and_then(|it| it.snapshot_older_than_files(has_inbox));
+        let Some(name) = name else { return Ok(()) };
+        let snapshot = self.store.get(&Key::of::<Snapshot>(desired.namespace(), name));
+        let taken_at = snapshot.and_then(|it| it.status_of::<Snapshot>()?.taken_at.clone());
+        mark(&self.store, desired.uid(), &taken_at.unwrap_or(Time(desired.now))).await.map_err(write_failed)
+    }
+}

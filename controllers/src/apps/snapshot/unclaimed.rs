@@ -1,0 +1,76 @@
+//! Creates the Snapshots of data that a restore has replaced, so that users can see it, return to it and discard it.
+//!
+//! Such data has no object if it has outlasted both the store and the app's recovery record, as on a disk that survived its
+//! server. Nothing says then which version wrote it.
+
+use std::collections::BTreeSet;
+use std::sync::{Mutex, PoisonError};
+
+use hearth_backends::snapshots::{SnapshotId, SnapshotState};
+use hearth_engine::{Object, Store, WriteOptions};
+use hearth_kinds::app::DataClass;
+use hearth_kinds::snapshot::SnapshotReason;
+use hearth_kinds::{App, Snapshot, SnapshotSpec, SnapshotStatus};
+use hearth_meta::Time;
+use hearth_meta::labels::{APP, OWNER_UID};
+
+use crate::apps::app::owner;
+use crate::hold::Requests;
+use crate::support::naming::dns_label;
+use crate::support::typed::ResourceExt;
+
+/// The UIDs of the copies that lacked an object in the last listing.
+#[derive(Default)]
+pub(super) struct UnclaimedCopies(Mutex<BTreeSet<String>>);
+
+impl UnclaimedCopies {
+    /// A copy has to be unclaimed in two listings, because the App controller may still find its object in the record.
+    pub(super) async fn create_objects(&self, store: &Store, listed: &[(SnapshotId, SnapshotState)]) {
+        let mut snapshots =
+            Vec::from_iter(listed.iter().filter_map(|(id, state)| describe(store, id, state)));
+        let uids = snapshots.iter().map(|snapshot| snapshot.uid().to_owned()).collect();
+        let known = std::mem::replace(&mut *self.0.lock().unwrap_or_else(PoisonError::into_inner), uids);
+        snapshots.retain(|snapshot| known.contains(snapshot.uid()));
+        for snapshot in snapshots {
+            // After a failure the copy stays, and the next listing tries again.
+            drop(store.restore(Object::from_typed(&snapshot), &WriteOptions::controller("snapshot")).await);
+        }
+    }
+}
+
+/// `None` unless the copy needs an object, and its App is on this machine.
+fn describe(store: &Store, id: &SnapshotId, state: &SnapshotState) -> Option<Snapshot> {
+    let SnapshotState::Complete(copy) = state else { return None };
+    let is_claimed = store.by_uid(&id.uid).is_some() || store.is_uid_reserved(&id.uid);
+    if is_claimed || !state.has_replaced_data() || store.observe_only().is_some() {
+        return None;
+    }
+    let app = store.by_uid(&id.instance).filter(|app| app.is::<App>() && store.is_in_view(app))?;
+    // A restore creates the object itself.
+    if app.is_terminating() || Requests::load(store, &id.instance).find_file_user().is_some() {
+        return None;
+    }
+    let status = app.status_of::<App>().filter(|it| it.revision.is_some() || !it.data.is_empty())?;
+    let state_data = status.data.iter().filter(|data| data.class == DataClass::State);
+    let paths = state_data.map(|data| data.path.clone()).collect();
+    let spec = SnapshotSpec { reason: SnapshotReason::BeforeRollback, paths, ..SnapshotSpec::default() };
+    Some(replaced_data(&app.typed().ok()?, id, spec, copy.taken_at.clone()))
+}
+
+pub(crate) fn replaced_data_name(app: &str, id: &SnapshotId) -> String {
+    format!("{}-restore-{}", dns_label(app, 44), id.uid.get(..8).unwrap_or(&id.uid))
+}
+
+/// The Snapshot with which a rollback undoes a restore.
+pub(crate) fn replaced_data(app: &App, id: &SnapshotId, spec: SnapshotSpec, taken_at: Time) -> Snapshot {
+    let spec = SnapshotSpec { app: app.name().to_owned(), instance: id.instance.clone(), ..spec };
+    let mut snapshot = Snapshot::new(&replaced_data_name(app.name(), id), spec);
+    snapshot.metadata.namespace.clone_from(&app.metadata.namespace);
+    snapshot.metadata.uid = Some(id.uid.clone());
+    snapshot.metadata.labels = Some(
+        [(APP, app.name()), (OWNER_UID, app.uid())].map(|(name, value)| (name.into(), value.into())).into(),
+    );
+    snapshot.metadata.owner_references = Some(vec![owner(app.name(), app.uid())]);
+    snapshot.status = Some(SnapshotStatus { taken_at: Some(taken_at), ..SnapshotStatus::default() });
+    snapshot
+}
