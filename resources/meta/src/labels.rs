@@ -162,7 +162,8 @@ pub fn is_user_request(annotation: &str) -> bool {
         .contains(&annotation)
         || updates.contains(&annotation)
         || [DELETED_OBJECTS, OVERRIDES].contains(&annotation)
-        || [ACCEPT_DATA_CHANGE, IGNORE_KEPT_DATA, KEEP_SNAPSHOTS, LAST_COMMAND, LAST_EDIT, USE_KEPT_DATA].contains(&annotation)
+        || [ACCEPT_DATA_CHANGE, IGNORE_KEPT_DATA, KEEP_SNAPSHOTS, LAST_COMMAND, LAST_EDIT, USE_KEPT_DATA]
+            .contains(&annotation)
         || annotation
             .strip_prefix(GROUP)
             .and_then(|rest| rest.strip_prefix('/'))

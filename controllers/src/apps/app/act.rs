@@ -40,7 +40,9 @@ impl AppController {
                 self.mark_unlisted_files(journal, desired).await?;
                 self.save_journal(journal, desired).await
             }
-            AppStep::RecordHook(journal) | AppStep::RecordRepair(journal) => self.save_journal(journal, desired).await,
+            AppStep::RecordHook(journal) | AppStep::RecordRepair(journal) => {
+                self.save_journal(journal, desired).await
+            }
             AppStep::CheckSpace { paths } => self.check_space(paths, desired).await,
             AppStep::CompareBaseSystems(images) => self.compare_base_systems(images, desired.uid()).await,
             AppStep::Refuse(_) | AppStep::ChangeData(_) => Ok(()),

@@ -14,7 +14,8 @@ use hearth_engine::Object;
 use hearth_kinds::app::KeptData;
 use hearth_kinds::{App, Container, Erasure, Folder, HealthIssueStatus, Machine};
 use hearth_meta::labels::{
-    ACCEPT_DATA_CHANGE, ACCEPTED, IGNORE_KEPT_DATA, KEEP_SNAPSHOTS, PAUSED_UNTIL, RECONCILE_REQUESTED_AT, UNLISTED_FILES_SINCE, USE_KEPT_DATA,
+    ACCEPT_DATA_CHANGE, ACCEPTED, IGNORE_KEPT_DATA, KEEP_SNAPSHOTS, PAUSED_UNTIL, RECONCILE_REQUESTED_AT,
+    UNLISTED_FILES_SINCE, USE_KEPT_DATA,
 };
 use hearth_meta::node::MAIN;
 use hearth_meta::{ObjectRef, Reason, Text, Timestamp};
