@@ -64,10 +64,8 @@ pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Option<
             Work::Failed(message) => Event::Failed(message),
         },
     };
-    if transaction.stage == Stage::Starting {
-        let mut specs = observed.children.containers.iter().map(|container| &container.spec);
-        transaction.was_reachable =
-            specs.any(|it| it.host_network || !it.ports.is_empty() && !it.ports_closed);
+    if transaction.stage == Stage::Starting && is_reachable(observed) {
+        (transaction.was_reachable, transaction.needs_repair_if_reverted) = (true, true);
     }
     let started_at = transaction.started_at.0;
     for warning in observed.children.containers.iter().filter_map(|it| describe_kill(it, started_at)) {
@@ -75,7 +73,6 @@ pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Option<
             transaction.warnings.push(warning);
         }
     }
-    transaction.needs_repair_if_reverted |= transaction.stage == Stage::Starting && is_reachable(observed);
     // An app waits for its install slot while it still serves.
     let holds_slot = transaction.stage == Stage::Checking && event == Event::Done;
     let has_restored =

@@ -3,7 +3,7 @@
 use hearth_backends::Volumes;
 use hearth_backends::volumes::DataDir;
 use hearth_controllers::operations::backups::sources::list_uids;
-use hearth_engine::Clock;
+use hearth_engine::{Clock, Object, WriteOptions};
 use hearth_meta::SignedDuration;
 use hearth_meta::labels::{PACKAGE, PULL_REQUESTED_AT, ROLLBACK, UNLISTED_FILES_SINCE};
 use hearth_simulation::settle::key;
@@ -82,9 +82,14 @@ fn surviving_data_is_kept_until_it_is_rolled_back_to() {
 #[test]
 fn restore_keeps_replaced_data_and_marks_unlisted_files() {
     let mut old = home(Simulation::split(106));
-    let mut app = ledger::manifest(OLD);
-    app["metadata"]["labels"] = json!({ PACKAGE: "ledger" });
-    old.apply(&app);
+    let (store, options) = (old.store(), WriteOptions::controller("test"));
+    let add_label = |stored: &Object| {
+        let mut app = stored.clone();
+        app.metadata.labels.get_or_insert_default().insert(PACKAGE.into(), "ledger".into());
+        Ok(app)
+    };
+    let labeled = old.spawn(async move { store.update(&key("App", "ledger"), &options, add_label).await });
+    old.join(labeled).unwrap();
     succeed(&mut old, &backup("first"));
     let mut new = open_backups_of(&old);
     for (simulation, item) in [(&mut old, "app/ledger"), (&mut new, "home")] {

@@ -90,8 +90,9 @@ fn roll_back_work(simulation: &mut Simulation) {
 #[track_caller]
 fn expect_return_to_work(simulation: &mut Simulation) {
     roll_back(simulation, DISPLACED);
-    let container = simulation.store().get(&key("Container", "diary-web")).unwrap();
-    assert!(container.spec()["image"].to_string().contains("web:2"), "{}", container.spec());
+    let name = stored(simulation)["status"]["revision"].take();
+    let revision = simulation.store().get(&key("Revision", name.as_str().unwrap())).unwrap();
+    assert_eq!(revision.spec()["images"][0]["reference"], "registry.home/web:2");
     assert_eq!(entry(simulation), "friday");
 }
 
