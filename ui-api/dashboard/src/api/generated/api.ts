@@ -131,6 +131,7 @@ export interface Endpoints {
     "GET /hearth/v1/remote-offer": { response: Schemas["RemoteOffer"]; };
     "DELETE /hearth/v1/restore-checklist": { response: void; };
     "GET /hearth/v1/restore-checklist": { response: Schemas["RestoreChecklist"]; };
+    "POST /hearth/v1/restore-space": { body: Schemas["RestoreSpec"]; response: { items: Schemas["RestoreSpace"][]; }; };
     "GET /hearth/v1/safety": { response: Schemas["Safety"]; };
     "GET /hearth/v1/safety/place": { query?: { disk?: string; folder?: string; }; response: Schemas["PlaceSafety"]; };
     "POST /hearth/v1/save": { body: Schemas["SaveRequest"]; response: unknown; };
@@ -249,7 +250,7 @@ export interface Schemas {
     AppData: {
         /** How the directory's contents are handled. */
         class: Schemas["DataClass"];
-        /** For class `Files`: a Folder, or a directory in a Folder, to use instead, such as `photos/immich`. Existing files are moved there. They can then be shared or moved to another disk. */
+        /** For class `Files`: a Folder, or a directory in a Folder, to use instead, such as `photos/immich`. Existing files are moved there. They can then be shared or moved to another disk. If omitted later, the current value is kept. An empty string removes it, but doesn't move the files back. */
         folder?: string;
         /** The directory as mounted in the compose file, such as `./config`. */
         path: string;
@@ -398,6 +399,8 @@ export interface Schemas {
         /** `create`, `restore`, `update` or `delete`. */
         verb: string;
     };
+    /** What happens to a file that was changed after the backup. */
+    ChangedFiles: "Keep" | "Replace";
     /** The result of one check. */
     Check: {
         /** The Apps and Folders on that disk. */
@@ -542,7 +545,7 @@ export interface Schemas {
         /** Name of the service. Defaults to the services that list the device in the compose file, or else to the main service. */
         service?: string;
     };
-    Diagnosis: ("OutOfMemory" | "DockerUnavailable" | "ProxyDown" | "NamesUnavailable" | "SambaUnavailable" | "ServerPaused" | "NamespacePaused") | "ImageUnknown" | "SambaNotAnswering" | "ReachUndecided" | "PortsUnguarded" | "UpgradeFailed" | "UpdateRolledBack" | "UpdateBlocked" | "FilesLeftBehind" | "NewerDataFound" | "CheckFailed" | "MachineUnreachable" | "ApprovalOnMachine" | "WrongPort" | "LoopbackOnly" | Schemas["Reason"];
+    Diagnosis: ("OutOfMemory" | "DockerUnavailable" | "ProxyDown" | "NamesUnavailable" | "SambaUnavailable" | "ServerPaused" | "NamespacePaused") | "ImageUnknown" | "SambaNotAnswering" | "ReachUndecided" | "PortsUnguarded" | "UpgradeFailed" | "UpdateRolledBack" | "UpdateBlocked" | "FilesLeftBehind" | "NewerDataFound" | "ReplacedDataKept" | "FilesUnlisted" | "CheckFailed" | "MachineUnreachable" | "ApprovalOnMachine" | "WrongPort" | "LoopbackOnly" | Schemas["Reason"];
     /** What happens to a difference. */
     DiffState: "Pending" | "Applying" | "Drifted" | "Blocked";
     /** `POST /hearth/v1/devices/NAMESPACE/NAME/enable` re-enables it. */
@@ -1499,6 +1502,13 @@ export interface Schemas {
         /** `sentence` as codes with parameters, for translation. */
         sentenceCoded?: Record<string, unknown>;
     };
+    /** A Disk that is permanently lost. The restore removes it unless it is mounted. */
+    LostDisk: {
+        /** Name of the Disk. */
+        name: string;
+        /** Name of the Disk that receives the lost disk's data. Defaults to the disk that holds Hearth's own data, or to the other disks in a storage pool. */
+        to?: string | null;
+    };
     /** A Volume whose data is missing or does not belong to it. */
     LostVolume: {
         message: string | null;
@@ -2221,7 +2231,7 @@ export interface Schemas {
     /** The kind of answer to a question. */
     QuestionType: "Text" | "Password" | "Number" | "Boolean" | "Choice";
     /** How well data is protected by backups. Values are listed from best to worst. Only `Safe` is shown in green. */
-    Rating: "Safe" | "UnknownHardware" | "Overdue" | "Changed" | "Pending" | "Undecided" | "SameHardware" | "TestFailed" | "Unusable" | "Missing" | "Damaged" | "NoBackup" | "Excluded";
+    Rating: "Safe" | "OutsideVolumes" | "UnknownHardware" | "Overdue" | "Changed" | "Pending" | "Undecided" | "SameHardware" | "TestFailed" | "Unusable" | "Missing" | "Damaged" | "NoBackup" | "Excluded";
     /** One setting with its name and both values, formatted for display. It contains no secrets. */
     ReadableDifference: {
         desired: string;
@@ -2380,6 +2390,47 @@ export interface Schemas {
         passedOver?: Schemas["PassedOver"][];
         /** Time at which the item was backed up. */
         time: string;
+    };
+    /** An item of `POST /hearth/v1/restore-space`: what a restore needs on one disk. */
+    RestoreSpace: {
+        /** The name of the Disk. If this and `path` are both null, it is the system disk. */
+        disk: string | null;
+        /** The free space, without the reserve that a restore leaves for apps and recycle bins. */
+        freeBytes: number;
+        machine: string;
+        /** Also counts the files that may have changed, and holes that the backup did not record. */
+        maxBytes: number;
+        /** The restore is refused unless this much is free. */
+        minBytes: number;
+        /** The folder's path, if it is on a file system that isn't a Disk. */
+        path: string | null;
+    };
+    /** A one-time restore from a BackupTarget. */
+    RestoreSpec: {
+        /** Name of a new App to create alongside the original. The copy gets the `State` data, but no internet access, no granted permissions and no `Files` data. */
+        as?: string | null;
+        /** Name of the backup, as listed by `hearth backup show`. Defaults to this installation's newest good backup that contains the item. */
+        backup?: string | null;
+        /** What happens to a file that was changed after the backup. Files that were added since always stay. */
+        changedFiles?: Schemas["ChangedFiles"];
+        /** Whether to replace the app's shared database even if its current data cannot be saved first, in which case that data is lost. Otherwise, such a restore fails and the app keeps its `State` data. */
+        discardDatabase?: boolean;
+        /** Uses only backups from the installation with this ID, as listed by `hearth backup show`. */
+        installation?: string | null;
+        /** What to restore, such as `app/immich` or `folder/photos`. `home` restores everything in a backup that this machine does not have, including users and their passwords. */
+        item: string;
+        /** Disks that are permanently lost. This is the only field that can be changed; set it to resume a Restore that is waiting for a disk. */
+        lostDisks?: Schemas["LostDisk"][];
+        /** The Machine to restore the app or folder to, instead of its original machine. If the item still exists and this is neither a copy nor a test, the original machine must be disconnected. */
+        node?: string | null;
+        /** Restores only these files and directories, relative to the folder or to the app's data. The app keeps running. */
+        paths?: string[];
+        /** The exact snapshots to restore, one per item, so that a later backup does not affect the restore. */
+        snapshots?: string[];
+        /** Name of the BackupTarget. */
+        target: string;
+        /** Whether this is a restore test. A test reads back part of the repository, starts a copy of the app on an isolated network, and then removes the copy. For the item `home`, it only reads. */
+        test?: boolean;
     };
     ResyncReport: {
         /** Whether all controllers finished in time. */

@@ -31,7 +31,7 @@ export interface Kinds {
             data?: {
                 /** How the directory's contents are handled. */
                 class: "State" | "Files" | "Cache";
-                /** For class `Files`: a Folder, or a directory in a Folder, to use instead, such as `photos/immich`. Existing files are moved there. They can then be shared or moved to another disk. */
+                /** For class `Files`: a Folder, or a directory in a Folder, to use instead, such as `photos/immich`. Existing files are moved there. They can then be shared or moved to another disk. If omitted later, the current value is kept. An empty string removes it, but doesn't move the files back. */
                 folder?: string | null;
                 /** The directory as mounted in the compose file, such as `./config`. */
                 path: string;
@@ -53,6 +53,13 @@ export interface Kinds {
             driftPolicy?: "Enforce" | "Report";
             /** Whether the app is private (`Home`, the default) or public (`Internet`). `Internet` requires a Domain, confirmed setup and approval. */
             exposure?: "Home" | "Internet";
+            /** Paths that get a data directory although the compose file mounts nothing there. Each directory starts with the files that the service has at that path. If omitted later, the current value is kept. */
+            extraVolumes?: {
+                /** Absolute path in the container, such as `/uploads`. */
+                path: string;
+                /** Name of the service. The entry has no effect while the compose file has no such service. */
+                service: string;
+            }[];
             /** Text files that `compose` refers to: env files, configs, included files and read-only mounts. At most 200 files with 1 MiB in total. */
             files?: {
                 /** Content of the file. */
@@ -67,7 +74,7 @@ export interface Kinds {
                 /** The program and its arguments. The image's entrypoint is not used. */
                 command: string[];
                 /** When the hook runs. Each event can have one hook. */
-                on: "beforeBackup" | "afterRestore" | "beforeUpdate" | "afterRollback";
+                on: "beforeBackup" | "afterRestore" | "beforeUpdate" | "afterRollback" | "repair";
                 /** Name of the service. */
                 service: string;
                 /** User to run as. Defaults to the service's user. */
@@ -191,7 +198,7 @@ export interface Kinds {
             slug?: string | null;
             /** Whether the app should run. */
             state?: "Running" | "Stopped";
-            /** Name of the Disk that stores all of the app's data. It cannot be a storage pool or a network share. Defaults to Hearth's data disk. Changing it moves the data. */
+            /** Name of the Disk that stores all of the app's data. It cannot be a storage pool or a network share. Defaults to Hearth's data disk. Changing it moves the data. If omitted later, the current value is kept. An empty string selects the data disk again. */
             storage?: string | null;
             /** When new versions are installed. Updates are manual by default. */
             updates?: {
@@ -285,7 +292,7 @@ export interface Kinds {
             data?: {
                 /** How the directory's contents are handled. */
                 class: "State" | "Files" | "Cache";
-                /** For class `Files`: a Folder, or a directory in a Folder, to use instead, such as `photos/immich`. Existing files are moved there. They can then be shared or moved to another disk. */
+                /** For class `Files`: a Folder, or a directory in a Folder, to use instead, such as `photos/immich`. Existing files are moved there. They can then be shared or moved to another disk. If omitted later, the current value is kept. An empty string removes it, but doesn't move the files back. */
                 folder?: string | null;
                 /** The directory as mounted in the compose file, such as `./config`. */
                 path: string;
@@ -362,7 +369,7 @@ export interface Kinds {
                 /** The backup, restore, update or rollback that the hook ran for. */
                 occasion: string;
                 /** The event that triggered the hook. */
-                on: "beforeBackup" | "afterRestore" | "beforeUpdate" | "afterRollback";
+                on: "beforeBackup" | "afterRestore" | "beforeUpdate" | "afterRollback" | "repair";
                 /** Whether the hook was skipped because the app was stopped or not working. */
                 skipped?: boolean;
             } | null;
@@ -439,6 +446,13 @@ export interface Kinds {
                 container: string;
                 /** Name of the service in the compose file. */
                 name: string;
+                /** Up to ten paths at which the service has data outside its volumes. */
+                outsideData?: {
+                    /** Whether it is a directory that can become a data directory. A file among the app's program files cannot. */
+                    isDirectory?: boolean;
+                    /** The path in the container. */
+                    path: string;
+                }[];
                 /** The service's own `stop_grace_period`, in seconds. Without one, it has 60 seconds to stop for a backup or an update, and 10 seconds otherwise. */
                 stopGraceSeconds?: number | null;
                 /** Summary of the service's state. */
@@ -1531,7 +1545,7 @@ export interface Kinds {
             };
             /** In-memory file systems to mount. */
             tmpfs?: {
-                /** Mode in octal, such as `1777`. Defaults to Docker's default. */
+                /** Mode in octal, such as `1777`. Defaults to Docker's default. With `555`, it is mounted read-only. */
                 mode?: string | null;
                 /** Absolute path in the container. */
                 path: string;
@@ -1668,6 +1682,8 @@ export interface Kinds {
             } | null;
             /** Exit code of the last run. */
             exitCode?: number | null;
+            /** Directories on the machine with files from outside the app's volumes that no container could take over. */
+            filesSetAside?: string[];
             /** Result of the health check: `starting`, `healthy` or `unhealthy`; absent without a health check. */
             health?: string | null;
             /** Docker's ID of the image. */
@@ -1723,6 +1739,13 @@ export interface Kinds {
             nextTryAt?: string | null;
             /** Generation of the spec that this status refers to. */
             observedGeneration?: number | null;
+            /** Up to ten paths at which the container has data outside its volumes. */
+            outsideData?: {
+                /** Whether it is a directory that can become a data directory. A file among the app's program files cannot. */
+                isDirectory?: boolean;
+                /** The path in the container. */
+                path: string;
+            }[];
             /** State of `spec.readinessPort`. */
             port?: {
                 /** Port in the container. */
@@ -2621,9 +2644,9 @@ export interface Kinds {
             description?: string | null;
             /** Name of the Machine that stores the files. Defaults to `main`. Immutable. Only apps on that machine can use the Folder. */
             node?: string | null;
-            /** Existing directory to use, such as `/mnt/disk/media`. Its files keep their owners and permissions. Its parent directories must be owned by root or by an account that can become root. Defaults to a directory that Hearth creates. Changing it does not move any files. */
+            /** Existing directory to use, such as `/mnt/disk/media`. Its files keep their owners and permissions. Its parent directories must be owned by root or by an account that can become root. Defaults to a directory that Hearth creates. Changing it does not move any files. If omitted later, the current value is kept. An empty string selects the default again. */
             path?: string | null;
-            /** Name of the Disk for the directory that Hearth creates. Defaults to Hearth's data disk. Changing it moves the files. */
+            /** Name of the Disk for the directory that Hearth creates. Defaults to Hearth's data disk. Changing it moves the files. If omitted later, the current value is kept. An empty string selects the data disk again. */
             storage?: string | null;
         };
         /** Observed state of a Folder. */
@@ -5786,7 +5809,7 @@ export interface Kinds {
         } | null;
     };
     Snapshot: {
-        /** Data of an App as it was before an update or a rollback. It is kept for 7 days. */
+        /** Data of an App as it was before an update, a rollback or a restore. Data that a rollback or restore replaced is kept until you delete the Snapshot. Other Snapshots are kept for 7 days. */
         spec: {
             /** Name of the App. */
             app: string;
@@ -5798,8 +5821,10 @@ export interface Kinds {
             reason: "BeforeUpdate" | "BeforeRollback" | "FoundOnDisk";
             /** Name of a Snapshot to restore. The current data moves into this Snapshot and is replaced with the named Snapshot's data. Paths missing from the named Snapshot become empty. */
             restoreFrom?: string | null;
-            /** Name of the Revision that the data belongs to. It is empty for `FoundOnDisk`, where that is unknown. */
+            /** Name of the Revision that the data belongs to. It is empty if that is unknown, as for `FoundOnDisk`. */
             revision: string;
+            /** For the data of a failed version: whether clients could connect to that version through a published port or the host network. The Snapshot is then kept until you delete it. */
+            wasReachable?: boolean;
         };
         /** Observed state of a Snapshot. */
         status?: {
@@ -5855,7 +5880,7 @@ export interface Kinds {
                 /** Time at which this specific change was detected, with microsecond precision. */
                 since: string;
             } | null;
-            /** Time after which the Snapshot is deleted. */
+            /** Time after which the Snapshot is deleted. Absent if it is kept until you delete it. */
             expiresAt?: string | null;
             /** Why the Snapshot could not be taken. The app's data is unchanged, and Hearth does not retry. */
             failure?: string | null;
@@ -5892,6 +5917,10 @@ export interface Kinds {
             } | null;
             /** A stable code for the state of an object. */
             reason?: Schemas["Reason"] | null;
+            /** Whether the Snapshot has kept replaced data for 7 days, so that Hearth reminds you of it. */
+            reminderDue?: boolean;
+            /** The same size for display, such as `1.3 GB`. */
+            size?: string | null;
             /** State of an object in one word. */
             summary?: "Ready" | "Progressing" | "Waiting" | "NeedsYou" | "Degraded" | "Failed" | "Paused" | "Removing" | null;
             /** Time at which the data was captured. Set once the Snapshot is complete and `restoreFrom` is restored. */
