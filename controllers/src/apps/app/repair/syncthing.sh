@@ -17,6 +17,10 @@ if [ -e /config/config.xml ]; then home=/config; else home=/var/syncthing/config
 config=${STCONFDIR:-${STHOMEDIR:-$home}}
 data=${STDATADIR:-$config}
 unset STHOMEDIR STCONFDIR STDATADIR STGUIADDRESS
+if [ -d "$config" ] && [ ! -x "$config" ]; then
+    echo "The user $(id -u) cannot open $config; check PUID and PGID" >&2
+    exit 1
+fi
 # It has never run.
 [ -e "$config/config.xml" ] || exit 0
 
