@@ -72,7 +72,7 @@ pub struct FolderSpec {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub storage: Option<String>,
     /// Whether to back up a folder whose `path` is on a network share Disk. Until this is set, the folder isn't
-    /// backed up, and is rated `Undecided` if an app or a user can write to it. An update that omits the field keeps
+    /// backed up, and is rated `Undecided` if an app or a user can write to it. A manifest that omits the field keeps
     /// its value. All other Folders are backed up without this setting.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub back_up: Option<bool>,
@@ -175,9 +175,12 @@ impl Kind for Folder {
         let default = |new: &mut serde_json::Value, old: Option<&serde_json::Value>| {
             crate::placement::keep_node(new, old);
             crate::placement::remove_empty_locations(new);
+        };
+        let keep_omitted = |new: &mut Value, old: &Value| {
+            crate::placement::keep_folder_location(new, old);
             keep_backup_choice(new, old);
         };
-        KindInfo { default, keep_omitted: crate::placement::keep_folder_location, ..info }
+        KindInfo { default, keep_omitted, ..info }
     }
 
     fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {
@@ -197,8 +200,8 @@ impl Kind for Folder {
 }
 
 /// A manifest that doesn't mention backups must not end them, or discard an admin's decision.
-fn keep_backup_choice(new: &mut Value, old: Option<&Value>) {
-    let stored = old.and_then(|old| old["spec"].get("backUp"));
+fn keep_backup_choice(new: &mut Value, old: &Value) {
+    let stored = old["spec"].get("backUp");
     if let Some(choice) = stored.filter(|_| new["spec"].is_object() && new["spec"]["backUp"].is_null()) {
         new["spec"]["backUp"] = choice.clone();
     }
