@@ -7,7 +7,8 @@ test.each([
   [1e6, 9e6, 'flaw', 9e6],
   [7e6, 9e6, 'fault', 7e6],
 ])('%d to %d bytes on a disk with 5 MB free is %s', (minBytes, maxBytes, mark, shown) => {
-  const described = describeSpace({ machine: 'attic', disk: 'tank', minBytes, maxBytes, freeBytes: 5e6 });
+  const disk = { machine: 'attic', disk: 'tank', path: '/mnt/hearth-disks/tank' };
+  const described = describeSpace({ ...disk, minBytes, maxBytes, freeBytes: 5e6 });
   expect(described.mark).toBe(mark);
   expect(described.text).toContain('tank (attic)');
   expect(described.text).toContain(bytes(shown));
