@@ -11,7 +11,7 @@
 
 use hearth_engine::controller::{Desired, Plan};
 use hearth_kinds::app::HookEvent;
-use hearth_kinds::{App, Power};
+use hearth_kinds::{App, ContainerSpec, Power};
 
 use super::hooks;
 use super::observe::AppObservation;
@@ -64,8 +64,10 @@ pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Option<
             Work::Failed(message) => Event::Failed(message),
         },
     };
-    if transaction.stage == Stage::Starting && is_reachable(observed) {
-        (transaction.was_reachable, transaction.needs_repair_if_reverted) = (true, true);
+    if transaction.stage == Stage::Starting {
+        // A version that was stopped meanwhile may have had clients before.
+        transaction.was_reachable = observed.children.containers.iter().any(|it| has_open_ports(&it.spec));
+        transaction.needs_repair_if_reverted |= is_reachable(observed);
     }
     let started_at = transaction.started_at.0;
     for warning in observed.children.containers.iter().filter_map(|it| describe_kill(it, started_at)) {
@@ -97,8 +99,11 @@ pub(super) fn need(desired: &Desired<App>, observed: &AppObservation) -> Option<
 /// Whether clients can connect although the app's address shows the maintenance page.
 fn is_reachable(observed: &AppObservation) -> bool {
     let mut specs = observed.children.containers.iter().map(|container| &container.spec);
-    specs
-        .any(|it| it.power == Power::Running && (it.host_network || !it.ports.is_empty() && !it.ports_closed))
+    specs.any(|it| it.power == Power::Running && has_open_ports(it))
+}
+
+fn has_open_ports(spec: &ContainerSpec) -> bool {
+    spec.host_network || !spec.ports.is_empty() && !spec.ports_closed
 }
 
 fn occasion(journal: &Journal) -> String {
