@@ -142,7 +142,7 @@ impl ContainerController {
         }
         let files = self.backends.instance_files.load_files(instance).await.map_err(step_error)?;
         let is_on_trial =
-            Journal::parse(&files.unwrap_or_default()).ok().is_none_or(|it| it.keeps_app_closed());
+            Journal::parse(&files.unwrap_or_default()).ok().is_none_or(|it| it.has_transaction());
         let data_dir = |mount: &Mount| {
             let volume = self.store.find::<Volume>(desired.namespace(), &mount.volume)?;
             (!mount.read_only).then(|| (hearth_meta::path::clean(&mount.path), volume.spec.path.clone()))

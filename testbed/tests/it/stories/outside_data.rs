@@ -47,7 +47,10 @@ fn real_writable_layers_keep_their_contract() {
 #[test]
 #[ignore = "long, and needs the real machine"]
 fn long_real_layers_without_overlay_keep_their_contract() {
-    on_docker_with(&json!({ "storage-driver": "vfs" }), async |server, _| writable_layers::run(server).await);
+    on_docker_with(&json!({ "storage-driver": "vfs" }), async |server, dockerd| {
+        dockerd.run(&format!("docker pull {}", server.image().await));
+        writable_layers::run(server).await;
+    });
 }
 
 #[test]

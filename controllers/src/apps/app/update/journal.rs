@@ -235,8 +235,13 @@ impl Journal {
         }
     }
 
+    /// Whether an update or a rollback is in progress, with or without a snapshot.
+    pub(in crate::apps) fn has_transaction(&self) -> bool {
+        self.transaction.is_some()
+    }
+
     /// Whether people are kept out, because the data may still be put back.
-    pub(in crate::apps) fn keeps_app_closed(&self) -> bool {
+    pub(in crate::apps::app) fn keeps_app_closed(&self) -> bool {
         self.transaction.as_ref().is_some_and(|it| it.closed_at.is_some() && it.stage.ending().is_none())
     }
 
