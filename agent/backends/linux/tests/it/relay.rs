@@ -132,6 +132,10 @@ async fn copy_is_exact_and_later_passes_carry_the_changes() {
 
     let base = File::options().write(true).open(from.data().join("base")).unwrap();
     (0..20).for_each(|page| base.write_all_at(&[7; 8192], page * 100 * 8192).unwrap());
+    // The original is deleted after the last pass, so an open file stops that pass.
+    let last = Side { tree: Tree::Data(data_dir()), is_destination: false, is_in_use: false, restored: None };
+    assert!(from.backends.relay.begin_pass(&last).await.unwrap_err().message().contains("open for writing"));
+    drop(base);
     assert!(pass(&from, &to, usize::MAX).await < idle + 16 * MIB / 40);
 
     shell(

@@ -20,7 +20,8 @@ async fn folder_returns_whatever_has_its_name_in_the_bin() {
     };
     let emptied_parents = r#"mkdir -m 777 "$bin/Taxes" "$bin/Taxes/2026""#;
     let displace = r#"mv Taxes "$bin/Copy #1 of Taxes""#;
-    let emptied_folder = r#"mkdir -p "$bin/Taxes/2026"; touch "$bin/Taxes/2026/a"; rm "$bin/Taxes/2026/a""#;
+    let emptied_folder =
+        r#"mkdir -m 750 "$bin/Taxes" "$bin/Taxes/2026"; touch "$bin/Taxes/2026/a"; rm "$bin/Taxes/2026/a""#;
     for (setup, deleted_as) in [
         (emptied_parents.to_owned(), Some("Taxes")),
         (format!(r#"{emptied_parents}; mv Taxes/2026/a "$bin/Taxes/2026""#), Some("Copy #1 of Taxes")),
