@@ -63,7 +63,7 @@ fn running(simulation: &Simulation) -> Vec<String> {
 
 #[test]
 fn change_that_leaves_data_behind_is_refused() {
-    let cases: [(Edit<'_>, &str); 13] = [
+    let cases: [(Edit<'_>, &str); 14] = [
         (&[PATH], "./pg would move to /var/lib/postgres/data"),
         (&[("./config:/config", "./config:/conf"), ("web:1", "web:2")], "./config would move to /conf"),
         (&[("./pg:/var/lib/postgresql/data", "")], "./pg would no longer be mounted"),
@@ -80,6 +80,10 @@ fn change_that_leaves_data_behind_is_refused() {
         (&[("  db:", "  postgres:"), ("./pg:", "./db:")], "its data is in ./pg"),
         (&[("POSTGRES_USER", "PGDATA: /var/lib/postgresql/data/17, POSTGRES_USER")], "its data is in ./pg"),
         (&[("    environment", "    command: postgres -D /srv\n    environment")], "start empty in /srv"),
+        (
+            &[("postgresql/data]", "postgresql/data, ./wal:/var/lib/postgresql/data/pg_wal]")],
+            "pg_wal would hide",
+        ),
         (&[("${WORD}", "other")], "reads POSTGRES_PASSWORD only"),
         (&[("${WORD}", "${WORD}2"), ("postgres:17", "postgres:17.2")], "reads POSTGRES_PASSWORD only"),
         (&[("USER: ana", "USER: ben")], "reads POSTGRES_USER only"),

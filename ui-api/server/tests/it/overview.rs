@@ -183,6 +183,17 @@ fn offers_usable_kept_data_and_a_fresh_start() {
     );
 }
 
+#[test]
+fn offers_to_accept_a_refused_data_change() {
+    let mut app = object("App", "photos", "Degraded", "InvalidSpec");
+    app["status"]["message"] = "refused".into();
+    app["status"]["messageCoded"] = json!({ "code": "DataChangeRefused", "params": { "ids": "c1,c2" } });
+    let fixes = json!(overview(&[app]).issues[0].fixes);
+    assert_eq!([&fixes[0]["id"], &fixes[1]["id"]], ["Configure", "AcceptDataChange"]);
+    let annotations = &fixes[1]["request"]["body"]["metadata"]["annotations"];
+    assert_eq!(*annotations, json!({ "hearth.dev/accept-data-change": "c1,c2" }));
+}
+
 fn with_former_path() -> Value {
     let mut folder = object("Folder", "media", "Ready", "InSync");
     folder["status"]["formerPaths"] =

@@ -116,15 +116,18 @@ impl Comparison<'_> {
         let directory = format!("./{data_path}");
         let database = self.check_database(&point.source);
         let other_source = self.find_other_source(point, &directory);
+        let is_exempt = self.is_exempt(point, data_path);
+        let is_in_place = self.new.source_at(point.path) == Some(&point.source);
+        let hidden = self.find_hidden(point, &directory).filter(|_| is_in_place && !is_exempt);
         match &database {
-            Some(DatabaseFiles::Found) => return None,
-            Some(DatabaseFiles::LeftToUpdate) => return other_source,
+            Some(DatabaseFiles::Found) => return hidden,
+            Some(DatabaseFiles::LeftToUpdate) => return other_source.or(hidden),
             Some(DatabaseFiles::Missed(_)) | None => {}
         }
-        let change = if self.is_exempt(point, data_path) {
+        let change = if is_exempt {
             other_source.filter(|_| !rendering.data_paths().contains(data_path.as_str()))
-        } else if self.new.source_at(point.path) == Some(&point.source) {
-            self.find_hidden(point, &directory)
+        } else if is_in_place {
+            hidden
         } else {
             let moved = other_source.or_else(|| self.find_move(point, &directory));
             moved.or_else(|| self.find_removal(point, &directory))

@@ -163,6 +163,15 @@ async fn long_workflow_fails_on_mount_path_until_accepted() {
 }
 
 #[tokio::test]
+#[ignore = "long"]
+async fn long_workflow_fails_on_changed_database_password() {
+    let value = "db-password: ENC[AES256_GCM,data:";
+    let edit = ("apps/news/secret.sops.yaml", value, &*format!("{value}AAAA"));
+    let (output, report) = run_workflow(&pull_request(&[edit])).await;
+    assert!(output.exit == Exit::Differs && report.contains("would lock the app out"), "{report}");
+}
+
+#[tokio::test]
 async fn unknown_user_is_an_error_only_with_strict() {
     let parent = pull_request(&[(NEWS, "[ben]", "[benn]")]);
     let output = run_in(&parent, "hearth validate -R -f change").await;
