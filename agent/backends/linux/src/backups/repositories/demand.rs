@@ -25,6 +25,10 @@ impl Bytes {
         Self { min: self.min.saturating_add(other.min), max: self.max.saturating_add(other.max) }
     }
 
+    pub(super) fn minus(self, bytes: u64) -> Self {
+        Self { min: self.min.saturating_sub(bytes), max: self.max.saturating_sub(bytes) }
+    }
+
     pub(super) fn at_least(self, other: Self) -> Self {
         Self { min: self.min.max(other.min), max: self.max.max(other.max) }
     }

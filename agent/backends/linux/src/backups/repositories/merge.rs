@@ -23,6 +23,7 @@ use super::diagnosis::Failure;
 use super::outline::is_selected;
 use super::space::Room;
 use crate::base::room;
+use crate::base::writers::Writers;
 
 mod anchors;
 
@@ -69,7 +70,14 @@ impl Merge<'_> {
         // After a power failure, no name may lead to half a file.
         rustix::fs::syncfs(&from).map_err(io::Error::from)?;
         let anchors = Anchors::find(self, &from, &into)?;
-        let mut pass = Pass { merge: self, top: &into, anchors, path: b".".to_vec(), kept_files: 0 };
+        let mut pass = Pass {
+            merge: self,
+            top: &into,
+            anchors,
+            writers: Writers::default(),
+            path: b".".to_vec(),
+            kept_files: 0,
+        };
         let merged =
             pass.directory(from.as_fd(), into.as_fd(), 0).map_err(|error| name_file(&pass.path, &error));
         let synced = merged.and_then(|()| Ok(rustix::fs::syncfs(&into)?));
@@ -136,6 +144,7 @@ struct Pass<'a> {
     /// The live directory at which the paths begin.
     top: &'a File,
     anchors: Anchors,
+    writers: Writers,
     /// The path of the current entry, which after an error is the one that failed.
     path: Vec<u8>,
     kept_files: u64,
@@ -234,13 +243,16 @@ impl Pass<'_> {
         Ok(rustix::fs::renameat(directory, source, into, name)?)
     }
 
-    /// Replaces an identical copy with the hard link that it was in the backup.
-    fn relink(&self, &Entry { into, name, ref staged, .. }: &Entry<'_>, live: &Statx) -> io::Result<()> {
-        if self.anchors.get(staged).map_or(Ok(false), |anchor| anchor.link(self.top, into))? {
+    /// Replaces an identical copy with the hard link that it was in the backup, unless a program is writing to the copy.
+    fn relink(&mut self, &Entry { into, name, ref staged, .. }: &Entry<'_>, live: &Statx) -> io::Result<()> {
+        let Some(anchor) = self.anchors.get(staged) else { return Ok(()) };
+        let Some(unwritten) = self.writers.check(into, name)? else { return Ok(()) };
+        if anchor.link(self.top, into)? {
             let is_unchanged =
                 |now: Statx| now.stx_ino == live.stx_ino && changed_at(&now) == changed_at(live);
             if have_same_metadata((into, UNFINISHED), (into, name))
                 && walk::stat(into, name).is_ok_and(is_unchanged)
+                && !unwritten.is_requested()
             {
                 rustix::fs::renameat(into, UNFINISHED, into, name)?;
             }

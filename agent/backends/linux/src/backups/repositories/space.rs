@@ -24,6 +24,8 @@ use crate::storage::disks;
 
 /// Stays free, so that the apps and the store go on working.
 const MAX_RESERVE_BYTES: u64 = 64 << 20;
+/// Stays free while a file is briefly on one disk twice, in the staging directory and in its place.
+const BRIEF_RESERVE_BYTES: u64 = 1 << 20;
 
 /// A file system that a restore writes to, as it was when the restore began.
 #[derive(Clone)]
@@ -119,7 +121,8 @@ impl Rooms {
         if *can_move {
             vec![(destination, growth.at_least(*largest))]
         } else if staging.id == destination.id {
-            vec![(destination, growth.plus(*largest))]
+            let borrowed = staging.reserve.saturating_sub(destination.reserve);
+            vec![(destination, growth.plus(largest.minus(borrowed)).at_least(*largest))]
         } else {
             vec![(destination, growth), (staging, *largest)]
         }
@@ -138,7 +141,7 @@ impl Rooms {
 impl Machine {
     pub(super) fn find_room(&self, directory: &Directory) -> Result<Room, Failure> {
         let id = FileSystemId::of(directory.fd()).map_err(io::Error::from)?;
-        let path = directory.path().to_string_lossy();
+        let path = directory.path().components().as_path().to_string_lossy();
         let disk = match split_path(&path) {
             _ if Ok(id) == FileSystemId::of(self.open_root()?.fd()) => DiskName::System,
             Some((name, _)) => DiskName::Disk(name.to_owned()),
@@ -164,11 +167,12 @@ impl Machine {
 
     pub(super) fn find_rooms(&self, destination: &Directory) -> Result<Rooms, Failure> {
         let root = self.open_root()?;
-        Ok(Rooms {
-            staging: self.find_room(&root)?,
-            destination: self.find_room(destination)?,
-            can_move: walk::is_same_mount(root.fd(), destination.fd())?,
-        })
+        let can_move = walk::is_same_mount(root.fd(), destination.fd())?;
+        let (staging, mut destination) = (self.find_room(&root)?, self.find_room(destination)?);
+        if !can_move && staging.id == destination.id {
+            destination.reserve = destination.reserve.min(BRIEF_RESERVE_BYTES);
+        }
+        Ok(Rooms { staging, destination, can_move })
     }
 
     pub(super) fn measure(

@@ -8,6 +8,7 @@ use std::os::unix::fs::{FileExt as _, MetadataExt as _, PermissionsExt as _, lch
 use std::path::{Path, PathBuf};
 use std::process::Command;
 
+use hearth_trees::directory::FUSE;
 use hearth_trees::walk;
 use rustix::fs::XattrFlags;
 
@@ -162,10 +163,13 @@ impl Fingerprint {
     }
 
     pub(super) fn assert_restored(&self, top: &Path, case: &str) {
-        let restored = Self::take(top).0;
+        let (restored, is_pool) = (Self::take(top).0, rustix::fs::statfs(top).unwrap().f_type as u32 == FUSE);
         assert_eq!(Vec::from_iter(restored.keys()), Vec::from_iter(self.0.keys()), "{case}");
         for ((path, (details, bytes)), (expected, expected_bytes)) in restored.iter().zip(self.0.values()) {
-            assert_eq!(details, expected, "{case}: {path:?}");
+            // When mergerfs creates a directory on another disk, that copy inherits its parent's setgid bit and ACL.
+            if !(is_pool && top.join(path).symlink_metadata().unwrap().is_dir()) {
+                assert_eq!(details, expected, "{case}: {path:?}");
+            }
             // Attributes and the list of extents may each take a block.
             assert!(
                 *bytes <= expected_bytes + 8192,

@@ -222,6 +222,21 @@ async fn long_unselected_twin_is_never_changed_or_exposed() {
 
 #[tokio::test]
 #[ignore = "long, and needs the real machine"]
+async fn long_copy_is_not_relinked_while_open_for_writing() {
+    let fixture = Fixture::new();
+    fixture.fill_photos("echo saved > a; ln a b; ln a c").await;
+    let from = fixture.save_photos(&fixture.open_quick_folder().await).await;
+    fixture.shell(&format!("cd {PHOTOS}; rm c; cp -a a c"));
+    let writer = std::fs::File::options().append(true).open(fixture.path(PHOTOS).join("c")).unwrap();
+    fixture.replace(&from, Selection::All).await;
+    assert_eq!(fixture.count_links(), "1 2");
+    drop(writer);
+    fixture.replace(&from, Selection::All).await;
+    assert_eq!(fixture.count_links(), "3");
+}
+
+#[tokio::test]
+#[ignore = "long, and needs the real machine"]
 async fn long_links_survive_batches() {
     let pairs =
         "for name in $(seq 450); do echo $name > downloads/$name; ln downloads/$name movies/$name; done";
