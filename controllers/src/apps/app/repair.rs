@@ -38,6 +38,10 @@ pub(super) struct RepairObservation {
 }
 
 impl RepairObservation {
+    pub(super) fn lacks_files(&self) -> bool {
+        self.awaited.is_some()
+    }
+
     pub(super) fn holds_app(&self) -> bool {
         !self.held_services.is_empty()
     }

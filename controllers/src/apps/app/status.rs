@@ -78,7 +78,7 @@ pub(super) fn report(
                 if hold::active(observed).is_some() || observed.storage.keeps_app_stopped() => {}
             Outcome::Waiting(_) if restart::active(desired, observed).is_some() => {}
             Outcome::Waiting(_) if common.reason == Some(Reason::DiskMissing) => {}
-            Outcome::Waiting(_) if observed.repair.awaited.is_some() => {}
+            Outcome::Waiting(_) if observed.repair.lacks_files() => {}
             Outcome::Waiting(_) => match observed.updates.journal.transaction.as_ref().map(|it| it.stage) {
                 None => summarize_idle(&mut common, &rendering, children),
                 Some(stage) => summarize_update(&mut common, stage, observed),

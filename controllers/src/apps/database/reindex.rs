@@ -10,7 +10,6 @@ use hearth_kinds::ContainerSpec;
 use hearth_meta::{Text, text};
 
 use super::{Server, detect, migration};
-use crate::apps::image::pinned;
 use crate::support::errors::step_error;
 
 pub(crate) const SCRIPT: &str = include_str!("reindex.sh");
@@ -22,6 +21,8 @@ const DISTRIBUTIONS: [&str; 7] = ["debian", "ubuntu", "alpine", "rhel", "rocky",
 pub(crate) struct Build {
     pub(crate) reference: String,
     pub(crate) digest: String,
+    /// The repository with that digest.
+    pub(crate) pinned: String,
 }
 
 /// Whether the two images are known to sort text in the same way.
@@ -38,13 +39,10 @@ fn is_same_base(releases: [Option<String>; 2], references: [&str; 2]) -> bool {
     }
 }
 
-async fn read_release(
-    images: &dyn Images,
-    Build { reference, digest }: &Build,
-) -> Result<Option<String>, StepError> {
+async fn read_release(images: &dyn Images, build: &Build) -> Result<Option<String>, StepError> {
     // An image that was never pushed is pinned by its ID.
-    for name in [pinned(reference, digest), digest.clone()] {
-        match images.read_os_release(&name).await {
+    for name in [&build.pinned, &build.digest] {
+        match images.read_os_release(name).await {
             Ok(Some(os_release)) => return Ok(parse_release(&os_release)),
             Err(error @ BackendError::Unavailable(_)) => return Err(step_error(error)),
             Ok(None) | Err(_) => {}

@@ -21,6 +21,7 @@ use serde::{Deserialize, Serialize};
 use super::render::Rendering;
 use crate::apps::app::hold::{has_stopped, is_running};
 use crate::apps::database::reindex::{self, Build};
+use crate::apps::image::pinned;
 use crate::support::typed::ResourceExt;
 
 /// Annotation on the server's Container, with a [`FailedImage`].
@@ -83,8 +84,12 @@ impl ImageChange<'_> {
         if newest == current || self.find_failure(newest).is_some() {
             return Decision::Run(current.clone());
         }
-        let builds = [current.as_str(), newest]
-            .map(|digest| Build { reference: self.rendering.reference(), digest: digest.to_owned() });
+        let reference = self.rendering.reference();
+        let builds = [current.as_str(), newest].map(|digest| Build {
+            pinned: pinned(&reference, digest),
+            reference: reference.clone(),
+            digest: digest.to_owned(),
+        });
         match self.comparison.filter(|(compared, _)| *compared == builds) {
             None => Decision::Step(ImageStep::Compare(builds)),
             Some((_, true)) => Decision::Run(newest.to_owned()),

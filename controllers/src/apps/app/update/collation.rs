@@ -16,6 +16,7 @@ use crate::apps::app::observe::AppObservation;
 use crate::apps::app::render::Rendering;
 use crate::apps::app::step::AppStep;
 use crate::apps::database::reindex::{self, Build};
+use crate::apps::image::pinned;
 
 /// A PostgreSQL service whose image is replaced.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -83,7 +84,8 @@ fn find_replaced_image(
         .find(|(name, _)| **name == service.name)
         .or_else(|| earlier().find(|(_, old)| shares_data(old)))?;
     let build = |image: &ServiceImage| {
-        Some(Build { reference: image.reference.clone(), digest: image.digest.clone()? })
+        let digest = image.digest.clone()?;
+        Some(Build { pinned: pinned(&image.reference, &digest), reference: image.reference.clone(), digest })
     };
     let builds = [build(old)?, build(new)?];
     let is_at_risk =
