@@ -187,10 +187,7 @@ impl Batches<'_> {
             return !only_missing
                 && (is_updated || is_restored && !self.is_there(&live.join(path), &found, file.size));
         }
-        let mut count = 1;
-        if file.size == 0 || path == top {
-            count = *self.state.listed.entry(path.to_owned()).and_modify(|count| *count += 1).or_insert(1);
-        }
+        let count = *self.state.listed.entry(path.to_owned()).and_modify(|count| *count += 1).or_insert(1);
         // The selected name fits several files, and the person has meant only one to be replaced.
         if path == top && count > 1 {
             self.keep_changed_as.get_or_insert("before-restore");
@@ -198,7 +195,9 @@ impl Batches<'_> {
         let may_differ = |found: Vec<PathBuf>| {
             found.len() < count || !only_missing && found.iter().any(|path| path.is_symlink())
         };
-        is_updated && !only_missing || is_restored && (file.size > 0 || may_differ(find_all(live, path)))
+        is_updated && !only_missing
+            || is_restored && file.size > 0
+            || (is_restored || count > 1) && may_differ(find_all(live, path))
     }
 
     /// Whether an entry that restic calls restored needs nothing. restic also calls a live file restored that it cannot

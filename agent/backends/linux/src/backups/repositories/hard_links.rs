@@ -67,7 +67,9 @@ impl HardLinks {
         (scope, live): (Scope<'_>, &Path),
     ) -> Vec<LinkedNames<'a>> {
         let is_needed = |(index, file): &(usize, &ListedFile)| {
-            differing.contains(index) || !scope.only_missing() && is_split(file, scope, live)
+            // The pattern of another file may have fetched a name that is not UTF-8 on its own.
+            let may_relink = !scope.only_missing() || file.names.iter().any(|name| is_lossy(name));
+            differing.contains(index) || may_relink && is_split(file, scope, live)
         };
         self.files
             .iter()

@@ -58,6 +58,7 @@ async fn long_restores_only_the_named_paths() {
 async fn long_restores_odd_names_without_duplicates() {
     let fixture = Fixture::new();
     let tree = r#"mkdir -p $'d\xe9/empty' $'d\xe8' $'cut\xe2\x82'; ln -s a $'d\xe9/link'; : > $'d\xe9/nothing'
+        echo file > $'mix\xe8'; ln -s a $'mix\xe9'; : > $'mix\xe7'
         for name in $'d\xe9/'{a,b} $'d\xe8/a' $'cut\xe2\x82/a' $'ol\xe9.txt' $'ol\xe8.txt' olé.txt $'two\nlines' $'end\n' end; do
             head -c 100 /dev/urandom > "$name"
         done"#;
@@ -69,6 +70,8 @@ async fn long_restores_odd_names_without_duplicates() {
         (r"rm $'ol\xe9.txt'", &["ol\u{fffd}.txt"]),
         (r"rm $'two\nlines' $'end\n'", &["two\nlines", "end\n"]),
         (r"rm $'d\xe9/a'", &["d\u{fffd}/a"]),
+        (r"rm $'mix\xe9'", &[]),
+        (r"rm $'mix\xe7'", &[]),
         (r"rm -r cut*", &["cut\u{fffd}\u{fffd}"]),
         (r"rm -r $'d\xe9'/{a,link,empty,nothing}", &[]),
         (r"rm -r $'d\xe8' $'ol\xe8.txt'", &[]),
