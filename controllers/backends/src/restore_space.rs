@@ -6,7 +6,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::moves::Moved;
 use crate::placement::Place;
-use crate::transfers::Selection;
+use crate::saved_item::Selection;
 
 /// The restore of one item.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

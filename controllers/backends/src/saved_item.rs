@@ -23,6 +23,17 @@ pub fn sort<Label>(items: &mut [SavedItem<Label>], now: Timestamp) {
     items.sort_by_cached_key(|item| item.rank(now));
 }
 
+/// Which files of an item are restored.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Selection {
+    #[default]
+    All,
+    /// Only those that are absent.
+    Missing,
+    /// These relative paths, with all that is below them. At least one must exist in the backup.
+    Paths(Vec<String>),
+}
+
 /// How an item is found in a repository.
 #[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct ItemLabel {

@@ -18,6 +18,7 @@ use serde::{Deserialize, Serialize};
 use crate::BackendError;
 use crate::folders::FolderRef;
 use crate::repositories::Target;
+pub use crate::saved_item::Selection;
 use crate::saved_item::{ItemLabel, Series};
 use crate::snapshots::{CopyProgress, SnapshotId};
 use crate::volumes::DataDir;
@@ -278,17 +279,6 @@ impl Destination {
     pub fn data_dir(&self) -> Option<&DataDir> {
         if let Self::DataDir(data_dir) = self { Some(data_dir) } else { None }
     }
-}
-
-/// Which files of a [`Destination`] are restored.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub enum Selection {
-    #[default]
-    All,
-    /// Only those that are absent.
-    Missing,
-    /// These relative paths, with all that is below them. At least one must exist in the backup.
-    Paths(Vec<String>),
 }
 
 #[derive(Clone, PartialEq, Serialize, Deserialize)]

@@ -8,8 +8,7 @@ use std::os::unix::fs::FileExt as _;
 use rustix::fs::{FallocateFlags, Statx, Timespec, Timestamps};
 use rustix::io::Errno;
 
-use crate::job::Job;
-use crate::walk;
+use crate::job::{Job, changed};
 
 /// The smallest hole on most file systems.
 pub const BLOCK_BYTES: u64 = 4096;
@@ -33,7 +32,7 @@ pub(crate) fn find_data(file: &File, range: &Range<u64>, job: &Job) -> io::Resul
         job.advance(0)?;
         let chunk = &mut buffer[..(range.end - offset).min(BUFFER_BYTES as u64) as usize];
         match file.read_exact_at(chunk, offset) {
-            Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => return Err(walk::changed()),
+            Err(error) if error.kind() == io::ErrorKind::UnexpectedEof => return Err(changed()),
             result => result?,
         }
         for block in chunk.chunks(ZEROS.len()) {
@@ -61,9 +60,9 @@ pub fn write_at(file: &File, mut bytes: &[u8], mut offset: u64) -> io::Result<()
     Ok(())
 }
 
-/// Frees the blocks of zeros in a file that nobody else writes to, and keeps its times.
-pub fn punch(file: &File, stat: &Statx, job: &Job) -> io::Result<()> {
-    for extent in walk::extents(file, stat)? {
+/// Frees the blocks of zeros in the extents of a file that nobody else writes to, and keeps its times.
+pub fn punch(file: &File, stat: &Statx, extents: Vec<Range<u64>>, job: &Job) -> io::Result<()> {
+    for extent in extents {
         let mut start = extent.start;
         // A last block that is not full is freed only if the hole covers all of it.
         let end = extent.end.next_multiple_of(if extent.end == stat.stx_size { BLOCK_BYTES } else { 1 });

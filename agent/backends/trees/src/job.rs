@@ -65,3 +65,8 @@ impl<R: io::Read> io::Read for Tracked<'_, R> {
         self.job.advance(count as u64).map(|()| count)
     }
 }
+
+/// The error of a copy whose original has changed meanwhile.
+pub fn changed() -> io::Error {
+    io::Error::other("it changed during the copy; stop the program that writes to it")
+}

@@ -18,6 +18,7 @@ use serde::{Deserialize, Serialize};
 use crate::directory::FUSE;
 use crate::holes;
 use crate::job::Job;
+pub use crate::job::changed;
 
 /// Each level keeps a directory open in the source and one in the copy, and a process may have only 1024 open files.
 const MAX_DEPTH: usize = 200;
@@ -228,10 +229,6 @@ pub fn open(parent: impl AsFd, name: &[u8], flags: OFlags) -> io::Result<File> {
     let flags =
         flags | OFlags::RDONLY | OFlags::NOFOLLOW | OFlags::NONBLOCK | OFlags::NOCTTY | OFlags::CLOEXEC;
     Ok(rustix::fs::openat(parent, name, flags, Mode::empty())?.into())
-}
-
-pub fn changed() -> io::Error {
-    io::Error::other("it changed during the copy; stop the program that writes to it")
 }
 
 pub fn attributes(file: &File) -> io::Result<Vec<(Vec<u8>, Vec<u8>)>> {

@@ -132,7 +132,8 @@ impl SparseFiles {
                 return Ok(());
             }
             let flags = OFlags::RDWR | OFlags::NOFOLLOW | OFlags::CLOEXEC;
-            holes::punch(&rustix::fs::openat(parent, name, flags, Mode::empty())?.into(), stat, job)
+            let file = File::from(rustix::fs::openat(parent, name, flags, Mode::empty())?);
+            holes::punch(&file, stat, walk::extents(&file, stat)?, job)
         })
     }
 }
