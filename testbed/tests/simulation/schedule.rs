@@ -76,11 +76,12 @@ const EXCLUDED: &[(Op, &str)] = &[
     (Op::AdoptDataDir, "called only when a user decides whose data it is"),
     (Op::ReadArchitecture, "called only before an app moves to another machine"),
     (Op::ReadLastExit, "called only after Docker has restarted a container, and only for its message"),
-    (Op::ReadOsRelease, "called only during an automatic update of PostgreSQL"),
+    (Op::ReadOsRelease, "called only during an update of PostgreSQL"),
+    (Op::RestoreLayer, "called only for an app with data outside its volumes; `outside_data` tests that"),
 ];
 
-/// Backends that the random households do not use. `host_calls`, `people`, `backups`, `disks`, `domain`, `moving_in` and
-/// `outside_data` make their calls fail. No controller reads `Sensors` or uses `DiskKeys`.
+/// Backends that the random households do not use. `host_calls`, `people`, `backups`, `disks`, `domain` and `moving_in` make
+/// their calls fail. No controller reads `Sensors` or uses `DiskKeys`.
 const UNUSED_BACKENDS: &[&str] = &[
     "Services",
     "Swarm",
@@ -117,7 +118,6 @@ const UNUSED_BACKENDS: &[&str] = &[
     "Transfers",
     "Tunnel",
     "Uplink",
-    "WritableLayers",
     "Relay",
 ];
 
