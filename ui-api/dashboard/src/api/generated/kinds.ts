@@ -2638,7 +2638,7 @@ export interface Kinds {
     Folder: {
         /** Desired state of a Folder. */
         spec: {
-            /** Whether to back up a folder whose `path` is on a network share Disk. Until this is set, the folder isn't backed up, and is rated `Undecided` if an app or a user can write to it. An update that omits the field keeps its value. All other Folders are backed up without this setting. */
+            /** Whether to back up a folder whose `path` is on a network share Disk. Until this is set, the folder isn't backed up, and is rated `Undecided` if an app or a user can write to it. A manifest that omits the field keeps its value. All other Folders are backed up without this setting. */
             backUp?: boolean | null;
             /** What the folder is for. */
             description?: string | null;
