@@ -96,9 +96,11 @@ fn is_split(file: &ListedFile, scope: Scope<'_>, live: &Path) -> bool {
 fn choose_names<'a>(file: &'a ListedFile, scope: Scope<'_>, live: &Path) -> LinkedNames<'a> {
     let mut names = LinkedNames { selected: Vec::new(), witnesses: Vec::new(), length: file.length };
     let mut inodes = HashSet::new();
+    // Relinking only some of the existing names would separate them from the others.
+    let may_relink = file.names.iter().any(|name| is_lossy(name));
     for name in &file.names {
         let found = find_live(live, name);
-        let is_kept = scope.only_missing() && !found.is_empty() && !is_lossy(name);
+        let is_kept = scope.only_missing() && !found.is_empty() && !may_relink;
         if is_selected(scope.selection, name) && !is_kept {
             names.selected.push(name);
         } else if names.witnesses.len() < MAX_WITNESSES
