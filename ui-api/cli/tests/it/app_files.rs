@@ -51,8 +51,12 @@ struct Site {
 
 impl Site {
     async fn start() -> Self {
+        Self::start_with(SITE).await
+    }
+
+    async fn start_with(manifest: &str) -> Self {
         let server = FullServer::start().await;
-        let applied = server.apply(SITE, &["--wait"]).await;
+        let applied = server.apply(manifest, &["--wait"]).await;
         assert_eq!(applied.exit, Exit::Done, "{applied:?}");
         let all = Volumes::list(&server.machine).await.unwrap();
         let data_dir = all.into_iter().map(|it| it.data_dir).find(|it| it.path == "state/config").unwrap();
@@ -263,11 +267,10 @@ async fn files_are_created_uploaded_renamed_and_deleted() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn mount_points_in_a_data_directory_are_not_changed() {
-    let site = Site::start().await;
     let nested = SITE
         .replace(r#"/etc/site"]"#, r#"/etc/site", "./uploads:/etc/site/www/data"]"#)
         .replace("/etc/server.conf", "/etc/site/server.conf");
-    assert_eq!(site.server.apply(&nested, &["--wait"]).await.exit, Exit::Done);
+    let site = Site::start_with(&nested).await;
     for file in ["server.conf", "www/index.html"] {
         site.server.machine.write_data(&site.data_dir, file, "placeholder");
     }
