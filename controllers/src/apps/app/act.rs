@@ -38,10 +38,10 @@ impl AppController {
             }
             AppStep::Decide(journal) => {
                 self.mark_unlisted_files(journal, desired).await?;
-                self.save_journal(journal, desired).await
+                Box::pin(self.save_journal(journal, desired)).await
             }
             AppStep::RecordHook(journal) | AppStep::RecordRepair(journal) => {
-                self.save_journal(journal, desired).await
+                Box::pin(self.save_journal(journal, desired)).await
             }
             AppStep::CheckSpace { paths } => self.check_space(paths, desired).await,
             AppStep::CompareBaseSystems(images) => self.compare_base_systems(images, desired.uid()).await,
