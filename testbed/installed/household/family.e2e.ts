@@ -72,11 +72,15 @@ test('a home outlives updates, a power cut and its server', { tag: ['@real', '@b
 async function live(home: Home): Promise<string> {
   const { server, laptop } = home;
   await timed('Ben uses Files', () => useFiles(home));
+  await test.step('the recycle bin is hidden from apps', () =>
+    eventually(() => server.run('grep ^hearth-recycle-bin /proc/mounts')));
   await timed('Ben uses a terminal', () => useTerminal(home));
   await test.step('an app is isolated', () => probeFromApp(server));
   await test.step('the server is isolated', () => probeFromServer(server));
   await test.step('runc follows no link in /dev', () => probeRunc(server));
   await timed('an app with a database', async () => {
+    // The probe has left another app of this name, whose data a new Compose file must not abandon.
+    await server.run('hearth uninstall notes --data --yes');
     await provideNotes(server);
     await applyNotes(server, 1);
     await addNote(laptop, 'bread');
