@@ -108,7 +108,8 @@ fn cover_on_host(place: &BinPlace<'_>) -> Result<(), BackendError> {
         .and_then(|top| rustix::fs::openat2(top, &place.path, flags, Mode::empty(), resolve));
     // The share has no bin yet, or another caller has just covered it.
     let Ok(bin) = bin else { return Ok(()) };
-    mount_cover(&MOUNTS, &[&descriptor_path(&bin)])
+    // Without the dot, `mount` from util-linux 2.39 on takes the descriptor's symlink itself for the mount point.
+    mount_cover(&MOUNTS, &[&format!("{}/.", descriptor_path(&bin))])
 }
 
 /// Adds the host's covers that a running container lacks. Paths are resolved in the container, so a symlink there can only
