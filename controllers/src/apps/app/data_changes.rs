@@ -1,6 +1,6 @@
 //! Refuses a change that would leave a service without the data that it has.
 //!
-//! The Containers of the [`baseline`] are compared with those of the new version: [`mounts`] finds data that would no longer be in its
+//! The [`baseline`] Containers are compared with the new version's Containers: [`mounts`] finds data that would no longer be in its
 //! place, and [`accounts`] finds database settings that would no longer match the data. The controller, its preview and
 //! `hearth test` all use this rule.
 //!

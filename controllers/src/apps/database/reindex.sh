@@ -1,6 +1,6 @@
 #!/bin/sh
 # Rebuilds PostgreSQL's indexes in the sort order of this image, while its server is stopped. It may be killed and run again.
-# The arguments are those of the server. reindex.rs explains the exit codes.
+# It takes the server's arguments. reindex.rs explains the exit codes.
 #
 # With IS_REVERTING it undoes a failed attempt. It then skips an index that its own contents keep from being rebuilt, since
 # that attempt cannot have rebuilt it either.

@@ -1,4 +1,4 @@
-//! Data directories that an App has in addition to those of its compose file.
+//! Data directories that an App adds to the volumes in its Compose file.
 
 use hearth_meta::Problem;
 use hearth_meta::path::clean;

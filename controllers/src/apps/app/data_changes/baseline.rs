@@ -20,7 +20,7 @@ use crate::support::typed::ResourceExt;
 /// What a new version is compared with.
 #[derive(Debug, Default)]
 pub(in crate::apps::app) struct Baseline {
-    /// Those of the services, without Hearth's own jobs.
+    /// The services' Containers, without Hearth's own jobs.
     pub(super) containers: Vec<Arc<Container>>,
     pub(super) secrets: SecretValues,
 }
