@@ -393,10 +393,10 @@ fn report(
                     && !is_too_open(desired, network, observed.baseline.as_ref())
             });
             NetworkStatus {
-                baseline: before.baseline,
                 network_id: network.map(|network| network.id.clone()),
                 attached: network.map(|network| network.attached.clone()).unwrap_or_default(),
                 common,
+                ..before
             }
         }
         Err(_) => NetworkStatus { common, ..before },

@@ -15,8 +15,10 @@ use crate::kind::{AppPart, Kind, Locality, Placement, Rights};
 use crate::policy::DriftPolicy;
 use crate::{HOUSEHOLD, SYSTEM, Settings};
 
+mod lan;
 mod subnet;
 
+pub use lan::{BlockedDestination, LanEnforcement, LanException, MAX_BLOCKED, MAX_EXCEPTIONS};
 pub use subnet::Subnet;
 
 /// Desired state of a Network.
@@ -42,6 +44,13 @@ pub struct NetworkSpec {
     /// Whether containers on this network are cut off from the internet.
     #[serde(default)]
     pub internal: bool,
+    /// Whether containers on this network are kept from opening connections to the LAN, to VPNs and to the
+    /// machine itself. DNS and the reverse proxy stay reachable.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub block_lan: bool,
+    /// Services that stay reachable with `blockLan`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub lan_exceptions: Vec<LanException>,
     /// Whether the network spans the machines in the Docker swarm.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub overlay: bool,
@@ -69,6 +78,12 @@ pub struct NetworkStatus {
     /// Names of the connected containers.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub attached: Vec<String>,
+    /// Whether `blockLan` is enforced. Omitted without `blockLan`, and until the rules are first written.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lan_enforcement: Option<LanEnforcement>,
+    /// The first 16 destinations that were blocked since `blockLan` was set.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub blocked_destinations: Vec<BlockedDestination>,
 }
 
 impl HasCommonStatus for NetworkStatus {
@@ -134,7 +149,7 @@ impl Kind for Network {
         Some(AppPart { restore_order: 2, is_running: false, recorded_status: Some(&[]) });
 
     fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {
-        let mut problems = Vec::new();
+        let mut problems = lan::validate(&new.spec.lan_exceptions);
         if let Some(subnet) = &new.spec.subnet {
             let is_slash_24 = subnet
                 .strip_suffix(".0/24")

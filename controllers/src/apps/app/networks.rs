@@ -56,6 +56,8 @@ pub(super) fn declared(rendering: &Rendering<'_>) -> Vec<Object> {
     let network = |name: &str, internal| {
         let spec = NetworkSpec {
             internal,
+            block_lan: false,
+            lan_exceptions: Vec::new(),
             overlay: rendering.has_replicas(),
             subnet: None,
             drift_policy: rendering.app().spec.drift_policy,
