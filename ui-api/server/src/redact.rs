@@ -1,4 +1,4 @@
-//! Finds credentials, and removes them from support bundles and from what viewers read. `hearth export` warns about them.
+//! Finds credentials, and removes them from support bundles and from what viewers read. `hearth export` refuses them.
 //!
 //! - Known secrets are removed wherever they appear, also in logs: values of Secrets, and credentials found elsewhere.
 //! - `settings` finds values with a name such as `password`, `urls` tokens in URLs, and `patterns` formats such as keys.

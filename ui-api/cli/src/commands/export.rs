@@ -34,8 +34,8 @@ use layout::{ExportFile, Layout};
 
 /// Export resources as manifests for `hearth apply`.
 ///
-/// Status fields, default values and resources created by apps are omitted. Prints a warning for each field that
-/// contains a credential.
+/// Status fields, default values and resources created by apps are omitted. Without --with-secrets, the export fails if a
+/// field contains a credential.
 #[derive(Debug, Args)]
 #[command(
     after_help = "Examples:\n  hearth export app/photos > photos.yaml\n  hearth export -A --to home/\n  hearth export -A --to homelab/ --layout repository\n  hearth export apps,secrets --with-secrets --to home/ --force\n  hearth export app/photos -o json\n  sudo hearth export app/photos --compose /srv/photos"
@@ -47,7 +47,7 @@ pub(super) struct Export {
     /// Export resources from all namespaces.
     #[arg(short = 'A', long)]
     all_namespaces: bool,
-    /// Include Secrets, with their values unencrypted.
+    /// Include Secrets, and credentials in other resources, unencrypted.
     #[arg(long)]
     with_secrets: bool,
     /// Output format.
@@ -115,7 +115,7 @@ pub(super) async fn run(args: Export, client: &Client, out: &Output) -> Outcome 
         None => export_kinds(&args, &exportable_kinds(&args), true, client).await?,
     };
     exported.skipped.iter().for_each(|line| out.note(line));
-    let mut warnings = credentials::Warnings::default();
+    let mut credentials = credentials::Credentials::default();
     let mut files = Vec::new();
     for (target, object) in &exported.objects {
         let file = args.to.as_ref().map(|folder| {
@@ -125,7 +125,10 @@ pub(super) async fn run(args: Export, client: &Client, out: &Output) -> Outcome 
             manifest
         });
         let in_output = || format!("{target}{}", target.namespace_flag(client.namespace()));
-        warnings.check(&file.map_or_else(in_output, |file| file.display().to_string()), object);
+        credentials.check(&file.map_or_else(in_output, |file| file.display().to_string()), object);
+    }
+    if !args.with_secrets {
+        credentials.refuse()?;
     }
     match &args.to {
         _ if exported.objects.is_empty() => out.note("nothing to export"),
@@ -135,7 +138,10 @@ pub(super) async fn run(args: Export, client: &Client, out: &Output) -> Outcome 
             out.data(&serialize(&objects, args.output));
         }
     }
-    warnings.print(omits_secrets, out);
+    credentials.warn(out);
+    if omits_secrets {
+        out.note("Secrets are not included, and no credentials were detected elsewhere; add --with-secrets to export Secrets");
+    }
     Ok(Exit::Done)
 }
 

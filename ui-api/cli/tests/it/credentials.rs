@@ -52,7 +52,7 @@ async fn inline_credentials_are_reported_or_removed() {
     }
     server.until(&["logs", "app/wiki"], "PLANT4").await;
     wait_until_idle(&server.running.engine()).await;
-    assert_export_warns(&server).await;
+    assert_export_refuses_credentials(&server).await;
 
     let file = server.folder.path().join("home.tar").display().to_string();
     assert_eq!(server.run(&["support", "bundle", "--out", &file, "--yes"]).await.exit, Exit::Done);
@@ -123,7 +123,7 @@ async fn log_of_failed_update_is_redacted_like_other_logs() {
     server.running.stop().await;
 }
 
-async fn assert_export_warns(server: &FullServer) {
+async fn assert_export_refuses_credentials(server: &FullServer) {
     let folder = server.folder.path().join("out").display().to_string();
     let output = server.run(&["export", "--to", &folder]).await;
     let expected = [
@@ -133,19 +133,23 @@ async fn assert_export_warns(server: &FullServer) {
         "app.household.wiki.yaml: spec.compose, line 15 (bind_password, psk)",
         "notificationchannel.household.chat.yaml: spec.webhook.url",
     ];
+    assert_eq!(output.exit, Exit::Rejected, "{output:?}");
+    assert!(!std::path::Path::new(&folder).exists());
+    assert_eq!(output.stderr.matches(&folder).count(), expected.len(), "{output:?}");
+    assert!(!output.stderr.contains("PLANT"), "{output:?}");
+    let refused = server.run(&["export", "app/wiki"]).await;
+    assert_eq!((refused.exit, refused.stdout.as_str()), (Exit::Rejected, ""), "{refused:?}");
+    let requested = server.run(&["export", "--to", &folder, "--with-secrets"]).await;
     for field in expected {
+        assert!(output.stderr.contains(&format!("{folder}/{field}")), "{field}: {output:?}");
         assert!(
-            output.stderr.contains(&format!("warning: {folder}/{field} contains")),
-            "{field}: {output:?}"
+            requested.stderr.contains(&format!("warning: {folder}/{field} contains")),
+            "{field}: {requested:?}"
         );
     }
-    assert_eq!(output.stderr.matches("warning:").count(), expected.len(), "{output:?}");
-    let omitted = Vec::from_iter(output.stderr.lines().filter(|line| line.contains("not included")));
-    assert_eq!(omitted, ["Secrets are not included; add --with-secrets to export them"]);
-    assert!(!output.stderr.contains("PLANT"), "{output:?}");
     let output = server.run(&["diff", "-f", &folder]).await;
     assert_eq!((output.exit, output.stdout.as_str()), (Exit::Done, ""), "{output:?}");
-    let output = server.run(&["export", "app/wiki", "-o", "json", "--quiet"]).await;
+    let output = server.run(&["export", "app/wiki", "-o", "json", "--quiet", "--with-secrets"]).await;
     assert!(output.stdout.contains("PLANT2") && !output.stdout.contains("warning"), "{output:?}");
     assert!(output.stderr.contains("warning: app/wiki: spec.values[REPO].value"), "{output:?}");
 }

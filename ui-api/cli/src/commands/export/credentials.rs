@@ -1,4 +1,4 @@
-//! Warns about credentials in an export. They stay in it, because the manifests would not work without them.
+//! Finds the credentials in an export. Manifests would not work without them, so they are exported on request or not at all.
 
 use std::path::Path;
 
@@ -7,39 +7,49 @@ use hearth_server::redact::{REDACTED, Redactor, find_redacted_fields};
 use serde_json::{Value, json};
 
 use super::services::Project;
+use crate::exit::{Exit, Failure};
 use crate::output::Output;
 
+/// The credentials in the manifests of an export.
 #[derive(Default)]
-pub(super) struct Warnings {
-    lines: Vec<String>,
-    /// Whether an object other than a Secret contains a credential.
-    has_inline_credentials: bool,
+pub(super) struct Credentials {
+    /// Each names a manifest and a field.
+    found: Vec<String>,
+    /// The fields whose credentials the server withheld from a viewer.
+    redacted: Vec<String>,
 }
 
-impl Warnings {
+impl Credentials {
     /// `place` is the manifest's file, or its name if it is written to standard output.
     pub(super) fn check(&mut self, place: &str, manifest: &Value) {
-        let fields = Redactor::for_credentials().find_fields(manifest);
-        self.has_inline_credentials |= !fields.is_empty() && manifest["kind"] != "Secret";
-        self.lines.extend(fields.iter().map(|field| warning(place, field)));
-        self.lines.extend(find_redacted_fields(manifest).iter().map(|field| {
-            format!(
-                "warning: {place}: {field} contains {REDACTED} because viewers cannot read credentials; do \
-                 not apply this export, and export again as a member or an admin"
-            )
-        }));
+        let in_place = |field: String| format!("{place}: {field}");
+        self.found.extend(Redactor::for_credentials().find_fields(manifest).into_iter().map(in_place));
+        self.redacted.extend(find_redacted_fields(manifest).into_iter().map(in_place));
     }
 
-    /// Prints the warnings, also with `--quiet`, and what the export as a whole contains.
-    pub(super) fn print(&self, omits_secrets: bool, out: &Output) {
-        self.lines.iter().for_each(|line| out.message(line));
-        if self.has_inline_credentials {
-            out.message("this export contains unencrypted credentials; keep it private, or move them into Secrets and export again");
-            if omits_secrets {
-                out.note("Secrets are not included; add --with-secrets to export them");
-            }
-        } else if omits_secrets {
-            out.note("Secrets are not included, and no credentials were detected elsewhere; add --with-secrets to export Secrets");
+    /// Fails if the export contains a credential.
+    pub(super) fn refuse(&self) -> Result<(), Failure> {
+        if self.found.is_empty() {
+            return Ok(());
+        }
+        let message = format!(
+            "nothing was exported, because these fields contain credentials:\n  {}",
+            self.found.join("\n  ")
+        );
+        Err(Failure::new(Exit::Rejected, message)
+            .hint("move the values into Secrets, or add --with-secrets and keep the export private"))
+    }
+
+    /// Prints the warnings, also with `--quiet`.
+    pub(super) fn warn(&self, out: &Output) {
+        for field in &self.found {
+            out.message(&format!("warning: {field} contains a credential"));
+        }
+        for field in &self.redacted {
+            out.message(&format!(
+                "warning: {field} contains {REDACTED} because viewers cannot read credentials; do not apply this \
+                 export, and export again as a member or an admin"
+            ));
         }
     }
 }
