@@ -51,7 +51,7 @@ pub struct MachineSpec {
     /// What happens when the hostname or time zone is changed outside Hearth.
     #[serde(default = "DriftPolicy::report")]
     pub drift_policy: DriftPolicy,
-    /// Automatic nightly updates. If omitted, Hearth only reports available updates.
+    /// Automatic nightly updates. If omitted, Hearth installs security updates and only reports the others.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub updates: Option<updates::AutomaticUpdates>,
 }

@@ -21,6 +21,7 @@ mod format_5;
 
 /// In rising order of their formats. Never change a released migration; add another.
 const MIGRATIONS: &[Migration] = &[
+    Migration { format: 5, kind: "Namespace", apply: format_5::ask_before_security_updates },
     Migration { format: 5, kind: "Container", apply: format_5::rename_surroundings },
     Migration { format: 5, kind: "Network", apply: format_5::remove_guests },
 ];

@@ -56,6 +56,9 @@ pub struct MachineUpdates {
     pub report: UpdateReport,
     /// A running backup or other operation. Installations and restarts wait until it has finished.
     pub waits_for: Option<ObjectRef>,
+    /// Whether automatic security updates are off until an admin sets `spec.updates.security` of the Machine `main`.
+    #[serde(default)]
+    pub is_security_undecided: bool,
 }
 
 /// The body of `POST /hearth/v1/machine/updates/hearth`.

@@ -21,6 +21,7 @@ mod ledger;
 mod monitor;
 mod problems;
 mod sources;
+mod updates;
 
 pub(crate) use monitor::Monitor;
 pub(crate) use problems::Reader;

@@ -11,9 +11,9 @@ use hearth_backends::Backends;
 use hearth_controllers::support::runs::phase_of;
 use hearth_controllers::support::silence::Silence;
 use hearth_engine::store::{EventKind, NewEvent};
-use hearth_engine::{Key, Object, Query, Store, pause};
+use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::backup::RunPhase;
-use hearth_kinds::machine::updates::{AttemptPhase, AutomaticUpdates, UpdateReport};
+use hearth_kinds::machine::updates::{AttemptPhase, UpdateReport};
 use hearth_kinds::{App, Backup, Disk, Erasure, Folder, Import, Machine, Restore, machine};
 use hearth_meta::{ObjectRef, SignedDuration, Summary, Text};
 use k8s_openapi::jiff::tz::TimeZone;
@@ -26,10 +26,14 @@ use crate::machine::joined::JoinedMachines;
 
 mod joined;
 mod plan;
+mod policy;
 #[cfg(test)]
 mod tests;
 
 use plan::Action;
+pub(crate) use policy::{
+    Policy, find_settings_owner, is_security_undecided, load_declared_policy, load_policy,
+};
 
 const TICK: Duration = Duration::from_secs(60);
 /// While a person may be watching the progress.
@@ -74,7 +78,7 @@ impl MachineUpdater {
         node: &str,
         Backends { releases, system, .. }: &Backends,
         report: &UpdateReport,
-        policy: &AutomaticUpdates,
+        policy: &Policy,
     ) -> Option<Duration> {
         let now = self.store.clock().now().to_zoned(self.time_zone.clone());
         let requested_at = self.job_log.find_update_request(&self.store, node);
@@ -97,27 +101,8 @@ impl MachineUpdater {
     }
 }
 
-pub(crate) fn is_enabled(policy: &AutomaticUpdates) -> bool {
-    policy.hearth || policy.security || policy.restart
-}
-
 pub(crate) fn is_working(report: &UpdateReport) -> bool {
     report.attempt.iter().any(|it| matches!(it.phase, AttemptPhase::Downloading | AttemptPhase::Installing))
-}
-
-/// The policy of the machine of this view. A joined one that has none follows the first. Nothing is automatic while
-/// repairs are paused or the store is not trusted.
-pub(crate) fn load_policy(store: &Store) -> AutomaticUpdates {
-    let is_active = |machine: &Object| {
-        pause::of_object(machine, store.clock().now()).is_none()
-            && store.observe_only().is_none()
-            && !pause::active_pauses(store).iter().any(|pause| pause.is_global)
-    };
-    let find =
-        |name: &str| store.on_all_nodes().get(&Key::of::<Machine>("", name)).filter(|it| is_active(it));
-    let policy = |machine: Arc<Object>| machine.typed::<Machine>().ok()?.spec.updates;
-    let own = find(store.joined_node().unwrap_or(machine::NAME));
-    own.and_then(|own| policy(own).or_else(|| policy(find(machine::NAME)?))).unwrap_or_default()
 }
 
 /// An object whose work neither an update nor a restart may interrupt.

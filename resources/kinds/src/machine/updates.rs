@@ -8,6 +8,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::app::UpdateWindow;
 
+/// Annotation on the namespace `system` of a server whose admin has to agree before security updates are installed.
+pub const SECURITY_UPDATES_OPT_IN: &str = "hearth.dev/security-updates-opt-in";
+
 /// Automatic update settings. Nothing starts during a backup, a restore or an app update.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
@@ -16,9 +19,10 @@ pub struct AutomaticUpdates {
     /// reboot.
     #[serde(default)]
     pub hearth: bool,
-    /// Whether Debian's security updates are installed.
-    #[serde(default)]
-    pub security: bool,
+    /// Whether Debian's security updates are installed. They are by default, except on a server that was upgraded from a
+    /// release without that default, where a health issue asks for this setting.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub security: Option<bool>,
     /// Whether the machine reboots when an update requires it.
     #[serde(default)]
     pub restart: bool,

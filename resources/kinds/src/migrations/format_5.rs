@@ -2,6 +2,17 @@
 
 use serde_json::{Map, Value};
 
+/// Security updates are installed by default, but an existing server's admin is asked first.
+pub(super) fn ask_before_security_updates(namespace: &mut Value) {
+    let metadata = namespace.get_mut("metadata").filter(|metadata| metadata["name"] == crate::SYSTEM);
+    if let Some(metadata) = metadata.and_then(Value::as_object_mut)
+        && let Some(annotations) =
+            metadata.entry("annotations").or_insert_with(|| Map::new().into()).as_object_mut()
+    {
+        annotations.insert(crate::machine::updates::SECURITY_UPDATES_OPT_IN.into(), "true".into());
+    }
+}
+
 /// A Container's `spec.surroundings` is named `spec.runtimeOptions`.
 pub(super) fn rename_surroundings(container: &mut Value) {
     if let Some(spec) = spec_of(container)

@@ -12,6 +12,7 @@ use crate::test_server::{TestServer, on_fake, web_app};
 
 mod os_support;
 mod overdue_jobs;
+mod pending_updates;
 mod phone_backup;
 mod real_servers;
 mod webhook;

@@ -74,6 +74,7 @@ const CHECKS_OF_UPDATES = [
   'own-update',
   'restart',
   'security-updates',
+  'security-updates-undecided',
   'system-update',
   'update-check',
   'update-source',

@@ -14,7 +14,7 @@ pub(crate) mod outside_data;
 mod phone_backups;
 mod recycle_bins;
 mod update_confirmation;
-mod updates;
+pub(crate) mod updates;
 mod vitals;
 mod os_support;
 mod firewall;

@@ -117,6 +117,7 @@ impl Monitor {
         let open =
             self.issues.lock().iter().filter(|(_, it)| it.is_open()).map(|(name, _)| name.clone()).collect();
         let sample = WithoutCatchingUp { sample, targets, open };
+        let sample = super::updates::WithOverdueUpdates { sample, store: &self.store };
         let sample = WithNamespaceUids { sample, store: &self.store };
         let woken = ledger.apply(&mut self.issues.lock(), &sample, (clock.elapsed(), clock.now()));
         self.issues.woken().extend(woken);

@@ -238,6 +238,7 @@ fn name_of_check(check: &Check) -> String {
 fn finding_of_check(check: &Check) -> Option<Finding> {
     let (severity, title, blocks) = assess_storage(check)
         .or_else(|| assess_machine(check))
+        .or_else(|| super::updates::assess(check).map(|(severity, title)| (severity, title, &[][..])))
         .or_else(|| assess_os_support(check))
         .or_else(|| assess_outside_data(check))
         .or_else(|| assess_job(check))?;
@@ -430,25 +431,6 @@ fn assess_machine(check: &Check) -> Option<Assessment> {
             (Severity::Warning, text!(TitleMachineUnchecked, "The machine cannot be checked"), &[])
         }
         ("firewall", Warning) => (Info, text!(TitleFirewall, "The firewall is blocking other devices"), &[]),
-        ("own-update", Warning) => {
-            (Severity::Warning, text!(TitleOwnUpdateFailed, "Hearth could not update itself"), &[])
-        }
-        ("update-source", Warning) => {
-            (Severity::Warning, text!(TitleUpdateSourceFailed, "Hearth cannot check for updates"), &[])
-        }
-        ("app-update", Warning) => (
-            Severity::Warning,
-            text!(TitleAppUpdateWaiting, "An app is not being updated automatically"),
-            &[],
-        ),
-        ("new-version", Warning) => {
-            (Info, text!(TitleNewVersion, "A new version of Hearth is available"), &[])
-        }
-        ("security-updates", Warning) => {
-            (Info, text!(TitleSecurityUpdates, "Security updates are available"), &[])
-        }
-        ("docker-update", Warning) => (Info, text!(TitleDockerUpdate, "A Docker update is available"), &[]),
-        ("restart", Warning) => (Info, text!(TitleRestartNeeded, "The machine needs a restart"), &[]),
         _ => return None,
     })
 }

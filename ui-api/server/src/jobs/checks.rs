@@ -137,11 +137,15 @@ fn check_system_update(job: &Job, verdict: &Verdict) -> Option<Check> {
         Some(cause) => text!(SystemUpdateFailing, "automatic system updates keep failing: {cause}"),
         None => missed,
     };
+    // The main machine may have no object for `hearth set`.
+    let command = match owner.name.as_str() {
+        MAIN => "hearth machine set --window 12:00-14:00".to_owned(),
+        name => format!("hearth set machine/{name} updates.window.start=12:00 updates.window.end=14:00"),
+    };
     let next = text!(
         UpdateSystemOrMoveWindow,
-        "update now with `hearth machine update --scheduled{flag}`, or move the window with `hearth set machine/{owner} updates.window.start=12:00 updates.window.end=14:00`",
-        flag = node.as_ref().map(|node| format!(" --node {node}")).unwrap_or_default(),
-        owner = owner.name
+        "update now with `hearth machine update --scheduled{flag}`, or move the window with `{command}`",
+        flag = node.as_ref().map(|node| format!(" --node {node}")).unwrap_or_default()
     );
     Some(Check { node, ..Check::warning(SYSTEM_UPDATE, message, next) })
 }

@@ -1,5 +1,6 @@
 //! Describes the automatic updates of apps and machines, and the check for new Hearth versions.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use hearth_api::jobs::{JobKind, JobState};
@@ -7,7 +8,7 @@ use hearth_backends::Releases;
 use hearth_controllers::support::silence::Silence;
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::app::{UpdatePhase, UpdatePolicy, UpdateTrigger};
-use hearth_kinds::machine::updates::{AttemptPhase, AutomaticUpdates, UpdateReport};
+use hearth_kinds::machine::updates::{AttemptPhase, UpdateReport};
 use hearth_kinds::{App, Machine, Power};
 use hearth_meta::node::MAIN;
 use hearth_meta::{ObjectRef, SignedDuration, Summary, Text};
@@ -15,7 +16,9 @@ use hearth_meta::{ObjectRef, SignedDuration, Summary, Text};
 use super::maintenance::{is_paused, job_of};
 use super::{Job, Schedule, Waiting, state_of};
 use crate::machine::MachineAccess;
-use crate::machine_updates::{CHECK_INTERVAL, is_enabled, is_working, load_policy};
+use crate::machine_updates::{
+    CHECK_INTERVAL, Policy, find_settings_owner, is_working, load_declared_policy, load_policy,
+};
 
 /// Short enough for a scrape of the metrics.
 const READ_TIMEOUT: Duration = Duration::from_secs(4);
@@ -65,54 +68,59 @@ fn describe_app_update(store: &Store, app: &Object) -> Option<Job> {
 pub(super) async fn list_machine_jobs(store: &Store, machine: &MachineAccess) -> Vec<Job> {
     let main = inspect(store, &*machine.backends.releases).await;
     let mut jobs = Vec::from_iter(describe_update_check(main.as_ref()));
-    let mut reads = Vec::new();
-    for object in store.list(&Query::of::<Machine>()).items {
-        let Some((owner, declared)) = find_declared_policy(store, object.name()) else { continue };
-        let main = main.as_ref();
-        reads.push(async move {
-            let node = object.name();
-            let report = match machine.joined.find(node) {
-                _ if node == MAIN => main.cloned(),
-                Some(joined) if Silence::of(&object).is_none() => {
-                    inspect(store, &*joined.updates.releases).await
-                }
-                _ => None,
-            };
-            let mut policy = load_policy(&store.on_node(node));
-            let is_paused = !is_enabled(&policy);
-            // A joined machine is only updated to the version of the main machine.
-            let offered = report.as_ref().and_then(|it| it.available.as_ref());
-            policy.hearth &= node == MAIN || offered.map(|it| &it.version) == main.map(|it| &it.version);
-            let (job, waiting) = describe_system_update(&object, report.as_ref(), &policy, is_paused);
-            let window = declared.window.unwrap_or_default();
-            Job { schedule: Schedule::Window { window, owner, waiting }, ..job }
-        });
-    }
-    jobs.extend(futures::future::join_all(reads).await);
+    let mut nodes = BTreeSet::from([MAIN.to_owned()]);
+    nodes.extend(store.list(&Query::of::<Machine>()).items.iter().map(|object| object.name().to_owned()));
+    let reads = nodes.iter().map(|node| describe_machine(store, machine, node, main.as_ref()));
+    jobs.extend(futures::future::join_all(reads).await.into_iter().flatten());
     jobs
+}
+
+/// Returns `None` if the machine has no automatic updates. `main` is the main machine's report.
+async fn describe_machine(
+    store: &Store,
+    machine: &MachineAccess,
+    node: &str,
+    main: Option<&UpdateReport>,
+) -> Option<Job> {
+    let declared = Some(load_declared_policy(store, node)).filter(Policy::is_enabled)?;
+    let report = match machine.joined.find(node) {
+        _ if node == MAIN => main.cloned(),
+        Some(joined) if Silence::find(store, node).is_none() => {
+            inspect(store, &*joined.updates.releases).await
+        }
+        _ => None,
+    };
+    let lacks_apt = report.as_ref().is_some_and(|report| report.security.is_none());
+    if lacks_apt && !declared.hearth && !declared.restart {
+        return None;
+    }
+    let mut policy = load_policy(store, node);
+    let is_paused = !policy.is_enabled();
+    // A joined machine is only updated to the version of the main machine.
+    let offered = report.as_ref().and_then(|it| it.available.as_ref());
+    policy.hearth &= node == MAIN || offered.map(|it| &it.version) == main.map(|it| &it.version);
+    // The main machine needs no object.
+    let key = Key::of::<Machine>("", node);
+    let job = store.get(&key).map_or_else(
+        || Job::new(JobKind::SystemUpdate, Some(key.reference())),
+        |object| job_of(JobKind::SystemUpdate, &object),
+    );
+    let (job, waiting) = describe_system_update(job, node, report.as_ref(), &policy, is_paused);
+    let owner = ObjectRef::cluster("Machine", find_settings_owner(store, node));
+    Some(Job { schedule: Schedule::Window { window: declared.window, owner, waiting }, ..job })
 }
 
 async fn inspect(store: &Store, releases: &dyn Releases) -> Option<UpdateReport> {
     store.clock().timeout(READ_TIMEOUT, releases.inspect()).await?.ok()
 }
 
-/// Returns a machine's automatic updates, if any are on, and the Machine that declares them.
-fn find_declared_policy(store: &Store, node: &str) -> Option<(ObjectRef, AutomaticUpdates)> {
-    let declared = [node, MAIN].into_iter().find_map(|name| {
-        let object = store.get(&Key::of::<Machine>("", name))?;
-        let policy = object.spec_of::<Machine>()?.updates.clone()?;
-        Some((object.key().reference(), policy))
-    });
-    declared.filter(|(_, policy)| is_enabled(policy))
-}
-
 fn describe_system_update(
-    machine: &Object,
+    job: Job,
+    node: &str,
     report: Option<&UpdateReport>,
-    policy: &AutomaticUpdates,
+    policy: &Policy,
     is_paused: bool,
 ) -> (Job, Waiting) {
-    let job = job_of(JobKind::SystemUpdate, machine);
     let Some(report) = report else { return (Job { state: JobState::Unknown, ..job }, Waiting::Nothing) };
     let (of_hearth, of_security) =
         (report.attempt.as_ref(), report.security.as_ref().and_then(|it| it.attempt.as_ref()));
@@ -121,7 +129,7 @@ fn describe_system_update(
     let mut hearth_failure = of_hearth.filter(|_| needs_hearth).and_then(|it| it.message.clone());
     let security_failure = of_security.filter(|_| needs_security).and_then(|it| it.message.clone());
     // The check `own-update` reports this failure, but only on the main machine.
-    let has_failed = hearth_failure.take_if(|_| machine.name() == MAIN).is_some();
+    let has_failed = hearth_failure.take_if(|_| node == MAIN).is_some();
     let is_waiting = needs_hearth && !has_failed || needs_security || policy.restart && report.needs_restart;
     let succeeded = of_hearth.into_iter().chain(of_security).filter(|it| it.phase == AttemptPhase::Succeeded);
     let job = Job {

@@ -9,7 +9,7 @@ use hearth_kinds::Machine;
 use hearth_kinds::machine::updates::UpdateReport;
 use hearth_meta::node::MAIN;
 
-use super::{BUSY_TICK, CHECK_INTERVAL, MachineUpdater, TICK, is_enabled, is_working, load_policy};
+use super::{BUSY_TICK, CHECK_INTERVAL, MachineUpdater, TICK, is_working, load_policy};
 use crate::apps::updates::opening_day;
 
 /// A machine that does not finish, or does not return from a restart, holds up the others only this long.
@@ -49,7 +49,7 @@ impl MachineUpdater {
         let Ok(main) = self.backends.releases.inspect().await else { return TICK };
         if is_allowed(MAIN)
             && let Some(pause) =
-                self.take_step(MAIN, &self.backends, &main, &load_policy(&self.store.on_node(MAIN))).await
+                self.take_step(MAIN, &self.backends, &main, &load_policy(&self.store, MAIN)).await
         {
             return pause;
         }
@@ -58,7 +58,7 @@ impl MachineUpdater {
         }
         for (node, report) in &reports {
             let Some(machine) = self.joined.find(node).filter(|_| is_allowed(node)) else { continue };
-            let mut policy = load_policy(&self.store.on_node(node));
+            let mut policy = load_policy(&self.store, node);
             policy.hearth &= report.available.as_ref().is_none_or(|release| release.version == main.version);
             if let Some(pause) = self.take_step(node, &machine.updates, report, &policy).await {
                 rotation.changing = Some((node.clone(), now));
@@ -78,9 +78,9 @@ impl MachineUpdater {
             rotation.next_check = clock.elapsed() + CHECK_INTERVAL;
         }
         for (node, machine) in self.joined.list() {
-            let (policy, releases) = (load_policy(&self.store.on_node(&node)), &machine.updates.releases);
-            let is_night = is_enabled(&policy)
-                && (opening_day(&policy.window.unwrap_or_default(), &now).is_some()
+            let (policy, releases) = (load_policy(&self.store, &node), &machine.updates.releases);
+            let is_night = policy.is_enabled()
+                && (opening_day(&policy.window, &now).is_some()
                     || self.job_log.find_update_request(&self.store, &node).is_some());
             let is_changing = rotation.changing.as_ref().is_some_and(|(name, _)| *name == node);
             let report = match is_check_due {

@@ -1,9 +1,10 @@
 //! The pure decision what to do next: Hearth first, then the system, then the restart, each at most once a night.
 
-use hearth_kinds::machine::updates::{Attempt, AttemptPhase, AutomaticUpdates, UpdateReport};
+use hearth_kinds::machine::updates::{Attempt, AttemptPhase, UpdateReport};
 use hearth_meta::{Text, Time, Timestamp, text};
 use k8s_openapi::jiff::Zoned;
 
+use super::Policy;
 use crate::apps::updates::opening_day;
 
 /// After so many failed downloads or installations of a version, only a person tries it again.
@@ -39,15 +40,14 @@ impl Action {
 /// `requested_at` is the start of an extra window that an admin has opened.
 pub(super) fn next_action(
     report: &UpdateReport,
-    policy: &AutomaticUpdates,
+    policy: &Policy,
     now: &Zoned,
     requested_at: Option<Timestamp>,
 ) -> Option<Action> {
     if report.is_changing() {
         return None;
     }
-    let window = policy.window.clone().unwrap_or_default();
-    let tonight = opening_day(&window, now);
+    let tonight = opening_day(&policy.window, now);
     let is_open = tonight.is_some() || requested_at.is_some();
     if let Some(attempt) = &report.attempt {
         let may_continue = !attempt.is_automatic || policy.hearth && is_open;
@@ -64,7 +64,7 @@ pub(super) fn next_action(
     }
     let was_tonight = |time: &Time| match requested_at {
         Some(start) => time.0 >= start,
-        None => opening_day(&window, &time.0.to_zoned(now.time_zone().clone())) == tonight,
+        None => opening_day(&policy.window, &time.0.to_zoned(now.time_zone().clone())) == tonight,
     };
     let is_tried = |attempt: &Option<Attempt>| attempt.as_ref().is_some_and(|it| was_tonight(&it.started_at));
     if let Some(release) = report.untried_release().filter(|_| policy.hearth && !is_tried(&report.attempt))

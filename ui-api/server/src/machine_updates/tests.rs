@@ -76,10 +76,27 @@ fn everything() -> Value {
 }
 
 #[tokio::test]
-async fn nothing_is_installed_unasked() {
-    let home = Home::new(Value::Null).await;
-    assert!(home.at(3, 9).await.available.is_some());
-    assert_eq!(home.machine.write_count(), 0);
+async fn only_security_updates_are_installed_by_default() {
+    for policy in [Value::Null, json!({ "window": { "start": "02:00", "end": "04:00" } })] {
+        let home = Home::new(policy).await;
+        let report = home.at(3, 9).await;
+        assert!(report.available.is_some() && report.pending_packages().is_empty() && report.needs_restart);
+        assert_eq!(home.machine.write_count(), 1);
+    }
+}
+
+#[tokio::test]
+async fn upgraded_server_installs_nothing_until_an_admin_agrees() {
+    for (security, writes) in [(None, 0), (Some(false), 0), (Some(true), 1)] {
+        let home = Home::new(json!(security.map(|security| json!({ "security": security })))).await;
+        let mut system = json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": { "name": "system" } });
+        hearth_kinds::migrations::ObjectFormat::default().migrate(&mut system);
+        let system = serde_json::from_value(system).unwrap();
+        home.updater.store.create(system, &WriteOptions::controller("test")).await.unwrap();
+        assert_eq!(is_security_undecided(&home.updater.store), security.is_none());
+        home.at(3, 9).await;
+        assert_eq!(home.machine.write_count(), writes, "{security:?}");
+    }
 }
 
 #[tokio::test]
@@ -133,7 +150,7 @@ async fn request_opens_one_window_that_survives_a_restart() {
 #[tokio::test]
 async fn three_failures_hold_a_version_unless_source_was_away() {
     for is_unreachable in [false, true] {
-        let home = Home::new(json!({ "hearth": true })).await;
+        let home = Home::new(json!({ "hearth": true, "security": false })).await;
         home.at(2, 0).await;
         let failure = Some("cannot download it".to_owned());
         home.machine
@@ -151,7 +168,7 @@ async fn three_failures_hold_a_version_unless_source_was_away() {
 
 #[tokio::test]
 async fn appliance_restarts_neither_in_a_backup_nor_by_day() {
-    let home = Home::new(json!({ "hearth": true })).await;
+    let home = Home::new(json!({ "hearth": true, "security": false })).await;
     home.machine.change_releases(|it| it.is_appliance = true);
     let pending = Some(AttemptPhase::RestartPending);
     assert_eq!(home.at(3, 2).await.phase_of("2.0.0"), pending);
@@ -182,7 +199,7 @@ async fn failed_version_is_held_until_a_person_asks() {
 #[tokio::test]
 async fn joined_machines_follow_the_first_one_at_a_time() {
     for is_broken in [false, true] {
-        let home = Home::new(json!({ "hearth": true })).await;
+        let home = Home::new(json!({ "hearth": true, "security": false })).await;
         home.machine.change_releases(|it| it.is_broken = is_broken);
         for name in ["attic", "cellar"] {
             let machine = hearth_fake::Machine::new(Arc::new(home.clock.clone()));

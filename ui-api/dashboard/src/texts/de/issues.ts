@@ -130,6 +130,11 @@ export const issues: Translation['issues'] = {
       title: () => 'Jetzt aktualisieren',
       effect: () => 'Installiert die wartenden Updates, mit denselben Neustarts wie im Update-Zeitfenster.',
     },
+    InstallOvernight: { title: () => 'Nachts installieren', effect: () => 'Hearth startet nicht von selbst neu.' },
+    InstallManually: {
+      title: () => 'Manuell installieren',
+      effect: () => 'Du wirst benachrichtigt, wenn ein Update eine Woche wartet.',
+    },
     MoveWindow: { title: () => 'Zeitfenster ändern', effect: () => 'Wähle eine Zeit, in der der Server läuft.' },
     SkipVersion: {
       title: () => 'Diese Version überspringen',

@@ -130,6 +130,11 @@ export const issues = {
       title: () => 'Update now',
       effect: () => 'Installs the waiting updates, with the same restarts as during the update window.',
     },
+    InstallOvernight: { title: () => 'Install overnight', effect: () => 'Hearth doesn’t reboot by itself.' },
+    InstallManually: {
+      title: () => 'Install manually',
+      effect: () => 'You’re notified when an update has waited for a week.',
+    },
     MoveWindow: { title: () => 'Change update window', effect: () => 'Choose a time when the server is on.' },
     SkipVersion: {
       title: () => 'Skip this version',

@@ -122,6 +122,11 @@ export const issues: Translation['issues'] = {
       effect: () =>
         'Instala las actualizaciones pendientes, con los mismos reinicios que en la franja de actualización.',
     },
+    InstallOvernight: { title: () => 'Instalar por la noche', effect: () => 'Hearth no reinicia por sí solo.' },
+    InstallManually: {
+      title: () => 'Instalar manualmente',
+      effect: () => 'Recibirás un aviso si una actualización espera una semana.',
+    },
     MoveWindow: {
       title: () => 'Cambiar la franja',
       effect: () => 'Elige una hora en la que el servidor esté encendido.',

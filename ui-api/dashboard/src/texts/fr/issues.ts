@@ -134,6 +134,11 @@ export const issues: Translation['issues'] = {
       effect: () =>
         'Installe les mises à jour en attente, avec les mêmes redémarrages que pendant la plage de mise à jour.',
     },
+    InstallOvernight: { title: () => 'Installer la nuit', effect: () => 'Hearth ne redémarre pas de lui-même.' },
+    InstallManually: {
+      title: () => 'Installer manuellement',
+      effect: () => 'Vous êtes averti si une mise à jour attend une semaine.',
+    },
     MoveWindow: { title: () => 'Modifier la plage', effect: () => 'Choisissez une heure où le serveur est allumé.' },
     SkipVersion: {
       title: () => 'Ignorer cette version',

@@ -12,7 +12,7 @@ pub(super) async fn add_checks(checks: &mut Vec<Check>, store: &Store, machine: 
     for check in jobs::check(store, machine).await {
         // This issue replaces the notices about the updates that it covers.
         if check.name == jobs::SYSTEM_UPDATE && check.status == CheckStatus::Warning {
-            let policy = load_policy(&store.on_node(check.node.as_deref().unwrap_or(MAIN)));
+            let policy = load_policy(store, check.node.as_deref().unwrap_or(MAIN));
             let is_covered = |name: &str| {
                 name == "restart" && policy.restart || name == "security-updates" && policy.security
             };
@@ -20,4 +20,8 @@ pub(super) async fn add_checks(checks: &mut Vec<Check>, store: &Store, machine: 
         }
         checks.push(check);
     }
+    let overdue = checks.iter().filter(|check| check.name == jobs::APP_UPDATE);
+    let overdue = Vec::from_iter(overdue.map(|check| check.subject.clone()));
+    checks
+        .retain(|check| check.name != super::updates::PUBLIC_APP_UPDATE || !overdue.contains(&check.subject));
 }

@@ -8,7 +8,7 @@ use hearth_controllers::support::silence::Silence;
 use hearth_engine::Store;
 use hearth_meta::{Text, text};
 
-use super::{agent, disk_space, disks, objects, vitals};
+use super::{agent, disk_space, disks, objects, updates, vitals};
 use crate::machine::joined::{JoinedMachine, JoinedMachines};
 use crate::usage::UsageHistory;
 use crate::used_disks;
@@ -20,7 +20,9 @@ pub(super) async fn check_all(store: &Store, joined: &JoinedMachines, usage: &Us
             Some(silence) => vec![check_silence(&silence)],
             None => {
                 let readings = joined.find_readings(store, &node).await;
-                let checks = check(&store.on_node(&node), &machine, readings, &usage.on_node(&node)).await;
+                let mut checks =
+                    check(&store.on_node(&node), &machine, readings, &usage.on_node(&node)).await;
+                checks.extend(updates::check_joined_updates(store, &node, &*machine.updates.releases).await);
                 checks
                     .into_iter()
                     .map(|it| Check {

@@ -70,6 +70,8 @@ pub async fn check_server(parts: &ServerParts<'_>) -> Vec<Check> {
     }
     checks.extend(objects::check_admins(store));
     checks.extend(store.all_of::<App>().iter().filter_map(|app| super::update_confirmation::check_app(app)));
+    checks
+        .extend(store.all_of::<App>().iter().filter_map(|app| super::updates::check_public_app(store, app)));
     checks.extend(store.all_of::<App>().iter().flat_map(|app| super::outside_data::check_app(store, app)));
     checks.extend(super::members::check_settings(store).await);
     checks.push(clock::check_server_clock(store, &parts.started));

@@ -384,8 +384,32 @@ impl Situation<'_> {
     }
 }
 
+/// The fixes for an issue that a check has found.
+pub(super) fn of_check(issue: &HealthIssueStatus, objects: &Objects, caller: &Caller) -> Vec<Fix> {
+    if issue.check != crate::diagnose::doctor::updates::SECURITY_UNDECIDED {
+        return of_missed_windows(issue, objects, caller);
+    }
+    let main = ObjectRef::cluster("Machine", MAIN);
+    let decide = |id, title, is_automatic: bool| {
+        let spec = json!({ "updates": { "security": is_automatic } });
+        let action = if objects.find(&main).is_some() {
+            merge_patch(&allowed(caller, "patch", &main, "")?, json!({ "spec": spec }), None)
+        } else {
+            let kind = allowed(caller, "create", &main, "")?.kind;
+            let machine = json!({ "apiVersion": kind.api_version(), "kind": kind.kind, "metadata": { "name": MAIN }, "spec": spec });
+            post(format!("/apis/{}/{}", kind.api_version(), kind.plural), machine, None)
+        };
+        Some(Fix::new(id, title, action))
+    };
+    let fixes = [
+        decide("InstallOvernight", "Install overnight", true),
+        decide("InstallManually", "Install manually", false),
+    ];
+    fixes.into_iter().flatten().collect()
+}
+
 /// For an update that keeps missing its window: install it now, or move the window.
-pub(super) fn of_missed_windows(issue: &HealthIssueStatus, objects: &Objects, caller: &Caller) -> Vec<Fix> {
+fn of_missed_windows(issue: &HealthIssueStatus, objects: &Objects, caller: &Caller) -> Vec<Fix> {
     let (run, owner) = match (issue.check.as_str(), issue.affects.first()) {
         (APP_UPDATE, Some(app)) => {
             let available = objects.find(app).and_then(|it| it.status_of::<App>()?.available.as_ref());

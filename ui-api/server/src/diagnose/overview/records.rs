@@ -95,7 +95,7 @@ fn issue_of_check(status: &HealthIssueStatus, objects: &Objects, caller: &Caller
     Some(Issue {
         message: status.common.message.clone().unwrap_or_default(),
         advice: status.advice.clone(),
-        fixes: super::fixes::of_missed_windows(status, objects, caller),
+        fixes: super::fixes::of_check(status, objects, caller),
         ..issue
     })
 }

@@ -18,7 +18,7 @@ use crate::backups::{api_error, conflict};
 use crate::endpoint::JsonBody;
 use crate::http::placed;
 use crate::http::state::{Authorized, ServerAccess};
-use crate::machine_updates::{find_work, is_enabled, load_policy, record_event};
+use crate::machine_updates::{find_work, is_security_undecided, load_policy, record_event};
 
 type Reply = Result<Json<MachineUpdates>, ApiError>;
 
@@ -35,7 +35,11 @@ fn releases(access: &ServerAccess, query: &NodeQuery) -> Result<Arc<dyn Releases
 }
 
 fn reply(access: &ServerAccess, report: Result<UpdateReport, BackendError>) -> Reply {
-    Ok(Json(MachineUpdates { report: report.map_err(api_error)?, waits_for: find_work(access.store()) }))
+    Ok(Json(MachineUpdates {
+        report: report.map_err(api_error)?,
+        waits_for: find_work(access.store()),
+        is_security_undecided: is_security_undecided(access.store()),
+    }))
 }
 
 pub(super) async fn show(Authorized(access): Authorized, Query(query): Query<NodeQuery>) -> Reply {
@@ -67,7 +71,7 @@ pub(super) async fn install_security_updates(
 
 pub(super) async fn run_scheduled(Authorized(access): Authorized, Query(query): Query<NodeQuery>) -> Reply {
     releases(&access, &query)?.inspect().await.map_err(api_error)?;
-    if !is_enabled(&load_policy(&access.store().on_node(node_of(&query)))) {
+    if !load_policy(access.store(), node_of(&query)).is_enabled() {
         return Err(conflict(text!(
             NoScheduledUpdates,
             "automatic updates are off or paused on this machine; install the updates individually"

@@ -15,13 +15,13 @@ export function AtNight({ updates }: { updates: MachineUpdates }) {
   const machine = use(ShownMachine);
   const [own, ofMain] = [useMachine(machine)?.spec.updates, useMachine()?.spec.updates];
   // A further machine follows the first one until it has a policy of its own.
-  const policy = own ?? ofMain;
+  const policy = { ...(own ?? ofMain), security: own?.security ?? ofMain?.security ?? !updates.isSecurityUndecided };
   const save = useAction((change: object) =>
     saveMachine({ updates: own ? change : { ...ofMain, ...change } }, machine),
   );
-  const times = policy?.window ?? DEFAULT_WINDOW;
+  const times = policy.window ?? DEFAULT_WINDOW;
   const choices = (['hearth', 'security', 'restart'] as const).filter(
-    (choice) => policy?.[choice] || (choice === 'hearth' ? updates.source : updates.security),
+    (choice) => (own ?? ofMain)?.[choice] || (choice === 'hearth' ? updates.source : updates.security),
   );
   return (
     <>
@@ -30,11 +30,11 @@ export function AtNight({ updates }: { updates: MachineUpdates }) {
           key={choice}
           label={texts[choice]}
           hint={choice === 'hearth' && updates.installation === 'Appliance' && t.machineUpdates.restarts}
-          checked={policy?.[choice] ?? false}
+          checked={policy[choice] ?? false}
           onChange={(isOn) => save.run({ [choice]: isOn })}
         />
       ))}
-      {choices.some((choice) => policy?.[choice]) && (
+      {choices.some((choice) => policy[choice]) && (
         <FocusTarget name="window">
           <div className="update-window">
             {(['start', 'end'] as const).map((limit) => (
