@@ -289,6 +289,7 @@ fn convert(conversion: &mut Conversion<'_>, root: &mut Node) -> Option<ImportedP
     file.spec.permissions.mail = compose
         .contains(&format!("${{{MAIL_PREFIX}"))
         .then(|| RequestedMail { reason: "The compose file uses Hearth's mail server".to_owned() });
+    file.spec.permissions.lan = review::lan::find_request(&file.spec, &services, &sections);
     let mut package = ImportedPackage { file, compose };
     review::report_encrypted(conversion, &package);
     verify_admission(&package, &mut conversion.report);

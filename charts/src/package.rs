@@ -31,8 +31,8 @@ mod translations;
 pub use embedded::{EmbeddedPackage, embedded_packages};
 pub use permissions::{
     FolderAccess, GRANTABLE_CAPABILITIES, Need, PortProtocol, RequestedApp, RequestedCapability,
-    RequestedDevice, RequestedFolder, RequestedHostNetwork, RequestedMail, RequestedPermissions,
-    RequestedPort,
+    RequestedDevice, RequestedFolder, RequestedHostNetwork, RequestedLan, RequestedMail,
+    RequestedPermissions, RequestedPort,
 };
 pub use spec::{
     Access, Category, Choice, DataClass, DataPath, FirstSignIn, GeneratedSecret, Links, PackageHook,

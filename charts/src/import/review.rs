@@ -13,6 +13,7 @@ mod databases;
 mod differences;
 mod files;
 mod known_images;
+pub(super) mod lan;
 mod leftovers;
 mod mistakes;
 pub(super) mod neighbours;

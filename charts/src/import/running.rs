@@ -25,7 +25,7 @@ use super::{
 use crate::node::Node;
 use crate::package::{
     Access, COMPOSE_FILE, DataClass, DataPath, FolderAccess, Need, PackageSpec, Question, QuestionType,
-    RequestedFolder,
+    RequestedFolder, RequestedLan,
 };
 use crate::yaml;
 
@@ -153,6 +153,10 @@ pub fn convert(
     spec.health_deadline_seconds = Some(HEALTH_DEADLINE_SECONDS);
     // Its accounts exist already.
     spec.first_sign_in = None;
+    // Its settings may be in its data, so nothing shows which devices it uses.
+    let reason = "The containers have this access now".to_owned();
+    spec.permissions.lan = (spec.permissions.internet && spec.permissions.host_network.is_none())
+        .then_some(RequestedLan { need: Need::Recommended, reason });
     let web_port = find_web_port(model, spec);
     ports::keep_published(spec, &published_ports);
     warnings.extend(ports::offer_unpublished(model, spec, &published_ports, &addresses.pages, usage));

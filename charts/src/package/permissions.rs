@@ -27,6 +27,9 @@ pub struct RequestedPermissions {
     /// The network of the machine instead of one of its own.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub host_network: Option<RequestedHostNetwork>,
+    /// Connections to devices on the local network, and to the server's own services.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lan: Option<RequestedLan>,
     /// Apps that it calls at `http://NAME.local`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub apps: Vec<RequestedApp>,
@@ -50,6 +53,7 @@ impl Default for RequestedPermissions {
             devices: Vec::new(),
             capabilities: Vec::new(),
             host_network: None,
+            lan: None,
             apps: Vec::new(),
             mail: None,
             internet: true,
@@ -146,6 +150,13 @@ pub struct RequestedCapability {
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct RequestedHostNetwork {
+    #[serde(default)]
+    pub need: Need,
+    pub reason: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct RequestedLan {
     #[serde(default)]
     pub need: Need,
     pub reason: String,

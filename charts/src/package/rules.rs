@@ -175,6 +175,8 @@ fn check_permissions(review: &mut PackageReview<'_>) {
     for (field, reason) in reasons(requested) {
         check_text(review, &format!("{field}.reason"), &reason, 80);
     }
+    let message = "needs `internet: true`; remove one of them";
+    review.reject_if(requested.lan.is_some() && !requested.internet, "spec.permissions.lan", message);
     for (index, folder) in requested.folders.iter().enumerate() {
         let field = format!("spec.permissions.folders[{index}].path");
         review.reject_if(!folder.path.starts_with('/'), field, "must be an absolute path");
@@ -208,6 +210,7 @@ pub(super) fn reasons(requested: &RequestedPermissions) -> Vec<(String, String)>
     let host_network = requested.host_network.iter();
     entries
         .chain(host_network.map(|host| ("spec.permissions.hostNetwork".to_owned(), host.reason.clone())))
+        .chain(requested.lan.iter().map(|lan| ("spec.permissions.lan".to_owned(), lan.reason.clone())))
         .chain(requested.mail.iter().map(|mail| ("spec.permissions.mail".to_owned(), mail.reason.clone())))
         .collect()
 }

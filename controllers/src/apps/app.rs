@@ -43,6 +43,7 @@ mod address;
 mod exposure;
 mod available;
 mod callers;
+mod lan;
 mod lint;
 mod local_name;
 mod mail;

@@ -20,7 +20,7 @@ use crate::fields::{Limits, SecretKeyRef, check_unique};
 use crate::health_issue::gates;
 use crate::kind::{Kind, Locality, Placement, Rights};
 pub use crate::permissions::Permissions;
-use crate::permissions::{earlier_format, rules as grants};
+use crate::permissions::{earlier_format, rules as grants, undecided_lan};
 use crate::policy::{DataPolicy, DriftPolicy, Power};
 
 mod address;
@@ -245,6 +245,7 @@ pub struct ValueSource {
 pub(crate) fn default(new: &mut Value, old: Option<&Value>) {
     address::keep_local_name(new, old);
     extra_volumes::keep_if_omitted(new, old);
+    undecided_lan::keep_until_decided(new, old);
     keep_access(new, old);
     crate::placement::keep_node(new, old);
     crate::placement::remove_empty_locations(new);

@@ -22,8 +22,10 @@ mod format_5;
 /// In rising order of their formats. Never change a released migration; add another.
 const MIGRATIONS: &[Migration] = &[
     Migration { format: 5, kind: "Namespace", apply: format_5::ask_before_security_updates },
+    Migration { format: 5, kind: "App", apply: format_5::keep_lan_access },
     Migration { format: 5, kind: "Container", apply: format_5::rename_surroundings },
     Migration { format: 5, kind: "Network", apply: format_5::remove_guests },
+    Migration { format: 5, kind: "Network", apply: format_5::block_lan_of_internal },
 ];
 
 /// The format in which objects were written. It is the schema version of the store that held them.

@@ -9,8 +9,10 @@ use serde::{Deserialize, Serialize};
 pub(crate) mod earlier_format;
 pub(crate) mod rules;
 mod sentences;
+pub(crate) mod undecided_lan;
 
 pub use sentences::host_network_sentence;
+pub use undecided_lan::LAN_UNDECIDED;
 
 /// Many machines have a resolver on this port of a loopback address.
 const DNS_PORT: u16 = 53;
@@ -22,6 +24,14 @@ pub struct Permissions {
     /// Whether the app may access the internet.
     #[serde(default = "default_internet")]
     pub internet: bool,
+    /// Whether the app may connect to devices on the local network or the VPN, and to the server's own services.
+    /// Requires `internet`. `hostNetwork` includes it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub lan: bool,
+    /// Set by Hearth on an app that was installed before `lan` existed. The app keeps its local network access until
+    /// `lan` is set to true or false. It cannot be added to an existing app.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub lan_undecided: bool,
     /// Host ports that are forwarded to the app. Its web UI does not need one.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub ports: Vec<PortGrant>,
@@ -55,6 +65,8 @@ impl Default for Permissions {
     fn default() -> Self {
         Self {
             internet: true,
+            lan: false,
+            lan_undecided: false,
             ports: Vec::new(),
             folders: Vec::new(),
             devices: Vec::new(),
@@ -67,6 +79,16 @@ impl Default for Permissions {
 }
 
 impl Permissions {
+    /// Whether the app can connect to the local network, for any reason.
+    pub fn reaches_lan(&self) -> bool {
+        self.internet && (self.lan || self.lan_undecided || self.host_network)
+    }
+
+    /// Whether the app can connect to the local network only because no admin has decided yet.
+    pub fn awaits_lan_decision(&self) -> bool {
+        self.internet && self.lan_undecided && !self.lan && !self.host_network
+    }
+
     /// The ports of the machine that an app with this main port occupies, sorted.
     pub fn host_ports(&self, main_port: Option<i32>) -> Vec<(u16, Protocol)> {
         let main_port = main_port.filter(|_| self.host_network).and_then(|port| u16::try_from(port).ok());

@@ -29,6 +29,7 @@ const APP: Settings = &[
     (Admin, &Items { field: "spec.pages", key: &["name"] }),
     (Admin, &Level { field: "spec.oidc.enabled", limits: OFF, absent: 0 }),
     (Admin, &Level { field: "spec.permissions.internet", limits: OFF, absent: 1 }),
+    (Admin, &Level { field: "spec.permissions.lan", limits: OFF, absent: 0 }),
     (Admin, &Level { field: "spec.permissions.hostNetwork", limits: OFF, absent: 0 }),
     (Admin, &Level { field: "spec.permissions.mail", limits: OFF, absent: 0 }),
     (Admin, &Items { field: "spec.permissions.apps", key: &[] }),

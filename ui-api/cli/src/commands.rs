@@ -44,6 +44,7 @@ mod export;
 mod expose;
 mod files;
 mod kept_data;
+mod lan;
 mod link;
 mod get;
 mod git;

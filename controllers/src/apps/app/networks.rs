@@ -14,6 +14,7 @@ use hearth_meta::{Text, text};
 
 use super::children::Children;
 use super::grants::is_for;
+use super::lan;
 use super::render::Rendering;
 use super::step::{AppStep, delete};
 use crate::support::naming::child_name;
@@ -56,8 +57,8 @@ pub(super) fn declared(rendering: &Rendering<'_>) -> Vec<Object> {
     let network = |name: &str, internal| {
         let spec = NetworkSpec {
             internal,
-            block_lan: false,
-            lan_exceptions: Vec::new(),
+            block_lan: lan::is_blocked(&rendering.app().spec.permissions, internal),
+            lan_exceptions: lan::exceptions(rendering, internal),
             overlay: rendering.has_replicas(),
             subnet: None,
             drift_policy: rendering.app().spec.drift_policy,

@@ -5,7 +5,7 @@
 
 use hearth_engine::Object;
 use hearth_engine::controller::Desired;
-use hearth_kinds::{App, Container, Network, NetworkSpec, Power, Route};
+use hearth_kinds::{App, Container, Network, Power, Route};
 use hearth_meta::labels::ACCESS_REVOKED;
 
 use super::address::close_removed_pages;
@@ -14,7 +14,7 @@ use super::observe::AppObservation;
 use super::step::{AppStep, delete};
 use super::stop_events::StopCause;
 use super::teardown::must_revert_update;
-use super::{exposure, pages};
+use super::{exposure, lan, pages};
 use crate::support::access::restrict_route;
 use crate::support::typed::ResourceExt;
 
@@ -30,8 +30,7 @@ pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Option<
     let is_stop = !desired.deleting && containers.clone().any(|it| it.spec.power == Power::Running);
     let mut changed = Vec::from_iter(containers.filter_map(|container| revoke(container)));
     changed.extend(children.routes.iter().filter_map(|route| restrict_page(app, route)));
-    let networks = children.networks.iter().filter(|_| !app.spec.permissions.internet);
-    changed.extend(networks.filter_map(|network| cut_off(network)));
+    changed.extend(children.networks.iter().filter_map(|network| cut_off(app, network)));
     if !changed.is_empty() {
         return Some(if is_stop {
             AppStep::Stop(changed, StopCause::PermissionRevoked)
@@ -66,8 +65,9 @@ fn restrict_page(app: &App, route: &Route) -> Option<Object> {
     (!route.is_terminating()).then(|| Object::from_typed(&Route { spec, ..route.clone() }))
 }
 
-fn cut_off(network: &Network) -> Option<Object> {
-    let spec = NetworkSpec { internal: true, ..network.spec.clone() };
+fn cut_off(app: &App, network: &Network) -> Option<Object> {
+    let mut spec = network.spec.clone();
+    lan::restrict(&mut spec, &app.spec.permissions);
     (spec != network.spec && !network.is_terminating())
         .then(|| Object::from_typed(&Network { spec, ..network.clone() }))
 }

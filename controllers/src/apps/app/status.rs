@@ -57,8 +57,10 @@ pub(super) fn report(
             common.message = common.message.or_else(|| missing_port(&rendering));
         }
         // Access to the internet is no grant.
-        status.granted =
-            Permissions { internet: true, ..rendering.app().spec.permissions.clone() }.sentences();
+        let permissions = &rendering.app().spec.permissions;
+        let lan_undecided = permissions.awaits_lan_decision();
+        status.granted = Permissions { internet: true, lan_undecided, ..permissions.clone() }.sentences();
+        super::lan::report(&mut status, permissions, children);
         status.services = services(&rendering, children);
         status.replicas = super::replicas::report(&rendering, children);
         status.warnings = warnings(&rendering, children);

@@ -63,8 +63,10 @@ impl Rendering<'_> {
         let image = ImageSpec { reference: self.reference(), pull_requested_at, ..ImageSpec::default() };
         let mut image = self.dependent(Object::from_typed(&Image::new(&self.image_name(), image)));
         image.metadata.namespace = None;
-        let network =
-            Network::new(self.server.name(), NetworkSpec { internal: true, ..NetworkSpec::default() });
+        let network = Network::new(
+            self.server.name(),
+            NetworkSpec { internal: true, block_lan: true, ..NetworkSpec::default() },
+        );
         [image, self.dependent(Object::from_typed(&network))]
     }
 

@@ -135,6 +135,8 @@ const DECISIONS: &[Decision] = &[
             "spec.permissions.devices",
             "spec.permissions.folders",
             "spec.permissions.hostNetwork",
+            "spec.permissions.lan",
+            "spec.permissions.lanUndecided",
             "spec.permissions.mail",
             "spec.permissions.ports",
             "spec.replicas",
@@ -148,11 +150,22 @@ const DECISIONS: &[Decision] = &[
 
 fn situations(app: &Value, exists: Exists<'_>) -> Vec<Situation> {
     let spec = &app["spec"];
-    // The schema rejects grants that cannot be read.
-    let Permissions { internet: _, ports, folders, devices, capabilities, host_network, apps, mail } =
-        Permissions::deserialize(&spec["permissions"]).unwrap_or_default();
+    // The schema rejects grants that cannot be read. No admin has granted `lanUndecided`.
+    let Permissions {
+        internet: _,
+        lan,
+        lan_undecided: _,
+        ports,
+        folders,
+        devices,
+        capabilities,
+        host_network,
+        apps,
+        mail,
+    } = Permissions::deserialize(&spec["permissions"]).unwrap_or_default();
     let mut data = spec["data"].as_array().into_iter().flatten().filter_map(|data| data["folder"].as_str());
     let is_granted = host_network
+        || lan
         || mail
         || ports.len() + folders.len() + devices.len() + capabilities.len() + apps.len() > 0
         || data.any(|folder| !is_own_folder(app, folder, exists));

@@ -3,11 +3,12 @@
 use std::collections::BTreeMap;
 
 use hearth_meta::text::field;
-use hearth_meta::{CommonStatus, HasCommonStatus, Summary, Text, Time};
+use hearth_meta::{CommonStatus, HasCommonStatus, Summary, Text, Time, text};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use super::{AppData, AvailableUpdate, HeldVersion, HookResult, PageStatus, UpdateCheck, UpdateStatus};
+use crate::network::{BlockedDestination, LanEnforcement};
 
 /// Observed state of an App.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -93,6 +94,12 @@ pub struct AppStatus {
     #[serde(flatten, with = "field::granted", default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(!flatten, with = "Vec<Text>")]
     pub granted: Vec<Text>,
+    /// Whether the app is kept from the local network. Omitted if it has access, or no internet access.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lan_enforcement: Option<LanEnforcement>,
+    /// Destinations that the app could not connect to, because it lacks `permissions.lan`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub blocked_destinations: Vec<BlockedDestination>,
     /// Changes made to the compose file on import, and options that were ignored.
     #[serde(flatten, with = "field::warnings", default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(!flatten, with = "Vec<Text>")]
@@ -100,6 +107,24 @@ pub struct AppStatus {
 }
 
 impl AppStatus {
+    /// Why the app can reach the local network although it lacks the permission.
+    pub fn lan_not_enforced(&self) -> Option<Text> {
+        Some(match self.lan_enforcement? {
+            LanEnforcement::Enforced => return None,
+            LanEnforcement::AgentOutdated => text!(
+                LanNotEnforcedOnOldMachine,
+                "The local network block is not enforced until you upgrade Hearth on the app's machine."
+            ),
+            LanEnforcement::Replicas => {
+                text!(LanNotEnforcedForReplicas, "The local network block is not enforced for replicas.")
+            }
+            LanEnforcement::Failed => text!(
+                LanNotEnforcedByFirewall,
+                "The local network block is not enforced, because the firewall rules could not be written."
+            ),
+        })
+    }
+
     /// The value of the annotation `hearth.dev/ignore-kept-data` with which the app starts without any kept data.
     pub fn ignore_kept_data(&self, ignored_so_far: Option<&str>) -> String {
         let listed = self.kept_data.iter().map(|kept| kept.id.as_str());

@@ -67,9 +67,14 @@ fn data_in(folder: &str, path: &str) -> Value {
 #[test]
 fn rights_to_an_app_depend_on_its_situation() {
     let folder = |name| json!({ "permissions": { "folders": [{ "folder": name, "path": "/a" }] } });
-    let plain = [json!({}), folder("files"), data_in("library", "./a")];
-    let granted =
-        [folder("photos"), data_in("photos", "./a"), json!({ "permissions": { "apps": ["bank"] } })];
+    let lan = |field: &str| json!({ "permissions": { field: true } });
+    let plain = [json!({}), folder("files"), data_in("library", "./a"), lan("lanUndecided")];
+    let granted = [
+        folder("photos"),
+        data_in("photos", "./a"),
+        lan("lan"),
+        json!({ "permissions": { "apps": ["bank"] } }),
+    ];
     let situations = [&plain[..], &granted, &[json!({ "exposure": "Internet" })]];
     let spec = |fields| json!({ "spec": fields });
     let hook = json!({ "on": "beforeBackup", "service": "web", "command": ["sh"] });
@@ -113,6 +118,19 @@ fn rights_to_an_app_depend_on_its_situation() {
             }
         }
     }
+}
+
+#[test]
+fn member_can_only_give_up_lan_access() {
+    let (kind, with) = (kind("App"), |permissions| json!({ "spec": { "permissions": permissions } }));
+    let undecided = with(json!({ "lanUndecided": true }));
+    assert_eq!(refused(&kind, &undecided["spec"], &with(json!({ "lan": true }))), ["spec.permissions.lan"]);
+    assert!(refused(&kind, &undecided["spec"], &with(json!({ "lan": false }))).is_empty());
+    let mut created = undecided;
+    kind.set_defaults(&mut created, None);
+    let blank = json!({ "metadata": { "namespace": "anna" }, "spec": {} });
+    let refusals = kind.member_rules.unwrap().find_refusals(&kind, (&blank, &created), &|_, _| false);
+    assert!(refusals.iter().any(|(change, _)| change.setting == "spec.permissions.lanUndecided"));
 }
 
 #[test]

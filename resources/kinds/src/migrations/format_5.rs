@@ -13,6 +13,17 @@ pub(super) fn ask_before_security_updates(namespace: &mut Value) {
     }
 }
 
+/// An App could reach the local network without a permission, unless it had no internet access.
+pub(super) fn keep_lan_access(app: &mut Value) {
+    let Some(spec) = spec_of(app) else { return };
+    if let Value::Object(permissions) = spec.entry("permissions").or_insert_with(|| Map::new().into())
+        && permissions.get("internet") != Some(&Value::Bool(false))
+        && permissions.get("hostNetwork") != Some(&Value::Bool(true))
+    {
+        permissions.insert("lanUndecided".into(), true.into());
+    }
+}
+
 /// A Container's `spec.surroundings` is named `spec.runtimeOptions`.
 pub(super) fn rename_surroundings(container: &mut Value) {
     if let Some(spec) = spec_of(container)
@@ -26,6 +37,13 @@ pub(super) fn rename_surroundings(container: &mut Value) {
 pub(super) fn remove_guests(network: &mut Value) {
     if let Some(spec) = spec_of(network) {
         spec.remove("guests");
+    }
+}
+
+/// An internal Network has `spec.blockLan`, which also keeps it from the machine's own services.
+pub(super) fn block_lan_of_internal(network: &mut Value) {
+    if let Some(spec) = spec_of(network).filter(|spec| spec.get("internal") == Some(&Value::Bool(true))) {
+        spec.insert("blockLan".into(), true.into());
     }
 }
 

@@ -15,6 +15,15 @@ impl Permissions {
     /// One sentence for everything that differs from the sandbox of every app.
     pub fn sentences(&self) -> Vec<Text> {
         let mut sentences = Vec::from_iter(self.host_network.then(host_network_sentence));
+        sentences.extend(self.lan.then(|| {
+            text!(CanReachLan, "The app can connect to devices on your local network and to this server.")
+        }));
+        sentences.extend(self.awaits_lan_decision().then(|| {
+            text!(
+                KeepsLanAccess,
+                "The app keeps its access to your local network until an admin allows or blocks it."
+            )
+        }));
         sentences.extend(self.ports.iter().map(PortGrant::sentence));
         sentences.extend(self.folders.iter().map(FolderGrant::sentence));
         sentences.extend(self.devices.iter().map(DeviceGrant::sentence));

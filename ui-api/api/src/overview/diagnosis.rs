@@ -22,6 +22,9 @@ pub enum Diagnosis {
     /// Hearth accepts connections from any address, as it did before an upgrade, and no admin has reviewed
     /// this setting.
     ReachUndecided,
+    /// Apps have kept their local network access in an upgrade, and no admin has allowed or blocked it. Each fix names its
+    /// app in the parameter `app`.
+    LanUndecided,
     /// The firewall does not restrict ports to the local network.
     PortsUnguarded,
     /// An upgrade of Hearth itself failed.
@@ -76,6 +79,7 @@ impl Diagnosis {
             | Self::ServerPaused
             | Self::NamespacePaused
             | Self::ReachUndecided
+            | Self::LanUndecided
             | Self::PortsUnguarded
             | Self::CheckFailed
             | Self::MachineUnreachable

@@ -7,7 +7,7 @@ use hearth_server::duration;
 use serde_json::{Value, json};
 
 use super::get::hide_details;
-use super::{drift, events};
+use super::{drift, events, lan};
 use crate::client::{ApiObject, Client, as_kind, parse_known};
 use crate::complete;
 use crate::exit::{Exit, Outcome};
@@ -60,6 +60,7 @@ pub(super) async fn run(args: Describe, client: &Client, out: &Output) -> Outcom
         permissions.unwrap_or_default().sentences().iter().map(ToString::to_string).collect(),
         out,
     );
+    section(lan::TITLE, lan::describe(&target, &tree.object), out);
     section("Updates", status_text::details(&target, &tree.object, now), out);
     section("Rejected packages", rejected_packages(&tree.object), out);
     section("Conditions", conditions(&tree.object, causes.clone(), now, out), out);

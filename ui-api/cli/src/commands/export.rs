@@ -7,11 +7,13 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use hearth_charts::yaml;
+use hearth_kinds::permissions::LAN_UNDECIDED;
 use hearth_kinds::{HOUSEHOLD, SYSTEM};
 use hearth_meta::labels::{
     CREATED_BY_SETUP, DECLARED_IN, GIT_SOURCE, KEPT_APPS, NODE, PROXY_REPORT, UNLISTED_FILES_SINCE,
     is_user_request,
 };
+use hearth_meta::overrides::{read_field, write_field};
 use hearth_meta::{KindInfo, Scope};
 use hearth_server::loader::creation_order;
 use hearth_server::object_diff::LAST_APPLIED;
@@ -305,6 +307,8 @@ fn to_manifest(kind: &KindInfo, object: &Value) -> Value {
     }
     let mut written = manifest.clone();
     keep_owned_fields(&mut written["spec"], &fields);
+    // No client owns it, but another server would cut the app off without it.
+    write_field(&mut written, LAN_UNDECIDED, read_field(object, LAN_UNDECIDED).clone());
     // Fall back to all fields if the defaults do not restore what was removed.
     let mut with_defaults = written.clone();
     kind.set_defaults(&mut with_defaults, Some(object));

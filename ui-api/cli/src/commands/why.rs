@@ -17,7 +17,7 @@ use hearth_server::resource::namespace_flag;
 use serde_json::{Value, json};
 
 use super::describe::{differences, differences_title, section, summary_line, time_until};
-use super::{deviations, events};
+use super::{deviations, events, lan};
 use crate::client::{ApiObject, Client, ClientError};
 use crate::complete;
 use crate::exit::{Exit, Failure, Outcome};
@@ -73,6 +73,7 @@ pub(crate) async fn print_reason(object: &[String], client: &Client, out: &Outpu
         cause_tree(&relevant, root, causes, out).iter().for_each(|line| out.line(&format!("  {line}")));
     }
     section(deviations::TITLE, deviations, out);
+    section(lan::TITLE, lan::describe(&target, &object), out);
     print_details(root, steps[0].object, client, out).await?;
     // An update may be why the app fails, or why it does not run the version in its spec.
     if status_text::status_of(&object).update.is_some() {

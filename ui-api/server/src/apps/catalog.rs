@@ -39,7 +39,7 @@ use listing::ListedSource;
 pub(crate) use listing::{CatalogEntry, Entries};
 
 /// Another version of Hearth may convert the same files differently. The last number counts such changes within a version.
-const CONVERTER: &str = concat!(env!("CARGO_PKG_VERSION"), "/3");
+const CONVERTER: &str = concat!(env!("CARGO_PKG_VERSION"), "/4");
 
 /// How long the catalogue stays in memory after a picture was requested.
 const RECENT: Duration = Duration::from_secs(5);

@@ -31,6 +31,7 @@ mod backups;
 pub mod causes;
 mod diagnosis;
 mod fixes;
+mod lan;
 mod left_data;
 mod live;
 pub(crate) mod machines;
@@ -108,6 +109,7 @@ pub fn summarize(objects: &Objects, server: &ServerConditions, caller: &Caller) 
     issues.extend(objects.iter().filter_map(|object| updates::find_issue(object, objects, caller)));
     issues.extend(objects.iter().filter_map(|object| reach::find_issue(object, objects, caller)));
     issues.extend(objects.iter().filter_map(|object| left_data::find_issue(object, objects, caller)));
+    issues.extend(lan::find_issue(objects, caller));
     backups::add_findings(&mut issues, objects, caller);
     let mut issues = merge_consequences(issues);
     issues.iter_mut().for_each(|issue| issue.title = title::of(issue));

@@ -138,6 +138,7 @@ fn finding_of_cause(issue: &Issue) -> Finding {
                 | Diagnosis::NewerDataFound
                 | Diagnosis::ReplacedDataKept
                 | Diagnosis::FilesUnlisted
+                | Diagnosis::LanUndecided
                 | Diagnosis::ApprovalOnMachine
         );
     let is_crash = matches!(issue.reason, Diagnosis::OutOfMemory | Diagnosis::Status(Reason::Restarting));

@@ -135,6 +135,7 @@ fn records_deletion_before_deleting_children() {
 fn record_of_format_4(current: &[u8]) -> Vec<u8> {
     let mut record: serde_json::Value = serde_json::from_slice(current).unwrap();
     record.as_object_mut().unwrap().remove("objectFormat").unwrap();
+    record["spec"]["permissions"].as_object_mut().unwrap().remove("lanUndecided").unwrap();
     record.to_string().replace("runtimeOptions", "surroundings").into_bytes()
 }
 
@@ -149,13 +150,15 @@ fn older_record_is_migrated_without_being_rewritten() {
         child
     };
     let children = arcs(children.iter().map(with_terminal).collect());
-    let current = record(&desired.object, &origin(), &children);
+    let mut app = desired.object.as_ref().clone();
+    app.spec.permissions.lan_undecided = true;
+    let current = record(&app, &origin(), &children);
     let old = record_of_format_4(&current);
     assert!(String::from_utf8_lossy(&old).contains("surroundings"));
     assert_eq!(Record::parse(&old).unwrap().children, Record::parse(&current).unwrap().children);
 
     let saved = Files::from([(RECORD.to_owned(), old.clone())]);
     assert_eq!(prefer_saved(current, Some(&saved)), old);
-    let changed = record(&desired.object, &origin(), &[]);
+    let changed = record(&app, &origin(), &[]);
     assert_eq!(prefer_saved(changed.clone(), Some(&saved)), changed);
 }

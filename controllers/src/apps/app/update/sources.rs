@@ -95,7 +95,8 @@ impl Sources {
             main_service: spec.main_service,
             main_port: spec.main_port,
             values: spec.values,
-            permissions: spec.permissions,
+            // Local network access belongs to no version, so a change of it must not release a held one.
+            permissions: Permissions { lan: false, lan_undecided: false, ..spec.permissions },
             resources: spec.resources,
             health_deadline_seconds: spec.health_deadline_seconds,
             data: spec.data,
@@ -241,6 +242,8 @@ pub(in crate::apps::app) fn still_granted(mut kept: Permissions, now: &Permissio
     kept.capabilities.retain(|kept| now.capabilities.iter().any(|now| now.name == kept.name));
     Permissions {
         internet: now.internet,
+        lan: now.lan || now.host_network && !kept.host_network,
+        lan_undecided: now.lan_undecided,
         ports: kept.ports.into_iter().filter_map(port).collect(),
         folders: kept.folders.into_iter().filter_map(folder).collect(),
         devices: kept.devices,
@@ -256,6 +259,19 @@ mod tests {
     use serde_json::{Value, json};
 
     use super::still_granted;
+
+    #[test]
+    fn earlier_version_has_the_current_lan_access() {
+        let read = |permissions: &Value| serde_json::from_value(permissions.clone()).unwrap();
+        for (kept, now, expected) in [
+            (json!({}), json!({ "lanUndecided": true }), true),
+            (json!({}), json!({ "lan": true }), true),
+            (json!({}), json!({ "hostNetwork": true }), true),
+            (json!({ "lan": true, "lanUndecided": true }), json!({}), false),
+        ] {
+            assert_eq!(still_granted(read(&kept), &read(&now)).reaches_lan(), expected, "{kept} {now}");
+        }
+    }
 
     #[test]
     fn earlier_version_gets_folder_that_replaced_its_own() {

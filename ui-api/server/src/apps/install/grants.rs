@@ -26,6 +26,8 @@ const EVERYBODY: &str = ":everybody";
 const ANY_APP: &str = "*";
 /// The id of the request for the home's mail server.
 pub(super) const MAIL: &str = "mail";
+/// The id of the request for the local network.
+pub(super) const LAN: &str = "lan";
 
 pub(super) struct Grants<'a> {
     decisions: &'a BTreeMap<String, bool>,
@@ -55,6 +57,10 @@ pub(super) fn decide<'a>(
         problems: Vec::new(),
     };
     grants.add_host_network(package);
+    if let Some(request) = &requested.lan {
+        let alone = Permissions { lan: true, ..Permissions::default() };
+        grants.add(LAN.to_owned(), alone, (request.need, &request.reason), None);
+    }
     requested.folders.iter().for_each(|folder| grants.add_folder(folder));
     requested.devices.iter().for_each(|device| grants.add_device(device));
     requested.ports.iter().for_each(|port| grants.add_port(port));
@@ -290,7 +296,8 @@ pub(super) fn keep_reach(grant: &mut Grant, granted: &Permissions, decisions: &B
 }
 
 pub(super) fn extend(permissions: &mut Permissions, granted: &Permissions) {
-    let Permissions { ports, folders, devices, capabilities, apps, host_network, mail, .. } = granted.clone();
+    let Permissions { ports, folders, devices, capabilities, apps, host_network, mail, lan, .. } =
+        granted.clone();
     permissions.ports.extend(ports);
     permissions.folders.extend(folders);
     permissions.devices.extend(devices);
@@ -298,6 +305,7 @@ pub(super) fn extend(permissions: &mut Permissions, granted: &Permissions) {
     permissions.apps.extend(apps);
     permissions.host_network |= host_network;
     permissions.mail |= mail;
+    permissions.lan |= lan;
 }
 
 pub(super) fn port_grant(request: &RequestedPort) -> PortGrant {

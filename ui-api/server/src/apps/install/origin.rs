@@ -79,8 +79,18 @@ pub(super) fn annotations_with_new_tags(source: &Source, installed: &App) -> BTr
 
 /// Identifies each grant. A port stays the same one at another number of the machine.
 pub(super) fn permission_keys(permissions: &Permissions) -> BTreeSet<String> {
-    let Permissions { ports, folders, devices, capabilities, apps, host_network, mail, internet: _ } =
-        permissions;
+    let Permissions {
+        ports,
+        folders,
+        devices,
+        capabilities,
+        apps,
+        host_network,
+        mail,
+        lan,
+        lan_undecided: _,
+        internet: _,
+    } = permissions;
     let ports = ports.iter().map(|port| spec_hash(&(&port.service, port.container_port, port.protocol)));
     ports
         .chain(folders.iter().map(spec_hash))
@@ -88,6 +98,7 @@ pub(super) fn permission_keys(permissions: &Permissions) -> BTreeSet<String> {
         .chain(capabilities.iter().map(spec_hash))
         .chain(apps.iter().map(spec_hash))
         .chain(host_network.then(|| "host-network".to_owned()))
+        .chain(lan.then(|| "lan".to_owned()))
         .chain(mail.then(|| "mail".to_owned()))
         .collect()
 }

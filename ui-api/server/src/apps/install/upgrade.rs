@@ -130,6 +130,11 @@ fn keep_settings(plan: &mut InstallPlan, installed: &App, request: &PlanRequest)
     keep_new_grants(plan, origin.as_ref(), new.permissions.internet);
     // The new version works as before without mail, so that request must not hold up an update.
     plan.grants.retain(|grant| grant.id != grants::MAIL || request.grants.contains_key(grants::MAIL));
+    // Neither does a request for the local network, unless the new version needs access that the app lacks.
+    let had = &installed.spec.permissions;
+    let lacks_lan = |grant: &Grant| grant.need != Need::Optional && had.internet && !had.reaches_lan();
+    plan.grants
+        .retain(|it| it.id != grants::LAN || lacks_lan(it) || request.grants.contains_key(grants::LAN));
     for grant in &mut plan.grants {
         grants::keep_reach(grant, &installed.spec.permissions, &request.grants);
         grant.is_granted &= request.grants.get(&grant.id) == Some(&true);

@@ -7,6 +7,7 @@ use hearth_api::doctor::Check;
 use hearth_engine::store::HistoryRow;
 use hearth_engine::{Key, Object, Query, Store, WriteError, pause};
 use hearth_kinds::app::UpdatePolicy;
+use hearth_kinds::permissions::LAN_UNDECIDED;
 use hearth_kinds::token::ALL_NAMESPACES;
 use hearth_kinds::{App, HOUSEHOLD, Role, Token, User};
 use hearth_meta::labels::{ACCEPTED, PAUSED_UNTIL};
@@ -158,6 +159,8 @@ fn acts_later(object: &Object, setting: &str, now: Timestamp) -> Option<bool> {
     match setting {
         "spec.hooks[].command" => Some(!spec.hooks.is_empty()),
         "spec.updates.policy" => Some(spec.updates.is_some_and(|it| it.policy == UpdatePolicy::Auto)),
+        // A migration has added it to the history, also to the entries of members.
+        LAN_UNDECIDED => Some(false),
         "metadata.ownerReferences" => Some(object.owners().next().is_some()),
         _ => (setting == annotation(PAUSED_UNTIL)).then(|| pause::of_object(object, now).is_some()),
     }

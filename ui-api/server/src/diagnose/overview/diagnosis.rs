@@ -96,6 +96,9 @@ pub(super) fn advice(diagnosis: Diagnosis, cause: Option<&ObjectRef>) -> String 
         Diagnosis::ReachUndecided => {
             "Decide with `hearth set homenetwork/home reach=Home`, or with `reach=Everybody`"
         }
+        Diagnosis::LanUndecided => {
+            "Allow an app with `hearth set APP permissions.lan=true`, or block it with `permissions.lan=false`"
+        }
         Diagnosis::PortsUnguarded => {
             "Check that `iptables -t mangle -S` and `ip6tables -t mangle -S` work as root"
         }

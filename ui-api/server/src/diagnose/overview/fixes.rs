@@ -24,7 +24,7 @@ use serde_json::{Value, json};
 
 use super::causes::{Objects, reason_of};
 use super::diagnosis::memory_limit;
-use super::{left_data, params, ports};
+use super::{lan, left_data, params, ports};
 use crate::apps::update_plan::rollback;
 use crate::jobs::{APP_UPDATE, SYSTEM_UPDATE};
 use crate::resource::{Target, encode};
@@ -54,6 +54,9 @@ impl Situation<'_> {
                 self.set_reach("Home", "AnswerAtHome", "Restrict to local network"),
                 self.set_reach("Everybody", "AnswerEverybody", "Keep open"),
             ],
+            Diagnosis::LanUndecided => {
+                vec![self.set_lan(true, "AllowLan", "Allow"), self.set_lan(false, "BlockLan", "Block")]
+            }
             Diagnosis::UpdateRolledBack | Diagnosis::UpdateBlocked => match self.review_rollback() {
                 Some(fix) => vec![Some(fix)],
                 None => vec![self.continue_update(), self.skip_version()],
@@ -153,6 +156,14 @@ impl Situation<'_> {
     fn set_reach(&self, reach: &str, id: &str, title: &str) -> Option<Fix> {
         let target = allowed(self.caller, "patch", &self.cause.key().reference(), "")?;
         Some(Fix::new(id, title, merge_patch(&target, json!({ "spec": { "reach": reach } }), None)))
+    }
+
+    fn set_lan(&self, lan: bool, id: &str, verb: &str) -> Option<Fix> {
+        let target = allowed(self.caller, "grant", &self.subject.key().reference(), "")?;
+        let action = merge_patch(&target, json!({ "spec": { "permissions": { "lan": lan } } }), None);
+        let app = lan::name_app(self.subject);
+        let fix = Fix::new(id, &format!("{verb} {app}"), action);
+        Some(Fix { params: params([("app", app)]), ..fix })
     }
 
     /// One fix for each copy that the app can use, and one to start without any.

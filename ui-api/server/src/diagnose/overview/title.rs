@@ -31,6 +31,7 @@ pub(super) fn of(issue: &Issue) -> Text {
         D::ReachUndecided | D::PortsUnguarded => {
             text!(TitleOpenToInternet, "The server may be open to the internet")
         }
+        D::LanUndecided => text!(TitleLanUndecided, "Choose which apps can access your local network"),
         D::UpgradeFailed => text!(TitleUpgradeFailed, "The Hearth update failed"),
         D::UpdateRolledBack => {
             text!(TitleUpdateUndone, "The update for {name} failed and was rolled back")
