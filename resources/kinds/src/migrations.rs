@@ -26,6 +26,7 @@ const MIGRATIONS: &[Migration] = &[
     Migration { format: 5, kind: "Container", apply: format_5::rename_surroundings },
     Migration { format: 5, kind: "Network", apply: format_5::remove_guests },
     Migration { format: 5, kind: "Network", apply: format_5::block_lan_of_internal },
+    Migration { format: 5, kind: "Snapshot", apply: format_5::keep_failed_versions_data },
 ];
 
 /// The format in which objects were written. It is the schema version of the store that held them.

@@ -55,7 +55,7 @@ pub struct SnapshotSpec {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub restore_from: Option<String>,
     /// For the data of a failed version: whether clients could connect to that version through a published port or
-    /// the host network. The Snapshot is then kept until you delete it.
+    /// the host network, or whether that is unknown. The Snapshot is then kept until you delete it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub was_reachable: bool,
 }

@@ -47,6 +47,16 @@ pub(super) fn block_lan_of_internal(network: &mut Value) {
     }
 }
 
+/// Whether clients could reach a failed version was not recorded, so its data may contain their work.
+pub(super) fn keep_failed_versions_data(snapshot: &mut Value) {
+    if snapshot["metadata"]["name"].as_str().is_some_and(|name| name.ends_with("-failed"))
+        && snapshot["spec"]["reason"] == "BeforeRollback"
+        && let Some(spec) = spec_of(snapshot)
+    {
+        spec.insert("wasReachable".into(), true.into());
+    }
+}
+
 fn spec_of(object: &mut Value) -> Option<&mut Map<String, Value>> {
     object.get_mut("spec")?.as_object_mut()
 }

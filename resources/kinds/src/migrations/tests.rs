@@ -56,6 +56,18 @@ fn app_keeps_the_lan_access_that_it_had() {
     }
 }
 
+#[test]
+fn old_data_of_a_failed_version_does_not_expire() {
+    let is_kept = |format, name: &str, reason: &str| {
+        let spec = json!({ "app": "diary", "instance": "1", "reason": reason, "revision": "2", "paths": [] });
+        let stored = json!({ "kind": "Snapshot", "metadata": { "name": name }, "spec": spec });
+        serde_json::from_value::<crate::Snapshot>(migrated(format, stored)).unwrap().holds_displaced_work()
+    };
+    assert!(is_kept(ObjectFormat::default(), "diary-1-failed", "BeforeRollback"));
+    assert!(!is_kept(ObjectFormat::default(), "diary-1-before", "BeforeUpdate"));
+    assert!(!is_kept(ObjectFormat::CURRENT, "diary-1-failed", "BeforeRollback"));
+}
+
 /// A joined machine writes its own recovery records, so they can contain anything.
 #[test]
 fn malformed_objects_stay_as_they_are() {

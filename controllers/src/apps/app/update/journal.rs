@@ -88,7 +88,7 @@ pub(in crate::apps::app) struct Transaction {
     pub(super) is_needless: bool,
     pub(super) cancellation: Option<Cancellation>,
     /// Whether clients could connect to the new version before the commit, bypassing the proxy.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    #[serde(default = "assume_reachable")]
     pub(super) was_reachable: bool,
     /// What the new version logged before it failed.
     #[serde(default, skip_serializing_if = "SavedLogs::is_empty")]
@@ -108,6 +108,11 @@ pub(in crate::apps::app) struct Hold {
     pub(super) source: Option<String>,
     pub(super) is_undone: bool,
     pub(super) failures: i32,
+}
+
+/// A journal that doesn't say so cannot rule it out.
+fn assume_reachable() -> bool {
+    true
 }
 
 impl Transaction {
