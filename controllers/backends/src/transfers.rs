@@ -48,6 +48,8 @@ pub enum Lane {
     Restore,
     /// Finding a target away does not interrupt the upload to another one.
     Survey,
+    /// For [`Work::KeptFiles`], which is due at any time after its restore.
+    KeptFiles,
 }
 
 /// It may hold secrets, so it cannot be printed.
@@ -87,6 +89,8 @@ pub enum Work {
     RemoveDownload,
     /// Restores the files that are missing or differ, each in one step. No file that the backup lacks is removed.
     RestoreFiles { from: Saved, into: Destination, selection: Selection, keep_changed_as: Option<String> },
+    /// Measures or deletes the changed files that [`Work::RestoreFiles`] has kept. [`Report::kept`] has those that remain.
+    KeptFiles { set: KeptSet, action: KeptAction },
     /// Gives people their passwords back, if their account exists for the same User and has none.
     /// `restore` is the UID of the Restore, which needs an approval.
     RestorePasswords { from: Saved, restore: String },
@@ -132,6 +136,7 @@ impl Work {
             Self::Exchange { .. } => "exchange",
             Self::RemoveDownload => "remove-download",
             Self::RestoreFiles { .. } => "restore-files",
+            Self::KeptFiles { .. } => "kept-files",
             Self::RestorePasswords { .. } => "restore-passwords",
             Self::RestoreVpnKey { .. } => "restore-vpn-key",
             Self::RestoreGitKeys { .. } => "restore-git-keys",
@@ -165,8 +170,39 @@ impl Work {
             | Self::Exchange { .. }
             | Self::AcceptDownload { .. }
             | Self::AcceptFiles { .. }
+            | Self::KeptFiles { .. }
             | Self::RemoveDownload => None,
         }
+    }
+}
+
+/// The files that a restore with this destination, selection and mark has kept.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct KeptSet {
+    pub within: Destination,
+    pub selection: Selection,
+    pub mark: String,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum KeptAction {
+    Measure,
+    /// Spares the files that somebody has edited after this Unix time.
+    Discard {
+        unchanged_since: i64,
+    },
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct KeptSize {
+    pub files: u64,
+    pub bytes: u64,
+}
+
+impl KeptSize {
+    pub fn add(&mut self, other: Self) {
+        (self.files, self.bytes) =
+            (self.files.saturating_add(other.files), self.bytes.saturating_add(other.bytes));
     }
 }
 
@@ -345,6 +381,9 @@ pub struct Report {
     pub absent_paths: usize,
     /// How many changed files were kept beside the restored ones.
     pub kept_files: u64,
+    /// All kept files with the same mark, including those of an interrupted attempt.
+    #[serde(default)]
+    pub kept: KeptSize,
     pub description: Option<String>,
     #[serde(default)]
     pub changes: Option<FileChanges>,

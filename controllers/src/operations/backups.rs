@@ -69,6 +69,7 @@ struct Home {
     machines: Arc<dyn Machines>,
     naming: Naming,
     sealed: Arc<Mutex<Option<relay::Sealed>>>,
+    kept_files_turn: Arc<futures::lock::Mutex<()>>,
     files: Arc<dyn HomeFiles>,
 }
 
@@ -86,6 +87,7 @@ pub fn add_controllers(
         machines,
         naming,
         sealed: Arc::default(),
+        kept_files_turn: Arc::default(),
         files,
     };
     engine.add(target::TargetController::new(home.clone(), time_zone));

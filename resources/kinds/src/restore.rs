@@ -1,15 +1,18 @@
 //! `Restore`: one request to get files, an app or the whole home back from a backup.
 
+use hearth_meta::labels::{ACCEPTED, DISCARD_KEPT_FILES};
 use hearth_meta::name::{check_dns_label, check_slug};
 use hearth_meta::{CommonStatus, HasCommonStatus, Problem};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::backup::{Item, Run};
+use crate::backup::{Item, KeptFiles, Run};
 use crate::kind::{Kind, Locality, Placement, Rights};
 
 pub const MAX_PATHS: usize = 1000;
+/// Precedes the date in the name of a changed file that a restore has kept.
+pub const KEPT_MARK: &str = "before-restore-";
 /// Annotation on the Namespace `system`: the [`ChecklistRecord`] as JSON, until the checklist is dismissed.
 pub const CHECKLIST: &str = "hearth.dev/restore-checklist";
 
@@ -66,8 +69,7 @@ pub struct RestoreSpec {
     /// What to restore, such as `app/immich` or `folder/photos`. `home` restores everything in a backup that
     /// this machine does not have, including users and their passwords.
     pub item: String,
-    /// Restores only these files and directories, relative to the folder or to the app's data. The app keeps
-    /// running.
+    /// Restores only these files and directories, relative to the folder or to the app's data.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub paths: Vec<String>,
     /// Name of a new App to create alongside the original. The copy gets the `State` data, but no internet
@@ -147,6 +149,24 @@ pub fn lossy_name(name: &[u8]) -> String {
 impl RestoreSpec {
     pub fn is_whole_home(&self) -> bool {
         self.item == "home" && !self.test
+    }
+}
+
+impl Restore {
+    /// The changed files that it has kept, once it has finished.
+    pub fn kept_files(&self) -> Option<&KeptFiles> {
+        self.status.as_ref().filter(|status| status.run.is_finished())?.run.kept_files.as_ref()
+    }
+
+    pub fn discards_kept_files(&self) -> bool {
+        let value = self.metadata.annotations.as_ref().and_then(|all| all.get(DISCARD_KEPT_FILES));
+        value.is_some_and(|value| value == "true")
+    }
+
+    /// Whether it has kept files that an admin has neither discarded nor chosen to keep.
+    pub fn awaits_decision(&self) -> bool {
+        let is_accepted = self.metadata.annotations.as_ref().is_some_and(|all| all.contains_key(ACCEPTED));
+        self.kept_files().is_some() && (!is_accepted || self.discards_kept_files())
     }
 }
 

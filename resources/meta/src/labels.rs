@@ -104,10 +104,13 @@ pub const DISPLAY_NAME: &str = "hearth.dev/display-name";
 pub const FIRST_STEPS_DONE: &str = "hearth.dev/first-steps-done";
 /// Annotation on a BackupTarget: IDs of the findings in its status that an admin has accepted, separated by commas. On an
 /// object that members may write, any new value agrees to the settings that they have made. On a Folder it dismisses the
-/// warning about left-behind files, and on a Snapshot of surviving data it lets the Snapshot expire.
+/// warning about left-behind files, and on a Snapshot of surviving data it lets the Snapshot expire. On a Restore it ends the
+/// reminder of its kept files.
 pub const ACCEPTED: &str = "hearth.dev/accepted";
 /// Annotation on an App: the names of the Snapshots that a user has chosen to keep, separated by commas. It ends their reminders.
 pub const KEEP_SNAPSHOTS: &str = "hearth.dev/keep-snapshots";
+/// Annotation on a Restore: `true` deletes the changed files that it has kept.
+pub const DISCARD_KEPT_FILES: &str = "hearth.dev/discard-kept-files";
 /// Annotation on an App whose `State` data was rolled back or restored: the time of that data, which lists no newer files.
 /// An admin removes it to dismiss the issue about those files.
 pub const UNLISTED_FILES_SINCE: &str = "hearth.dev/unlisted-files-since";

@@ -67,6 +67,10 @@ pub(super) async fn check_transfers(agent: &Agent, request: &TransfersRequest) -
         | Work::RestoreFiles { into: Destination::DataDir(data_dir), .. } => {
             check_instance(&data_dir.instance)
         }
+        Work::KeptFiles { set, .. } => match &set.within {
+            Destination::Folder(folder) => check_folder(agent, folder).await,
+            Destination::DataDir(data_dir) => check_instance(&data_dir.instance),
+        },
         Work::Freeze { instance, .. } if instance == proxy::INSTANCE => {
             Err(BackendError::Rejected("the proxy is never frozen".into()))
         }

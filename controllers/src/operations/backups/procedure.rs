@@ -52,6 +52,14 @@ pub(super) trait Procedure: Send + Sync + 'static {
     }
     /// Does the work of one phase, and notes the next one in the run or in its current item.
     async fn advance(&self, object: &Self::Kind, phase: &mut Phase<'_>) -> Result<(), Halt>;
+    /// What is due after the run has finished, in the imperative.
+    fn describe_follow_up(&self, _object: &Self::Kind, _run: &Run) -> Option<Text> {
+        None
+    }
+    /// Does that work, and notes the result in the run.
+    async fn follow_up(&self, _object: &Self::Kind, _phase: &mut Phase<'_>) -> Result<(), Halt> {
+        Ok(())
+    }
     /// Removes what a run that was deleted has left.
     async fn abandon(&self, object: &Self::Kind, phase: &mut Phase<'_>) -> Result<(), Halt>;
 }
@@ -66,6 +74,7 @@ pub(super) struct RunOperation<P> {
 pub(super) struct RunObservation {
     wait: Option<Wait>,
     settings: String,
+    follow_up: Option<Text>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -75,6 +84,7 @@ pub(super) enum RunStep {
         description: Text,
         run_hash: String,
     },
+    FollowUp(Text),
     Abandon,
 }
 
@@ -112,6 +122,15 @@ impl<P: Procedure> RunOperation<P> {
             context,
         };
         let result = match step {
+            RunStep::FollowUp(_) => {
+                return match self.procedure.follow_up(&desired.object, &mut phase).await {
+                    Ok(()) => Ok(phase.run),
+                    Err(Halt::Retry(error)) => Err(error),
+                    Err(Halt::Failed(message) | Halt::TargetFailed(message)) => {
+                        Err(StepError::new(Reason::StepFailed, message))
+                    }
+                };
+            }
             RunStep::Abandon => match self.procedure.abandon(&desired.object, &mut phase).await {
                 Err(Halt::Retry(error)) => Err(Halt::Retry(error)),
                 _ => {
@@ -246,7 +265,8 @@ impl<P: Procedure> Operation for RunOperation<P> {
         if wait.is_none() && run.phase == RunPhase::Pending {
             wait = wait_for_installation(self.procedure.home(), desired).await;
         }
-        Ok(RunObservation { wait, settings: self.procedure.settings(&desired.object) })
+        let follow_up = self.procedure.describe_follow_up(&desired.object, &run);
+        Ok(RunObservation { wait, settings: self.procedure.settings(&desired.object), follow_up })
     }
 
     fn is_absent(desired: &Desired<P::Kind>) -> bool {
@@ -255,6 +275,9 @@ impl<P: Procedure> Operation for RunOperation<P> {
 
     fn plan(desired: &Desired<P::Kind>, observed: &RunObservation) -> Plan<RunStep> {
         let run = load_run::<P>(desired);
+        if let Some(description) = observed.follow_up.clone().filter(|_| !desired.deleting) {
+            return Plan::steps(vec![RunStep::FollowUp(description)]);
+        }
         // Half of an exchange belongs to neither version, so it is completed even after a deletion.
         let is_replacing =
             observed.wait.is_none() && run.current().is_some_and(|(_, it)| it.phase == ItemPhase::Replacing);
@@ -282,13 +305,15 @@ impl<P: Procedure> Operation for RunOperation<P> {
         Ok(Some(P::status(self.run_phase(step, desired, context).await?)))
     }
 
-    fn result_event(_: &StatusOf<Self>, next: &StatusOf<Self>) -> (&'static str, Text) {
+    fn result_event(before: &StatusOf<Self>, next: &StatusOf<Self>) -> (&'static str, Text) {
         let run = P::run_of(next);
         match (run.phase, run.problem()) {
-            (RunPhase::Succeeded, _) => {
+            (RunPhase::Succeeded, _) if P::run_of(before).finished_at.is_none() => {
                 ("Succeeded", text!(RunCompleted, "Completed {count} items", count = run.items.len()))
             }
-            (RunPhase::Failed, Some(problem)) => ("Failed", text!(RunFailed, "Failed: {problem}")),
+            (RunPhase::Failed, Some(problem)) if P::run_of(before).finished_at.is_none() => {
+                ("Failed", text!(RunFailed, "Failed: {problem}"))
+            }
             _ => ("Recorded", text!(ProgressRecorded, "Recorded progress")),
         }
     }
@@ -310,14 +335,14 @@ pub(super) fn write_options() -> WriteOptions {
 impl Step for RunStep {
     fn description(&self) -> Text {
         match self {
-            Self::Advance { description, .. } => description.clone(),
+            Self::Advance { description, .. } | Self::FollowUp(description) => description.clone(),
             Self::Abandon => text!(AbandonRun, "Cancel unfinished tasks"),
         }
     }
 
     fn event(&self) -> (&'static str, Text) {
         match self {
-            Self::Advance { description, .. } => {
+            Self::Advance { description, .. } | Self::FollowUp(description) => {
                 ("PhaseEnded", text!(RunPhaseEnded, "Finished phase \"{description}\""))
             }
             Self::Abandon => ("Cancelled", text!(RunAbandoned, "Canceled unfinished tasks")),

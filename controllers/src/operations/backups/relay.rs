@@ -121,8 +121,8 @@ impl Relay<'_> {
                 let accept = Work::AcceptFiles { into, keep_changed_as, selection: selection.clone() };
                 let fetched = self.on_first(Work::FetchFiles { from, owner, path, selection }).await?;
                 match (fetched, self.deliver(instance, accept).await?) {
-                    (Transfer::Done(report), Transfer::Done(Report { kept_files, .. })) => {
-                        Ok(Transfer::Done(Report { kept_files, ..report }))
+                    (Transfer::Done(report), Transfer::Done(Report { kept_files, kept, .. })) => {
+                        Ok(Transfer::Done(Report { kept_files, kept, ..report }))
                     }
                     _ => Ok(Transfer::CopyLost),
                 }

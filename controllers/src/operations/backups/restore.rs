@@ -2,7 +2,7 @@
 //!
 //! - **Reads** the repository, and the objects that it restores into.
 //! - **Triggered by** its own status, by other runs and by the App that it waits for.
-//! - **Never** removes a file, and changes an app only once its State is complete on the disk; see [`app`].
+//! - **Never** removes a file, except [`kept_files`] on request. It changes an app only once its State is complete on the disk; see [`app`].
 //! - **Waits** for the disks and folders of a whole home; see [`parking`].
 //! - **When an item fails** the others go on. A restore of the home can be repeated: it adds what is still missing.
 
@@ -34,6 +34,7 @@ mod copy;
 mod exchange;
 mod files;
 mod first_backup;
+mod kept_files;
 mod lost_disks;
 mod machine;
 mod parking;
@@ -163,6 +164,14 @@ impl Procedure for RestoreProcedure {
             phase,
         )
         .await
+    }
+
+    fn describe_follow_up(&self, restore: &Restore, run: &Run) -> Option<Text> {
+        kept_files::describe_due(&self.0.store, restore, run)
+    }
+
+    async fn follow_up(&self, restore: &Restore, phase: &mut Phase<'_>) -> Result<(), Halt> {
+        kept_files::settle(restore, phase).await
     }
 
     async fn abandon(&self, restore: &Restore, phase: &mut Phase<'_>) -> Result<(), Halt> {

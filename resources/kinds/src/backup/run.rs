@@ -51,6 +51,28 @@ pub struct Run {
     /// For a Backup: whether old backups were removed afterwards. Absent if that was not attempted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pruning: Option<PruningResult>,
+    /// For a Restore: the changed files that it kept next to the restored ones. To delete them, set the annotation
+    /// `hearth.dev/discard-kept-files` to `true`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub kept_files: Option<KeptFiles>,
+}
+
+/// The files that had changed since the backup, and were kept with `before-restore` and the date in their names.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct KeptFiles {
+    /// UID of the App or Folder that contains them.
+    pub owner: String,
+    /// For an App: the data directories that contain them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub directories: Vec<String>,
+    /// Number of files.
+    pub files: i64,
+    /// Their size, in bytes.
+    pub bytes: i64,
+    /// Whether they have been kept for 7 days, so that Hearth reminds you of them.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub reminder_due: bool,
 }
 
 /// The result of removing old backups.

@@ -39,6 +39,8 @@ pub enum Diagnosis {
     NewerDataFound,
     /// Data that a rollback or restore replaced has been kept for 7 days. The parameter `snapshot` names its Snapshot.
     ReplacedDataKept,
+    /// Changed files that a restore replaced have been kept for 7 days. The parameter `restore` names that Restore.
+    ReplacedFilesKept,
     /// An app's database was rolled back or restored, and does not list newer files. The parameter `path` says where they are.
     FilesUnlisted,
     /// A check of the machine found the issue. The parameter `check` names the check.
@@ -69,6 +71,7 @@ impl Diagnosis {
             | Self::FilesLeftBehind
             | Self::NewerDataFound
             | Self::ReplacedDataKept
+            | Self::ReplacedFilesKept
             | Self::FilesUnlisted
             | Self::ApprovalOnMachine => false,
             Self::DockerUnavailable

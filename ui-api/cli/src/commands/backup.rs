@@ -13,6 +13,7 @@ use crate::resource::{Target, is_bare_name};
 mod accept;
 mod add;
 mod checklist;
+mod discard;
 mod drive;
 mod include;
 mod key;
@@ -60,6 +61,7 @@ enum BackupCommand {
     Accept(accept::Accept),
     Show(show::Show),
     Restore(restore::Restore),
+    Discard(discard::Discard),
     Checklist(checklist::Checklist),
     GiveUp(restore::GiveUp),
     Offer(space::Offer),
@@ -93,6 +95,7 @@ where
         BackupCommand::Accept(args) => accept::run(args, &connect().await?, out).await,
         BackupCommand::Show(args) => show::run(args, &patient(connect().await?), out).await,
         BackupCommand::Restore(args) => restore::run(args, &patient(connect().await?), out).await,
+        BackupCommand::Discard(args) => discard::run(args, &connect().await?, out).await,
         BackupCommand::Checklist(args) => checklist::run(args, &connect().await?, out).await,
         BackupCommand::GiveUp(args) => restore::give_up(args, &connect().await?, out).await,
     }

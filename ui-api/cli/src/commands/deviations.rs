@@ -113,6 +113,7 @@ fn concerns(issue: &Issue, object: &ObjectRef) -> bool {
         | Diagnosis::CheckFailed
         | Diagnosis::FilesLeftBehind
         | Diagnosis::ReplacedDataKept
+        | Diagnosis::ReplacedFilesKept
         | Diagnosis::FilesUnlisted
         | Diagnosis::NewerDataFound => false,
         Diagnosis::ServerPaused | Diagnosis::Status(Reason::ObserveOnly) => true,

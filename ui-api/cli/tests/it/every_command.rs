@@ -58,6 +58,7 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("backup accept", "/items"),
     ("backup show latest photos", "/entries"),
     ("backup restore photos --dry-run", "/backup"),
+    ("backup discard --dry-run", "/items"),
     ("backup checklist", "/tasks"),
     ("backup give-up photos", "/item"),
     ("configuration save DIR/store.tar", "/manifest/lineage"),

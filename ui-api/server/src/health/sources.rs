@@ -137,6 +137,7 @@ fn finding_of_cause(issue: &Issue) -> Finding {
                 | Diagnosis::FilesLeftBehind
                 | Diagnosis::NewerDataFound
                 | Diagnosis::ReplacedDataKept
+                | Diagnosis::ReplacedFilesKept
                 | Diagnosis::FilesUnlisted
                 | Diagnosis::LanUndecided
                 | Diagnosis::ApprovalOnMachine

@@ -5,7 +5,7 @@ use hearth_backends::repositories::Target;
 use hearth_backends::saved_item::{ItemLabel, SavedItem};
 use hearth_backends::snapshots::CopyProgress;
 use hearth_backends::transfers::{
-    Destination, FreezeReport, Lane, Report, Saved, Selection, Source, Transfer, Work,
+    Destination, FreezeReport, KeptAction, KeptSize, Lane, Report, Saved, Selection, Source, Transfer, Work,
 };
 use hearth_backends::{BackendError, Op, Transfers};
 use hearth_meta::Text;
@@ -113,6 +113,7 @@ fn execute(state: &mut State, work: &Work) -> Result<Transfer, BackendError> {
                 select(state, from, into.data_dir().map_or("", |it| &it.path), selection, &mut report)?;
             report.kept_files = merge(state, saved, into, selection, keep_changed_as.as_deref())?;
         }
+        Work::KeptFiles { set, action } => report.kept = visit_kept(state, &set.within, &set.mark, *action),
         Work::Fetch { from, paths } => state.backups.relayed = Some(read(state, from, paths)?),
         Work::FetchFiles { from, owner, path, selection } => {
             let saved = select(state, from, path, selection, &mut report)?;
@@ -139,7 +140,36 @@ fn execute(state: &mut State, work: &Work) -> Result<Transfer, BackendError> {
             }
         }
     }
+    if let Work::RestoreFiles { into, keep_changed_as: Some(mark), .. }
+    | Work::AcceptFiles { into, keep_changed_as: Some(mark), .. } = work
+        && report.kept_files > 0
+    {
+        report.kept = visit_kept(state, into, mark, KeptAction::Measure);
+    }
     Ok(Transfer::Done(report))
+}
+
+fn visit_kept(state: &mut State, within: &Destination, mark: &str, action: KeptAction) -> KeptSize {
+    let mut size = KeptSize::default();
+    let mut stays = |is_inside: bool, name: &str, bytes: usize| {
+        let is_kept = is_inside && name.ends_with(mark);
+        if is_kept && action == KeptAction::Measure {
+            size.add(KeptSize { files: 1, bytes: bytes as u64 });
+        }
+        !is_kept || action == KeptAction::Measure
+    };
+    match within {
+        Destination::Folder(folder) => {
+            let top = format!("{}/", state.disk.shared.path_of(folder, ""));
+            state.disk.shared.files.retain(|path, text| stays(path.starts_with(&top), path, text.len()));
+        }
+        Destination::DataDir(data_dir) => {
+            if let Some(Node::Directory { files, .. }) = state.disk.find_mut(data_dir) {
+                files.retain(|name, text| stays(true, name, text.len()));
+            }
+        }
+    }
+    size
 }
 
 fn relay_files(

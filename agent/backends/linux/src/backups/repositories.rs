@@ -8,6 +8,7 @@
 //! - `keys` is what the machine remembers of a target, `target` reaches it, and `disks` finds disks.
 //! - `creation` makes a new repository, and `hardware` records what holds one.
 //! - `catalog` reads a repository, `upload` adds to it, and `download`, `batches` and `merge` restore from it.
+//! - `kept_files` measures and discards the changed files that a restore has kept.
 //! - `footprint` measures an upload. `outline` finds a restore's `hard_links` and its `demand`, which `space` checks.
 //! - `record` is what the machine knows about the backups. `survey` keeps it current with an `inventory`, and prunes.
 //! - `listings` returns long lists in pages, and `caches` removes the caches that restic leaves behind.
@@ -51,6 +52,7 @@ mod footprint;
 mod hard_links;
 mod hardware;
 mod inventory;
+mod kept_files;
 pub(crate) mod keys;
 mod listings;
 mod lossy_names;
@@ -390,6 +392,7 @@ impl Machine {
                 .and(self.remove_staging())
                 .and(self.remove_description())
                 .and(self.remove_relayed())?,
+            Work::KeptFiles { set, action } => report.kept = self.visit_kept(set, *action, job)?,
             Work::AcceptDownload { id, paths } => self.accept_download(id, paths, job)?,
             Work::AcceptFiles { into, keep_changed_as, selection } => {
                 report = self.accept_files(into, selection, keep_changed_as.as_deref(), job)?

@@ -181,6 +181,14 @@ async fn transfers_reach_only_approved_directories() {
             keep_changed_as: None,
             selection: Selection::All,
         },
+        Work::KeptFiles {
+            set: hearth_backends::transfers::KeptSet {
+                within: Destination::Folder(folder.clone()),
+                selection: Selection::All,
+                mark: "before-restore-2030-01-01".into(),
+            },
+            action: hearth_backends::transfers::KeptAction::Discard { unchanged_since: i64::MAX },
+        },
         Work::AcceptDownload { id: id.clone(), paths: Vec::new() },
         Work::Fetch { from: Saved { target: target("/mnt/other"), ..saved() }, paths: Vec::new() },
         Work::RestoreFiles {

@@ -14,7 +14,7 @@ use hearth_kinds::{Folder, HOUSEHOLD, Restore};
 use hearth_meta::node::node_of;
 use hearth_meta::{Summary, Text, text};
 
-use super::{lost_disks, storage};
+use super::{kept_files, lost_disks, storage};
 use crate::operations::backups::backup::item_of;
 use crate::operations::backups::description::{Description, portable};
 use crate::operations::backups::joined::node_of_item;
@@ -231,10 +231,10 @@ pub(super) async fn restore_into(
     (restore, from): (&Restore, Saved),
     phase: &mut Phase<'_>,
 ) -> Result<(), Halt> {
-    let day = phase.run.started_at.as_ref().map_or(phase.now(), |time| time.0).strftime("%Y-%m-%d");
     let keep_changed_as =
-        (restore.spec.changed_files == ChangedFiles::Keep).then(|| format!("before-restore-{day}"));
-    let report = phase.complete(Work::RestoreFiles { from, into, selection, keep_changed_as }).await;
+        (restore.spec.changed_files == ChangedFiles::Keep).then(|| kept_files::mark(&phase.run, phase.now()));
+    let report =
+        phase.complete(Work::RestoreFiles { from, into: into.clone(), selection, keep_changed_as }).await;
     let report = report.inspect_err(|_| phase.run.not_found = false)?;
     if !report.unreadable.is_empty() {
         let is_first = phase.item.left_out.is_empty();
@@ -244,7 +244,8 @@ pub(super) async fn restore_into(
     }
     phase.item.left_out.extend(report.unreadable.iter().map(Text::detail));
     phase.item.left_out.truncate(20);
-    if report.kept_files > 0 {
+    kept_files::record(restore, &into, report.kept, phase);
+    if report.kept_files > 0 || report.kept.files > 0 {
         phase.item.message = Some(text!(
             ChangedFilesKept,
             "Files changed since the backup were kept, with \"before-restore\" in their names"

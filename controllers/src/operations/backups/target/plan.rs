@@ -99,7 +99,11 @@ pub(super) fn plan(
     let is_person_waiting = restores.iter().any(|it| is_running(it) && !it.is_routine);
     let interrupted = restores.iter().filter(|it| is_person_waiting && is_running(it) && it.is_routine);
     let superseded = restores.iter().filter(|it| observed.superseded.contains(&it.key));
-    let obsolete = outdated(&backups, desired.now).chain(outdated(&restores, desired.now));
+    let awaits_decision = |run: &RunObject| {
+        observed.restores.iter().any(|it| it.name() == run.key.name && it.awaits_decision())
+    };
+    let obsolete = outdated(&backups, desired.now)
+        .chain(outdated(&restores, desired.now).filter(|it| !awaits_decision(it)));
     let obsolete = obsolete.chain(interrupted).chain(superseded);
     let obsolete = Vec::from_iter(obsolete.filter(|it| !it.is_terminating).map(|it| it.key.clone()));
     if !obsolete.is_empty() {

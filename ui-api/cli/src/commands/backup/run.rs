@@ -150,6 +150,9 @@ fn conclude(run: &Run, kind: &str, name: &str, out: &Output) -> Outcome {
         .map(ToString::to_string)
         .chain(of_items)
         .for_each(|what| out.note(&format!("skipped {what}")));
+    if let Some(kept) = run.kept_files.as_ref().map(super::discard::describe) {
+        out.note(&format!("kept {kept}; to free that space, run `hearth backup discard {name}`"));
+    }
     run.warning.iter().for_each(|warning| out.note(&format!("warning: {warning}")));
     let problem = match (run.problem(), run.items.iter().find(|item| item.phase == ItemPhase::NotStarted)) {
         (Some(problem), _) => format!("the {kind} failed: {problem}"),

@@ -124,6 +124,10 @@ pub(super) fn advice(diagnosis: Diagnosis, cause: Option<&ObjectRef>) -> String 
             "Return to that data with `hearth rollback KIND/NAME --to SNAPSHOT`, discard it with `hearth delete \
              snapshot/SNAPSHOT`, or keep it with `hearth set KIND/NAME 'metadata.annotations[hearth.dev/keep-snapshots]=ANSWER'`"
         }
+        Diagnosis::ReplacedFilesKept => {
+            "Discard them with `hearth backup discard ANSWER`, or keep them with `hearth set restore/ANSWER \
+             'metadata.annotations[hearth.dev/accepted]=keep'`"
+        }
         Diagnosis::FilesUnlisted => {
             "ANSWER Then dismiss this issue with `hearth set KIND/NAME 'metadata.annotations[hearth.dev/unlisted-files-since]-'`"
         }

@@ -66,6 +66,7 @@ impl Situation<'_> {
                 vec![self.use_found_data(), self.accept("true", "KeepRestoredData", "Keep restored data")]
             }
             Diagnosis::ReplacedDataKept => vec![self.review_snapshots(), self.keep_snapshot()],
+            Diagnosis::ReplacedFilesKept => vec![self.accept("keep", "KeepFiles", "Keep")],
             Diagnosis::FilesUnlisted => vec![self.dismiss_unlisted_files()],
             Diagnosis::DockerUnavailable
             | Diagnosis::NamesUnavailable

@@ -1,8 +1,9 @@
 //! Data that a change has left unused. Its Folder or App is Ready, so no chain of causes leads here.
 
 use hearth_api::overview::{Diagnosis, Issue, Link};
+use hearth_backends::snapshots::rounded_up;
 use hearth_engine::Object;
-use hearth_kinds::{Folder, HOUSEHOLD, Snapshot};
+use hearth_kinds::{Folder, HOUSEHOLD, Restore, Snapshot};
 use hearth_meta::labels::KEEP_SNAPSHOTS;
 use hearth_meta::text::ErrorText;
 use hearth_meta::{ObjectRef, Text, text};
@@ -21,10 +22,15 @@ pub(super) fn find_issue(object: &Object, objects: &Objects, caller: &Caller) ->
         "Folder" => describe_former_paths(object.read::<Folder>().ok()?, objects)?,
         "Snapshot" => describe_found_data(object.read::<Snapshot>().ok()?)
             .or_else(|| describe_replaced_data(object, objects))?,
+        "Restore" => describe_kept_files(object.read::<Restore>().ok()?)?,
         "App" => describe_unlisted_files(object, objects)?,
         _ => return None,
     };
-    let subject = if object.is::<Snapshot>() { objects.top_owner(object) } else { object };
+    let subject = match object.status_of::<Restore>().and_then(|status| status.run.kept_files.as_ref()) {
+        Some(kept) => objects.iter().find(|it| it.uid() == kept.owner)?,
+        None if object.is::<Snapshot>() => objects.top_owner(object),
+        None => object,
+    };
     let in_namespace = Target::from_reference(&object.key().reference())?.namespace_flag(HOUSEHOLD);
     let advice = diagnosis::advice(reason, Some(&subject.key().reference()))
         .replace("snapshot/SNAPSHOT", &format!("snapshot/SNAPSHOT{in_namespace}"))
@@ -94,6 +100,21 @@ fn describe_replaced_data(object: &Object, objects: &Objects) -> Option<Descript
         ("snapshot", name.to_owned()),
         list_kept_with(object, objects),
     ))
+}
+
+/// The one reminder of the changed files that a restore has kept.
+fn describe_kept_files(restore: &Restore) -> Option<Description> {
+    let is_open = restore.awaits_decision() && !restore.discards_kept_files();
+    let kept = restore.kept_files().filter(|kept| kept.reminder_due && is_open)?;
+    let name = restore.metadata.name.clone()?;
+    let message = text!(
+        ReplacedFilesKept,
+        "The restore on {day} kept {size} of changed files, with \"before-restore\" in their names. They stay until you \
+         discard them",
+        size = rounded_up(kept.bytes.unsigned_abs()),
+        day = restore.status.as_ref()?.run.started_at.as_ref()?.0.strftime("%Y-%m-%d").to_string()
+    );
+    Some((Diagnosis::ReplacedFilesKept, message, ("restore", name.clone()), name))
 }
 
 fn list_kept(app: &Object) -> impl Iterator<Item = &str> {

@@ -41,7 +41,7 @@ pub(super) fn of(issue: &Issue) -> Text {
             text!(TitleFilesLeftBehind, "Files from {name} are still in its previous directory")
         }
         D::NewerDataFound => text!(TitleNewerDataFound, "{name} may have newer data than its backup"),
-        D::ReplacedDataKept => title_of_replaced_data(&name),
+        D::ReplacedDataKept | D::ReplacedFilesKept => title_of_replaced_data(&name),
         D::FilesUnlisted => text!(TitleFilesUnlisted, "{name} may have files that it no longer lists"),
         D::Status(Reason::AgentUnavailable | Reason::AgentRefused) => {
             text!(TitleAgentAway, "Hearth cannot make changes to the machine")

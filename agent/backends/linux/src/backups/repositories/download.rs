@@ -15,6 +15,7 @@ use super::batches::{Batches, State};
 use super::catalog::{self, data_of};
 use super::damaged_files::remove_damaged;
 use super::diagnosis::{Failure, shorten};
+use super::kept_files;
 use super::keys::TargetFiles;
 use super::lossy_names::pattern;
 use super::merge::make_harmless;
@@ -176,7 +177,9 @@ impl Machine {
     ) -> Result<Report, Failure> {
         let live = self.open_existing(&BackupTree::Live(into.clone()))?;
         let path = into.data_dir().map_or("", |data_dir| &data_dir.path);
-        self.restore_selection(restic, (snapshot, path), (&live, None), selection, keep_changed_as)
+        let report =
+            self.restore_selection(restic, (snapshot, path), (&live, None), selection, keep_changed_as)?;
+        Ok(Report { kept: kept_files::measure(&live, keep_changed_as, selection, restic.job), ..report })
     }
 
     /// The kept copy takes the place of the live files, which are on another machine.

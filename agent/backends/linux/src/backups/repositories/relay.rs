@@ -176,6 +176,7 @@ impl Machine {
         let merge = Merge { keep_changed_as, selection, room: &self.find_room(into)?, job };
         let kept_files = merge.run(&received, into)?;
         self.remove_relayed()?;
-        Ok(Report { kept_files, ..Report::default() })
+        let kept = super::kept_files::measure(into, keep_changed_as, selection, job);
+        Ok(Report { kept_files, kept, ..Report::default() })
     }
 }

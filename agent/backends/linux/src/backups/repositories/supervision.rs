@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 use hearth_backends::BackendError;
 use hearth_backends::folders::FolderRef;
 use hearth_backends::repositories::Target;
-use hearth_backends::transfers::{Destination, Source, Work};
+use hearth_backends::transfers::{Destination, KeptSet, Source, Work};
 use hearth_kinds::paths::mount_point;
 use hearth_meta::text;
 use hearth_trees::job::Job;
@@ -107,6 +107,7 @@ impl Machine {
         let folder = match work {
             Work::Upload { source: Source::Folder { folder, .. }, .. }
             | Work::RestoreFiles { into: Destination::Folder(folder), .. }
+            | Work::KeptFiles { set: KeptSet { within: Destination::Folder(folder), .. }, .. }
             | Work::AcceptFiles { into: Destination::Folder(folder), .. } => {
                 self.find_network_folder(folder)?
             }
