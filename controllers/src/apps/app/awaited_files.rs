@@ -1,20 +1,22 @@
 //! Keeps an app stopped while its own files, or a Folder that it uses, are not completely restored.
 //!
-//! Many apps take a missing file for a deleted one, and drop it from their library or from other devices.
+//! Many apps take a missing file for a deleted one, and drop it from their library or from other devices. An app
+//! with a repair also stops while a Restore adds files to data that is in use.
 
 use std::sync::Arc;
 
 use hearth_engine::controller::{Plan, Wait, Watch};
 use hearth_engine::{Key, Object, Query, Store};
-use hearth_kinds::backup::Item;
+use hearth_kinds::backup::{Item, ItemPhase};
 use hearth_kinds::paths::split_reference;
 use hearth_kinds::{App, Folder, Restore};
 use hearth_meta::labels::AWAITS_FILES;
 use hearth_meta::{Reason, text};
 
+use super::repair::may_have_repairs;
 use super::step::AppStep;
 use crate::storage::folder::find_folder;
-use crate::support::runs::{run_of, unfinished};
+use crate::support::runs::{current_item, run_of, unfinished};
 
 /// Annotation on a Folder, with the name of the lost machine.
 pub(crate) const RECOVERING_FROM: &str = "hearth.dev/recovering-from";
@@ -76,31 +78,62 @@ fn list_folders(store: &Store, app: &App) -> Vec<Arc<Object>> {
 
 fn list_awaited(store: &Store, app: &App) -> Vec<Item> {
     let own = app.metadata.uid.as_deref().and_then(|uid| store.by_uid(uid));
-    let item = |object: Arc<Object>| {
-        let Key { namespace, name, .. } = object.key();
-        if object.is::<App>() { Item::App { namespace, name } } else { Item::Folder { namespace, name } }
-    };
-    list_folders(store, app).into_iter().chain(own).filter(|it| awaits_files(it)).map(item).collect()
+    let is_awaited =
+        |it: &Arc<Object>| awaits_files(it) || receives_files(store, it) && may_have_repairs(store, app);
+    list_folders(store, app).into_iter().chain(own).filter(is_awaited).map(|it| item_of(&it)).collect()
 }
 
-fn list_users(folder: &Object, store: &Store) -> Vec<Key> {
-    let apps = store.list(&Query::of::<App>()).items;
-    let uses_it = |app: &App| list_folders(store, app).iter().any(|it| it.uid() == folder.uid());
-    apps.iter().filter(|it| it.read::<App>().is_ok_and(|app| uses_it(app))).map(|it| it.key()).collect()
+fn item_of(object: &Object) -> Item {
+    let Key { namespace, name, .. } = object.key();
+    if object.is::<App>() { Item::App { namespace, name } } else { Item::Folder { namespace, name } }
 }
 
-/// Whether every app that has to wait for the files of this Folder has stopped for them.
-pub(crate) fn have_users_stopped(store: &Store, folder: &Object) -> bool {
-    let has_stopped = |app: Arc<Object>| app.common().conditions.iter().any(|it| it.type_ == CONDITION);
-    !awaits_files(folder)
-        || list_users(folder, store).iter().filter_map(|key| store.get(key)).all(has_stopped)
+/// The item whose live files a Restore is changing.
+fn find_receiver(restore: &Object) -> Option<&str> {
+    restore.spec_of::<Restore>().filter(|spec| !spec.test && spec.r#as.is_none())?;
+    current_item(restore).filter(|it| it.phase == ItemPhase::RestoringFiles).map(|it| it.item.as_str())
+}
+
+fn receives_files(store: &Store, object: &Object) -> bool {
+    unfinished::<Restore>(store)
+        .any(|it| find_receiver(&it).is_some_and(|item| item == item_of(object).to_string()))
+}
+
+/// The apps that use a Folder, or the App itself.
+fn list_users(store: &Store, object: &Object) -> Vec<Arc<Object>> {
+    let mut apps = store.list(&Query::of::<App>()).items;
+    let uses_it = |app: &App| list_folders(store, app).iter().any(|it| it.uid() == object.uid());
+    apps.retain(|it| it.uid() == object.uid() || it.read::<App>().is_ok_and(|app| uses_it(app)));
+    apps
+}
+
+fn is_sync_app(store: &Store, app: &Object) -> bool {
+    app.read::<App>().is_ok_and(|app| may_have_repairs(store, app))
+}
+
+/// Whether an app with a repair uses the files of this Folder or App.
+pub(crate) fn has_sync_apps(store: &Store, object: &Object) -> bool {
+    list_users(store, object).iter().any(|app| is_sync_app(store, app))
+}
+
+fn has_stopped(app: &Object) -> bool {
+    app.common().conditions.iter().any(|it| it.type_ == CONDITION)
+}
+
+/// Whether every app that has to wait for the files of this Folder or App has stopped for them.
+pub(crate) fn have_users_stopped(store: &Store, object: &Object) -> bool {
+    let (stops_all, stops_sync_apps) =
+        (object.is::<Folder>() && awaits_files(object), receives_files(store, object));
+    let must_stop = |app: &&Arc<Object>| stops_all || stops_sync_apps && is_sync_app(store, app);
+    list_users(store, object).iter().filter(must_stop).all(|app| has_stopped(app))
 }
 
 pub(super) fn watches() -> [Watch; 2] {
     let waiting_apps = |_: &Object, store: &Store| {
         let apps = store.list(&Query::of::<App>()).items;
-        let waits =
-            |it: &&Arc<Object>| it.read::<App>().is_ok_and(|app| !list_awaited(store, app).is_empty());
+        let waits = |it: &&Arc<Object>| {
+            is_sync_app(store, it) || it.read::<App>().is_ok_and(|app| !list_awaited(store, app).is_empty())
+        };
         apps.iter().filter(waits).map(|it| it.key()).collect()
     };
     // By name, since a Folder that was deleted cannot be found.
@@ -109,6 +142,8 @@ pub(super) fn watches() -> [Watch; 2] {
     };
     [
         Watch::of::<Folder>(naming_apps).if_changed(|old, new| awaits_files(old) != awaits_files(new)),
-        Watch::of::<Restore>(waiting_apps).if_changed(crate::hold::has_changed),
+        Watch::of::<Restore>(waiting_apps).if_changed(|old, new| {
+            crate::hold::has_changed(old, new) || find_receiver(old) != find_receiver(new)
+        }),
     ]
 }

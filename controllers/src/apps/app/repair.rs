@@ -6,11 +6,12 @@
 //! the flag, so a repair may run again after a crash.
 
 use hearth_charts::admit::Service;
-use hearth_engine::Object;
 use hearth_engine::controller::{Plan, Wait};
+use hearth_engine::{Object, Store};
 use hearth_kinds::app::{Hook, HookEvent};
 use hearth_kinds::container::NetworkLink;
-use hearth_kinds::{Container, ContainerSpec, Power};
+use hearth_kinds::{App, Container, ContainerSpec, Image, Power};
+use hearth_meta::labels::PACKAGE;
 use hearth_meta::{Reason, Text, text};
 
 use super::awaited_files::AwaitedFiles;
@@ -65,6 +66,18 @@ fn list_repairs(rendering: &Rendering<'_>) -> Vec<Repair> {
 
 pub(super) fn has_repairs(rendering: &Rendering<'_>) -> bool {
     !list_repairs(rendering).is_empty()
+}
+
+/// Like [`has_repairs`], for other controllers, which cannot render the app.
+pub(super) fn may_have_repairs(store: &Store, app: &App) -> bool {
+    let runs_known_image = |child: &Object| {
+        let image = child.spec_of::<Container>().and_then(|spec| store.find::<Image>("", &spec.image.image));
+        image.is_some_and(|image| programs::is_known_name(&image.spec.reference))
+    };
+    let package = app.metadata.labels.as_ref().and_then(|all| all.get(PACKAGE));
+    app.spec.hooks.iter().any(|hook| hook.on == HookEvent::Repair)
+        || package.is_some_and(|name| programs::is_known_name(name))
+        || store.dependents(app.uid()).iter().any(|child| runs_known_image(child))
 }
 
 /// Completes an observation whose source is chosen.

@@ -28,7 +28,7 @@ const PARTS: &str = "hearth.dev/parts";
 /// An app that is paused or does not respond must not hold up a restore for long.
 const STOP_DEADLINE: Duration = Duration::from_mins(3);
 
-/// Waits until the apps of a marked Folder have stopped, so that none sees a part of its files or misses its repair.
+/// Waits until the apps that await the item have stopped, so that none sees a part of its files or misses its repair.
 pub(super) async fn wait_for_apps(store: &Store, phase: &Phase<'_>) {
     let have_stopped =
         || find_object(store, &phase.item.item).is_none_or(|it| have_users_stopped(store, &it));

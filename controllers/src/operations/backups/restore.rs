@@ -3,6 +3,7 @@
 //! - **Reads** the repository, and the objects that it restores into.
 //! - **Triggered by** its own status, by other runs and by the App that it waits for.
 //! - **Never** removes a file, except [`kept_files`] on request. It changes an app only once its State is complete on the disk; see [`app`].
+//! - **Stops** the apps with sync clients while it changes their files; see [`sync_apps`].
 //! - **Waits** for the disks and folders of a whole home; see [`parking`].
 //! - **When an item fails** the others go on. A restore of the home can be repeated: it adds what is still missing.
 
@@ -44,6 +45,7 @@ mod storage;
 mod start;
 mod superseded;
 mod survivor;
+mod sync_apps;
 
 pub(super) use first_backup::wait_for_home;
 pub(super) use lost_disks::relocate;
@@ -256,6 +258,9 @@ impl RestoreProcedure {
             Item::Folder { .. } => {
                 let folder = Box::pin(files::ensure_folder(on, restore, &description, phase)).await?;
                 files::inherit_history(&on.store, restore, &folder, &description).await?;
+                if sync_apps::hold(restore, (&from, &description), phase).await? {
+                    return Ok(());
+                }
                 missing_files::wait_for_apps(&on.store, phase).await;
                 files::restore_folder(folder, restore, from, phase).await?;
                 if restore.spec.paths.is_empty() && files::has_all_files(&phase.item) {
@@ -278,6 +283,10 @@ impl RestoreProcedure {
                     )
                     .into());
                 }
+                if sync_apps::hold(restore, (&from, &description), phase).await? {
+                    return Ok(());
+                }
+                missing_files::wait_for_apps(&on.store, phase).await;
                 files::restore_app_paths(app.uid(), restore, (from, &description), phase).await?
             }
         }

@@ -13,14 +13,15 @@ use crate::apps::app::render::Rendering;
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
 enum Program {
     Nextcloud,
+    LinuxserverNextcloud,
     Syncthing,
 }
 
 fn find_in_reference(reference: &str) -> Option<Program> {
     let mut parts = reference.split('@').next()?.rsplit('/');
     match parts.next()?.split(':').next()? {
-        // That image only works after its own start scripts have run.
-        "nextcloud" if parts.next() != Some("linuxserver") => Some(Program::Nextcloud),
+        "nextcloud" if parts.next() == Some("linuxserver") => Some(Program::LinuxserverNextcloud),
+        "nextcloud" => Some(Program::Nextcloud),
         "syncthing" => Some(Program::Syncthing),
         _ => None,
     }
@@ -30,10 +31,13 @@ fn find_in_reference(reference: &str) -> Option<Program> {
 fn find(rendering: &Rendering<'_>, service: &Service) -> Option<Program> {
     let labels = rendering.app().metadata.labels.as_ref();
     let package = labels.and_then(|all| all.get(PACKAGE)).filter(|package| **package == service.name);
-    let is_custom_build = |_: &&String| !service.image.contains("linuxserver/");
-    let program =
-        find_in_reference(&service.image).or_else(|| find_in_reference(package.filter(is_custom_build)?));
+    let program = find_in_reference(&service.image).or_else(|| find_in_reference(package?));
     program.filter(|_| !service.job)
+}
+
+/// For an image reference or the name of a package.
+pub(super) fn is_known_name(name: &str) -> bool {
+    find_in_reference(name).is_some()
 }
 
 pub(super) fn is_known(rendering: &Rendering<'_>, service: &Service) -> bool {
@@ -57,12 +61,16 @@ pub(super) fn list_repairs(rendering: &Rendering<'_>) -> Vec<Repair> {
             let user = Some(find_unprivileged_user(it).unwrap_or("www-data").to_owned());
             Repair { hook: Hook { user, ..hook(it, include_str!("nextcloud.sh")) }, has_network: true }
         });
+    let linuxserver = running(Program::LinuxserverNextcloud).take(1).map(|service| {
+        let hook = hook(service, include_str!("linuxserver_nextcloud.sh"));
+        Repair { hook: Hook { user: Some(find_start_user(service)), ..hook }, has_network: false }
+    });
     let syncthing = running(Program::Syncthing).map(|service| {
         let mut hook = hook(service, include_str!("syncthing.sh"));
         hook.command.extend(service.entrypoint.iter().chain(&service.command).flatten().cloned());
-        Repair { hook: Hook { user: Some(find_syncthing_user(service)), ..hook }, has_network: false }
+        Repair { hook: Hook { user: Some(find_start_user(service)), ..hook }, has_network: false }
     });
-    nextcloud.into_iter().chain(syncthing).collect()
+    nextcloud.into_iter().chain(linuxserver).chain(syncthing).collect()
 }
 
 fn find_unprivileged_user(service: &Service) -> Option<&str> {
@@ -70,7 +78,7 @@ fn find_unprivileged_user(service: &Service) -> Option<&str> {
 }
 
 /// The user that the start script of the image switches to.
-fn find_syncthing_user(service: &Service) -> String {
+fn find_start_user(service: &Service) -> String {
     let default = if service.image.contains("linuxserver/") { "911" } else { "1000" };
     let id = |name: &str| {
         let parts = service.environment.iter().filter(|it| it.name == name).flat_map(|it| &it.parts);
@@ -91,7 +99,7 @@ mod tests {
         for (reference, expected) in [
             ("nextcloud:34.0.3", Some(Program::Nextcloud)),
             ("mirror.lan:5000/library/nextcloud@sha256:00", Some(Program::Nextcloud)),
-            ("lscr.io/linuxserver/nextcloud", None),
+            ("lscr.io/linuxserver/nextcloud", Some(Program::LinuxserverNextcloud)),
             ("nextcloud/all-in-one", None),
             ("syncthing/syncthing:2.1.3", Some(Program::Syncthing)),
             ("lscr.io/linuxserver/syncthing", Some(Program::Syncthing)),

@@ -4,7 +4,7 @@
 //! Pending: download State -> RestoringFiles -> Replacing: exchange State, version and Secrets -> Starting
 //! ```
 //!
-//! The app runs until `Replacing`, which needs no network. Once that has exchanged anything, it only moves forward. An App
+//! An app without sync clients runs until `Replacing`, which needs no network. Once that has exchanged anything, it only moves forward. An App
 //! that does not exist is created last, so that it never starts without its data.
 
 use std::collections::BTreeMap;
@@ -179,6 +179,9 @@ pub(super) async fn prepare(
         (phase.item.instance, phase.item.phase) = (Some(instance), ItemPhase::RestoringFiles);
         return Ok(());
     };
+    if lost.is_none() && !copy::is_copy(restore) && !description.paths(DataClass::Files).is_empty() {
+        missing_files::wait_for_apps(&home.store, phase).await;
+    }
     for SavedDirectory { path, uid, gid, mode, .. } in
         description.data.iter().filter(|it| it.class == DataClass::Files)
     {
