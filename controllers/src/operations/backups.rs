@@ -48,7 +48,7 @@ pub use joined::find_outage;
 pub use lost::{LostItem, list_lost};
 pub use network::{Inclusion, find_inclusion};
 use procedure::RunOperation;
-pub use restore::measure_space;
+pub use restore::{list_saved_items, measure_space};
 pub use target::describe_findings;
 
 /// The server's own files that belong to the home, such as the certificate authority that phones trust.

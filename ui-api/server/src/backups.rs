@@ -10,7 +10,9 @@ use hearth_backends::repositories::{Connection, Disk, MAX_ENTRIES, SavedFile, Ta
 use hearth_backends::restore_space::RequiredSpace;
 use hearth_backends::saved_item::{SavedItem, is_future};
 use hearth_backends::{BackendError, Repositories};
-use hearth_controllers::operations::backups::{find_target, measure_space, request_reconcile};
+use hearth_controllers::operations::backups::{
+    find_target, list_saved_items, measure_space, request_reconcile,
+};
 use hearth_controllers::support::machines::Machines;
 use hearth_engine::{Key, Store};
 use hearth_kinds::{BackupTarget, Restore};
@@ -104,10 +106,20 @@ impl OpenTarget {
         &self,
         machines: &dyn Machines,
         restore: &Restore,
-        snapshot: &str,
+        (item, snapshot): (&str, &str),
     ) -> Result<Vec<(String, RequiredSpace)>, BackendError> {
         let _turn = READERS.acquire().await;
-        measure_space(&self.store, machines, restore, (&self.target, snapshot)).await
+        measure_space(&self.store, machines, restore, (&self.target, item, snapshot)).await
+    }
+
+    /// The items of the server whose configuration is in this snapshot.
+    pub(crate) async fn list_saved_items(
+        &self,
+        machines: &dyn Machines,
+        snapshot: &str,
+    ) -> Result<Vec<String>, BackendError> {
+        let _turn = READERS.acquire().await;
+        list_saved_items(machines, (&self.target, snapshot)).await
     }
 
     pub(crate) async fn show_key(&self, password: Option<&str>) -> Result<String, BackendError> {

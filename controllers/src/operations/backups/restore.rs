@@ -50,7 +50,7 @@ mod sync_apps;
 pub(super) use first_backup::wait_for_home;
 pub(super) use lost_disks::relocate;
 pub(super) use parking::is_parked;
-pub use space::measure_space;
+pub use space::{list_saved_items, measure_space};
 pub(super) use superseded::list_superseded;
 
 /// The first item of a test.

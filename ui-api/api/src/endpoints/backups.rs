@@ -32,7 +32,7 @@ endpoints! {
     ShowRestoreChoice(name): GET "/hearth/v1/backup-targets/{name}/choice"
         { access: Admins, query: RestoreChoiceQuery, returns: RestoreChoice }
 
-    /// Compares the space that restoring an app or a folder would need with the free space on each disk.
+    /// Compares the space that restoring an app, a folder or the whole server would need with the free space on each disk.
     ShowRestoreSpace: POST "/hearth/v1/restore-space" { access: Admins, body: RestoreSpec, returns: List<RestoreSpace> }
 
     /// Lists the files of one directory in a backup.

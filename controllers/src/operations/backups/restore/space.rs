@@ -21,7 +21,8 @@ use crate::operations::backups::missing_files::find_disk_of;
 use crate::storage::folder::folder_ref;
 use crate::support::machines::Machines;
 
-/// What restoring an app or a folder from this snapshot needs on each disk, with the name of the disk's machine.
+/// What restoring an app or a folder from this snapshot needs on each disk, with the name of the disk's machine. The
+/// first disk gets the files, and any other only holds them on their way.
 ///
 /// # Errors
 /// If the backup cannot be read, or a disk cannot be reached.
@@ -29,14 +30,17 @@ pub async fn measure_space(
     store: &Store,
     machines: &dyn Machines,
     restore: &Restore,
-    (target, snapshot): (&Target, &str),
+    (target, item, snapshot): (&Target, &str, &str),
 ) -> Result<Vec<(String, RequiredSpace)>, BackendError> {
     let failed = |problem: Text| BackendError::Failed(problem.into());
     let repositories = machines.backends(MAIN)?.repositories;
     let mut description =
         Description::parse(&repositories.read_description(target, snapshot).await?).map_err(failed)?;
-    let live = find_object(store, &restore.spec.item);
+    let live = find_object(store, item);
     let node = machine::find_node(store, restore, live.as_deref(), &description);
+    if restore.spec.is_whole_home() && !is_restored_now(store, restore, live.as_deref(), &description) {
+        return Ok(Vec::new());
+    }
     let live = live.filter(|live| live.node() == node && !copy::is_copy(restore));
     if let Some(app) = live.as_ref().and_then(|live| live.read::<App>().ok()) {
         description.keep_files_of(app);
@@ -70,6 +74,31 @@ pub async fn measure_space(
     Ok(vec![(node, on_joined), (MAIN.to_owned(), relayed)])
 }
 
+/// Whether the restore of a whole server would write this item to a disk that can be measured. It skips existing apps and
+/// the data of joined machines, and waits for unknown disks and for the approval of custom paths.
+fn is_restored_now(store: &Store, restore: &Restore, live: Option<&Object>, saved: &Description) -> bool {
+    let Some(object) = live.or(saved.objects.first()) else { return false };
+    let is_placed = match find_disk_of(object) {
+        Some(disk) => {
+            restore.spec.lost_disks.iter().any(|it| it.name == disk) || lost_disks::exists(store, disk)
+        }
+        None => live.is_some() || object.spec_of::<Folder>().is_none_or(|spec| spec.path.is_none()),
+    };
+    is_placed && object.node() == MAIN && !live.is_some_and(|it| it.is::<App>())
+}
+
+/// The other items that a backup of the server's configuration lists. A restore of the server skips all that it lacks.
+///
+/// # Errors
+/// If the backup cannot be read.
+pub async fn list_saved_items(
+    machines: &dyn Machines,
+    (target, snapshot): (&Target, &str),
+) -> Result<Vec<String>, BackendError> {
+    let text = machines.backends(MAIN)?.repositories.read_description(target, snapshot).await?;
+    Ok(Description::parse(&text).map_err(|problem| BackendError::Failed(problem.into()))?.items)
+}
+
 async fn measure_joined(
     joined: &Backends,
     live: Option<&Object>,
@@ -96,7 +125,7 @@ fn select(restore: &Restore, description: &Description) -> (Selection, Vec<Strin
         let needed = description.find::<App>().map(|app| app.spec.needed_files).unwrap_or_default();
         (Selection::Paths(state.iter().chain(&needed).map(tidy).collect()), state)
     } else if restore.spec.paths.is_empty() {
-        (Selection::All, state)
+        (super::files::everything(restore), state)
     } else {
         (Selection::Paths(restore.spec.paths.iter().map(tidy).collect()), Vec::new())
     }

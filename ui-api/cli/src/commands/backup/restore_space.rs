@@ -13,9 +13,6 @@ use crate::output::Output;
 
 /// Fails if the restore would be refused. A restore may wait for a disk that cannot be measured yet, so that is no failure.
 pub(super) async fn check(spec: &RestoreSpec, client: &Client, out: &Output) -> Result<(), Failure> {
-    if spec.item == "home" {
-        return Ok(());
-    }
     let spaces = match client.call(ShowRestoreSpace { body: spec.clone() }).await {
         Ok(spaces) => spaces.items,
         Err(failure) => {

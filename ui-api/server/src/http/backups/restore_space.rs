@@ -7,7 +7,7 @@ use hearth_backends::restore_space::{DiskName, RequiredSpace};
 use hearth_controllers::operations::backups::choice::find_only_item;
 use hearth_kinds::backup::Item;
 use hearth_kinds::{Restore, RestoreSpec};
-use hearth_meta::{Text, text};
+use hearth_meta::Text;
 use hearth_wire::ApiError;
 
 use super::backup_targets::open;
@@ -21,12 +21,6 @@ pub(super) async fn show(
 ) -> Result<Json<List<RestoreSpace>>, ApiError> {
     let mut spec = body.parse()?;
     let item = spec.item.parse::<Item>().map_err(|cause| ApiError::bad_request(Text::detail(cause)))?;
-    if item == Item::Home {
-        return Err(ApiError::bad_request(text!(
-            RestoreSpaceNeedsItem,
-            "the space is checked for one app or folder at a time; specify an item such as folder/photos"
-        )));
-    }
     spec.item = item.to_string();
     let machine = access.state().machine.as_ref().ok_or_else(ApiError::path_not_found)?;
     let target = open(&access, &spec.target)?;
@@ -34,12 +28,42 @@ pub(super) async fn show(
     let choice = crate::restore_choice::choose(access.store(), &spec, &saved).map_err(not_found)?;
     let (machines, restore) =
         (machine.joined.with_main(machine.backends.clone()), Restore::new("plan", spec));
-    let mut items = Vec::new();
-    for chosen in choice.items {
-        let spaces = target.measure_space(&*machines, &restore, &chosen.snapshot).await.map_err(api_error)?;
-        items.extend(spaces.into_iter().map(describe));
+    let (homes, mut chosen): (Vec<_>, Vec<_>) = choice.items.into_iter().partition(|it| it.item == "home");
+    if let Some(home) = homes.first() {
+        let had = target.list_saved_items(&*machines, &home.snapshot).await.map_err(api_error)?;
+        chosen.retain(|it| had.contains(&it.item));
     }
-    Ok(Json(List { items }))
+    let mut needs = Vec::new();
+    for it in &chosen {
+        let spaces =
+            target.measure_space(&*machines, &restore, (&it.item, &it.snapshot)).await.map_err(api_error)?;
+        needs.push(Vec::from_iter(spaces.into_iter().map(describe)));
+    }
+    Ok(Json(List { items: add_up(&needs) }))
+}
+
+/// The files of all items stay on their first disks, while the space on a further disk is used by one item at a time.
+fn add_up(needs: &[Vec<RestoreSpace>]) -> Vec<RestoreSpace> {
+    let find = |totals: &[RestoreSpace], space: &RestoreSpace| {
+        totals
+            .iter()
+            .position(|it| (&it.machine, &it.disk, &it.path) == (&space.machine, &space.disk, &space.path))
+    };
+    let lasting = needs.iter().filter_map(|it| it.first()).map(|it| (it, true));
+    let temporary = needs.iter().flat_map(|it| it.iter().skip(1)).map(|it| (it, false));
+    let mut totals = Vec::<RestoreSpace>::new();
+    // The temporary space comes first, so that its maximum is the base of the sum.
+    for (space, is_lasting) in temporary.chain(lasting) {
+        let Some(index) = find(&totals, space) else {
+            totals.push(space.clone());
+            continue;
+        };
+        let (total, combine): (_, fn(u64, u64) -> u64) =
+            (&mut totals[index], if is_lasting { u64::saturating_add } else { u64::max });
+        (total.min_bytes, total.max_bytes) =
+            (combine(total.min_bytes, space.min_bytes), combine(total.max_bytes, space.max_bytes));
+    }
+    totals
 }
 
 fn describe((machine, space): (String, RequiredSpace)) -> RestoreSpace {
@@ -50,4 +74,29 @@ fn describe((machine, space): (String, RequiredSpace)) -> RestoreSpace {
         DiskName::Path(path) => (None, Some(path)),
     };
     RestoreSpace { machine, disk, path, min_bytes, max_bytes, free_bytes }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{RestoreSpace, add_up};
+
+    #[test]
+    fn files_add_up_and_temporary_space_is_reused() {
+        let on = |disk: Option<&str>, bytes| RestoreSpace {
+            machine: "main".into(),
+            disk: disk.map(Into::into),
+            path: None,
+            min_bytes: bytes,
+            max_bytes: bytes,
+            free_bytes: 100,
+        };
+        let tank = Some("tank");
+        let needs = [
+            vec![on(None, 60)],
+            vec![on(tank, 70), on(None, 5)],
+            vec![on(tank, 40), on(None, 8)],
+            vec![on(None, 30)],
+        ];
+        assert_eq!(add_up(&needs), [on(None, 98), on(tank, 110)]);
+    }
 }
