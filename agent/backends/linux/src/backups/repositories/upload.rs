@@ -29,7 +29,6 @@ use crate::base::mounts::list_mounts;
 use crate::base::room;
 use crate::people::accounts::hashes;
 use crate::storage::disks::parts::{self, Reading};
-use crate::storage::folders::system_directories::find_inner_path;
 
 pub(super) const DESCRIPTION: &str = "hearth/backup.json";
 pub(super) const PASSWORDS: &str = "hearth/accounts.json";
@@ -101,6 +100,7 @@ impl Machine {
         for (directory, path) in &directories {
             restic.job.advance(0)?;
             view.add(format!("data/{path}").trim_end_matches('/'), directory)?;
+            check_mounts(directory, &top.join("data").join(path))?;
         }
         restic.job.advance(0)?;
         let before = file.load()?;
@@ -334,20 +334,23 @@ fn check_item(item: &str) -> Result<(), BackendError> {
 }
 
 fn check_source(directory: &Directory, restic: &Restic<'_>) -> Result<(), Failure> {
-    let (stat, path) = (directory.stat()?, directory.path());
+    let stat = directory.stat()?;
     if restic.ancestors.contains(&(stat.st_dev, stat.st_ino)) {
         return Err(Failure::Other(
             "It contains the backups themselves; exclude it, or choose another target".into(),
         ));
     }
-    // A directory that is mounted onto itself hides nothing, unlike another one of the same disk. NFS does not say which it is.
-    let is_nfs = rustix::fs::fstatfs(directory.fd()).is_ok_and(|it| it.f_type == rustix::fs::NFS_SUPER_MAGIC);
+    Ok(())
+}
+
+/// `viewed` shows the directory without the mounts in it. A directory that is mounted onto itself is the same in both, and
+/// hides nothing. The table of mounts cannot tell that on NFS.
+fn check_mounts(directory: &Directory, viewed: &Path) -> Result<(), Failure> {
+    let identify = |path: &Path| rustix::fs::lstat(path).ok().map(|found| (found.st_dev, found.st_ino));
     let mounts = list_mounts()?;
     let hides_files = |inner: &&std::path::PathBuf| {
-        inner.strip_prefix(path).is_ok_and(|relative| {
-            rustix::fs::stat(*inner).is_ok_and(|found| found.st_dev != stat.st_dev)
-                || !is_nfs && find_inner_path(&mounts, path, inner).as_deref() != Some(relative)
-        })
+        let relative = inner.strip_prefix(directory.path()).ok().filter(|it| !it.as_os_str().is_empty());
+        relative.is_some_and(|relative| identify(inner.as_path()) != identify(&viewed.join(relative)))
     };
     match mounts.iter().map(|mount| &mount.point).find(hides_files) {
         Some(inner) => Err(Failure::Other(format!(
