@@ -76,7 +76,7 @@ pub struct SavedItem<Label = ItemLabel> {
     /// Whether it has data in a part of the repository that is known to be damaged.
     #[serde(default)]
     pub is_damaged: bool,
-    /// Whether it is the last one before most files changed or vanished, and no admin has accepted that yet.
+    /// Whether it is the last one before many files changed or vanished, and no admin has accepted that yet.
     #[serde(default)]
     pub is_held: bool,
     #[serde(default)]

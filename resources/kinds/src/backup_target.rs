@@ -66,7 +66,7 @@ pub struct BackupTargetSpec {
     /// items added later.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub exclude: Vec<String>,
-    /// Items in which most files are expected to change. Hearth does not warn about mass changes in these
+    /// Items in which many files are expected to change. Hearth does not warn about mass changes in these
     /// items.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub expect_changes: Vec<String>,
@@ -236,7 +236,7 @@ pub struct BackupTargetStatus {
     /// The backup dated furthest in the future, if there is one that an admin has not accepted.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub future_dated: Option<FutureDated>,
-    /// Items in which most files have changed or disappeared, oldest first.
+    /// Items in which many files have changed or disappeared, oldest first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub mass_changes: Vec<MassChange>,
     /// Results of removing old backups, which follows each backup. Absent on an append-only target.

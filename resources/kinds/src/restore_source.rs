@@ -58,7 +58,7 @@ pub enum PassOverCause {
     OtherInstallation,
     /// The backup is of a different app or folder with the same name.
     OtherObject,
-    /// The backup was made after most files changed or disappeared, and no admin has accepted the change.
+    /// The backup was made after many files changed or disappeared, and no admin has accepted the change.
     AfterMassChange,
     /// Some of the backup's data is known to be damaged.
     Damaged,
@@ -93,7 +93,7 @@ impl fmt::Display for PassedOver {
             PassOverCause::Empty => "empty",
             PassOverCause::OtherInstallation => "made by a different installation",
             PassOverCause::OtherObject => "of another app or folder with this name",
-            PassOverCause::AfterMassChange => "made after most files had changed or vanished",
+            PassOverCause::AfterMassChange => "made after many files had changed or vanished",
             PassOverCause::Damaged => "damaged",
             PassOverCause::Incomplete => "without many of the files",
             PassOverCause::FutureDated => "dated in the future; check the clock",

@@ -239,7 +239,7 @@ reasons! {
     BackupsVanished: NeedsInput, "Find out what deleted them, then run `hearth backup accept`";
     /// A backup is dated in the future, so the clock is behind now or was ahead when the backup was made.
     BackupDatedInFuture: NeedsInput, "Check the clock with `timedatectl`. If it is correct now, run `hearth backup accept`";
-    /// Most files in an app or folder have changed or disappeared since its last backup.
+    /// Many files in an app or folder have changed or disappeared since its last backup.
     FilesChanged: NeedsInput, "Check the files, and restore them with `hearth backup restore` if they are \
         damaged; then run `hearth backup accept`";
     /// A restore failed, either completely or for some items.

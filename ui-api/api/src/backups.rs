@@ -63,7 +63,7 @@ pub struct SavedBackupItem {
     /// Whether it has data in a part of the repository that is known to be damaged.
     #[serde(default)]
     pub is_damaged: bool,
-    /// Whether this is the last backup before most files changed or disappeared, and no admin has accepted
+    /// Whether this is the last backup before many files changed or disappeared, and no admin has accepted
     /// the change yet.
     #[serde(default)]
     pub is_held: bool,

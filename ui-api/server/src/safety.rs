@@ -341,7 +341,7 @@ pub(crate) fn describe(rating: Rating, items: &[&str]) -> Text {
             text!(HardwareUnknown, "Hearth cannot tell whether the backup of {names} is on separate hardware")
         }
         Rating::Overdue => text!(BackupTooOld, "the last backup of {names} is too old"),
-        Rating::Changed => text!(MostFilesChanged, "most files in {names} have changed or disappeared"),
+        Rating::Changed => text!(MostFilesChanged, "many files in {names} have changed or disappeared"),
         Rating::Pending => text!(FirstBackupPending, "the first backup of {names} has not run yet"),
         Rating::Undecided => {
             text!(NasBackupUndecided, "files that apps or users save to the NAS in {names} are not backed up")

@@ -4,7 +4,7 @@
 //!   Restores. It reaches the target itself only to connect it, so a disk can sleep between backups.
 //! - **Owns** the Backups and tests that it creates. It never removes anything from a repository.
 //! - **Triggered by** changes of those objects, and by the periodic listing once something is due.
-//! - **When something is wrong** the status is `NeedsYou`: the backups are damaged or have vanished, most files of an item
+//! - **When something is wrong** the status is `NeedsYou`: the backups are damaged or have vanished, many files of an item
 //!   have changed, the last backup or test has failed, a backup is overdue or dated in the future, or the key may exist
 //!   only on this machine.
 

@@ -97,7 +97,7 @@ fn note_findings(contents: &Contents, phase: &mut Phase<'_>) {
         } else if let Some(MassChange { kept_backup, .. }) = change {
             let message = text!(
                 ItemMassChanged,
-                "Most files have changed or disappeared since backup {kept_backup}, so that backup is being kept"
+                "Many files have changed or disappeared since backup {kept_backup}, so that backup is being kept"
             );
             item.message.get_or_insert(message);
         }

@@ -361,7 +361,7 @@ export const reasons: Translation['reasons'] = {
   },
   FilesChanged: {
     state: 'hat viele geänderte Dateien',
-    title: (name) => `Die meisten Dateien von ${name} sind geändert oder verschwunden`,
+    title: (name) => `Viele Dateien von ${name} sind geändert oder verschwunden`,
     advice:
       'Prüfe, ob sich deine Dateien noch öffnen lassen. Hearth behält die Sicherung von davor, bis du unter „Sicherungen“ antwortest.',
   },

@@ -12,7 +12,7 @@ export const restores: Translation['restores'] = {
     Empty: 'leer',
     OtherInstallation: 'von einem anderen Server',
     OtherObject: 'von einer anderen App oder einem anderen Ordner dieses Namens',
-    AfterMassChange: 'erstellt, nachdem die meisten Dateien geändert oder verschwunden waren',
+    AfterMassChange: 'erstellt, nachdem viele Dateien geändert oder verschwunden waren',
     Damaged: 'beschädigt',
     FutureDated: 'in die Zukunft datiert; prüfe die Uhr',
     Incomplete: 'viele Dateien fehlen',
@@ -23,7 +23,7 @@ export const restores: Translation['restores'] = {
     isDamaged: 'Beschädigt',
     isIncomplete: 'Unvollständig',
     isFutureDated: 'In die Zukunft datiert; prüfe die Uhr',
-    isHeld: 'Aufbewahrt: letzte Sicherung, bevor sich die meisten Dateien änderten',
+    isHeld: 'Aufbewahrt: letzte Sicherung, bevor sich viele Dateien änderten',
   },
   recommended: 'Empfohlen',
   diskAbsent: (disk, items) =>

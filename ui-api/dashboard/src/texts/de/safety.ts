@@ -25,7 +25,7 @@ export const safety: Translation['safety'] = {
     OutsideVolumes: 'Einige Daten nicht gesichert',
     UnknownHardware: 'Sicherung vielleicht auf derselben Festplatte',
     Overdue: 'Sicherung überfällig',
-    Changed: 'Die meisten Dateien geändert oder verschwunden',
+    Changed: 'Viele Dateien geändert oder verschwunden',
     Pending: 'Wartet auf die erste Sicherung',
     Undecided: 'Nicht gesichert, Entscheidung nötig',
     SameHardware: 'Sicherung auf derselben Festplatte',
@@ -128,6 +128,6 @@ export const safety: Translation['safety'] = {
       'Für unbegrenzt leer lassen. Mit einem Limit bleibt deine Internetverbindung während der Sicherung nutzbar.',
     expected: 'Warnung bei Massenänderungen',
     expectedHint:
-      'Hearth warnt, wenn sich die meisten Dateien einer App oder eines Ordners auf einmal ändern oder verschwinden. Wähle aus, wofür nicht gewarnt werden soll.',
+      'Hearth warnt, wenn sich viele Dateien einer App oder eines Ordners auf einmal ändern oder verschwinden. Wähle aus, wofür nicht gewarnt werden soll.',
   },
 };

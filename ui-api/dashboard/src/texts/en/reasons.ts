@@ -348,7 +348,7 @@ export const reasons: Record<string, ReasonWords> = {
   },
   FilesChanged: {
     state: 'has many changed files',
-    title: (name) => `Most files in ${name} have changed or disappeared`,
+    title: (name) => `Many files in ${name} have changed or disappeared`,
     advice:
       'Check that your files still open. Hearth keeps the previous backup until you review the change under Backups.',
   },

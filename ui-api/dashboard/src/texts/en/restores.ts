@@ -10,7 +10,7 @@ export const restores = {
     Empty: 'empty',
     OtherInstallation: 'created by a different server',
     OtherObject: 'from a different app or folder with the same name',
-    AfterMassChange: 'created after most files had changed or disappeared',
+    AfterMassChange: 'created after many files had changed or disappeared',
     Damaged: 'damaged',
     FutureDated: 'dated in the future; check the system clock',
     Incomplete: 'many files are missing',
@@ -21,7 +21,7 @@ export const restores = {
     isDamaged: 'Damaged',
     isIncomplete: 'Incomplete',
     isFutureDated: 'Dated in the future; check the system clock',
-    isHeld: 'Kept because most files changed after this backup',
+    isHeld: 'Kept because many files changed after this backup',
   },
   recommended: 'Recommended',
   diskAbsent: (disk: string, items: string) =>

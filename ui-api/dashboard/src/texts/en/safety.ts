@@ -26,7 +26,7 @@ export const safety = {
     OutsideVolumes: 'Some data isn’t backed up',
     UnknownHardware: 'Backup may be on the same disk',
     Overdue: 'Backup overdue',
-    Changed: 'Most files changed or missing',
+    Changed: 'Many files changed or missing',
     Pending: 'Waiting for the first backup',
     Undecided: 'Not backed up, decision needed',
     SameHardware: 'Backup on the same disk',
@@ -127,6 +127,6 @@ export const safety = {
     limitHint: 'Leave blank for no limit. A limit keeps your internet connection usable during backups.',
     expected: 'Mass change warnings',
     expectedHint:
-      'Hearth warns you when most files in an app or folder change or disappear at once. Select the items that should not trigger this warning.',
+      'Hearth warns you when many files in an app or folder change or disappear at once. Select the items that should not trigger this warning.',
   },
 };

@@ -352,7 +352,7 @@ export const reasons: Translation['reasons'] = {
   },
   FilesChanged: {
     state: 'tiene muchos archivos cambiados',
-    title: (name) => `La mayoría de los archivos de ${name} cambió o desapareció`,
+    title: (name) => `Muchos archivos de ${name} cambiaron o desaparecieron`,
     advice:
       'Comprueba que tus archivos aún se abren. Hearth conserva la copia anterior hasta que respondas en Copias de seguridad.',
   },

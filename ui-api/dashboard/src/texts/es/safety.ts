@@ -25,7 +25,7 @@ export const safety: Translation['safety'] = {
     OutsideVolumes: 'Algunos datos sin copia',
     UnknownHardware: 'Copia quizá en el mismo disco',
     Overdue: 'Copia atrasada',
-    Changed: 'La mayoría de los archivos cambió o desapareció',
+    Changed: 'Muchos archivos cambiaron o desaparecieron',
     Pending: 'A la espera de la primera copia',
     Undecided: 'Sin copia, falta decidir',
     SameHardware: 'Copia en el mismo disco',
@@ -123,6 +123,6 @@ export const safety: Translation['safety'] = {
     limitHint: 'Déjalo vacío para no poner límite. Con un límite puedes seguir usando internet durante una copia.',
     expected: 'Avisos de cambios masivos',
     expectedHint:
-      'Hearth avisa si la mayoría de los archivos cambia o desaparece de golpe, salvo en lo que marques aquí.',
+      'Hearth avisa si muchos archivos cambian o desaparecen de golpe, salvo en lo que marques aquí.',
   },
 };

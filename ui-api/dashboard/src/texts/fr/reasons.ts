@@ -354,7 +354,7 @@ export const reasons: Translation['reasons'] = {
   },
   FilesChanged: {
     state: 'a beaucoup de fichiers modifiés',
-    title: (name) => `Dans ${name}, la plupart des fichiers ont changé ou disparu`,
+    title: (name) => `Dans ${name}, de nombreux fichiers ont changé ou disparu`,
     advice:
       'Vérifiez que vos fichiers s’ouvrent encore. Hearth conserve la sauvegarde précédente jusqu’à votre réponse dans Sauvegardes.',
   },

@@ -11,7 +11,7 @@ export const restores: Translation['restores'] = {
     Empty: 'aucun fichier',
     OtherInstallation: 'd’un serveur différent',
     OtherObject: 'd’une autre appli ou d’un autre dossier du même nom',
-    AfterMassChange: 'après la modification ou la disparition de la plupart des fichiers',
+    AfterMassChange: 'après la modification ou la disparition de nombreux fichiers',
     Damaged: 'données endommagées',
     FutureDated: 'date dans le futur, vérifiez l’horloge',
     Incomplete: 'beaucoup de fichiers manquent',
@@ -22,7 +22,7 @@ export const restores: Translation['restores'] = {
     isDamaged: 'Endommagée',
     isIncomplete: 'Incomplète',
     isFutureDated: 'Datée dans le futur, vérifiez l’horloge',
-    isHeld: 'Conservée : la dernière avant la modification de la plupart des fichiers',
+    isHeld: 'Conservée : la dernière avant la modification de nombreux fichiers',
   },
   recommended: 'Recommandée',
   diskAbsent: (disk, items) =>

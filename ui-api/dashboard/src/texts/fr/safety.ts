@@ -25,7 +25,7 @@ export const safety: Translation['safety'] = {
     OutsideVolumes: 'Certaines données non sauvegardées',
     UnknownHardware: 'Sauvegarde peut-être sur le même disque',
     Overdue: 'Sauvegarde en retard',
-    Changed: 'La plupart des fichiers ont changé ou disparu',
+    Changed: 'De nombreux fichiers ont changé ou disparu',
     Pending: 'En attente de la première sauvegarde',
     Undecided: 'Non sauvegardé, décision requise',
     SameHardware: 'Sauvegarde sur le même disque',
@@ -126,6 +126,6 @@ export const safety: Translation['safety'] = {
     limitHint: 'Laissez vide pour ne pas limiter. Avec une limite, Internet reste utilisable pendant une sauvegarde.',
     expected: 'Alertes de modification massive',
     expectedHint:
-      'Hearth avertit quand la plupart des fichiers changent ou disparaissent d’un coup, sauf dans ce que vous cochez ici.',
+      'Hearth avertit quand de nombreux fichiers changent ou disparaissent d’un coup, sauf dans ce que vous cochez ici.',
   },
 };

@@ -75,7 +75,7 @@ pub(super) fn of(issue: &Issue) -> Text {
         }
         D::Status(Reason::FilesChanged) => {
             let item = issue.params.get("item").map_or(text!(SomeItem, "an app or a folder"), Text::verbatim);
-            return text!(TitleFilesChanged, "Most files in {item} have changed or disappeared");
+            return text!(TitleFilesChanged, "Many files in {item} have changed or disappeared");
         }
         D::Status(reason)
             if let Some(title) = of_storage(reason, &name).or_else(|| of_connections(reason, &name)) =>

@@ -264,7 +264,7 @@ pub(super) fn mark_held(
         restic,
         files,
         held,
-        (&tags, "Most files have changed or vanished since the held snapshot.\n"),
+        (&tags, "Many files have changed or vanished since the held snapshot.\n"),
     )
 }
 

@@ -1,4 +1,4 @@
-//! Compares a new snapshot with the last good one, and notices when most of the files were spoilt or have vanished.
+//! Compares a new snapshot with the last good one, and notices when many files were overwritten or have vanished.
 //!
 //! restic says which files differ. Counting those is not enough, since a renamed directory or a day of recordings changes
 //! as many as a disaster does. So a few of them are read, before and after, and `judge` decides. The memory that this takes
@@ -141,10 +141,13 @@ impl Comparison<'_> {
         let is_passage =
             judge::is_temporary(&format!("{}/", self.item)) || judge::is_temporary(&format!("{directory}/"));
         let touched = rewritten.count + removed.count;
-        // Counting ends as soon as it is clear that most files are as they were.
-        let live = count_files(&self.live.join(directory), added.count + rewritten.count + touched);
+        // Counting ends as soon as it is clear that there is no finding.
+        let may_be_album = owner == Owner::People && touched >= judge::ALBUM_FILES;
+        let limit = if may_be_album { u64::MAX } else { added.count + rewritten.count + touched };
+        let live = count_files(&self.live.join(directory), limit);
         let files_before = live.saturating_sub(added.count + rewritten.count) + touched;
-        if touched * 2 <= files_before {
+        let is_mass_loss = |files| judge::is_mass_loss(files, files_before, owner);
+        if !is_mass_loss(touched) {
             return Ok(None);
         }
         let mut spoilt = 0;
@@ -153,14 +156,14 @@ impl Comparison<'_> {
             spoilt += usize::from(judge::is_spoilt((path, &now), before, owner, rewritten.count)?);
         }
         let mut files = rewritten.extrapolate(spoilt);
-        if (files + removed.count) * 2 > files_before && removed.count > 0 {
+        if is_mass_loss(files + removed.count) && removed.count > 0 {
             let turnover = self.examine_removed(directory, difference)?;
             let may_vanish =
                 is_passage || owner == Owner::App && removed.count < judge::MANY_FILES && live > 0;
             files += removed.extrapolate(judge::count_lost(&turnover, owner, may_vanish, Timestamp::now()));
         }
         let directory = (!directory.is_empty()).then(|| directory.to_owned());
-        Ok((files * 2 > files_before).then_some(Loss { directory, files, files_before }))
+        Ok(is_mass_loss(files).then_some(Loss { directory, files, files_before }))
     }
 
     fn examine_removed(

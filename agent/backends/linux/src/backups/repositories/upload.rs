@@ -246,7 +246,7 @@ struct Upload<'a> {
 }
 
 impl Upload<'_> {
-    /// Notes in the item how it differs from its last good backup, and returns the finding if most files are lost. The
+    /// Notes in the item how it differs from its last good backup, and returns the finding if many files are lost. The
     /// second result says that this is no finding because it undoes the one before.
     fn compare(&self, item: &mut SavedItem, before: &Record) -> Result<(Option<MassChange>, bool), Failure> {
         let baseline = before.known.find_baseline(&item.label);

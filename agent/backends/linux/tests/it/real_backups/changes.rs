@@ -116,6 +116,18 @@ async fn long_tells_other_disasters_from_ordinary_use() {
     assert_findings(&ORDINARY[3..], &DISASTERS[2..]).await;
 }
 
+#[tokio::test]
+#[ignore = "long, and needs the real machine"]
+async fn long_deleted_album_is_a_finding_but_a_moved_one_not() {
+    let albums = "for n in $(seq 15); do letters old/$n; done; for n in 1 2 3; do letters Italy/$n; done";
+    let cases = [
+        ("moved", albums, "mv Italy old"),
+        ("few", albums, "rm -r Italy/1"),
+        ("deleted", albums, "rm -r Italy"),
+    ];
+    assert_eq!(run(&cases).await, [("deleted".to_owned(), 60)]);
+}
+
 async fn list_held(fixture: &Fixture, target: &Target) -> Vec<String> {
     let listed = fixture.backends.repositories.list(target).await.unwrap();
     listed.into_iter().filter(|item| item.is_held).map(|item| item.snapshot).collect()

@@ -7,6 +7,10 @@ use hearth_meta::{SignedDuration, Timestamp};
 pub(super) const HEAD_BYTES: usize = 64 << 10;
 /// Fewer files change together in ordinary work, also if they are all that there is.
 pub(super) const MANY_FILES: u64 = 5;
+/// In a folder, losing this many files is a finding if they are a tenth of all.
+pub(super) const ALBUM_FILES: u64 = 50;
+/// In a folder, losing this many files is a finding however many remain.
+const LARGE_ALBUM_FILES: u64 = 500;
 /// A file that leaves within this time, while similar ones arrive, is a download or a recording.
 const SHORT_STAY: SignedDuration = SignedDuration::from_hours(35 * 24);
 /// What an encryption adds to a file: padding, and its key.
@@ -74,6 +78,12 @@ impl Departure {
         self.has_successor |= path.strip_prefix(&self.path).is_some_and(|rest| rest.starts_with('.'));
         self.has_size_mate |= (self.size..=self.size.saturating_add(MAX_OVERHEAD_BYTES)).contains(&size);
     }
+}
+
+/// Whether so many files are lost that an admin should check. Apps delete hundreds of their own files in ordinary work.
+pub(super) fn is_mass_loss(lost: u64, before: u64, owner: Owner) -> bool {
+    lost * 2 > before
+        || owner == Owner::People && (lost >= LARGE_ALBUM_FILES || lost >= ALBUM_FILES && lost * 10 >= before)
 }
 
 /// Whether a file, or with a closing slash a directory, is expected to come and go. A file in the recycle bin counts as
@@ -179,4 +189,24 @@ fn extension(path: &str) -> String {
 
 fn is_listed(list: &str, word: &str) -> bool {
     list.split_whitespace().any(|listed| listed == word)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Owner, is_mass_loss};
+
+    #[test]
+    fn losing_an_album_of_a_large_folder_is_a_finding() {
+        for (lost, before, in_folder, in_app) in [
+            (11, 20, true, true),
+            (10, 20, false, false),
+            (50, 500, true, false),
+            (50, 501, false, false),
+            (499, 90_000, false, false),
+            (500, 90_000, true, false),
+        ] {
+            let found = [Owner::People, Owner::App].map(|owner| is_mass_loss(lost, before, owner));
+            assert_eq!(found, [in_folder, in_app], "{lost} of {before}");
+        }
+    }
 }
