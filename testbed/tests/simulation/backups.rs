@@ -27,6 +27,7 @@ mod git_keys;
 mod freeze;
 mod growth;
 mod hooks;
+mod kept_files;
 mod lost_disks;
 mod machines;
 mod network;

@@ -4,8 +4,9 @@ use std::time::Duration;
 
 use hearth_contracts::disks::photos;
 use hearth_controllers::support::naming::child_name;
-use hearth_fake::Behaviour;
+use hearth_fake::{Behaviour, Op};
 use hearth_meta::labels::{AWAITS_FILES, RESTART_REQUESTED_AT, ROLLBACK};
+use hearth_simulation::Operation;
 use hearth_simulation::invariants::all_containers;
 use hearth_simulation::settle::key;
 use serde_json::{Value, json};
@@ -169,6 +170,27 @@ fn app_stays_stopped_while_its_folder_lacks_files() {
         assert!(app["messageCoded"]["code"] == "StoppedWithoutFiles" && !is_serving(&simulation), "{app:#}");
         check_repair_comes_first(&mut simulation, &way_out);
     }
+}
+
+#[test]
+fn restored_directory_or_state_is_repaired_a_file_is_not() {
+    let mut simulation = home(Simulation::new(7), &manifest("registry.home/linuxserver/nextcloud:1"));
+    simulation.machine.write_to_folder(&photos(), "2026/hill", "grass");
+    simulation.machine.write_data(&directory(&simulation, "sync", "config"), "index", "old");
+    succeed(&mut simulation, &backup("second"));
+    wait_until_ready(&mut simulation, "sync");
+    let of = |name, item, path| restore(name, json!({ "item": item, "paths": [path] }));
+    succeed(&mut simulation, &of("file", "folder/photos", "2026/hill"));
+    assert!(is_serving(&simulation) && count_repairs(&simulation) == 0);
+    simulation.checker = Some(Box::new(|observation| {
+        let is_restoring = matches!(observation.operation, Operation::Call(Op::RunTransfer, work) if work == "restore-files");
+        let mut containers = all_containers(observation.machine).into_iter();
+        let serves = containers.any(|it| it.name == "hearth_household_sync-web" && it.state.running);
+        if is_restoring && serves { Err("the app serves during the restore".into()) } else { Ok(()) }
+    }));
+    check_repair_comes_first(&mut simulation, &of("directory", "folder/photos", "2026"));
+    check_repair_comes_first(&mut simulation, &of("state", "app/sync", "config/index"));
+    check_repair_comes_first(&mut simulation, &restore("all", json!({ "item": "folder/photos" })));
 }
 
 /// The restore marks and releases the folder by itself, however quickly it ends.

@@ -250,6 +250,30 @@ fn reminder_of_replaced_data_comes_once() {
     assert_eq!(issues(&recent), [""; 0]);
 }
 
+fn with_kept_files() -> [Value; 2] {
+    let (mut restore, folder) =
+        (object("Restore", "back", "Ready", "Completed"), object("Folder", "media", "Ready", "InSync"));
+    restore["metadata"]["namespace"].take();
+    restore["spec"] = json!({ "target": "usb", "item": "folder/media" });
+    restore["status"]["phase"] = "Succeeded".into();
+    restore["status"]["startedAt"] = "2030-01-01T03:00:00Z".into();
+    restore["status"]["keptFiles"] =
+        json!({ "owner": folder["metadata"]["uid"], "files": 3, "bytes": 5_000_000, "reminderDue": true });
+    [restore, folder]
+}
+
+#[test]
+fn reminder_of_kept_files_comes_once() {
+    let mut objects = with_kept_files();
+    assert_eq!(issues(&objects), ["ReplacedFilesKept: media"]);
+    let issue = overview(&objects).issues.remove(0);
+    assert!(issue.message.contains(" MB"), "{issue:?}");
+    assert!(issue.advice.contains("`hearth backup discard back`"), "{issue:?}");
+    objects[0]["metadata"]["annotations"] =
+        json!(issue.fixes[0])["request"]["body"]["metadata"]["annotations"].take();
+    assert_eq!(issues(&objects), [""; 0]);
+}
+
 fn with_unlisted_files(package: &str, directory: &str) -> [Value; 2] {
     let mut app = object("App", package, "Ready", "AllServicesHealthy");
     app["metadata"]["labels"] = json!({ "hearth.dev/package": package });

@@ -1,7 +1,7 @@
 //! Restoring people's files.
 
 use hearth_backends::folders::FolderRef;
-use hearth_backends::transfers::{Destination, Selection, Work};
+use hearth_backends::transfers::{Destination, KeptAction, KeptSet, Selection, Work};
 
 use super::{Fixture, PHOTOS, photos, restore_photos, upload_photos};
 
@@ -35,6 +35,36 @@ async fn restores_what_is_missing_or_differs_and_loses_nothing() {
            rm 2026/{{edited,rotten}}.before.jpg 2026/new.jpg 2025.before; touch -r ../../../expected/2026 2026; rmdir ../../../outside
            diff <(describe .) <(describe ../../../expected); python3 -c 'import os; os.getxattr("2025/summer/c.jpg", "user.rating")'"#
     ));
+}
+
+#[tokio::test]
+#[ignore = "needs the real machine"]
+async fn discards_only_the_untouched_files_of_one_restore() {
+    const MARK: &str = "before-restore-2030-01-01";
+    let fixture = Fixture::new();
+    fixture.fill_photos("mkdir a b; for name in a/{1.jpg,2.jpg,3} b/4.jpg; do echo old > $name; done").await;
+    let from = fixture.save_photos(&fixture.open_quick_folder().await).await;
+    fixture.shell(&format!(
+        "cd {PHOTOS}; rm a/3; mkdir a/3 ../outside; echo safe > ../outside/f; ln -s ../../../outside a/3/link
+         for name in a/{{1.jpg,2.jpg,3/inner}} b/4.{MARK}.jpg a/5.before-restore-2029-01-01.jpg; do echo newer > $name; done
+         find . -exec touch -h -d @1000 {{}} +"
+    ));
+    let (into, selection) = (Destination::Folder(photos()), Selection::Paths(vec!["a".into()]));
+    let set = KeptSet { within: into.clone(), selection: selection.clone(), mark: MARK.into() };
+    let restore = Work::RestoreFiles { from, into, selection, keep_changed_as: Some(MARK.into()) };
+    assert_eq!(fixture.complete(restore).await.kept.files, 4);
+    fixture.shell(&format!("echo edited > {PHOTOS}/a/2.{MARK}.jpg"));
+    let action = KeptAction::Discard { unchanged_since: 2000 };
+    let other = KeptSet { mark: "jpg".into(), ..set.clone() };
+    assert!(fixture.fail(Work::KeptFiles { set: other, action }).await.contains("does not mark"));
+    let left = fixture.complete(Work::KeptFiles { set, action }).await.kept;
+    assert_eq!((left.files, left.bytes), (1, 7));
+    assert_eq!(
+        fixture.shell(&format!("cd {PHOTOS}; echo a/* b/* ../outside/*")),
+        format!(
+            "a/1.jpg a/2.{MARK}.jpg a/2.jpg a/3 a/5.before-restore-2029-01-01.jpg b/4.{MARK}.jpg b/4.jpg ../outside/f"
+        )
+    );
 }
 
 #[tokio::test]
