@@ -416,6 +416,7 @@ fn examples() -> Vec<Overview> {
         .chain(updates)
         .chain([overview(&[with_former_path()]), overview(&with_found_data())])
         .chain([overview(&with_replaced_data()), overview(&with_unlisted_files("immich", "photos"))])
+        .chain([overview(&with_kept_files())])
         .chain(homes)
         .chain(examples_on_joined_machine())
         .collect()
