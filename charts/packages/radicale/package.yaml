@@ -2,8 +2,9 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: radicale }
 spec:
-  version: 3.9.2
+  version: 3.9.2-2
   follow: "*.*.*"
+  releaseNotes: A restore or a rollback keeps newer events and contacts.
   title: Radicale
   summary: Sync calendars and contacts across all your devices
   description: |
@@ -11,8 +12,8 @@ spec:
     account starts with one calendar and one address book.
   restoreNotes:
     - >-
-      Events and contacts added since then disappear from the server, and devices may delete them when they next sync.
-      Download each calendar and address book from Radicale's web UI first, and import the missing entries afterward.
+      Newer events and contacts are kept. Entries that were changed since then appear twice, and deleted ones reappear. On a
+      new server, export newer entries from your devices before they sync, because a device deletes what the server lacks.
   icon: radicale
   categories: [Files]
   links:
@@ -37,7 +38,8 @@ spec:
     password: FAMILY_PASSWORD
     note: On each device, add this account as both a CalDAV and a CardDAV account. Apple's apps may require the HTTPS URL.
   data:
-    - { path: ./data, class: State }
+    # Each entry is a file, which Radicale replaces atomically. If newer ones were rolled back, devices would delete them too.
+    - { path: ./data, class: Files }
   translations:
     - en: Sync calendars and contacts across all your devices
       de: Dieselben Kalender und Kontakte auf all deinen Geräten
@@ -59,7 +61,7 @@ spec:
       de: Füge dieses Konto auf jedem Gerät hinzu, als CalDAV- und als CardDAV-Konto. Die Apps von Apple brauchen eventuell die https-Adresse.
       es: Añade esta cuenta en cada dispositivo, como cuenta CalDAV y CardDAV. Las apps de Apple pueden necesitar la dirección https.
       fr: Ajoutez ce compte sur chaque appareil, comme compte CalDAV et CardDAV. Les apps d’Apple peuvent exiger l’adresse https.
-    - en: Events and contacts added since then disappear from the server, and devices may delete them when they next sync. Download each calendar and address book from Radicale's web UI first, and import the missing entries afterward.
-      de: Seitdem hinzugefügte Termine und Kontakte verschwinden vom Server, und Geräte löschen sie eventuell bei der nächsten Synchronisierung. Lade vorher jeden Kalender und jedes Adressbuch in der Weboberfläche von Radicale herunter und importiere danach die fehlenden Einträge.
-      es: Los eventos y contactos añadidos desde entonces desaparecen del servidor, y los dispositivos podrían borrarlos en la próxima sincronización. Descarga antes cada calendario y libreta de direcciones desde la interfaz web de Radicale, e importa después las entradas que falten.
-      fr: Les événements et contacts ajoutés depuis disparaissent du serveur, et les appareils risquent de les supprimer à la prochaine synchronisation. Téléchargez d’abord chaque agenda et carnet d’adresses depuis l’interface web de Radicale, puis importez les entrées manquantes.
+    - en: Newer events and contacts are kept. Entries that were changed since then appear twice, and deleted ones reappear. On a new server, export newer entries from your devices before they sync, because a device deletes what the server lacks.
+      de: Neuere Termine und Kontakte bleiben erhalten. Seitdem geänderte Einträge erscheinen doppelt, und gelöschte tauchen wieder auf. Exportiere bei einem neuen Server neuere Einträge von deinen Geräten, bevor sie synchronisieren, denn ein Gerät löscht, was dem Server fehlt.
+      es: Los eventos y contactos más recientes se conservan. Las entradas modificadas desde entonces aparecen dos veces, y las eliminadas reaparecen. En un servidor nuevo, exporta las entradas más recientes de tus dispositivos antes de que se sincronicen, porque un dispositivo borra lo que le falta al servidor.
+      fr: Les événements et contacts plus récents sont conservés. Les entrées modifiées depuis apparaissent en double, et celles qui ont été supprimées réapparaissent. Sur un nouveau serveur, exportez les entrées récentes de vos appareils avant leur synchronisation, car un appareil supprime ce qui manque au serveur.
