@@ -1,6 +1,6 @@
 /** Setting up backups, saving their key, and getting things back. */
 import { once } from 'node:events';
-import { readFileSync } from 'node:fs';
+import { readFileSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
@@ -123,6 +123,47 @@ test('an app comes back as a copy and in its place', async ({ ownHome }) => {
   await expect(page.getByRole('heading', { name: t.backups.run.restored('Notes') })).toBeVisible();
   await page.goto('/');
   await expect(tile(page, 'Notes copy')).toContainText(t.app.states.ready.short);
+});
+
+test('a folder’s restore shows its space and its kept files', { tag: '@long' }, async ({ ownHome, newPerson }) => {
+  const { page, server } = await ownHome();
+  await newPerson(server, 'ben');
+  const upload = async (text: string) => {
+    const file = test.info().outputPath('letter.txt');
+    writeFileSync(file, text);
+    await server.cli('files', 'upload', file, 'ben');
+  };
+  await expect(() => upload('saved')).toPass();
+  await server.apply(JSON.stringify(USB));
+  await expect(page.getByRole('region', { name: t.backups.title })).toContainText('Last backup');
+  await server.cli('files', 'delete', 'ben/letter.txt', '--permanently');
+  await upload('changed');
+
+  await page.goto('/backups');
+  await follow(page, t.backups.target.restore);
+  const [sheet, space] = [page.getByRole('dialog'), t.backups.restore.space];
+  const open = () =>
+    page.getByRole('button', { name: new RegExp(`^${t.backups.restore.action('.*ben')}`, 'i') }).click();
+  await open();
+  await expect(sheet).toContainText(new RegExp(space.fits(space.systemDisk, '4.*', '.+')));
+  await page.keyboard.press('Escape');
+  // The simulated system disk can't be filled from outside.
+  await page.route('**/restore-space', async (route) => {
+    const { items } = await (await route.fetch()).json();
+    await route.fulfill({ json: { items: [{ ...items[0], freeBytes: 0 }] } });
+  });
+  await open();
+  await expect(sheet).toContainText(new RegExp(space.short(space.systemDisk, '4.*', '0.*')));
+  await expectAccessible(page);
+
+  await sheet.locator('button[type=submit]').click();
+  const kept = page.getByText(new RegExp(t.restores.keptFiles.size(1, '7.*')));
+  await expect(kept).toBeVisible();
+  await press(page, t.restores.keptFiles.discard);
+  await press(page, t.app.deleteData.action);
+  await expect.poll(() => server.cli('files', 'list', 'ben')).not.toContain('before-restore');
+  await expect(kept).toHaveCount(0);
+  expect(await server.cli('files', 'list', 'ben')).toContain('letter.txt');
 });
 
 test('a restore in place shows the package’s restore notes', { tag: '@long' }, async ({ ownHome }) => {

@@ -7,6 +7,7 @@ import { type BackupTarget, type Metadata, objectPath, type Restore } from './re
 export type RestoreSource = Schemas['RestoreSource'];
 
 const AWAITS_FILES = 'hearth.dev/awaits-files';
+const DISCARD_KEPT_FILES = 'hearth.dev/discard-kept-files';
 
 const patch = (path: string, body: object) =>
   request(path, { method: 'PATCH', contentType: 'application/merge-patch+json', body });
@@ -25,6 +26,15 @@ export function declareLost({ metadata, spec }: Restore, name: string, to?: stri
   const others = (spec.lostDisks ?? []).filter((disk) => disk.name !== name);
   return patch(objectPath('restores', metadata), { spec: { lostDisks: [...others, { name, to }] } });
 }
+
+export const isDiscarding = ({ metadata }: Restore) => metadata.annotations?.[DISCARD_KEPT_FILES] === 'true';
+
+/** Whether it has kept changed files that no admin has decided to keep. */
+export const hasKeptFiles = (restore: Restore) =>
+  !!restore.status?.keptFiles && (isDiscarding(restore) || !restore.metadata.annotations?.['hearth.dev/accepted']);
+
+export const discardKeptFiles = ({ metadata }: Restore) =>
+  patch(objectPath('restores', metadata), { metadata: { annotations: { [DISCARD_KEPT_FILES]: 'true' } } });
 
 export const awaitsFiles = ({ metadata }: { metadata: Metadata }) => metadata.annotations?.[AWAITS_FILES] === 'true';
 

@@ -38,7 +38,8 @@ const NAMED_BY = {
   network: /^(DnsRecordWrong|CertificateFailed|DomainUnreachable|ExposureBlocked)$/,
   remote: /^(RemoteAccessBlocked|RelayAway|TailscaleNeedsSignIn|DeviceNotPaired)$/,
   disks: /^(Nas|Mirror|Disk(Unusable|Locked|Key|Check)|FileSystemDamaged|EraseFailed|drive|pool|data-disk|scrub)/,
-  backups: /^(Backup|Restore|FilesChanged|DataMissing|MirrorDamaged|MirrorFailing|recycle-bin|pruning|restore-test)/,
+  backups:
+    /^(Backup|Restore|ReplacedFiles|FilesChanged|DataMissing|MirrorDamaged|MirrorFailing|recycle-bin|pruning|restore-test)/,
   machines: /^(MoveFailed|CopyLeftBehind)$/,
   settings: /^(NetworkUnconfirmed|NetworkReverted)$/,
   git: /^(GitFetchFailed|CommitRejected|RemovalPending)$/,

@@ -21,6 +21,7 @@ const EXPLAINED_BY_MESSAGE = [
   'ImageGone',
   'ImageUnsupported',
   'ReplacedDataKept',
+  'ReplacedFilesKept',
 ];
 
 export function subjectName({ object, chain }: Subject): string {

@@ -1,7 +1,7 @@
 import { itemOf, useRestores, useTargets } from '../../api/backup-targets';
 import { useObjects } from '../../api/live';
 import { type Folder, HOUSEHOLD, type Restore } from '../../api/resources';
-import { awaitsFiles } from '../../api/restores';
+import { awaitsFiles, hasKeptFiles, isDiscarding } from '../../api/restores';
 import { Row } from '../../kinds/app/updates/rows';
 import { useHome } from '../../kinds/app/use-home';
 import { useNow } from '../../lib/clock';
@@ -9,6 +9,7 @@ import { capitalise } from '../../lib/field-name';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Mark } from '../../ui/mark';
+import { DiscardFilesButton, KeptFilesLine } from './kept-files';
 import { RemoveRunButton, RunRow } from './run-row';
 import { describeSource, sourceNotes } from './source';
 import { isFinished, leftOutOf, restoreSubject, runMessages } from './status';
@@ -18,14 +19,14 @@ import { type Awaiting, AwaitingRow, WaitingRow } from './waiting-rows';
 const texts = t.backups.run;
 const SHOWN_FOR_MS = 24 * 60 * 60_000;
 
-/** A failed restore stays until it is dismissed. The result of a good restore test is on its target. */
+/** A failed restore stays until it is dismissed, and so does one that has kept files. The result of a good restore test is on its target. */
 export function RestoreList({ isShown }: { isShown?: (restore: Restore) => boolean }) {
   const now = useNow();
   const isNews = ({ spec, status }: Restore) =>
     status?.phase !== 'Succeeded' || (!spec.test && now.getTime() - Date.parse(status.finishedAt ?? '') < SHOWN_FOR_MS);
   const created = ({ metadata }: Restore) => metadata.creationTimestamp ?? '';
   const restores = useRestores()
-    .items.filter(isNews)
+    .items.filter((restore) => isNews(restore) || hasKeptFiles(restore))
     .filter(isShown ?? (() => true))
     .sort((a, b) => created(b).localeCompare(created(a)));
   const awaiting = useAwaiting().filter(() => !isShown);
@@ -81,6 +82,7 @@ function RestoreRow({ restore }: { restore: Restore }) {
   const title = (hasFailed ? texts.restoreFailed : isDown ? texts.notStarted : texts.restored)(subject);
   const mark = hasFailed ? 'fault' : isDown ? 'flaw' : 'ready';
   const [name = '', namespace = HOUSEHOLD] = spec.item.split('/').slice(1).toReversed();
+  const keepsFiles = hasKeptFiles(restore);
   const actions = (
     <>
       {!hasFailed && spec.item.startsWith('app/') && (
@@ -88,7 +90,12 @@ function RestoreRow({ restore }: { restore: Restore }) {
           {texts.seeApp}
         </a>
       )}
-      <RemoveRunButton run={restore} label={texts.dismiss} about={title} />
+      {keepsFiles && !isDiscarding(restore) && <DiscardFilesButton restore={restore} about={title} />}
+      <RemoveRunButton
+        run={restore}
+        label={keepsFiles && !hasFailed ? t.restores.keptFiles.keep : texts.dismiss}
+        about={title}
+      />
     </>
   );
   const leftOut = leftOutOf(restore, nameOf).map((line) => `${t.backups.target.leftOut}: ${line}`);
@@ -98,6 +105,7 @@ function RestoreRow({ restore }: { restore: Restore }) {
       {[...runMessages(restore, nameOf), ...leftOut].map((line, index) => (
         <p key={index}>{capitalise(line)}</p>
       ))}
+      {keepsFiles && <KeptFilesLine restore={restore} />}
     </Row>
   );
 }

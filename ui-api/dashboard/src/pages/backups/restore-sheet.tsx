@@ -146,7 +146,7 @@ export function RestoreSheet({ target, backup, item, files, onClose }: RestoreSh
           />
         )}
         {way === 'inPlace' && <DiscardDatabase app={app} checked={discards} onChange={setDiscards} />}
-        {way !== 'home' && <RestoreSpace spec={spec} />}
+        {!isChoosing && <RestoreSpace spec={spec} />}
         {error && !nameProblem && <Failure title={t.backups.failed} error={error} />}
         {choice.error && (
           <Failure title={t.backups.failed} error={choice.error} onRetry={() => void choice.refetch()} />

@@ -102,6 +102,10 @@ export const issues: Translation['issues'] = {
       title: () => 'Snapshots ansehen',
       effect: () => 'Kehre zu den ersetzten Daten zurück oder verwirf sie.',
     },
+    KeepFiles: {
+      title: () => 'Behalten',
+      effect: () => 'Die Dateien bleiben erhalten, und du wirst nicht noch einmal erinnert.',
+    },
     KeepSnapshot: {
       title: () => 'Behalten',
       effect: () => 'Der Snapshot bleibt erhalten, und du wirst nicht noch einmal erinnert.',

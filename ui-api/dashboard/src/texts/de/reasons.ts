@@ -472,6 +472,12 @@ export const reasons: Translation['reasons'] = {
     advice:
       'Unter „Updates“ der App kannst du zu diesen Daten zurückkehren oder sie verwerfen. Hearth bewahrt sie auf, bis du dich entscheidest.',
   },
+  ReplacedFilesKept: {
+    state: 'hat ersetzte Dateien',
+    title: (name) => `${name} hat noch Daten von vor einem Rollback oder einer Wiederherstellung`,
+    advice:
+      'Auf der Seite der Sicherungen kannst du diese Dateien löschen. Hearth bewahrt sie auf, bis du dich entscheidest.',
+  },
   FilesUnlisted: {
     state: 'hat vielleicht nicht erfasste Dateien',
     title: (name) => `${name} hat vielleicht Dateien, die nicht mehr angezeigt werden`,

@@ -19,6 +19,15 @@ export const restores: Translation['restores'] = {
   },
   changes: (added, changed, removed) =>
     `${number(added)} neu, ${number(changed)} geändert, ${number(removed)} entfernt`,
+  keptFiles: {
+    size: (count, size) => `${count === 1 ? '1 ersetzte Datei belegt' : `${count} ersetzte Dateien belegen`} ${size}.`,
+    keep: 'Dateien behalten',
+    discard: 'Ersetzte Dateien löschen',
+    discarding: 'Ersetzte Dateien werden gelöscht…',
+    title: 'Ersetzte Dateien löschen?',
+    effect:
+      'Dadurch werden die Dateien endgültig gelöscht, die diese Wiederherstellung mit „before-restore“ im Namen behalten hat. Sie können die einzige Kopie von Änderungen nach der Sicherung sein. Seither bearbeitete oder umbenannte Dateien bleiben erhalten.',
+  },
   flaws: {
     isDamaged: 'Beschädigt',
     isIncomplete: 'Unvollständig',

@@ -102,6 +102,10 @@ export const issues = {
       title: () => 'Review snapshots',
       effect: () => 'Return to the replaced data, or discard it.',
     },
+    KeepFiles: {
+      title: () => 'Keep',
+      effect: () => 'The files are kept, and you won’t be reminded again.',
+    },
     KeepSnapshot: {
       title: () => 'Keep',
       effect: () => 'The snapshot is kept, and you won’t be reminded again.',

@@ -454,6 +454,11 @@ export const reasons: Record<string, ReasonWords> = {
     title: (name) => `${name} still has data from before a rollback or restore`,
     advice: 'Open the app’s Updates tab to return to that data or to discard it. Hearth keeps it until you decide.',
   },
+  ReplacedFilesKept: {
+    state: 'has replaced files',
+    title: (name) => `${name} still has data from before a rollback or restore`,
+    advice: 'Open the Backups page to discard these files. Hearth keeps them until you decide.',
+  },
   FilesUnlisted: {
     state: 'may have unlisted files',
     title: (name) => `${name} may have files that it no longer lists`,

@@ -17,6 +17,16 @@ export const restores = {
   },
   changes: (added: number, changed: number, removed: number) =>
     `${number(added)} new, ${number(changed)} changed, ${number(removed)} removed`,
+  keptFiles: {
+    size: (count: number, size: string) =>
+      `${count === 1 ? '1 replaced file takes' : `${count} replaced files take`} ${size}.`,
+    keep: 'Keep files',
+    discard: 'Discard replaced files',
+    discarding: 'Discarding the replaced files…',
+    title: 'Discard the replaced files?',
+    effect:
+      'This permanently deletes the files that this restore kept with “before-restore” in their names. They may be the only copy of changes made after the backup. Files that were edited or renamed after the restore aren’t deleted.',
+  },
   flaws: {
     isDamaged: 'Damaged',
     isIncomplete: 'Incomplete',

@@ -93,6 +93,10 @@ export const issues: Translation['issues'] = {
       title: () => 'Revisar instantáneas',
       effect: () => 'Vuelve a los datos reemplazados o descártalos.',
     },
+    KeepFiles: {
+      title: () => 'Conservar',
+      effect: () => 'Los archivos se conservan y no se te volverá a recordar.',
+    },
     KeepSnapshot: {
       title: () => 'Conservar',
       effect: () => 'La instantánea se conserva y no se te volverá a recordar.',

@@ -457,6 +457,12 @@ export const reasons: Translation['reasons'] = {
     advice:
       'Abre la pestaña Actualizaciones de la app para volver a esos datos o descartarlos. Hearth los conserva hasta que decidas.',
   },
+  ReplacedFilesKept: {
+    state: 'tiene archivos reemplazados',
+    title: (name) => `${name} aún tiene datos anteriores a una reversión o restauración`,
+    advice:
+      'Abre la página de copias de seguridad para eliminar estos archivos. Hearth los conserva hasta que decidas.',
+  },
   FilesUnlisted: {
     state: 'puede tener archivos sin registrar',
     title: (name) => `${name} puede tener archivos que ya no muestra`,

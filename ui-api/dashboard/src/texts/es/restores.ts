@@ -19,6 +19,16 @@ export const restores: Translation['restores'] = {
   },
   changes: (added, changed, removed) =>
     `nuevos: ${number(added)}, cambiados: ${number(changed)}, eliminados: ${number(removed)}`,
+  keptFiles: {
+    size: (count, size) =>
+      `${count === 1 ? '1 archivo reemplazado ocupa' : `${count} archivos reemplazados ocupan`} ${size}.`,
+    keep: 'Conservar archivos',
+    discard: 'Eliminar archivos reemplazados',
+    discarding: 'Eliminando los archivos reemplazados…',
+    title: '¿Eliminar los archivos reemplazados?',
+    effect:
+      'Se eliminarán definitivamente los archivos que esta restauración conservó con «before-restore» en el nombre. Pueden ser la única versión de los cambios posteriores a la copia de seguridad. No se eliminan los archivos editados o renombrados desde entonces.',
+  },
   flaws: {
     isDamaged: 'Dañada',
     isIncomplete: 'Incompleta',

@@ -122,7 +122,6 @@ export const safety: Translation['safety'] = {
     limit: 'Límite de subida en Mbit/s',
     limitHint: 'Déjalo vacío para no poner límite. Con un límite puedes seguir usando internet durante una copia.',
     expected: 'Avisos de cambios masivos',
-    expectedHint:
-      'Hearth avisa si muchos archivos cambian o desaparecen de golpe, salvo en lo que marques aquí.',
+    expectedHint: 'Hearth avisa si muchos archivos cambian o desaparecen de golpe, salvo en lo que marques aquí.',
   },
 };

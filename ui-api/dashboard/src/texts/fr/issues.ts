@@ -105,6 +105,10 @@ export const issues: Translation['issues'] = {
       title: () => 'Voir les instantanés',
       effect: () => 'Revenez aux données remplacées, ou supprimez-les.',
     },
+    KeepFiles: {
+      title: () => 'Conserver',
+      effect: () => 'Les fichiers sont conservés, et ce rappel ne reviendra pas.',
+    },
     KeepSnapshot: {
       title: () => 'Conserver',
       effect: () => 'L’instantané est conservé, et ce rappel ne reviendra pas.',

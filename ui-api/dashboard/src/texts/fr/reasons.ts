@@ -462,6 +462,11 @@ export const reasons: Translation['reasons'] = {
     advice:
       'Ouvrez l’onglet Mises à jour de l’appli pour revenir à ces données ou les supprimer. Hearth les conserve jusqu’à votre décision.',
   },
+  ReplacedFilesKept: {
+    state: 'a des fichiers remplacés',
+    title: (name) => `${name} a encore des données d’avant un retour en arrière ou une restauration`,
+    advice: 'Ouvrez la page des sauvegardes pour supprimer ces fichiers. Hearth les conserve jusqu’à votre décision.',
+  },
   FilesUnlisted: {
     state: 'a peut-être des fichiers non répertoriés',
     title: (name) => `${name} a peut-être des fichiers qui ne sont plus affichés`,

@@ -18,6 +18,16 @@ export const restores: Translation['restores'] = {
   },
   changes: (added, changed, removed) =>
     `${counted(added, 'nouveau', 'nouveaux')}, ${counted(changed, 'modifié')}, ${counted(removed, 'supprimé')}`,
+  keptFiles: {
+    size: (count, size) =>
+      `${count === 1 ? '1 fichier remplacé occupe' : `${count} fichiers remplacés occupent`} ${size}.`,
+    keep: 'Conserver les fichiers',
+    discard: 'Supprimer les fichiers remplacés',
+    discarding: 'Suppression des fichiers remplacés…',
+    title: 'Supprimer les fichiers remplacés ?',
+    effect:
+      'Cela supprime définitivement les fichiers que cette restauration a conservés avec « before-restore » dans leur nom. Ils sont peut-être la seule copie des modifications faites après la sauvegarde. Les fichiers modifiés ou renommés depuis ne sont pas supprimés.',
+  },
   flaws: {
     isDamaged: 'Endommagée',
     isIncomplete: 'Incomplète',
