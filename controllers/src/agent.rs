@@ -43,12 +43,11 @@ pub fn add_controllers(
     ports: OwnPorts,
     check_approval: CheckApproval,
 ) {
-    let Backends { disks, folders, moves, shares, names, host, perimeter, host_config, .. } =
-        backends.clone();
+    let Backends { disks, folders, moves, shares, names, host_config, .. } = backends.clone();
     engine.add(FolderController::new(store.clone(), folders.clone(), moves));
     engine.add(ShareController::new(store.clone(), shares, folders, "hearth.local".into()));
-    engine.add(MdnsNameController::new(names.clone()));
-    engine.add(HomeNetworkController::new(store.clone(), perimeter, host, names, ports.server));
+    engine.add(MdnsNameController::new(names));
+    engine.add(HomeNetworkController::new(store.clone(), backends.clone(), ports.server));
     host::add_controllers(engine, store, &host_config);
     engine.add(settings::MachineController { store: store.clone(), system: backends.system.clone() });
     engine.add(MediaServerController { store: store.clone(), backends: backends.clone() });

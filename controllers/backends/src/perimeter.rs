@@ -1,6 +1,6 @@
 //! Where the home ends: the networks and names of the machine, and the packet filter that keeps others from some ports.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::{IpAddr, Ipv6Addr};
 
 use hearth_backend_macros::backend;
@@ -23,6 +23,14 @@ pub trait Perimeter: Send + Sync {
     /// Replaces Hearth's rules, and no others. They last until the machine restarts.
     #[write(WriteFilter)]
     async fn write_filter(&self, filter: &PortFilter) -> Result<(), BackendError>;
+
+    /// The ports of [`PortFilter::held_ports`] whose rules are in effect.
+    #[read(ListHeldPorts, remote = HeldPorts)]
+    async fn held_ports(&self) -> Result<Vec<u16>, BackendError>;
+
+    /// Who listens on the machine's own network, except on loopback addresses. Sockets without a process are left out.
+    #[read(ListPortHolders)]
+    async fn port_holders(&self) -> Result<Vec<PortHolder>, BackendError>;
 
     /// Whether the ports of Docker Swarm are open to exactly these addresses; without any, whether there is no such rule.
     #[read(InspectSwarmFilter)]
@@ -82,6 +90,14 @@ pub enum AddressState {
     Deprecated,
 }
 
+/// A process that listens on a port.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub struct PortHolder {
+    pub port: HostPort,
+    /// The ID of its container; `None` for a program of the host.
+    pub container: Option<String>,
+}
+
 /// Drops packets for these ports of the machine, unless they come from these networks.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct PortFilter {
@@ -89,6 +105,10 @@ pub struct PortFilter {
     pub blocks_metadata: bool,
     pub ports: BTreeSet<HostPort>,
     pub networks: Vec<IpNet>,
+    /// TCP ports that only these networks and the machine itself can reach.
+    pub held_ports: BTreeMap<u16, Vec<IpNet>>,
+    /// TCP ports that the machine itself can reach even if loopback addresses aren't among the networks.
+    pub proxied_ports: BTreeSet<u16>,
     /// On a joined machine, what an app sends there is redirected to its gateway. Otherwise it would arrive with the
     /// machine's address, and the proxy would take the app for a person at home.
     pub remote_proxy: Option<ProxyLocation>,
@@ -106,7 +126,7 @@ impl Observation for FilterState {}
 impl PortFilter {
     /// Whether it drops nothing.
     pub fn is_empty(&self) -> bool {
-        self.ports.is_empty() && !self.blocks_metadata
+        self.ports.is_empty() && self.held_ports.is_empty() && !self.blocks_metadata
     }
 }
 

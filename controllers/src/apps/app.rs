@@ -62,6 +62,7 @@ mod replicas;
 mod service;
 mod time_zone;
 mod grants;
+mod firewall;
 mod image_pins;
 mod image_volumes;
 mod data_changes;

@@ -1,5 +1,5 @@
 //! The HomeNetwork controller finds out where the home ends, and keeps visitors from beyond it away from the ports that
-//! do not pass the proxy: those of Samba, and those that apps were granted for the home.
+//! do not pass the proxy: those of Samba, and those of apps. During an app's setup, it keeps other devices away too.
 //!
 //! - **Reads** the machine's addresses and names, the Containers with such ports, and whether there is a Share.
 //! - **Owns** Hearth's rules in the packet filter. The proxy and the server follow the networks in its status.
@@ -9,14 +9,11 @@
 //!
 //! A joined machine runs it for a reduced copy, and also keeps its apps from calling the proxy past the link.
 
-use std::collections::BTreeSet;
-use std::sync::Arc;
-
 use async_trait::async_trait;
 use futures::StreamExt;
 use futures::stream::BoxStream;
+use hearth_backends::Backends;
 use hearth_backends::perimeter::{FilterState, PortFilter};
-use hearth_backends::{Host, Names, Perimeter};
 use hearth_engine::controller::{
     Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusEvent, StatusReport, Step,
     StepContext, StepError, Trigger, Unavailable, Watch, Watches,
@@ -26,8 +23,9 @@ use hearth_engine::{Object, Query, Store};
 use hearth_kinds::home_network::{NAME, Reach, VISITOR_REFUSED};
 use hearth_kinds::permissions::{HostPort, Protocol};
 use hearth_kinds::{
-    Container, HomeNetwork, HomeNetworkStatus, MediaServer, Network, Power, RemoteAccess, SYSTEM, Share,
+    Container, HomeNetwork, HomeNetworkStatus, MediaServer, Network, RemoteAccess, SYSTEM, Share,
 };
+use hearth_meta::labels::FIREWALL;
 use hearth_meta::node::{MAIN, node_of};
 use hearth_meta::{CommonStatus, ObjectRef, Reason, Summary, Text, text};
 
@@ -37,6 +35,7 @@ use crate::network::route::PROXY;
 use crate::support::errors::{step_error, unavailable};
 use crate::support::ready::ready_condition;
 
+mod app_ports;
 mod machine;
 
 /// SMB; NetBIOS, over which Samba also answers; and WS-Discovery, by which Windows finds it.
@@ -51,9 +50,7 @@ const SAMBA_PORTS: [(u16, Protocol); 6] = [
 
 pub struct HomeNetworkController {
     store: Store,
-    perimeter: Arc<dyn Perimeter>,
-    host: Arc<dyn Host>,
-    names: Arc<dyn Names>,
+    backends: Backends,
     server_ports: Vec<u16>,
 }
 
@@ -62,6 +59,7 @@ pub struct HomeObservation {
     networks: Vec<String>,
     names: Vec<String>,
     addresses: Vec<String>,
+    found: app_ports::FoundPorts,
     filter: PortFilter,
     /// The proxy needs the networks even if the filter cannot be read.
     state: Result<FilterState, String>,
@@ -72,21 +70,17 @@ pub struct WriteFilter(PortFilter);
 
 impl HomeNetworkController {
     /// `server_ports` are those that Docker publishes for the server, which then may not see who connects.
-    pub fn new(
-        store: Store,
-        perimeter: Arc<dyn Perimeter>,
-        host: Arc<dyn Host>,
-        names: Arc<dyn Names>,
-        server_ports: Vec<u16>,
-    ) -> Self {
-        Self { store, perimeter, host, names, server_ports }
+    pub fn new(store: Store, backends: Backends, server_ports: Vec<u16>) -> Self {
+        Self { store, backends, server_ports }
     }
 
     async fn read(&self, home: &HomeNetwork) -> Result<HomeObservation, Unavailable> {
         let spec = &home.spec;
-        let surroundings = self.perimeter.surroundings().await.map_err(unavailable)?;
+        let surroundings = self.backends.perimeter.surroundings().await.map_err(unavailable)?;
         let networks = machine::networks(&surroundings.addresses, spec.profile);
-        let mut ports = self.granted_ports().await?;
+        let found = home.status.as_ref().map(|it| it.host_network_ports.clone()).unwrap_or_default();
+        let app_ports::AppPorts { lan_only: mut ports, mut held, mut proxied, found } =
+            app_ports::observe(&self.store, &self.backends, &found).await?;
         // DLNA has no passwords, so it answers only at home whatever the reach.
         let media =
             self.store.get(&crate::storage::offered::key()).and_then(|it| it.typed::<MediaServer>().ok());
@@ -99,13 +93,22 @@ impl HomeNetworkController {
             let own = own.chain(SAMBA_PORTS.into_iter().filter(|_| has_shares));
             ports.extend(own.map(|(port, protocol)| HostPort { port, protocol }));
         }
+        let local = spec.all_networks(&networks);
+        let is_lan_only = |port: u16| ports.contains(&HostPort { port, protocol: Protocol::Tcp });
+        for (_, sources) in held.iter_mut().filter(|(port, _)| is_lan_only(**port)) {
+            // A setup opens no LAN-only port to an installer on the internet.
+            sources.retain(|source| local.iter().any(|network| network.contains(source)));
+        }
+        proxied.retain(|port| is_lan_only(*port) && spec.has_proxy_in("127.0.0.1"));
         let filter = PortFilter {
             ports,
-            networks: spec.all_networks(&networks),
+            networks: local,
+            held_ports: held,
+            proxied_ports: proxied,
             blocks_metadata: spec.profile.is_hosted(),
             remote_proxy: home.proxy_location().filter(|_| node_of(&home.metadata) != MAIN),
         };
-        let state = self.perimeter.inspect_filter(&filter).await.map_err(|error| error.to_string());
+        let state = self.backends.perimeter.inspect_filter(&filter).await.map_err(|error| error.to_string());
         let mut names = machine::names(&surroundings);
         let in_tailnet = crate::network::tunnel::find(&self.store).and_then(|it| it.status?.tailscale?.name);
         names.extend(in_tailnet.filter(|name| !names.contains(name)));
@@ -113,35 +116,8 @@ impl HomeNetworkController {
         let of_apps = self.store.all_of::<Network>();
         let mut addresses = machine::addresses(&surroundings.addresses);
         addresses.retain(|own| of_apps.iter().all(|network| network.spec.subnet.as_ref() != Some(own)));
-        Ok(HomeObservation { networks, names, addresses, filter, state })
+        Ok(HomeObservation { networks, names, addresses, found, filter, state })
     }
-
-    async fn granted_ports(&self) -> Result<BTreeSet<HostPort>, Unavailable> {
-        let mut ports = BTreeSet::new();
-        for object in self.store.list(&Query::of::<Container>()).items.iter().filter(|it| has_home_ports(it))
-        {
-            let container = object.read::<Container>().map_err(Unavailable)?;
-            let may_be_taken = container.spec.power == Power::Stopped
-                || container.status.as_ref().and_then(|it| it.state.as_deref()) != Some("running")
-                || object.common().reason == Some(Reason::PortUnavailable);
-            for &port in &container.spec.home_ports {
-                // A grant of the port of SSH must not lock an admin out.
-                if !may_be_taken || !self.has_other_program(port).await {
-                    ports.insert(port);
-                }
-            }
-        }
-        Ok(ports)
-    }
-
-    async fn has_other_program(&self, HostPort { port, protocol }: HostPort) -> bool {
-        let program = self.host.find_program(port, protocol).await.unwrap_or_default();
-        program.is_some_and(|program| !program.starts_with("docker"))
-    }
-}
-
-fn has_home_ports(container: &Object) -> bool {
-    container.spec_of::<Container>().is_none_or(|spec| !spec.home_ports.is_empty())
 }
 
 /// The status while the proxy may still allow more than the spec does. A joined machine has no proxy.
@@ -187,8 +163,9 @@ impl Controller for HomeNetworkController {
     fn watches(&self) -> Watches {
         let home = |_: &Object, store: &Store| Vec::from_iter(store.get(&key()).map(|home| home.key()));
         let containers = Watch::of::<Container>(home).if_changed(|old, new| {
-            (has_home_ports(old) || has_home_ports(new))
+            (app_ports::has_rules(old) || app_ports::has_rules(new))
                 && (old.spec() != new.spec()
+                    || old.annotation(FIREWALL) != new.annotation(FIREWALL)
                     || old.status_differs::<Container, _>(new, |it| (it.common.reason, &it.state)))
         });
         let shares = Watch::of::<Share>(home).if_changed(|_, _| false);
@@ -200,7 +177,7 @@ impl Controller for HomeNetworkController {
 
     /// Devices use a new IPv6 prefix as soon as a name leads into it.
     fn backend_events(&self) -> Option<BoxStream<'static, Trigger>> {
-        Some(self.names.changes().map(|()| Trigger::All).boxed())
+        Some(self.backends.names.changes().map(|()| Trigger::All).boxed())
     }
 
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
@@ -256,7 +233,7 @@ impl Controller for HomeNetworkController {
         _: &Desired<HomeNetwork>,
         _: &StepContext,
     ) -> Result<(), StepError> {
-        self.perimeter.write_filter(&step.0).await.map_err(step_error)
+        self.backends.perimeter.write_filter(&step.0).await.map_err(step_error)
     }
 
     fn status(
@@ -279,6 +256,7 @@ impl Controller for HomeNetworkController {
             status.machine_networks.clone_from(&observed.networks);
             status.machine_names.clone_from(&observed.names);
             status.machine_addresses.clone_from(&observed.addresses);
+            status.host_network_ports.clone_from(&observed.found);
             let refused = observed.state.iter().flat_map(|state| &state.refused_at);
             status.refused_at = refused.map(ToString::to_string).collect();
         }
@@ -311,6 +289,11 @@ impl Step for WriteFilter {
     fn event(&self) -> (&'static str, Text) {
         let ports = Vec::from_iter(self.0.ports.iter().map(ToString::to_string)).join(", ");
         let message = match ports.is_empty() {
+            _ if !self.0.held_ports.is_empty() => text!(
+                PortsHeldForSetup,
+                "Restricted these ports to the installer's devices until setup is confirmed: {ports}",
+                ports = Vec::from_iter(self.0.held_ports.keys().map(|port| format!("{port}/tcp"))).join(", ")
+            ),
             true if self.0.remote_proxy.is_some() => {
                 text!(JoinedFilterUpdated, "Updated firewall rules for apps on a joined machine")
             }

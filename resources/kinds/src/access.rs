@@ -22,7 +22,7 @@ pub struct Access {
     /// Paths that don't require sign-in, including their subpaths, such as `/api`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub public_paths: Vec<String>,
-    /// For apps whose first visitor becomes the admin. Until setup is done, the other fields grant no access.
+    /// Keeps other visitors from becoming the app's admin. Until setup is done, the other fields grant no access.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub setup: Option<Setup>,
 }
@@ -51,10 +51,11 @@ pub enum Audience {
 }
 
 impl AppSpec {
-    /// A warning if the app is behind the sign-in, but has ports that do not pass the proxy.
-    pub fn sign_in_bypass(&self) -> Option<Text> {
+    /// A warning if the app is behind the sign-in, but has ports that do not pass the proxy. `is_held` is whether the
+    /// firewall guards those ports during the setup.
+    pub fn sign_in_bypass(&self, is_held: bool) -> Option<Text> {
         let access = self.access.as_ref()?;
-        if access.pending_setup().is_some() && self.publishes_pages() {
+        if access.pending_setup().is_some() && !is_held && self.publishes_pages() {
             return Some(text!(
                 SetupNotProtected,
                 "The app's initial setup is unprotected: its web UI is also available on a host port, where the first \

@@ -28,6 +28,7 @@ mod data;
 mod extra_volumes;
 mod files;
 mod hooks;
+pub(crate) mod reach;
 mod members;
 mod oidc;
 mod pages;
@@ -258,6 +259,7 @@ pub(crate) fn default(new: &mut Value, old: Option<&Value>) {
         spec.remove("exposure");
     }
     earlier_format::convert(new, old);
+    reach::keep_states(new, old);
     if !new["spec"].is_object() || !new["spec"]["slug"].is_null() {
         return;
     }
@@ -356,12 +358,13 @@ pub fn validate(new: &App, old: Option<&App>) -> Vec<Problem> {
     problems.extend(files::validate(spec));
     problems.extend(address::validate(spec));
     problems.extend(pages::validate(spec));
+    problems.extend(reach::validate(new));
     problems.extend(spec.access.iter().flat_map(Access::check));
     if !spec.exposure.is_home() && spec.access.as_ref().is_some_and(|access| access.pending_setup().is_some())
     {
         let name = new.metadata.name.as_deref().unwrap_or_default();
         let message = format!(
-            "cannot be Internet while the first visitor becomes the app's administrator; set the app up, and run \
+            "cannot be Internet while the first visitor may become the app's admin; set the app up, and run \
              `hearth confirm-setup {name}`"
         );
         problems.push(Problem::new("spec.exposure", message));

@@ -9,6 +9,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+mod firewall;
 mod initial_settings;
 mod mounted_file;
 mod name_servers;
@@ -19,6 +20,7 @@ mod rules;
 mod runtime_options;
 mod status;
 
+pub use firewall::Firewall;
 pub(crate) use initial_settings::check_secret;
 pub use initial_settings::{InitialSetting, initial_settings};
 pub use mounted_file::{AppFile, MountedFile};

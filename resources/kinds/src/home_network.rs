@@ -1,11 +1,12 @@
 //! `HomeNetwork`: who counts as being at home, and the names of the dashboard. There is one, named `home`.
 
+use std::collections::BTreeMap;
 use std::net::{IpAddr, Ipv4Addr};
 use std::sync::Arc;
 
 use hearth_meta::name::check_host_name;
 use hearth_meta::node::Locality;
-use hearth_meta::{CommonStatus, HasCommonStatus, KindInfo, Problem};
+use hearth_meta::{CommonStatus, HasCommonStatus, KindInfo, Problem, Text, text};
 pub use ipnet::IpNet;
 use kube::CustomResource;
 use schemars::JsonSchema;
@@ -14,6 +15,7 @@ use serde_json::Value;
 
 use crate::Settings;
 use crate::kind::{Kind, Placement, Rights};
+use crate::permissions::HostPort;
 
 mod joined;
 mod own_proxy;
@@ -150,7 +152,7 @@ pub enum Reach {
     /// Only clients on the local network.
     #[default]
     Home,
-    /// Anyone who can reach this machine.
+    /// Anyone who can reach this machine. Hearth is open to the internet.
     Everybody,
     /// Anyone, and admins are prompted to decide. Set when upgrading from a version without this setting.
     Undecided,
@@ -176,6 +178,10 @@ pub struct HomeNetworkStatus {
     /// App and share ports on which a client was blocked since the rules last changed, such as `445/tcp`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub refused_at: Vec<String>,
+    /// The ports that apps on the host network were found to listen on, by the Container's `NAMESPACE/NAME`. The firewall
+    /// keeps guarding these ports while an app restarts.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub host_network_ports: BTreeMap<String, Vec<HostPort>>,
 }
 
 impl HasCommonStatus for HomeNetworkStatus {
@@ -281,6 +287,14 @@ impl HomeNetwork {
         let of_machine = self.status.iter().flat_map(|status| &status.machine_names);
         self.spec.host_names.iter().chain(of_machine).filter(|name| check_host_name(name).is_ok())
     }
+}
+
+/// The sentence of a preview, if a change of any object opens the HomeNetwork. `old` is null for a new object.
+pub fn describe_opening(old: &Value, new: &Value) -> Option<Text> {
+    let is_open = |object: &Value| object["kind"] == "HomeNetwork" && object["spec"]["reach"] == "Everybody";
+    (is_open(new) && !is_open(old)).then(|| {
+        text!(HomeIsOpened, "The dashboard, app web UIs and shared folders are open to the internet.")
+    })
 }
 
 /// Reads a network, or an address as the network of only that address.

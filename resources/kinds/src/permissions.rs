@@ -44,7 +44,8 @@ pub struct Permissions {
     /// Linux capabilities in addition to the defaults that every app has.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub capabilities: Vec<CapabilityGrant>,
-    /// Whether the main service uses host networking. It can then reach every container of every app.
+    /// Whether the main service uses host networking. It can then reach every container of every app. Its ports are
+    /// LAN-only, except those in `ports` with `reach: Everybody`.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub host_network: bool,
     /// Names of the apps that this app may call at their URLs, in its own namespace or in `household`.
@@ -122,12 +123,16 @@ pub struct PortGrant {
     /// Host addresses on which the port is published. Defaults to `Lan` for port 53, and to `All` otherwise.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub address: Option<PortAddress>,
-    /// Who may use the port. If omitted, anyone who can reach one of its addresses may use it.
+    /// Who may use the port. Defaults to `Home`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub reach: Option<PortReach>,
 }
 
 impl PortGrant {
+    pub fn host(&self) -> HostPort {
+        HostPort { port: self.host_port, protocol: self.protocol }
+    }
+
     pub fn is_lan_only(&self) -> bool {
         self.address.map_or(self.host_port == DNS_PORT, |address| address == PortAddress::Lan)
     }
@@ -171,7 +176,7 @@ pub enum PortAddress {
 pub enum PortReach {
     /// Only devices on the local network, as defined by the HomeNetwork.
     Home,
-    /// Anyone who can reach this machine, including from the internet.
+    /// Anyone who can reach this machine. The port is open to the internet.
     Everybody,
 }
 

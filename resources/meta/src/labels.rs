@@ -33,6 +33,15 @@ pub const ACCEPT_DATA_CHANGE: &str = "hearth.dev/accept-data-change";
 pub const KEPT_APPS: &str = "hearth.dev/kept-apps";
 /// Annotation on the HomeNetwork: whether the reverse proxy has applied its current spec. The server maintains it.
 pub const PROXY_REPORT: &str = "hearth.dev/proxy-report";
+/// Annotation on an App: the ports that were open to the internet before ports became LAN-only by default, and still are.
+/// Entries such as `25565/tcp` or `hostNetwork` are separated by commas. No write can add an entry to a stored App.
+pub const OPEN_PORTS: &str = "hearth.dev/open-ports";
+/// Annotation on an App: an admin's decision about its [`OPEN_PORTS`], `true` or `false`.
+pub const KEEP_PORTS_OPEN: &str = "hearth.dev/keep-ports-open";
+/// Annotation on an App: until its setup is confirmed, its TCP ports admit only these IP addresses, separated by commas.
+pub const SETUP_DEVICES: &str = "hearth.dev/setup-devices";
+/// Annotation on a Container: its firewall rules besides `spec.homePorts`, as JSON.
+pub const FIREWALL: &str = "hearth.dev/firewall";
 /// Label on a Container: it is stopped because it has access that its App no longer has.
 pub const ACCESS_REVOKED: &str = "hearth.dev/access-revoked";
 /// Label on a Package: name of its CatalogSource.

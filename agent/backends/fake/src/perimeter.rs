@@ -4,16 +4,25 @@ use std::collections::BTreeSet;
 use std::net::IpAddr;
 
 use async_trait::async_trait;
-use hearth_backends::perimeter::{AddressState, FilterState, InterfaceAddress, PortFilter, Surroundings};
+use hearth_backends::perimeter::{
+    AddressState, FilterState, InterfaceAddress, PortFilter, PortHolder, Surroundings,
+};
 use hearth_backends::{BackendError, Perimeter};
+use hearth_kinds::permissions::{HostPort, Protocol};
 
+use crate::containers::program::only_socket;
+use crate::host::listeners;
 use crate::machine::Machine;
 
-/// The networks and then the ports.
+const HOLD: &str = "hold ";
+
+/// The held ports with their sources, the networks, and then the ports.
 fn rules(filter: &PortFilter) -> Vec<String> {
     let networks = filter.networks.iter().filter(|_| !filter.ports.is_empty()).map(ToString::to_string);
     let metadata = filter.blocks_metadata.then(|| "metadata".to_owned());
-    metadata.into_iter().chain(networks).chain(filter.ports.iter().map(ToString::to_string)).collect()
+    let held = filter.held_ports.iter().map(|(port, sources)| format!("{HOLD}{port} {sources:?}"));
+    let ports = filter.ports.iter().map(ToString::to_string);
+    metadata.into_iter().chain(held).chain(networks).chain(ports).collect()
 }
 
 impl Machine {
@@ -42,6 +51,27 @@ impl Perimeter for Machine {
         let ipv6 = self.read_state(|state| state.ipv6.addresses.clone());
         addresses.extend(ipv6.into_iter().map(|(address, state)| own(address.into(), 64, state)));
         Ok(Surroundings { addresses, host_name: "attic".into(), search_domains: Vec::new() })
+    }
+
+    async fn held_ports(&self) -> Result<Vec<u16>, BackendError> {
+        let rules = self.filter_rules();
+        Ok(rules.iter().filter_map(|rule| rule.strip_prefix(HOLD)?.split(' ').next()?.parse().ok()).collect())
+    }
+
+    async fn port_holders(&self) -> Result<Vec<PortHolder>, BackendError> {
+        Ok(self.read_state(|state| {
+            let programs = listeners(state).into_iter().filter(|(_, it)| !it.address.is_loopback());
+            let programs = programs.map(|(_, it)| (it.port, it.protocol, None));
+            let containers =
+                state.containers.values().filter(|it| it.run.is_running() && it.settings.host_network);
+            let containers = containers.filter_map(|it| {
+                let socket = only_socket(&it.settings).filter(|socket| !socket.ip().is_loopback())?;
+                Some((socket.port(), Protocol::Tcp, Some(it.id.clone())))
+            });
+            let holder =
+                |(port, protocol, container)| PortHolder { port: HostPort { port, protocol }, container };
+            programs.chain(containers).map(holder).collect()
+        }))
     }
 
     async fn has_swarm_filter(&self, members: &[std::net::Ipv4Addr]) -> Result<bool, BackendError> {

@@ -9,7 +9,7 @@ use hearth_kinds::container::ContainerType;
 use hearth_kinds::network::Subnet;
 use hearth_kinds::route::ANY_PORT;
 use hearth_kinds::{Container, Database, Image, MdnsName, Network, Revision, Route, Snapshot, Volume};
-use hearth_meta::labels::NODE;
+use hearth_meta::labels::{FIREWALL, NODE};
 use hearth_meta::{CommonStatus, HasCommonStatus, Reason, Resource, Summary};
 
 use super::render::Rendering;
@@ -201,7 +201,7 @@ fn named<'a, K: Resource>(list: &'a [Arc<K>], name: &str) -> Option<&'a K> {
     list.iter().map(AsRef::as_ref).find(|child| child.name() == name)
 }
 
-/// Whether a stored child has the spec, labels and owner that the app declares. The subnet that the store
+/// Whether a stored child has the spec, labels, firewall rules and owner that the app declares. The subnet that the store
 /// chose for a network is not a difference, and neither are the port of a route and the label of its machine.
 pub(crate) fn matches_declared(declared: &Object, stored: &Object) -> bool {
     let subnet = stored.spec_of::<Network>().and_then(|spec| spec.subnet.as_ref());
@@ -219,5 +219,6 @@ pub(crate) fn matches_declared(declared: &Object, stored: &Object) -> bool {
     let [declared_labels, stored_labels] = labels;
     stored.has_spec(chosen.as_ref().unwrap_or(declared).spec())
         && declared_labels.eq(stored_labels)
+        && declared.annotation(FIREWALL) == stored.annotation(FIREWALL)
         && is_owned
 }

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use hearth_charts::admit::{AdmittedApp, Service};
 use hearth_kinds::container::{ExtraHost, FolderMount, PublishedPort};
-use hearth_kinds::permissions::{DeviceGrant, FolderAccess, HostPort, PortGrant, PortReach, Protocol};
+use hearth_kinds::permissions::{DeviceGrant, FolderAccess, PortGrant, Protocol};
 use hearth_kinds::{AppSpec, ContainerSpec};
 use hearth_meta::{GRANTABLE_CAPABILITIES, Problem, Text, text};
 
@@ -39,9 +39,8 @@ pub(super) fn apply(rendering: &Rendering<'_>, service: &Service, spec: &mut Con
         container_port: grant.container_port.into(),
         protocol: grant.protocol,
     }));
-    let for_home = |grant: &&PortGrant| grant.reach == Some(PortReach::Home);
-    let host_port = |grant: &PortGrant| HostPort { port: grant.host_port, protocol: grant.protocol };
-    spec.home_ports.extend(own_ports().filter(for_home).map(host_port));
+    spec.home_ports
+        .extend(own_ports().map(PortGrant::host).filter(|port| !rendering.app().is_open_port(*port)));
     spec.folders.extend(granted.folders.iter().filter(|grant| is_own(&grant.service)).map(|grant| {
         FolderMount {
             folder: grant.folder.clone(),
@@ -80,12 +79,7 @@ pub fn has_revoked(container: &ContainerSpec, app: &AppSpec) -> bool {
         let is_same = |grant: &&PortGrant| {
             (i32::from(grant.host_port), grant.protocol) == (port.host_port, port.protocol)
         };
-        let allows = |grant: &PortGrant| {
-            let is_filtered =
-                container.home_ports.contains(&HostPort { port: grant.host_port, protocol: grant.protocol });
-            (port.host_ip.is_some() || !grant.is_lan_only())
-                && (is_filtered || grant.reach != Some(PortReach::Home))
-        };
+        let allows = |grant: &PortGrant| port.host_ip.is_some() || !grant.is_lan_only();
         let mut grants = granted.ports.iter().filter(is_same).peekable();
         match grants.peek() {
             Some(_) => grants.any(allows),

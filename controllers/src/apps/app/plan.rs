@@ -14,6 +14,7 @@ use hearth_meta::{FieldDiff, Reason, text};
 use super::address::{close_removed_pages, declared_route, routes_with_new_access, routes_without_images};
 use super::children::{Children, matches_declared};
 use super::data_changes::{abandoned_data, describe_effects};
+use super::firewall::spec_with_rules;
 use super::image_pins::{ImagePins, image_pins, known_image_pins};
 use super::observe::AppObservation;
 use super::pages::{self, Page};
@@ -81,7 +82,12 @@ pub(super) fn desired_hash(desired: &Desired<App>, observed: &AppObservation) ->
     let rendered = observed.rendering().and_then(|rendering| {
         let pins = image_pins(&rendering, &observed.children).ok()?;
         let children = declared_children(&rendering, &pins);
-        Some(children.iter().map(|child| (child.key().to_string(), child.spec().clone())).collect::<Vec<_>>())
+        Some(
+            children
+                .iter()
+                .map(|child| (child.key().to_string(), spec_with_rules(child)))
+                .collect::<Vec<_>>(),
+        )
     });
     if let Some(request) = restart::active(desired, observed) {
         // Containers that are stopped for a restart are no drift.

@@ -173,8 +173,8 @@ pub(super) fn record(app: &App, origin: &Origin, children: &[Arc<Object>]) -> Ve
     }
     let annotations = app.metadata.annotations.iter().flatten();
     // The first shows whether the copy of a package is current; the next three restore the link to the manifest
-    // file and its overrides; the next three name the installed package; the last two say which earlier data this app has replaced,
-    // and which of its files it does not list.
+    // file and its overrides; the next three name the installed package; the next two say which earlier data this app has replaced,
+    // and which of its files it does not list; the rest say who can reach its ports.
     let kept = annotations.filter(|(name, _)| {
         [
             labels::RECONCILE_REQUESTED_AT,
@@ -186,6 +186,10 @@ pub(super) fn record(app: &App, origin: &Origin, children: &[Arc<Object>]) -> Ve
             labels::PACKAGE_ORIGIN,
             labels::IGNORE_KEPT_DATA,
             labels::UNLISTED_FILES_SINCE,
+            labels::OPEN_PORTS,
+            labels::KEEP_PORTS_OPEN,
+            labels::SETUP_DEVICES,
+            labels::FIREWALL,
         ]
         .contains(&name.as_str())
     });

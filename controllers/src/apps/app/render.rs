@@ -187,6 +187,7 @@ impl<'a> Rendering<'a> {
             let mut container = super::service::container(self, service, pin);
             let port = &mut container.spec.readiness_port;
             *port = port.or_else(|| pages::readiness_port(self, service));
+            super::firewall::add(self, &mut container);
             self.child(container, Some(&service.name))
         };
         self.services().iter().map(container).collect()
@@ -232,6 +233,7 @@ impl<'a> Rendering<'a> {
         let mut metadata = child_metadata(self.desired, child.meta().name.as_deref().unwrap_or_default());
         let service = service.map(|service| (labels::SERVICE.to_owned(), service.to_owned()));
         metadata.labels.get_or_insert_default().extend(service);
+        metadata.annotations = child.meta_mut().annotations.take();
         *child.meta_mut() = metadata;
         let mut object = Object::from_typed(&child);
         object.body.remove("status");

@@ -29,6 +29,8 @@ pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Option<
     let containers = children.containers.iter().filter(|it| !it.is_terminating() && has_lost_access(it));
     let is_stop = !desired.deleting && containers.clone().any(|it| it.spec.power == Power::Running);
     let mut changed = Vec::from_iter(containers.filter_map(|container| revoke(container)));
+    let others = children.containers.iter().filter(|it| !has_lost_access(it));
+    changed.extend(others.filter_map(|container| super::firewall::restrict(app, container)));
     changed.extend(children.routes.iter().filter_map(|route| restrict_page(app, route)));
     changed.extend(children.networks.iter().filter_map(|network| cut_off(app, network)));
     if !changed.is_empty() {

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use hearth_charts::admit::Service;
 use hearth_engine::Object;
 use hearth_engine::controller::{Desired, Outcome, StatusReport, Unavailable, join_problems};
-use hearth_kinds::app::{Permissions, ServiceStatus};
+use hearth_kinds::app::ServiceStatus;
 use hearth_kinds::container::ContainerType;
 use hearth_kinds::container::OUT_OF_MEMORY;
 use hearth_kinds::{App, AppStatus, Container, Power};
@@ -58,8 +58,8 @@ pub(super) fn report(
         }
         // Access to the internet is no grant.
         let permissions = &rendering.app().spec.permissions;
-        let lan_undecided = permissions.awaits_lan_decision();
-        status.granted = Permissions { internet: true, lan_undecided, ..permissions.clone() }.sentences();
+        status.granted = rendering.app().grant_sentences();
+        status.granted.retain(|sentence| !sentence.has_code("CannotReachInternet"));
         super::lan::report(&mut status, permissions, children);
         status.services = services(&rendering, children);
         status.replicas = super::replicas::report(&rendering, children);
@@ -116,7 +116,7 @@ pub(super) fn report(
 fn warnings(rendering: &Rendering<'_>, children: &Children) -> Vec<Text> {
     let mut warnings = admission_warnings(rendering.admitted);
     warnings.extend(missing_port(rendering));
-    warnings.extend(rendering.app().spec.sign_in_bypass());
+    warnings.extend(rendering.app().spec.sign_in_bypass(rendering.app().setup_devices().is_some()));
     warnings.extend(super::exposure::warning(rendering.app(), children));
     warnings.extend(super::mail::warning(rendering));
     warnings.extend(super::grants::unstable_devices(&rendering.app().spec));

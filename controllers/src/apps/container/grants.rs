@@ -11,7 +11,7 @@ use hearth_engine::store::EventKind;
 use hearth_kinds::container::{PublishedPort, RuntimeOptions};
 use hearth_kinds::paths::split_reference;
 use hearth_kinds::{Container, ContainerStatus, Folder, HOUSEHOLD, Power, SYSTEM};
-use hearth_meta::{APP_CAPABILITIES, Reason, Summary, Timestamp, labels, text};
+use hearth_meta::{APP_CAPABILITIES, Reason, SignedDuration, Summary, Text, Timestamp, labels, text};
 
 use super::ContainerController;
 use crate::apps::host_ports::{check_firewall, check_listeners};
@@ -20,6 +20,9 @@ use crate::support::approval;
 use crate::support::errors::unavailable;
 use crate::support::triggers::wait_for_machine;
 use crate::support::typed::ResourceExt;
+
+/// No event reports that the firewall rules were written.
+const HOLD_RECHECK: SignedDuration = SignedDuration::from_secs(1);
 
 /// The grants of a container in the terms of this machine.
 #[derive(Debug, Default)]
@@ -78,6 +81,7 @@ impl ContainerController {
             self.add_devices(&mut grants, desired, container).await?;
             self.add_ports(&mut grants, desired).await?;
             grants.problems.extend(self.find_taken_port(&grants.ports, desired, container).await?);
+            grants.problems.extend(self.find_missing_hold(desired, container).await);
         }
         if desired.object.spec.ports_closed {
             // They were checked all the same, so that an update fails if its ports could not be opened.
@@ -116,6 +120,34 @@ impl ContainerController {
                 Ok(Some(wait_for_machine(Reason::ApprovalRequired, approval::awaited(message), desired.now)))
             }
             other => other.map(|()| None).map_err(unavailable),
+        }
+    }
+
+    /// During its app's setup, a container starts only after the firewall keeps other devices from its ports.
+    async fn find_missing_hold(
+        &self,
+        desired: &Desired<Container>,
+        container: Option<&ObservedContainer>,
+    ) -> Option<Wait> {
+        desired.object.firewall().setup_sources.filter(|_| container.is_none_or(|it| !it.state.running))?;
+        let mut ports = desired.object.spec.host_ports().into_iter().filter(|port| port.protocol.is_tcp());
+        match self.backends.perimeter.held_ports().await {
+            Ok(held) => {
+                let port = ports.find(|port| !held.contains(&port.port))?;
+                let message =
+                    text!(SetupHoldAwaited, "Waiting for the firewall to restrict port {port} during setup");
+                let retry_at = desired.now.saturating_add(HOLD_RECHECK).unwrap_or(Timestamp::MAX);
+                Some(Wait::new(Reason::Applying, message).until(retry_at))
+            }
+            Err(error) => {
+                let message = text!(
+                    SetupHoldFailed,
+                    "The firewall cannot protect the app's ports during setup. Check that iptables works and that Hearth \
+                     is up to date on the app's machine, or start the app unprotected with `hearth confirm-setup`: {error}",
+                    error = Text::detail(error)
+                );
+                Some(wait_for_machine(Reason::PortUnavailable, message, desired.now))
+            }
         }
     }
 

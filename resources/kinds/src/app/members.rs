@@ -61,6 +61,9 @@ const DECISIONS: &[Decision] = &[
             "spec.localName",
         ],
     ),
+    // Members can confirm the setup anyway. The store only ever shortens the list of open ports.
+    Decision { annotations: &[labels::OPEN_PORTS, labels::SETUP_DEVICES], ..Decision::of([Change; 3], &[]) },
+    Decision { annotations: &[labels::KEEP_PORTS_OPEN], ..Decision::of([Remove; 3], &[]) },
     // Its program. An update or a rollback replaces that too, since the member may control the tags.
     Decision {
         labels: &[labels::PACKAGE],

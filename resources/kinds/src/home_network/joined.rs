@@ -52,12 +52,15 @@ impl HomeNetworkSpec {
     /// those of a rented server.
     #[must_use]
     pub fn for_joined_machine(self, is_elsewhere: bool) -> Self {
+        let mut proxies = [self.proxies, self.trusted_proxies].concat();
+        // Such a proxy runs on the main machine. The joined machine's agent must still reach apps on its own host network.
+        proxies.retain(|proxy| super::parse_network(proxy).is_none_or(|it| !it.addr().is_loopback()));
         Self {
             profile: if is_elsewhere { Profile::Hosted } else { self.profile },
             // The reach concerns the proxy, the API and shares, which that machine does not have.
             reach: Reach::Everybody,
             networks: self.networks,
-            proxies: [self.proxies, self.trusted_proxies].concat(),
+            proxies,
             ..Self::default()
         }
     }

@@ -2,6 +2,8 @@
 
 use serde_json::{Map, Value};
 
+use crate::app::reach;
+
 /// Security updates are installed by default, but an existing server's admin is asked first.
 pub(super) fn ask_before_security_updates(namespace: &mut Value) {
     let metadata = namespace.get_mut("metadata").filter(|metadata| metadata["name"] == crate::SYSTEM);
@@ -30,6 +32,15 @@ pub(super) fn rename_surroundings(container: &mut Value) {
         && let Some(options) = spec.remove("surroundings")
     {
         spec.entry("runtimeOptions").or_insert(options);
+    }
+}
+
+/// Ports are LAN-only by default, so a stored App lists those that were open without saying so. A manifest has no UID,
+/// and leaves that list as it is.
+pub(super) fn keep_ports_open(app: &mut Value) {
+    let open = reach::list_unspecified(app);
+    if !open.is_empty() && app["metadata"]["uid"].is_string() {
+        reach::set_annotation(app, hearth_meta::labels::OPEN_PORTS, Some(open.join(",")));
     }
 }
 

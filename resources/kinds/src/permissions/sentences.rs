@@ -45,19 +45,19 @@ impl Permissions {
 
 impl PortGrant {
     pub fn sentence(&self) -> Text {
-        let callers = match self.reach {
-            Some(PortReach::Home) => text!(ByHomeOnly, "the local network only"),
-            Some(PortReach::Everybody) => {
-                text!(ByEverybody, "anywhere, including the internet")
-            }
-            None if self.is_lan_only() => text!(ByHome, "the local network"),
-            None => text!(ByEveryDevice, "any device that can reach this machine"),
-        };
         let (port, protocol) = (self.host_port, self.protocol);
-        can(
-            self.service.as_deref(),
-            text!(BeReachedAtPort, "accept connections on port {port}/{protocol} from {callers}"),
-        )
+        let action = if self.reach == Some(PortReach::Everybody) {
+            text!(
+                BeReachedFromInternet,
+                "accept connections on port {port}/{protocol}, which is open to the internet"
+            )
+        } else {
+            text!(
+                BeReachedFromLan,
+                "accept connections on port {port}/{protocol} from the local network only"
+            )
+        };
+        can(self.service.as_deref(), action)
     }
 }
 

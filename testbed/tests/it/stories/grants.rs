@@ -46,7 +46,7 @@ fn fake_port_conflicts_name_holder_and_free_port() {
         let game = granted_app(server, "game", ports.clone()).await;
         let plan =
             server.try_cli(&["diff", "-f", &server.write_file("game.json", &game.to_string())]).await.stdout;
-        let sentence = "The app can accept connections on port 53/udp from the local network.";
+        let sentence = "The app can accept connections on port 53/udp from the local network only.";
         let conflict = "Port 25565/tcp is in use by java; the next free port is 25566";
         assert!(plan.contains(sentence) && plan.contains(conflict) && !plan.contains("systemd"), "{plan}");
         server.apply(&game).await;

@@ -25,6 +25,8 @@ pub enum Diagnosis {
     /// Apps have kept their local network access in an upgrade, and no admin has allowed or blocked it. Each fix names its
     /// app in the parameter `app`.
     LanUndecided,
+    /// An app's ports are open to the internet, as they were before an upgrade, and no admin has reviewed them.
+    PortsUndecided,
     /// The firewall does not restrict ports to the local network.
     PortsUnguarded,
     /// An upgrade of Hearth itself failed.
@@ -73,6 +75,7 @@ impl Diagnosis {
             | Self::ReplacedDataKept
             | Self::ReplacedFilesKept
             | Self::FilesUnlisted
+            | Self::PortsUndecided
             | Self::ApprovalOnMachine => false,
             Self::DockerUnavailable
             | Self::ProxyDown

@@ -54,12 +54,8 @@ pub(super) async fn run(args: Describe, client: &Client, out: &Output) -> Outcom
     let causes = Causes::after(tree.object.message());
     section("", details(&tree.object, now), out);
     section("Overrides", super::overrides::describe_all(&tree.object.metadata), out);
-    let permissions = as_kind::<App>(&tree.object).map(|app| app.spec.permissions);
-    section(
-        "Permissions",
-        permissions.unwrap_or_default().sentences().iter().map(ToString::to_string).collect(),
-        out,
-    );
+    let permissions = as_kind::<App>(&tree.object).map(|app| app.grant_sentences()).unwrap_or_default();
+    section("Permissions", permissions.iter().map(ToString::to_string).collect(), out);
     section(lan::TITLE, lan::describe(&target, &tree.object), out);
     section("Updates", status_text::details(&target, &tree.object, now), out);
     section("Rejected packages", rejected_packages(&tree.object), out);

@@ -111,6 +111,7 @@ fn concerns(issue: &Issue, object: &ObjectRef) -> bool {
         Diagnosis::UpdateRolledBack
         | Diagnosis::UpdateBlocked
         | Diagnosis::CheckFailed
+        | Diagnosis::PortsUndecided
         | Diagnosis::FilesLeftBehind
         | Diagnosis::ReplacedDataKept
         | Diagnosis::ReplacedFilesKept

@@ -10,7 +10,7 @@ use hearth_charts::yaml;
 use hearth_kinds::permissions::LAN_UNDECIDED;
 use hearth_kinds::{HOUSEHOLD, SYSTEM};
 use hearth_meta::labels::{
-    CREATED_BY_SETUP, DECLARED_IN, GIT_SOURCE, KEPT_APPS, NODE, PROXY_REPORT, UNLISTED_FILES_SINCE,
+    self, CREATED_BY_SETUP, DECLARED_IN, GIT_SOURCE, KEPT_APPS, NODE, PROXY_REPORT, UNLISTED_FILES_SINCE,
     is_user_request,
 };
 use hearth_meta::overrides::{read_field, write_field};
@@ -265,6 +265,9 @@ pub(super) fn remove_requests(metadata: &mut Value) {
             GIT_SOURCE,
             KEPT_APPS,
             LAST_APPLIED,
+            labels::KEEP_PORTS_OPEN,
+            labels::OPEN_PORTS,
+            labels::SETUP_DEVICES,
             PROXY_REPORT,
             UNLISTED_FILES_SINCE,
         ];

@@ -33,7 +33,7 @@ pub(crate) mod shares;
 pub(crate) mod docker_version;
 mod values;
 mod grants;
-mod first_visit;
+pub(crate) mod first_visit;
 mod oidc;
 mod databases;
 mod web_port;

@@ -72,6 +72,10 @@ pub(crate) struct FromInternet;
 pub(crate) struct Hosted;
 
 impl Peer {
+    pub(crate) fn address(self) -> Option<IpAddr> {
+        if let Self::Network(address) = self { Some(address) } else { None }
+    }
+
     /// The peer of a request that came over no connection, as in tests.
     pub(crate) const UNKNOWN: Self = Self::Socket(u32::MAX);
 

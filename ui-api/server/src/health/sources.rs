@@ -134,6 +134,7 @@ fn finding_of_cause(issue: &Issue) -> Finding {
             Diagnosis::UpdateRolledBack
                 | Diagnosis::UpdateBlocked
                 | Diagnosis::UpgradeFailed
+                | Diagnosis::PortsUndecided
                 | Diagnosis::FilesLeftBehind
                 | Diagnosis::NewerDataFound
                 | Diagnosis::ReplacedDataKept

@@ -9,7 +9,7 @@
 use std::{fs, io};
 
 use async_trait::async_trait;
-use hearth_backends::perimeter::{FilterState, InterfaceAddress, PortFilter, Surroundings};
+use hearth_backends::perimeter::{FilterState, InterfaceAddress, PortFilter, PortHolder, Surroundings};
 use hearth_backends::{BackendError, Perimeter};
 use hearth_kinds::home_network::ProxyLocation;
 use hearth_kinds::permissions::HostPort;
@@ -20,6 +20,9 @@ use crate::network::iptables::{Chain, IPV4, IPV6, tools};
 /// The metadata services of providers, with the tool for each. Some also answer DNS there.
 const METADATA: [(&str, &str); 3] =
     [(IPV4, "169.254.169.254/32"), (IPV6, "fd00:ec2::254/128"), (IPV6, "fd20:ce::254/128")];
+
+/// The start of the rule that drops connections to a held port.
+const HOLD: &str = "! -i lo -p tcp -m tcp --dport";
 
 #[derive(Clone, Debug)]
 pub struct LinuxPerimeter {
@@ -49,14 +52,43 @@ impl LinuxPerimeter {
         // Answers to what an app has sent pass, and so does traffic that the machine only forwards.
         let exempt = ["-m conntrack --ctdir REPLY", "-m addrtype ! --dst-type LOCAL"].map(String::from);
         let networks = filter.networks.iter().filter(|network| network.addr().is_ipv4() == (tool == IPV4));
-        let passed = exempt.into_iter().chain(networks.map(|network| format!("-s {network}")));
-        let passed = passed.map(|rule| format!("-A {} {rule} -j RETURN", self.chain));
+        let pass = |rule: String| format!("-A {} {rule} -j RETURN", self.chain);
+        let passed = exempt.into_iter().map(pass).chain(self.port_rules(tool, filter));
+        let passed = passed.chain(networks.map(|network| pass(format!("-s {network}"))));
         let dropped = filter.ports.iter().map(|port| self.drop_rule(*port));
         // What the machine itself sends does not pass this chain.
         let metadata = METADATA.iter().filter(|(own, _)| filter.blocks_metadata && *own == tool);
         let metadata = metadata
             .map(|(_, address)| format!("-A {} -d {address} -p tcp -m tcp ! --dport 53 -j DROP", self.chain));
         [self.chain.jump()].into_iter().chain(metadata).chain(passed).chain(dropped).collect()
+    }
+
+    /// The rules for single TCP ports, which come before those that let the local networks pass.
+    fn port_rules(&self, tool: &str, filter: &PortFilter) -> Vec<String> {
+        let pass = |source: &str, port: u16| format!("{source} -p tcp -m tcp --dport {port} -j RETURN");
+        let mut rules = Vec::from_iter(filter.proxied_ports.iter().map(|port| pass("-i lo", *port)));
+        for (port, sources) in &filter.held_ports {
+            let sources = sources.iter().filter(|source| source.addr().is_ipv4() == (tool == IPV4));
+            rules.extend(sources.map(|source| pass(&format!("-s {source}"), *port)));
+            rules.push(format!("{HOLD} {port} -j DROP"));
+        }
+        rules.into_iter().map(|rule| format!("-A {} {rule}", self.chain)).collect()
+    }
+
+    fn list_held_ports(&self) -> Result<Vec<u16>, BackendError> {
+        let start = format!("-A {} {HOLD} ", self.chain);
+        let mut held: Option<Vec<u16>> = None;
+        for tool in tools() {
+            let rules = self.chain.load(tool)?;
+            let is_used = rules.iter().any(|(rule, _)| *rule == self.chain.jump());
+            let ports = rules
+                .iter()
+                .filter_map(|(rule, _)| rule.strip_prefix(&start)?.split(' ').next()?.parse().ok());
+            held = Some(
+                ports.filter(|port| is_used && held.as_ref().is_none_or(|it| it.contains(port))).collect(),
+            );
+        }
+        Ok(held.unwrap_or_default())
     }
 
     fn drop_rule(&self, HostPort { port, protocol }: HostPort) -> String {
@@ -127,6 +159,16 @@ impl Perimeter for LinuxPerimeter {
             })
         })
         .await
+    }
+
+    async fn held_ports(&self) -> Result<Vec<u16>, BackendError> {
+        let this = self.clone();
+        run_blocking(move || this.list_held_ports()).await
+    }
+
+    async fn port_holders(&self) -> Result<Vec<PortHolder>, BackendError> {
+        let unavailable = |error| BackendError::Unavailable(format!("cannot read the ports in use: {error}"));
+        run_blocking(move || crate::system::ports::list_holders().map_err(unavailable)).await
     }
 
     async fn has_swarm_filter(&self, members: &[std::net::Ipv4Addr]) -> Result<bool, BackendError> {

@@ -1,12 +1,12 @@
 //! Which ports of this machine are in use, and by which program.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
-use std::path::Path;
 use std::{fs, io};
 
 use hearth_backends::host::Listener;
-use hearth_kinds::permissions::Protocol;
+use hearth_backends::perimeter::PortHolder;
+use hearth_kinds::permissions::{HostPort, Protocol};
 
 /// The state of a listening socket in `/proc/net/tcp`.
 const LISTENING: &str = "0A";
@@ -29,18 +29,43 @@ pub(crate) fn find_process(port: u16, protocol: Protocol) -> Option<Process> {
     if sockets.is_empty() {
         return None;
     }
-    let processes = fs::read_dir("/proc").ok()?.flatten();
-    let mut processes = processes.filter_map(|entry| entry.file_name().to_str()?.parse::<u32>().ok());
-    let pid = processes.find(|pid| has_socket(*pid, &sockets))?;
+    let pid = list_processes().ok()?.find(|pid| open_files(*pid).any(|link| sockets.contains(&link)))?;
     let name = fs::read_to_string(format!("/proc/{pid}/comm")).ok()?;
     Some(Process { pid, name: name.trim_end().to_owned() })
 }
 
-/// The links of a process to these sockets.
-fn has_socket(pid: u32, sockets: &BTreeSet<String>) -> bool {
-    let Ok(files) = fs::read_dir(Path::new("/proc").join(pid.to_string()).join("fd")) else { return false };
-    let mut links = files.flatten().filter_map(|file| fs::read_link(file.path()).ok());
-    links.any(|link| link.to_str().is_some_and(|link| sockets.contains(link)))
+/// The processes that listen on an address that other devices can reach.
+pub(crate) fn list_holders() -> io::Result<Vec<PortHolder>> {
+    let sockets = list_sockets(Protocol::Tcp)?.into_iter().chain(list_sockets(Protocol::Udp)?);
+    let sockets = sockets.filter(|(listener, _)| !listener.address.is_loopback());
+    let ports: BTreeMap<String, HostPort> =
+        sockets.map(|(Listener { port, protocol, .. }, link)| (link, HostPort { port, protocol })).collect();
+    let mut holders = BTreeSet::new();
+    for pid in list_processes()? {
+        // The process may have exited.
+        let Ok(groups) = fs::read_to_string(format!("/proc/{pid}/cgroup")) else { continue };
+        let own = open_files(pid).filter_map(|link| ports.get(&link).copied());
+        holders.extend(
+            own.map(|port| PortHolder { port, container: find_container(&groups).map(str::to_owned) }),
+        );
+    }
+    Ok(Vec::from_iter(holders))
+}
+
+/// The innermost container ID in the control groups of a process.
+fn find_container(groups: &str) -> Option<&str> {
+    let innermost = |line| str::rsplit(line, |c: char| !c.is_ascii_hexdigit()).find(|word| word.len() == 64);
+    groups.lines().max_by_key(|line| line.len()).and_then(innermost)
+}
+
+fn list_processes() -> io::Result<impl Iterator<Item = u32>> {
+    Ok(fs::read_dir("/proc")?.flatten().filter_map(|entry| entry.file_name().to_str()?.parse().ok()))
+}
+
+/// The targets of a process's file descriptors, such as `socket:[INODE]`.
+fn open_files(pid: u32) -> impl Iterator<Item = String> {
+    let files = fs::read_dir(format!("/proc/{pid}/fd")).into_iter().flatten().flatten();
+    files.filter_map(|file| fs::read_link(file.path()).ok()?.into_os_string().into_string().ok())
 }
 
 /// All listening sockets, each with its name in the form `socket:[INODE]`.
@@ -95,7 +120,7 @@ fn parse_address(text: &str) -> Option<IpAddr> {
 mod tests {
     use std::net::TcpListener;
 
-    use super::{Listener, Protocol, find_process, parse_sockets};
+    use super::{Listener, Protocol, find_container, find_process, parse_sockets};
 
     #[test]
     fn finds_program_by_port() {
@@ -104,6 +129,18 @@ mod tests {
         assert_eq!(find_process(port, Protocol::Tcp).map(|process| process.pid), Some(std::process::id()));
         drop(listener);
         assert_eq!(find_process(port, Protocol::Tcp), None);
+    }
+
+    #[test]
+    fn finds_container_with_either_cgroup_driver() {
+        let (outer, id) = ("0a".repeat(32), "1b".repeat(32));
+        for groups in [
+            format!("0::/system.slice/docker-{id}.scope\n"),
+            format!("2:cpu:/docker/{outer}/docker/{id}\n0::/docker/{outer}\n"),
+        ] {
+            assert_eq!(find_container(&groups), Some(id.as_str()));
+        }
+        assert_eq!(find_container("0::/system.slice/ssh.service\n"), None);
     }
 
     #[test]

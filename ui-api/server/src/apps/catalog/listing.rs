@@ -20,6 +20,8 @@ pub(crate) struct CatalogEntry {
     pub(crate) source: Option<String>,
     /// Whether it comes with Hearth, or replaces a package that does.
     pub(crate) is_built_in: bool,
+    /// Whether it comes from the app store of another product, whose apps are converted.
+    pub(crate) is_converted: bool,
     pub(crate) package: Package,
     pub(crate) notes: Vec<Text>,
     pub(crate) warnings: Vec<Text>,
@@ -69,6 +71,7 @@ pub(super) fn join(sources: Vec<ListedSource>) -> Entries {
             let mut new = entry(Some(source.name.clone()), checked);
             let order = |entry: &CatalogEntry| version_order(&entry.package.file.spec.version);
             let old = entries.get(&name);
+            new.is_converted = source.is_foreign;
             new.is_built_in =
                 old.is_some_and(|old| source.is_signed && old.is_built_in && order(&new) > order(old));
             let name =
@@ -86,6 +89,7 @@ fn entry(source: Option<String>, checked: CheckedPackage) -> CatalogEntry {
     let CheckedPackage { package, notes, warnings, .. } = checked;
     CatalogEntry {
         is_built_in: source.is_none(),
+        is_converted: false,
         source,
         package,
         notes,

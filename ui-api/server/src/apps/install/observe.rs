@@ -49,6 +49,8 @@ pub(crate) struct Observed {
     pub(super) other_kept_name: Option<String>,
     /// The User who installs the app; `None` for root and for tokens of programs.
     pub(crate) installer: Option<String>,
+    /// The IP address from which the request came.
+    pub(crate) device: Option<std::net::IpAddr>,
     pub(super) can_grant: bool,
     pub(super) taken_ports: BTreeMap<(u16, Protocol), TakenPort>,
     /// Why a free port would not be reachable, such as a firewall.

@@ -28,7 +28,7 @@ pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) 
         secure_context: package.requires_https,
         values: values.of_app(&observed.secret_name),
         permissions: grants.permissions,
-        access: first_visit::protect(access, package, observed),
+        access: first_visit::protect(access, source, request, observed),
         health_deadline_seconds: package
             .health_deadline_seconds
             .map_or_else(default_health_deadline, i64::from),
@@ -47,6 +47,7 @@ pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) 
     let port = web_port::assign(&mut spec, package, observed.web_port.as_ref());
     let mut origin = origin::annotations(source, &spec, &grants.list);
     ignore_kept_data(&mut origin, request, observed);
+    first_visit::hold_ports(&mut origin, &spec, observed);
     let metadata = |name: &str| ObjectMeta {
         name: Some(name.to_owned()),
         namespace: Some(request.namespace().to_owned()),
@@ -68,8 +69,7 @@ pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) 
     });
     let warnings = [port.warnings, grants.warnings, source.warnings.clone()].concat();
     let own_notes = notes(source, &spec, observed, kept_data.is_empty());
-    let mut source_notes = source.notes.clone();
-    source_notes.retain(|note| observed.installed.is_none() || applies_to_upgrade(note));
+    let source_notes = source_notes(source, observed);
     InstallPlan {
         title: package.title.clone(),
         digest,
@@ -109,6 +109,11 @@ fn ignore_kept_data(
         let ids = observed.kept_instances.join(",");
         annotations.get_or_insert_default().insert(labels::IGNORE_KEPT_DATA.to_owned(), ids);
     }
+}
+
+fn source_notes(source: &Source, observed: &Observed) -> Vec<Text> {
+    let notes = source.notes.iter().filter(|note| observed.installed.is_none() || applies_to_upgrade(note));
+    notes.cloned().collect()
 }
 
 /// An upgrade keeps the app's data, and who may open it.
@@ -206,7 +211,7 @@ fn notes(source: &Source, spec: &AppSpec, observed: &Observed, can_use_kept_data
     }
     let spec = observed.installed.as_ref().unwrap_or(spec);
     notes.extend(first_visit::notes(&source.package.file.spec, spec, observed));
-    notes.extend(spec.sign_in_bypass());
+    notes.extend(spec.sign_in_bypass(true));
     notes.extend(databases::notes(spec).filter(|_| observed.installed.is_none()));
     if observed.installed.is_none() && spec.enabled_oidc().is_some() {
         notes.push(text!(

@@ -36,6 +36,8 @@ pub(crate) struct Source {
     pub(crate) catalog_version: Option<String>,
     /// Whether `package.compose` is an installed app's own file with newer tags, so that nothing else of the package applies.
     pub(crate) changes_only_tags: bool,
+    /// Whether `package` was converted from a Compose file, so that its first sign-in is only a guess.
+    pub(crate) is_converted: bool,
     /// The name from the image, if the app is named after its main service instead.
     pub(crate) image_based_name: Option<String>,
     /// What the import has guessed, changed or left out.
@@ -65,6 +67,7 @@ impl Source {
             catalog_name: Some(name.to_owned()),
             catalog_source: entry.source.clone().filter(|_| !entry.is_built_in),
             catalog_version: Some(entry.package.file.spec.version.clone()),
+            is_converted: entry.is_converted,
             notes: entry.warnings.iter().cloned().chain(notes.cloned()).collect(),
             warnings: entry.assessment.reasons.clone(),
             ..entry.package.clone().into()
@@ -141,6 +144,7 @@ impl From<Package> for Source {
             catalog_source: None,
             catalog_version: None,
             changes_only_tags: false,
+            is_converted: false,
             image_based_name: None,
             notes: Vec::new(),
             warnings: Vec::new(),
@@ -234,6 +238,7 @@ fn source_of(ImportResult { package, report, .. }: ImportResult) -> Result<Sourc
     let warnings = report.warnings.iter().map(ReportEntry::to_text).collect();
     let package = Package { file: package.file, compose: package.compose };
     Ok(Source {
+        is_converted: true,
         notes: report.notes(),
         warnings,
         guessed_capabilities: report.guessed_capabilities,

@@ -1,8 +1,10 @@
 //! Answers the proxy's question whether a request may reach an app. Every response but 204 goes to the visitor.
 
 use std::cmp::Reverse;
+use std::net::IpAddr;
 use std::sync::Arc;
 
+use axum::Extension;
 use axum::extract::{Path, State};
 use axum::http::header::{ACCEPT, CACHE_CONTROL, HOST, LOCATION, ORIGIN, SET_COOKIE};
 use axum::http::{HeaderMap, HeaderValue, StatusCode};
@@ -11,13 +13,16 @@ use hearth_backends::notice::Notice;
 use hearth_backends::proxy::{CHECKED_URI, IDENTITY_HEADERS};
 use hearth_engine::{Key, Object};
 use hearth_kinds::User;
+use hearth_meta::labels::SETUP_DEVICES;
 use hearth_wire::Caller;
 use url::Url;
 
 use super::public_paths::is_public;
 use super::{AppSessions, RETURN_PATH, domain_host, has_own_host, has_own_port, page_at};
+use crate::apps::install::first_visit::admit_device;
 use crate::apps::shared_apps::can_open;
 use crate::auth::browser;
+use crate::auth::limits::Peer;
 use crate::auth::tokens::is_admin;
 use crate::certificates::dashboard_hosts;
 use crate::credentials::{generate_token, hash_token};
@@ -40,12 +45,28 @@ struct Visit<'a> {
 pub(crate) async fn answer(
     State(sessions): State<Arc<AppSessions>>,
     Path(route): Path<String>,
+    peer: Option<Extension<Peer>>,
     headers: HeaderMap,
 ) -> impl IntoResponse {
     // The page does not redirect: a browser without cookies would go round in circles.
     let refusal = || (StatusCode::UNAUTHORIZED, Html(Notice::SignIn.page("", Some("/"))));
     let response = decide(&sessions, &route, &headers).ok_or_else(refusal);
+    let is_allowed = response.as_ref().is_ok_and(|response| response.status() == StatusCode::NO_CONTENT);
+    if let Some(address) = peer.and_then(|peer| peer.address()).filter(|_| is_allowed) {
+        admit_installer(&sessions, &route, address).await;
+    }
     ([(CACHE_CONTROL, "no-store")], response)
+}
+
+/// During an app's setup, only its installer passes the check.
+async fn admit_installer(sessions: &AppSessions, route_uid: &str, address: IpAddr) {
+    let store = &sessions.store;
+    let app = store.by_uid(route_uid).and_then(|route| route.owners().find_map(|uid| store.by_uid(uid)));
+    if let Some(app) = app.filter(|app| app.annotation(SETUP_DEVICES).is_some())
+        && let Err(error) = admit_device(store, &app, address).await
+    {
+        tracing::warn!(%error, app = app.name(), "cannot admit the installer's device to the app's ports");
+    }
 }
 
 /// `None` refuses the request.

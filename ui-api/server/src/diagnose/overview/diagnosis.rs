@@ -99,6 +99,10 @@ pub(super) fn advice(diagnosis: Diagnosis, cause: Option<&ObjectRef>) -> String 
         Diagnosis::LanUndecided => {
             "Allow an app with `hearth set APP permissions.lan=true`, or block it with `permissions.lan=false`"
         }
+        Diagnosis::PortsUndecided => {
+            "Restrict the ports to the local network with `hearth set KIND/NAME \
+             'metadata.annotations[hearth.dev/keep-ports-open]=false'`, or keep them open with `=true`"
+        }
         Diagnosis::PortsUnguarded => {
             "Check that `iptables -t mangle -S` and `ip6tables -t mangle -S` work as root"
         }

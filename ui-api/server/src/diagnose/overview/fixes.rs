@@ -57,6 +57,10 @@ impl Situation<'_> {
             Diagnosis::LanUndecided => {
                 vec![self.set_lan(true, "AllowLan", "Allow"), self.set_lan(false, "BlockLan", "Block")]
             }
+            Diagnosis::PortsUndecided => vec![
+                self.keep_ports_open(false, "AnswerAtHome", "Restrict to local network"),
+                self.keep_ports_open(true, "AnswerEverybody", "Keep open"),
+            ],
             Diagnosis::UpdateRolledBack | Diagnosis::UpdateBlocked => match self.review_rollback() {
                 Some(fix) => vec![Some(fix)],
                 None => vec![self.continue_update(), self.skip_version()],
@@ -165,6 +169,16 @@ impl Situation<'_> {
         let app = lan::name_app(self.subject);
         let fix = Fix::new(id, &format!("{verb} {app}"), action);
         Some(Fix { params: params([("app", app)]), ..fix })
+    }
+
+    fn keep_ports_open(&self, is_open: bool, id: &str, title: &str) -> Option<Fix> {
+        let target = allowed(self.caller, "grant", &self.cause.key().reference(), "")?;
+        let annotations = json!({ hearth_meta::labels::KEEP_PORTS_OPEN: is_open.to_string() });
+        Some(Fix::new(
+            id,
+            title,
+            merge_patch(&target, json!({ "metadata": { "annotations": annotations } }), None),
+        ))
     }
 
     /// One fix for each copy that the app can use, and one to start without any.

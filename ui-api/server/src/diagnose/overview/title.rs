@@ -8,13 +8,7 @@ pub(super) fn of(issue: &Issue) -> Text {
     use Diagnosis as D;
     let name = name_of_subject(issue);
     let sentence = match issue.reason {
-        D::MachineUnreachable => {
-            return text!(
-                TitleMachineSilent,
-                "Machine {name} is not responding",
-                name = machine_of(issue).unwrap_or(&name)
-            );
-        }
+        D::MachineUnreachable => return title_of_silent_machine(machine_of(issue).unwrap_or(&name)),
         D::OutOfMemory => text!(TitleOutOfMemory, "{name} ran out of memory"),
         D::WrongPort => text!(TitleWrongPort, "{name} listens on a different port"),
         D::LoopbackOnly => title_of_loopback(&name),
@@ -32,6 +26,7 @@ pub(super) fn of(issue: &Issue) -> Text {
             text!(TitleOpenToInternet, "The server may be open to the internet")
         }
         D::LanUndecided => text!(TitleLanUndecided, "Choose which apps can access your local network"),
+        D::PortsUndecided => text!(TitlePortsUndecided, "{name} has ports that are open to the internet"),
         D::UpgradeFailed => text!(TitleUpgradeFailed, "The Hearth update failed"),
         D::UpdateRolledBack => {
             text!(TitleUpdateUndone, "The update for {name} failed and was rolled back")
@@ -115,6 +110,10 @@ fn name_of_subject(issue: &Issue) -> Text {
 
 fn title_of_replaced_data(name: &Text) -> Text {
     text!(TitleReplacedDataKept, "{name} still has data from before a rollback or restore")
+}
+
+fn title_of_silent_machine(name: &str) -> Text {
+    text!(TitleMachineSilent, "Machine {name} is not responding")
 }
 
 fn title_of_loopback(name: &Text) -> Text {

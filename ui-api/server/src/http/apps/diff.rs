@@ -50,6 +50,7 @@ pub(super) async fn preview(
     let mut effects_unknown = None;
     let mut sentences = new_grants::sentences(old.as_deref(), &new);
     sentences.extend(hearth_kinds::placement::describe_move(&before, &after));
+    sentences.extend(hearth_kinds::home_network::describe_opening(&before, &after));
     let mut results = Vec::new();
     if access.state().machine.is_some() {
         let find_backends = |node: &str| placed::find_backends(&access, node);

@@ -20,6 +20,7 @@ use crate::apps::install::observe::{Observed, Observer};
 use crate::apps::install::shares::NewShares;
 use crate::apps::install::source::{self, Source, SourceError};
 use crate::apps::install::{plan, save_secret, upgrade};
+use crate::auth::limits::Peer;
 use crate::auth::person;
 use crate::endpoint::JsonBody;
 use crate::http::placed;
@@ -31,13 +32,14 @@ pub(super) async fn preview(
     body: JsonBody<PlanRequest>,
 ) -> Result<Json<InstallPlan>, ApiError> {
     let (request, access) = authorize(&authorizer, &caller, body.parse()?)?;
-    Ok(Json(prepare(&request, &access).await?.0))
+    Ok(Json(prepare(&request, &access, None).await?.0))
 }
 
 /// The App is written last, so an interrupted request can be repeated.
 pub(super) async fn create(
     State(authorizer): State<ServerAuthorizer>,
     Extension(caller): Extension<Caller>,
+    peer: Option<Extension<Peer>>,
     body: JsonBody<PlanRequest>,
 ) -> Result<(StatusCode, Json<InstallPlan>), ApiError> {
     let (request, access) = authorize(&authorizer, &caller, body.parse()?)?;
@@ -48,7 +50,8 @@ pub(super) async fn create(
         );
         return Err(ApiError::bad_request(message));
     }
-    let (plan, observed, moving, shares) = prepare(&request, &access).await?;
+    let (plan, observed, moving, shares) =
+        prepare(&request, &access, peer.and_then(|peer| peer.address())).await?;
     // The same request must not install the app a second time.
     if let Some(taken) = plan.conflicts.iter().find(|conflict| conflict.kind == ConflictKind::Name) {
         let message =
@@ -184,6 +187,7 @@ async fn load_source(
 async fn prepare(
     request: &PlanRequest,
     access: &ServerAccess,
+    device: Option<std::net::IpAddr>,
 ) -> Result<(InstallPlan, Observed, Option<Move>, NewShares), ApiError> {
     let (store, (source, moving)) = (access.store(), load_source(request, access).await?);
     let observer = observer(access, request.namespace());
@@ -193,6 +197,7 @@ async fn prepare(
     let observed = observer.observe(&source, request).await;
     let mut observed = observed.map_err(|error| unavailable(&error))?;
     observed.installer = person::uid_of_caller(access.caller()).map(|_| access.caller().name.clone());
+    observed.device = device;
     moving.iter().for_each(|moving| moving.adjust(&mut observed));
     let mut shares = NewShares::find(&source, request, &mut observed, store);
     let mut plan = plan::plan(&source, request, &observed);

@@ -28,6 +28,7 @@ pub(super) fn find(transition: &Transition<'_>) -> Vec<Finding> {
         }
         findings.extend(app_effects(transition, key));
         findings.extend(data_move(transition, key));
+        findings.extend(opening(transition, key));
         // A problem of the base is not the fault of this change.
         let is_new_problem = old != Some(new) || !before.unready.contains_key(key);
         if let Some(why) = after.unready.get(key).filter(|_| is_new_problem) {
@@ -78,6 +79,13 @@ fn data_move(transition: &Transition<'_>, key: &Key) -> Option<Finding> {
     let (old, new) = (transition.before.objects.get(key)?, transition.after.objects.get(key)?);
     let description = hearth_kinds::placement::describe_move(&old.to_value(), &new.to_value())?;
     Some(Finding::new(Effect::Changed, key, format!("is relocated: {description}")))
+}
+
+fn opening(transition: &Transition<'_>, key: &Key) -> Option<Finding> {
+    let [old, new] = [&transition.before, &transition.after]
+        .map(|state| state.objects.get(key).map_or(Value::Null, |object| object.to_value()));
+    let description = hearth_kinds::home_network::describe_opening(&old, &new)?;
+    Some(Finding::new(Effect::Granted, key, format!("allows everybody: {description}")))
 }
 
 /// The new permissions of an app, and the result of its update.

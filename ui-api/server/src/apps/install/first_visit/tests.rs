@@ -1,8 +1,15 @@
+use std::net::IpAddr;
+
 use hearth_api::install::InstallPlan;
+use hearth_charts::package::embedded_packages;
+use hearth_engine::Object;
 use hearth_kinds::AppSpec;
+use hearth_meta::labels::SETUP_DEVICES;
 use serde_json::{Value, json};
 
+use crate::apps::install::Package;
 use crate::apps::install::observe::{Observed, RemovedApp};
+use crate::apps::install::source::Source;
 use crate::apps::install::tests::plan;
 
 fn setup(plan: &InstallPlan) -> Value {
@@ -54,10 +61,49 @@ fn kept_data_opens_only_if_its_setup_was_confirmed() {
 }
 
 #[test]
-fn says_that_host_network_bypasses_protection() {
-    for name in ["home-assistant", "plex"] {
-        assert!(says(&plan(name, json!({}), by_anna), "unprotected"));
-        assert!(!says(&plan(name, json!({ "grants": { "host-network": false } }), by_anna), "unprotected"));
+fn host_network_admits_only_the_installers_device() {
+    for (device, expected) in [("::ffff:192.168.1.7", "192.168.1.7"), ("127.0.0.1", "")] {
+        let plan = plan("home-assistant", json!({}), |observed| observed.device = device.parse().ok());
+        assert_eq!(plan.app.metadata.annotations.as_ref().unwrap()[SETUP_DEVICES], expected);
+        assert!(says(&plan, "own ports") && !says(&plan, "unprotected"), "{:?}", plan.notes);
+    }
+}
+
+#[test]
+fn newest_devices_of_the_installer_are_admitted() {
+    let mut app = plan("home-assistant", json!({}), |_| {}).app;
+    for host in [1, 2, 3, 2, 4, 5] {
+        if let Some(devices) = super::add_device(&Object::from_typed(&app), [10, 0, 0, host].into()) {
+            app.metadata.annotations.get_or_insert_default().insert(SETUP_DEVICES.into(), devices);
+        }
+    }
+    assert_eq!(app.setup_devices().unwrap(), [2, 3, 4, 5].map(|host| IpAddr::from([10, 0, 0, host])));
+}
+
+#[test]
+fn package_without_account_or_web_ui_decides_the_hold() {
+    for (name, is_held) in [("vaultwarden", true), ("gitea", false), ("minecraft", false)] {
+        assert_eq!(!setup(&plan(name, json!({}), by_anna)).is_null(), is_held, "{name}");
+    }
+}
+
+#[test]
+fn compose_file_is_held_only_when_it_starts_fresh() {
+    let gitea = embedded_packages().iter().find(|package| package.name == "gitea").unwrap();
+    let package = Package::parse(&gitea.files()).unwrap();
+    // The generated password of a converted file may belong to anything.
+    let source = Source { is_converted: true, ..package.into() };
+    let pending = json!({ "setup": { "by": "ben" } });
+    for (request, earlier, is_held) in [
+        (json!({}), None, true),
+        (json!({ "access": { "who": "Everyone" } }), None, false),
+        (json!({}), Some(Value::Null), false),
+        (json!({}), Some(pending), true),
+    ] {
+        let removed = earlier.as_ref().map(|access| RemovedApp { spec: spec(access), uids: Vec::new() });
+        let observed = Observed { removed, ..Observed::default() };
+        let access = super::protect(None, &source, &serde_json::from_value(request).unwrap(), &observed);
+        assert_eq!(access.is_some_and(|it| it.pending_setup().is_some()), is_held, "{earlier:?}");
     }
 }
 

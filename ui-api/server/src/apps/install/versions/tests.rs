@@ -25,6 +25,7 @@ fn catalog(version: &str, upgrade_from: Option<&str>) -> Entries {
     let entry = CatalogEntry {
         source: None,
         is_built_in: true,
+        is_converted: false,
         package,
         notes,
         warnings,

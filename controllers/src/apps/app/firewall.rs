@@ -1,0 +1,51 @@
+//! Tells the packet filter who may reach the ports of an app's Containers. A change restarts nothing.
+
+use hearth_engine::Object;
+use hearth_kinds::container::Firewall;
+use hearth_kinds::{App, Container};
+use hearth_meta::labels::FIREWALL;
+
+use super::render::Rendering;
+use crate::support::typed::ResourceExt;
+
+/// Adds the rules to a rendered Container, whose spec already has the LAN-only ports of its grants.
+pub(super) fn add(rendering: &Rendering<'_>, container: &mut Container) {
+    let (app, spec) = (rendering.app(), &container.spec);
+    let has_tcp_ports = spec.host_network || spec.ports.iter().any(|port| port.protocol.is_tcp());
+    let setup_sources = app.setup_devices().filter(|_| has_tcp_ports).map(|devices| {
+        // The app's other services call one on the host network at their gateway.
+        let services = rendering.subnet.map(|subnet| subnet.to_string());
+        devices.iter().map(ToString::to_string).chain(services).collect()
+    });
+    container.set_firewall(&Firewall { setup_sources, ..Firewall::default() });
+    limit_to_lan(app, container);
+}
+
+/// The stored Container without the ports that its app no longer opens to the internet. `None` if it has none.
+pub(super) fn restrict(app: &App, container: &Container) -> Option<Object> {
+    let mut restricted = container.clone();
+    limit_to_lan(app, &mut restricted);
+    let is_changed = restricted.spec != container.spec || restricted.firewall() != container.firewall();
+    (is_changed && !container.is_terminating()).then(|| Object::from_typed(&restricted))
+}
+
+fn limit_to_lan(app: &App, container: &mut Container) {
+    for port in container.spec.host_ports() {
+        if !app.is_open_port(port) && !container.spec.home_ports.contains(&port) {
+            container.spec.home_ports.push(port);
+        }
+    }
+    if container.spec.host_network && !app.has_open_host_network() {
+        let firewall = Firewall { guards_unlisted_ports: true, ..container.firewall() };
+        container.set_firewall(&firewall);
+    }
+}
+
+/// The spec of a child, with its firewall rules if it has any.
+pub(super) fn spec_with_rules(child: &Object) -> serde_json::Value {
+    let mut spec = child.spec().clone();
+    if let Some((fields, rules)) = spec.as_object_mut().zip(child.annotation(FIREWALL)) {
+        fields.insert(FIREWALL.to_owned(), rules.into());
+    }
+    spec
+}

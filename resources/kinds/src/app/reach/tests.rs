@@ -1,0 +1,99 @@
+use hearth_meta::labels::{KEEP_PORTS_OPEN, OPEN_PORTS, SETUP_DEVICES};
+use serde_json::{Value, json};
+
+use super::{App, HostPort, Protocol, keep_states, validate};
+use crate::migrations::ObjectFormat;
+
+/// Port 2 is LAN-only, port 3 is public, and port 1 doesn't say.
+fn manifest() -> Value {
+    let port =
+        |number: u16| json!({ "name": format!("p{number}"), "containerPort": number, "hostPort": number });
+    let mut ports = [1, 2, 3].map(port);
+    ports[1]["reach"] = json!("Home");
+    ports[2]["reach"] = json!("Everybody");
+    let spec = json!({ "permissions": { "hostNetwork": true, "ports": ports } });
+    json!({ "apiVersion": "hearth.dev/v1", "kind": "App", "metadata": { "name": "game" }, "spec": spec })
+}
+
+fn upgraded() -> Value {
+    let mut app = manifest();
+    app["metadata"]["uid"] = json!("uid");
+    ObjectFormat::default().migrate(&mut app);
+    app
+}
+
+fn annotated(mut app: Value, name: &str, value: &str) -> Value {
+    app["metadata"]["annotations"][name] = json!(value);
+    app
+}
+
+fn written(mut new: Value, old: &Value) -> Value {
+    keep_states(&mut new, Some(old));
+    new
+}
+
+fn typed(app: &Value) -> App {
+    serde_json::from_value(app.clone()).unwrap()
+}
+
+/// Port 4 has no grant.
+fn open_ports(app: &Value) -> Vec<u16> {
+    (1..=4)
+        .filter(|port| typed(app).is_open_port(HostPort { port: *port, protocol: Protocol::Tcp }))
+        .collect()
+}
+
+#[test]
+fn ports_are_lan_only_unless_they_say_otherwise() {
+    assert_eq!(open_ports(&manifest()), [3]);
+    let sentences = typed(&manifest()).grant_sentences();
+    let public = Vec::from_iter(sentences.iter().filter(|it| it.contains("open to the internet")));
+    assert!(public.len() == 1 && public[0].contains("3/tcp"), "{sentences:?}");
+}
+
+#[test]
+fn upgraded_app_stays_open_when_its_file_is_applied() {
+    assert_eq!(upgraded()["spec"], manifest()["spec"]);
+    let applied = written(manifest(), &upgraded());
+    assert_eq!(open_ports(&applied), [1, 3, 4]);
+    assert_eq!(typed(&applied).undecided_ports(), ["1/tcp", "hostNetwork"]);
+}
+
+#[test]
+fn decision_outlasts_the_file() {
+    for (decision, expected) in [("true", &[1, 3, 4][..]), ("false", &[3])] {
+        let decided = written(annotated(upgraded(), KEEP_PORTS_OPEN, decision), &upgraded());
+        let applied = written(manifest(), &decided);
+        assert_eq!(open_ports(&applied), expected);
+        assert!(typed(&applied).undecided_ports().is_empty() && validate(&typed(&applied)).is_empty());
+    }
+    let mistyped = written(annotated(upgraded(), KEEP_PORTS_OPEN, "no"), &upgraded());
+    assert_eq!(validate(&typed(&mistyped)).len(), 1);
+}
+
+#[test]
+fn closed_port_cannot_be_marked_as_kept_again() {
+    assert_eq!(open_ports(&written(upgraded(), &manifest())), [3]);
+    let mut restricted = manifest();
+    restricted["spec"]["permissions"]["ports"][0]["reach"] = json!("Home");
+    let restricted = written(restricted, &upgraded());
+    assert_eq!(open_ports(&written(upgraded(), &restricted)), [3, 4]);
+    let mut without_grants = json!({ "metadata": { "annotations": { OPEN_PORTS: "1/tcp" } }, "spec": {} });
+    keep_states(&mut without_grants, None);
+    assert_eq!(without_grants["metadata"]["annotations"], json!({}));
+}
+
+#[test]
+fn setup_devices_last_until_setup_is_confirmed() {
+    let with_setup = |done: bool| {
+        let mut app = manifest();
+        app["spec"]["access"] = json!({ "setup": { "done": done } });
+        app
+    };
+    let installed = annotated(with_setup(false), SETUP_DEVICES, "192.168.1.7");
+    let devices = |app: Value| typed(&written(app, &installed)).setup_devices();
+    assert_eq!(devices(with_setup(false)), Some(vec![[192, 168, 1, 7].into()]));
+    assert_eq!(devices(with_setup(true)), None);
+    assert_eq!(typed(&with_setup(false)).setup_devices(), None);
+    assert_eq!(validate(&typed(&annotated(with_setup(false), SETUP_DEVICES, "laptop"))).len(), 1);
+}
