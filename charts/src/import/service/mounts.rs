@@ -249,7 +249,10 @@ impl ServiceConverter<'_, '_> {
             for (inner, content) in &files {
                 self.mount_file(&format!("{source}{inner}"), &format!("{target}{inner}"), content, read_only);
             }
-            if !read_only {
+            if read_only {
+                // As in Compose, the service sees only these files there, and cannot add any.
+                self.push("tmpfs", render::text(format!("{target}:mode=555")));
+            } else {
                 self.mount_data(mount);
             }
         } else {
