@@ -4,8 +4,11 @@
 //! container of the same service before that starts. Temporary files, caches, logs, generated configuration and installed
 //! software are not data.
 //!
-//! A caller names only a container. The backend finds its app and its service by its labels, and rejects a container that
-//! is not a service of an app.
+//! Except in an import, a caller names only a container. The backend finds its app and its service by its labels, and ignores
+//! a container that is not a service of an app.
+//!
+//! `ready_at` has the times at which the container began to respond, in seconds since 1970. What it writes after that does not
+//! come from its start script.
 
 pub mod engine;
 
@@ -28,7 +31,12 @@ pub trait WritableLayers: Send + Sync {
     /// Where a container has data. It returns at once, with the result of the last scan if that is recent or the next one
     /// is slow. With `must_scan`, it always starts a scan, and waits a few seconds for it.
     #[read(InspectLayer, target = id, remote = WritableLayer)]
-    async fn inspect_layer(&self, id: &str, must_scan: bool) -> Result<LayerState, BackendError>;
+    async fn inspect_layer(
+        &self,
+        id: &str,
+        ready_at: &[i64],
+        must_scan: bool,
+    ) -> Result<LayerState, BackendError>;
 
     /// The saved files of an app. [`InstanceFiles::remove_files`](crate::InstanceFiles::remove_files) deletes them.
     #[read(ListSavedLayers, target = instance, remote = SavedLayers)]
@@ -37,7 +45,18 @@ pub trait WritableLayers: Send + Sync {
     /// Saves the data of a container that is about to be removed, and stops it first if necessary. Writes nothing if it has
     /// no data. Call it again while it returns [`Creation::Running`].
     #[write(SaveLayer, target = id, remote = SaveLayer)]
-    async fn save_layer(&self, id: &str) -> Result<Creation, BackendError>;
+    async fn save_layer(&self, id: &str, ready_at: &[i64]) -> Result<Creation, BackendError>;
+
+    /// Saves the data of a stopped container of an Import's source, for a service of the app that replaces it. It is called
+    /// like [`WritableLayers::save_layer`], and rejects Hearth's own containers.
+    #[write(ImportLayer, target = container, remote = ImportLayer)]
+    async fn import_layer(
+        &self,
+        source: &str,
+        container: &str,
+        instance: &str,
+        service: &str,
+    ) -> Result<Creation, BackendError>;
 
     /// Gives the saved files of its service to a container that is about to start. It is called like
     /// [`WritableLayers::save_layer`]. If any file has no place in the container, all stay on the disk as

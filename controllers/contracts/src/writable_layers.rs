@@ -38,8 +38,9 @@ impl Service<'_> {
         let Backends { containers, writable_layers, .. } = self.fixture.backends();
         containers.stop(&self.id, Duration::ZERO).await.expect("the container stops");
         for _ in 0..2 {
-            while writable_layers.save_layer(&self.id).await.expect("saving succeeds") != Creation::Complete {
-            }
+            while writable_layers.save_layer(&self.id, &[]).await.expect("saving succeeds")
+                != Creation::Complete
+            {}
         }
         containers.remove(&self.id).await.expect("the container is removed");
     }
@@ -89,7 +90,7 @@ impl Service<'_> {
     }
 
     async fn paths(&self) -> Vec<String> {
-        let state = self.fixture.backends().writable_layers.inspect_layer(&self.id, true).await;
+        let state = self.fixture.backends().writable_layers.inspect_layer(&self.id, &[], true).await;
         let paths = state.ok().and_then(|state| state.paths).expect("the scan finishes");
         paths.into_iter().map(|it| it.path).collect()
     }

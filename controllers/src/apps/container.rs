@@ -38,6 +38,7 @@ use crate::support::naming::{Naming, store_version};
 
 mod watches;
 mod observe;
+mod initial_secrets;
 mod known_images;
 mod mounted_files;
 mod mounts;

@@ -8,7 +8,7 @@
 //!
 //! - **Reads** the App with its children, the Folders of the plan, and whether the ports of the plan answer.
 //! - **Changes** the power and the restart policy of the original, the App's `state` and `webPort`, and its new data
-//!   directories. It never changes or removes the original's data.
+//!   directories. Its services also get the data outside the original's volumes. It never changes or removes the original's data.
 //! - **Each phase is recorded before its work begins**, and one side is stopped before the other starts. So after a crash
 //!   at any point, exactly one of the two ends up running.
 //! - **When the copy or the start fails**, or the Import is deleted midway, the original runs again. The App stays, stopped,
@@ -21,7 +21,8 @@ use hearth_backends::volumes::DataDir;
 use hearth_backends::{BackendError, Backends};
 use hearth_engine::controller::{Desired, Plan, Step, StepContext, StepError, Unavailable, Watch};
 use hearth_engine::{Key, Object, Store, WriteOptions};
-use hearth_kinds::import::{ImportPhase, ImportPlan, ImportPort, Original};
+use hearth_kinds::container::ContainerType;
+use hearth_kinds::import::{ImportContainer, ImportPhase, ImportPlan, ImportPort, Original};
 use hearth_kinds::{App, AppSpec, Backup, Container, Folder, Import, ImportStatus, Move, Power, Restore};
 use hearth_meta::labels::IMPORTED_BY;
 use hearth_meta::{Progress, Reason, Summary, Text, Time, Unit, text};
@@ -32,6 +33,7 @@ use crate::operations::driver::{Operation, recorded};
 use crate::support::approval;
 use crate::support::errors::{step_error, unavailable};
 use crate::support::naming::child_name;
+use crate::support::saved_layers::complete;
 use crate::support::triggers::all_keys;
 
 mod plan;
@@ -117,6 +119,7 @@ impl ImportOperation {
                 });
             }
         }
+        self.copy_layers(desired, &app, cx).await?;
         match other_containers.inspect(source).await?.iter().map(|it| it.state()).find(|state| state.running)
         {
             Some(state) => {
@@ -124,6 +127,24 @@ impl ImportOperation {
             }
             None => Ok(()),
         }
+    }
+
+    /// Each service gets these files before its first start. A job starts from the beginning.
+    async fn copy_layers(
+        &self,
+        desired: &Desired<Import>,
+        app: &Object,
+        cx: &StepContext,
+    ) -> Result<(), BackendError> {
+        let (source, layers) = (&desired.object.spec.source, &self.backends.writable_layers);
+        let Some(plan) = &desired.object.spec.plan else { return Ok(()) };
+        for ImportContainer { name, service } in &plan.containers {
+            let container = self.store.find::<Container>(&plan.namespace, &child_name(&plan.app, service));
+            if container.is_some_and(|it| it.spec.r#type == ContainerType::Service) {
+                complete(Some(cx), || layers.import_layer(source, name, app.uid(), service)).await?;
+            }
+        }
+        Ok(())
     }
 
     async fn find_silent_port(&self, plan: &ImportPlan) -> Result<Option<ImportPort>, BackendError> {

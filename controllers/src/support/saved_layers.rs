@@ -20,6 +20,12 @@ pub(crate) fn find_old_agent(container: &Container) -> Option<&Text> {
     container.status.as_ref()?.warnings.iter().find(|warning| warning.code() == Some("AgentCannotKeepFiles"))
 }
 
+/// When the container with this ID became ready, in seconds since 1970.
+pub(crate) fn ready_seconds(container: &Container, id: &str) -> Vec<i64> {
+    let status = container.status.iter().filter(|status| status.container_id.as_deref() == Some(id));
+    status.flat_map(|status| &status.ready_at).map(|time| time.0.as_second()).collect()
+}
+
 /// Repeats a call until its copy is complete. Each response restarts the timeout of a slow step.
 pub(crate) async fn complete<F: Future<Output = Result<Creation, BackendError>>>(
     cx: Option<&StepContext>,
@@ -46,7 +52,7 @@ pub(crate) async fn complete<F: Future<Output = Result<Creation, BackendError>>>
 /// # Errors
 /// If the data may not be saved. The container must then stay.
 pub async fn save_outside_data(machine: &Backends, id: &str) -> Result<(), BackendError> {
-    complete(None, || machine.writable_layers.save_layer(id)).await
+    complete(None, || machine.writable_layers.save_layer(id, &[])).await
 }
 
 pub(crate) async fn list_saved(machine: &Backends, instance: &str) -> Result<Vec<SavedLayer>, BackendError> {

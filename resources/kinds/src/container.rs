@@ -22,7 +22,7 @@ mod status;
 
 pub use firewall::Firewall;
 pub(crate) use initial_settings::check_secret;
-pub use initial_settings::{InitialSetting, initial_settings};
+pub use initial_settings::{InitialSecret, InitialSetting, initial_settings};
 pub use mounted_file::{AppFile, MountedFile};
 pub use name_servers::NameServers;
 pub use outside_data::OutsidePath;

@@ -51,6 +51,9 @@ pub struct ImportPlan {
     /// The directories to copy.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub copies: Vec<ImportCopy>,
+    /// The containers whose data outside their volumes is copied.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub containers: Vec<ImportContainer>,
     /// The Folders for directories that stay in place.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub folders: Vec<String>,
@@ -81,6 +84,15 @@ pub struct ImportCopy {
     pub from: String,
     /// Path of the App's Volume.
     pub to: String,
+}
+
+/// A container of the original app, and the service that replaces it.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct ImportContainer {
+    /// Docker container name.
+    pub name: String,
+    /// Name of the App's service.
+    pub service: String,
 }
 
 /// Observed state of an Import.
@@ -273,8 +285,8 @@ pub fn sentence(source: &str) -> Text {
             )
         }
         original => text!(
-            GrantOriginal,
-            "Hearth will read {original}, including its passwords, and may stop it and copy all of its mounted data.",
+            GrantOriginalData,
+            "Hearth will read {original}, including its passwords, and may stop it and copy all of its data.",
             original = original.map_or_else(|| Text::verbatim(source), Original::describe)
         ),
     }

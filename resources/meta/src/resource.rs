@@ -124,6 +124,9 @@ pub type GuardedSecrets = fn(object: &Value, exists: Exists<'_>) -> Vec<String>;
 /// Lists the stored objects of a kind.
 pub type ListObjects<'a> = &'a dyn Fn(&str) -> Vec<Value>;
 
+/// The field in which a [`Gate`] finds the keyed hashes of a new Secret's values. It is not stored.
+pub const DATA_HASHES: &str = "dataHashes";
+
 /// Says why a person may not make a valid change at present, given other objects. `old` is the stored object of an update.
 pub type Gate = fn(new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option<Text>;
 

@@ -17,12 +17,15 @@ use crate::simulation::Simulation;
 
 const SOURCE: &str = "compose:notes";
 const DATA: &str = "/opt/notes/data";
+const UPLOAD: &str = "/uploads/photo";
 const IMAGE: &str = "registry.home/web:1";
 const QUIET: Duration = Duration::from_secs(100);
 
 fn import(copied: &str, undo: bool) -> Value {
-    let plan =
-        json!({ "namespace": "household", "app": "notes", "copies": [{ "from": copied, "to": "data" }] });
+    let plan = json!({
+        "namespace": "household", "app": "notes", "copies": [{ "from": copied, "to": "data" }],
+        "containers": [{ "name": "notes-web-1", "service": "web" }],
+    });
     object("Import", "notes", &json!({ "source": SOURCE, "plan": plan, "undo": undo }))
 }
 
@@ -42,6 +45,7 @@ fn prepared_with(seed: u64, mut services: Value) -> Simulation {
         originals
             .containers
             .insert(SOURCE.into(), vec![OtherContainer { container, ..OtherContainer::default() }]);
+        originals.layers.insert("notes-web-1".into(), [(UPLOAD.into(), "cat".into())].into());
         for path in [DATA, "/home/anna"] {
             let directory = OtherPath::Directory { bytes: 9, is_partial: false, folder_problem: None };
             originals.paths.insert(path.into(), directory);
@@ -99,6 +103,8 @@ fn expect_phase(simulation: &mut hearth_simulation::Simulation, phase: &str) -> 
     let copies = simulation.machine.change_originals(|originals| originals.copies.clone());
     assert!(copies.values().all(|copy| *copy == (DATA.to_owned(), false)), "{copies:?}");
     assert!(!has_moved || copies.len() == 1);
+    let upload = simulation.machine.read_in_container("hearth_household_notes-web", UPLOAD);
+    assert!(!has_moved || upload.as_deref() == Some("cat"));
     status(simulation)
 }
 
@@ -181,7 +187,7 @@ fn move_succeeds_only_if_the_ports_of_its_plan_answer() {
 fn move_outlasts_an_outage_and_a_lost_answer() {
     let mut simulation = approved(56);
     forbid_both(&mut simulation);
-    for op in [Op::InspectOtherContainers, Op::StopOtherContainers, Op::CopyOtherPath] {
+    for op in [Op::InspectOtherContainers, Op::StopOtherContainers, Op::CopyOtherPath, Op::ImportLayer] {
         simulation.machine.fail_next(op, BackendError::Unavailable("no answer".into()));
         simulation.machine.lose_next_response(op);
     }

@@ -79,6 +79,7 @@ const EXCLUDED: &[(Op, &str)] = &[
     (Op::ReadArchitecture, "called only before an app moves to another machine"),
     (Op::ReadLastExit, "called only after Docker has restarted a container, and only for its message"),
     (Op::ReadOsRelease, "called only during an update of PostgreSQL"),
+    (Op::ImportLayer, "called only during an import; `moving_in` tests that"),
     (Op::RestoreLayer, "called only for an app with data outside its volumes; `outside_data` tests that"),
 ];
 

@@ -43,6 +43,7 @@ impl LayerEngine for Docker {
         Ok(PathStat {
             has_content: stat.file_mode & TYPE_BITS == 0 && stat.size > 0,
             modified_at: time_from(stat.modification_time.as_deref()).map_or(0, Timestamp::as_second),
+            born_at: None,
         })
     }
 

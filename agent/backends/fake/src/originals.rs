@@ -23,6 +23,8 @@ pub struct Originals {
     /// By source.
     pub installations: BTreeMap<String, Installation>,
     pub paths: BTreeMap<String, OtherPath>,
+    /// The data outside a container's volumes: texts by path, by the container's name.
+    pub layers: BTreeMap<String, BTreeMap<String, String>>,
     /// The paths that are links, with where they lead.
     pub links: BTreeMap<String, String>,
     /// The path that each data directory was copied from, and whether a container could write to it meanwhile.

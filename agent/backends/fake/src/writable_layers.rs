@@ -130,7 +130,12 @@ fn save(state: &mut State, id: &str) -> Option<()> {
 
 #[async_trait]
 impl WritableLayers for Machine {
-    async fn inspect_layer(&self, id: &str, _must_scan: bool) -> Result<LayerState, BackendError> {
+    async fn inspect_layer(
+        &self,
+        id: &str,
+        _ready_at: &[i64],
+        _must_scan: bool,
+    ) -> Result<LayerState, BackendError> {
         check_name(id)?;
         self.call(Op::InspectLayer, id, |state| {
             let Some((container, (instance, _))) =
@@ -156,7 +161,7 @@ impl WritableLayers for Machine {
         self.call(Op::ListSavedLayers, instance, |state| Ok(list(state, instance))).await
     }
 
-    async fn save_layer(&self, id: &str) -> Result<Creation, BackendError> {
+    async fn save_layer(&self, id: &str, _ready_at: &[i64]) -> Result<Creation, BackendError> {
         check_name(id)?;
         let delivery = self.begin_call(Op::SaveLayer).await?;
         // A container without data causes no write.
@@ -167,6 +172,24 @@ impl WritableLayers for Machine {
             });
         }
         self.deliver(delivery, Ok(Creation::Complete)).await
+    }
+
+    async fn import_layer(
+        &self,
+        _source: &str,
+        container: &str,
+        instance: &str,
+        service: &str,
+    ) -> Result<Creation, BackendError> {
+        check_instance(instance).and(check_instance(service))?;
+        self.call(Op::ImportLayer, container, |state| {
+            if let Some(files) = state.originals.layers.get(container).cloned() {
+                let store = state.saved_layers.entry(instance.into()).or_default();
+                store.entry(service.into()).or_default().pending = Some((container.into(), files));
+            }
+            Ok(Creation::Complete)
+        })
+        .await
     }
 
     async fn restore_layer(&self, request: &LayerRestore) -> Result<Creation, BackendError> {

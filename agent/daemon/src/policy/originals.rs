@@ -27,6 +27,25 @@ pub(super) async fn check_containers(agent: &Agent, request: &Containers) -> Res
     }
 }
 
+/// The approval covers the containers of its source, and no others.
+pub(super) async fn check_layer(
+    agent: &Agent,
+    (source, container): (&str, &str),
+    instance: &str,
+) -> Result<(), BackendError> {
+    agent.approvals.find_readable(source)?;
+    if instance == proxy::INSTANCE {
+        return Err(BackendError::Rejected("the proxy gets no imported files".into()));
+    }
+    let containers = agent.backends.other_containers.inspect(source).await?;
+    if containers.iter().any(|it| it.state().name == container) {
+        return Ok(());
+    }
+    Err(BackendError::Rejected(format!(
+        "{source} has no container {container}; delete the Import and begin again"
+    )))
+}
+
 /// Docker follows links when it starts a container, and would give the original whatever they lead to.
 async fn check_resume(agent: &Agent, source: &str) -> Result<(), BackendError> {
     agent.approvals.check_original(source)?;

@@ -11,6 +11,7 @@ use hearth_backends::moves::{MoveWork, Moved, MovesRequest};
 use hearth_backends::snapshots::{NewSnapshot, SnapshotId, SnapshotsRequest};
 use hearth_backends::text_files::{TextFilesRequest, TextReplacement};
 use hearth_backends::uplink::UplinkRequest;
+use hearth_backends::writable_layers::WritableLayersRequest;
 use hearth_backends::{BackendError, Request};
 
 use super::{backups, network_disks, originals, paths};
@@ -54,6 +55,9 @@ pub(crate) async fn check(agent: &Agent, request: &Request) -> Result<(), Backen
             check_file(from).and(check_file(to))
         }
         Request::OtherContainers(request) => originals::check_containers(agent, request).await,
+        Request::WritableLayers(WritableLayersRequest::ImportLayer {
+            source, container, instance, ..
+        }) => originals::check_layer(agent, (source, container), instance).await,
         Request::Relay(request) => super::relay::check(agent, request).await,
         Request::Uplink(UplinkRequest::AskLine { stun_servers }) => {
             super::line::check(agent, stun_servers).await

@@ -65,4 +65,6 @@ pub struct PathStat {
     pub has_content: bool,
     /// In seconds since 1970.
     pub modified_at: i64,
+    /// When the file was created in the writable layer, if that is known.
+    pub born_at: Option<i64>,
 }

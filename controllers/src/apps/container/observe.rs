@@ -10,7 +10,9 @@ use hearth_backends::volumes::DataDirState;
 use hearth_engine::controller::{Desired, Unavailable};
 use hearth_engine::{Key, Store};
 use hearth_kinds::baseline::Baseline;
-use hearth_kinds::container::{ContainerType, DependencyCondition, EnvVar, LastExit, LastRun, NameServers};
+use hearth_kinds::container::{
+    ContainerType, DependencyCondition, EnvVar, InitialSecret, LastExit, LastRun, NameServers,
+};
 use hearth_kinds::fields::SecretKeyRef;
 use hearth_kinds::mail_server::password_reference;
 use hearth_kinds::{Container, Network, Volume};
@@ -53,6 +55,8 @@ pub struct ContainerObservation {
     pub(super) image_defaults: Option<ImageDefaults>,
     /// Desired environment variables by name, or why a value is missing.
     pub(super) env: BTreeMap<String, Result<EnvValue, Text>>,
+    /// What the container would have stored if it is a database server.
+    pub(super) initial_secrets: Vec<InitialSecret>,
     /// Host paths of the mounted Volumes by name, or why the container must not start with a Volume.
     pub(super) volumes: BTreeMap<String, Result<String, Text>>,
     /// Paths in the container that still show a directory or file that is no longer at its host path.
@@ -173,6 +177,7 @@ impl ContainerController {
             image,
             image_reference,
             env,
+            initial_secrets: super::initial_secrets::observe(&self.store, desired),
             volumes,
             files: self.observe_mounted_files(desired).await?,
             has_leftover_files: !exists && self.has_mounted_files(desired).await?,

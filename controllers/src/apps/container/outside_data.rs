@@ -11,14 +11,14 @@ use hearth_backends::writable_layers::{LayerRestore, SavedLayer, is_unsupported}
 use hearth_engine::Object;
 use hearth_engine::controller::{Desired, Plan, StepContext, StepError};
 use hearth_kinds::container::{ContainerType, Mount, OutsidePath};
-use hearth_kinds::{App, Container, DataPolicy, Power, SYSTEM, Volume};
-use hearth_meta::{ObjectMeta, Reason, Text, labels, text};
+use hearth_kinds::{App, Container, ContainerStatus, DataPolicy, Power, SYSTEM, Volume};
+use hearth_meta::{ObjectMeta, Reason, Summary, Text, Time, labels, text};
 
 use super::observe::ContainerObservation;
 use super::{ContainerAction, ContainerController, ContainerStep};
 use crate::apps::app::Journal;
 use crate::support::errors::step_error;
-use crate::support::saved_layers::{agent_too_old, complete, list_saved};
+use crate::support::saved_layers::{agent_too_old, complete, list_saved, ready_seconds};
 use crate::support::triggers::wait_for_machine;
 
 /// What is known about the data outside a container's volumes.
@@ -70,6 +70,26 @@ pub(super) fn warning(observed: &ContainerObservation) -> Option<Text> {
     observed.outside_data.is_unsupported.then(agent_too_old)
 }
 
+/// The times for `status.readyAt`. They end the startup, during which configuration files count as generated.
+pub(super) fn record_readiness(
+    desired: &Desired<Container>,
+    before: &ContainerStatus,
+    status: &ContainerStatus,
+) -> Vec<Time> {
+    let mut times = before.ready_at.clone();
+    times.retain(|_| before.container_id == status.container_id);
+    let responds = status.common.summary == Some(Summary::Ready)
+        && status.state.as_deref() == Some("running")
+        && (status.health.is_some() || status.port.is_some());
+    if let Some(Time(started_at)) = status.started_at.clone().filter(|_| responds)
+        && times.last().is_none_or(|last| last.0.as_second() < started_at.as_second())
+    {
+        times.truncate(1);
+        times.push(Time(desired.now.max(started_at)));
+    }
+    times
+}
+
 impl ContainerController {
     /// What cannot be read stays as it is in the status.
     pub(super) async fn observe_outside_data(
@@ -89,7 +109,8 @@ impl ContainerController {
         let Some(container) = container else { return known };
         let must_scan = super::runs::requested_at(desired)
             .is_some_and(|requested_at| desired.now.duration_since(requested_at).as_secs() < 5);
-        match self.backends.writable_layers.inspect_layer(&container.id, must_scan).await {
+        let ready_at = ready_seconds(&desired.object, &container.id);
+        match self.backends.writable_layers.inspect_layer(&container.id, &ready_at, must_scan).await {
             Ok(state) => {
                 known.paths = state.paths.unwrap_or(known.paths);
                 known.set_aside = self.find_set_aside(desired, state.saved);
@@ -123,7 +144,8 @@ impl ContainerController {
         };
         let is_discarded = self.store.by_uid(desired.owner_uid()).is_some_and(|app| deletes_data(&app));
         if find_service(desired).is_some() && !is_discarded {
-            complete(Some(cx), || self.backends.writable_layers.save_layer(id)).await.map_err(save_failed)?;
+            let (layers, ready_at) = (&self.backends.writable_layers, ready_seconds(&desired.object, id));
+            complete(Some(cx), || layers.save_layer(id, &ready_at)).await.map_err(save_failed)?;
         }
         self.backends.containers.remove(id).await.map_err(step_error)
     }

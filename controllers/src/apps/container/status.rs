@@ -59,7 +59,11 @@ pub(super) fn report(
             .looping_since
             .map(|since| CrashLoop { since: Some(Time(since)), recovering: observed.crashes.is_recovering });
     }
+    if status.database.is_some() {
+        status.initial_secrets.clone_from(&observed.initial_secrets);
+    }
     refine_summary(&mut status.common, desired, outcome);
+    status.ready_at = super::outside_data::record_readiness(desired, &before, &status);
     let memory =
         container.filter(|_| !desired.deleting).and_then(|it| last_exit::explain_memory(&status, &it.state));
     if let Some(sentence) = &memory {

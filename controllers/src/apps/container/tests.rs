@@ -134,6 +134,7 @@ pub(super) fn observed() -> ContainerObservation {
         replaced_mounts: Vec::new(),
         files: Ok(MountedFilesState { paths: Some(Vec::new()), hash: String::new() }),
         has_leftover_files: false,
+        initial_secrets: Vec::new(),
         outside_data: Default::default(),
         networks: BTreeMap::from([(
             "photos".into(),

@@ -4,7 +4,7 @@ use hearth_backends::volumes::{DataDir, DataDirState};
 use hearth_backends::{BackendError, Backends};
 use hearth_engine::controller::StepContext;
 use hearth_kinds::r#move::MovePhase;
-use hearth_kinds::{Move, MoveSpec, MoveStatus};
+use hearth_kinds::{App, Move, MoveSpec, MoveStatus};
 use hearth_meta::{Text, Time, text};
 
 use super::clean_up::remove_containers;
@@ -56,6 +56,7 @@ impl MoveOperation {
             MoveStep::Return => {
                 if record.status.as_ref().is_some_and(|status| status.started) {
                     remove_containers(&self.machines.backends(&spec.to)?, &spec.instance).await?;
+                    self.keep_reachable_copy(record).await?;
                 }
                 self.assign(record, &spec.from).await?;
                 Ok(Some(self.enter(record, MovePhase::Discarding, |_| {})))
@@ -135,6 +136,18 @@ impl MoveOperation {
             ));
         }
         parts::assign(&self.store, &record.spec.instance, node).await.map_err(store_error)
+    }
+
+    /// Clients reach an app on the host network without the proxy, so they may have written to the new copy.
+    async fn keep_reachable_copy(&self, record: &Move) -> Result<(), BackendError> {
+        let spec = &record.spec;
+        let app = self.store.by_uid(&spec.instance);
+        if !app.is_some_and(|app| app.spec_of::<App>().is_some_and(|it| it.permissions.host_network)) {
+            return Ok(());
+        }
+        let namespace = record.metadata.namespace.as_deref().unwrap_or_default();
+        let copy = MoveSpec { from: spec.to.clone(), to: spec.from.clone(), ..spec.clone() };
+        record_copy(&self.store, namespace, copy).await.map_err(store_error)
     }
 
     /// Once both machines may have all data, it is not known which copy a person will want.

@@ -29,7 +29,6 @@ pub(super) async fn remove_containers(machine: &Backends, instance: &str) -> Res
         if container.state == "running" {
             machine.containers.stop(&container.id, GRACE).await?;
         }
-        // A move is refused for an app with such data, so only what it has written since stays on this machine.
         match save_outside_data(machine, &container.id).await {
             // Two copies of the app must never run, whatever the version of the agent.
             Err(error) if is_unsupported(&error) => {}

@@ -11,12 +11,14 @@ use hearth_backends::volumes::DataDir;
 use hearth_backends::{BackendError, Backends};
 use hearth_engine::Store;
 use hearth_engine::controller::StepContext;
-use hearth_kinds::{App, Move, MoveSpec, Snapshot, Volume};
+use hearth_kinds::{App, Container, Move, MoveSpec, Snapshot, Volume};
+use hearth_meta::labels::SERVICE;
 use hearth_meta::{Progress, Text, Unit, text};
 
 use super::{MoveOperation, clean_up, parts};
 use crate::apps::snapshot::replaced_data_name;
 use crate::apps::volume::find_missing_disk;
+use crate::support::saved_layers::list_saved;
 use crate::support::typed::ResourceExt;
 
 /// Markers by path.
@@ -92,6 +94,24 @@ pub(super) async fn check_no_displaced_work(
     )))
 }
 
+/// A service may have written outside its volumes after the last check. It gets those files back on its old machine.
+async fn check_no_saved_files(store: &Store, from: &Backends, spec: &MoveSpec) -> Result<(), CopyError> {
+    let containers: Vec<Container> = parts::list_typed(store, &spec.instance)?;
+    let services =
+        Vec::from_iter(containers.iter().filter_map(|it| it.metadata.labels.as_ref()?.get(SERVICE)));
+    let saved = list_saved(from, &spec.instance).await?;
+    let Some(files) = saved.iter().find(|it| !it.is_set_aside && services.contains(&&it.service)) else {
+        return Ok(());
+    };
+    Err(CopyError::Refused(text!(
+        SavedFilesDoNotMove,
+        "Service {service} has data outside its volumes; while the app is running, run `hearth add-volume {app}` to make \
+         that a data directory, and move the app again",
+        service = files.service,
+        app = spec.app
+    )))
+}
+
 /// An instance without data changes its disk at once.
 async fn place(machine: &Backends, instance: &str, to: Place) -> Result<(), BackendError> {
     let from = machine.moves.find_placement(instance).await?.place;
@@ -130,6 +150,7 @@ impl MoveOperation {
                 // A rollback or restore may have run during the first copy.
                 check_no_displaced_work(&self.store, &from, &record.spec).await?;
                 clean_up::remove_containers(&from, instance).await?;
+                check_no_saved_files(&self.store, &from, &record.spec).await?;
                 let directories = self.copy_once(record, false, cx).await?;
                 if let Some(files) = from.instance_files.load_files(instance).await? {
                     to.instance_files.save_files(instance, &files).await?;

@@ -22,6 +22,7 @@ use crate::apps::host_ports::{check_firewall, check_listeners};
 use crate::apps::image::{find_image, pinned};
 use crate::storage::folder::find_folder;
 use crate::support::moves::{is_under_way, list_moves};
+use crate::support::saved_layers::ready_seconds;
 use crate::support::triggers::wait_for_machine;
 use crate::support::typed::ResourceExt;
 
@@ -160,7 +161,8 @@ impl Check<'_> {
     async fn check_outside_data(&self, container: &Container) -> Result<(), Halt> {
         let status = container.status.as_ref();
         let Some(id) = status.and_then(|status| status.container_id.as_deref()) else { return Ok(()) };
-        let Some(paths) = self.from.writable_layers.inspect_layer(id, true).await?.paths else {
+        let ready_at = ready_seconds(container, id);
+        let Some(paths) = self.from.writable_layers.inspect_layer(id, &ready_at, true).await?.paths else {
             let message = text!(OutsideDataSearched, "Checking the app for data outside its volumes");
             return self.wait(Reason::Applying, message);
         };

@@ -174,7 +174,13 @@ impl Stage<'_> {
     ) -> Result<(), WriteError> {
         let Some(gate) = kind.gate.filter(|_| options.is_user_request()) else { return Ok(()) };
         let list = |kind: &str| self.state.of_kind(kind, None).map(|object| object.to_value()).collect();
-        let refusal = gate(&new.to_value(), old.map(Object::to_value).as_ref(), &list);
+        let mut value = new.to_value();
+        let data = new.body.get("data").and_then(|data| data.as_object()).filter(|_| kind.is_secret);
+        for (key, encoded) in data.into_iter().flatten() {
+            let hash = self.inner.cipher.keyed_hash(encoded.as_str().unwrap_or_default().as_bytes());
+            value[hearth_meta::resource::DATA_HASHES][key] = hash.into();
+        }
+        let refusal = gate(&value, old.map(Object::to_value).as_ref(), &list);
         refusal.map_or(Ok(()), |message| Err(WriteError::Invalid(vec![Problem::new("", message)])))
     }
 

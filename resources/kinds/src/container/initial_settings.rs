@@ -3,9 +3,10 @@
 //! The server ignores a later change, but its clients use the new value and are locked out.
 
 use hearth_meta::labels::{ACCEPT_DATA_CHANGE, APP, SERVICE};
-use hearth_meta::resource::ListObjects;
+use hearth_meta::resource::{DATA_HASHES, ListObjects};
 use hearth_meta::{Text, text};
-use serde::Deserialize;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use super::{Container, ContainerSpec, ContainerType, EnvPart, EnvVar};
@@ -19,9 +20,22 @@ const ROLES: [&str; 8] =
 /// A password, username or database name that the server stores on its first start.
 pub struct InitialSetting {
     pub variable: String,
-    /// The variable's name without its prefix and `_FILE`.
+    /// The variable's name without its prefix and `_FILE`. Of two synonyms, it is the shorter one.
     pub role: &'static str,
     pub parts: Vec<EnvPart>,
+}
+
+/// A value in a Secret that a database server has stored.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct InitialSecret {
+    /// The Secret and its key.
+    pub secret_key_ref: SecretKeyRef,
+    /// Keyed hash of the value.
+    pub hash: String,
+    /// The Secret's annotation `hearth.dev/accept-data-change`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub confirmation: Option<String>,
 }
 
 impl InitialSetting {
@@ -59,6 +73,11 @@ pub fn initial_settings(spec: &ContainerSpec) -> Vec<InitialSetting> {
             }
             Some(source) => source.parts.clone(),
         };
+        let role = match role {
+            "USERNAME" => "USER",
+            "DATABASE" => "DB",
+            role => role,
+        };
         Some(InitialSetting { variable: variable.name.clone(), role, parts })
     };
     spec.env.iter().filter_map(setting).collect()
@@ -74,26 +93,35 @@ fn text_part(text: &str) -> EnvPart {
     EnvPart { text: Some(text.to_owned()), secret_key_ref: None }
 }
 
-/// Refuses to change or remove a value that a database has stored. The same write can confirm the change with a new value
-/// of an annotation, so an annotation that stays in a manifest confirms no later change.
+/// Refuses to change or remove a value that a database has stored, or to bring it back changed after it was deleted. The same
+/// write can confirm the change with a new value of an annotation, so an annotation that stays in a manifest confirms no
+/// later change.
 pub(crate) fn check_secret(new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option<Text> {
-    let old = old.filter(|old| old["data"] != new["data"])?;
-    let [before, after] = [old, new].map(|secret| &secret["metadata"]["annotations"][ACCEPT_DATA_CHANGE]);
-    if after.is_string() && after != before {
+    let old = old.unwrap_or(&Value::Null);
+    let [before, after] =
+        [old, new].map(|secret| secret["metadata"]["annotations"][ACCEPT_DATA_CHANGE].as_str());
+    if old["data"] == new["data"] || after.is_some() && after != before && !old.is_null() {
         return None;
     }
-    let is_changed = |reference: &&SecretKeyRef| {
-        let stored = &old["data"][&reference.key];
+    let is_changed = |reference: &SecretKeyRef, known: &[InitialSecret]| {
+        let differs = |known: &InitialSecret| {
+            known.secret_key_ref == *reference
+                && new[DATA_HASHES][&reference.key].as_str().is_some_and(|hash| hash != known.hash)
+                && (after.is_none() || after == known.confirmation.as_deref())
+        };
         new["metadata"]["name"] == *reference.name
-            && stored.as_str().is_some_and(|value| !value.is_empty())
-            && *stored != new["data"][&reference.key]
+            && match old["data"][&reference.key].as_str() {
+                Some(stored) => !stored.is_empty() && new["data"][&reference.key] != stored,
+                None => known.iter().any(differs),
+            }
     };
     let check = |container: &Value| {
         let container = Container::deserialize(container).ok().filter(Container::has_database_files)?;
         let labels = container.metadata.labels.as_ref()?;
         let (app, service) = (labels.get(APP)?, labels.get(SERVICE)?);
+        let known = &container.status.as_ref()?.initial_secrets;
         initial_settings(&container.spec).into_iter().find_map(|setting| {
-            let key = &setting.secrets().find(is_changed)?.key;
+            let key = &setting.secrets().find(|reference| is_changed(reference, known))?.key;
             Some(text!(
                 SecretInitializedDatabase,
                 "{key} is the {variable} of database {service} in app {app}. The database reads it only on its first start, \

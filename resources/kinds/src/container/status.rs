@@ -5,7 +5,7 @@ use hearth_meta::{CommonStatus, HasCommonStatus, Text, Time};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use super::{EarlyCheck, ListeningPorts, NameServers, OutsidePath, PortStatus};
+use super::{EarlyCheck, InitialSecret, ListeningPorts, NameServers, OutsidePath, PortStatus};
 use crate::baseline::Baseline;
 use crate::fields::Limits;
 use crate::image::ImageDatabase;
@@ -33,6 +33,9 @@ pub struct ContainerStatus {
     /// Database server in the image, if Hearth recognizes it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub database: Option<ImageDatabase>,
+    /// The values in Secrets that the database server reads only on its first start. Kept after a Secret is deleted.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub initial_secrets: Vec<InitialSecret>,
     /// State reported by Docker: `created`, `running`, `restarting`, `exited` ...
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub state: Option<String>,
@@ -73,6 +76,10 @@ pub struct ContainerStatus {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
     pub started_at: Option<Time>,
+    /// Times at which its health check or port first responded: after its first start, and after its latest start.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(with = "Vec<hearth_meta::schema_types::DateTime>")]
+    pub ready_at: Vec<Time>,
     /// Time at which the job completed. Kept because the container itself may be pruned.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]

@@ -106,11 +106,11 @@ async fn touches_only_the_layers_of_app_services() {
     let (Served { remote, client, .. }, engine, _) = serve_layers(folder.path()).await;
     let others = ["foreign", "proxy", "escaping-app", "escaping-service"];
     for id in others {
-        assert_eq!(remote.inspect_layer(id, true).await.unwrap().paths, Some(Vec::new()), "{id}");
-        complete(|| remote.save_layer(id)).await.unwrap();
+        assert_eq!(remote.inspect_layer(id, &[], true).await.unwrap().paths, Some(Vec::new()), "{id}");
+        complete(|| remote.save_layer(id, &[])).await.unwrap();
     }
     assert!(!folder.path().join("instances/wiki").exists() && !folder.path().join("outside").exists());
-    complete(|| remote.save_layer("old")).await.unwrap();
+    complete(|| remote.save_layer("old", &[])).await.unwrap();
     for id in others {
         complete(async || remote.restore_layer(&restore(id, ("/", "a"))).await).await.unwrap();
     }
@@ -124,7 +124,7 @@ async fn touches_only_the_layers_of_app_services() {
             "{instance}"
         );
     }
-    let with_path = json!({ "SaveLayer": { "id": "old", "path": "/etc" } });
+    let with_path = json!({ "SaveLayer": { "id": "old", "ready_at": [], "path": "/etc" } });
     assert!(client.post::<_, Creation>(CHANGE_PATH, &with_path).await.is_err());
 }
 
@@ -139,7 +139,7 @@ async fn saves_no_link_target_special_file_or_setuid_bit() {
     // The first name of this file is in a directory that is left out.
     fs::create_dir(folder.path().join("upper/tmp")).unwrap();
     fs::hard_link(uploads.join("album/photo"), folder.path().join("upper/tmp/photo")).unwrap();
-    complete(|| remote.save_layer("old")).await.unwrap();
+    complete(|| remote.save_layer("old", &[])).await.unwrap();
 
     let saved = Path::new(&remote.list_saved_layers("wiki").await.unwrap()[0].host_path).join("uploads");
     assert!(saved.join("link").is_symlink() && saved.join("socket").symlink_metadata().is_err());
@@ -151,7 +151,7 @@ async fn saves_no_link_target_special_file_or_setuid_bit() {
 async fn restores_only_into_data_directories_of_the_app() {
     let folder = TempDir::new().unwrap();
     let (Served { remote, .. }, engine, volumes) = serve_layers(folder.path()).await;
-    complete(|| remote.save_layer("old")).await.unwrap();
+    complete(|| remote.save_layer("old", &[])).await.unwrap();
     for data_dir in ["../../../host", "/etc", "absent", "../outside"] {
         let request = restore("new", ("/uploads", data_dir));
         assert!(complete(|| remote.restore_layer(&request)).await.is_err(), "{data_dir}");

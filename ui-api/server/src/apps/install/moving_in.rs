@@ -15,7 +15,7 @@ use hearth_charts::import::running::{self, MountedPath, Treatment, together};
 use hearth_charts::package::DataClass;
 use hearth_controllers::support::naming::{child_name, dns_label};
 use hearth_engine::{Key, Object, Query, Store, WriteError, WriteOptions};
-use hearth_kinds::import::{ImportCopy, ImportPhase, ImportPlan, Original, overlaps, parts};
+use hearth_kinds::import::{ImportContainer, ImportCopy, ImportPhase, ImportPlan, Original, overlaps, parts};
 use hearth_kinds::permissions::Protocol;
 use hearth_kinds::{AppPage, Folder, FolderSpec, Import, ImportSpec, Power};
 use hearth_meta::labels::IMPORTED_BY;
@@ -121,6 +121,7 @@ pub(crate) struct Move {
     import: Import,
     directories: Vec<MovedDirectory>,
     copies: Vec<ImportCopy>,
+    containers: Vec<ImportContainer>,
     reach: Reach,
     addresses: Addresses,
     accepted_losses: BTreeSet<String>,
@@ -155,6 +156,7 @@ pub(crate) async fn load(
         ));
     }
     let copies = converted.directories.into_iter().map(|(from, to)| ImportCopy { from, to }).collect();
+    let containers = list_containers(original, &model);
     let package = Package { file: converted.package.file, compose: converted.package.compose };
     let reach = Reach {
         source: source.clone(),
@@ -174,8 +176,20 @@ pub(crate) async fn load(
     let (addresses, accepted_losses) = (converted.addresses, request.accept_loss.clone());
     Ok((
         Source { notes, warnings, ..package.into() },
-        Move { import, directories, copies, reach, addresses, accepted_losses },
+        Move { import, directories, copies, containers, reach, addresses, accepted_losses },
     ))
+}
+
+/// An installation on a disk has no containers here.
+fn list_containers(original: Original<'_>, model: &Value) -> Vec<ImportContainer> {
+    let services = model["services"].as_object().filter(|_| !matches!(original, Original::Installation(..)));
+    let containers = services.into_iter().flatten().filter_map(|(service, fields)| {
+        Some(ImportContainer {
+            name: fields["container_name"].as_str()?.to_owned(),
+            service: service.clone(),
+        })
+    });
+    containers.collect()
 }
 
 /// A second move would copy data that is out of date, and going back would start the original beside the first app.
@@ -473,6 +487,7 @@ impl Move {
             namespace,
             app: plan.app.name_any(),
             copies: self.copies,
+            containers: self.containers,
             folders,
             web_port: self.reach.web_port.map(i32::from),
             ports: self.reach.awaited_ports(&plan.app.spec, &self.addresses.pages),

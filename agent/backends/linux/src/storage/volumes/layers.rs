@@ -4,9 +4,10 @@
 //! instances/<instance>/outside/<service>/pending/    saved from a removed container, until the next one has it
 //!                                        trial/      restored into a data directory by an update that may be rolled back
 //!                                        aside-<n>/  could not be restored, and stays until the app's data is deleted
+//!                                        restored.json   what the current container got
 //! ```
 //!
-//! Each of these has the saved tree in `files/` and its description in `record.json`. Only root can enter them, and no
+//! Each directory has the saved tree in `files/` and its description in `record.json`. Only root can enter them, and no
 //! container mounts them. An app controls its layer, so no symlink is followed, and no device, setuid bit or extended
 //! attribute is copied.
 //!
@@ -70,6 +71,8 @@ struct Service {
     instance: String,
     name: String,
     layer: ContainerLayer,
+    /// When it began to respond, in seconds since 1970.
+    ready_at: Vec<i64>,
 }
 
 /// The scans of one container.
@@ -117,7 +120,7 @@ impl LinuxLayers {
 
     /// `None` for any container that is not a service of one of this installation's apps. Its name says nothing, since a
     /// renamed container is replaced too.
-    async fn find_service(&self, id: &str) -> Result<Option<Service>, BackendError> {
+    async fn find_service(&self, id: &str, ready_at: &[i64]) -> Result<Option<Service>, BackendError> {
         let Some(layer) = self.engine.describe_layer(id).await? else { return Ok(None) };
         let (label, prefix) = (|name: &str| layer.labels.get(name).cloned(), &self.name_prefix);
         let is_own = label(labels::UID).is_some()
@@ -129,15 +132,15 @@ impl LinuxLayers {
         let names = label(labels::OWNER_UID).zip(label(labels::SERVICE));
         let names =
             names.filter(|(instance, name)| check_instance(instance).and(check_instance(name)).is_ok());
-        Ok(names.filter(|_| is_own && has_layer).map(|(instance, name)| Service { instance, name, layer }))
+        let service = |(instance, name)| Service { instance, name, layer, ready_at: ready_at.to_vec() };
+        Ok(names.filter(|_| is_own && has_layer).map(service))
     }
 
     fn start_scan(&self, service: Service, previous: Option<Vec<OutsidePath>>) -> Scan {
-        let (engine, started_at) = (self.engine.clone(), Instant::now());
-        let Service { instance, layer, .. } = service;
-        let id = layer.id.clone();
+        let (layers, started_at) = (self.clone(), Instant::now());
+        let (instance, id) = (service.instance.clone(), service.layer.id.clone());
         let task = tokio::spawn(async move {
-            let paths = run_blocking(move || scan::scan(&*engine, &layer).map(|data| data.paths())).await;
+            let paths = run_blocking(move || scan::scan(&layers, &service).map(|data| data.paths())).await;
             let paths = paths.inspect_err(|error| tracing::warn!(%error, "cannot scan a writable layer"));
             (paths.ok(), started_at.elapsed())
         });
@@ -152,10 +155,10 @@ impl LinuxLayers {
     /// Starts a copy unless it is running, and returns its result or progress.
     async fn poll(
         &self,
-        (action, id): (&str, &str),
+        (action, service): (&str, Option<Service>),
         copy: impl FnOnce(Work<'_>) -> Result<(), BackendError> + Send + 'static,
     ) -> Result<Creation, BackendError> {
-        let Some(service) = self.find_service(id).await? else { return Ok(Creation::Complete) };
+        let Some(service) = service else { return Ok(Creation::Complete) };
         // An unread result says nothing about a container that has run again since.
         let uid = format!("{action} {} {:?}", service.layer.id, service.layer.started_at);
         let key = SnapshotId { instance: service.instance.clone(), uid };
@@ -170,11 +173,16 @@ impl LinuxLayers {
 
 #[async_trait]
 impl WritableLayers for LinuxLayers {
-    async fn inspect_layer(&self, id: &str, must_scan: bool) -> Result<LayerState, BackendError> {
+    async fn inspect_layer(
+        &self,
+        id: &str,
+        ready_at: &[i64],
+        must_scan: bool,
+    ) -> Result<LayerState, BackendError> {
         let known = self.scans.lock().unwrap_or_else(PoisonError::into_inner).get(id).cloned();
         let (scan, wait) = match known {
             Some(scan) if !scan.is_due(must_scan) => (scan, Duration::ZERO),
-            known => match self.find_service(id).await? {
+            known => match self.find_service(id, ready_at).await? {
                 Some(service) => (self.start_scan(service, known.and_then(|it| it.paths())), SHORT_WAIT),
                 None => return Ok(LayerState { paths: Some(Vec::new()), saved: Vec::new() }),
             },
@@ -188,14 +196,39 @@ impl WritableLayers for LinuxLayers {
         self.volumes.run_blocking(move |disk| store::list(disk, &instance)).await
     }
 
-    async fn save_layer(&self, id: &str) -> Result<Creation, BackendError> {
-        self.poll(("save", id), |work| work.save()).await
+    async fn save_layer(&self, id: &str, ready_at: &[i64]) -> Result<Creation, BackendError> {
+        self.poll(("save", self.find_service(id, ready_at).await?), |work| work.save()).await
+    }
+
+    async fn import_layer(
+        &self,
+        _source: &str,
+        container: &str,
+        instance: &str,
+        service: &str,
+    ) -> Result<Creation, BackendError> {
+        check_instance(instance).and(check_instance(service))?;
+        let layer = self.engine.describe_layer(container).await?;
+        let layer = layer.ok_or_else(|| BackendError::NotFound(format!("{container} was removed")))?;
+        if layer.labels.contains_key(labels::UID) {
+            return Err(BackendError::Rejected(format!("{container} belongs to Hearth")));
+        }
+        if !is_stopped(&layer) {
+            return Err(BackendError::Failed(format!("something started {container} again during the copy")));
+        }
+        let service =
+            Service { instance: instance.into(), name: service.into(), layer, ready_at: Vec::new() };
+        self.poll(("import", Some(service)), |work| work.save()).await
     }
 
     async fn restore_layer(&self, restore: &LayerRestore) -> Result<Creation, BackendError> {
-        let request = restore.clone();
-        self.poll(("restore", &restore.id), move |work| work.restore(&request)).await
+        let (request, service) = (restore.clone(), self.find_service(&restore.id, &[]).await?);
+        self.poll(("restore", service), move |work| work.restore(&request)).await
     }
+}
+
+fn is_stopped(layer: &ContainerLayer) -> bool {
+    matches!(layer.status.as_str(), "created" | "exited")
 }
 
 /// Calls the engine from a thread that may block.

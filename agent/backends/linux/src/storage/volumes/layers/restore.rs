@@ -33,7 +33,7 @@ impl Work<'_> {
         let is_new = layer.started_at.is_none();
         if let Some(saved) = store.open(TRIAL)? {
             let is_rolled_back = is_new && self.find_data_dirs(&saved, request)?.is_empty();
-            if is_rolled_back && !self.deliver(&saved, request)? {
+            if is_rolled_back && !self.deliver(&store, &saved, request)? {
                 store.set_aside(TRIAL)?;
             } else if is_rolled_back || !request.is_on_trial {
                 store.remove(TRIAL)?;
@@ -43,7 +43,7 @@ impl Work<'_> {
         if saved.record.container == layer.id {
             // The container was not removed after all.
             store.remove(PENDING)
-        } else if !is_new || !self.deliver(&saved, request)? {
+        } else if !is_new || !self.deliver(&store, &saved, request)? {
             // A container that was started outside Hearth may have newer files of the same names.
             store.set_aside(PENDING)
         } else if request.is_on_trial && !self.find_data_dirs(&saved, request)?.is_empty() {
@@ -80,7 +80,7 @@ impl Work<'_> {
     }
 
     /// Returns whether every file has found a place.
-    fn deliver(&self, saved: &Saved, request: &LayerRestore) -> Result<bool, BackendError> {
+    fn deliver(&self, store: &Store, saved: &Saved, request: &LayerRestore) -> Result<bool, BackendError> {
         let failed = |error: io::Error| {
             BackendError::Failed(format!("cannot copy from {}: {error}", saved.files.path().display()))
         };
@@ -108,6 +108,7 @@ impl Work<'_> {
         .map_err(failed)?;
         if has_layer_files {
             self.upload(saved, &failed)?;
+            store.record_restored(&self.service.layer.id, &saved.record)?;
         }
         Ok(is_complete)
     }

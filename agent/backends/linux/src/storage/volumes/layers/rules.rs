@@ -3,9 +3,9 @@
 //! A wrong "not data" loses a file. A wrong "data" raises a false alarm, and carries an old program's file into a new
 //! image. So the lists name only well-known places, and anything unknown is data.
 
-/// Temporary files, caches, logs, the system's configuration and installed software.
+/// Temporary files, caches, logs and installed software.
 const IGNORED: &str = "
-    /bin /boot /command /dev /etc /lib /lib32 /lib64 /package /proc /run /sbin /sys /tmp
+    /bin /boot /command /dev /lib /lib32 /lib64 /package /proc /run /sbin /sys /tmp
     /usr/bin /usr/games /usr/include /usr/lib /usr/lib32 /usr/lib64 /usr/libexec /usr/sbin /usr/share
     /usr/local/bin /usr/local/bundle /usr/local/cargo /usr/local/etc /usr/local/go /usr/local/include /usr/local/lib
     /usr/local/man /usr/local/nginx /usr/local/openresty /usr/local/sbin /usr/local/share /usr/local/tomcat/work
@@ -15,7 +15,14 @@ const IGNORED: &str = "
     /var/lib/systemd /var/lib/ucf /var/lib/xkb /var/lib/yum
     /app/calibre /crontab.txt /docker-mods /lsiopy /mod /modcache /etc/letsencrypt/live /etc/letsencrypt/www";
 
-/// Places inside those where apps keep data.
+/// How the names in `/etc` begin that belong to the system, a package manager or a process supervisor.
+const SYSTEM_CONFIG: &str = "
+    . X11 alternatives apk apparmor apt bash ca-certificates cont-init.d cron dbus-1 default dnf dpkg environment fonts group
+    gshadow host init ld. locale localtime logrotate machine-id mailcap mime.types mtab pam. passwd pki profile rc0.d rc1.d
+    rc2.d rc3.d rc4.d rc5.d rc6.d rcS.d resolv. runit s6 security service shadow shells ssl subgid subuid sudoers supervisor
+    systemd timezone xdg yum";
+
+/// Places inside the ignored ones, or in `/etc`, where apps keep data.
 const EXCEPTIONS: &str = "
     /etc/letsencrypt /etc/pihole /etc/wireguard /usr/local/nginx/html /usr/share/elasticsearch/data
     /usr/share/nginx/html /usr/share/opensearch/data";
@@ -89,7 +96,13 @@ pub(super) fn is_ignored(path: &str) -> bool {
             || has_ending(DISPOSABLE_ENDINGS, name)
     };
     longest(IGNORED) > longest(EXCEPTIONS)
+        || path.strip_prefix("/etc/").is_some_and(|rest| has(SYSTEM_CONFIG, |start| rest.starts_with(start)))
         || path.split('/').take_while(|name| !contains(UPLOADS, name)).any(is_disposable)
+}
+
+/// Whether a path is in `/etc`, where an app's own files are mixed with generated ones.
+pub(super) fn is_in_etc(path: &str) -> bool {
+    is_within(path, "/etc") && !has(EXCEPTIONS, |exception| is_within(path, exception))
 }
 
 /// Whether there may be data below an ignored directory.

@@ -13,10 +13,11 @@ use hearth_trees::write::TreeWriter;
 use rustix::fs::Timespec;
 use tar::EntryType;
 
+use super::rules::is_named_as_data;
 use super::scan::{open_upper, scan};
 use super::store::{FILES, PENDING, Record, Store};
 use super::survey::OutsideData;
-use super::{Work, block_on};
+use super::{Work, block_on, is_stopped};
 use crate::base::room;
 use crate::storage::id_map::IdMap;
 use crate::storage::volumes::content::BlockingReader;
@@ -30,7 +31,7 @@ impl Work<'_> {
         let (id, existing) = (self.service.layer.id.clone(), Store::find(disk, &self.service)?);
         let pending = existing.as_ref().map(|store| store.open(PENDING)).transpose()?.flatten();
         let started_at = self.service.layer.started_at.map(|time| time.to_string());
-        let is_active = !matches!(self.service.layer.status.as_str(), "created" | "exited");
+        let is_active = !is_stopped(&self.service.layer);
         if let Some(saved) = &pending {
             let is_current = saved.record.container == id && saved.record.started_at == started_at;
             // A container that never ran has at most a part of the pending files.
@@ -38,7 +39,7 @@ impl Work<'_> {
                 return Ok(());
             }
         }
-        let mut data = scan(engine, &self.service.layer)?;
+        let mut data = scan(self.layers, &self.service)?;
         if data.kept.is_empty() {
             let is_outdated = pending.is_some_and(|saved| saved.record.container == id);
             return existing.filter(|_| is_outdated).map_or(Ok(()), |store| store.remove(PENDING));
@@ -47,8 +48,8 @@ impl Work<'_> {
         if is_active {
             block_on(engine.stop_for_copy(&id))?;
             let Some(layer) = block_on(engine.describe_layer(&id))? else { return Ok(()) };
-            data = scan(engine, &layer)?;
             self.service.layer = layer;
+            data = scan(self.layers, &self.service)?;
         }
         let store = existing.map_or_else(|| Store::ensure(disk, &self.service), Ok)?;
         store.add(|staging| self.copy_all(data, staging).map_err(|error| copy_failed(staging, &error)))
@@ -80,6 +81,7 @@ impl Work<'_> {
                     container: layer.id.clone(),
                     started_at,
                     parents,
+                    settings: data.kept.into_iter().filter(|path| !is_named_as_data(path)).collect(),
                     modified: data.modified,
                 });
             }

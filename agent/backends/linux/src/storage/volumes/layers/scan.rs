@@ -15,10 +15,12 @@ use hearth_backends::writable_layers::engine::{ContainerLayer, LayerEngine, Path
 use hearth_meta::Timestamp;
 use hearth_trees::directory::Directory;
 use hearth_trees::walk;
-use rustix::fs::FileType;
+use rustix::fs::{AtFlags, FileType, StatxFlags};
 
-use super::block_on;
-use super::survey::{OutsideData, Survey};
+use super::rules::is_in_etc;
+use super::store::load_restored;
+use super::survey::{History, OutsideData, Survey};
+use super::{LinuxLayers, Service, block_on};
 
 /// Docker mounts a container for each question about a path.
 const MAX_STATS: usize = 300;
@@ -35,13 +37,18 @@ pub(super) fn restored_at(layer: &ContainerLayer) -> i64 {
 }
 
 /// Must run on a thread that may block.
-pub(super) fn scan(engine: &dyn LayerEngine, layer: &ContainerLayer) -> Result<OutsideData, BackendError> {
-    scan_upper(layer).unwrap_or_else(|| scan_changes(engine, layer))
+pub(super) fn scan(layers: &LinuxLayers, service: &Service) -> Result<OutsideData, BackendError> {
+    let restored = load_restored(&layers.volumes.disk, service)?;
+    let (layer, history) = (&service.layer, History { ready_at: service.ready_at.clone(), restored });
+    scan_upper(layer, &history).unwrap_or_else(|| scan_changes(&*layers.engine, layer, &history))
 }
 
 /// `None` if the layer cannot be read directly.
-pub(super) fn scan_upper(layer: &ContainerLayer) -> Option<Result<OutsideData, BackendError>> {
-    let (upper, mut survey) = (open_upper(layer)?, Survey::new(layer));
+pub(super) fn scan_upper(
+    layer: &ContainerLayer,
+    history: &History,
+) -> Option<Result<OutsideData, BackendError>> {
+    let (upper, mut survey) = (open_upper(layer)?, Survey::new(layer, history));
     let scanned = scan_directory(&mut survey, upper.fd(), "", &layer.directories.as_ref()?.lower);
     let unavailable = |error| BackendError::Unavailable(format!("cannot read {}: {error}", layer.name));
     Some(scanned.map(|()| survey.finish()).map_err(unavailable))
@@ -56,7 +63,9 @@ fn scan_directory(
 ) -> io::Result<()> {
     walk::check_depth(path.matches('/').count())?;
     for name in walk::names(directory)? {
-        let Some(stat) = walk::unless_deleted(walk::stat(directory, &name))? else { continue };
+        let fields = StatxFlags::BASIC_STATS | StatxFlags::BTIME;
+        let stat = rustix::fs::statx(directory, name.as_c_str(), AtFlags::SYMLINK_NOFOLLOW, fields);
+        let Some(stat) = walk::unless_deleted(stat.map_err(io::Error::from))? else { continue };
         let in_image = lower.iter().map(|layer| layer.join(OsStr::from_bytes(name.to_bytes())));
         let in_image =
             Vec::from_iter(in_image.filter_map(|path| Some((path.symlink_metadata().ok()?, path))));
@@ -69,7 +78,8 @@ fn scan_directory(
         });
         let (kind, path) = (walk::file_type(&stat), format!("{path}/{}", name.to_string_lossy()));
         let has_content = kind == FileType::RegularFile && stat.stx_size > 0 && !is_unchanged;
-        let facts = PathStat { has_content, modified_at: stat.stx_mtime.tv_sec };
+        let born_at = Some(stat.stx_btime.tv_sec).filter(|second| *second > 0);
+        let facts = PathStat { has_content, modified_at: stat.stx_mtime.tv_sec, born_at };
         if survey.visit(&path, original.is_none(), || Some(facts))
             && kind == FileType::Directory
             && let Some(child) = walk::unless_deleted(walk::open_dir(directory, name.to_bytes()))?
@@ -81,16 +91,22 @@ fn scan_directory(
     Ok(())
 }
 
-fn scan_changes(engine: &dyn LayerEngine, layer: &ContainerLayer) -> Result<OutsideData, BackendError> {
-    let mut survey = Survey::new(layer);
-    let (changes, mut stats) = (block_on(engine.list_changes(&layer.id))?, 0..MAX_STATS);
+fn scan_changes(
+    engine: &dyn LayerEngine,
+    layer: &ContainerLayer,
+    history: &History,
+) -> Result<OutsideData, BackendError> {
+    let (mut survey, changes) = (Survey::new(layer, history), block_on(engine.list_changes(&layer.id))?);
+    // Software that is installed at startup must not use up the calls for the other paths.
+    let (mut etc_stats, mut other_stats) = (0..MAX_STATS, 0..MAX_STATS);
     for (path, is_added) in &changes {
         let below = format!("{path}/");
         let has_entries = changes.range(below.clone()..).next().is_some_and(|(it, _)| it.starts_with(&below));
         survey.visit(path, *is_added, || {
             if has_entries {
-                return Some(PathStat { has_content: false, modified_at: 0 });
+                return Some(PathStat { has_content: false, modified_at: 0, born_at: None });
             }
+            let stats = if is_in_etc(path) { &mut etc_stats } else { &mut other_stats };
             let stat = stats.next().and_then(|_| block_on(engine.stat_path(&layer.id, path)).ok())?;
             // A file of the image that is older than the container has only a new owner or mode.
             let is_written = *is_added || stat.modified_at >= restored_at(layer);

@@ -8,7 +8,8 @@ use hearth_backends::writable_layers::SavedLayer;
 use hearth_trees::directory::{Directory, flush};
 use hearth_trees::error::WriteResultExt as _;
 use hearth_trees::{deletion, write};
-use rustix::fs::{FlockOperation, RenameFlags};
+use rustix::fs::{AtFlags, FlockOperation, RenameFlags};
+use rustix::io::Errno;
 use serde::{Deserialize, Serialize};
 
 use super::Service;
@@ -22,6 +23,7 @@ pub(super) const FILES: &str = "files";
 const ASIDE_PREFIX: &str = "aside-";
 const STAGING: &str = ".hearth-new-copy";
 const RECORD: &str = "record.json";
+const RESTORED: &str = "restored.json";
 const MAX_RECORD_BYTES: u64 = 64 << 20;
 
 /// Describes a copy.
@@ -35,6 +37,8 @@ pub(super) struct Record {
     pub(super) parents: BTreeSet<String>,
     /// Files that replace a file of the image.
     pub(super) modified: BTreeSet<String>,
+    /// The saved files and directories whose names alone do not show that they are data.
+    pub(super) settings: BTreeSet<String>,
 }
 
 /// A complete copy.
@@ -65,6 +69,24 @@ pub(super) fn list(disk: &Disk, instance: &str) -> Result<Vec<SavedLayer>, Backe
         }));
     }
     Ok(saved)
+}
+
+/// The [`Record::settings`] that the service's container got. They stay data even if the app rewrites them when it starts.
+pub(super) fn load_restored(disk: &Disk, service: &Service) -> Result<BTreeSet<String>, BackendError> {
+    let outside = find_outside(disk, &service.instance)?;
+    let directory = outside.map(|it| it.find(&service.name)).transpose()?.and_then(|it| it.into_directory());
+    let bytes = directory.map(|it| it.read_file(RESTORED, MAX_RECORD_BYTES)).transpose()?.flatten();
+    // A crash can leave half a file, but the restore is then repeated.
+    let record = serde_json::from_slice::<Record>(&bytes.unwrap_or_default()).unwrap_or_default();
+    Ok(if record.container == service.layer.id { record.settings } else { BTreeSet::new() })
+}
+
+fn write_record(directory: &Directory, name: &str, record: &Record) -> Result<(), BackendError> {
+    let written = write::create_file(directory.fd(), name.as_bytes()).and_then(|mut file| {
+        file.write_all(&serde_json::to_vec(record)?)?;
+        file.sync_all()
+    });
+    written.map_err(|error| BackendError::Failed(format!("cannot write {name}: {error}")))
 }
 
 impl Store {
@@ -104,9 +126,7 @@ impl Store {
     ) -> Result<(), BackendError> {
         let staging = self.0.ensure_own(STAGING)?;
         let filled = fill(&staging).and_then(|record| {
-            let written = write::create_file(staging.fd(), RECORD.as_bytes())
-                .and_then(|mut file| file.write_all(&serde_json::to_vec(&record)?));
-            written.map_err(|error| BackendError::Failed(format!("cannot write {RECORD}: {error}")))?;
+            write_record(&staging, RECORD, &record)?;
             flush(&staging).map(|()| record)
         });
         // A partial copy would keep a full disk full.
@@ -117,6 +137,20 @@ impl Store {
             None => {}
         }
         self.rename(STAGING, PENDING)
+    }
+
+    /// Records what a container gets, for [`load_restored`].
+    pub(super) fn record_restored(&self, container: &str, saved: &Record) -> Result<(), BackendError> {
+        if saved.settings.is_empty() {
+            return Ok(());
+        }
+        match rustix::fs::unlinkat(self.0.fd(), RESTORED, AtFlags::empty()) {
+            Err(Errno::NOENT) => {}
+            removed => removed.map_write_error("remove", &self.0.path_of(RESTORED))?,
+        }
+        let record =
+            Record { container: container.into(), settings: saved.settings.clone(), ..Record::default() };
+        write_record(&self.0, RESTORED, &record)
     }
 
     pub(super) fn remove(&self, name: &str) -> Result<(), BackendError> {

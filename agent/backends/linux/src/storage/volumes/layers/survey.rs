@@ -9,15 +9,30 @@ use hearth_meta::Timestamp;
 
 use super::rules::{self, ancestors, is_within, split};
 
-/// What is written this soon after a container was created or started comes from its start script.
+/// What is written this soon after a container was created or started comes from its start script, unless the service was
+/// ready sooner.
 const STARTUP_SECONDS: i64 = 60;
+/// A script that installs software takes longer, and writes to `/etc` until the service is ready.
+const SLOW_STARTUP_SECONDS: i64 = 600;
+
+/// What is known about a container besides its layer.
+#[derive(Default)]
+pub(super) struct History {
+    /// When it began to respond, in seconds since 1970.
+    pub(super) ready_at: Vec<i64>,
+    /// The files and directories that it got from the container before it.
+    pub(super) restored: BTreeSet<String>,
+}
 
 pub(super) struct Survey<'a> {
     layer: &'a ContainerLayer,
+    history: &'a History,
     /// What was added to the directories of the image, without its contents.
     added: BTreeMap<String, Addition>,
     /// Files of the image that hold data.
     modified: BTreeSet<String>,
+    /// The data in `/etc`. It is kept file by file, so that the generated files next to it are generated again.
+    in_etc: BTreeSet<String>,
 }
 
 #[derive(Clone, Copy, PartialEq)]
@@ -38,8 +53,8 @@ pub(super) struct OutsideData {
 }
 
 impl<'a> Survey<'a> {
-    pub(super) fn new(layer: &'a ContainerLayer) -> Self {
-        Self { layer, added: BTreeMap::new(), modified: BTreeSet::new() }
+    pub(super) fn new(layer: &'a ContainerLayer, history: &'a History) -> Self {
+        Self { layer, history, added: BTreeMap::new(), modified: BTreeSet::new(), in_etc: BTreeSet::new() }
     }
 
     /// Takes a path after its directory, and returns whether anything below it still matters. `stat` may be slow, and
@@ -56,6 +71,9 @@ impl<'a> Survey<'a> {
         // Docker creates the parents of a mount point.
         if self.holds_mount(path) {
             return true;
+        }
+        if rules::is_in_etc(path) {
+            return self.visit_etc(path, is_added, stat);
         }
         let top = ancestors(path).find(|ancestor| self.added.contains_key(*ancestor));
         if top.is_some_and(|top| self.added[top] != Addition::NoData) {
@@ -77,6 +95,26 @@ impl<'a> Survey<'a> {
         true
     }
 
+    fn visit_etc(&mut self, path: &str, is_added: bool, stat: impl FnOnce() -> Option<PathStat>) -> bool {
+        if rules::is_ignored(path) {
+            return false;
+        }
+        // A package manager gives its files the time at which they were built.
+        let created_at = self.layer.created_at.map_or(0, Timestamp::as_second);
+        let is_written = |stat: PathStat| {
+            stat.modified_at >= created_at && !self.is_from_startup(path, stat, SLOW_STARTUP_SECONDS)
+        };
+        if stat().is_some_and(|stat| stat.has_content && (self.was_restored(path) || is_written(stat))) {
+            self.in_etc.insert(path.to_owned());
+            self.modified.extend((!is_added).then(|| path.to_owned()));
+        }
+        true
+    }
+
+    fn was_restored(&self, path: &str) -> bool {
+        ancestors(path).chain([path]).any(|it| self.history.restored.contains(it))
+    }
+
     fn holds_mount(&self, path: &str) -> bool {
         self.layer.mounts.iter().any(|mount| is_within(mount, path))
     }
@@ -88,14 +126,25 @@ impl<'a> Survey<'a> {
         }
         let Some(stat) = stat() else { return is_added || is_named_as_data };
         let may_be_generated = !is_named_as_data && (!is_added || rules::may_be_generated(path));
-        stat.has_content && !(may_be_generated && self.is_during_startup(stat.modified_at))
+        let is_generated = may_be_generated && self.is_from_startup(path, stat, STARTUP_SECONDS);
+        stat.has_content && (!is_generated || self.was_restored(path))
     }
 
-    fn is_during_startup(&self, second: i64) -> bool {
-        let mut starts = [self.layer.created_at, self.layer.started_at].into_iter().flatten();
-        // The clock of file times lags behind the system's.
-        starts
-            .any(|start| (-1..=STARTUP_SECONDS).contains(&second.saturating_sub(Timestamp::as_second(start))))
+    /// A file that was created later is the app's own, even if the app has rewritten it during a restart.
+    fn is_from_startup(&self, path: &str, stat: PathStat, max_seconds: i64) -> bool {
+        // Users don't save code, so readiness says nothing about it.
+        let ready_at = if rules::is_code(path) { &[] } else { self.history.ready_at.as_slice() };
+        let is_during_startup = |second: i64| {
+            let starts = [self.layer.created_at, self.layer.started_at].into_iter().flatten();
+            starts.map(Timestamp::as_second).any(|start| {
+                let ready = ready_at.iter().find(|ready| **ready >= start);
+                let end = ready.map_or(start + STARTUP_SECONDS, |ready| (*ready).min(start + max_seconds));
+                // The clock of file times lags behind the system's.
+                (start - 1..=end).contains(&second)
+            })
+        };
+        is_during_startup(stat.modified_at)
+            && stat.born_at.is_none_or(|born_at| born_at > stat.modified_at || is_during_startup(born_at))
     }
 
     pub(super) fn finish(self) -> OutsideData {
@@ -103,7 +152,15 @@ impl<'a> Survey<'a> {
         let added = self.added.iter().filter(|(_, addition)| **addition != Addition::NoData);
         let added = added.map(|(path, addition)| (path, *addition == Addition::DirectoryWithData));
         let mut whole_directories = BTreeSet::new();
-        for (path, is_directory) in added.chain(self.modified.iter().map(|path| (path, false))) {
+        for path in &self.in_etc {
+            let directory = ancestors(path).nth(1);
+            let shown = directory.unwrap_or(path).to_owned();
+            data.paths.insert(OutsidePath { path: shown, is_directory: directory.is_some() });
+            data.kept.insert(path.clone());
+        }
+        for (path, is_directory) in
+            added.chain(self.modified.difference(&self.in_etc).map(|path| (path, false)))
+        {
             data.kept.insert(path.clone());
             let parent = split(path).0;
             let stands_for_parent = (!is_directory || rules::is_named_as_data(parent))

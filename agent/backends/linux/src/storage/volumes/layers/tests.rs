@@ -8,14 +8,14 @@ use hearth_backends::writable_layers::engine::{ContainerLayer, OverlayDirectorie
 use hearth_meta::Timestamp;
 
 use super::scan::scan_upper;
-use super::survey::OutsideData;
+use super::survey::{History, OutsideData};
 
 const BUILT: u64 = 1_000;
 const STARTED: u64 = 1_000_000;
 const LATER: u64 = STARTED + 3600;
 /// What the image has. A name that ends with a slash is a directory.
 const IMAGE: &str =
-    "/app/main.js /app/users.json /app/data/seed.db /app/public/ /crontab.txt /etc/passwd /home/node/
+    "/app/main.js /app/users.json /app/data/seed.db /app/public/ /crontab.txt /etc/passwd /etc/app/app.conf /home/node/
     /photos/ /root/ /tmp/ /usr/local/lib/ /usr/share/nginx/html/ /usr/src/ /var/lib/app/ /var/log/";
 
 fn write(top: &Path, paths: &str, second: u64) {
@@ -31,10 +31,14 @@ fn write(top: &Path, paths: &str, second: u64) {
 
 /// Scans a container that has written these paths at this time.
 fn scan(paths: &str, second: u64) -> OutsideData {
+    scan_with(&[(paths, second)], &History::default())
+}
+
+fn scan_with(writes: &[(&str, u64)], history: &History) -> OutsideData {
     let folder = tempfile::tempdir().unwrap();
     let (upper, lower) = (folder.path().join("upper"), folder.path().join("lower"));
     write(&lower, IMAGE, BUILT);
-    write(&upper, paths, second);
+    writes.iter().for_each(|(paths, second)| write(&upper, paths, *second));
     let started_at = Timestamp::from_second(STARTED.cast_signed()).ok();
     let layer = ContainerLayer {
         created_at: started_at,
@@ -44,7 +48,7 @@ fn scan(paths: &str, second: u64) -> OutsideData {
         directories: Some(OverlayDirectories { upper, lower: vec![lower] }),
         ..ContainerLayer::default()
     };
-    scan_upper(&layer).unwrap().unwrap()
+    scan_upper(&layer, history).unwrap().unwrap()
 }
 
 /// Directories end with a slash.
@@ -106,11 +110,35 @@ fn finds_data_and_the_directory_that_would_hold_it() {
         ("/var/lib/app/000003.log", STARTED, "/var/lib/app/"),
         ("/srv/site/mounted/a /srv/site/pages/b", STARTED, "/srv/site/pages/"),
         ("/etc/letsencrypt/archive/a.pem", STARTED, "/etc/letsencrypt/"),
+        ("/etc/app/app.conf /etc/new/users/ana /etc/notes.ini", LATER, "/etc/app/ /etc/new/ /etc/notes.ini"),
+        ("/etc/passwd /etc/ld.so.cache /etc/ssl/a.pem /etc/s6/a/supervise/status /etc/app/a.log", LATER, ""),
+        ("/etc/nginx/nginx.conf", BUILT, ""),
         ("/app/public/avatar.png", LATER, "/app/public/avatar.png"),
         ("/app/config.json /app/users.json /app/main.js", LATER, "/app/config.json /app/users.json"),
     ] {
         assert_eq!(reported(paths, second), expected, "{paths}");
     }
+}
+
+#[test]
+fn startup_ends_when_the_service_is_ready() {
+    let generated = "/app/config.json /app/users.json /etc/app/app.conf /etc/new/generated";
+    for (ready_after, saved) in [(3, "/app/settings.json /etc/new/users"), (200, "/etc/new/users")] {
+        let ready = STARTED + ready_after;
+        let history = History { ready_at: vec![ready.cast_signed()], ..History::default() };
+        let late = if ready_after < 60 { "/app/bundle.js" } else { "" };
+        let writes =
+            [(generated, STARTED + 1), ("/etc/slow/a", ready), (saved, ready + 1), (late, ready + 1)];
+        assert_eq!(Vec::from_iter(scan_with(&writes, &history).kept).join(" "), saved);
+    }
+}
+
+#[test]
+fn restored_settings_stay_data_when_rewritten_at_startup() {
+    let restored = ["/app/config.json", "/etc/new/users"].map(String::from).into();
+    let history = History { restored, ..History::default() };
+    let writes = [("/app/config.json /app/.env /etc/new/users /etc/new/generated", STARTED + 1)];
+    assert_eq!(scan_with(&writes, &history).kept, history.restored);
 }
 
 #[test]

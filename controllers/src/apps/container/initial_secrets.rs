@@ -1,0 +1,31 @@
+//! Records the Secret values that a database has stored, so that the store can reject a Secret that is deleted and comes back
+//! with another value.
+
+use hearth_engine::controller::Desired;
+use hearth_engine::{Key, Store};
+use hearth_kinds::Container;
+use hearth_kinds::container::{InitialSecret, InitialSetting, initial_settings};
+use hearth_kinds::core::Secret;
+use hearth_kinds::fields::SecretKeyRef;
+use hearth_meta::labels::ACCEPT_DATA_CHANGE;
+
+/// A value that is missing keeps its entry.
+pub(super) fn observe(store: &Store, desired: &Desired<Container>) -> Vec<InitialSecret> {
+    let read = |reference: &SecretKeyRef| {
+        let secret = store.get(&Key::of::<Secret>(desired.namespace(), &reference.name))?;
+        let encoded = secret.body.get("data")?.get(&reference.key)?.as_str()?;
+        let known = InitialSecret {
+            secret_key_ref: reference.clone(),
+            hash: store.keyed_hash(encoded.as_bytes()),
+            confirmation: secret.annotation(ACCEPT_DATA_CHANGE).map(str::to_owned),
+        };
+        (!encoded.is_empty()).then_some(known)
+    };
+    let recorded = |reference: &SecretKeyRef| {
+        let all = &desired.object.status.as_ref()?.initial_secrets;
+        all.iter().find(|known| known.secret_key_ref == *reference).cloned()
+    };
+    let settings = initial_settings(&desired.object.spec);
+    let references = settings.iter().flat_map(InitialSetting::secrets);
+    references.filter_map(|reference| read(reference).or_else(|| recorded(reference))).collect()
+}
