@@ -27,6 +27,7 @@ mod spec;
 #[cfg(test)]
 mod tests;
 mod translations;
+mod version;
 
 pub use embedded::{EmbeddedPackage, embedded_packages};
 pub use permissions::{
@@ -38,6 +39,7 @@ pub use spec::{
     Access, Category, Choice, DataClass, DataPath, FirstSignIn, GeneratedSecret, Links, PackageHook,
     PackageHookEvent, PackageOidc, PackageSpec, Question, QuestionType, UpdateConfirmation,
 };
+pub use version::version_order;
 
 /// Name of the file that describes a package.
 pub const PACKAGE_FILE: &str = "package.yaml";

@@ -63,7 +63,7 @@ fn running(simulation: &Simulation) -> Vec<String> {
 
 #[test]
 fn change_that_leaves_data_behind_is_refused() {
-    let cases: [(Edit<'_>, &str); 14] = [
+    let cases: [(Edit<'_>, &str); 15] = [
         (&[PATH], "./pg would move to /var/lib/postgres/data"),
         (&[("./config:/config", "./config:/conf"), ("web:1", "web:2")], "./config would move to /conf"),
         (&[("./pg:/var/lib/postgresql/data", "")], "./pg would no longer be mounted"),
@@ -87,6 +87,7 @@ fn change_that_leaves_data_behind_is_refused() {
         (&[("${WORD}", "other")], "reads POSTGRES_PASSWORD only"),
         (&[("${WORD}", "${WORD}2"), ("postgres:17", "postgres:17.2")], "reads POSTGRES_PASSWORD only"),
         (&[("USER: ana", "USER: ben")], "reads POSTGRES_USER only"),
+        (&[("USER: ana", "USER: ana, POSTGRES_DB: album")], "reads POSTGRES_DB only"),
     ];
     let mut simulation = installed(&album(&[]));
     let before = running(&simulation);
@@ -104,6 +105,7 @@ fn change_that_keeps_data_in_reach_is_applied() {
     let edits = [
         ("./cache:/cache", "./more:/more"),
         ("'./photos:/photos:ro'", ""),
+        ("USER: ana", "USER: ana, POSTGRES_DB: ana"),
         ("./config:/config", "'./config:/config/:ro'"),
         (
             "${WORD}' }\n    volumes: [./pg:/var/lib/postgresql/data]",
@@ -142,6 +144,52 @@ fn change_is_refused_while_app_has_no_containers() {
     assert!(status["message"].as_str().is_some_and(|it| it.contains("./pg would move")), "{status}");
     let containers = all_containers(&simulation.machine);
     assert!(containers.iter().flat_map(|it| &it.mounts).any(|it| it.path == "/var/lib/postgresql/data"));
+}
+
+#[test]
+fn added_database_user_is_refused() {
+    let mut simulation = installed(&album(&[("POSTGRES_USER: ana, ", "")]));
+    let status = apply(&mut simulation, &album(&[]));
+    assert!(status["message"].as_str().is_some_and(|it| it.contains("reads POSTGRES_USER only")), "{status}");
+    assert_eq!(apply(&mut simulation, &album(&[("ana", "postgres")]))["summary"], "Ready");
+}
+
+#[test]
+fn removed_service_returns_only_to_its_data() {
+    let without = album(&[(&COMPOSE[COMPOSE.find("  db:").unwrap()..], "")]);
+    let cases: [(Edit<'_>, &str); 4] = [
+        (&[PATH], "./pg would move"),
+        (&[("./pg:", "./new:"), ("postgres:17", "postgres:17.2")], "its data is in ./pg"),
+        (&[PATH, ("  db:", "  postgres:")], "./pg would move"),
+        (&[("USER: ana", "USER: ben")], "reads POSTGRES_USER only"),
+    ];
+    let mut simulation = installed(&album(&[]));
+    assert_eq!(apply(&mut simulation, &without)["summary"], "Ready");
+    let before = running(&simulation);
+    for (edit, cause) in cases {
+        let status = apply(&mut simulation, &album(edit));
+        assert!(status["message"].as_str().is_some_and(|it| it.contains(cause)), "{edit:?}: {status}");
+        assert_eq!(running(&simulation), before, "{edit:?}");
+    }
+    let status = apply(&mut simulation, &album(&[]));
+    assert_eq!((&status["summary"], running(&simulation).len()), (&json!("Ready"), before.len() + 1));
+}
+
+#[test]
+fn edited_image_waits_for_the_step_of_its_package() {
+    let paperless = |edit: Edit<'_>| {
+        let mut app = annotated(album(edit), PACKAGE_VERSION, "3.0.5-4");
+        app["metadata"]["labels"] = json!({ PACKAGE: "paperless-ngx" });
+        app
+    };
+    let (mut simulation, newer) = (installed(&paperless(&[])), paperless(&[("web:1", "web:2")]));
+    let before = running(&simulation);
+    let status = apply(&mut simulation, &newer);
+    assert!(status["message"].as_str().is_some_and(|it| it.contains("Wait until Paperless")), "{status}");
+    assert_eq!(running(&simulation), before);
+    let ids = refused_data_changes(&simulation, "album").unwrap();
+    let status = apply(&mut simulation, &annotated(newer, ACCEPT_DATA_CHANGE, &ids));
+    assert_eq!(status["update"]["phase"], "Succeeded", "{status}");
 }
 
 #[test]
@@ -189,6 +237,26 @@ fn database_password_in_secret_needs_confirmation() {
     assert!(write("new", None).unwrap().contains("POSTGRES_PASSWORD of database db in app album"));
     assert_eq!(write("new", Some("monday")), None);
     assert!(write("newer", Some("monday")).is_some(), "a confirmation counts once");
+}
+
+#[test]
+fn deleted_database_password_returns_only_unchanged() {
+    let mut simulation = installed(&album(&[]));
+    let mut recreate = |secret: Value| {
+        simulation.delete("Secret", "door");
+        simulation.wait(Duration::from_secs(30)).unwrap();
+        let (store, secret) = (simulation.store(), serde_json::from_value(secret).unwrap());
+        let options = WriteOptions { source: "manifests".into(), ..WriteOptions::controller("test") };
+        let task = simulation.spawn(async move { store.create(secret, &options).await });
+        let error = simulation.join(task).err().map(|error| error.to_string());
+        simulation.wait(Duration::from_secs(30)).unwrap();
+        error
+    };
+    let confirmed = |word| annotated(secret(word), ACCEPT_DATA_CHANGE, "monday");
+    assert!(recreate(secret("new")).unwrap().contains("POSTGRES_PASSWORD of database db in app album"));
+    assert_eq!(recreate(secret("sesame")), None);
+    assert_eq!(recreate(confirmed("new")), None);
+    assert!(recreate(confirmed("newer")).is_some(), "a confirmation counts once");
 }
 
 #[test]

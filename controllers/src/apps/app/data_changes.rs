@@ -1,8 +1,8 @@
 //! Refuses a change that would leave a service without the data that it has.
 //!
 //! The [`baseline`] Containers are compared with the new version's Containers: [`mounts`] finds data that would no longer be in its
-//! place, and [`accounts`] finds database settings that would no longer match the data. The controller, its preview and
-//! `hearth test` all use this rule.
+//! place, and [`accounts`] finds database settings that would no longer match the data. [`package_steps`] adds what a package
+//! requires before an update. The controller, its preview and `hearth test` all use this rule.
 //!
 //! A user accepts a change by its ID, in an annotation. The ID follows from the two specs alone, so it is the same in CI and
 //! on the server, and an annotation that stays in a manifest accepts no other change.
@@ -24,9 +24,11 @@ use crate::support::typed::ResourceExt;
 mod accounts;
 mod baseline;
 mod mounts;
+mod package_steps;
 
 pub(super) use accounts::watch;
 pub(super) use baseline::Baseline;
+pub use package_steps::package_step_id;
 
 /// One effect of a new version on the data of a service.
 struct DataChange {
@@ -134,7 +136,7 @@ fn find_changes<'a>(rendering: &'a Rendering<'a>, observed: &'a AppObservation) 
     };
     let is_added =
         |it: &&Service| containers.iter().all(|old| old.name() != rendering.container_name(&it.name));
-    let mut changes = Vec::new();
+    let mut changes = package_steps::find_changes(rendering, observed).unwrap_or_default();
     for old in containers.iter().map(AsRef::as_ref).filter(|it| may_have_data(it, observed)) {
         let services = || rendering.services().iter();
         if let Some(service) = services().find(|it| rendering.container_name(&it.name) == old.name()) {

@@ -36,6 +36,7 @@ mod grants;
 pub(crate) mod first_visit;
 mod oidc;
 mod databases;
+mod edits;
 mod web_port;
 pub(crate) mod limits;
 #[cfg(test)]

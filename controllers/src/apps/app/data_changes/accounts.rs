@@ -1,4 +1,4 @@
-//! Finds a changed database password or account in an App. The store checks changes of a Secret's content itself.
+//! Finds a changed or added database password or account in an App. The store checks changes of a Secret's content itself.
 
 use std::collections::BTreeMap;
 use std::fmt;
@@ -9,11 +9,13 @@ use hearth_engine::controller::Watch;
 use hearth_kinds::container::{InitialSetting, initial_settings};
 use hearth_kinds::core::Secret;
 use hearth_kinds::fields::SecretKeyRef;
+use hearth_kinds::image::DatabaseEngine;
 use hearth_kinds::{App, Container};
-use hearth_meta::{Reason, text};
+use hearth_meta::{Reason, Summary, text};
 
 use super::{DataChange, Replacement};
 use crate::support::secrets::secret_value;
+use crate::support::typed::ResourceExt;
 
 /// The values of the Secrets that an app with a database refers to, before and after a change.
 #[derive(Default)]
@@ -27,11 +29,12 @@ impl fmt::Debug for SecretValues {
 
 impl SecretValues {
     pub(super) fn load(store: &Store, app: &App, containers: &[Arc<Container>]) -> Self {
-        let databases = containers.iter().filter(|container| container.has_database_files());
-        let settings = Vec::from_iter(databases.flat_map(|container| initial_settings(&container.spec)));
-        if settings.is_empty() {
+        let databases = Vec::from_iter(containers.iter().filter(|container| container.has_database_files()));
+        if databases.is_empty() {
             return Self::default();
         }
+        let settings =
+            Vec::from_iter(databases.iter().flat_map(|container| initial_settings(&container.spec)));
         let declared = app.spec.values.iter().filter_map(|it| Some(&it.value_from.as_ref()?.secret_key_ref));
         let namespace = app.metadata.namespace.as_deref().unwrap_or_default();
         let load = |it: &SecretKeyRef| Some((it.clone(), secret_value(store, namespace, it).ok()?));
@@ -49,13 +52,18 @@ pub(super) fn find_changes(replacement: &Replacement<'_>) -> Vec<DataChange> {
     if !old.has_database_files() {
         return Vec::new();
     }
-    let (settings, secrets) = (initial_settings(&new.spec), &observed.updates.baseline.secrets);
+    let (settings, secrets) = (initial_settings(&old.spec), &observed.updates.baseline.secrets);
     let has_started = old.status.as_ref().is_some_and(|status| status.started_at.is_some());
-    let check = |before: InitialSetting| {
-        let after =
-            settings.iter().find(|it| it.role == before.role).filter(|it| it.parts != before.parts)?;
-        let is_harmless = match secrets.resolve(&before) {
-            Some(value) => value.is_empty() || secrets.resolve(after) == Some(value),
+    let find = |role: &str| settings.iter().find(|it| it.role == role);
+    let user = find("USER").and_then(|it| secrets.resolve(it)).filter(|it| !it.is_empty());
+    let check = |after: InitialSetting| {
+        let (before, new_value) = (find(after.role), secrets.resolve(&after));
+        let is_harmless = match before.map_or(Some(String::new()), |before| secrets.resolve(before)) {
+            _ if before.is_some_and(|before| before.parts == after.parts) => true,
+            Some(value) if value.is_empty() => {
+                replacement.is_package_update() || may_add(old, (after.role, new_value), user.as_deref())
+            }
+            Some(value) => new_value == Some(value),
             // A server that is still waiting for its Secret has created no account.
             None => !has_started,
         };
@@ -66,10 +74,35 @@ pub(super) fn find_changes(replacement: &Replacement<'_>) -> Vec<DataChange> {
             name = service.name,
             variable = after.variable
         );
-        let identity = (&service.name, before.role, &before.parts, &after.parts);
+        let identity = (&service.name, after.role, before.map(|it| &it.parts), &after.parts);
         (!is_harmless).then(|| DataChange::new(&identity, description))
     };
-    initial_settings(&old.spec).into_iter().filter_map(check).collect()
+    initial_settings(&new.spec).into_iter().filter_map(check).collect()
+}
+
+/// Whether clients can use a setting that the server did not have when it created its data.
+fn may_add(old: &Container, (role, value): (&str, Option<String>), user: Option<&str>) -> bool {
+    let engine = old.status.as_ref().and_then(|status| Some(status.database.as_ref()?.engine));
+    let has_setting = |words: [&str; 2]| {
+        let set = old
+            .spec
+            .env
+            .iter()
+            .filter(|it| it.value_from.is_some() || it.value.iter().any(|it| !it.is_empty()));
+        set.flat_map(|it| words.map(|word| it.name.contains(word))).any(|is_found| is_found)
+    };
+    // Without such a setting, the images refuse to create a database.
+    let has_no_data = |words| !has_setting(words) && old.summary() != Some(Summary::Ready);
+    match (engine, role, value.as_deref()) {
+        (_, _, Some("")) | (Some(DatabaseEngine::MongoDB), "DB", _) => true,
+        (Some(DatabaseEngine::MongoDB), ..) => false,
+        // A server that was created without a password ignores the client's.
+        (Some(DatabaseEngine::PostgreSQL), "PASSWORD", _) => true,
+        (Some(DatabaseEngine::PostgreSQL), "USER", Some("postgres")) if user.is_none() => true,
+        (Some(DatabaseEngine::PostgreSQL), "DB", Some(name)) if name == user.unwrap_or("postgres") => true,
+        (Some(DatabaseEngine::PostgreSQL), ..) => has_no_data(["PASSWORD", "AUTH_METHOD"]),
+        _ => has_no_data(["ROOT_PASSWORD", "EMPTY_PASSWORD"]),
+    }
 }
 
 /// A refused change may refer to a Secret that is created later, with the same password.

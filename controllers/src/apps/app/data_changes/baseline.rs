@@ -14,7 +14,9 @@ use crate::apps::app::databases::is_job;
 use crate::apps::app::image_pins::known_image_pins;
 use crate::apps::app::observe::{AppObservation, Source};
 use crate::apps::app::service::container;
+use crate::apps::app::update::version::Version;
 use crate::apps::database::find_database;
+use crate::support::naming::child_name;
 use crate::support::typed::ResourceExt;
 
 /// What a new version is compared with.
@@ -37,16 +39,30 @@ impl Baseline {
         }
     }
 
-    /// A restored or reinstalled app has data but no Containers. They are then rendered from the version of its data.
+    /// A restored or reinstalled app has data but no Containers. They are then rendered from the version of its data. So is a
+    /// removed service that the spec adds again.
     pub(in crate::apps::app) fn load(
         store: &Store,
         desired: &Desired<App>,
         observed: &AppObservation,
-        current: impl FnOnce() -> Option<Source>,
+        admit: impl Fn(&Version) -> Option<Source>,
     ) -> Self {
         let mut containers = Self::stored(&observed.children).containers;
+        let (current, declared) = (observed.updates.journal.current.as_ref(), &observed.updates.declared);
         if containers.is_empty() {
-            containers = current().map(|source| render(&source, observed)).unwrap_or_default();
+            containers = current.and_then(&admit).map(|source| render(&source, observed)).unwrap_or_default();
+        }
+        let returning =
+            current.zip(declared.as_ref()).map(|(current, next)| current.find_returning(&next.version));
+        for (service, version) in returning.unwrap_or_default() {
+            let name = child_name(desired.name(), &service);
+            let has_data = |it: &Container| {
+                it.spec.mounts.iter().any(|mount| observed.children.volume(&mount.volume).is_some())
+            };
+            if containers.iter().all(|stored| stored.name() != name) {
+                let rendered = admit(&version).into_iter().flat_map(|source| render(&source, observed));
+                containers.extend(rendered.filter(|it| it.name() == name && has_data(it)));
+            }
         }
         Self { secrets: SecretValues::load(store, &desired.object, &containers), containers }
     }

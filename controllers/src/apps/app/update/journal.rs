@@ -204,7 +204,7 @@ impl Journal {
         let in_transaction = self.transaction.iter().flat_map(|it| [&it.from, &it.to, &it.declared]);
         let versions = self.current.iter().chain(self.revisions.values()).chain(in_transaction);
         let held = self.hold.iter().flat_map(|hold| &hold.source);
-        sources.copy(versions.map(|version| &version.source).chain(held).collect(), files);
+        sources.copy(versions.flat_map(Version::sources).chain(held).collect(), files);
         files.insert(JOURNAL_FILE.to_owned(), serde_json::json!(self).to_string().into_bytes());
     }
 

@@ -117,8 +117,8 @@ impl AppController {
             self.begin_journal(desired, saved, observed);
         }
         self.choose_source(desired, observed);
-        let current = || self.admit_current(desired, observed);
-        observed.updates.baseline = Baseline::load(&self.store, desired, observed, current);
+        let admit = |version: &Version| self.admit_kept(desired, observed, version);
+        observed.updates.baseline = Baseline::load(&self.store, desired, observed, admit);
         self.hold_back_data_change(desired, observed);
         crate::apps::app::repair::observe(observed);
         observed.updates.closed_services = closed_services(observed);
@@ -207,15 +207,20 @@ impl AppController {
         let rendering = observed.render(observed.source.as_ref().filter(|source| !source.is_kept)?);
         // A kept version is not checked, but would get the replicas of the spec.
         let cause = find_unaccepted(&rendering, observed).filter(|_| !rendering.has_replicas())?;
-        observed.source = Some(self.admit_current(desired, observed)?);
+        observed.source =
+            Some(self.admit_kept(desired, observed, observed.updates.journal.current.as_ref()?)?);
         observed.problems.push(Problem::new("", cause));
         Some(())
     }
 
-    fn admit_current(&self, desired: &Desired<App>, observed: &AppObservation) -> Option<Source> {
-        let UpdateObservation { journal, sources, .. } = &observed.updates;
+    fn admit_kept(
+        &self,
+        desired: &Desired<App>,
+        observed: &AppObservation,
+        version: &Version,
+    ) -> Option<Source> {
         let (mut source, files) =
-            sources.admit(journal.current.as_ref()?, desired, &observed.settings).ok()?;
+            observed.updates.sources.admit(version, desired, &observed.settings).ok()?;
         self.hash_mounted_files(&mut source, &files);
         Some(source)
     }

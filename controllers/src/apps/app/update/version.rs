@@ -18,7 +18,7 @@ const MAX_OUTGROWN: usize = 20;
 pub(in crate::apps::app) struct Version {
     /// The id of the kept source.
     pub(super) source: String,
-    pub(super) package_version: Option<String>,
+    pub(in crate::apps::app) package_version: Option<String>,
     /// `None` until the images are pulled.
     pub(in crate::apps::app) revision: Option<String>,
     /// By service.
@@ -47,6 +47,9 @@ pub(in crate::apps::app) struct ServiceImage {
     pub(in crate::apps::app) volumes: Vec<String>,
     /// The data directories that the compose file lets the service write to.
     pub(super) writes: Vec<String>,
+    /// For a removed service, the id of the last source that had it.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) source: Option<String>,
 }
 
 impl Version {
@@ -69,7 +72,7 @@ impl Version {
 
     /// Whether other code would use the data of `other`. Removing a service is an ordinary edit, and so is adding one
     /// with data of its own. Both at once may be a renamed service.
-    pub(super) fn is_other_release(&self, other: &Self) -> bool {
+    pub(in crate::apps::app) fn is_other_release(&self, other: &Self) -> bool {
         let has_more =
             |one: &Self, other: &Self| one.images.keys().any(|name| !other.images.contains_key(name));
         let is_changed = |(service, image): (&String, &ServiceImage)| {
@@ -108,6 +111,27 @@ impl Version {
                 removed.writes.iter().any(|path| image.writes.contains(path))
             }
         })
+    }
+
+    /// The ids of the sources that it needs.
+    pub(super) fn sources(&self) -> impl Iterator<Item = &String> {
+        self.removed.values().filter_map(|image| image.source.as_ref()).chain([&self.source])
+    }
+
+    /// The removed services that `next` adds again, by their names or by their data directories. Each comes with the version
+    /// that it last ran in.
+    pub(in crate::apps::app) fn find_returning(&self, next: &Self) -> Vec<(String, Self)> {
+        let added = Vec::from_iter(next.images.iter().filter(|(name, _)| !self.images.contains_key(*name)));
+        let is_unused = |path: &&String| self.images.values().all(|image| !image.writes.contains(path));
+        let last_version = |(name, removed): (&String, &ServiceImage)| {
+            let takes_over = |image: &ServiceImage| {
+                removed.writes.iter().filter(is_unused).any(|path| image.writes.contains(path))
+            };
+            added.iter().find(|(added, image)| *added == name || takes_over(image))?;
+            let images = [(name.clone(), removed.clone())].into();
+            Some((name.clone(), Self { source: removed.source.clone()?, images, ..self.clone() }))
+        };
+        self.removed.iter().filter_map(last_version).collect()
     }
 
     /// A service that would return to an image which the data of `before` was updated from.
@@ -150,7 +174,9 @@ impl Version {
     /// Services whose reference is unchanged keep their image, even if they were removed in between.
     pub(super) fn with_digests_of(mut self, other: &Self) -> Self {
         let mut known = other.removed.clone();
-        known.extend(other.images.clone());
+        let with_source =
+            |(name, image)| (name, ServiceImage { source: Some(other.source.clone()), ..image });
+        known.extend(other.images.clone().into_iter().map(with_source));
         for (service, image) in &mut self.images {
             if let Some(same) = known.remove(service).filter(|known| known.reference == image.reference) {
                 (image.digest, image.volumes) = (same.digest, same.volumes);

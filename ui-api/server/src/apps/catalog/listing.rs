@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
+use hearth_charts::package::version_order;
 use hearth_charts::package::{PackageFile, embedded_packages};
 use hearth_meta::Text;
 
@@ -10,7 +11,6 @@ use super::built_in;
 use super::source::{CheckedPackage, Packages};
 use super::verdict::{Assessment, assess};
 use crate::apps::install::Package;
-use crate::apps::install::versions::version_order;
 
 pub(crate) type Entries = BTreeMap<String, CatalogEntry>;
 

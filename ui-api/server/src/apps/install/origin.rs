@@ -14,6 +14,7 @@ use kube::ResourceExt;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
+use super::edits::hash_lines;
 use super::source::Source;
 
 #[derive(Serialize, Deserialize)]
@@ -25,6 +26,9 @@ pub(crate) struct Origin {
     #[serde(skip_serializing_if = "Option::is_none")]
     pub(super) package_version: Option<String>,
     pub(super) compose_hash: String,
+    /// The [`hash_lines`] of the package's compose file. Earlier releases did not record them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) compose_lines: Option<String>,
     pub(super) internet: bool,
     /// The [`permission_keys`] of all requests, granted or not.
     pub(super) requests: BTreeSet<String>,
@@ -52,6 +56,7 @@ pub(super) fn annotations(
         catalog_source: source.catalog_source.clone(),
         package_version: source.catalog_version.clone(),
         compose_hash: spec_hash(&spec.compose),
+        compose_lines: spec.compose.as_deref().map(hash_lines),
         internet: spec.permissions.internet,
         requests: grants.iter().flat_map(|grant| permission_keys(&grant.permissions)).collect(),
         data: spec.data.clone(),
@@ -71,7 +76,12 @@ pub(super) fn annotations_with_new_tags(source: &Source, installed: &App) -> BTr
     if let Some(origin) =
         Origin::of(installed).filter(|it| it.compose_hash == spec_hash(&installed.spec.compose))
     {
-        let origin = Origin { compose_hash: spec_hash(&Some(&source.package.compose)), ..origin };
+        let compose = &source.package.compose;
+        let origin = Origin {
+            compose_hash: spec_hash(&Some(compose)),
+            compose_lines: Some(hash_lines(compose)),
+            ..origin
+        };
         annotations.insert(PACKAGE_ORIGIN.to_owned(), json!(origin).to_string());
     }
     annotations

@@ -3,15 +3,18 @@
 
 use hearth_api::install::{Grant, InstallPlan, PlanRequest};
 use hearth_charts::package::Need;
+use hearth_controllers::apps::app::package_step_id;
 use hearth_engine::controller::spec_hash;
 use hearth_engine::{Object, Store, WriteError, WriteOptions};
 use hearth_kinds::app::default_health_deadline;
 use hearth_kinds::permissions::Permissions;
 use hearth_kinds::{App, AppSpec};
+use hearth_meta::labels::ACCEPT_DATA_CHANGE;
 use hearth_meta::{Problem, Text, text};
 use kube::ResourceExt;
 use serde_json::json;
 
+use super::edits::{self, Merged};
 use super::observe::Observer;
 use super::origin::{Origin, annotations_with_new_tags, permission_keys};
 use super::source::Source;
@@ -44,8 +47,34 @@ pub(crate) fn find_warning(source: &Source, installed: &App) -> Option<Text> {
         )),
         Some(origin) if origin.compose_hash == spec_hash(&installed.spec.compose) => None,
         Some(_) if source.changes_only_tags => Some(keeps_edits()),
-        Some(_) => Some(text!(UpdateReplacesEdits, "The update overwrites your edits to the Compose file.")),
+        Some(_) if merge_edits(installed, &source.package.compose).loss.is_none() => {
+            Some(text!(UpdateMergesEdits, "The update keeps your edits to the Compose file."))
+        }
+        Some(_) => {
+            Some(text!(UpdateConflictsWithEdits, "The update conflicts with your edits to the Compose file."))
+        }
     }
+}
+
+/// The package's new compose file with the edits that a user has made to its old one.
+fn merge_edits(installed: &App, new: &str) -> Merged {
+    let origin = Origin::of(installed).filter(|it| it.compose_hash != spec_hash(&installed.spec.compose));
+    match origin.zip(installed.spec.compose.as_deref()) {
+        Some((origin, edited)) => edits::merge(origin.compose_lines.as_deref(), edited, new),
+        None => Merged { compose: new.to_owned(), loss: None },
+    }
+}
+
+/// Returns what a user must do before the update. The planned App records that the package's steps were confirmed, so it must
+/// not be written without that confirmation.
+pub(crate) fn confirm_steps(plan: &mut InstallPlan, source: &Source, installed: &App) -> Vec<String> {
+    let steps = versions::list_confirmations(source, installed);
+    if !steps.is_empty() {
+        let ids = Vec::from_iter(steps.iter().map(|step| package_step_id(&step.older_than)));
+        plan.app.annotations_mut().insert(ACCEPT_DATA_CHANGE.to_owned(), ids.join(","));
+    }
+    let loss = merge_edits(installed, &source.package.compose).loss.filter(|_| !source.changes_only_tags);
+    steps.into_iter().map(|step| step.reason).chain(loss.map(|loss| loss.to_string())).collect()
 }
 
 /// Plans the new version with the answers and decisions of `request`. The plan lists only new questions and grants,
@@ -115,7 +144,9 @@ fn ask_for_new_grants(plan: &mut InstallPlan, source: &Source, request: &PlanReq
 /// Like [`keep_settings`], but all questions and requests stay listed, for a person who changes an earlier decision.
 pub(crate) fn review_settings(plan: &mut InstallPlan, installed: &App, request: &PlanRequest) {
     let all = (plan.questions.clone(), plan.grants.clone());
-    keep_settings(plan, installed, request);
+    let loss = keep_settings(plan, installed, request);
+    plan.warnings.extend(loss.clone());
+    plan.notes.extend(loss);
     (plan.questions, plan.grants) = all;
     let granted = permission_keys(&plan.app.spec.permissions);
     for grant in &mut plan.grants {
@@ -123,10 +154,15 @@ pub(crate) fn review_settings(plan: &mut InstallPlan, installed: &App, request: 
     }
 }
 
-/// Reduces the plan of an installation to what a new version may change.
-fn keep_settings(plan: &mut InstallPlan, installed: &App, request: &PlanRequest) {
-    let origin = Origin::of(installed);
-    let new = std::mem::replace(&mut plan.app.spec, installed.spec.clone());
+/// Reduces the plan of an installation to what a new version may change. Returns which edits of the compose file it replaces.
+fn keep_settings(plan: &mut InstallPlan, installed: &App, request: &PlanRequest) -> Option<Text> {
+    let (origin, mut loss) = (Origin::of(installed), None);
+    let mut new = std::mem::replace(&mut plan.app.spec, installed.spec.clone());
+    // A user's own file is meant to replace the old one.
+    if let Some(compose) = new.compose.as_mut().filter(|_| Origin::of(&plan.app).is_some()) {
+        let merged = merge_edits(installed, compose);
+        (*compose, loss) = (merged.compose, merged.loss);
+    }
     keep_new_grants(plan, origin.as_ref(), new.permissions.internet);
     // The new version works as before without mail, so that request must not hold up an update.
     plan.grants.retain(|grant| grant.id != grants::MAIL || request.grants.contains_key(grants::MAIL));
@@ -166,6 +202,7 @@ fn keep_settings(plan: &mut InstallPlan, installed: &App, request: &PlanRequest)
     }
     plan.secrets.retain(|secret| secret.string_data.as_ref().is_some_and(|keys| !keys.is_empty()));
     plan.conflicts.clear();
+    loss
 }
 
 fn merge(spec: &mut AppSpec, new: AppSpec, origin: Option<&Origin>, request: &PlanRequest) {

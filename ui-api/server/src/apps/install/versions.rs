@@ -6,7 +6,7 @@
 //! The package's own version is recorded apart from the followed tag, so a corrected package also reaches an app that
 //! runs a newer tag. An app on an older major version keeps its compose file, since the package is written for the new one.
 
-use hearth_charts::package::{PackageSpec, images};
+use hearth_charts::package::{PackageSpec, UpdateConfirmation, images, version_order};
 use hearth_kinds::App;
 use hearth_meta::labels::{PACKAGE, PACKAGE_VERSION};
 use hearth_meta::{Text, text};
@@ -193,7 +193,7 @@ pub(crate) fn is_new_major(source: &Source, installed: &App) -> bool {
 }
 
 /// The reasons why a user has to confirm any update of this app, according to the package.
-pub(crate) fn list_confirmations(source: &Source, installed: &App) -> Vec<String> {
+pub(crate) fn list_confirmations(source: &Source, installed: &App) -> Vec<UpdateConfirmation> {
     let spec = &source.package.file.spec;
     // Earlier releases recorded only the followed tag, which does not show how old the app's package is.
     let recorded = match spec.follow {
@@ -202,7 +202,7 @@ pub(crate) fn list_confirmations(source: &Source, installed: &App) -> Vec<String
     };
     let is_older =
         |limit: &str| recorded.as_ref().is_none_or(|old| version_order(old) < version_order(limit));
-    spec.confirm_updates.iter().filter(|it| is_older(&it.older_than)).map(|it| it.reason.clone()).collect()
+    spec.confirm_updates.iter().filter(|it| is_older(&it.older_than)).cloned().collect()
 }
 
 /// Why the app cannot go to this version directly.
@@ -227,16 +227,4 @@ pub(super) fn find_gap(source: &Source, installed: &App) -> Option<Text> {
             version = spec.version
         )
     })
-}
-
-/// Few apps follow semantic versioning, so only the numbers count, and a preview comes before its release.
-pub(crate) fn version_order(version: &str) -> (Vec<u64>, usize, Vec<u64>) {
-    const PREVIEWS: [&str; 4] = ["dev", "alpha", "beta", "rc"];
-    let numbers =
-        |text: &str| text.split(|c: char| !c.is_ascii_digit()).flat_map(str::parse::<u64>).collect();
-    let version = version.to_ascii_lowercase();
-    let preview =
-        PREVIEWS.iter().enumerate().find_map(|(stage, word)| Some((stage, version.split_once(word)?)));
-    let (stage, (release, rest)) = preview.unwrap_or((PREVIEWS.len(), (&version, "")));
-    (numbers(release), stage, numbers(rest))
 }

@@ -189,9 +189,10 @@ impl<'a> WritableApp<'a> {
         let request = PlanRequest { answers, grants, ..PlanRequest::default() };
         let observer = observer(&self.access, &namespace);
         let plan = upgrade::prepare(&observer, &source, &self.installed.app, &request).await;
-        let confirmations = versions::list_confirmations(&source, &self.installed.app);
+        let mut plan = plan.map_err(|error| unavailable(&error))?;
+        let confirmations = upgrade::confirm_steps(&mut plan, &source, &self.installed.app);
         let texts = PackageTexts { release_notes: source.package.file.spec.release_notes, confirmations };
-        Ok(Some((plan.map_err(|error| unavailable(&error))?, texts)))
+        Ok(Some((plan, texts)))
     }
 
     async fn plan_update(

@@ -1,13 +1,13 @@
 use hearth_api::install::{InstallPlan, PlanRequest};
+use hearth_charts::package::version_order;
 use hearth_charts::package::{self, PackageFile, embedded_packages};
 use hearth_kinds::App;
 use hearth_kinds::app::DataClass;
 use serde_json::{Value, json};
 
-use super::{ask_for_new_grants, find_warning, keep_settings};
+use super::{ask_for_new_grants, confirm_steps, find_warning, keep_settings};
 use crate::apps::install::observe::Observed;
 use crate::apps::install::source::Source;
-use crate::apps::install::versions::version_order;
 use crate::apps::install::{Package, plan};
 
 fn source(permissions: Value) -> Source {
@@ -164,6 +164,27 @@ fn warns_of_edited_file_and_other_source() {
     );
     app.spec.compose = Some("# edited".into());
     assert!(find_warning(&same, &app).is_some());
+}
+
+#[test]
+fn edits_of_the_compose_file_outlast_several_updates() {
+    let file =
+        |tag: u32, user: &str| format!("services:\n  web:\n    image: notes:{tag}\n    user: {user}\n");
+    let version = |tag, user| {
+        let mut source = source(json!({}));
+        source.package.compose = file(tag, user);
+        source
+    };
+    let mut app = plan(&version(1, "ana"), None, &json!({})).app;
+    app.spec.compose = Some(file(1, "ben"));
+    for tag in [2, 3] {
+        let mut next = plan(&version(tag, "ana"), Some(&app), &json!({}));
+        assert_eq!(confirm_steps(&mut next, &version(tag, "ana"), &app), [""; 0]);
+        app = next.app;
+        assert_eq!(app.spec.compose, Some(file(tag, "ben")));
+    }
+    let mut next = plan(&version(4, "eve"), Some(&app), &json!({}));
+    assert!(confirm_steps(&mut next, &version(4, "eve"), &app)[0].contains("`user: ben`"));
 }
 
 #[test]

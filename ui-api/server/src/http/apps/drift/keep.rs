@@ -7,12 +7,11 @@ use std::sync::Arc;
 use hearth_engine::store::{EventKind, NewEvent};
 use hearth_engine::{Object, WriteError};
 use hearth_kinds::{App, Container};
-use hearth_meta::labels::{DECLARED_IN, PACKAGE, SERVICE};
+use hearth_meta::labels::{DECLARED_IN, SERVICE};
 use hearth_meta::{FieldDiff, Problem, Text, text};
 use serde_json::Value;
 
 use super::{Decided, Refusal, Resolution, current_drift, find_owner, find_pauses, not_possible_now};
-use crate::apps::install::OWN_FILE;
 use crate::apps::keep_drift::{Service, app_spec_with, kept_differences, no_such_setting};
 use crate::auth::sign_in::unavailable;
 use crate::differences::{readable, title};
@@ -84,14 +83,6 @@ impl Resolution<'_> {
             notes.push(text!(
                 DriftKeepResetsSwap,
                 "The swap limit can't be kept. Hearth recreates the container to reset it."
-            ));
-        }
-        if label(&app, PACKAGE).is_some_and(|name| name != OWN_FILE)
-            && spec["compose"] != app.spec()["compose"]
-        {
-            notes.push(text!(
-                DriftKeepUntilUpdate,
-                "The next update from the App Store replaces the Compose file, including this edit."
             ));
         }
         // A paused App doesn't update its Container, which would revert the change as soon as the pause ends.
