@@ -4,6 +4,7 @@ pub mod naming;
 pub(crate) mod access;
 pub(crate) mod typed;
 pub mod runs;
+pub mod revocations;
 pub(crate) mod errors;
 pub(crate) mod ready;
 pub(crate) mod secrets;

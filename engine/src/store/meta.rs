@@ -16,6 +16,10 @@ pub(super) const EPOCH: &str = "epoch";
 pub(super) const KEY_CHECK: &str = "key";
 /// Why the store is observe-only, until a person accepts it.
 pub(super) const OBSERVE_ONLY: &str = "observe-only";
+/// The resourceVersion at which an older copy was made, until it is accepted.
+pub(super) const COPY_VERSION: &str = "copy-version";
+/// The last resourceVersion of the store that a restore replaced, until the copy is accepted.
+pub(super) const REPLACED_VERSION: &str = "replaced-version";
 /// Watches cannot start before this resourceVersion.
 pub(super) const MIN_WATCH_VERSION: &str = "watched-from";
 /// Changes up to this resourceVersion were deleted, except the newest of each object.

@@ -248,7 +248,10 @@ async fn read_contents(
     let mark = high_water_mark::read(&data_dir.join(high_water_mark::FILE))?;
     let reason = mark.as_ref().and_then(|mark| high_water_mark::observe_only_reason(mark, &position));
     let observe_only = match reason {
-        Some(reason) => Some(meta::get_or_set(connection, meta::OBSERVE_ONLY, &reason).await?),
+        Some(reason) => {
+            meta::get_or_set(connection, meta::COPY_VERSION, &position.resource_version.to_string()).await?;
+            Some(meta::get_or_set(connection, meta::OBSERVE_ONLY, &reason).await?)
+        }
         // Set by a restore or at an earlier start, and not accepted yet.
         None => stored.get(meta::OBSERVE_ONLY).cloned(),
     };

@@ -55,7 +55,11 @@ pub(super) enum RecoveryChange {
 impl RecoveryChange {
     pub(super) async fn write(&self, connection: &mut SqliteConnection) -> Result<(), sqlx::Error> {
         match self {
-            Self::Accept => remove(connection, meta::OBSERVE_ONLY).await,
+            Self::Accept => {
+                remove(connection, meta::COPY_VERSION).await?;
+                remove(connection, meta::REPLACED_VERSION).await?;
+                remove(connection, meta::OBSERVE_ONLY).await
+            }
             Self::ObserveOnly { reason, newest_version } => {
                 let stored = |key: &'static str| {
                     sqlx::query_scalar::<_, String>("SELECT value FROM meta WHERE key = ?").bind(key)

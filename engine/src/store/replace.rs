@@ -25,7 +25,7 @@ const RESTORING: &str = "restoring";
 const PARTS: &str = "parts";
 const READY: &str = "ready";
 /// The old files, in one folder for each replacement.
-const REPLACED: &str = "replaced";
+pub(super) const REPLACED: &str = "replaced";
 
 /// How many resourceVersions to skip where no high-water mark exists. More than a household uses between a backup and
 /// its restore, so that none is used twice.
@@ -132,8 +132,12 @@ async fn make_observe_only(store: &Path, data_dir: &Path, reason: &str) -> Resul
     let stored = meta::load(&mut connection).await?;
     meta::set(&mut connection, meta::OBSERVE_ONLY, reason).await?;
     let mark = high_water_mark::read(&data_dir.join(high_water_mark::FILE))?;
-    if mark.is_none_or(|mark| stored.get(meta::LINEAGE) != Some(&mark.lineage)) {
-        let newest = newest_version(&mut connection).await?.max(stored.number(meta::MIN_WATCH_VERSION));
+    let mark = mark.filter(|mark| stored.get(meta::LINEAGE) == Some(&mark.lineage));
+    let newest = newest_version(&mut connection).await?.max(stored.number(meta::MIN_WATCH_VERSION));
+    meta::get_or_set(&mut connection, meta::COPY_VERSION, &newest.to_string()).await?;
+    if let Some(mark) = mark {
+        meta::set(&mut connection, meta::REPLACED_VERSION, &mark.resource_version.to_string()).await?;
+    } else {
         let next = (newest + VERSION_GAP).to_string();
         meta::set(&mut connection, meta::MIN_WATCH_VERSION, &next).await?;
     }

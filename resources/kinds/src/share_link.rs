@@ -190,7 +190,9 @@ impl Kind for ShareLink {
                 && ShareLinkSpec { disabled: false, binding: spec.binding.clone(), ..old.clone() } == *spec
         };
         let is_same_except_expiry = |old: &ShareLinkSpec| {
-            ShareLinkSpec { expires_at: spec.expires_at.clone(), ..old.clone() } == *spec
+            // A restore also disables a link.
+            let disabled = old.disabled || spec.disabled;
+            ShareLinkSpec { expires_at: spec.expires_at.clone(), disabled, ..old.clone() } == *spec
         };
         let is_changed = old.is_some_and(|old| !is_same_except_expiry(&old.spec) && !is_reenabled(&old.spec));
         let problems = [

@@ -103,6 +103,9 @@ pub const GIT_SOURCE: &str = "hearth.dev/git-source";
 pub const OVERRIDES: &str = "hearth.dev/overrides";
 /// Annotation on the Namespace [`SYSTEM`]: the objects that stay deleted although a file declares them.
 pub const DELETED_OBJECTS: &str = "hearth.dev/deleted-objects";
+/// Annotation: `true` if a file used to manage the object, so that its restrictions still become [`OVERRIDES`]. Only the
+/// store writes it.
+pub const FORMERLY_DECLARED: &str = "hearth.dev/formerly-declared";
 /// Annotation on a User that the setup page created.
 pub const CREATED_BY_SETUP: &str = "hearth.dev/created-by-setup";
 /// Annotation: requests a reconcile now. Any new value triggers it.
@@ -173,7 +176,7 @@ pub fn is_user_request(annotation: &str) -> bool {
     [ACCEPTED, EXPORTING_UNTIL, PAUSED_UNTIL, PUT_BACK_AT, RECONCILE_REQUESTED_AT, RESTART_REQUESTED_AT]
         .contains(&annotation)
         || updates.contains(&annotation)
-        || [DELETED_OBJECTS, OVERRIDES].contains(&annotation)
+        || [DELETED_OBJECTS, FORMERLY_DECLARED, OVERRIDES].contains(&annotation)
         || [ACCEPT_DATA_CHANGE, IGNORE_KEPT_DATA, KEEP_SNAPSHOTS, LAST_COMMAND, LAST_EDIT, USE_KEPT_DATA]
             .contains(&annotation)
         || annotation

@@ -3,6 +3,9 @@
 //! An override is an upper limit on one setting, such as "this app is at most stopped" or "Ben may at most read". It
 //! stores no value that could be applied by itself, so it can never grant anything. The store records and enforces
 //! overrides inside its writes; each kind lists the settings that can have one as [`Restriction`]s.
+//!
+//! Overrides outlive their source. While no file manages the object they are *dormant*: they limit nobody and are not
+//! shown, but they follow the users' changes, and hold again as soon as a file manages the object.
 
 use std::fmt;
 
@@ -10,12 +13,12 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::labels::{DECLARED_IN, GIT_SOURCE};
+use crate::labels::{DECLARED_IN, FORMERLY_DECLARED, GIT_SOURCE, OVERRIDES};
 use crate::{ObjectMeta, ObjectRef, Text, Time, text};
 
 /// The source of the writes that apply files, and the prefix of their field managers.
 pub const FILE_SOURCE: &str = "manifests";
-/// The only source of writes that may remove overrides directly.
+/// The only source of writes that may change overrides directly.
 pub const CLEARING_SOURCE: &str = "overrides";
 /// The controller that takes away the access of disabled and deleted users. Files must not undo its work.
 pub const USER_CONTROLLER: &str = "controller/user";
@@ -89,6 +92,12 @@ pub struct Override {
 }
 
 impl Override {
+    /// An override that Hearth sets to repeat an earlier restriction.
+    pub fn new(field: &str, item: String, limit: &str, authority: Authority, at: Time) -> Self {
+        let (field, limit) = (field.to_owned(), limit.to_owned());
+        Self { field, item, limit, is_omitted: false, by: "hearth".to_owned(), authority, at }
+    }
+
     /// The override's ID, which is unique within its object, such as `spec.read[ben]`.
     pub fn id(&self) -> String {
         if self.item.is_empty() { self.field.clone() } else { format!("{}[{}]", self.field, self.item) }
@@ -100,8 +109,9 @@ impl Override {
 #[serde(rename_all = "camelCase")]
 pub struct DeletedObject {
     pub object: ObjectRef,
-    /// The field manager of the source that declares the object.
-    pub manager: String,
+    /// The field manager of the source that declares the object. `None` while the override is dormant.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub manager: Option<String>,
     pub origin: Origin,
     pub by: String,
     pub at: Time,
@@ -136,6 +146,22 @@ pub fn find_file_manager(metadata: &ObjectMeta) -> Option<(&str, &Value)> {
         let fields = &entry.fields_v1.as_ref()?.0;
         (is_file && entry.operation.as_deref() == Some("Apply")).then_some((manager, fields))
     })
+}
+
+/// Whether a file manages the object or used to, so that its restrictions become overrides.
+pub fn is_or_was_declared(metadata: &ObjectMeta) -> bool {
+    let has = |name: &str| metadata.annotations.as_ref().is_some_and(|all| all.contains_key(name));
+    find_file_manager(metadata).is_some() || has(DECLARED_IN) || has(FORMERLY_DECLARED)
+}
+
+/// The overrides of an object that are not dormant.
+pub fn list_active(metadata: &ObjectMeta) -> Vec<Override> {
+    if is_managed(metadata) { read_list(metadata, OVERRIDES) } else { Vec::new() }
+}
+
+/// Whether a file manages the object. One that was rebuilt from its record has only the annotations.
+pub fn is_managed(metadata: &ObjectMeta) -> bool {
+    find_file_manager(metadata).is_some() || Origin::of(metadata).is_some()
 }
 
 /// The file that manages an object.

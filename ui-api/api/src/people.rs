@@ -45,6 +45,9 @@ pub struct ListedPerson {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(with = "Option<DateTime>")]
     pub invite_expires_at: Option<Time>,
+    /// Whether the user has 2FA, which only admins see. For an invitation, whether accepting it requires a 2FA code.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_second_factor: bool,
 }
 
 /// `GET /hearth/v1/account`
@@ -138,6 +141,15 @@ pub struct Session {
     pub current: bool,
 }
 
+/// The options of an invitation.
+#[derive(Debug, Default, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct InviteQuery {
+    /// Also turn off the user's 2FA when the link is used. By default, the user keeps 2FA and needs a code to use the link.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub reset_second_factor: bool,
+}
+
 /// `POST /hearth/v1/users/NAME/invite`. It holds the only copy of the link, so it is never logged.
 #[derive(Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
@@ -152,6 +164,9 @@ pub struct InviteLink {
     /// The user's credentials that will keep working after the new password is set.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub lasting: Vec<WayIn>,
+    /// Whether the user keeps their 2FA, and needs a code to use the link.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub keeps_second_factor: bool,
 }
 
 /// `POST /hearth/v1/account/confirmation`

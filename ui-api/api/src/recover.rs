@@ -29,6 +29,10 @@ pub struct RecoveryStatus {
     /// The tokens that become valid when the configuration database is accepted; present only until then.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub tokens: Option<Vec<String>>,
+    /// The access that accepting the configuration database revokes, one line each. The response to accepting lists
+    /// what was revoked.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub revocations: Vec<String>,
     /// Why the machine could not be read. The fields below are then absent.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unavailable: Option<String>,

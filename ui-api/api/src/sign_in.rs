@@ -104,6 +104,8 @@ pub struct InviteRequest {
     #[serde(default)]
     pub password: String,
     pub second_factor: Option<FirstSecondFactor>,
+    /// The current 2FA code, if the user keeps their 2FA.
+    pub second_factor_code: Option<String>,
 }
 
 #[derive(Serialize, Deserialize, JsonSchema)]
@@ -116,6 +118,9 @@ pub struct PasswordReset {
     /// The new password.
     pub password: String,
     pub second_factor: Option<FirstSecondFactor>,
+    /// Also turn off 2FA, for example after losing the authenticator app.
+    #[serde(default)]
+    pub reset_second_factor: bool,
 }
 
 #[derive(Serialize, Deserialize, JsonSchema)]

@@ -6,6 +6,7 @@
 //! - [`crate::http`] accepts connections and has the routes. It passes requests for resources to `hearth_wire`; Hearth's
 //!   own endpoints are under `/hearth/v1`.
 //! - `notifications` tells people about the issues that [`health`] keeps.
+//! - [`restored_access`] keeps revoked access revoked when an older configuration database is restored.
 //! - `files` makes thumbnails, reads the dates of photos, and decides whether share links are valid.
 //! - `auth` identifies callers and has their permissions.
 //! - [`diagnose`] finds what needs a person, and why. [`usage`] keeps the history of what the machine and its apps use.
@@ -23,6 +24,7 @@ pub mod start;
 pub mod http;
 mod notifications;
 pub mod health;
+pub mod restored_access;
 mod files;
 mod auth;
 pub mod diagnose;

@@ -1,12 +1,15 @@
 //! Lists and clears overrides. The store sets and enforces them; see [`hearth_meta::overrides`].
 
 use hearth_api::overrides::{ClearOverridesRequest, OverrideEntry};
+use hearth_controllers::support::revocations::override_options;
 use hearth_engine::{Key, Object, Store, WriteError, WriteOptions};
+use hearth_kinds::User;
 use hearth_meta::labels::{DELETED_OBJECTS, OVERRIDES, SYSTEM};
 use hearth_meta::overrides::{
-    CLEARING_SOURCE, DeletedObject, Origin, Override, REMOVED, read_list, write_field, write_list,
+    Authority, CLEARING_SOURCE, DeletedObject, Origin, Override, REMOVED, is_managed, list_active, read_list,
+    write_field, write_list,
 };
-use hearth_meta::{ObjectRef, Problem, Text, text};
+use hearth_meta::{ObjectRef, Problem, Text, Time, text};
 use serde_json::Value;
 
 /// The ID of the override that keeps an object deleted.
@@ -32,12 +35,17 @@ pub(crate) fn is_deleted(store: &Store, key: &Key) -> bool {
 /// The objects that overrides keep the source with this field manager from creating.
 pub(crate) fn deleted_keys(store: &Store, manager: &str) -> Vec<Key> {
     let deleted = list_deleted(store);
-    deleted.iter().filter(|entry| entry.manager == manager).map(|entry| key_of(&entry.object)).collect()
+    deleted
+        .iter()
+        .filter(|entry| entry.manager.as_deref() == Some(manager))
+        .map(|entry| key_of(&entry.object))
+        .collect()
 }
 
-/// All overrides, sorted by their objects.
+/// All overrides that are not dormant, sorted by their objects.
 pub fn list(store: &Store) -> Vec<OverrideEntry> {
-    let mut entries = Vec::from_iter(list_deleted(store).into_iter().map(|entry| OverrideEntry {
+    let deleted = list_deleted(store).into_iter().filter(|entry| entry.manager.is_some());
+    let mut entries = Vec::from_iter(deleted.map(|entry| OverrideEntry {
         object: entry.object,
         id: DELETED.to_owned(),
         description: text!(OverrideDeleted, "deleted"),
@@ -47,7 +55,7 @@ pub fn list(store: &Store) -> Vec<OverrideEntry> {
         at: entry.at,
     }));
     for object in store.all().iter().filter(|object| !object.is_terminating()) {
-        for entry in read_list::<Override>(&object.metadata, OVERRIDES) {
+        for entry in list_active(&object.metadata) {
             let Origin { file, git_source } = Origin::of(&object.metadata).unwrap_or_default();
             let (id, description) = (entry.id(), describe(&entry));
             let object = object.key().reference();
@@ -122,7 +130,7 @@ fn without_overrides(old: &Object, ids: &[String]) -> Result<Object, WriteError>
 /// Ends the overrides of deleted objects that the source with this field manager no longer declares.
 pub(crate) async fn forget_undeclared(store: &Store, manager: &str, declares: impl Fn(&Key) -> bool) {
     let mut agreed = list_deleted(store);
-    agreed.retain(|entry| entry.manager == manager && !declares(&key_of(&entry.object)));
+    agreed.retain(|entry| entry.manager.as_deref() == Some(manager) && !declares(&key_of(&entry.object)));
     if agreed.is_empty() {
         return;
     }
@@ -138,9 +146,82 @@ async fn forget_deleted(
     objects: Vec<ObjectRef>,
     options: &WriteOptions,
 ) -> Result<(), WriteError> {
+    change_deleted(store, options, move |deleted| deleted.retain(|entry| !objects.contains(&entry.object)))
+        .await
+}
+
+/// Makes the overrides of deleted objects dormant if their source, named by its field manager, no longer exists.
+pub(crate) async fn release_deleted(store: &Store, is_gone: impl Fn(&str) -> bool) {
+    let managers = list_deleted(store).into_iter().filter_map(|entry| entry.manager);
+    let gone = Vec::from_iter(managers.filter(|manager| is_gone(manager)));
+    if gone.is_empty() {
+        return;
+    }
+    let release = move |deleted: &mut Vec<DeletedObject>| {
+        for entry in deleted {
+            entry.manager.take_if(|manager| gone.contains(manager));
+        }
+    };
+    if let Err(error) = change_deleted(store, &override_options(), release).await {
+        tracing::warn!(%error, "cannot release the overrides of deleted objects");
+    }
+}
+
+/// Gives a source the dormant overrides of the deleted objects that it declares, so that admins see and can clear them.
+pub(crate) async fn claim_deleted(
+    store: &Store,
+    manager: &str,
+    find_origin: impl Fn(&Key) -> Option<Origin>,
+) {
+    let mut claimed = Vec::new();
+    for entry in list_deleted(store).into_iter().filter(|entry| entry.manager.is_none()) {
+        let key = key_of(&entry.object);
+        let Some(origin) = find_origin(&key) else { continue };
+        // A user has created the object again, which ends the override.
+        let exists = store.get(&key).is_some_and(|object| !object.is_terminating());
+        claimed.push((DeletedObject { manager: Some(manager.to_owned()), origin, ..entry }, exists));
+    }
+    if claimed.is_empty() {
+        return;
+    }
+    let claim = move |deleted: &mut Vec<DeletedObject>| {
+        for (entry, exists) in &claimed {
+            deleted.retain(|other| other.object != entry.object);
+            deleted.extend((!exists).then(|| entry.clone()));
+        }
+    };
+    if let Err(error) = change_deleted(store, &override_options(), claim).await {
+        tracing::warn!(%error, "cannot claim the overrides of deleted objects; the next sync tries again");
+    }
+}
+
+/// Keeps a disabled User disabled when a source adopts it, even if nothing has recorded an override.
+pub(crate) async fn keep_disabled(store: &Store, user: &Object) -> Result<(), WriteError> {
+    if is_managed(&user.metadata) || user.spec_of::<User>().is_none_or(|spec| spec.enabled) {
+        return Ok(());
+    }
+    let entry =
+        Override::new("spec.enabled", String::new(), "false", Authority::Admin, Time(store.clock().now()));
+    let change = move |old: &Object| {
+        let mut overrides = read_list::<Override>(&old.metadata, OVERRIDES);
+        if overrides.iter().all(|other| other.id() != entry.id()) {
+            overrides.push(entry.clone());
+        }
+        let mut new = old.clone();
+        write_list(&mut new.metadata, OVERRIDES, &overrides);
+        Ok(new)
+    };
+    store.update(&user.key(), &override_options(), change).await.map(drop)
+}
+
+async fn change_deleted(
+    store: &Store,
+    options: &WriteOptions,
+    edit: impl Fn(&mut Vec<DeletedObject>) + Send + Sync + 'static,
+) -> Result<(), WriteError> {
     let change = move |old: &Object| {
         let mut deleted = read_list::<DeletedObject>(&old.metadata, DELETED_OBJECTS);
-        deleted.retain(|entry| !objects.contains(&entry.object));
+        edit(&mut deleted);
         let mut new = old.clone();
         write_list(&mut new.metadata, DELETED_OBJECTS, &deleted);
         Ok(new)

@@ -7,7 +7,11 @@ use hearth_kinds::app::DataClass;
 use hearth_kinds::migrations::ObjectFormat;
 use hearth_kinds::revision::RevisionImage;
 use hearth_kinds::{App, GitSource};
-use hearth_meta::labels::{AWAITS_FILES, DECLARED_IN, RECONCILE_REQUESTED_AT, is_user_request};
+use hearth_meta::labels::{
+    AWAITS_FILES, DECLARED_IN, DELETED_OBJECTS, FORMERLY_DECLARED, OVERRIDES, RECONCILE_REQUESTED_AT,
+    is_user_request,
+};
+use hearth_meta::overrides::is_or_was_declared;
 use hearth_meta::{ObjectMeta, Resource, Text, text};
 use k8s_openapi::ByteString;
 use serde::{Deserialize, Serialize};
@@ -136,8 +140,13 @@ fn numbers(version: &str) -> Vec<u64> {
 pub(super) fn portable(object: &Object) -> Object {
     let mut annotations = object.metadata.annotations.clone().unwrap_or_default();
     // The request for a reconcile says whether the copy of a package is current.
+    let kept = [RECONCILE_REQUESTED_AT, OVERRIDES, DELETED_OBJECTS];
     annotations
-        .retain(|name, _| name == RECONCILE_REQUESTED_AT || !is_user_request(name) && name != DECLARED_IN);
+        .retain(|name, _| kept.contains(&name.as_str()) || !is_user_request(name) && name != DECLARED_IN);
+    // Its file is not in the backup, so its overrides are dormant until a source adopts it.
+    if is_or_was_declared(&object.metadata) {
+        annotations.insert(FORMERLY_DECLARED.into(), "true".into());
+    }
     annotations.remove(hearth_meta::labels::PROXY_REPORT);
     annotations.remove(hearth_meta::labels::GIT_SOURCE);
     annotations.retain(|name, value| name != AWAITS_FILES || value == "true");

@@ -18,7 +18,8 @@ use hearth_kinds::{
     App, BackupTarget, Container, DatabaseServer, Disk, Folder, GitSource, HomeNetwork, Image, Restore,
     SYSTEM, Share, Token, User, Volume,
 };
-use hearth_meta::labels::{OWNER_UID, RECONCILE_REQUESTED_AT};
+use hearth_meta::labels::{DELETED_OBJECTS, OWNER_UID, RECONCILE_REQUESTED_AT};
+use hearth_meta::overrides::{DeletedObject, read_list};
 use hearth_meta::{Reason, Summary, Text, text};
 
 use super::backup::item_of;
@@ -28,6 +29,7 @@ use super::restore::relocate;
 use super::{Home, access, missing_files, network};
 use crate::apps::app::{EARLIER_APPS, list_earlier_apps};
 use crate::support::naming::dns_label;
+use crate::support::revocations;
 use crate::support::typed::ResourceExt;
 
 /// Creating an account takes about a second.
@@ -103,6 +105,7 @@ pub(super) async fn restore(
     let repository = read_repository_id(home, own_target.uid()).await?;
     let source = phase.item.source.as_ref().filter(|it| !it.is_own);
     annotate_system(store, RETURNING_HOME, source.map(|it| it.installation.clone())).await?;
+    restore_deleted_objects(store, &description).await?;
     // Before the RemoteAccess, which would otherwise start the VPN with a new key.
     access::restore_key(request, &from, &description, phase).await?;
     restore_git_keys(request, &from, &description, phase).await?;
@@ -161,6 +164,14 @@ pub(super) async fn restore(
         }
         None => Ok(()),
     }
+}
+
+/// Keeps the files of the backed-up server from creating the objects that were deleted there.
+async fn restore_deleted_objects(store: &Store, description: &Description) -> Result<(), WriteError> {
+    let key = Key::of::<Namespace>("", SYSTEM);
+    let Some(system) = description.objects.iter().find(|object| object.key() == key) else { return Ok(()) };
+    let saved: Vec<DeletedObject> = read_list(&system.metadata, DELETED_OBJECTS);
+    revocations::keep_deleted(store, saved).await
 }
 
 /// A source that the backup lacks depends on this server's current keys, so then the backup's age keys are only added.
@@ -331,7 +342,8 @@ async fn replace_spec(store: &Store, saved: &Object) -> Result<(), WriteError> {
         new.body.insert("spec".into(), spec.clone());
         Ok(new)
     };
-    store.update(&saved.key(), &write_options(), change).await.map(drop)
+    store.update(&saved.key(), &write_options(), change).await?;
+    revocations::copy_overrides(store, saved).await
 }
 
 /// Makes the controller of an object notice a change that no event reports.

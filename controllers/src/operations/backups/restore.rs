@@ -39,6 +39,7 @@ mod kept_files;
 mod lost_disks;
 mod machine;
 mod parking;
+mod revoked;
 mod secrets;
 mod space;
 mod storage;
@@ -222,7 +223,7 @@ impl RestoreProcedure {
     }
 
     async fn restore_item(&self, restore: &Restore, from: Saved, phase: &mut Phase<'_>) -> Result<(), Halt> {
-        let description = match describe(restore, phase).await {
+        let mut description = match describe(restore, phase).await {
             // Without the home, it is unknown which other items belong to it.
             Err(Halt::Failed(problem)) if phase.item.item == "home" => {
                 return Err(Halt::TargetFailed(problem));
@@ -244,6 +245,10 @@ impl RestoreProcedure {
         match phase.item.item.parse().map_err(Text::detail)? {
             Item::Home => {
                 self.narrow_items(&description.items, &mut phase.run);
+                phase
+                    .run
+                    .left_out
+                    .extend(Box::pin(revoked::restrict_home(&on.store, &mut description)).await?);
                 let restored = home::restore(on, restore, (from, description), phase).await;
                 machine::wait_for_return(&on.store, phase).await;
                 restored?
@@ -333,7 +338,9 @@ async fn describe(restore: &Restore, phase: &Phase<'_>) -> Result<Description, H
         }
         Some(kept) => kept?,
     };
-    Ok(Description::parse(&report.description.unwrap_or_default())?)
+    let mut description = Description::parse(&report.description.unwrap_or_default())?;
+    Box::pin(revoked::restrict_app(&phase.home.store, restore, &mut description)).await?;
+    Ok(description)
 }
 
 /// The items of a restore with their snapshots.

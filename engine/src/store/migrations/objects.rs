@@ -67,6 +67,22 @@ impl Formats {
         Ok(!changes.is_empty())
     }
 
+    /// Brings an object of a store that is only read to the current format.
+    pub(in crate::store) fn migrate_object(
+        &self,
+        kind: Option<&KindInfo>,
+        object: Object,
+    ) -> Result<Object, OpenError> {
+        let migrations = kind.iter().flat_map(|kind| &kind.migrations);
+        let due = Vec::from_iter(migrations.filter(|migration| !self.0.contains_key(&migration.format)));
+        if due.is_empty() {
+            return Ok(object);
+        }
+        let mut value = object.to_value();
+        due.iter().for_each(|migration| (migration.apply)(&mut value));
+        Object::from_value(value).map_err(|problem| not_migrated(&object, &problem))
+    }
+
     /// Brings the spec of an entry to the current format, so that it can be applied again.
     pub(in crate::store) fn migrate_entry(&self, kind: Option<&KindInfo>, key: &Key, entry: &mut HistoryRow) {
         let version = entry.resource_version.cast_unsigned();

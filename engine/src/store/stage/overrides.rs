@@ -3,15 +3,16 @@
 //! - A user's restriction sets an override, and their own later change can lift it.
 //! - The writes of files and controllers are lowered to the overrides. A file that agrees ends an override.
 //! - A deleted object cannot carry its override, so the Namespace `system` lists it.
+//! - When no file manages an object any more, its overrides become dormant, and any change can lift them.
 //!
-//! Only the store writes the two annotations, so a request can neither forge an override nor drop one by accident.
+//! Only the store writes these annotations, so a request can neither forge an override nor drop one by accident.
 
 use std::sync::Arc;
 
-use hearth_meta::labels::{DELETED_OBJECTS, OVERRIDES, SYSTEM};
+use hearth_meta::labels::{DELETED_OBJECTS, FORMERLY_DECLARED, OVERRIDES, SYSTEM};
 use hearth_meta::overrides::{
     Authority, CLEARING_SOURCE, DeletedObject, Effect, FILE_SOURCE, Origin, Override, OwnershipNotice,
-    USER_CONTROLLER, find_file_manager, read_list, set_annotation, write_list,
+    USER_CONTROLLER, find_file_manager, is_managed, list_active, read_list, set_annotation, write_list,
 };
 use hearth_meta::{KindInfo, Problem, Time, text};
 use serde_json::Value;
@@ -22,6 +23,8 @@ use super::declared_fields::{declared_part, is_declared, list_changed};
 use crate::object::{Key, Object};
 use crate::store::WriteOptions;
 use crate::store::error::WriteError;
+
+const ANNOTATIONS: [&str; 3] = [OVERRIDES, DELETED_OBJECTS, FORMERLY_DECLARED];
 
 /// The author of a write, as far as overrides are concerned.
 #[derive(Clone, Copy, PartialEq, Eq)]
@@ -43,6 +46,7 @@ impl Stage<'_> {
             (None, "controller") => Author::Controller,
             // Simulations write as an admin, without the API in between.
             (None, "api") if options.source == "api" => Author::User(Authority::Admin),
+            (None, CLEARING_SOURCE) => Author::User(Authority::Admin),
             // Without a caller, a handler writes for a user whose role is unknown here.
             _ => Author::User(Authority::Member),
         }
@@ -58,14 +62,14 @@ impl Stage<'_> {
         if options.source == CLEARING_SOURCE {
             return Ok(new);
         }
-        for name in [OVERRIDES, DELETED_OBJECTS] {
+        for name in ANNOTATIONS {
             set_annotation(&mut new.metadata, name, old.annotation(name).map(str::to_owned));
         }
         let (rules, author) = (kind.override_rules, self.author(kind, &old.key(), options));
         let mut overrides: Vec<Override> = read_list(&old.metadata, OVERRIDES);
         let has_work = match author {
             Author::File => !overrides.is_empty() || !has_same_spec(&new, old, kind),
-            Author::Controller => !overrides.is_empty(),
+            Author::Controller => !overrides.is_empty() && is_managed(&old.metadata),
             Author::User(_) => false,
         };
         if !has_work || rules.settings.is_empty() {
@@ -107,16 +111,21 @@ impl Stage<'_> {
         kind: &KindInfo,
         options: &WriteOptions,
     ) -> Result<(), WriteError> {
-        if find_file_manager(&new.metadata).is_none() && Origin::of(&new.metadata).is_none() {
-            // No file manages the object any more.
-            set_annotation(&mut new.metadata, OVERRIDES, None);
-            return Ok(());
+        let rules = kind.override_rules;
+        if find_file_manager(&new.metadata).is_some() {
+            set_annotation(&mut new.metadata, FORMERLY_DECLARED, None);
+        } else if find_file_manager(&old.metadata).is_some()
+            && (!rules.settings.is_empty() || rules.deletion.is_some())
+        {
+            set_annotation(&mut new.metadata, FORMERLY_DECLARED, Some("true".to_owned()));
         }
-        let Some((_, fields)) = find_file_manager(&old.metadata) else { return Ok(()) };
-        let Author::User(authority) = self.author(kind, &old.key(), options) else { return Ok(()) };
         if options.source == CLEARING_SOURCE {
             return Ok(());
         }
+        let Some((_, fields)) = find_file_manager(&old.metadata) else {
+            return self.update_dormant((old, new), kind, options);
+        };
+        let Author::User(authority) = self.author(kind, &old.key(), options) else { return Ok(()) };
         let (mut before, mut after) = (old.to_value(), new.to_value());
         // An earlier version may have stored the object without its defaults.
         kind.set_defaults(&mut before, Some(&old.to_value()));
@@ -146,6 +155,36 @@ impl Stage<'_> {
         if !added.is_empty() {
             self.notify(old, Effect::Overridden, Vec::new());
         }
+        Ok(())
+    }
+
+    /// Keeps the overrides of an object without a file in step with its settings.
+    fn update_dormant(
+        &self,
+        (old, new): (&Object, &mut Object),
+        kind: &KindInfo,
+        options: &WriteOptions,
+    ) -> Result<(), WriteError> {
+        let (author, was_declared) =
+            (self.author(kind, &old.key(), options), old.annotation(FORMERLY_DECLARED).is_some());
+        // An object that was rebuilt from its record waits for its file, so its overrides are not dormant.
+        if author == Author::File
+            || is_managed(&old.metadata)
+            || !was_declared && old.annotation(OVERRIDES).is_none()
+        {
+            return Ok(());
+        }
+        let (mut before, after) = (old.to_value(), new.to_value());
+        kind.set_defaults(&mut before, Some(&old.to_value()));
+        let earlier: Vec<Override> = read_list(&old.metadata, OVERRIDES);
+        let mut overrides = lift(&earlier, &after, kind, Authority::Hearth)?;
+        if let Author::User(authority) = author {
+            for entry in self.find_restrictions((&before, &after), kind, &Value::Null, (authority, options)) {
+                overrides.retain(|other| other.id() != entry.id());
+                overrides.push(entry);
+            }
+        }
+        write_list(&mut new.metadata, OVERRIDES, &overrides);
         Ok(())
     }
 
@@ -184,7 +223,7 @@ impl Stage<'_> {
         kind: &KindInfo,
         options: &WriteOptions,
     ) -> Result<(), WriteError> {
-        for name in [OVERRIDES, DELETED_OBJECTS] {
+        for name in ANNOTATIONS {
             set_annotation(&mut object.metadata, name, None);
         }
         let key = object.key();
@@ -198,7 +237,9 @@ impl Stage<'_> {
         );
         match self.author(kind, &key, options) {
             Author::File => Err(WriteError::Conflict(message)),
-            Author::User(Authority::Member) if self.caller.is_some() => Err(WriteError::Forbidden(message)),
+            Author::User(Authority::Member) if self.caller.is_some() && entry.manager.is_some() => {
+                Err(WriteError::Forbidden(message))
+            }
             Author::Controller | Author::User(_) => Ok(()),
         }
     }
@@ -209,10 +250,13 @@ impl Stage<'_> {
         old: &Arc<Object>,
         options: &WriteOptions,
     ) -> Result<(), WriteError> {
-        let Some((manager, _)) = find_file_manager(&old.metadata) else { return Ok(()) };
+        let manager = find_file_manager(&old.metadata).map(|(manager, _)| manager.to_owned());
+        if manager.is_none() && old.annotation(FORMERLY_DECLARED).is_none() {
+            return Ok(());
+        }
         let Ok(kind) = self.kind(&old.kind) else { return Ok(()) };
-        let overrides: Vec<Override> = read_list(&old.metadata, OVERRIDES);
-        let is_restricted = overrides.iter().any(|entry| entry.authority > Authority::Member);
+        let is_restricted =
+            list_active(&old.metadata).iter().any(|entry| entry.authority > Authority::Member);
         let authority = match self.author(kind, &old.key(), options) {
             // The file would recreate the object without an admin's overrides. A member can also delete it through an owner.
             Author::User(Authority::Member) | Author::Controller if is_restricted => Authority::Hearth,
@@ -229,7 +273,7 @@ impl Stage<'_> {
         deleted.retain(|entry| entry.object != object);
         deleted.push(DeletedObject {
             object,
-            manager: manager.to_owned(),
+            manager,
             origin: Origin::of(&old.metadata).unwrap_or_default(),
             by: options.actor.clone(),
             at: Time(self.now),
@@ -241,7 +285,7 @@ impl Stage<'_> {
     }
 
     fn notify(&self, object: &Object, effect: Effect, fields: Vec<String>) {
-        if let Some(caller) = &self.caller {
+        if let Some(caller) = self.caller.as_ref().filter(|_| is_managed(&object.metadata)) {
             let origin = Origin::of(&object.metadata).unwrap_or_default();
             caller.notify(OwnershipNotice { effect, object: object.key().reference(), origin, fields });
         }

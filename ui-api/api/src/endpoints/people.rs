@@ -7,8 +7,8 @@ use crate::endpoint::endpoints;
 use crate::notifications::{MailTestRequest, TestResult};
 use crate::oidc::{OidcCode, OidcCodeRequest};
 use crate::people::{
-    Account, AccountChange, Confirmation, Identity, InviteLink, ListedPerson, NewAppRequest, NewSecondFactor,
-    SecondFactorSecret, Session, TileOrder,
+    Account, AccountChange, Confirmation, Identity, InviteLink, InviteQuery, ListedPerson, NewAppRequest,
+    NewSecondFactor, SecondFactorSecret, Session, TileOrder,
 };
 use crate::sign_in::{
     AppCode, AppCodeRequest, BearerToken, CurrentPassword, InviteRequest, NewAdmin, NewPasskey,
@@ -46,7 +46,7 @@ endpoints! {
     /// Returns the user that an invitation is for. The invitation stays valid.
     ShowInvite: POST "/hearth/v1/invite" { access: Anyone, body: InviteRequest, returns: ListedPerson }
 
-    /// Sets the invited user's password, and signs the browser in. The user's other sessions end and their passkeys are removed.
+    /// Sets the invited user's password, and signs the browser in. The user's other sessions end and their passkeys are removed. Their 2FA is kept, unless the invitation resets it.
     AcceptInvite: POST "/hearth/v1/invite/accept" { access: Anyone, body: InviteRequest, returns: NewSession }
 
     /// Sets an admin's password with their recovery code, and signs the browser in. The response contains the next code.
@@ -119,7 +119,7 @@ endpoints! {
     CreateSignInLink: POST "/hearth/v1/sign-in-links" { access: Admins, returns: SignInLink }
 
     /// Creates a one-time link with which a user sets their password. It replaces the user's previous invitation.
-    CreateInvite(name): POST "/hearth/v1/users/{name}/invite" { access: Permission("create users/invite"), returns: InviteLink }
+    CreateInvite(name): POST "/hearth/v1/users/{name}/invite" { access: Permission("create users/invite"), query: InviteQuery, returns: InviteLink }
 
     /// Lists a user's credentials, such as sessions, passkeys, devices and tokens. Users need no permission to list their own.
     ListUserAccess(name): GET "/hearth/v1/users/{name}/access" { access: Permission("get users/access"), returns: List<WayIn> }

@@ -4,8 +4,7 @@ use clap::{Args, Subcommand};
 use hearth_api::endpoints::objects::{ClearOverrides, ListOverrides};
 use hearth_api::overrides::ClearOverridesRequest;
 use hearth_kinds::HOUSEHOLD;
-use hearth_meta::labels::OVERRIDES;
-use hearth_meta::overrides::{Origin, Override, read_list};
+use hearth_meta::overrides::{Origin, Override, list_active};
 use hearth_meta::{ObjectMeta, ObjectRef};
 use hearth_server::resource::namespace_flag;
 use serde_json::json;
@@ -137,7 +136,7 @@ pub(super) fn describe_all(metadata: &ObjectMeta) -> Vec<String> {
     let describe = |entry: &Override| {
         format!("{}, set by {}", hearth_server::overrides::describe(entry).as_str(), entry.by)
     };
-    read_list::<Override>(metadata, OVERRIDES).iter().map(describe).collect()
+    list_active(metadata).iter().map(describe).collect()
 }
 
 /// The file that manages an object, with its source.

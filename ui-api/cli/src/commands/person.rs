@@ -3,7 +3,7 @@
 
 use clap::{Args, Subcommand, ValueEnum};
 use hearth_api::endpoints::people::{AddSecondFactor, CreateInvite, ProposeSecondFactor, RemoveSecondFactor};
-use hearth_api::people::NewSecondFactor;
+use hearth_api::people::{InviteQuery, NewSecondFactor};
 use hearth_api::sign_in::CurrentPassword;
 use http::Method;
 use serde_json::{Value, json};
@@ -51,7 +51,8 @@ struct SecondFactor {
 /// Create a user if needed, and print a link for setting their password.
 ///
 /// You can also use this to reset a forgotten password. The new link replaces any earlier one. The user's devices, SSH
-/// keys and tokens keep working, and are listed.
+/// keys and tokens keep working, and are listed. Their passkeys are removed. A user with 2FA keeps it, and needs a code
+/// to use the link.
 #[derive(Debug, Args)]
 struct Invite {
     /// Username, in lowercase.
@@ -66,6 +67,9 @@ struct Invite {
     /// Email address for a new user. Some apps use it to match accounts.
     #[arg(long, value_name = "ADDRESS")]
     email: Option<String>,
+    /// Also turn off the user's 2FA when the link is used, for example after they lost their phone.
+    #[arg(long = "reset-2fa")]
+    reset_second_factor: bool,
 }
 
 #[derive(Clone, Copy, Debug, ValueEnum)]
@@ -113,7 +117,8 @@ async fn print_link(invite: Invite, client: &Client, out: &Output) -> Outcome {
     let name = &invite.name;
     hearth_kinds::user::check_name(name).map_err(Failure::usage)?;
     let created = ensure_user(&invite, client).await?;
-    let link = client.call_raw(CreateInvite { name: name.clone() }).await;
+    let query = InviteQuery { reset_second_factor: invite.reset_second_factor };
+    let link = client.call_raw(CreateInvite { name: name.clone(), query }).await;
     match (created, &link) {
         // The machine has an account of this name, so the new User could never get one.
         (Some(user), Err(error)) if error.concerns("metadata.name") => {
@@ -136,6 +141,11 @@ async fn print_link(invite: Invite, client: &Client, out: &Output) -> Outcome {
     ));
     if let Some(url) = link.json["urlByAddress"].as_str() {
         out.note(&format!("If their device cannot resolve that hostname, use: {url}"));
+    }
+    if link.json["keepsSecondFactor"] == true {
+        out.note(&format!(
+            "{name} keeps 2FA and needs a code to use the link. To reset 2FA as well, add --reset-2fa."
+        ));
     }
     access::mention_lasting(name, &link.parse()?.lasting, out);
     Ok(Exit::Done)

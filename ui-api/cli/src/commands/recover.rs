@@ -174,13 +174,13 @@ async fn accept(client: &Client, out: &Output) -> Outcome {
         out.note("automatic changes are already enabled; there is nothing to accept");
         return Ok(Exit::Done);
     }
-    client.call_raw(AcceptStore {}).await?;
-    out.add_fields(json!({ "result": "accepted", "tokens": before.tokens }));
-    let tokens = before.tokens.unwrap_or_default().join(", ");
-    if !tokens.is_empty() {
-        out.note(&format!(
-            "these tokens are valid again: {tokens}; revoke any that you do not want with `hearth token revoke NAME`"
-        ));
+    let after: RecoveryStatus = parse_known(&client.call_raw(AcceptStore {}).await?.json);
+    out.add_fields(
+        json!({ "result": "accepted", "tokens": before.tokens, "revocations": after.revocations }),
+    );
+    if !after.revocations.is_empty() {
+        out.line("This access was revoked, or may have been, after the copy was made:");
+        after.revocations.iter().for_each(|line| out.line(&format!("  {line}")));
     }
     out.note("accepted; automatic changes are enabled again; see `hearth get all -A`");
     Ok(Exit::Done)

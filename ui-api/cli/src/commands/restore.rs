@@ -9,6 +9,7 @@ use hearth_engine::store::{CopyFile, CopyInfo, Replacement};
 use hearth_engine::{Clock, SystemClock};
 use hearth_meta::Timestamp;
 use hearth_server::recover::backup::unpack;
+use hearth_server::restored_access::keep_current_credentials;
 use serde_json::json;
 
 mod installed;
@@ -23,7 +24,7 @@ const SQLITE_HEADER: &[u8] = b"SQLite format 3\0";
 /// Restore the configuration database from a backup or an automatic copy.
 ///
 /// To restore apps, files and users, use `hearth backup restore` instead. Existing database files are moved to another
-/// directory, never deleted.
+/// directory, never deleted. Access that was revoked after the backup stays revoked.
 ///
 /// If Hearth was installed as a package, run this as root: it stops the server, restores and accepts the database, and
 /// starts the server again. Otherwise, stop the server first. After a restore, the server makes no changes until you
@@ -79,6 +80,7 @@ pub(super) async fn run(args: &Restore, out: &Output) -> Outcome {
     if !args.yes {
         prompt::confirm(&question, "add --yes to confirm", out).await?;
     }
+    keep_current_credentials(&data_dir, &replacement.parts()).map_err(file_error)?;
     let why = format!("Restored from a {source_type} of {at}");
     let aside = replacement.install(&why, SystemClock::start().now()).await.map_err(store_error)?;
     out.add_fields(json!({ "result": "restored", "time": at, "oldFiles": aside.is_dir().then(|| aside.to_string_lossy()) }));
@@ -90,7 +92,6 @@ pub(super) async fn run(args: &Restore, out: &Output) -> Outcome {
         "start the server with `{}`; it makes no changes until you run `hearth configuration accept`",
         hearth_server::installation::start_command_for(&data_dir)
     ));
-    out.note("accepting also reactivates tokens that were revoked after the backup; check them with `hearth token list` first");
     Ok(Exit::Done)
 }
 

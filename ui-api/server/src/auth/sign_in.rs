@@ -42,7 +42,7 @@ pub(crate) mod invites;
 pub(crate) mod links;
 pub(crate) mod passkeys;
 pub(crate) mod passwords;
-mod records;
+pub(crate) mod records;
 pub(crate) mod recovery;
 pub(crate) mod second_factor;
 pub(crate) mod setup;

@@ -163,6 +163,11 @@ fn list_differences(store: &Store, record: &ChecklistRecord, hostname: Option<&s
         ChecklistBackupLacksAccess,
         "This backup was made by an earlier Hearth version and contains no VPN devices or share links. Create them again"
     );
+    let codes = text!(
+        ChecklistCodesRevoked,
+        "Invitations and recovery codes are never restored. Invite those users again, and create a new recovery code on \
+         your account page"
+    );
     let certificate = text!(
         ChecklistApiCertificate,
         "The API has a new certificate authority (CA), and all sessions have ended. Sign in again with the CLI, and \
@@ -185,6 +190,7 @@ fn list_differences(store: &Store, record: &ChecklistRecord, hostname: Option<&s
         text!(ChecklistSettings, "Settings in /etc/hearth/hearth.toml are not backed up. Set them again");
     let notes = [
         (Topic::Access, record.lacks_access.then_some(lacks_access)),
+        (Topic::Token, Some(codes)),
         (Topic::ApiCertificate, Some(certificate)),
         (Topic::SingleSignOn, uses_oidc.then_some(oidc)),
         (Topic::Samba, exists(Query::of::<Share>()).then_some(samba)),

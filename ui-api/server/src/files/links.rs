@@ -132,14 +132,6 @@ pub(crate) fn check(store: &Store, link: &Object) -> Result<Person, Refusal> {
     if has_expired(store, &link, SignedDuration::ZERO) { Err(Refusal::Expired) } else { Ok(person) }
 }
 
-/// For a restored store, before it is accepted: nobody knows which of its links were revoked after the copy was made.
-pub(crate) async fn remove_all(store: &Store, options: &WriteOptions) -> Result<(), ApiError> {
-    for link in store.list(&Query::of::<ShareLink>()).items {
-        remove_object(store, &link, options).await?;
-    }
-    Ok(())
-}
-
 /// Deletes a link that has ended or has expired long ago, and otherwise records whether it is suspended.
 async fn update(store: &Store, link: &Object) -> Result<(), ApiError> {
     let (options, refusal) = (WriteOptions::controller("links"), find_person(store, link).err());

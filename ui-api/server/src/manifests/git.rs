@@ -61,16 +61,15 @@ impl GitSources {
     /// Follows all GitSources until cancelled.
     pub async fn run(self, store: Store, backends: Backends, data_dir: PathBuf, stop: CancellationToken) {
         let saved = SavedCommits::new(&store, &data_dir);
-        let mut workers: BTreeMap<String, (Source, CancellationToken, JoinHandle<()>)> = BTreeMap::new();
+        let mut workers: BTreeMap<String, (CancellationToken, JoinHandle<()>)> = BTreeMap::new();
         while !stop.is_cancelled() {
             let watch = store.watch(Query::of::<GitSource>(), None).ok();
             let deleted = Vec::from_iter(workers.keys().filter(|uid| store.by_uid(uid).is_none()).cloned());
             for uid in deleted {
-                let Some((source, stop, task)) = workers.remove(&uid) else { continue };
+                let Some((stop, task)) = workers.remove(&uid) else { continue };
                 stop.cancel();
                 join(task).await;
                 lock(&self.inboxes).remove(&uid);
-                crate::overrides::forget_undeclared(&store, &source.field_manager(), |_| false).await;
             }
             release_orphans(&store).await;
             saved.remove_unused();
@@ -80,7 +79,7 @@ impl GitSources {
                     let (inbox, stop) = (Arc::<Inbox>::default(), stop.child_token());
                     lock(&self.inboxes).insert(uid, inbox.clone());
                     let worker = Worker::new(&store, &backends, &source, saved.clone(), inbox);
-                    (worker.source.clone(), stop.clone(), tokio::spawn(worker.run(stop)))
+                    (stop.clone(), tokio::spawn(worker.run(stop)))
                 });
             }
             let changed = async {
@@ -95,7 +94,7 @@ impl GitSources {
             };
             stop.run_until_cancelled(changed).await;
         }
-        for (_, _, task) in workers.into_values() {
+        for (_, task) in workers.into_values() {
             join(task).await;
         }
     }
@@ -107,11 +106,13 @@ async fn join(task: JoinHandle<()>) {
     }
 }
 
-/// Deleting a GitSource deletes none of its objects.
+/// Deleting a GitSource deletes none of its objects, and ends none of their overrides.
 async fn release_orphans(store: &Store) {
+    let is_gone = |source: Option<Source>| matches!(source, Some(Source::Git { uid, .. }) if store.by_uid(&uid).is_none());
     for object in store.all() {
-        if matches!(Source::of(&object), Some(Source::Git { uid, .. }) if store.by_uid(&uid).is_none()) {
+        if is_gone(Source::of(&object)) {
             release(store, &object).await;
         }
     }
+    crate::overrides::release_deleted(store, |manager| is_gone(Source::of_manager(manager))).await;
 }

@@ -5,6 +5,7 @@ use std::time::Duration;
 use hearth_api::manifests::{PendingRemoval, RejectedObject};
 use hearth_engine::store::EventKind;
 use hearth_engine::{Key, Store};
+use hearth_meta::overrides::Origin;
 use hearth_meta::{Problem, Text, text};
 
 use super::apply::{Applier, SyncOptions, record_event};
@@ -113,6 +114,11 @@ impl Reconciler {
             || report.wait.is_some()
             || report.pending_removal.is_some();
         let manager = source.field_manager();
+        let find_origin = |key: &Key| {
+            let declared = tree.objects.iter().find(|declared| declared.key == *key)?;
+            Some(Origin { file: declared.file.clone(), git_source: source.git_name().map(str::to_owned) })
+        };
+        crate::overrides::claim_deleted(&self.store, &manager, find_origin).await;
         let mut undeclared = crate::overrides::deleted_keys(&self.store, &manager);
         undeclared.retain(|key| !may_lack_files && !tree.declares(key));
         let now = self.store.clock().elapsed();

@@ -46,6 +46,10 @@ impl Source {
 
     fn of_entry(entry: &ManagedFieldsEntry) -> Option<Self> {
         let manager = entry.manager.as_deref().filter(|_| entry.operation.as_deref() == Some("Apply"))?;
+        Self::of_manager(manager)
+    }
+
+    pub(super) fn of_manager(manager: &str) -> Option<Self> {
         match manager.strip_prefix(MANAGER)? {
             "" => Some(Self::Folder),
             rest => {
@@ -173,6 +177,9 @@ pub async fn adopt(
         // The controller of an owner would undo every change.
         let is_adoptable = !existing.is_terminating() && existing.owners().next().is_none();
         if is_adoptable && !source.may_change(&existing, &declared.file) {
+            if !write.dry_run {
+                crate::overrides::keep_disabled(store, &existing).await?;
+            }
             source.take_over(store, declared, write).await?;
             adopted.push(declared.key.clone());
         }

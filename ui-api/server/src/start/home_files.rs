@@ -7,10 +7,11 @@ use std::path::PathBuf;
 
 use hearth_controllers::operations::backups::HomeFiles;
 
+use crate::auth::sign_in::records::{self, RecordFile};
 use crate::private_file;
 
 /// The authority that phones trust; recovery codes, passkeys and second factors. The second file ends the first run, so it is written last.
-const FILES: [&str; 2] = ["pki/web-ca.pem", "pki/sign-in.json"];
+const FILES: [&str; 2] = ["pki/web-ca.pem", records::FILE];
 
 /// With the data directory.
 pub(super) struct ServerFiles(pub(super) PathBuf);
@@ -27,9 +28,15 @@ impl HomeFiles for ServerFiles {
 
     fn restore(&self, files: &BTreeMap<String, Vec<u8>>) -> Result<(), String> {
         for (name, bytes) in FILES.into_iter().filter_map(|name| Some((name, files.get(name)?))) {
-            let written = private_file::create_folder(&self.0.join("pki"))
-                .and_then(|()| private_file::write(&self.0.join(name), &String::from_utf8_lossy(bytes)));
-            written.map_err(|error| format!("{error:#}"))?;
+            let write = || {
+                let mut text = String::from_utf8_lossy(bytes).into_owned();
+                if name == records::FILE {
+                    text = RecordFile::new(&self.0).merge_with_backup(Some(&text))?;
+                }
+                private_file::create_folder(&self.0.join("pki"))?;
+                private_file::write(&self.0.join(name), &text)
+            };
+            write().map_err(|error| format!("{error:#}"))?;
         }
         Ok(())
     }

@@ -31,12 +31,9 @@ pub(super) fn server_lines(status: &RecoveryStatus) -> Vec<String> {
     lines.extend(status.secrets.iter().map(|MissingSecret { name, key, app }| {
         format!("Secret {name} with key {key} is missing, but app {app} needs it; recreate it")
     }));
-    if let Some(tokens) = status.tokens.as_ref().filter(|tokens| !tokens.is_empty()) {
-        lines.push(format!(
-            "Tokens that become valid again when you accept, even if they were revoked: {}",
-            tokens.join(", ")
-        ));
-        next.push(("hearth token revoke NAME".to_owned(), "for each token that must stay revoked"));
+    if !status.revocations.is_empty() {
+        lines.push("When you accept, Hearth revokes this access:".to_owned());
+        lines.extend(status.revocations.iter().map(|line| format!("  {line}")));
     }
     if status.observe_only.is_some() {
         next.push(("hearth get all -A".to_owned(), "check the state, then run hearth diff KIND/NAME"));

@@ -19,10 +19,7 @@ const START_ATTEMPTS: u32 = 60;
 
 pub(super) async fn run(args: &Restore, server_dir: &Path, out: &Output) -> Outcome {
     if !args.yes {
-        let effect = format!(
-            "this replaces the configuration database with {}, and reactivates any tokens that were revoked since then",
-            args.file.display()
-        );
+        let effect = format!("this replaces the configuration database with {}", args.file.display());
         prompt::confirm(&effect, "add --yes to confirm", out).await?;
     }
     let failed = |error: std::io::Error| {
@@ -58,14 +55,13 @@ pub(super) async fn run(args: &Restore, server_dir: &Path, out: &Output) -> Outc
     let by_hand = |failure: Failure| {
         failure.hint("the configuration database was restored; continue with `hearth configuration status`")
     };
-    step(&[&hearth, "agent", "adopt"])
+    let revocations = step(&[&hearth, "agent", "adopt"])
         .and_then(|_| step(&[&hearth, "recover", "accept"]))
         .map_err(by_hand)?;
     out.add_fields(json!({ "result": "restored" }));
     out.line("the server is running with the restored configuration database");
-    out.note(
-        "check the tokens with `hearth token list`, and look for other problems with `hearth configuration status`",
-    );
+    revocations.lines().for_each(|line| out.line(line));
+    out.note("look for problems with `hearth configuration status`");
     Ok(Exit::Done)
 }
 

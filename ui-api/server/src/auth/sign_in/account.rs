@@ -57,14 +57,19 @@ pub(crate) async fn list_people(
     let with_times = |user: &Object| {
         let record = records.people.remove(user.uid()).unwrap_or_default();
         let invite_expires_at = record.invite.map(|invite| invite.expires_at);
-        ListedPerson { last_sign_in: record.last_sign_in, invite_expires_at, ..names_of(user) }
+        ListedPerson {
+            last_sign_in: record.last_sign_in,
+            invite_expires_at,
+            has_second_factor: record.second_factor.is_some(),
+            ..names_of(user)
+        }
     };
     Ok(Json(state.store.list(&Query::of::<User>()).items.iter().map(AsRef::as_ref).map(with_times).collect()))
 }
 
 pub(super) fn names_of(user: &Object) -> ListedPerson {
     let (name, display_name) = (user.name().to_owned(), display_name(user).to_owned());
-    ListedPerson { name, display_name, last_sign_in: None, invite_expires_at: None }
+    ListedPerson { name, display_name, last_sign_in: None, invite_expires_at: None, has_second_factor: false }
 }
 
 pub(crate) async fn show(

@@ -1,11 +1,13 @@
 //! Invitations: a one-time link with which a person chooses their password, also after forgetting it.
+//!
+//! The link replaces only the password. A user with 2FA keeps it and needs a code to use the link, unless the admin resets both.
 
 use std::time::Duration;
 
 use axum::Extension;
-use axum::extract::{Path, State};
+use axum::extract::{Path, Query, State};
 use axum::http::StatusCode;
-use hearth_api::people::{InviteLink, ListedPerson};
+use hearth_api::people::{InviteLink, InviteQuery, ListedPerson};
 use hearth_api::sign_in::InviteRequest;
 use hearth_backends::accounts::{AccountRef, AccountState};
 use hearth_engine::{Key, WriteError};
@@ -15,8 +17,12 @@ use hearth_wire::{AccessRequest, ApiError, Caller};
 
 use super::links::DashboardAddress;
 use super::records::Invite;
+use super::second_factor::SecondFactorChange;
+use super::throttle::Attempt;
+use super::totp::Totp;
 use super::{
-    Form, SignInState, Uncached, internal, passwords, run_to_end, second_factor, setup, uncached, ways_in,
+    Form, SignInState, Uncached, internal, invalid, passwords, run_to_end, second_factor, setup, uncached,
+    ways_in,
 };
 use crate::auth::person::{self, Person};
 use crate::auth::sessions::{SessionResponse, timestamp_after};
@@ -28,6 +34,7 @@ pub(crate) async fn create(
     State(state): State<SignInState>,
     Extension(caller): Extension<Caller>,
     Path(name): Path<String>,
+    Query(InviteQuery { reset_second_factor }): Query<InviteQuery>,
 ) -> Result<Uncached<InviteLink>, ApiError> {
     caller.check(&AccessRequest::resource("create", ("hearth.dev", "users", "invite"), "", &name))?;
     let key = Key::of::<User>("", &name);
@@ -51,20 +58,27 @@ pub(crate) async fn create(
         None => (by_address, None),
     };
     let lasting = ways_in::list_lasting(&state, &person);
-    let body = InviteLink { url, url_by_address, expires_at: expires_at.clone(), lasting };
+    let has_second_factor = state.records.load_record(&person)?.second_factor.is_some();
+    let keeps_second_factor = has_second_factor && !reset_second_factor;
+    let body =
+        InviteLink { url, url_by_address, expires_at: expires_at.clone(), lasting, keeps_second_factor };
     let invite = Invite {
         sha256: code.sha256,
         expires_at,
         created_by: person::uid_of_caller(&caller).map(str::to_owned),
+        resets_second_factor: reset_second_factor,
     };
     state.records.update(&person, |record| record.invite = Some(invite)).await?;
-    state
-        .emit(
-            &person,
-            "Invited",
-            text!(Invited, "{admin} created an invitation for {name}", admin = caller.name),
+    let message = if has_second_factor && reset_second_factor {
+        text!(
+            InvitedWithSecondFactorReset,
+            "{admin} created an invitation for {name} that also resets 2FA",
+            admin = caller.name
         )
-        .await;
+    } else {
+        text!(Invited, "{admin} created an invitation for {name}", admin = caller.name)
+    };
+    state.emit(&person, "Invited", message).await;
     Ok(uncached(body))
 }
 
@@ -84,7 +98,8 @@ pub(crate) async fn show(
     Form(_, request): Form<InviteRequest>,
 ) -> Result<Uncached<ListedPerson>, ApiError> {
     let person = invited_person(&state, &request.code)?;
-    Ok(uncached(super::account::names_of(&person)))
+    let has_second_factor = find_kept_second_factor(&state, &person)?.is_some();
+    Ok(uncached(ListedPerson { has_second_factor, ..super::account::names_of(&person) }))
 }
 
 pub(crate) async fn accept(
@@ -93,14 +108,45 @@ pub(crate) async fn accept(
 ) -> Result<SessionResponse, ApiError> {
     visitor.check_origin()?;
     passwords::check_new(&request.password)?;
-    let second_factor = second_factor::check_first(&state, request.second_factor.as_ref())?;
     passwords::wait_for_account(&state, &invited_person(&state, &request.code)?).await?;
     run_to_end(async move {
         let _lock = state.credential_lock.lock().await;
         let person = invited_person(&state, &request.code)?;
+        let second_factor = check_second_factor(&state, &person, &request).await?;
         passwords::reset(&state, &visitor, &person, (&request.password, second_factor)).await
     })
     .await
+}
+
+/// The user's second factor, unless their invitation resets it.
+fn find_kept_second_factor(state: &SignInState, person: &Person) -> Result<Option<Totp>, ApiError> {
+    let record = state.records.load_record(person)?;
+    let is_reset = record.invite.is_some_and(|invite| invite.resets_second_factor);
+    Ok(record.second_factor.filter(|_| !is_reset))
+}
+
+/// The code is checked before the password is set, since the password alone opens the user's SMB shares.
+async fn check_second_factor(
+    state: &SignInState,
+    person: &Person,
+    request: &InviteRequest,
+) -> Result<SecondFactorChange, ApiError> {
+    let Some(totp) = find_kept_second_factor(state, person)? else {
+        return second_factor::check_first(state, request.second_factor.as_ref(), SecondFactorChange::Remove);
+    };
+    let attempt = Attempt::KnownDevice(format!("invitation of {}", person.uid()));
+    let code = request.second_factor_code.as_deref().filter(|code| !code.trim().is_empty());
+    if let Some(code) = code
+        && second_factor::use_code(state, &attempt, person, &totp, code).await?
+    {
+        return Ok(SecondFactorChange::Keep);
+    }
+    let message = text!(
+        InvitationNeedsSecondFactor,
+        "enter a current code from your authenticator app; if you have lost the app, ask an admin for a link that also \
+         resets 2FA"
+    );
+    Err(invalid("secondFactorCode", message))
 }
 
 pub(super) fn is_valid(state: &SignInState, invite: &Invite) -> bool {

@@ -16,8 +16,8 @@ use hearth_meta::{Summary, Text, Time, text};
 use hearth_wire::{ApiError, Caller};
 use tokio::sync::MutexGuard;
 
+use super::second_factor::SecondFactorChange;
 use super::throttle::Attempt;
-use super::totp::Totp;
 use super::{
     Form, SignInState, Uncached, Visitor, account, codes, internal, invalid, links, run_to_end,
     second_factor, setup, unavailable, uncached, ways_in,
@@ -230,14 +230,14 @@ pub(crate) async fn change(
 
 /// Sets a password without the old one, and signs the browser in. The caller holds the credential lock.
 ///
-/// Somebody else may have had the account, so sessions, passkeys and the second factor end, and the response lists
+/// Somebody else may have had the account, so sessions and passkeys end, and the response lists
 /// what does not. The invitation and the recovery code are replaced last: after a failure or a crash, the person tries
 /// again with the same one.
 pub(super) async fn reset(
     state: &SignInState,
     visitor: &Visitor,
     person: &Person,
-    (password, second_factor): (&str, Option<Totp>),
+    (password, second_factor): (&str, SecondFactorChange),
 ) -> Result<SessionResponse, ApiError> {
     let (code, hash) = if person.is_admin() { Some(codes::generate_hashed().await?) } else { None }.unzip();
     set(state, person, None, password).await?;
@@ -245,7 +245,11 @@ pub(super) async fn reset(
     let recorded = state.records.update(person, |record| {
         record.password_changes += 1;
         (record.invite, record.recovery_code) = (None, hash);
-        record.second_factor = second_factor;
+        match second_factor {
+            SecondFactorChange::Keep => {}
+            SecondFactorChange::Remove => record.second_factor = None,
+            SecondFactorChange::Replace(totp) => record.second_factor = Some(totp),
+        }
         record.passkeys.clear();
         record.devices.clear();
     });

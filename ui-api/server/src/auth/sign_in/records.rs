@@ -18,6 +18,10 @@ use super::totp::Totp;
 use super::webauthn::Passkey;
 use crate::private_file;
 
+/// The file's path in the data directory.
+pub(crate) const FILE: &str = "pki/sign-in.json";
+const DAMAGED: &str = "pki/sign-in.json is damaged; delete it, which revokes all invitations, recovery codes, passkeys and 2FA secrets";
+
 #[derive(Default, Serialize, Deserialize)]
 #[serde(default, rename_all = "camelCase")]
 pub(super) struct Records {
@@ -40,6 +44,12 @@ pub(super) struct Record {
     pub(super) last_sign_in: Option<Time>,
 }
 
+impl Record {
+    fn revoke_codes(&mut self) {
+        (self.invite, self.recovery_code) = (None, None);
+    }
+}
+
 #[derive(Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
 pub(super) struct Invite {
@@ -47,6 +57,9 @@ pub(super) struct Invite {
     pub(super) expires_at: Time,
     /// The UID of the admin's User. The invitation ends with their role.
     pub(super) created_by: Option<String>,
+    /// Whether the admin chose to reset the user's 2FA as well.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub(super) resets_second_factor: bool,
 }
 
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
@@ -56,24 +69,63 @@ pub(super) struct SaltedHash {
 }
 
 #[derive(Clone)]
-pub(super) struct RecordFile {
+pub(crate) struct RecordFile {
     path: PathBuf,
     writing: Arc<Mutex<()>>,
 }
 
 impl RecordFile {
-    pub(super) fn new(data_dir: &Path) -> Self {
-        Self { path: data_dir.join("pki/sign-in.json"), writing: Arc::default() }
+    pub(crate) fn new(data_dir: &Path) -> Self {
+        Self { path: data_dir.join(FILE), writing: Arc::default() }
     }
 
     pub(super) fn load(&self) -> Result<Records, ApiError> {
-        let Some(text) = private_file::read(&self.path).map_err(internal)? else {
-            return Ok(Records::default());
-        };
+        self.read().map_err(internal)
+    }
+
+    fn read(&self) -> anyhow::Result<Records> {
+        let Some(text) = private_file::read(&self.path)? else { return Ok(Records::default()) };
         // The parser's message may quote the file.
-        serde_json::from_str(&text).map_err(|_| {
-            internal("pki/sign-in.json is damaged; delete it, which revokes all invitations, recovery codes, passkeys and 2FA secrets")
-        })
+        serde_json::from_str(&text).map_err(|_| anyhow::anyhow!(DAMAGED))
+    }
+
+    /// The UID of each user, and whether they have an invitation and a recovery code.
+    pub(crate) fn list_codes(&self) -> anyhow::Result<Vec<(String, bool, bool)>> {
+        let records = self.read()?.people.into_iter();
+        Ok(records
+            .map(|(uid, record)| (uid, record.invite.is_some(), record.recovery_code.is_some()))
+            .collect())
+    }
+
+    /// Revokes all invitations and recovery codes.
+    pub(crate) fn revoke_codes(&self) -> anyhow::Result<()> {
+        let mut records = self.read()?;
+        records.people.values_mut().for_each(Record::revoke_codes);
+        private_file::write(&self.path, &serde_json::to_string(&records)?)
+    }
+
+    /// Returns the file's content after a restore. A user's current record wins over the `saved` one, whose invitation
+    /// and recovery code may have been used or revoked since.
+    pub(crate) fn merge_with_backup(&self, saved: Option<&str>) -> anyhow::Result<String> {
+        let parse = |text: &str| serde_json::from_str::<Records>(text).ok();
+        // A restore is the way to replace a damaged file.
+        let mut records = private_file::read(&self.path)?.as_deref().and_then(parse).unwrap_or_default();
+        let saved = saved.map_or(Some(Records::default()), parse);
+        let saved = saved
+            .ok_or_else(|| anyhow::anyhow!("{FILE} in the backup is damaged; restore another backup"))?;
+        records.is_set_up |= saved.is_set_up;
+        for (uid, mut record) in saved.people {
+            // On a new server, a sign-in during the restore creates a record that lacks the user's 2FA.
+            if records
+                .people
+                .get(&uid)
+                .is_none_or(|current| current.password_changes < record.password_changes)
+            {
+                record.revoke_codes();
+                records.people.insert(uid, record);
+            }
+        }
+        Ok(serde_json::to_string(&records)?)
     }
 
     pub(super) fn load_record(&self, person: &Object) -> Result<Record, ApiError> {

@@ -6,6 +6,7 @@ use hearth_api::sign_in::{CurrentPassword, NewRecoveryCode, PasswordReset};
 use hearth_meta::text;
 use hearth_wire::{ApiError, Caller};
 
+use super::second_factor::SecondFactorChange;
 use super::{Form, SignInState, Uncached, codes, forbidden, passwords, run_to_end, second_factor, uncached};
 use crate::auth::person::Person;
 use crate::auth::sessions::SessionResponse;
@@ -16,7 +17,9 @@ pub(crate) async fn redeem(
 ) -> Result<SessionResponse, ApiError> {
     visitor.check_origin()?;
     passwords::check_new(&request.password)?;
-    let second_factor = second_factor::check_first(&state, request.second_factor.as_ref())?;
+    let otherwise =
+        if request.reset_second_factor { SecondFactorChange::Remove } else { SecondFactorChange::Keep };
+    let second_factor = second_factor::check_first(&state, request.second_factor.as_ref(), otherwise)?;
     run_to_end(async move {
         let wrong =
             || ApiError::unauthorized(text!(RecoveryCodeWrong, "the username or recovery code is wrong"));

@@ -20,6 +20,13 @@ use super::{
 use crate::auth::limits::rate_limited;
 use crate::auth::person::Person;
 
+/// What happens to a user's second factor when their password is set without the old one.
+pub(super) enum SecondFactorChange {
+    Keep,
+    Remove,
+    Replace(Totp),
+}
+
 /// Clients recognize the field, and repeat the request with a code.
 pub(super) fn ask_for_code() -> ApiError {
     let message =
@@ -40,17 +47,31 @@ pub(super) async fn redeem(
         return Ok(!visitor.is_from_internet());
     };
     let code = code.ok_or_else(ask_for_code)?;
-    let find = || totp.find_period(code, state.store.clock().now());
-    let found = state.throttle.check_code(attempt, person.uid(), find);
-    let Some(period) =
-        found.map_err(|wait| rate_limited(text!(TooManyWrongCodes, "too many wrong 2FA codes"), wait))?
-    else {
+    let is_right = use_code(state, attempt, person, &totp, code).await?;
+    if !is_right {
         let message = text!(
             SecondFactorRefused,
             "Rejected a sign-in as {name} with the correct password but a wrong 2FA code",
             name = person.name()
         );
         state.emit(person, "SecondFactorRefused", message).await;
+    }
+    Ok(is_right)
+}
+
+/// Whether the code is right. It works only once. The caller holds the credential lock.
+pub(super) async fn use_code(
+    state: &SignInState,
+    attempt: &Attempt,
+    person: &Person,
+    totp: &Totp,
+    code: &str,
+) -> Result<bool, ApiError> {
+    let find = || totp.find_period(code, state.store.clock().now());
+    let found = state.throttle.check_code(attempt, person.uid(), find);
+    let Some(period) =
+        found.map_err(|wait| rate_limited(text!(TooManyWrongCodes, "too many wrong 2FA codes"), wait))?
+    else {
         return Ok(false);
     };
     let recorded = state.records.update(person, move |record| {
@@ -94,14 +115,17 @@ fn prove(state: &SignInState, secret: String, code: &str, prefix: &str) -> Resul
 pub(super) fn check_first(
     state: &SignInState,
     first: Option<&FirstSecondFactor>,
-) -> Result<Option<Totp>, ApiError> {
+    otherwise: SecondFactorChange,
+) -> Result<SecondFactorChange, ApiError> {
     match first {
-        Some(first) => prove(state, first.secret.clone(), &first.code, "secondFactor.").map(Some),
+        Some(first) => {
+            prove(state, first.secret.clone(), &first.code, "secondFactor.").map(SecondFactorChange::Replace)
+        }
         None if state.is_hosted() => Err(invalid(
             SECOND_FACTOR_FIELD,
             text!(SecondFactorRequiredOnVps, "two-factor authentication (2FA) is required on a VPS"),
         )),
-        None => Ok(None),
+        None => Ok(otherwise),
     }
 }
 

@@ -14,6 +14,7 @@ use hearth_meta::{Text, text};
 use hearth_wire::{AccessRequest, ApiError, Caller};
 use serde_json::json;
 
+use super::second_factor::SecondFactorChange;
 use super::{
     Form, SignInState, Uncached, Visitor, codes, internal, invalid, passwords, run_to_end, second_factor,
     unavailable, uncached,
@@ -112,7 +113,8 @@ async fn create_admin(
     actor: String,
 ) -> Result<SessionResponse, ApiError> {
     passwords::check_new(&admin.password)?;
-    let second_factor = second_factor::check_first(state, admin.second_factor.as_ref())?;
+    let second_factor =
+        second_factor::check_first(state, admin.second_factor.as_ref(), SecondFactorChange::Keep)?;
     let options = WriteOptions { actor, source: "dashboard".into(), dry_run: false };
     let person = ensure_user(state, admin, &options).await?;
     // An earlier attempt with another name may have left a User. One with a record was invited or has signed in.

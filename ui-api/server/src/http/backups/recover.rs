@@ -15,7 +15,6 @@ use super::orphans::list_groups;
 use crate::auth::sign_in::unavailable;
 use crate::auth::tokens;
 use crate::backups::conflict;
-use crate::files::links;
 use crate::http::middleware::pause_warnings::describe;
 use crate::http::placed;
 use crate::http::state::{Authorized, ServerAccess};
@@ -24,6 +23,7 @@ use crate::recover::adopt::{Adoption, is_there, system_resources};
 use crate::recover::delete_data::delete_data;
 use crate::recover::inventory::{Inventory, read_inventory};
 use crate::recover::mismatches::{foreign, instances, kept, lost_volumes, missing_secrets};
+use crate::restored_access::{self, Revocations};
 
 pub(super) async fn status(Authorized(access): Authorized) -> Json<RecoveryStatus> {
     Json(recovery_status(&access).await)
@@ -35,6 +35,7 @@ async fn recovery_status(access: &ServerAccess) -> RecoveryStatus {
     let controllers = Vec::from_iter(engines.iter().flat_map(|(_, engine)| engine.diagnostics()));
     let orphans = controllers.into_iter().filter(|it| it.orphans > 0 || it.breaker.is_some());
     let copies = store.copy_status();
+    let (tokens, revocations) = preview_acceptance(access).await;
     let status = RecoveryStatus {
         observe_only: store.observe_only(),
         lineage: store.lineage().to_owned(),
@@ -48,7 +49,8 @@ async fn recovery_status(access: &ServerAccess) -> RecoveryStatus {
         secrets: missing_secrets(store),
         disk: store.low_disk_space().map(String::from),
         copies: CopyStatus { newest: copies.newest.map(|at| at.to_string()), failing: copies.error },
-        tokens: store.observe_only().map(|_| tokens::valid_token_names(store)),
+        tokens,
+        revocations,
         ..RecoveryStatus::default()
     };
     let Some(machine) = &state.machine else { return status };
@@ -75,6 +77,22 @@ async fn recovery_status(access: &ServerAccess) -> RecoveryStatus {
         }
     }
     status
+}
+
+/// The tokens that accepting the store makes valid, and the access that it revokes.
+async fn preview_acceptance(access: &ServerAccess) -> (Option<Vec<String>>, Vec<String>) {
+    let store = access.store();
+    if store.observe_only().is_none() {
+        return (None, Vec::new());
+    }
+    match Box::pin(Revocations::find(store)).await {
+        Ok(revocations) => {
+            let mut tokens = tokens::valid_token_names(store);
+            tokens.retain(|name| !revocations.ends_token(name));
+            (Some(tokens), revocations.describe())
+        }
+        Err(error) => (Some(Vec::new()), vec![format!("unknown: {error:#}")]),
+    }
 }
 
 async fn read_inventories(
@@ -123,13 +141,11 @@ async fn locate(
 }
 
 pub(super) async fn accept(Authorized(access): Authorized) -> Result<Json<RecoveryStatus>, ApiError> {
-    let options = WriteOptions { source: "links".into(), ..access.write_options(false) };
-    if access.store().observe_only().is_some() {
-        links::remove_all(access.store(), &options).await?;
-    }
-    access.store().accept(&access.caller().audit_name()).await.map_err(ApiError::internal)?;
+    let actor = access.caller().audit_name();
+    let accepted = Box::pin(restored_access::accept(access.store(), &actor)).await;
+    let revocations = accepted.map_err(|error| ApiError::internal(format!("{error:#}")))?;
     placed::engines(&access).iter().for_each(|(_, engine)| engine.reconcile_all());
-    Ok(Json(recovery_status(&access).await))
+    Ok(Json(RecoveryStatus { revocations, ..recovery_status(&access).await }))
 }
 
 pub(super) async fn adopt(

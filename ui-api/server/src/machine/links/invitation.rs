@@ -23,12 +23,20 @@ use super::removal::delete;
 
 /// Enough to install the package meanwhile.
 pub(super) const LIFETIME: SignedDuration = SignedDuration::from_mins(30);
+const DEVICE_PREFIX: &str = "machine-";
 const MAX_ADDRESSES: usize = 3;
 const DEVICE_TIMEOUT: Duration = Duration::from_secs(20);
 
 /// The device of a machine outside the home.
 pub(super) fn device_of(machine: &Object) -> Key {
-    Key::of::<RemoteDevice>(HOUSEHOLD, format!("machine-{}", machine.uid()))
+    Key::of::<RemoteDevice>(HOUSEHOLD, format!("{DEVICE_PREFIX}{}", machine.uid()))
+}
+
+/// Whether the object is the VPN device through which a machine connects.
+pub(crate) fn is_machine_device(object: &Object) -> bool {
+    object.is::<RemoteDevice>()
+        && object.metadata.namespace.as_deref() == Some(HOUSEHOLD)
+        && object.name().starts_with(DEVICE_PREFIX)
 }
 
 #[derive(Debug)]

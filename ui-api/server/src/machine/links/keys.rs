@@ -4,6 +4,7 @@
 //! a restore then replaces none that the new server already uses.
 
 use base64::prelude::{BASE64_STANDARD, Engine as _};
+use hearth_controllers::support::revocations::MACHINE_KEY_PREFIX;
 use hearth_engine::{Key, Object, Store, WriteError, WriteOptions};
 use hearth_kinds::SYSTEM;
 use hearth_kinds::core::Secret;
@@ -28,7 +29,7 @@ pub(super) struct Keys {
 
 /// By UID, since a later Machine of the same name is another one.
 pub(super) fn secret_of(machine: &Object) -> Key {
-    Key::of::<Secret>(SYSTEM, format!("link-{}", machine.uid()))
+    Key::of::<Secret>(SYSTEM, format!("{MACHINE_KEY_PREFIX}{}", machine.uid()))
 }
 
 impl Keys {

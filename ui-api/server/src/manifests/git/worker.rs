@@ -35,7 +35,7 @@ pub(super) struct Worker {
     store: Store,
     key: Key,
     uid: String,
-    pub(super) source: Source,
+    source: Source,
     fetcher: Fetcher,
     saved: SavedCommits,
     inbox: Arc<Inbox>,

@@ -1,0 +1,84 @@
+//! Removes from a backup's description the access that this server has taken away since the backup was made.
+//!
+//! The history knows the last spec of a deleted object. A new server has no such history, so nothing changes there.
+
+use hearth_engine::{Key, Object, Store, WriteError, WriteOptions};
+use hearth_kinds::{App, Restore, User};
+use hearth_meta::{Text, text};
+
+use super::copy;
+use crate::operations::backups::description::Description;
+use crate::operations::backups::procedure::{Halt, write_options};
+use crate::support::revocations::{is_machine_key, limit_after_deletion, restrict, stop_instead};
+
+/// Limits an app that is created from the backup to the access that the original has now, or had when it was deleted.
+pub(super) async fn restrict_app(
+    store: &Store,
+    restore: &Restore,
+    description: &mut Description,
+) -> Result<(), Halt> {
+    let saved = description.objects.iter_mut().find(|object| object.is::<App>());
+    let (Some(saved), Some(kind), false) = (saved, store.kind("App"), restore.spec.test) else {
+        return Ok(());
+    };
+    let later = match store.get(&saved.key()) {
+        Some(live) if copy::is_copy(restore) => Object::clone(&live),
+        // A restore in place changes none of the app's settings.
+        Some(_) => return Ok(()),
+        None => match find_last(store, saved).await? {
+            Some(last) => last,
+            None => return Ok(()),
+        },
+    };
+    let restricted = restrict(kind, saved, &later, store.clock().now());
+    if restricted.limits.is_empty() {
+        return Ok(());
+    }
+    let dry_run = WriteOptions { dry_run: true, ..write_options() };
+    *saved = match store.restore(restricted.object.clone(), &dry_run).await {
+        Err(WriteError::Invalid(_)) => stop_instead(saved, &restricted.object),
+        _ => restricted.object,
+    };
+    Ok(())
+}
+
+/// Closes or drops the objects of the home that were deleted on this server, and returns a note for each.
+pub(super) async fn restrict_home(store: &Store, description: &mut Description) -> Result<Vec<Text>, Halt> {
+    let absent = description.objects.iter().filter(|object| store.get(&object.key()).is_none());
+    let uids = Vec::from_iter(absent.map(|object| object.uid().to_owned()));
+    let former = store.former_objects(&uids).await?;
+    let (mut kept, mut notes) = (Vec::new(), Vec::new());
+    for saved in std::mem::take(&mut description.objects) {
+        let is_revoked = former.get(saved.uid()).is_some_and(|past| {
+            past.was_deleted_on_request()
+                || past.deleted_by.is_some() && (saved.is::<User>() || is_machine_key(&saved))
+        });
+        let Some(kind) = store.kind(&saved.kind).filter(|_| is_revoked) else {
+            kept.push(saved);
+            continue;
+        };
+        let last = find_last(store, &saved).await?.unwrap_or_else(|| saved.clone());
+        let restricted = limit_after_deletion(kind, &last)
+            .map(|limit| restrict(kind, &saved, &limit, store.clock().now()));
+        if restricted.as_ref().is_none_or(|restricted| !restricted.limits.is_empty()) {
+            notes.push(describe(&saved.key()));
+        }
+        kept.extend(restricted.map(|restricted| restricted.object));
+    }
+    description.objects = kept;
+    Ok(notes)
+}
+
+fn describe(key: &Key) -> Text {
+    text!(LeftOutAsRevoked, "access through {key}, which was deleted after the backup", key = key.clone())
+}
+
+/// The object with the last spec that this server has recorded under its name.
+async fn find_last(store: &Store, saved: &Object) -> Result<Option<Object>, WriteError> {
+    let history = store.history(&saved.key()).await?;
+    Ok(history.into_iter().rfind(|entry| !entry.spec.is_null()).map(|entry| {
+        let mut last = saved.clone();
+        last.body.insert("spec".into(), entry.spec);
+        last
+    }))
+}
