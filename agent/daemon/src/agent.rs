@@ -121,7 +121,10 @@ pub(crate) fn connect_backends(config: &Config) -> anyhow::Result<(Backends, Arc
         transfers: backups,
         shares: Arc::new(hearth_linux::Samba),
         accounts: Arc::new(hearth_linux::LinuxAccounts::new(&config.data_dir).without_ssh_passwords()),
-        host: Arc::new(hearth_linux::LinuxHost { lan_addresses: hearth_avahi::lan_addresses }),
+        host: Arc::new(hearth_linux::LinuxHost {
+            lan_addresses: hearth_avahi::lan_addresses,
+            proxy_socket: crate::config::proxy_admin_socket(&config.data_dir),
+        }),
         perimeter: Arc::new(hearth_linux::LinuxPerimeter::new(
             &config.name_prefix,
             hearth_avahi::interface_addresses,

@@ -126,3 +126,7 @@ impl Account {
 pub(crate) fn proxy_data(data_dir: &Path) -> PathBuf {
     data_dir.join("instances/caddy/data")
 }
+
+pub(crate) fn proxy_admin_socket(data_dir: &Path) -> PathBuf {
+    proxy_data(data_dir).join("run/admin.sock")
+}

@@ -66,7 +66,10 @@ pub struct TakenPorts(BTreeMap<u16, String>);
 impl TakenPorts {
     /// Reads those of this machine.
     pub async fn read(config: &Config) -> Result<Self> {
-        let host = LinuxHost { lan_addresses: || Ok(Vec::new()) };
+        let host = LinuxHost {
+            lan_addresses: || Ok(Vec::new()),
+            proxy_socket: crate::config::proxy_admin_socket(&config.data_dir),
+        };
         let mut taken = BTreeMap::new();
         for listener in host.listeners().await?.into_iter().filter(|it| it.protocol == Protocol::Tcp) {
             let program = host.find_program(listener.port, Protocol::Tcp).await.unwrap_or_default();

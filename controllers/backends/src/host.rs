@@ -1,6 +1,6 @@
-//! Ports, addresses and devices of the machine. They are only read.
+//! Ports, addresses and devices of the machine, and the connections of Hearth's proxy.
 
-use std::net::{IpAddr, Ipv4Addr};
+use std::net::{IpAddr, Ipv4Addr, SocketAddr};
 
 use hearth_backend_macros::backend;
 use hearth_kinds::permissions::Protocol;
@@ -37,6 +37,18 @@ pub trait Host: Send + Sync {
     #[read(FindDevices, target = pattern, remote = Devices)]
     async fn find_devices(&self, pattern: &str) -> Result<Vec<Device>, BackendError>;
 
+    /// The open connections of Hearth's proxy, sorted. A simulated proxy has none.
+    #[read(ListProxyConnections, remote = ProxyConnections)]
+    async fn list_proxy_connections(&self) -> Result<Vec<ProxyConnection>, BackendError> {
+        Ok(Vec::new())
+    }
+
+    /// Closes those of the proxy's connections that are still open. Connections of other programs are never closed.
+    #[write(CloseProxyConnections, remote = CloseProxyConnections)]
+    async fn close_proxy_connections(&self, _connections: &[ProxyConnection]) -> Result<(), BackendError> {
+        Ok(())
+    }
+
     /// The kind of its processors, such as `aarch64`.
     #[read(ReadArchitecture, remote = Architecture)]
     async fn architecture(&self) -> Result<String, BackendError> {
@@ -56,6 +68,25 @@ pub struct Listener {
     pub address: IpAddr,
     pub port: u16,
     pub protocol: Protocol,
+}
+
+/// One client's connection to the proxy, or all of the proxy's connections with one other address.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum ProxyConnection {
+    Client(ClientConnection),
+    /// To an app or a device.
+    Upstream(SocketAddr),
+    /// To or from the UNIX socket with this file name.
+    Socket(String),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct ClientConnection {
+    /// Never an IPv4-mapped address.
+    pub peer: SocketAddr,
+    /// The proxy's port.
+    pub port: u16,
 }
 
 /// A device, or a directory of devices such as `/dev/dri`.

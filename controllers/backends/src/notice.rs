@@ -107,7 +107,8 @@ impl Notice {
             Self::HomeOnly => (
                 "Local network only",
                 "This address is only available on the server's local network. Connect to that network or use the VPN. \
-                 If you are already connected, an admin can allow your network under Network in the dashboard.",
+                 If you are already connected, an admin can allow your network under Network in the dashboard. \
+                 If you connect through a reverse proxy or tunnel, an admin can find details under Health.",
                 "",
             ),
             Self::ServerAway => (

@@ -17,6 +17,12 @@ pub const IDENTITY_HEADERS: [&str; 3] = ["Remote-User", "Remote-Name", "Remote-G
 pub const REFUSED_PATH: &str = "/hearth/v1/refused-visitor";
 /// The header that the proxy sets for a visitor who has come through a relay, and so is not at home with any address.
 pub const RELAY_HEADER: &str = "hearth-relayed";
+/// The path at which the proxy notifies the server of a visitor behind another proxy. 403 refuses the visitor.
+pub const FORWARDED_PATH: &str = "/hearth/v1/forwarded-visitor";
+/// The header with the values of a request's forwarding headers, joined by commas.
+pub const FORWARDED_HEADER: &str = "hearth-forwarded";
+/// The header with the client's address and port, the proxy's port and the HTTP version, separated by spaces.
+pub const CONNECTION_HEADER: &str = "hearth-connection";
 
 /// The file name of a socket in [`Listeners::relay_folder`].
 pub fn relay_socket_name(is_https: bool) -> &'static str {
@@ -89,6 +95,8 @@ pub struct Listeners {
     /// The networks of proxies that report the address and the scheme of their visitors. Refusals then follow that
     /// address, but exemptions from the sign-in never do. Sorted.
     pub trusted_proxies: Vec<String>,
+    /// `None` ignores the forwarding headers of other clients.
+    pub forwarding: Option<Forwarding>,
     /// The request headers with `_` in their name that reach apps.
     pub underscore_headers: Vec<String>,
     /// The folder, in the proxy's own file system, with the sockets for calls of apps on joined machines. Each connection
@@ -126,6 +134,17 @@ pub struct HomeOnly {
     pub is_hosted: bool,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub issuer: Option<IssuerCallers>,
+}
+
+/// How forwarding headers take trust away from a request.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Forwarding {
+    /// [`HomeOnly`] treats a request that reports any other address as one from the internet. `None` without it.
+    pub local: Option<Vec<String>>,
+    /// The networks of apps, whose headers are ignored: an app may pass on those of its own visitor to a granted app.
+    pub apps: Vec<String>,
+    /// The UNIX socket of the server that is notified at [`FORWARDED_PATH`].
+    pub socket: Option<String>,
 }
 
 /// Who may call the endpoints of OpenID Connect without being at home. Apps that call a trusted proxy on this machine

@@ -17,6 +17,7 @@ use crate::Settings;
 use crate::kind::{Kind, Placement, Rights};
 use crate::permissions::HostPort;
 
+pub mod forwarded;
 mod joined;
 mod own_proxy;
 mod validation;
@@ -29,6 +30,8 @@ pub(crate) use validation::validate;
 pub const NAME: &str = "home";
 /// The reason of the event about a visitor who is not at home.
 pub const VISITOR_REFUSED: &str = "VisitorRefused";
+/// The reason of the event about a local device that has forwarded an internet visitor.
+pub const PROXY_UNDECLARED: &str = "ProxyUndeclared";
 
 /// Loopback, private and link-local addresses, which the internet does not route.
 const PRIVATE: [&str; 8] = [

@@ -77,6 +77,8 @@ const EXCLUDED: &[(Op, &str)] = &[
     (Op::RestoreSnapshot, "called only when an update fails or is undone; `updates` tests that"),
     (Op::AdoptDataDir, "called only when a user decides whose data it is"),
     (Op::ReadArchitecture, "called only before an app moves to another machine"),
+    (Op::ListProxyConnections, "no controller calls it, and a simulated proxy has no connections"),
+    (Op::CloseProxyConnections, "no controller calls it, and a simulated proxy has no connections"),
     (Op::ReadLastExit, "called only after Docker has restarted a container, and only for its message"),
     (Op::ReadOsRelease, "called only during an update of PostgreSQL"),
     (Op::ImportLayer, "called only during an import; `moving_in` tests that"),

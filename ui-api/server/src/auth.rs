@@ -3,6 +3,7 @@
 //! - `authentication`, `tokens`, `admin_credential`: the credentials of a request. `limits`: how many it may send.
 //! - `sign_in`, `person`: how people prove who they are. `sessions`, `browser`: what they get for it.
 //! - `roles`: the permissions of each role. `app_sessions`: the sign-in in front of apps.
+//! - `connections`: closes the proxy's connections of those who have lost access.
 //! - `oidc`: the sign-in inside apps, by OpenID Connect.
 
 pub(crate) mod admin_credential;
@@ -10,6 +11,7 @@ pub(crate) mod app_sessions;
 pub(crate) mod authentication;
 pub(crate) mod body;
 pub(crate) mod browser;
+pub(crate) mod connections;
 pub(crate) mod limits;
 pub(crate) mod oidc;
 pub(crate) mod person;

@@ -3,6 +3,7 @@
 //! - `routes` combines the areas' routers with the `middleware`, which runs for every request.
 //! - `state` is what handlers get after authorization. `placed` finds the machine that a request concerns.
 //! - `listen` and `proxy_socket` accept connections. `dashboard` serves the dashboard's files, and `live` its watches.
+//! - `revocations` closes the connections of users and visitors who have lost access to an app.
 //! - Every other module holds the handlers of one area of [`hearth_api::endpoints`]. The handlers for sign-in and accounts
 //!   are in `crate::auth`.
 
@@ -24,6 +25,7 @@ mod routes;
 mod state;
 mod listen;
 mod proxy_socket;
+mod revocations;
 mod middleware;
 mod live;
 mod websocket;
@@ -63,7 +65,6 @@ use crate::notifications::Notifier;
 use crate::usage::UsageHistory;
 use crate::usage::meter::UsageMeter;
 use listen::{ConnectionSettings, Listener, Socket, WRITE_TIMEOUT};
-use middleware::outsiders::Outsiders;
 use state::{ServerAuthorizer, ServerState};
 
 /// The UNIX socket in the data directory on which root needs no token.
@@ -186,6 +187,7 @@ impl Server {
         tokio::spawn(crate::files::links::maintain(store.clone(), closing.clone()));
         let port = proxy.as_ref().map(|proxy| proxy.port);
         let app_sessions = AppSessions::open(&store, &tokens, &data_dir, port, addresses.clone())?;
+        let outsiders = revocations::start(&store, &app_sessions, machine.as_ref(), &closing);
         let oidc = Provider::new(&store, &tokens, &data_dir, options.app_settings, addresses.clone());
         let api = ApiServer::new(store.clone(), Arc::new(tokens.clone()), VERSION, closing.clone())
             .with_yaml(YamlFormat { parse: yaml_documents, write: hearth_charts::yaml::to_string })
@@ -220,7 +222,6 @@ impl Server {
         let limits = Limits::new(store.clock().clone());
         let authenticator = Authenticator { limits: limits.clone(), tokens, app_sessions, oidc };
         let authorizer = ServerAuthorizer::new(store.clone(), state);
-        let outsiders = Outsiders::new(store.clone());
         let router =
             routes::router(api, authorizer, store, authenticator, (sign_in, options.links), &data_dir);
         let settings = ConnectionSettings { router: phones.attach(router), limits, outsiders, write_timeout };

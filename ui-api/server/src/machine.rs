@@ -23,6 +23,7 @@ use crate::system::bundle;
 pub mod fake_machines;
 pub mod joined;
 pub mod links;
+pub(crate) mod closing_proxy;
 mod port_conflicts;
 
 use joined::JoinedMachines;
@@ -94,7 +95,10 @@ fn backends_of_host(
     docker: hearth_docker::Docker,
     caddy: hearth_caddy::Caddy,
 ) -> anyhow::Result<Backends> {
-    let host = Arc::new(hearth_linux::LinuxHost { lan_addresses: hearth_avahi::lan_addresses });
+    let host = Arc::new(hearth_linux::LinuxHost {
+        lan_addresses: hearth_avahi::lan_addresses,
+        proxy_socket: proxy_folder(config).join(bundle::SOCKET_NAME),
+    });
     let folders = hearth_linux::LinuxFolders::new(config.data_dir.clone(), folder_mounts(config));
     let volumes = hearth_linux::LinuxVolumes::new(instances(&config.data_dir))?.with_mounts_of(&folders);
     let volumes = Arc::new(volumes.with_engine(Arc::new(docker.clone())));

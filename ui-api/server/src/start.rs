@@ -21,6 +21,7 @@ use crate::certificates::web_authority::WebAuthority;
 use crate::config::{Config, ServeOptions};
 use crate::http::{Server, ServerOptions};
 use crate::machine;
+use crate::machine::closing_proxy::{self, ClosingProxy};
 use crate::machine::joined::Connector;
 use crate::machine::links::Links;
 use crate::store::{self, create_namespaces};
@@ -135,7 +136,11 @@ impl RunningServer {
     /// If the store cannot be opened, a backend cannot be connected, or the address is in use.
     pub async fn start(config: &Config) -> anyhow::Result<Self> {
         let clock: Arc<dyn Clock> = Arc::new(SystemClock::start());
-        let backends = machine::connect_backends(config, &clock)?;
+        let mut backends = machine::connect_backends(config, &clock)?;
+        if !config.fake {
+            let file = config.data_dir.join(closing_proxy::FILE);
+            backends.proxy = ClosingProxy::start(backends.proxy.clone(), backends.host.clone(), file);
+        }
         let (drive_sleep, containers) = (backends.drive_sleep.clone(), backends.containers.clone());
         let mut running = Self::start_with(config, clock, backends).await?;
         if config.agent.is_none() {

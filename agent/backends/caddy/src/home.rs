@@ -1,7 +1,7 @@
-//! The first route of every server, which refuses visitors who are not at home, unless they ask for a public name.
+//! The route of every server that refuses visitors who are not at home, unless they ask for a public name.
 //!
-//! It matches the address of the connection, or the one that a trusted proxy has reported. The visitor always gets the
-//! same page; Hearth's server is only notified, so that it can record an event.
+//! It matches the address of the connection, or the one that a trusted proxy has reported, and the mark of `forwarded`.
+//! The visitor always gets the same page; Hearth's server is only notified, so that it can record an event.
 
 use hearth_backends::notice::Notice;
 use hearth_backends::proxy::{HomeOnly, IssuerCallers, REFUSED_PATH};
@@ -11,7 +11,7 @@ use serde_json::{Value, json};
 use crate::actions::{SOCKET_PREFIX, page};
 use crate::json::{text, texts};
 use crate::render::{self, Listen};
-use crate::visitor::VISITOR;
+use crate::visitor::{IS_OUTSIDE, VISITOR};
 
 const TLS_POLICY: &str = "/tls_connection_policies/0";
 
@@ -70,7 +70,8 @@ fn refusal(home: &HomeOnly, listen: &Listen) -> Value {
         }] }])
     };
     let routes = home.socket.as_ref().map_or_else(|| page.clone(), notify);
-    let mut admitted = vec![json!({ "client_ip": { "ranges": home.networks } })];
+    let is_outside = json!({ "vars": { IS_OUTSIDE: ["yes"] } });
+    let mut admitted = vec![json!({ "client_ip": { "ranges": home.networks }, "not": [is_outside] })];
     if !home.public_hosts.is_empty() {
         // The ports of routes have no HTTPS, so they stay closed.
         admitted.push(json!({ "protocol": "https", "host": home.public_hosts }));

@@ -6,6 +6,7 @@
 //! - `access`: both conversions for routes behind the sign-in, and what no app may receive. Pure.
 //! - `home`: both conversions for the refusal of visitors who are not at home. Pure.
 //! - `trusted`: both conversions for the headers of a trusted proxy. Pure.
+//! - `forwarded`: both conversions for the headers of other proxies, which only take trust away. Pure.
 //! - `relay_link`: both conversions for visitors who come through a relay. Pure.
 //! - `balanced`, `relayed`: both conversions for requests to apps on joined machines, and from them. Pure.
 //! - `device`: both conversions for requests to other devices. Pure.
@@ -41,6 +42,7 @@ mod listeners;
 mod relayed;
 mod relay_link;
 mod home;
+mod forwarded;
 mod trusted;
 mod visitor;
 mod options;

@@ -8,7 +8,7 @@ use serde_json::Value;
 use crate::actions::parse_action;
 use crate::json::{list, text, texts};
 use crate::render::{self, Listen, SERVER};
-use crate::{home, listeners, options, relay_link, relayed, trusted, wildcard};
+use crate::{forwarded, home, listeners, options, relay_link, relayed, trusted, wildcard};
 
 /// Converts the configuration, except for its certificates. `etag` is the version that was read.
 pub fn observed_from(config: &Value, listen: &Listen, etag: String) -> ObservedProxy {
@@ -16,6 +16,7 @@ pub fn observed_from(config: &Value, listen: &Listen, etag: String) -> ObservedP
     let relay_folder = relayed::take(&mut rest);
     let link_route = relay_link::take(&mut rest);
     let trusted_proxies = trusted::take(&mut rest);
+    let forwarding = forwarded::take(&mut rest, &trusted_proxies);
     let (home_only, underscore_headers) = (home::take(&mut rest, listen), options::take(&mut rest));
     let wildcard = wildcard::take(&mut rest, listen);
     let (ports, route_hosts) = listeners::port_routes(&rest).unwrap_or_default();
@@ -26,6 +27,7 @@ pub fn observed_from(config: &Value, listen: &Listen, etag: String) -> ObservedP
         route_hosts,
         home_only,
         trusted_proxies,
+        forwarding,
         underscore_headers,
         relay_folder,
     };

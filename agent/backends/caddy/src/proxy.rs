@@ -15,7 +15,7 @@ use serde_json::Value;
 use tokio::net::TcpSocket;
 
 use crate::render::{self, Listen};
-use crate::{home, listeners, options, parse, relay_link, relayed, trusted, wildcard};
+use crate::{forwarded, home, listeners, options, parse, relay_link, relayed, trusted, wildcard};
 
 /// For any request. A reload of 1000 routes took 0.3 s on a busy machine.
 const TIMEOUT: Duration = Duration::from_secs(15);
@@ -101,6 +101,9 @@ impl Caddy {
         listeners::add(&mut config, &self.listen, &certificates, listeners);
         listeners.wildcard.iter().for_each(|it| wildcard::add_redirect(&mut config, it, &self.listen));
         listeners.home_only.iter().for_each(|home| home::add(&mut config, home, &self.listen));
+        if let Some(forwarding) = &listeners.forwarding {
+            forwarded::add(&mut config, forwarding, &listeners.trusted_proxies);
+        }
         trusted::add(&mut config, &listeners.trusted_proxies);
         relay_link::add(&mut config, listeners);
         options::add(&mut config, &listeners.underscore_headers);

@@ -5,8 +5,8 @@ use std::net::SocketAddrV4;
 
 use async_trait::async_trait;
 use hearth_backends::proxy::{
-    AccessCheck, AllowedHosts, HomeOnly, Listeners, ObservedProxy, ObservedRoute, PortRoute, Proxy,
-    ProxyRoute, RouteAction,
+    AccessCheck, AllowedHosts, Forwarding, HomeOnly, Listeners, ObservedProxy, ObservedRoute, PortRoute,
+    Proxy, ProxyRoute, RouteAction,
 };
 use hearth_backends::{BackendError, Op};
 use hearth_kinds::permissions::Protocol;
@@ -41,6 +41,8 @@ pub(crate) struct ProxyState {
     underscore_headers: Vec<String>,
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     trusted_proxies: Vec<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    forwarding: Option<Forwarding>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     relay_folder: Option<String>,
     /// Incremented by each actual change.
@@ -222,6 +224,7 @@ impl ProxyState {
                 home_only: self.home_only.clone(),
                 underscore_headers: self.underscore_headers.clone(),
                 trusted_proxies: self.trusted_proxies.clone(),
+                forwarding: self.forwarding.clone(),
                 relay_folder: self.relay_folder.clone(),
             },
             https_problem: None,
@@ -256,6 +259,7 @@ impl ProxyState {
         self.home_only.clone_from(&listeners.home_only);
         self.underscore_headers.clone_from(&listeners.underscore_headers);
         self.trusted_proxies.clone_from(&listeners.trusted_proxies);
+        self.forwarding.clone_from(&listeners.forwarding);
         self.relay_folder.clone_from(&listeners.relay_folder);
         self.ports = listeners.ports.iter().cloned().map(StoredPort::new).collect();
         self.route_hosts.clone_from(&listeners.route_hosts);
@@ -271,6 +275,7 @@ impl ProxyState {
         self.home_only = None;
         self.underscore_headers.clear();
         self.trusted_proxies.clear();
+        self.forwarding = None;
         self.relay_folder = None;
     }
 }

@@ -12,6 +12,7 @@ use futures::stream::FuturesUnordered;
 use hearth_agent_client::outages::Cause;
 use hearth_backends::proxy::RELAY_HEADER;
 use hearth_kinds::HomeNetwork;
+use hearth_kinds::home_network::forwarded::{FORWARDED_FOR, OTHER_HEADERS, parse_addresses};
 use hyper::body::Incoming;
 use hyper::server::conn::http1;
 use hyper_util::rt::TokioIo;
@@ -131,7 +132,7 @@ impl Responder {
     /// app, so the status is never a success.
     fn respond(&self, headers: &HeaderMap, origin: Origin) -> io::Result<Response<Body>> {
         let is_at_home = match origin {
-            Origin::Home => true,
+            Origin::Home => list_reported(headers).into_iter().all(|visitor| self.home.is_at_home(visitor)),
             Origin::Proxy => find_visitor(headers).is_some_and(|visitor| self.home.is_at_home(visitor)),
         };
         if !is_at_home || headers.contains_key(RELAY_HEADER) {
@@ -154,6 +155,12 @@ impl Responder {
     }
 }
 
+/// The addresses that an undeclared proxy has reported.
+fn list_reported(headers: &HeaderMap) -> Vec<IpAddr> {
+    let values = [FORWARDED_FOR].into_iter().chain(OTHER_HEADERS).flat_map(|name| headers.get_all(name));
+    parse_addresses(&Vec::from_iter(values.map(|it| String::from_utf8_lossy(it.as_bytes()))).join(","))
+}
+
 /// Only the last address is written by the proxy.
 fn find_visitor(headers: &HeaderMap) -> Option<IpAddr> {
     let last = headers.get_all("x-forwarded-for").iter().next_back()?;
@@ -163,7 +170,7 @@ fn find_visitor(headers: &HeaderMap) -> Option<IpAddr> {
 /// A program that has the port keeps it, and must get it back after a restart. So there is only one attempt, after Hearth's
 /// proxy has ended with Docker.
 pub(super) async fn take_port(config: &Config, cause: Cause) -> Option<TcpListener> {
-    let admin_socket = proxy_data(&config.data_dir).join("run/admin.sock");
+    let admin_socket = crate::config::proxy_admin_socket(&config.data_dir);
     while cause == Cause::DockerStopped && probe::is_listening(&admin_socket).await {
         sleep(POLL_INTERVAL).await;
     }

@@ -22,7 +22,8 @@ fn german(notice: Notice) -> Words {
         Notice::HomeOnly => (
             "Nur im lokalen Netzwerk",
             "Diese Adresse ist nur im lokalen Netzwerk des Servers erreichbar. Verbinde dich damit oder nutze das VPN. \
-             Wenn du schon verbunden bist, kann ein Admin dein Netzwerk in Hearth unter „Netzwerk“ zulassen.",
+             Wenn du schon verbunden bist, kann ein Admin dein Netzwerk in Hearth unter „Netzwerk“ zulassen. \
+             Wenn du über einen Reverse-Proxy oder Tunnel zugreifst, findet ein Admin Details unter „Zustand“.",
             "",
         ),
         Notice::DeviceAway => (
@@ -72,7 +73,8 @@ fn french(notice: Notice) -> Words {
         Notice::HomeOnly => (
             "Réseau local uniquement",
             "Cette adresse n’est accessible que sur le réseau local du serveur. Connectez-vous à ce réseau ou au VPN. \
-             Si c’est déjà le cas, un admin peut autoriser votre réseau dans Hearth, à la page Réseau.",
+             Si c’est déjà le cas, un admin peut autoriser votre réseau dans Hearth, à la page Réseau. \
+             Si vous passez par un proxy inverse ou un tunnel, un admin trouvera des détails à la page Santé.",
             "",
         ),
         Notice::DeviceAway => (
@@ -121,7 +123,8 @@ fn spanish(notice: Notice) -> Words {
         Notice::HomeOnly => (
             "Solo en la red local",
             "Esta dirección solo está disponible en la red local del servidor. Conéctate a esa red o usa la VPN. \
-             Si ya lo has hecho, un administrador puede permitir tu red en Hearth, en la página Red.",
+             Si ya lo has hecho, un administrador puede permitir tu red en Hearth, en la página Red. \
+             Si te conectas a través de un proxy inverso o un túnel, un administrador encontrará los detalles en la página Diagnóstico.",
             "",
         ),
         Notice::DeviceAway => (

@@ -7,7 +7,9 @@
 
 use std::collections::BTreeSet;
 
-use hearth_backends::proxy::{HomeOnly, IssuerCallers, Listeners, ObservedProxy, PortRoute, RouteAction};
+use hearth_backends::proxy::{
+    Forwarding, HomeOnly, IssuerCallers, Listeners, ObservedProxy, PortRoute, RouteAction,
+};
 use hearth_engine::controller::{Comparison, Desired, Unavailable};
 use hearth_kinds::exposure::DASHBOARD_HOST;
 use hearth_kinds::home_network::{IpNet, parse_network};
@@ -70,12 +72,14 @@ pub(super) fn plan(desired: &[Desired<Route>], observed: &RouteObservation) -> L
     hosts.extend(observed.system_routes.iter().flat_map(|route| &route.hosts));
     // The household's authority is valid for no other names.
     let has_https = |host: &&String| host.ends_with(".local") && observed.proxy.https_problem.is_none();
+    let home_only = home_only(desired, observed);
     Listeners {
         https_hosts: hosts.into_iter().filter(has_https).cloned().collect(),
         wildcard: observed.aliases.wildcard.clone().filter(|_| observed.proxy.https_problem.is_none()),
         ports,
         route_hosts,
-        home_only: home_only(desired, observed),
+        forwarding: Some(forwarding(home_only.as_ref(), observed)),
+        home_only,
         trusted_proxies: trusted_proxies(observed),
         underscore_headers: observed.home.spec.underscore_headers.clone(),
         relay_folder: observed.relay_folder.clone(),
@@ -98,20 +102,36 @@ fn home_only(desired: &[Desired<Route>], observed: &RouteObservation) -> Option<
     }
     let public_hosts =
         observed.public.hosts.keys().filter(|host| !outdated.contains(*host)).cloned().collect();
-    let socket = observed.system_routes.iter().find_map(|route| match &route.action {
-        RouteAction::Dashboard { socket } => Some(socket.clone()),
-        _ => None,
-    });
+    let socket = find_server_socket(observed);
     Some(HomeOnly { networks, public_hosts, socket, is_hosted: false, issuer: issuer_callers(observed) })
 }
 
-fn trusted_proxies(observed: &RouteObservation) -> Vec<String> {
-    let mut of_apps: Vec<IpNet> = Vec::new();
-    for route in &observed.system_routes {
-        if let RouteAction::RefuseApps { ranges, .. } = &route.action {
-            of_apps.extend(ranges.iter().map(String::as_str).filter_map(parse_network));
-        }
+fn find_server_socket(observed: &RouteObservation) -> Option<String> {
+    observed.system_routes.iter().find_map(|route| match &route.action {
+        RouteAction::Dashboard { socket } => Some(socket.clone()),
+        _ => None,
+    })
+}
+
+fn app_ranges(observed: &RouteObservation) -> &[String] {
+    let ranges = observed.system_routes.iter().find_map(|route| match &route.action {
+        RouteAction::RefuseApps { ranges, .. } => Some(ranges.as_slice()),
+        _ => None,
+    });
+    ranges.unwrap_or_default()
+}
+
+fn forwarding(home_only: Option<&HomeOnly>, observed: &RouteObservation) -> Forwarding {
+    Forwarding {
+        local: home_only.map(|home| home.networks.clone()),
+        apps: app_ranges(observed).to_vec(),
+        // A rented server treats every visitor as one from the internet.
+        socket: find_server_socket(observed).filter(|_| !observed.public.is_hosted),
     }
+}
+
+fn trusted_proxies(observed: &RouteObservation) -> Vec<String> {
+    let of_apps = Vec::from_iter(app_ranges(observed).iter().filter_map(|range| parse_network(range)));
     observed.home.spec.trusted_networks_without(&of_apps).iter().map(ToString::to_string).collect()
 }
 
@@ -131,11 +151,7 @@ fn hosted(
     mut networks: Vec<String>,
     outdated: &BTreeSet<String>,
 ) -> HomeOnly {
-    for route in &observed.system_routes {
-        if let RouteAction::RefuseApps { ranges, .. } = &route.action {
-            networks.extend_from_slice(ranges);
-        }
-    }
+    networks.extend_from_slice(app_ranges(observed));
     let networks = IpNet::aggregate(&networks.iter().filter_map(|it| parse_network(it)).collect());
     let of_routes = desired.iter().filter_map(|route| observed.aliases.find(&route.object.spec.hosts));
     let hosts = BTreeSet::from_iter(of_routes.chain(observed.aliases.find(&[DASHBOARD_HOST.into()])));

@@ -102,10 +102,15 @@ fn narrows(current: &Listeners, new: &Listeners) -> bool {
         ports,
         home_only,
         trusted_proxies,
+        forwarding,
         underscore_headers,
         relay_folder,
     } = current;
     (new.home_only.is_some() && new.home_only != *home_only)
+        || new
+            .forwarding
+            .as_ref()
+            .is_some_and(|it| forwarding.is_none() || it.local.is_some() && new.forwarding != *forwarding)
         || (wildcard.is_some() && new.wildcard.is_none())
         || (relay_folder.is_some() && new.relay_folder.is_none())
         || ports.iter().any(|port| !new.ports.contains(port))

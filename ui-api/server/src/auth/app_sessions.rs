@@ -24,9 +24,11 @@ use sha2::Sha256;
 use subtle::ConstantTimeEq;
 use url::Url;
 
-use super::tokens::Tokens;
+use super::connections::{Connections, Permit};
+use super::tokens::{Tokens, is_admin};
 use crate::addresses::Addresses;
-use crate::credentials::{generate_token, hex};
+use crate::apps::shared_apps::can_open;
+use crate::credentials::{generate_token, hash_token, hex};
 use crate::private_file;
 
 pub(crate) mod check;
@@ -46,6 +48,7 @@ pub(crate) struct AppSessions {
     /// The port at which the proxy serves the dashboard without HTTPS.
     http_port: Option<u16>,
     addresses: Addresses,
+    pub(crate) connections: Arc<Connections>,
 }
 
 impl AppSessions {
@@ -64,7 +67,28 @@ impl AppSessions {
             codes: codes::Codes::default(),
             http_port,
             addresses,
+            connections: Connections::open(data_dir),
         }))
+    }
+
+    /// Whether the sign-in check would still allow the requests that it has allowed with this permit.
+    pub(crate) fn still_allows(&self, permit: &Permit) -> bool {
+        match permit {
+            Permit::Session { route, token, fingerprint, is_admin: was_admin } => {
+                let token = self.store.by_uid(token).filter(|it| fingerprint_of(it) == *fingerprint);
+                let caller = token.and_then(|token| self.tokens.current_caller(&token));
+                caller.zip(self.find_route(route)).is_some_and(|(caller, (route, access))| {
+                    (is_admin(&caller) || !was_admin) && can_open(&self.store, &caller, &route, &access)
+                })
+            }
+            Permit::Anonymous { route, public_paths } => self.find_route(route).is_some_and(|(_, access)| {
+                let are_public = public_paths.iter().all(|path| access.public_paths.contains(path));
+                !access.needs_sign_in()
+                    || access.pending_setup().is_none() && !public_paths.is_empty() && are_public
+            }),
+            // The sign-in check doesn't issue these.
+            Permit::Forwarded { .. } => true,
+        }
     }
 
     /// A Route and who may open it. The setting of its App or Shortcut counts before the controller has copied it.
@@ -93,14 +117,25 @@ impl AppSessions {
     }
 
     /// `None` unless the cookie was made for this Route and origin, and its session is still valid.
-    fn find_caller(&self, cookie: &str, route: &Object, url: &Url) -> Option<Caller> {
+    fn find_caller(&self, cookie: &str, route: &Object, url: &Url) -> Option<(Caller, Permit)> {
         let token = self.store.by_uid(cookie.split_once('.')?.0)?;
         let is_signed = bool::from(self.cookie_for(&token, route, url).as_bytes().ct_eq(cookie.as_bytes()));
         if !is_signed || self.tokens.are_suspended() {
             return None;
         }
-        self.tokens.caller_for(&token).map(|(caller, _)| caller)
+        let (caller, _) = self.tokens.caller_for(&token)?;
+        let permit = Permit::Session {
+            route: route.uid().to_owned(),
+            token: token.uid().to_owned(),
+            fingerprint: fingerprint_of(&token),
+            is_admin: is_admin(&caller),
+        };
+        Some((caller, permit))
     }
+}
+
+fn fingerprint_of(token: &Object) -> String {
+    hash_token(token.spec_of::<Token>().map_or("", |spec| &spec.sha256))
 }
 
 fn ensure_key(file: &Path) -> anyhow::Result<String> {

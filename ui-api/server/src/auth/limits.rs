@@ -67,6 +67,16 @@ pub(crate) enum Peer {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct FromInternet;
 
+/// An extension of requests that count as [`FromInternet`] only because of a forwarding header.
+#[derive(Clone, Copy)]
+pub(crate) struct ReportedOutsider;
+
+/// Whether a request counts toward the limits for internet visitors. A header doesn't decide that, or a device on the LAN
+/// could use up both sets of limits.
+pub(crate) fn has_internet_limits(extensions: &axum::http::Extensions) -> bool {
+    extensions.get::<FromInternet>().is_some() && extensions.get::<ReportedOutsider>().is_none()
+}
+
 /// An extension of all requests to a rented server.
 #[derive(Clone, Copy)]
 pub(crate) struct Hosted;

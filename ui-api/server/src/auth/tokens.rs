@@ -139,6 +139,11 @@ impl Tokens {
         Some((entry.caller.clone(), Some(uid.to_owned())))
     }
 
+    /// The caller that a Token has now, without counting that as a use.
+    pub(crate) fn current_caller(&self, token: &Object) -> Option<Caller> {
+        Some(Rights::of(&self.inner.store, token)?.caller(CancellationToken::new()))
+    }
+
     /// Writes `lastUsedAt` in the background; after a failure the next use writes it.
     fn record_use(&self, object: &Arc<Object>, now: Timestamp) {
         let (store, key) = (self.inner.store.clone(), object.key());

@@ -19,6 +19,7 @@ mod vitals;
 mod os_support;
 mod firewall;
 mod ports;
+pub(crate) mod proxies;
 mod certificates;
 mod clock;
 mod store;

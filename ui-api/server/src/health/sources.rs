@@ -12,6 +12,7 @@ use hearth_kinds::{HealthIssue, HealthIssueStatus};
 use hearth_meta::{CommonStatus, ObjectRef, Reason, Text, text};
 
 use crate::diagnose::doctor::outside_data::{FILES_SET_ASIDE, OUTSIDE_VOLUMES};
+use crate::diagnose::doctor::proxies::UNDECLARED_PROXY;
 use crate::diagnose::overview::machines::{machine_of, title_on};
 use crate::diagnose::overview::records::{name, name_of_cause};
 use crate::used_disks::name_disk;
@@ -243,6 +244,7 @@ fn finding_of_check(check: &Check) -> Option<Finding> {
         .or_else(|| assess_machine(check))
         .or_else(|| super::updates::assess(check).map(|(severity, title)| (severity, title, &[][..])))
         .or_else(|| assess_os_support(check))
+        .or_else(|| assess_proxy(check))
         .or_else(|| assess_outside_data(check))
         .or_else(|| assess_job(check))?;
     let status = HealthIssueStatus {
@@ -356,6 +358,15 @@ fn assess_storage(check: &Check) -> Option<Assessment> {
         }
         _ => return None,
     })
+}
+
+fn assess_proxy(check: &Check) -> Option<Assessment> {
+    let title = text!(
+        TitleProxyUndeclared,
+        "{proxy} is an undeclared reverse proxy or tunnel",
+        proxy = check.subject
+    );
+    (check.name == UNDECLARED_PROXY).then_some((Severity::Warning, title, &[]))
 }
 
 fn assess_os_support(check: &Check) -> Option<Assessment> {

@@ -37,6 +37,7 @@ pub(super) fn router(
     (sign_in, links): (SignInState, Option<Links>),
     data_dir: &Path,
 ) -> Router {
+    let outsiders = Outsiders::new(store.clone(), authenticator.app_sessions.connections.clone());
     let (limits, tickets) = (authenticator.limits.clone(), Tickets::default());
     let address = sign_in.address.clone();
     let file_links = ShareLinks::new(store.clone(), authorizer.clone(), limits.clone(), address);
@@ -95,5 +96,5 @@ pub(super) fn router(
         .layer(from_fn_with_state(authenticator, request_limits::enforce))
         .layer(map_request_with_state(tickets, tickets::redeem))
         .layer(from_fn(connection_close::close_after_early_refusal))
-        .layer(from_fn_with_state(Outsiders::new(store), outsiders::refuse))
+        .layer(from_fn_with_state(outsiders, outsiders::refuse))
 }

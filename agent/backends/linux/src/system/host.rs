@@ -9,7 +9,7 @@ use std::path::{Path, PathBuf};
 
 use async_trait::async_trait;
 use hearth_backends::containers::ObservedContainer;
-use hearth_backends::host::{Device, Listener};
+use hearth_backends::host::{Device, Listener, ProxyConnection};
 use hearth_backends::{BackendError, Host};
 use hearth_kinds::permissions::Protocol;
 
@@ -18,11 +18,14 @@ use crate::base::kernel::{collect_nodes, list};
 use crate::system::ports::{Process, find_process, list_container_sockets, list_sockets};
 
 mod firewall;
+mod proxy_connections;
 
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub struct LinuxHost {
     /// Reads the addresses on local networks. They must be those that the names of apps lead to.
     pub lan_addresses: fn() -> io::Result<Vec<Ipv4Addr>>,
+    /// The admin socket of Hearth's proxy, which identifies its process.
+    pub proxy_socket: PathBuf,
 }
 
 /// The directory with the rules of all time zones.
@@ -69,6 +72,14 @@ impl Host for LinuxHost {
 
     async fn lan_addresses(&self) -> Result<Vec<Ipv4Addr>, BackendError> {
         read("the network addresses", self.lan_addresses).await
+    }
+
+    async fn list_proxy_connections(&self) -> Result<Vec<ProxyConnection>, BackendError> {
+        proxy_connections::list(&self.proxy_socket).await
+    }
+
+    async fn close_proxy_connections(&self, connections: &[ProxyConnection]) -> Result<(), BackendError> {
+        proxy_connections::close(&self.proxy_socket, connections).await
     }
 
     async fn find_devices(&self, pattern: &str) -> Result<Vec<Device>, BackendError> {

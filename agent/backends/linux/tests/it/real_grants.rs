@@ -28,8 +28,12 @@ impl Fixture {
         let directory = TempDir::new().unwrap();
         let folders = LinuxFolders::new(directory.path().join("data"), directory.path().join("mounts"));
         let sockets = (TcpListener::bind("127.0.0.1:0").unwrap(), UdpSocket::bind("127.0.0.1:0").unwrap());
-        let fixture =
-            Self { directory, folders, host: LinuxHost { lan_addresses: || Ok(Vec::new()) }, sockets };
+        let fixture = Self {
+            directory,
+            folders,
+            host: LinuxHost { lan_addresses: || Ok(Vec::new()), proxy_socket: Default::default() },
+            sockets,
+        };
         assert!(fixture.shell("mkdir data; mount --bind data data; umount data"), "cannot mount");
         fixture
     }

@@ -70,6 +70,10 @@ export const issues: Translation['issues'] = {
       title: () => 'Auf lokales Netzwerk beschränken',
       effect: () => 'Blockiert Verbindungen aus dem Internet, auch deine eigenen.',
     },
+    DeclareProxy: {
+      title: (address) => `${address} vertrauen`,
+      effect: () => 'Nur wenn du diesen Proxy selbst betreibst. Hearth glaubt dann den Client-IP-Adressen, die er meldet, und das Gerät selbst gilt nicht mehr als lokal.',
+    },
     AnswerEverybody: { title: () => 'Offen lassen', effect: () => 'Nichts ändert sich, und Hearth fragt nicht mehr.' },
     Retry: {
       title: () => 'Erneut versuchen',

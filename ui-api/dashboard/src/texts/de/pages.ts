@@ -100,6 +100,7 @@ export const pages: Translation['pages'] = {
       https: 'HTTPS',
       keys: 'Private Schlüssel',
       override: 'Overrides',
+      'undeclared-proxy': 'Nicht eingetragene Proxys',
       'member-setting': 'Einstellungen von Mitgliedern',
       ports: 'Ports',
       server: 'Hearth-Server',

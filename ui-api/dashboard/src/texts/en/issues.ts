@@ -71,6 +71,10 @@ export const issues = {
       title: () => 'Restrict to local network',
       effect: () => 'Blocks connections from the internet, including your own.',
     },
+    DeclareProxy: {
+      title: (address: string) => `Trust ${address}`,
+      effect: () => 'Only if you run this proxy. Hearth will believe the client IP addresses that it reports, and the device itself will no longer count as local.',
+    },
     AnswerEverybody: {
       title: () => 'Keep open',
       effect: () => 'Nothing changes, and this warning won’t appear again.',

@@ -140,6 +140,7 @@ export const pages = {
       https: 'HTTPS',
       keys: 'Private keys',
       override: 'Overrides',
+      'undeclared-proxy': 'Undeclared proxies',
       'member-setting': 'Member settings',
       ports: 'Ports',
       agent: 'Hearth agent',

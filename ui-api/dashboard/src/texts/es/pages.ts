@@ -99,6 +99,7 @@ export const pages: Translation['pages'] = {
       https: 'HTTPS',
       keys: 'Claves privadas',
       override: 'Anulaciones',
+      'undeclared-proxy': 'Proxies sin declarar',
       'member-setting': 'Ajustes de los miembros',
       ports: 'Puertos',
       server: 'Servidor de Hearth',

@@ -73,6 +73,10 @@ export const issues: Translation['issues'] = {
       title: () => 'Limiter au réseau local',
       effect: () => 'Bloque les connexions depuis Internet, y compris les vôtres.',
     },
+    DeclareProxy: {
+      title: (address) => `Faire confiance à ${address}`,
+      effect: () => 'Uniquement si vous gérez ce proxy. Hearth croira les adresses IP des clients qu’il indique, et l’appareil lui-même ne sera plus considéré comme local.',
+    },
     AnswerEverybody: {
       title: () => 'Laisser ouvert',
       effect: () => 'Rien ne change, et Hearth ne pose plus la question.',

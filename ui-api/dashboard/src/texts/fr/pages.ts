@@ -100,6 +100,7 @@ export const pages: Translation['pages'] = {
       https: 'HTTPS',
       keys: 'Clés privées',
       override: 'Dérogations',
+      'undeclared-proxy': 'Proxys non déclarés',
       'member-setting': 'Réglages des membres',
       ports: 'Ports',
       server: 'Serveur Hearth',

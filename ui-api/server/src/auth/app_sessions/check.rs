@@ -22,6 +22,7 @@ use super::{AppSessions, RETURN_PATH, domain_host, has_own_host, has_own_port, p
 use crate::apps::install::first_visit::admit_device;
 use crate::apps::shared_apps::can_open;
 use crate::auth::browser;
+use crate::auth::connections::Permit;
 use crate::auth::limits::Peer;
 use crate::auth::tokens::is_admin;
 use crate::certificates::dashboard_hosts;
@@ -82,9 +83,19 @@ fn decide(sessions: &AppSessions, route_uid: &str, headers: &HeaderMap) -> Optio
     let is_open =
         !access.needs_sign_in() || access.pending_setup().is_none() && is_public(&access.public_paths, uri);
     let mut callers = visit.cookies(SESSION).filter_map(|it| sessions.find_caller(it, &route, &visit.url));
-    match callers.find(|caller| can_open(&sessions.store, caller, &route, &access)) {
-        Some(caller) if !visit.is_from_other_page() => Some(visit.allow(&caller)),
-        _ if is_open => Some(StatusCode::NO_CONTENT.into_response()),
+    match callers.find(|(caller, _)| can_open(&sessions.store, caller, &route, &access)) {
+        Some((caller, permit)) if !visit.is_from_other_page() => {
+            sessions.connections.record(headers, permit);
+            Some(visit.allow(&caller))
+        }
+        _ if is_open => {
+            let mut public_paths = access.public_paths.clone();
+            public_paths.retain(|path| is_public(std::slice::from_ref(path), uri));
+            sessions
+                .connections
+                .record(headers, Permit::Anonymous { route: route_uid.to_owned(), public_paths });
+            Some(StatusCode::NO_CONTENT.into_response())
+        }
         _ if text(ACCEPT.as_str())?.contains("text/html") => visit.begin_sign_in(),
         _ => None,
     }

@@ -22,6 +22,7 @@ use super::{
     Form, SignInState, Uncached, Visitor, account, codes, internal, invalid, links, run_to_end,
     second_factor, setup, unavailable, uncached, ways_in,
 };
+use crate::auth::limits::has_internet_limits;
 use crate::auth::person::Person;
 use crate::auth::sessions::{self, Holder, SessionResponse};
 use crate::credentials::{generate_token, hash_token};
@@ -44,8 +45,11 @@ pub(super) fn resolve_claim(
     let record = person.as_ref().and_then(|person| records.people.get(person.uid()));
     let device = claim.device.as_deref().map(hash_token);
     let device = device.filter(|hash| record.is_some_and(|record| record.devices.contains(hash)));
-    let stranger =
-        Attempt::Stranger { peer: visitor.peer(), name, is_from_internet: visitor.is_from_internet() };
+    let stranger = Attempt::Stranger {
+        peer: visitor.peer(),
+        name,
+        is_from_internet: has_internet_limits(&visitor.extensions),
+    };
     Ok((person, device.map_or(stranger, Attempt::KnownDevice)))
 }
 

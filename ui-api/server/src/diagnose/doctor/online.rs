@@ -85,6 +85,7 @@ pub async fn check_server(parts: &ServerParts<'_>) -> Vec<Check> {
     checks.extend(objects::check_pauses(store));
     checks.extend(super::overrides::check_overrides(store));
     checks.extend(objects::check_reach(store));
+    checks.extend(super::proxies::check_proxies(store).await);
     checks.extend(parts.engine.into_iter().flat_map(objects::check_orphans));
     if let Some(machine) = parts.machine {
         checks.extend(super::joined::check_all(store, &machine.joined, parts.usage).await);

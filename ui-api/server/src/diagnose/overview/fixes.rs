@@ -412,6 +412,9 @@ impl Situation<'_> {
 
 /// The fixes for an issue that a check has found.
 pub(super) fn of_check(issue: &HealthIssueStatus, objects: &Objects, caller: &Caller) -> Vec<Fix> {
+    if issue.check == crate::diagnose::doctor::proxies::UNDECLARED_PROXY {
+        return declare_proxy(issue, objects, caller).into_iter().collect();
+    }
     if issue.check != crate::diagnose::doctor::updates::SECURITY_UNDECIDED {
         return of_missed_windows(issue, objects, caller);
     }
@@ -432,6 +435,17 @@ pub(super) fn of_check(issue: &HealthIssueStatus, objects: &Objects, caller: &Ca
         decide("InstallManually", "Install manually", false),
     ];
     fixes.into_iter().flatten().collect()
+}
+
+fn declare_proxy(issue: &HealthIssueStatus, objects: &Objects, caller: &Caller) -> Option<Fix> {
+    let proxy = issue.title.find_param("TitleProxyUndeclared", "proxy")?.to_owned();
+    let reference = ObjectRef::cluster("HomeNetwork", hearth_kinds::home_network::NAME);
+    let home = objects.find(&reference)?.spec_of::<hearth_kinds::HomeNetwork>()?;
+    let proxies = Vec::from_iter(home.trusted_proxies.iter().chain([&proxy]));
+    let body = json!({ "spec": { "trustedProxies": proxies } });
+    let action = merge_patch(&allowed(caller, "patch", &reference, "")?, body, None);
+    let fix = Fix::new("DeclareProxy", &format!("Trust {proxy}"), action);
+    (!home.has_proxy_in(&proxy)).then(|| Fix { params: params([("name", proxy.clone())]), ..fix })
 }
 
 /// For an update that keeps missing its window: install it now, or move the window.

@@ -1,5 +1,6 @@
 //! Refuses visitors who are not at home, except for what is on the internet, and records those whom the proxy has refused.
 
+use std::collections::BTreeMap;
 use std::net::IpAddr;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
@@ -9,7 +10,7 @@ use axum::http::StatusCode;
 use axum::http::header::{CONNECTION, HOST, HeaderValue};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
-use hearth_backends::proxy::{CHECK_PATH, RELAY_HEADER};
+use hearth_backends::proxy::{CHECK_PATH, FORWARDED_PATH, RELAY_HEADER};
 use hearth_controllers::network::home::{is_hosted, key, load};
 use hearth_controllers::network::public_names::{PublicNames, Served};
 use hearth_engine::Store;
@@ -17,14 +18,17 @@ use hearth_engine::store::{EventKind, NewEvent};
 use hearth_kinds::home_network::{Reach, VISITOR_REFUSED, is_private};
 use hearth_kinds::{HomeNetwork, HomeNetworkSpec};
 use hearth_meta::oidc::ISSUER_PATH;
-use hearth_meta::text;
+use hearth_meta::{Text, text};
 use hearth_wire::ApiError;
 
 use super::sign_in_pages::{self, SignInOnly};
 use crate::auth::browser::PlainHttp;
-use crate::auth::limits::{FromInternet, Hosted, Peer};
+use crate::auth::connections::Connections;
+use crate::auth::limits::{FromInternet, Hosted, Peer, ReportedOutsider};
 use crate::http::files::links;
 use crate::http::listen::Proxied;
+
+mod forwarded;
 
 /// Scanners try every public address all day, and must not fill the events or keep the disk awake.
 const EVENT_INTERVAL: Duration = Duration::from_secs(10 * 60);
@@ -36,16 +40,18 @@ const FOR_APPS: [&str; 5] = ["/.well-known/openid-configuration", "/keys", "/tok
 #[derive(Clone, Copy)]
 pub(in crate::http) struct UndecidedOutsider;
 
-/// Clones share the time of the last event.
+/// Clones share the times of the last events.
 #[derive(Clone)]
 pub(in crate::http) struct Outsiders {
     store: Store,
+    connections: Arc<Connections>,
     last_event: Arc<Mutex<Option<Duration>>>,
+    reported_proxies: Arc<Mutex<BTreeMap<IpAddr, Duration>>>,
 }
 
 impl Outsiders {
-    pub(in crate::http) fn new(store: Store) -> Self {
-        Self { store, last_event: Arc::default() }
+    pub(in crate::http) fn new(store: Store, connections: Arc<Connections>) -> Self {
+        Self { store, connections, last_event: Arc::default(), reported_proxies: Arc::default() }
     }
 
     fn find_outsider(&self, request: &Request) -> Option<IpAddr> {
@@ -82,17 +88,24 @@ impl Outsiders {
     }
 
     async fn record(&self, visitor: IpAddr) {
-        let Some(home) = self.store.get(&key()).filter(|_| self.is_event_due()) else { return };
+        if self.is_event_due() {
+            let message = text!(
+                OutsiderRefused,
+                "Blocked a visitor from {visitor}, which is outside the local network. To allow a network, add it to \
+                 spec.networks in homenetwork/home"
+            );
+            self.record_event(VISITOR_REFUSED, message).await;
+        }
+    }
+
+    async fn record_event(&self, reason: &str, message: Text) {
+        let Some(home) = self.store.get(&key()) else { return };
         let event = NewEvent {
             about: home.key().reference(),
             uid: home.uid().to_owned(),
             kind: EventKind::Warning,
-            reason: VISITOR_REFUSED.to_owned(),
-            message: text!(
-                OutsiderRefused,
-                "Blocked a visitor from {visitor}, which is outside the local network. To allow a network, add it to \
-                 spec.networks in homenetwork/home"
-            ),
+            reason: reason.to_owned(),
+            message,
             reporter: "server".to_owned(),
         };
         self.store.record_event(event).await;
@@ -138,23 +151,40 @@ pub(in crate::http) async fn refuse(
         request.extensions_mut().insert(FromInternet);
         return next.run(request).await;
     }
-    let Some(visitor) = outsiders.find_outsider(&request) else { return next.run(request).await };
-    let (home, public) = (load(&outsiders.store).spec, PublicNames::load(&outsiders.store));
     let is_proxied = request.extensions().get::<Proxied>().is_some();
+    if is_proxied && request.uri().path() == FORWARDED_PATH {
+        return outsiders.admit_forwarded(request).await.into_response();
+    }
     // A relay chooses the address, and `reach` is not about its visitors.
     let is_direct = !is_relayed(&request);
-    if is_direct && is_proxied && public.router_address == Some(visitor) {
+    let is_router = |address: &IpAddr| {
+        is_direct && is_proxied && PublicNames::load(&outsiders.store).router_address == Some(*address)
+    };
+    let by_address = outsiders.find_outsider(&request).filter(|address| !is_router(address));
+    let Some(visitor) = by_address.or_else(|| outsiders.find_reported_outsider(&request)) else {
         return next.run(request).await;
+    };
+    let (home, public) = (load(&outsiders.store).spec, PublicNames::load(&outsiders.store));
+    if by_address.is_none() {
+        request.extensions_mut().insert(ReportedOutsider);
+        // Hearth's proxy reports others at `FORWARDED_PATH`.
+        let peer = request.extensions().get::<Peer>().copied().filter(|_| !is_proxied);
+        if let Some(Peer::Network(proxy)) = peer {
+            outsiders.report_proxy(proxy.to_canonical()).await;
+        }
     }
     if is_direct && home.reach == Reach::Undecided {
-        request.extensions_mut().insert(UndecidedOutsider);
+        if by_address.is_some() {
+            request.extensions_mut().insert(UndecidedOutsider);
+        }
         return next.run(request).await;
     }
     let served = find_served(&public, &request).filter(|_| is_proxied);
     if served == Some(Served::SignInPages) {
         request.extensions_mut().insert(SignInOnly);
     }
-    let is_admitted = home.reach == Reach::Everybody || is_call_of_issuer(&home, visitor, &request);
+    let is_admitted =
+        home.reach == Reach::Everybody || by_address.is_some() && is_call_of_issuer(&home, visitor, &request);
     if served.is_some() || is_direct && is_admitted {
         request.extensions_mut().insert(FromInternet);
         return next.run(request).await;

@@ -20,7 +20,9 @@ use super::connection_close::has_body;
 use super::outsiders::UndecidedOutsider;
 use crate::auth::authentication::{Authenticator, Credentials, OPEN};
 use crate::auth::body::limited_body;
-use crate::auth::limits::{ANONYMOUS_BODY_TIMEOUT, BODY_TIMEOUT, FromInternet, Slot, too_many_requests};
+use crate::auth::limits::{
+    ANONYMOUS_BODY_TIMEOUT, BODY_TIMEOUT, Slot, has_internet_limits, too_many_requests,
+};
 use crate::http::files::links;
 
 /// Middleware that applies the limits, and adds the `KnownCaller` to requests with valid credentials.
@@ -55,8 +57,7 @@ pub(in crate::http) async fn enforce(
         return next.run(request).await;
     }
     let extensions = request.extensions();
-    let is_from_internet =
-        extensions.get::<FromInternet>().is_some() || extensions.get::<UndecidedOutsider>().is_some();
+    let is_from_internet = has_internet_limits(extensions) || extensions.get::<UndecidedOutsider>().is_some();
     let slots = match limits.begin_anonymous_request(credentials.peer(), is_from_internet, has_body) {
         Ok(slots) => Arc::new(slots),
         Err(wait) => {

@@ -13,6 +13,7 @@ use hearth_backends::proxy::{
 use super::{Fixture, fixture, free_port};
 
 mod devices;
+mod forwarded;
 mod machines;
 mod relay_link;
 mod trusted;

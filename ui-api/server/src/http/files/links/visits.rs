@@ -28,7 +28,7 @@ use serde_json::json;
 use subtle::ConstantTimeEq;
 
 use super::{SECRET_BYTES, ShareLinks, VISITS};
-use crate::auth::limits::{FromInternet, Peer, rate_limited};
+use crate::auth::limits::{Peer, has_internet_limits, rate_limited};
 use crate::auth::person::{USER_UID, display_name};
 use crate::auth::sign_in::{Uncached, uncached};
 use crate::auth::{browser, roles};
@@ -209,7 +209,7 @@ pub(super) async fn begin(
     let person = check(store, &visit.link)?;
     if let Some(stored) = &spec.password_hash {
         // Guesses from the internet keep nobody at home out.
-        let key = format!("{uid} {}", head.extensions.get::<FromInternet>().is_some());
+        let key = format!("{uid} {}", has_internet_limits(&head.extensions));
         links.passwords.check(key, password.as_deref(), stored).await?;
     }
     let hide = |error: ApiError| conceal(error.status_code());
