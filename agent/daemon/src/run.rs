@@ -124,6 +124,10 @@ fn start_storage_upkeep(agent: &Agent) {
         .with_state_in(&config.agent_dir())
         .hiding_bins_from(agent.backends.containers.clone())
         .start();
+    // After a failed upgrade, the earlier version would never end a block.
+    let data_dir = config.data_dir.clone();
+    hearth_linux::people::shares::PasswordGuard::new(hearth_linux::network::smb_filter::write)
+        .start(move || !crate::upgrade::is_on_trial(&data_dir).unwrap_or(false));
 }
 
 /// An agent that has lost one of its parts exits, so that it is restarted.

@@ -1,6 +1,7 @@
 //! Folders that other devices open over the network (SMB). No method touches a file in them.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::net::IpAddr;
 
 use hearth_backend_macros::backend;
 use serde::{Deserialize, Serialize};
@@ -26,6 +27,27 @@ pub trait Shares: Send + Sync {
     /// Who is connected to any share of the machine.
     #[read(ListConnections, remote = ShareConnections)]
     async fn list_connections(&self) -> Result<Vec<Connection>, BackendError>;
+
+    /// The addresses that the machine has blocked in the last day after repeated wrong passwords, latest first.
+    /// Returns [`BackendError::Failed`] if it cannot block them.
+    #[read(ListSmbBlocks, remote = SmbBlocks)]
+    async fn list_blocks(&self) -> Result<Vec<SmbBlock>, BackendError>;
+
+    /// Ends and forgets the block of an address. Only a few running blocks can be ended in a row, so that a compromised
+    /// server cannot use this to guess passwords.
+    #[write(UnblockSmbAddress, remote = UnblockSmbAddress)]
+    async fn unblock(&self, address: IpAddr) -> Result<(), BackendError>;
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SmbBlock {
+    pub address: IpAddr,
+    /// Some of the accounts whose passwords were wrong.
+    pub accounts: BTreeSet<String>,
+    /// How often the address was blocked.
+    pub times: u32,
+    /// Zero if the block has ended.
+    pub remaining_seconds: u64,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -222,13 +222,15 @@ pub(crate) fn finish_deletions(config: &Config) {
     });
 }
 
-/// Empties recycle bins in the background, unless the agent does.
+/// Empties recycle bins and limits SMB password guessing in the background, unless the agent does.
 pub(crate) fn start_share_upkeep(config: &Config, containers: Arc<dyn hearth_backends::Containers>) {
     if !config.fake && config.agent.is_none() {
         hearth_linux::people::shares::Upkeep::new(folder_mounts(config))
             .with_state_in(&config.data_dir)
             .hiding_bins_from(containers)
             .start();
+        hearth_linux::people::shares::PasswordGuard::new(hearth_linux::network::smb_filter::write)
+            .start(|| true);
     }
 }
 

@@ -1,11 +1,12 @@
 //! [`Shares`] of the fake machine.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::net::IpAddr;
 
 use async_trait::async_trait;
 use hearth_backends::folders::{FileSystem, SHARE_MOUNT_PREFIX};
 use hearth_backends::shares::{
-    ChangedSetting, Connection, ObservedShare, ObservedShares, SambaState, ShareConfig,
+    ChangedSetting, Connection, ObservedShare, ObservedShares, SambaState, ShareConfig, SmbBlock,
 };
 use hearth_backends::{BackendError, Op, Shares};
 use serde::{Deserialize, Serialize};
@@ -21,6 +22,8 @@ pub(crate) struct Samba {
     sections: BTreeMap<String, Section>,
     foreign: BTreeSet<String>,
     has_outdated_guest_rules: bool,
+    #[serde(skip_serializing_if = "Vec::is_empty")]
+    blocks: Vec<SmbBlock>,
 }
 
 #[derive(Clone, Default, Serialize, Deserialize)]
@@ -137,6 +140,15 @@ impl Shares for Machine {
         });
         Ok(connections.collect())
     }
+
+    async fn list_blocks(&self) -> Result<Vec<SmbBlock>, BackendError> {
+        Ok(self.read_state(|state| state.samba.blocks.clone()))
+    }
+
+    async fn unblock(&self, address: IpAddr) -> Result<(), BackendError> {
+        self.update(|state| state.samba.blocks.retain(|block| block.address != address));
+        Ok(())
+    }
 }
 
 /// What people do with Samba.
@@ -156,6 +168,13 @@ impl Machine {
             section.connected.insert(user.to_owned(), state.now.wall.0.to_string());
             Some(section.write.contains(user))
         })
+    }
+
+    /// Enters wrong passwords for a user until the address is blocked.
+    pub fn guess_smb_password(&self, address: IpAddr, user: &str) {
+        let block =
+            SmbBlock { address, accounts: [user.to_owned()].into(), times: 1, remaining_seconds: 600 };
+        self.update(|state| state.samba.blocks.insert(0, block));
     }
 
     pub fn set_samba(&self, samba: SambaState) {

@@ -7,6 +7,7 @@ pub(crate) mod perimeter;
 pub(crate) mod pinholes;
 pub mod handover;
 pub mod relay_host;
+pub mod smb_filter;
 pub mod tunnel;
 mod interface_filter;
 pub(crate) mod relay_link;

@@ -3,11 +3,12 @@
 //! A failed upgrade puts the stores back, but not Samba's settings. The earlier version would find shares that it did not
 //! write, perhaps on paths that it does not mount.
 
+use std::net::IpAddr;
 use std::path::PathBuf;
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use hearth_backends::shares::{Connection, ObservedShares, ShareConfig};
+use hearth_backends::shares::{Connection, ObservedShares, ShareConfig, SmbBlock};
 use hearth_backends::{BackendError, Shares};
 
 use crate::upgrade;
@@ -40,5 +41,13 @@ impl Shares for GuardedShares {
 
     async fn list_connections(&self) -> Result<Vec<Connection>, BackendError> {
         self.inner.list_connections().await
+    }
+
+    async fn list_blocks(&self) -> Result<Vec<SmbBlock>, BackendError> {
+        self.inner.list_blocks().await
+    }
+
+    async fn unblock(&self, address: IpAddr) -> Result<(), BackendError> {
+        self.inner.unblock(address).await
     }
 }

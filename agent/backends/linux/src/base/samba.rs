@@ -1,5 +1,7 @@
 //! Runs Samba's programs, and lists and closes the connections to shares.
 
+use std::net::{IpAddr, SocketAddr};
+
 use hearth_backends::BackendError;
 use hearth_backends::shares::Connection;
 use rustix::io::Errno;
@@ -8,11 +10,37 @@ use serde_json::Value;
 
 use crate::base::program;
 
+/// The user ID of guests. An unfinished sign-in has -1.
+const NOBODY: i64 = 65534;
+
 /// Every connection, with the process that serves its device.
 pub(crate) fn list() -> Result<Vec<(Pid, Connection)>, BackendError> {
     let status = run(&["smbstatus", "--json"])?;
     parse(&status)
         .ok_or_else(|| BackendError::Unavailable("cannot parse the output of `smbstatus --json`".into()))
+}
+
+/// The client's end of each connection on which a user is signed in. Guests are left out.
+pub(crate) fn list_signed_in() -> Option<Vec<SocketAddr>> {
+    let status = run(&["smbstatus", "--json", "--processes"]).ok()?;
+    let status: Value = serde_json::from_str(&status[status.find('{')?..]).ok()?;
+    let is_user = |session: &&Value| session["uid"].as_i64().is_some_and(|uid| (0..NOBODY).contains(&uid));
+    let sessions = status["sessions"].as_object()?.values().filter(is_user);
+    let mut addresses = Vec::new();
+    for session in sessions {
+        // Windows opens several connections for one session. Samba 4.17 lists only the first.
+        let channels = session["channels"].as_object().into_iter().flat_map(|channels| channels.values());
+        let all = channels.map(|channel| &channel["remote_address"]).chain([&session["hostname"]]);
+        addresses.extend(all.filter_map(|address| parse_address(address.as_str()?)));
+    }
+    Some(addresses)
+}
+
+/// Reads an address such as `ipv4:192.168.1.23:50122` or `ipv6:fe80::1%eth0:50122`.
+pub(crate) fn parse_address(text: &str) -> Option<SocketAddr> {
+    let (address, port) = text.split_once(':')?.1.rsplit_once(':')?;
+    let address: IpAddr = address.split('%').next()?.parse().ok()?;
+    Some(SocketAddr::new(address.to_canonical(), port.parse().ok()?))
 }
 
 /// Ends the processes, since Samba can close a share only for everybody. Devices reconnect to what they may still use.

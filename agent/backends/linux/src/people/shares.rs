@@ -3,12 +3,14 @@
 //! `section` has the settings of a share, and `config_file` makes Samba load them.
 //! `extensions` has the settings for Apple's devices and the recycle bin, and [`Upkeep`] does what they need besides.
 //! `size_limit` has the limit of Time Machine, and `discovery` makes Windows list the server.
+//! [`PasswordGuard`] blocks the addresses that guess passwords.
 
+use std::net::IpAddr;
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
 use async_trait::async_trait;
-use hearth_backends::shares::{Connection, ObservedShares, SambaState, ShareConfig};
+use hearth_backends::shares::{Connection, ObservedShares, SambaState, ShareConfig, SmbBlock};
 use hearth_backends::{BackendError, Shares};
 
 use crate::base::blocking::run_blocking;
@@ -22,12 +24,14 @@ mod discovery;
 mod extensions;
 mod names;
 mod hidden_bins;
+mod password_guard;
 mod recycle_bin;
 mod section;
 mod size_limit;
 mod upkeep;
 
 pub use hidden_bins::HiddenBins;
+pub use password_guard::PasswordGuard;
 use section::Sections;
 pub use upkeep::Upkeep;
 
@@ -91,6 +95,14 @@ impl Shares for Samba {
             false => Ok(Vec::new()),
         })
         .await
+    }
+
+    async fn list_blocks(&self) -> Result<Vec<SmbBlock>, BackendError> {
+        run_blocking(password_guard::list_blocks).await
+    }
+
+    async fn unblock(&self, address: IpAddr) -> Result<(), BackendError> {
+        run_blocking(move || password_guard::unblock(address)).await
     }
 }
 

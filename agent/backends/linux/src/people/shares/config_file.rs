@@ -1,4 +1,4 @@
-//! The file that makes Samba load Hearth's shares. Its `include` is the only change to smb.conf.
+//! The file that makes Samba load Hearth's shares. Hearth changes smb.conf only by adding an `include`.
 
 use std::collections::BTreeSet;
 use std::fs::{self, File};
@@ -10,7 +10,7 @@ use hearth_backends::BackendError;
 
 use super::section::Settings;
 
-const MAIN_FILE: &str = "/etc/samba/smb.conf";
+pub(super) const MAIN_FILE: &str = "/etc/samba/smb.conf";
 const OWN_FILE: &str = "/etc/samba/hearth.conf";
 const PLACEHOLDER: &str = "hearth:placeholder";
 const NO_GUESTS: &str = "map to guest = never\n";
@@ -39,15 +39,25 @@ fn contains(part: &str) -> Result<bool, BackendError> {
 
 pub(super) fn ensure(shares: &BTreeSet<&str>, has_guests: bool) -> Result<(), BackendError> {
     save(Path::new(OWN_FILE), render(shares, has_guests).as_bytes())?;
-    let unreadable = |error| BackendError::Unavailable(format!("cannot read {MAIN_FILE}: {error}"));
-    let path = fs::canonicalize(MAIN_FILE).map_err(unreadable)?;
-    let mut content = fs::read(&path).map_err(unreadable)?;
     let include = format!("include = {OWN_FILE}");
-    if String::from_utf8_lossy(&content).lines().any(|line| line.trim() == include) {
+    if String::from_utf8_lossy(&load_main_file()?).lines().any(|line| line.trim() == include) {
         return Ok(());
     }
-    content.extend(format!("\n# Loads the shares of Hearth.\n[global]\n   {include}\n").bytes());
-    save(&path, &content)
+    append_include(OWN_FILE, "Loads the shares of Hearth.")
+}
+
+pub(super) fn append_include(file: &str, comment: &str) -> Result<(), BackendError> {
+    let mut content = load_main_file()?;
+    content.extend(format!("\n# {comment}\n[global]\n   include = {file}\n").bytes());
+    save(&fs::canonicalize(MAIN_FILE).map_err(main_file_unreadable)?, &content)
+}
+
+fn load_main_file() -> Result<Vec<u8>, BackendError> {
+    fs::read(MAIN_FILE).map_err(main_file_unreadable)
+}
+
+fn main_file_unreadable(error: io::Error) -> BackendError {
+    BackendError::Unavailable(format!("cannot read {MAIN_FILE}: {error}"))
 }
 
 fn render(shares: &BTreeSet<&str>, has_guests: bool) -> String {
