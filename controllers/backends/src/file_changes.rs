@@ -53,6 +53,11 @@ pub trait FileChanges: Send + Sync {
     #[write(CopySharedFile, remote = CopySharedFile)]
     async fn copy(&self, from: &FileRef, to: &FileRef) -> Result<u64, BackendError>;
 
+    /// Returns the identity of a shared file or directory, and stores one on it if it has none. `None` if it is absent.
+    /// The identity lasts through renames, moves, restores and edits in place. No copy has it.
+    #[write(MarkSharedItem, remote = MarkSharedItem)]
+    async fn mark_item(&self, at: &FileRef) -> Result<Option<String>, BackendError>;
+
     /// Deletes for good, with all that is in it.
     #[write(RemoveSharedFile, remote = RemoveSharedFile)]
     async fn remove(&self, at: &FileRef) -> Result<(), BackendError>;

@@ -13,12 +13,14 @@ use crate::layer::Observation;
 use crate::volumes::DataDir;
 
 mod arrivals;
+mod items;
 mod listing;
 mod path;
 mod pictures;
 pub mod recycling;
 
 pub use arrivals::{LatestArrival, is_photo_or_video};
+pub use items::{ItemLocation, ItemSearch};
 pub use listing::{Listing, Order, Page};
 pub use path::{FilePath, MAX_NAME_BYTES, TRASH, UPLOADS};
 pub use pictures::{MAX_PHOTO_BYTES, PICTURE_PROGRAMS, PictureRequest, Program, Rendition, not_decoded};
@@ -68,6 +70,16 @@ pub trait Files: Send + Sync {
     #[read(IdentifySharedFile, remote = IdentifySharedFile)]
     async fn identify(&self, at: &FileRef) -> Result<Option<FileId>, BackendError>;
 
+    /// Finds the shared file or directory that was last seen at this path, by the identity that
+    /// [`FileChanges::mark_item`](crate::FileChanges::mark_item) returned. An item in the recycle bin is missing.
+    #[read(LocateSharedItem, remote = LocateSharedItem)]
+    async fn locate_item(
+        &self,
+        at: &FileRef,
+        identity: &str,
+        search: ItemSearch,
+    ) -> Result<ItemLocation, BackendError>;
+
     /// An upright JPEG file, which a program makes in a sandbox. Returns [`BackendError::Rejected`] if the file is the
     /// cause of a failure, and [`BackendError::Conflict`] if it has another version.
     #[read(RenderPicture, by_hand)]
@@ -94,6 +106,9 @@ pub enum FileTop {
         /// The shared directory in the folder, or empty for all of it.
         subfolder: String,
     },
+    /// A shared directory as a share link sees it. `item_path` and all below it are absent, unless the entry that is opened
+    /// there has the identity.
+    Linked { linked_folder: FolderRef, subfolder: String, item_path: FilePath, identity: String },
     /// It has no recycle bin. Its [`UPLOADS`] are stored outside the data directory, where the app cannot see them.
     App {
         data_dir: DataDir,
@@ -114,7 +129,8 @@ impl FileRef {
     /// For a file of an app.
     pub fn shared(&self) -> Result<(&FolderRef, &str), BackendError> {
         match &self.top {
-            FileTop::Shared { folder, subfolder } => Ok((folder, subfolder)),
+            FileTop::Shared { folder, subfolder }
+            | FileTop::Linked { linked_folder: folder, subfolder, .. } => Ok((folder, subfolder)),
             FileTop::App { .. } => {
                 Err(BackendError::Rejected("this is not supported for an app's files".into()))
             }
@@ -128,7 +144,9 @@ impl FileRef {
     pub fn of_app(&self) -> Result<(&DataDir, &str), BackendError> {
         match &self.top {
             FileTop::App { data_dir, marker } => Ok((data_dir, marker)),
-            FileTop::Shared { .. } => Err(BackendError::Rejected("this works only in an app's data".into())),
+            FileTop::Shared { .. } | FileTop::Linked { .. } => {
+                Err(BackendError::Rejected("this works only in an app's data".into()))
+            }
         }
     }
 }

@@ -10,10 +10,10 @@ use async_trait::async_trait;
 use hearth_backends::file_systems::Space;
 use hearth_backends::files::recycling::Purge;
 use hearth_backends::files::{
-    BLOCK_BYTES, Block, DISK_FULL, FileId, FileInfo, FilePath, FileRef, FileTop, LatestArrival, Listing,
-    MAX_FOUND, Page, PictureRequest, SearchResult, TRASH, changed_meanwhile, check_app_entry, check_app_move,
-    check_app_replacement, check_upload, data_not_available, into_itself, is_photo_or_video, matcher,
-    name_taken, not_available, not_decoded, not_found,
+    BLOCK_BYTES, Block, DISK_FULL, FileId, FileInfo, FilePath, FileRef, ItemLocation, ItemSearch,
+    LatestArrival, Listing, MAX_FOUND, Page, PictureRequest, SearchResult, TRASH, changed_meanwhile,
+    check_app_entry, check_app_move, check_app_replacement, check_upload, data_not_available, into_itself,
+    is_photo_or_video, matcher, name_taken, not_available, not_decoded, not_found,
 };
 use hearth_backends::text_files::{Content, TextReplacement, TextVersions, check_size};
 use hearth_backends::volumes::DataDirState;
@@ -26,6 +26,7 @@ use crate::state::fingerprint;
 use crate::volumes::{Disk, Node, check_data_dir, host_path};
 
 mod app_data;
+mod items;
 mod pictures;
 mod recycling;
 
@@ -60,6 +61,9 @@ impl SharedFolders {
         let (folder, subfolder) = at.shared()?;
         let top = self.path_of(folder, subfolder);
         let is_mounted = self.mounts.contains_key(&folder.mount_name(subfolder)) && self.is_reachable(&top);
+        if is_mounted && self.is_replaced(at, &top) {
+            return Err(not_found(&at.path));
+        }
         let path = || [top.as_str()].into_iter().chain(at.path.names()).collect::<Vec<_>>().join("/");
         is_mounted.then(path).ok_or_else(not_available)
     }
@@ -131,7 +135,9 @@ impl SharedFolders {
     }
 
     fn rename(&mut self, from: &FileRef, to: &FileRef) -> Result<(), BackendError> {
-        self.duplicate(from, to).and_then(|()| self.delete(from))
+        self.duplicate(from, to)?;
+        self.pass_on_marks(&self.locate(from)?, &self.locate(to)?);
+        self.delete(from)
     }
 
     fn delete(&mut self, at: &FileRef) -> Result<(), BackendError> {
@@ -140,6 +146,7 @@ impl SharedFolders {
         self.directories.retain(|path| rest(path, &top).is_none());
         self.files.retain(|path, _| rest(path, &top).is_none());
         self.modified.retain(|path, _| rest(path, &top).is_none());
+        self.marks.retain(|path, _| rest(path, &top).is_none());
         self.uploaded.retain(|path, _| rest(path, &top).is_none());
         Ok(())
     }
@@ -211,7 +218,7 @@ impl Machine {
     ) -> Result<T, BackendError> {
         self.check_reachable(Backend::Disk)?;
         self.read_state(|state| {
-            if matches!(at.top, FileTop::Shared { .. }) {
+            if at.shared().is_ok() {
                 return read(&state.disk.shared, &state.disk.shared.locate(at)?);
             }
             let view = state.disk.view_of_data(at)?;
@@ -298,6 +305,16 @@ impl Files for Machine {
             let inode = BuildHasherDefault::<DefaultHasher>::default().hash_one(path);
             Ok(folders.describe(path, "").map(|_| FileId { device: 1, inode }))
         })
+    }
+
+    async fn locate_item(
+        &self,
+        at: &FileRef,
+        identity: &str,
+        search: ItemSearch,
+    ) -> Result<ItemLocation, BackendError> {
+        at.shared()?;
+        self.read_files(at, |folders, _| folders.locate_item(at, identity, search))
     }
 
     async fn render(&self, request: &PictureRequest) -> Result<Vec<u8>, BackendError> {
@@ -421,6 +438,11 @@ impl FileChanges for Machine {
     async fn copy(&self, from: &FileRef, to: &FileRef) -> Result<u64, BackendError> {
         from.shared().and(to.shared())?;
         self.change_files(from, |folders, _| folders.duplicate(from, to).map(|()| 0))
+    }
+
+    async fn mark_item(&self, at: &FileRef) -> Result<Option<String>, BackendError> {
+        at.shared()?;
+        self.change_files(at, |folders, now| folders.mark_item(at, now))
     }
 
     async fn remove(&self, at: &FileRef) -> Result<(), BackendError> {

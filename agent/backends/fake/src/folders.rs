@@ -25,6 +25,10 @@ pub(crate) struct SharedFolders {
     /// The times at which files were uploaded, by their paths.
     #[serde(skip_serializing_if = "BTreeMap::is_empty")]
     pub(crate) uploaded: BTreeMap<String, i64>,
+    /// The identities of the entries that have had a share link, by their paths.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) marks: BTreeMap<String, String>,
+    pub(crate) mark_count: u64,
     /// By the name of the folder's mount.
     pub(crate) placements: BTreeMap<String, Placement>,
     links: BTreeSet<String>,

@@ -26,6 +26,7 @@ impl SharedFolders {
     fn remove_tree(&mut self, path: &str) {
         self.files.retain(|file, _| !is_in(file, path));
         self.directories.retain(|directory| !is_in(directory, path));
+        self.marks.retain(|marked, _| !is_in(marked, path));
     }
 
     fn copy(&mut self, folder: &FolderRef, to: &Place) -> Result<(), BackendError> {
@@ -39,6 +40,7 @@ impl SharedFolders {
         }
         self.mark(folder, to, true);
         self.remove_tree(&path);
+        self.pass_on_marks(&from, &path);
         let moved = |old: &String| is_in(old, &from).then(|| old.replacen(&from, &path, 1));
         self.directories.extend(Vec::from_iter(self.directories.iter().filter_map(moved)));
         self.files.extend(Vec::from_iter(

@@ -41,6 +41,9 @@ pub(crate) struct SavedDir {
     pub(crate) files: BTreeMap<String, String>,
     has_database: bool,
     database_version: Option<u32>,
+    /// The identities of a Folder's entries, by their paths in it.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(crate) marks: BTreeMap<String, String>,
 }
 
 impl StoredSnapshot {
@@ -216,7 +219,7 @@ impl Disk {
     fn replace_next(&mut self, id: &SnapshotId) {
         let next = self.snapshots.get_mut(&id.uid).and_then(|stored| stored.replacements.pop_first());
         let Some((path, saved)) = next else { return };
-        let SavedDir { marker, owner: (uid, gid), mode, files, has_database, database_version } = saved;
+        let SavedDir { marker, owner: (uid, gid), mode, files, has_database, database_version, .. } = saved;
         let data_dir = data_dir(&id.instance, &path);
         self.set_node(&data_dir, Some(Node::Directory { marker, uid, gid, mode, id: String::new(), files }));
         let directory = self.directory_id(&host_path(&data_dir)).filter(|_| has_database).map(str::to_owned);
@@ -246,6 +249,7 @@ impl Disk {
                 files: self.files(data_dir),
                 has_database: self.databases.contains_key(&found.id),
                 database_version: self.databases.get(&found.id).copied().flatten(),
+                marks: BTreeMap::new(),
             })),
             _ => Err(BackendError::Conflict(format!("{:?} is not a data directory", data_dir.path))),
         }

@@ -86,7 +86,9 @@ pub fn set_exact_metadata(file: &File, node: &Node) -> io::Result<()> {
 
 /// Whether an attribute is a part of its file, and not of the machine that holds it, as an access control list is.
 pub fn is_portable(attribute: &[u8]) -> bool {
-    attribute.starts_with(b"user.") && !SAMBA_ATTRIBUTES.iter().any(|own| attribute.starts_with(own))
+    attribute.starts_with(b"user.")
+        && attribute != crate::mark::ATTRIBUTE
+        && !SAMBA_ATTRIBUTES.iter().any(|own| attribute.starts_with(own))
 }
 
 /// Sets the time and the portable attributes, and the owner and the mode if the file system has those.
@@ -99,6 +101,7 @@ pub fn set_portable_metadata(file: &File, node: &Node) -> io::Result<()> {
     for (name, value) in node.attributes.iter().filter(|(name, _)| is_portable(name)) {
         rustix::fs::fsetxattr(file, name.as_slice(), value, XattrFlags::empty())?;
     }
+    write::set_mark(file, node);
     unless_refused(rustix::fs::fchmod(file, Mode::from_raw_mode(node.mode)).map_err(io::Error::from))?;
     Ok(rustix::fs::futimens(file, &write::times(node))?)
 }

@@ -9,6 +9,7 @@
 //! | write a new tree | [`mod@write`] |
 //! | bring a copy up to date | [`pass`], with [`entry`] for each file |
 //! | copy a tree and read the copy back | [`verified`] |
+//! | recognize a file after a move or a restore | [`mark`] |
 //! | free the blocks of zeros in a file | [`holes`] |
 //! | delete a tree of any depth | [`deletion`] |
 //! | do any of that in the background, with progress | a [`job`], in one of the [`lanes`] |
@@ -20,6 +21,7 @@ pub mod deletion;
 pub mod job;
 pub mod lanes;
 pub mod live;
+pub mod mark;
 pub mod walk;
 pub mod holes;
 pub mod write;

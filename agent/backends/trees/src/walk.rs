@@ -231,6 +231,7 @@ pub fn open(parent: impl AsFd, name: &[u8], flags: OFlags) -> io::Result<File> {
     Ok(rustix::fs::openat(parent, name, flags, Mode::empty())?.into())
 }
 
+/// Of a [`mark`](crate::mark), it reports the ID without the seal, and only if the mark is valid.
 pub fn attributes(file: &File) -> io::Result<Vec<(Vec<u8>, Vec<u8>)>> {
     let mut buffer = Box::<[u8]>::new_uninit_slice(MAX_ATTRIBUTE_BYTES);
     let names = match rustix::fs::flistxattr(file, &mut *buffer) {
@@ -240,6 +241,10 @@ pub fn attributes(file: &File) -> io::Result<Vec<(Vec<u8>, Vec<u8>)>> {
     let read = |name: &[u8]| match rustix::fs::fgetxattr(file, name, &mut *buffer) {
         // It was removed meanwhile. From any other call, this error means a bad sector.
         Err(Errno::NODATA) => None,
+        Ok(_) if name == crate::mark::ATTRIBUTE => {
+            let mark = crate::mark::find(file.as_fd()).map_err(io::Error::from).transpose()?;
+            Some(mark.map(|mark| (name.to_vec(), mark.id.into_bytes())))
+        }
         value => Some(value.map(|value| (name.to_vec(), value.0.to_vec())).map_err(io::Error::from)),
     };
     // NFS shows the permissions of its server in this way. No other file system takes them.

@@ -152,11 +152,18 @@ pub fn create_file(parent: BorrowedFd<'_>, name: &[u8]) -> io::Result<File> {
 pub fn set_metadata(file: &File, node: &Node) -> io::Result<()> {
     // First, since it clears capabilities and the setuid bit.
     std::os::unix::fs::fchown(file, Some(node.owner.0), Some(node.owner.1))?;
-    for (name, value) in &node.attributes {
+    for (name, value) in node.attributes.iter().filter(|(name, _)| name != crate::mark::ATTRIBUTE) {
         rustix::fs::fsetxattr(file, name.as_slice(), value, XattrFlags::empty())?;
     }
+    set_mark(file, node);
     rustix::fs::fchmod(file, Mode::from_raw_mode(node.mode))?;
     Ok(rustix::fs::futimens(file, &times(node))?)
+}
+
+pub(crate) fn set_mark(file: &File, node: &Node) {
+    if let Some((_, id)) = node.attributes.iter().find(|(name, _)| name == crate::mark::ATTRIBUTE) {
+        crate::mark::set_on_copy(file.as_fd(), id);
+    }
 }
 
 pub fn times(node: &Node) -> Timestamps {

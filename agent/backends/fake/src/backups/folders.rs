@@ -17,6 +17,8 @@ pub(super) fn save(state: &State, folder: &FolderRef) -> Directories {
     saved
         .files
         .extend(files.filter_map(|(path, text)| Some((path.strip_prefix(&top)?.into(), text.clone()))));
+    let marks = shared.marks.iter();
+    saved.marks.extend(marks.filter_map(|(path, id)| Some((path.strip_prefix(&top)?.into(), id.clone()))));
     Directories::from_iter((!saved.files.is_empty()).then_some((String::new(), saved)))
 }
 
@@ -27,13 +29,20 @@ pub(super) fn restore(
     keep_changed_as: Option<&str>,
 ) -> Result<Report, BackendError> {
     let saved = state.backups.open(&from.target)?.find(&from.snapshot)?.directories.get("").cloned();
-    let (mut files, mut report) = (saved.unwrap_or_default().files, Report::default());
+    let (SavedDir { mut files, marks, .. }, mut report) = (saved.unwrap_or_default(), Report::default());
     if let Selection::Paths(paths) = selection {
         files.retain(|name, _| paths.iter().any(|path| Path::new(name).starts_with(path)));
         let absent = paths.iter().filter(|path| !files.keys().any(|name| Path::new(name).starts_with(path)));
         report.unreadable = absent.map(|path| format!("{path}: not in this backup")).collect();
     }
     let (top, live) = (state.disk.shared.path_of(folder, ""), &mut state.disk.shared.files);
+    for (name, id) in marks {
+        let path = format!("{top}/{name}");
+        let is_restored = files.keys().any(|file| Path::new(file).starts_with(&name));
+        if is_restored && !live.keys().any(|file| Path::new(file).starts_with(&path)) {
+            state.disk.shared.marks.insert(path, id);
+        }
+    }
     for (path, text) in files.into_iter().map(|(name, text)| (format!("{top}/{name}"), text)) {
         if *selection == Selection::Missing && live.contains_key(&path) {
             continue;

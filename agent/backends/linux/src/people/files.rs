@@ -9,8 +9,8 @@ use async_trait::async_trait;
 use hearth_backends::file_systems::Space;
 use hearth_backends::files::recycling::Purge;
 use hearth_backends::files::{
-    Block, FileId, FileInfo, FilePath, FileRef, FileTop, LatestArrival, Listing, Page, PictureRequest,
-    SearchResult, not_available,
+    Block, FileId, FileInfo, FilePath, FileRef, ItemLocation, ItemSearch, LatestArrival, Listing, Page,
+    PictureRequest, SearchResult, not_available,
 };
 use hearth_backends::text_files::{TextReplacement, TextVersions};
 use hearth_backends::{BackendError, FileChanges, Files, TextFiles};
@@ -28,6 +28,7 @@ mod arrivals;
 mod change;
 mod copy;
 mod edit;
+mod items;
 mod moved_links;
 mod original;
 mod permissions;
@@ -115,7 +116,7 @@ impl LinuxFiles {
         at: &FileRef,
         work: impl FnOnce(&Top, &FilePath) -> Result<T, BackendError> + Send + 'static,
     ) -> Result<T, BackendError> {
-        if matches!(at.top, FileTop::Shared { .. }) {
+        if at.shared().is_ok() {
             return self.run(slots, at, work).await;
         }
         let at = at.clone();
@@ -219,6 +220,24 @@ impl Files for LinuxFiles {
         self.run_read(&self.calls, at, read::identify).await
     }
 
+    async fn locate_item(
+        &self,
+        at: &FileRef,
+        identity: &str,
+        search: ItemSearch,
+    ) -> Result<ItemLocation, BackendError> {
+        let locate = |search| {
+            let identity = identity.to_owned();
+            move |top: &Top, path: &FilePath| items::locate(top, path, &identity, search)
+        };
+        // An item that is at its path doesn't wait behind searches.
+        let location = self.run(&self.calls, at, locate(ItemSearch::Nowhere)).await?;
+        if search == ItemSearch::Nowhere || matches!(location, ItemLocation::Found { .. }) {
+            return Ok(location);
+        }
+        self.run(&self.searches, at, locate(search)).await
+    }
+
     async fn render(&self, request: &PictureRequest) -> Result<Vec<u8>, BackendError> {
         let owned = request.clone();
         self.run_read(&self.pictures, &request.file, move |top, _| pictures::render(top, &owned)).await
@@ -317,6 +336,10 @@ impl FileChanges for LinuxFiles {
             copy::copy(source, target, Purpose::Copy)
         })
         .await
+    }
+
+    async fn mark_item(&self, at: &FileRef) -> Result<Option<String>, BackendError> {
+        self.run(&self.calls, at, items::mark_item).await
     }
 
     async fn remove(&self, at: &FileRef) -> Result<(), BackendError> {

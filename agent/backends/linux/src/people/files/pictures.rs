@@ -15,7 +15,7 @@ use hearth_backends::files::{
 };
 
 use super::read::version;
-use super::top::{FileResultExt as _, Top, open_for_reading};
+use super::top::Top;
 use crate::base::program::{is_installed, new_command};
 use crate::base::sandbox::{MARK, Sandbox};
 use crate::base::transient::PICTURES;
@@ -56,7 +56,7 @@ pub(super) fn list_missing_packages() -> Vec<String> {
 
 pub(super) fn render(top: &Top, request: &PictureRequest) -> Result<Vec<u8>, BackendError> {
     let (path, name) = (&request.file.path, request.file.path.name());
-    let (file, stat) = open_for_reading(top.open_parent(path)?, name).about(name)?;
+    let (file, stat) = top.open_for_reading(path)?;
     if version(&stat) != request.version {
         return Err(changed_meanwhile(path));
     }

@@ -12,7 +12,7 @@ use hearth_backends::files::{
 };
 use rustix::fs::{Dir, FileType, Stat};
 
-use super::top::{FileResultExt as _, Top, id_of, open_for_reading, stat_entry};
+use super::top::{FileResultExt as _, Top, id_of, stat_entry};
 
 /// All names of a directory are in memory while they are sorted.
 const MAX_ENTRIES: usize = 250_000;
@@ -99,6 +99,10 @@ pub(super) fn search(top: &Top, start: &FilePath, text: &str) -> Result<SearchRe
 }
 
 pub(super) fn inspect(top: &Top, path: &FilePath) -> Result<Option<FileInfo>, BackendError> {
+    if top.is_item(path) {
+        let stat = top.find_entry(path)?.map(rustix::fs::fstat).transpose().about(path.name())?;
+        return Ok(stat.and_then(|stat| describe(path.name().to_owned(), &stat)));
+    }
     let Some(parent) = top.find_directory(&path.parent().unwrap_or_default())? else { return Ok(None) };
     find_entry(&parent, if path.name().is_empty() { "." } else { path.name() })
 }
@@ -111,7 +115,7 @@ pub(super) fn identify(top: &Top, path: &FilePath) -> Result<Option<FileId>, Bac
 
 pub(super) fn read(top: &Top, block: &Block) -> Result<Vec<u8>, BackendError> {
     let (path, name) = (&block.file.path, block.file.path.name());
-    let (file, stat) = open_for_reading(top.open_parent(path)?, name).about(name)?;
+    let (file, stat) = top.open_for_reading(path)?;
     if version(&stat) != block.version {
         return Err(changed_meanwhile(path));
     }

@@ -11,7 +11,7 @@ use hearth_backends::files::recycling::{
     BIN_FULL, bin_paths, is_long_name, is_wrapper, numbered_names, original_name,
 };
 use hearth_backends::files::{FilePath, TRASH, not_found};
-use hearth_trees::live;
+use hearth_trees::{live, mark};
 use rustix::fs::{AtFlags, FileType, Mode, Stat, Timespec, Timestamps, UTIME_NOW, UTIME_OMIT, XattrFlags};
 use rustix::io::{Errno, fcntl_dupfd_cloexec};
 
@@ -26,8 +26,8 @@ pub(crate) const CREATED_IN_BIN: &str = "user.hearth.recycled";
 /// Marks a deleted directory, which may have the owner and mode of a path directory by chance.
 pub(crate) const DELETED_WHOLE: &str = "user.hearth.deleted";
 
-pub(crate) fn has_mark(directory: impl AsFd, mark: &str) -> bool {
-    rustix::fs::fgetxattr(directory, mark, &mut [0_u8; 0][..]).is_ok()
+pub(crate) fn has_mark(directory: impl AsFd, name: &str) -> bool {
+    rustix::fs::fgetxattr(directory, name, &mut [0_u8; 0][..]).is_ok()
 }
 
 /// The owner and mode of a bin's top, which tell how its file system shows path directories.
@@ -196,6 +196,8 @@ impl Layout {
             if is_new {
                 let model = if kind == LevelKind::Deleted { &from } else { &level.into };
                 inherit(&into, &rustix::fs::fstat(model)?, FileType::Directory);
+                // The restore matters more than the directory's share links.
+                let _ = mark::pass_on(from.as_fd(), into.as_fd());
                 rustix::fs::fsync(&level.into)?;
             }
             return Ok((Level { from, into, kind }, new_name));

@@ -7,13 +7,16 @@ use std::path::Path;
 
 use hearth_backends::BackendError;
 use hearth_backends::file_systems::Space;
-use hearth_backends::files::{DISK_FULL, FileId, FilePath, FileRef, name_taken, not_available, not_found};
+use hearth_backends::files::{
+    DISK_FULL, FileId, FilePath, FileRef, FileTop, name_taken, not_available, not_found,
+};
 use hearth_backends::folders::SHARE_MOUNT_PREFIX;
 use hearth_trees::directory::Directory;
 use hearth_trees::live;
 use rustix::fs::{AtFlags, FileType, Mode, OFlags, Stat};
 use rustix::io::Errno;
 
+use super::items;
 use crate::base::hardware::table::MountTable;
 use crate::base::room::{self, space_of};
 use crate::base::transient::host_path;
@@ -25,6 +28,8 @@ pub(super) struct Top {
     pub(super) directory: Directory,
     /// Keeps a move to another disk from switching during the call.
     _lock: Option<Directory>,
+    /// The path and the identity of a share link's item.
+    item: Option<(FilePath, String)>,
 }
 
 impl Top {
@@ -43,20 +48,24 @@ impl Top {
         let directory = Directory::open_root(&path).map_err(|_| not_available())?.named(point);
         // A mount point on which nothing is mounted is an empty directory of the tmpfs above.
         let above = path.parent().and_then(|above| rustix::fs::stat(above).ok()).ok_or_else(not_available)?;
+        let item = match &at.top {
+            FileTop::Linked { item_path, identity, .. } => Some((item_path.clone(), identity.clone())),
+            _ => None,
+        };
         match directory.stat()?.st_dev == above.st_dev {
             true => Err(not_available()),
-            false => Ok(Self { directory, _lock: lock }),
+            false => Ok(Self { directory, _lock: lock, item }),
         }
     }
 
     pub(super) fn open_data(disk: &Disk, at: &FileRef) -> Result<Self, BackendError> {
         let (data_dir, marker) = at.of_app()?;
-        Ok(Self { directory: disk.open_with_marker(data_dir, marker)?, _lock: None })
+        Ok(Self { directory: disk.open_with_marker(data_dir, marker)?, _lock: None, item: None })
     }
 
     /// The same directory on another mount. It is valid only while the original `Top` is held.
     pub(super) fn reopened(directory: Directory) -> Self {
-        Self { directory, _lock: None }
+        Self { directory, _lock: None, item: None }
     }
 
     /// Fails if writing this much could cause a recycle bin to be purged.
@@ -83,8 +92,44 @@ impl Top {
 
     /// `None` if it is absent or no directory.
     pub(super) fn find_directory(&self, path: &FilePath) -> Result<Option<OwnedFd>, BackendError> {
-        let path_or_top = if path.as_str().is_empty() { "." } else { path.as_str() };
-        live::enter(self.directory.fd(), path_or_top).about(path.name())
+        let in_item = self.item.as_ref().and_then(|(item, _)| Some((item, path.below(item)?)));
+        let Some((item, rest)) = in_item else {
+            return live::enter(self.directory.fd(), or_itself(path.as_str())).about(path.name());
+        };
+        let Some(item) = self.find_entry(item)? else { return Ok(None) };
+        live::enter(item, or_itself(rest)).about(path.name())
+    }
+
+    /// Whether this is the path of a share link's item, which only [`Top::find_entry`] may open.
+    pub(super) fn is_item(&self, path: &FilePath) -> bool {
+        self.item.as_ref().is_some_and(|(item, _)| item == path)
+    }
+
+    /// Opens a file or a directory. The identity of a share link's item is checked on what was opened, so that nothing can
+    /// take the item's place between the check and its use.
+    pub(super) fn find_entry(&self, path: &FilePath) -> Result<Option<OwnedFd>, BackendError> {
+        let name = or_itself(path.name());
+        let entry = match path.parent().map(|parent| self.find_directory(&parent)).transpose()? {
+            Some(Some(parent)) => items::open_entry(parent.as_fd(), name),
+            Some(None) => Ok(None),
+            None => items::open_entry(self.directory.fd(), name),
+        };
+        match (entry.about(name)?, &self.item) {
+            (Some(entry), Some((item, identity))) if item == path => {
+                Ok(items::confirm(entry.as_fd(), identity).about(name)?.map(|_| entry))
+            }
+            (entry, _) => Ok(entry),
+        }
+    }
+
+    pub(super) fn open_for_reading(&self, path: &FilePath) -> Result<(File, Stat), BackendError> {
+        if !self.is_item(path) {
+            return open_for_reading(self.open_parent(path)?, path.name()).about(path.name());
+        }
+        let entry = self.find_entry(path)?.ok_or_else(|| not_found(path))?;
+        let stat = rustix::fs::fstat(&entry).about(path.name())?;
+        let is_file = FileType::from_raw_mode(stat.st_mode) == FileType::RegularFile;
+        is_file.then(|| (entry.into(), stat)).ok_or_else(|| not_found(path))
     }
 
     pub(super) fn open_directory(&self, path: &FilePath) -> Result<OwnedFd, BackendError> {
@@ -96,6 +141,10 @@ impl Top {
             path.parent().ok_or_else(|| BackendError::Rejected("name something in the folder".into()))?;
         self.open_directory(&parent)
     }
+}
+
+fn or_itself(path: &str) -> &str {
+    if path.is_empty() { "." } else { path }
 }
 
 pub(super) fn stat_entry(parent: impl AsFd, name: impl rustix::path::Arg) -> Result<Option<Stat>, Errno> {
