@@ -1,7 +1,8 @@
 //! `ShareLink`: a file or a folder that somebody without an account may download, or a folder into which they may upload.
 //!
 //! Only the server creates a link, after checking the user's permissions. After the same check, it also changes a link's
-//! expiry, or re-enables a link that was restored from a backup. Nothing else in the spec can change.
+//! expiry, attaches it to another item, or re-enables a link that was restored from a backup. It also follows the link's item
+//! when that moves. Nothing else in the spec can change.
 
 use hearth_meta::name::check_dns_label;
 use hearth_meta::resource::{Gate, ListObjects};
@@ -42,12 +43,16 @@ const WRITE_ONLY_FIELDS: [&str; 3] = ["spec.sha256", "spec.passwordHash", "spec.
 pub struct ShareLinkSpec {
     /// Name of the Share that contains the files.
     pub share: String,
-    /// Path of the file or folder, relative to the Share's root. Empty for the whole Share.
+    /// Path of the file or folder, relative to the Share's root. Empty for the whole Share. It changes when the item moves.
     #[serde(default)]
     pub path: String,
-    /// Whether the path is a folder. A link to a file never shows a folder that later replaces the file.
+    /// Whether the path is a folder.
     #[serde(default)]
     pub is_folder: bool,
+    /// Identity of the file or folder. The link serves nothing else, even at the same path. A link from an earlier release
+    /// gets it as soon as its disk is available, and doesn't work before that.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub identity: Option<String>,
     /// What visitors may do.
     #[serde(default)]
     pub access: LinkAccess,
@@ -90,6 +95,15 @@ pub enum LinkAccess {
     Upload,
 }
 
+/// Why a link cannot serve its file or folder.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum ItemProblem {
+    /// The item was deleted, or moved to where the link cannot follow.
+    Missing,
+    /// Another file or folder is at the item's path.
+    Replaced,
+}
+
 /// Observed state of a ShareLink.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
@@ -101,6 +115,10 @@ pub struct ShareLinkStatus {
     /// to another directory. It works again once that change is undone.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub suspended: bool,
+    /// Why the link doesn't work until its item returns, or its owner runs `hearth link attach`. It is checked when the link
+    /// is opened or listed, so that disks can stay spun down.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub item_problem: Option<ItemProblem>,
     /// Number of times the link was opened. All visits within ten minutes count as one.
     #[serde(default)]
     #[schemars(with = "i64")]
@@ -160,6 +178,12 @@ fn check_request(new: &Value, old: Option<&Value>, _list: ListObjects<'_>) -> Op
             "only Hearth changes spec.expiresAt; set a link's expiry with `hearth link edit`"
         ));
     }
+    if ["share", "path", "identity", "binding"].iter().any(|field| old["spec"][field] != new["spec"][field]) {
+        return Some(text!(
+            LinkItemReadOnly,
+            "only Hearth changes what a link points to; attach the link to another item with `hearth link attach`"
+        ));
+    }
     (old["spec"]["disabled"] == true && new["spec"]["disabled"] != true).then(|| {
         text!(
             LinkDisabledReadOnly,
@@ -185,16 +209,19 @@ impl Kind for ShareLink {
             _ if is_upload => Some("must be between 1 byte and 1 TB"),
             _ => Some("is only for a link for uploads; remove it"),
         };
-        let is_reenabled = |old: &ShareLinkSpec| {
-            old.disabled
-                && ShareLinkSpec { disabled: false, binding: spec.binding.clone(), ..old.clone() } == *spec
-        };
-        let is_same_except_expiry = |old: &ShareLinkSpec| {
-            // A restore also disables a link.
-            let disabled = old.disabled || spec.disabled;
-            ShareLinkSpec { expires_at: spec.expires_at.clone(), disabled, ..old.clone() } == *spec
-        };
-        let is_changed = old.is_some_and(|old| !is_same_except_expiry(&old.spec) && !is_reenabled(&old.spec));
+        // The gate leaves the fields that are taken from `spec` here to the server.
+        let is_changed = old.is_some_and(|old| {
+            let allowed = ShareLinkSpec {
+                share: spec.share.clone(),
+                path: spec.path.clone(),
+                identity: spec.identity.clone(),
+                binding: spec.binding.clone(),
+                expires_at: spec.expires_at.clone(),
+                disabled: spec.disabled,
+                ..old.spec.clone()
+            };
+            allowed != *spec
+        });
         let problems = [
             ("spec", is_changed.then_some("is immutable; revoke the link, and create another")),
             ("spec.access", (is_upload && !spec.is_folder).then_some("can be Upload only for a folder")),

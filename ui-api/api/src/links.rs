@@ -52,6 +52,16 @@ pub struct LinkExpiry {
     pub expires_at: Option<Time>,
 }
 
+/// The file or folder that a share link serves from now on. A link to a file needs a file, and a link to a folder needs a folder.
+#[derive(Debug, Default, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", default, deny_unknown_fields)]
+pub struct LinkAttachRequest {
+    /// Defaults to the link's Share.
+    pub share: Option<String>,
+    /// Relative to the root of the Share. Defaults to the link's path.
+    pub path: Option<String>,
+}
+
 /// A share link with its full URL, which includes the secret.
 #[derive(Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]

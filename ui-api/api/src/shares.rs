@@ -15,6 +15,19 @@ pub struct ShareConnection {
     pub since: String,
 }
 
+/// An item of `GET /hearth/v1/smb-blocks`: an IP address that was blocked in the last day after repeated wrong SMB passwords.
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct BlockedAddress {
+    pub address: String,
+    /// Up to five usernames whose passwords were wrong.
+    pub users: Vec<String>,
+    /// How often the address was blocked.
+    pub times: u32,
+    /// Zero if the block has ended.
+    pub remaining_seconds: u64,
+}
+
 /// An item of `GET /hearth/v1/shared-with-me`: a Share that lists the caller as a user. Its other users are
 /// omitted.
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]

@@ -75,6 +75,7 @@ mod schema;
 mod search;
 mod set;
 mod share;
+mod smb;
 mod status;
 mod support;
 #[cfg(feature = "simulation")]
@@ -271,6 +272,7 @@ enum Remote {
     Stop(power::Power),
     Restart(power::Restart),
     Share(share::Share),
+    Smb(smb::Smb),
     Files(files::Files),
     Link(link::Link),
     Machine(machine::Machine),
@@ -449,6 +451,7 @@ async fn run_remote(verb: Remote, client: &Client, out: &Output) -> Outcome {
         Remote::Files(args) => files::run(args, client, out).await,
         Remote::Machine(args) => machine::run(args, client, out).await,
         Remote::Link(args) => link::run(args, client, out).await,
+        Remote::Smb(args) => smb::run(args, client, out).await,
         Remote::Share(args) => share::run(args, client, out).await,
         Remote::KeptData(args) => kept_data::run(args, client, out).await,
         Remote::Overrides(args) => overrides::run(args, client, out).await,

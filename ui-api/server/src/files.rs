@@ -3,6 +3,7 @@
 //! - `thumbnails` and `dates` read photos and videos, and keep their results in a `cache`. `formats` classifies files.
 //! - `document` preserves the encoding of an edited text file.
 //! - `links` decides whether a share link is valid, and deletes those that have ended.
+//! - `smb_blocks` reports the addresses that were blocked for guessing SMB passwords.
 
 use std::ops::Range;
 use std::sync::Arc;
@@ -11,20 +12,23 @@ use axum::http::StatusCode;
 use futures::{Stream, StreamExt as _};
 use hearth_backends::error::UNKNOWN_REQUEST;
 use hearth_backends::files::recycling::BIN_FULL;
-use hearth_backends::files::{BLOCK_BYTES, Block, DISK_FULL, FileRef};
-use hearth_backends::{BackendError, Files};
+use hearth_backends::files::{BLOCK_BYTES, Block, DISK_FULL, FileRef, FileTop};
+use hearth_backends::folders::FolderRef;
+use hearth_backends::{BackendError, Backends, Files};
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::paths::split_reference;
 use hearth_kinds::{Folder, Share};
 use hearth_meta::Text;
 use hearth_meta::node::MAIN;
 use hearth_wire::ApiError;
+use tokio_util::sync::CancellationToken;
 
 pub(crate) mod cache;
 pub(crate) mod dates;
 pub(crate) mod document;
 pub(crate) mod formats;
 pub(crate) mod links;
+pub(crate) mod smb_blocks;
 pub(crate) mod thumbnails;
 
 /// How a joined machine with release 0.2.0 rejects every change to an app's files.
@@ -36,6 +40,15 @@ pub(crate) trait ReadAccess: Send + Sync + 'static {
     fn check_readable(&self) -> Result<(), ApiError>;
     /// Whether the caller is the visitor of a share link.
     fn is_for_visitor(&self) -> bool;
+}
+
+/// Starts the background work for files. A disk that hangs must not delay the removal of a link, so each part is a task.
+pub(crate) fn start(store: &Store, backends: Option<&Backends>, closing: &CancellationToken) {
+    tokio::spawn(links::maintain(store.clone(), closing.clone()));
+    if let Some(backends) = backends {
+        tokio::spawn(links::items::bind_existing(store.clone(), backends.clone(), closing.clone()));
+        tokio::spawn(smb_blocks::report(store.clone(), backends.shares.clone(), closing.clone()));
+    }
 }
 
 /// A conflict of the backend is a taken name, unless the caller knows better.
@@ -86,6 +99,15 @@ pub(crate) fn find_share(store: &Store, name: &str) -> Option<Arc<Object>> {
 pub(crate) fn find_folder(store: &Store, share: &Share) -> Option<Arc<Object>> {
     let namespace = share.metadata.namespace.as_deref()?;
     store.on_node(MAIN).get(&Key::of::<Folder>(namespace, split_reference(&share.spec.folder).0))
+}
+
+/// The directory that a Share leads to. `None` if the Folder cannot be read.
+pub(crate) fn shared_top(share: &Share, folder: &Object) -> Option<FileTop> {
+    let (key, path) = (folder.key(), folder.spec_of::<Folder>()?.path.clone());
+    Some(FileTop::Shared {
+        folder: FolderRef { namespace: key.namespace, name: key.name, path },
+        subfolder: split_reference(&share.spec.folder).1.to_owned(),
+    })
 }
 
 #[cfg(test)]

@@ -184,7 +184,8 @@ impl Server {
         let closing = CancellationToken::new();
         let tokens = Tokens::new(store.clone(), credential, closing.clone());
         tokio::spawn(tokens.clone().watch_revocations());
-        tokio::spawn(crate::files::links::maintain(store.clone(), closing.clone()));
+        let backends = machine.as_ref().map(|machine| machine.backends.clone());
+        crate::files::start(&store, backends.as_ref(), &closing);
         let port = proxy.as_ref().map(|proxy| proxy.port);
         let app_sessions = AppSessions::open(&store, &tokens, &data_dir, port, addresses.clone())?;
         let outsiders = revocations::start(&store, &app_sessions, machine.as_ref(), &closing);
@@ -197,8 +198,7 @@ impl Server {
         let of_proxy =
             |it: &ProxyAccess| DashboardAddress::of_proxy(&store, addresses, it.port, it.https_port);
         let dashboard = proxy.as_ref().map_or(DashboardAddress::Api(address), of_proxy);
-        let backends = machine.as_ref().map(|machine| machine.backends.clone());
-        let mut sign_in = SignInState::new(&store, backends, dashboard.clone(), &data_dir)?;
+        let mut sign_in = SignInState::new(&store, backends.clone(), dashboard.clone(), &data_dir)?;
         sign_in.has_agent = machine.as_ref().is_some_and(|machine| machine.mirror.is_some());
         let setup = crate::auth::sign_in::setup::ensure_code(&sign_in).map(|code| (dashboard.url(), code));
         let phones = machines::phones::Phones::new(&store, machine.as_ref());
@@ -222,8 +222,8 @@ impl Server {
         let limits = Limits::new(store.clock().clone());
         let authenticator = Authenticator { limits: limits.clone(), tokens, app_sessions, oidc };
         let authorizer = ServerAuthorizer::new(store.clone(), state);
-        let router =
-            routes::router(api, authorizer, store, authenticator, (sign_in, options.links), &data_dir);
+        let parts = (sign_in, options.links, backends);
+        let router = routes::router(api, authorizer, store, authenticator, parts, &data_dir);
         let settings = ConnectionSettings { router: phones.attach(router), limits, outsiders, write_timeout };
         let serve = |listener| tokio::spawn(listen::serve(listener, settings.clone(), closing.clone()));
         let mut running: Vec<JoinHandle<()>> = listeners.into_iter().map(serve).collect();

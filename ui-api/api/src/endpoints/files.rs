@@ -10,11 +10,11 @@ use crate::files::{
     UploadQuery,
 };
 use crate::links::{
-    LinkExpiry, LinkExpiryRequest, LinkOptions, LinkRequest, LinkVisit, NewLink, VisitArchiveQuery,
-    VisitFileQuery, VisitListQuery, VisitRequest, VisitUpload, VisitUploadQuery,
+    LinkAttachRequest, LinkExpiry, LinkExpiryRequest, LinkOptions, LinkRequest, LinkVisit, NewLink,
+    VisitArchiveQuery, VisitFileQuery, VisitListQuery, VisitRequest, VisitUpload, VisitUploadQuery,
 };
 use crate::phone_backups::{PhoneBackup, PhoneBackupQuery, PhoneBackupRequest};
-use crate::shares::{ShareConnection, SharedWithMe, TimeMachineProposal, TimeMachineQuery};
+use crate::shares::{BlockedAddress, ShareConnection, SharedWithMe, TimeMachineProposal, TimeMachineQuery};
 use crate::versions::{
     EarlierFolder, FileVersions, VersionQuery, VersionRequest, VersionRestore, VersionRestoreQuery,
 };
@@ -127,6 +127,13 @@ endpoints! {
     SetShareLinkExpiry(namespace, name): PUT "/hearth/v1/links/{namespace}/{name}/expiry"
         { access: Permission("update shares"), body: LinkExpiryRequest, returns: LinkExpiry }
 
+    /// Attaches a share link to the file or folder that is at a path now. Only the link's owner and root can do this.
+    AttachShareLink(namespace, name): POST "/hearth/v1/links/{namespace}/{name}/attach"
+        { access: Permission("update shares"), body: LinkAttachRequest }
+
+    /// Looks for the items of the share links that the caller may list, and updates each link's path and `status.itemProblem`.
+    CheckShareLinks: POST "/hearth/v1/link-check" { access: SignedIn }
+
     /// Revokes a share link.
     RevokeShareLink(namespace, name): DELETE "/hearth/v1/links/{namespace}/{name}"
         { access: Permission("update shares") }
@@ -187,6 +194,12 @@ endpoints! {
 
     /// Lists the SMB connections to the Shares that the caller may read.
     ListShareConnections: GET "/hearth/v1/share-connections" { access: AllRoles, returns: List<ShareConnection> }
+
+    /// Lists the IP addresses that were blocked after repeated wrong SMB passwords, latest first.
+    ListSmbBlocks: GET "/hearth/v1/smb-blocks" { access: ServerViewers, returns: List<BlockedAddress> }
+
+    /// Allows SMB connections from a blocked IP address again, and resolves its health issue.
+    UnblockSmbAddress(address): DELETE "/hearth/v1/smb-blocks/{address}" { access: Admins }
 
     /// Suggests a size limit for Time Machine backups in a Folder, based on the free disk space.
     ProposeTimeMachineSize: GET "/hearth/v1/time-machine-size"

@@ -16,7 +16,7 @@ const GROUPS: [(&str, &str); 9] = [
     ),
     ("Manage apps", "rollback set scale move confirm-setup search catalog import export"),
     ("Users and storage", "person files link share disk add-volume notify mail"),
-    ("Remote access", "domain remote expose oidc"),
+    ("Remote access", "domain remote expose oidc smb"),
     ("Troubleshooting", "health doctor describe events history overrides top tree support"),
     ("Repair", "exec configuration drift kept-data pause resume reconcile"),
     ("Manifests and scripts", "apply edit diff delete validate wait explain schema api-resources"),

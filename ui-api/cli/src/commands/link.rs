@@ -5,11 +5,12 @@ use std::time::Duration;
 
 use clap::{ArgGroup, Args, Subcommand};
 use hearth_api::endpoints::files::{
-    CreateShareLink, EnableShareLink, RevealShareLink, RevokeShareLink, SetShareLinkExpiry,
+    AttachShareLink, CheckShareLinks, CreateShareLink, EnableShareLink, RevealShareLink, RevokeShareLink,
+    SetShareLinkExpiry,
 };
-use hearth_api::links::{LinkExpiry, LinkExpiryRequest, LinkRequest, NewLink};
+use hearth_api::links::{LinkAttachRequest, LinkExpiry, LinkExpiryRequest, LinkRequest, NewLink};
 use hearth_kinds::ShareLink;
-use hearth_kinds::share_link::LinkAccess;
+use hearth_kinds::share_link::{ItemProblem, LinkAccess};
 use hearth_meta::Time;
 use hearth_meta::quantity::parse_bytes;
 use hearth_server::duration;
@@ -46,6 +47,13 @@ enum LinkCommand {
     },
     /// Change when a share link expires. The URL stays the same.
     Edit(Edit),
+    /// Attach a share link to another file or folder, such as one that replaced the original. The URL stays the same.
+    Attach {
+        /// The link's name, as shown by `hearth link list`.
+        name: String,
+        /// The new file or folder, as SHARE/PATH [default: the one that is at the link's path now].
+        path: Option<String>,
+    },
     /// Re-enable share links that were restored from a backup. Their URLs stay the same.
     Enable {
         /// Link names, as shown by `hearth link list`.
@@ -106,15 +114,21 @@ pub(super) async fn run(args: Link, client: &Client, out: &Output) -> Outcome {
         LinkCommand::List => list(client, out).await?,
         LinkCommand::Show { name } => show(name, client, out).await?,
         LinkCommand::Edit(args) => edit(args, client, out).await?,
+        LinkCommand::Attach { name, path } => attach(name, path.as_deref(), client, out).await?,
         LinkCommand::Enable { names } => enable(&names, client, out).await?,
         LinkCommand::Revoke { names, dry_run } => revoke(&names, dry_run, client, out).await?,
     }
     Ok(Exit::Done)
 }
 
+/// Splits SHARE/PATH.
+fn split_path(whole: &str) -> (&str, &str) {
+    let whole = whole.trim_matches('/');
+    whole.split_once('/').unwrap_or((whole, ""))
+}
+
 async fn create(args: Create, client: &Client, out: &Output) -> Result<(), Failure> {
-    let whole = args.path.trim_matches('/');
-    let (share, path) = whole.split_once('/').unwrap_or((whole, ""));
+    let (share, path) = split_path(&args.path);
     let password = match &args.password_file {
         Some(file) => {
             Some(read_secret("Password", file, out).await?.trim_end_matches(['\r', '\n']).to_owned())
@@ -173,6 +187,18 @@ async fn edit(Edit { name, lifetime, forever }: Edit, client: &Client, out: &Out
     Ok(())
 }
 
+async fn attach(name: String, path: Option<&str>, client: &Client, out: &Output) -> Result<(), Failure> {
+    let links = load(client).await?;
+    let ShareLink { metadata, spec, .. } = find(&links, &name)?;
+    let (share, path) = path.map_or((spec.share.as_str(), spec.path.as_str()), split_path);
+    let namespace = metadata.namespace.as_deref().unwrap_or_default();
+    let body = LinkAttachRequest { share: Some(share.into()), path: Some(path.into()) };
+    client.call_raw(AttachShareLink { namespace: namespace.into(), name: name.clone(), body }).await?;
+    out.record(&Target::new(find_kind("sharelink")?, namespace, &name), "attached");
+    out.note(&format!("Attached {name} to {share}/{path}"));
+    Ok(())
+}
+
 /// The API leaves out the hash that the type requires.
 fn parse_link(item: &ApiObject) -> Result<ShareLink, Failure> {
     let mut item = item.json.clone();
@@ -185,10 +211,15 @@ async fn load(client: &Client) -> Result<Vec<ShareLink>, Failure> {
 }
 
 async fn list(client: &Client, out: &Output) -> Result<(), Failure> {
+    // Without the check, the list shows what the server last found.
+    let _ = client.call_raw(CheckShareLinks {}).await;
     let items = client.list_objects(&*find_kind("sharelink")?, None).await?;
+    let mut has_problems = false;
     let mut table = Table::new(&["NAME", "USER", "PATH", "ACCESS", "EXPIRES", "VISITS"]);
     for item in &items {
         let ShareLink { metadata, spec, status } = parse_link(item)?;
+        let problem = status.as_ref().and_then(|status| status.item_problem);
+        has_problems |= problem.is_some();
         table.push(vec![
             metadata.name.unwrap_or_default(),
             metadata.namespace.unwrap_or_default(),
@@ -202,7 +233,11 @@ async fn list(client: &Client, out: &Output) -> Result<(), Failure> {
                 } else if status.as_ref().is_some_and(|status| status.suspended) {
                     " (suspended)"
                 } else {
-                    ""
+                    match problem {
+                        Some(ItemProblem::Missing) => " (not working: item missing)",
+                        Some(ItemProblem::Replaced) => " (not working: item replaced)",
+                        None => "",
+                    }
                 }
             ),
             match spec.expires_at {
@@ -217,6 +252,9 @@ async fn list(client: &Client, out: &Output) -> Result<(), Failure> {
         out.note("no share links found; create one with `hearth link create`");
     } else {
         table.lines(out).iter().for_each(|line| out.line(line));
+    }
+    if has_problems {
+        out.note("To repair a link, restore its item, or run `hearth link attach NAME [SHARE/PATH]`.");
     }
     out.answer(json!({ "items": items }));
     Ok(())

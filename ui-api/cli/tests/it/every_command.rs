@@ -117,6 +117,7 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("disk move folder/films --back", "/items/0/result"),
     ("share films --read anna", "/items/0/spec/read/0"),
     ("share films --remove anna --dry-run", "/items/0/dryRun"),
+    ("smb blocked", "/items"),
     ("wait share/films", "/items/0/wait"),
     ("files", "/items/0/right"),
     ("files upload DIR/photos.yaml films/old", "/path"),
@@ -137,6 +138,7 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("files phone-backup anna --off", "/items"),
     ("link list", "/items/0/spec/expiresAt"),
     ("link edit LINK --for 3d", "/expiresAt"),
+    ("link attach LINK films/a.yaml", "/items/0/result"),
     ("link enable LINK", "/items/0/result"),
     ("link revoke LINK --dry-run", "/dryRun"),
     ("link revoke LINK", "/items/0/result"),
@@ -199,7 +201,7 @@ const NOT_RUN: [(&str, &str); 10] = [
     ("a person's input", "person second-factor,disk password"),
     ("a user's own token", "link show"),
     ("two erased drives", "disk combine"),
-    ("an issue", "health snooze,health wake"),
+    ("an issue", "smb unblock,health snooze,health wake"),
 ];
 
 /// Words in a name, a flag or a description that say that a command deletes.

@@ -13,6 +13,7 @@ mod jobs;
 pub(crate) mod outside_data;
 mod phone_backups;
 mod recycle_bins;
+mod smb_blocks;
 mod update_confirmation;
 pub(crate) mod updates;
 mod vitals;

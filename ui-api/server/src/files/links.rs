@@ -20,6 +20,8 @@ use crate::auth::person::Person;
 use crate::auth::sessions::remove_object;
 use crate::credentials::hash_token;
 
+pub(crate) mod items;
+
 /// For so long, visitors read that a link has expired, and its person still finds it in their list.
 const KEPT_AFTER_EXPIRY: SignedDuration = SignedDuration::from_hours(30 * 24);
 const CHECK_INTERVAL: Duration = Duration::from_hours(1);
@@ -150,7 +152,7 @@ async fn update(store: &Store, link: &Object) -> Result<(), ApiError> {
 }
 
 /// Keeps the stored links in step with their users and Shares, until the server stops.
-pub(crate) async fn maintain(store: Store, closing: CancellationToken) {
+pub(super) async fn maintain(store: Store, closing: CancellationToken) {
     while !store.is_closed() {
         let Ok(mut users) = store.watch(Query::of::<User>(), None) else { return };
         let Ok(mut shares) = store.watch(Query::of::<Share>(), None) else { return };

@@ -402,6 +402,14 @@ fn assess_machine(check: &Check) -> Option<Assessment> {
     use CheckStatus::{Failure, Warning};
     use Severity::{Error, Info};
     Some(match (check.name.as_str(), check.status) {
+        ("smb-block", Warning) => {
+            let title = text!(
+                TitleSmbBlocked,
+                "Repeated wrong SMB passwords from {address}",
+                address = check.subject
+            );
+            (Severity::Warning, title, &[])
+        }
         ("recycle-bin", Warning) => {
             (Severity::Warning, text!(TitleBinPurged, "Files were purged early from a recycle bin"), &[])
         }

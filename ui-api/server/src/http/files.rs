@@ -33,6 +33,7 @@ mod progress;
 mod query;
 pub(super) mod share;
 mod shares;
+mod smb_blocks;
 mod text;
 mod thumbnails;
 mod upload;
@@ -78,6 +79,8 @@ pub(super) fn routes(
         .endpoint::<api::RemovePhoneBackup, _>(phone_backups::remove)
         .endpoint::<api::ListSharedWithMe, _>(shares::list_shared)
         .endpoint::<api::ListShareConnections, _>(shares::list_connections)
+        .endpoint::<api::ListSmbBlocks, _>(smb_blocks::list)
+        .endpoint::<api::UnblockSmbAddress, _>(smb_blocks::unblock)
         .endpoint::<api::ProposeTimeMachineSize, _>(shares::propose_size)
         .layer((Extension(tickets), caches.clone()))
         .merge(versions::routes())

@@ -8,6 +8,7 @@ use axum::routing::get;
 use axum::{Extension, Router};
 use hearth_api::endpoints::diagnose::{DownloadSupportBundle, Live, Watch};
 use hearth_api::endpoints::machines::ConnectMachine;
+use hearth_backends::Backends;
 use hearth_backends::proxy::CHECK_PATH;
 use hearth_engine::Store;
 use hearth_wire::{ApiServer, multi_watch};
@@ -34,13 +35,13 @@ pub(super) fn router(
     authorizer: ServerAuthorizer,
     store: Store,
     authenticator: Authenticator,
-    (sign_in, links): (SignInState, Option<Links>),
+    (sign_in, links, backends): (SignInState, Option<Links>, Option<Backends>),
     data_dir: &Path,
 ) -> Router {
     let outsiders = Outsiders::new(store.clone(), authenticator.app_sessions.connections.clone());
     let (limits, tickets) = (authenticator.limits.clone(), Tickets::default());
     let address = sign_in.address.clone();
-    let file_links = ShareLinks::new(store.clone(), authorizer.clone(), limits.clone(), address);
+    let file_links = ShareLinks::new(store.clone(), backends, authorizer.clone(), limits.clone(), address);
     let (files, visits) = files::routes(tickets.clone(), &file_links, data_dir);
     let live = LiveState {
         api: api.clone(),

@@ -190,6 +190,12 @@ fn own_tries(kind: &Kind, namespace: &str, name: &str, whole: &Value) -> Vec<Try
         tries.push(with(Method::POST, format!("/hearth/v1/files/{name}/versions/restore"), JSON, &body));
         tries.push(one(Method::DELETE, format!("/hearth/v1/links/{namespace}/{name}")));
         tries.push(one(Method::POST, format!("/hearth/v1/links/{namespace}/{name}/reveal")));
+        tries.push(with(
+            Method::POST,
+            format!("/hearth/v1/links/{namespace}/{name}/attach"),
+            JSON,
+            &json!({}),
+        ));
         let expiry = format!("/hearth/v1/links/{namespace}/{name}/expiry");
         tries.push(with(Method::PUT, expiry, JSON, &json!({ "isPermanent": true })));
         for kind in ["links", "devices"] {

@@ -63,6 +63,7 @@ pub async fn check_server(parts: &ServerParts<'_>) -> Vec<Check> {
         );
         checks.extend([disks, drives, vitals, updates].concat());
         checks.extend(super::recycle_bins::check_purges(store, &*backends.files).await);
+        checks.extend(super::smb_blocks::check_blocks(&*backends.shares).await);
     }
     if let Some(machine) = machine {
         checks.extend(super::backups::check_backups(store, machine).await);

@@ -76,6 +76,7 @@ pub(super) async fn restore(share: OpenShare, body: JsonBody<FileRequest>) -> Ch
     let path = body.parse()?.path;
     check_named(&super::share::parse(&path)?)?;
     let restored = share.backends.file_changes.restore(&share.locate(&path, true)?).await;
+    share.link_items().follow_restore(share.name()).await;
     changed(restored.map_err(refusal)?.as_str(), 0)
 }
 
@@ -164,10 +165,17 @@ async fn transfer(
         changes.replace(&from, &to.path, None).await.map_err(refusal)?;
         return changed(&request.to, 0);
     }
+    let has_links = moves && !share.is_app();
+    let moving =
+        if has_links { Some(share.link_items().prepare_move(share.name(), &from.path).await) } else { None };
     let transferring =
         if moves { changes.move_to(&from, &place.first) } else { changes.copy(&from, &place.first) };
     let skipped = transferring.await.map_err(copy_refusal)?;
-    changed(&with_name(&request.to, place.settle(target, request.permanently).await?.name()), skipped)
+    let placed = to.at(place.settle(target, request.permanently).await?);
+    if let Some(moving) = moving {
+        target.link_items().follow_move(moving, (target.object(), &target.folder), &placed).await;
+    }
+    changed(&with_name(&request.to, placed.path.name()), skipped)
 }
 
 /// The place of a copy was free, so a conflict is a change meanwhile.

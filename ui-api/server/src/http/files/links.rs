@@ -1,6 +1,7 @@
 //! Links to files for people without an account.
 //!
 //! - `manage`: a user creates, extends and revokes links. [`crate::files::links`] decides whether a link is valid.
+//! - `attach`: checks the items of links, and attaches a link to another item.
 //! - `secret`: encrypts a link's secret, and reveals it to the link's owner.
 //! - `restored`: lists and re-enables the links that were restored from a backup.
 //! - `page`: what a visitor's browser loads. `visits`: how it exchanges the secret for a cookie, and what that admits.
@@ -18,8 +19,11 @@ use axum::response::{IntoResponse, Response};
 use axum::{Extension, Router};
 use hearth_api::Endpoint as _;
 use hearth_api::endpoints::files as api;
-use hearth_engine::Store;
+use hearth_backends::Backends;
+use hearth_backends::files::ItemSearch;
+use hearth_engine::{Object, Store};
 use hearth_kinds::exposure::LINKS_HOST;
+use hearth_kinds::share_link::ItemProblem;
 use hearth_wire::ApiError;
 
 use super::{archive, content, thumbnails};
@@ -28,8 +32,11 @@ use crate::auth::sign_in::internal;
 use crate::auth::sign_in::links::DashboardAddress;
 use crate::credentials::hex;
 use crate::endpoint::Routes;
+use crate::files::links::Refusal;
+use crate::files::links::items::Items;
 use crate::http::state::ServerAuthorizer;
 
+mod attach;
 mod manage;
 pub(in crate::http) mod page;
 mod password;
@@ -47,6 +54,7 @@ const SECRET_BYTES: usize = 16;
 #[derive(Clone)]
 pub(in crate::http) struct ShareLinks {
     store: Store,
+    backends: Option<Backends>,
     authorizer: ServerAuthorizer,
     limits: Limits,
     address: DashboardAddress,
@@ -60,6 +68,7 @@ pub(in crate::http) struct ShareLinks {
 impl ShareLinks {
     pub(in crate::http) fn new(
         store: Store,
+        backends: Option<Backends>,
         authorizer: ServerAuthorizer,
         limits: Limits,
         address: DashboardAddress,
@@ -67,6 +76,7 @@ impl ShareLinks {
         let passwords = Arc::new(password::Passwords::new(store.clock().clone()));
         Self {
             store,
+            backends,
             authorizer,
             limits,
             address,
@@ -77,6 +87,12 @@ impl ShareLinks {
         }
     }
 
+    /// See [`Items::refresh`].
+    async fn refresh(&self, link: &Object, search: ItemSearch) -> Result<Option<ItemProblem>, Refusal> {
+        let backends = self.backends.as_ref().ok_or(Refusal::Unavailable)?;
+        Items { store: &self.store, backends }.refresh(link, search).await
+    }
+
     /// The paths for people with an account.
     pub(super) fn own_routes(&self) -> Router<ServerAuthorizer> {
         Router::new()
@@ -84,6 +100,8 @@ impl ShareLinks {
             .endpoint::<api::CreateShareLink, _>(manage::create)
             .endpoint::<api::RevealShareLink, _>(secret::reveal)
             .endpoint::<api::SetShareLinkExpiry, _>(manage::set_expiry)
+            .endpoint::<api::AttachShareLink, _>(attach::attach)
+            .endpoint::<api::CheckShareLinks, _>(attach::check_all)
             .endpoint::<api::RevokeShareLink, _>(manage::revoke)
             .endpoint::<api::EnableShareLink, _>(restored::enable)
             .layer(Extension(self.clone()))

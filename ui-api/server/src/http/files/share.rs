@@ -12,10 +12,8 @@ use axum::http::request::Parts;
 use hearth_api::files::{FileShare, parse_app_share};
 use hearth_api::shares::ShareRight;
 use hearth_backends::files::{FileId, FileInfo, FilePath, FileRef, FileTop, not_available, not_found};
-use hearth_backends::folders::FolderRef;
 use hearth_backends::{Backends, Files};
 use hearth_engine::{Key, Object, Query, Store};
-use hearth_kinds::paths::split_reference;
 use hearth_kinds::share_link::LinkAccess;
 use hearth_kinds::{Folder, Share, User};
 use hearth_meta::node::MAIN;
@@ -28,7 +26,9 @@ use super::{app, mount_points};
 use crate::auth::person::{Person, display_name, uid_of_caller};
 use crate::auth::tokens;
 use crate::endpoint::{Reads, sign_in_needed};
-use crate::files::{ReadAccess, find_folder, find_share, links, refusal};
+use crate::files::links::Refusal;
+use crate::files::links::items::Items;
+use crate::files::{ReadAccess, find_folder, find_share, links, refusal, shared_top};
 use crate::http::apps::inside_app::InsideApp;
 use crate::http::placed;
 use crate::http::state::{ServerAccess, ServerAuthorizer};
@@ -203,12 +203,7 @@ impl OpenShare {
         let share: Share = object.typed().map_err(ApiError::internal)?;
         let (folder, machine) = (find_folder(access.store(), &share), access.state().machine.as_ref());
         let (folder, machine) = folder.zip(machine).ok_or_else(|| refusal(not_available()))?;
-        let (key, path) =
-            (folder.key(), folder.read::<Folder>().map_err(ApiError::internal)?.spec.path.clone());
-        let top = FileTop::Shared {
-            folder: FolderRef { namespace: key.namespace, name: key.name, path },
-            subfolder: split_reference(&share.spec.folder).1.to_owned(),
-        };
+        let top = shared_top(&share, &folder).ok_or_else(|| refusal(not_available()))?;
         let (backends, has_trash) = (machine.backends.clone(), share.spec.has_recycle_bin());
         let tops = vec![(FilePath::default(), top)];
         Ok(Self { access, object, folder, tops, app: None, visit: None, backends, has_trash })
@@ -229,9 +224,30 @@ impl OpenShare {
         })
     }
 
-    /// Leaves only what the link offers.
-    pub(super) fn narrow(self, visit: Visit) -> Self {
-        Self { visit: Some(visit), has_trash: false, ..self }
+    /// Leaves only what the link offers. From here on, the backend checks the identity of the link's item in every call.
+    pub(super) fn narrow(self, visit: Visit) -> Result<Self, ApiError> {
+        let (Some(identity), [(_, FileTop::Shared { folder, subfolder })]) =
+            (&visit.spec.identity, &self.tops[..])
+        else {
+            return Err(Refusal::Unavailable.into());
+        };
+        let top = FileTop::Linked {
+            linked_folder: folder.clone(),
+            subfolder: subfolder.clone(),
+            item_path: parse(&visit.spec.path)?,
+            identity: identity.clone(),
+        };
+        Ok(Self { tops: vec![(FilePath::default(), top)], visit: Some(visit), has_trash: false, ..self })
+    }
+
+    pub(super) fn link_items(&self) -> Items<'_> {
+        Items { store: self.store(), backends: &self.backends }
+    }
+
+    /// Returns the identity by which a share link recognizes an entry.
+    pub(super) async fn mark(&self, at: &FileRef) -> Result<String, ApiError> {
+        let identity = self.backends.file_changes.mark_item(at).await.map_err(refusal)?;
+        identity.ok_or_else(|| refusal(not_found(&at.path)))
     }
 
     /// The Share, or the App whose data is opened like one.

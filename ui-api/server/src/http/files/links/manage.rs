@@ -128,7 +128,8 @@ pub(super) async fn create(
     let expiry =
         LinkExpiryRequest { lifetime_seconds: request.lifetime_seconds, is_permanent: request.is_permanent };
     let expires_at = find_end(&expiry, links.store.clock().now())?;
-    let file = share.get(&share.locate(&request.path, false)?).await?;
+    let at = share.locate(&request.path, false)?;
+    let (identity, file) = (share.mark(&at).await?, share.get(&at).await?);
     let password_hash = match &request.password {
         Some(password) => Some(links.passwords.hash_new(password).await?),
         None => None,
@@ -138,6 +139,7 @@ pub(super) async fn create(
         share: share.name().to_owned(),
         path: request.path,
         is_folder: file.is_directory,
+        identity: Some(identity),
         access: request.access,
         expires_at: expires_at.clone(),
         max_bytes: request
@@ -171,8 +173,7 @@ pub(super) fn describe(
     uncached(NewLink { name, namespace, url, is_on_internet, expires_at })
 }
 
-/// Fails unless the link works, or would work with a later expiry. This also checks that its owner may still create it.
-pub(super) fn check_usable(store: &Store, link: &Object) -> Result<(), ApiError> {
+pub(super) fn check_enabled(link: &Object) -> Result<(), ApiError> {
     if link.spec_of::<ShareLink>().is_some_and(|spec| spec.disabled) {
         let message = text!(
             LinkNeedsEnabling,
@@ -180,6 +181,12 @@ pub(super) fn check_usable(store: &Store, link: &Object) -> Result<(), ApiError>
         );
         return Err(ApiError::new(StatusCode::CONFLICT, "LinkDisabled", message));
     }
+    Ok(())
+}
+
+/// Fails unless the link works, or would work with a later expiry. This also checks that its owner may still create it.
+pub(super) fn check_usable(store: &Store, link: &Object) -> Result<(), ApiError> {
+    check_enabled(link)?;
     match check(store, link) {
         Ok(_) | Err(Refusal::Expired) => Ok(()),
         Err(refusal) => Err(refusal.into()),

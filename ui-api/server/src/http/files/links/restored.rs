@@ -62,10 +62,13 @@ pub(super) async fn enable(
     check_may_link(&person, &share, spec.access)?;
     // The built-in Shares and Folders have new UIDs on a new server.
     let (binding, key) = (binding(&person, share.object(), &share.folder), link.key());
+    // The top of a Share is created by the new server, and not restored from the backup.
+    let top = if spec.path.is_empty() { Some(share.mark(&share.locate("", false)?).await?) } else { None };
     let enable = move |old: &Object| {
         let changed = old.with_spec::<ShareLink>(|spec| {
             if spec.disabled {
                 (spec.disabled, spec.binding) = (false, binding.clone());
+                spec.identity = top.clone().or(spec.identity.take());
             }
         });
         changed.map_err(WriteError::unreadable)

@@ -17,7 +17,7 @@ use axum::response::Response;
 use futures::StreamExt as _;
 use hearth_api::endpoints::files::BeginVisit;
 use hearth_api::links::{LinkVisit, VisitRequest};
-use hearth_backends::files::FilePath;
+use hearth_backends::files::{FilePath, ItemSearch};
 use hearth_engine::{Object, Query, Store, WriteError, WriteOptions};
 use hearth_kinds::share_link::LinkAccess;
 use hearth_kinds::{Role, ShareLink, ShareLinkSpec, ShareLinkStatus};
@@ -74,7 +74,7 @@ impl Visit {
         if binding(&person, share.object(), &share.folder) != self.spec.binding {
             return Err(Refusal::Revoked.into());
         }
-        Ok(share.narrow(self.clone()))
+        share.narrow(self.clone())
     }
 
     /// The path in the Share for one that the visitor has sent. A link to a file has only that file, under its name.
@@ -212,6 +212,12 @@ pub(super) async fn begin(
         let key = format!("{uid} {}", has_internet_limits(&head.extensions));
         links.passwords.check(key, password.as_deref(), stored).await?;
     }
+    if links.refresh(&visit.link, ItemSearch::Nowhere).await?.is_some() {
+        return Err(conceal(StatusCode::NOT_FOUND));
+    }
+    // The link may have followed its item to another path.
+    let visit = Visit::of(store.by_uid(uid).ok_or(Refusal::Revoked)?)?;
+    let spec = &visit.spec;
     let hide = |error: ApiError| conceal(error.status_code());
     let share = links.open(&visit).map_err(hide)?;
     let top = share.locate(if spec.is_folder { "" } else { spec.title() }, false).map_err(hide)?;
@@ -321,9 +327,14 @@ pub(super) async fn admit(
     let open_stream = || links.limits.open_stream(&uid).map_err(busy);
     // A zip file lists all its entries in memory before it answers.
     let mut stream = if request.uri().path().ends_with("/archive") { Some(open_stream()?) } else { None };
+    let link = visit.link.clone();
     request.extensions_mut().insert(visit);
     let mut answer = next.run(request).await;
     let status = answer.status();
+    if status == StatusCode::NOT_FOUND {
+        // The item may have been renamed or replaced since the visit began.
+        let _ = links.refresh(&link, ItemSearch::Nowhere).await;
+    }
     if is_upload {
         return Ok(answer);
     }
