@@ -130,23 +130,30 @@ fn execute(state: &mut State, work: &Work) -> Result<Transfer, BackendError> {
         Work::RestorePasswords { from, .. } => state
             .accounts
             .import_passwords(&state.backups.open(&from.target)?.find(&from.snapshot)?.passwords),
-        Work::RestoreVpnKey { from, may_replace, .. } => {
-            let key = state.backups.open(&from.target)?.find(&from.snapshot)?.vpn_key.clone();
-            key.into_iter().for_each(|key| state.remote.import_key(key, *may_replace));
-        }
+        Work::RestoreVpnKey { from, may_replace, .. } => restore_vpn_key(state, from, *may_replace)?,
         Work::RestoreGitKeys { from, may_replace, .. } => {
             if let Some(keys) = state.backups.open(&from.target)?.find(&from.snapshot)?.git_keys.clone() {
                 state.git.import(&keys, *may_replace)?;
             }
         }
     }
+    Ok(Transfer::Done(add_kept(state, work, report)))
+}
+
+fn restore_vpn_key(state: &mut State, from: &Saved, may_replace: bool) -> Result<(), BackendError> {
+    let key = state.backups.open(&from.target)?.find(&from.snapshot)?.vpn_key.clone();
+    key.into_iter().for_each(|key| state.remote.import_key(key, may_replace));
+    Ok(())
+}
+
+fn add_kept(state: &mut State, work: &Work, mut report: Report) -> Report {
     if let Work::RestoreFiles { into, keep_changed_as: Some(mark), .. }
     | Work::AcceptFiles { into, keep_changed_as: Some(mark), .. } = work
         && report.kept_files > 0
     {
         report.kept = visit_kept(state, into, mark, KeptAction::Measure);
     }
-    Ok(Transfer::Done(report))
+    report
 }
 
 fn visit_kept(state: &mut State, within: &Destination, mark: &str, action: KeptAction) -> KeptSize {

@@ -179,12 +179,11 @@ pub(super) async fn prepare(
         (phase.item.instance, phase.item.phase) = (Some(instance), ItemPhase::RestoringFiles);
         return Ok(());
     };
-    if lost.is_none() && !copy::is_copy(restore) && !description.paths(DataClass::Files).is_empty() {
+    let directories = Vec::from_iter(description.data.iter().filter(|it| it.class == DataClass::Files));
+    if lost.is_none() && !copy::is_copy(restore) && !directories.is_empty() {
         missing_files::wait_for_apps(&home.store, phase).await;
     }
-    for SavedDirectory { path, uid, gid, mode, .. } in
-        description.data.iter().filter(|it| it.class == DataClass::Files)
-    {
+    for SavedDirectory { path, uid, gid, mode, .. } in directories {
         let data_dir = DataDir { instance: instance.clone(), path: path.clone() };
         // From here on, the app has a directory that looks sound and may lack its files.
         if !copy::is_copy(restore) && home.backends.volumes.inspect(&data_dir).await? == DataDirState::Absent
