@@ -48,12 +48,13 @@ pub const PACKAGE_FILE: &str = "package.yaml";
 pub const COMPOSE_FILE: &str = "compose.yaml";
 
 /// Variables that Hearth sets for every app. A `compose.yaml` has defaults for them, so that it runs without Hearth.
-pub const PROVIDED_VARIABLES: [(&str, &str); 15] = [
+pub const PROVIDED_VARIABLES: [(&str, &str); 16] = [
     ("TZ", "the time zone of the machine"),
     ("HEARTH_APP_URL", "the app's URL without a slash at the end, such as http://photos.local"),
     ("HEARTH_APP_HOST", "the app's host name, such as photos.local"),
     ("HEARTH_APP_HOST_NAMES", "the app's further host names, separated by spaces"),
     ("HEARTH_APP_SCHEME", "the scheme of the app's URL: http or https"),
+    ("HEARTH_APP_PUBLIC", "whether the app is open to the internet: true or false"),
     ("HEARTH_PORTS_HOST", "the host name or address at which the app's granted ports answer"),
     ("HEARTH_PROXY_NETWORK", "the subnet from which the reverse proxy connects, such as 10.89.0.0/16"),
     ("HEARTH_OIDC_ISSUER", "the issuer of the sign-in with OpenID Connect; empty while that is off"),

@@ -4,11 +4,7 @@ services:
     restart: unless-stopped
     # The server saves the world when it stops.
     stop_grace_period: 2m
-    # The start script would take an empty list for a list.
-    entrypoint:
-      - /bin/sh
-      - -c
-      - '[ -n "$$WHITELIST" ] || unset WHITELIST; [ -n "$$OPS" ] || unset OPS; exec /image/scripts/start'
+    entrypoint: ["/bin/sh", "/with-lists.sh"]
     environment:
       TZ: ${TZ:-Etc/UTC}
       # Otherwise the image kills the server after 60 seconds, even while it is saving.
@@ -21,7 +17,30 @@ services:
       DIFFICULTY: ${DIFFICULTY:-easy}
       WHITELIST: ${WHITELIST:-}
       OPS: ${OPS:-}
+      # By default the image only adds names.
+      EXISTING_WHITELIST_FILE: SYNCHRONIZE
+      EXISTING_OPS_FILE: SYNCHRONIZE
+    configs:
+      - source: with-lists
+        target: /with-lists.sh
     ports:
       - "25565:25565"
     volumes:
       - ./world:/data
+
+configs:
+  # The image's start script would turn the whitelist on for an empty list, and leaves the files alone without a list.
+  # Removing the last player must not open the server to everyone.
+  with-lists:
+    content: |
+      set -e
+      if [ -z "$$WHITELIST" ]; then
+        unset WHITELIST
+        if grep -qs '^white-list=true' /data/server.properties; then export ENABLE_WHITELIST=true; fi
+        if [ -f /data/whitelist.json ]; then echo '[]' > /data/whitelist.json; fi
+      fi
+      if [ -z "$$OPS" ]; then
+        unset OPS
+        if [ -f /data/ops.json ]; then echo '[]' > /data/ops.json; fi
+      fi
+      exec /image/scripts/start

@@ -2,11 +2,16 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: minecraft }
 spec:
-  version: 2026.8.1-3
+  version: 2026.8.1-4
   follow: "*.*.*-java25"
+  confirmUpdates:
+    - olderThan: 2026.8.1-4
+      reason: >-
+        Add everyone whom you whitelisted or made an operator in the game to the lists in the app's configuration. Those
+        lists replace the game's lists at every start.
   releaseNotes: >-
-    The server gets almost two minutes to save the world when it stops, instead of one. If the game version is LATEST,
-    set it to the version that you play, so that a restart can't convert the world.
+    Removing a player or an operator in the app's configuration takes effect. If the game version is LATEST, set it to
+    the version that you play, so that a restart can't convert the world.
   title: Minecraft
   summary: Your own Minecraft world for family and friends
   description: |
@@ -60,7 +65,7 @@ spec:
       default: ""
     - name: OPS
       title: Operators (players who can use commands)
-      help: Comma-separated player names.
+      help: Comma-separated player names. Changes made in the game last only until the next start.
       type: Text
       default: ""
     - name: GAME_MEMORY
@@ -145,10 +150,10 @@ spec:
       de: Operatoren (Spieler, die Befehle nutzen dürfen)
       es: Operadores (jugadores que pueden usar comandos)
       fr: Opérateurs (joueurs autorisés à utiliser les commandes)
-    - en: Comma-separated player names.
-      de: Ihre Namen im Spiel, durch Kommas getrennt.
-      es: Sus nombres en el juego, separados por comas.
-      fr: Leurs noms dans le jeu, séparés par des virgules.
+    - en: Comma-separated player names. Changes made in the game last only until the next start.
+      de: Ihre Namen im Spiel, durch Kommas getrennt. Änderungen im Spiel gelten nur bis zum nächsten Start.
+      es: Sus nombres en el juego, separados por comas. Los cambios hechos en el juego solo duran hasta el próximo inicio.
+      fr: Leurs noms dans le jeu, séparés par des virgules. Les changements faits dans le jeu ne durent que jusqu’au prochain démarrage.
     - en: Server memory
       de: Arbeitsspeicher des Servers
       es: Memoria del servidor
@@ -165,3 +170,7 @@ spec:
       de: Spieler verbinden sich mit diesem Port
       es: Los jugadores se conectan a este puerto
       fr: Les joueurs se connectent à ce port
+    - en: Add everyone whom you whitelisted or made an operator in the game to the lists in the app's configuration. Those lists replace the game's lists at every start.
+      de: Trage alle, die du im Spiel auf die Whitelist gesetzt oder zu Operatoren gemacht hast, in die Listen in der Konfiguration der App ein. Diese Listen ersetzen bei jedem Start die des Spiels.
+      es: Añade a las listas de la configuración de la app a quienes hayas puesto en la lista blanca o nombrado operadores en el juego. Esas listas sustituyen a las del juego en cada inicio.
+      fr: Ajoutez aux listes de la configuration de l’appli tous ceux que vous avez autorisés ou nommés opérateurs dans le jeu. Ces listes remplacent celles du jeu à chaque démarrage.

@@ -6,6 +6,8 @@ services:
       TZ: ${TZ:-Etc/UTC}
       DOMAIN: ${HEARTH_APP_URL:-http://localhost:8080}
       SIGNUPS_ALLOWED: ${SIGNUPS_ALLOWED:-true}
+      PUBLIC_SIGNUPS: ${PUBLIC_SIGNUPS:-false}
+      HEARTH_APP_PUBLIC: ${HEARTH_APP_PUBLIC:-false}
       # The limit for wrong passwords applies to each device, not to all of them together.
       IP_HEADER: X-Forwarded-For
       IP_HEADER_TRUSTED_PROXIES: ${HEARTH_PROXY_NETWORK:-172.16.0.0/12}
@@ -18,6 +20,8 @@ services:
     configs:
       - source: with-mail
         target: /etc/vaultwarden.d/with-mail.sh
+      - source: sign-ups
+        target: /etc/vaultwarden.d/sign-ups.sh
     ports:
       - "8080:80"
     volumes:
@@ -38,3 +42,7 @@ configs:
         export SMTP_SECURITY SMTP_HOST="$$HEARTH_MAIL_HOST" SMTP_PORT="$$HEARTH_MAIL_PORT" SMTP_FROM="$$HEARTH_MAIL_FROM"
         [ -z "$$HEARTH_MAIL_USER" ] || export SMTP_USERNAME="$$HEARTH_MAIL_USER" SMTP_PASSWORD="$$HEARTH_MAIL_PASSWORD"
       fi
+  # Invited users can still create an account.
+  sign-ups:
+    content: |
+      if [ "$$HEARTH_APP_PUBLIC" = true ] && [ "$$PUBLIC_SIGNUPS" != true ]; then export SIGNUPS_ALLOWED=false; fi

@@ -2,9 +2,11 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: vaultwarden }
 spec:
-  version: 1.37.2-2
+  version: 1.37.2-3
   follow: "*.*.*"
-  releaseNotes: Vaultwarden can send email through your SMTP server once you allow that in its configuration.
+  releaseNotes: >-
+    Sign-ups are closed while the app is public, unless you allow them in its configuration. Vaultwarden can also send
+    email through your SMTP server once you allow that.
   title: Vaultwarden
   summary: Password manager for the whole family
   description: |
@@ -18,7 +20,7 @@ spec:
       Bitwarden's apps update automatically and may stop working with an outdated server. Rolling back an update sets
       aside any passwords saved since the update.
     - >-
-      Anyone on your network can create an account until you disable sign-ups in the app's configuration. This doesn't
+      Anyone on your network can create an account until you disable sign-ups or make the app public. This doesn't
       give them access to anyone else's passwords.
   restoreNotes:
     - >-
@@ -43,6 +45,11 @@ spec:
       help: Turn this off once everyone in your household has an account.
       type: Boolean
       default: "true"
+    - name: PUBLIC_SIGNUPS
+      title: Keep sign-ups open while the app is public
+      help: Anyone on the internet can then create an account.
+      type: Boolean
+      default: "false"
   firstSignIn:
     note: >-
       Open the HTTPS URL and choose Create account. Without your own domain, install Hearth's certificate first. Write
@@ -66,10 +73,10 @@ spec:
       de: Die Apps von Bitwarden aktualisieren sich selbst und funktionieren mit einem alten Server eventuell nicht mehr. Machst du ein Update rückgängig, werden die seitdem gespeicherten Passwörter beiseitegelegt.
       es: Las apps de Bitwarden se actualizan solas y pueden dejar de funcionar con un servidor antiguo. Deshacer una actualización aparta las contraseñas guardadas desde entonces.
       fr: Les applis Bitwarden se mettent à jour toutes seules et peuvent cesser de fonctionner avec un ancien serveur. Annuler une mise à jour met de côté les mots de passe enregistrés depuis.
-    - en: Anyone on your network can create an account until you disable sign-ups in the app's configuration. This doesn't give them access to anyone else's passwords.
-      de: Alle in deinem Netzwerk können ein Konto anlegen, bis du das in der Konfiguration ausschaltest. Die Passwörter anderer sieht dadurch niemand.
-      es: Cualquiera en tu red puede crear una cuenta hasta que lo desactives en su configuración. Nadie puede ver así las contraseñas de los demás.
-      fr: Toute personne de votre réseau peut créer un compte tant que vous ne le désactivez pas dans la configuration. Personne ne voit ainsi les mots de passe des autres.
+    - en: Anyone on your network can create an account until you disable sign-ups or make the app public. This doesn't give them access to anyone else's passwords.
+      de: Alle in deinem Netzwerk können ein Konto anlegen, bis du die Registrierung ausschaltest oder die App öffentlich machst. Die Passwörter anderer sieht dadurch niemand.
+      es: Cualquiera en tu red puede crear una cuenta hasta que desactives los registros o hagas pública la app. Nadie puede ver así las contraseñas de los demás.
+      fr: Toute personne de votre réseau peut créer un compte tant que vous ne désactivez pas les inscriptions et que l’appli n’est pas publique. Personne ne voit ainsi les mots de passe des autres.
     - en: Allow sign-ups
       de: Registrierung erlauben
       es: Permitir registros
@@ -90,3 +97,11 @@ spec:
       de: Seitdem gespeicherte Passwörter verschwinden vom Server und bei der nächsten Synchronisierung von jedem Gerät. Exportiere vorher jeden Tresor und importiere danach die fehlenden Einträge. Wer sein Master-Passwort seitdem geändert hat, braucht wieder das alte.
       es: Las contraseñas guardadas desde entonces desaparecen del servidor, y de cada dispositivo en su próxima sincronización. Exporta antes cada caja fuerte e importa después las entradas que falten. Quien haya cambiado su contraseña maestra desde entonces volverá a necesitar la anterior.
       fr: Les mots de passe enregistrés depuis disparaissent du serveur, puis de chaque appareil à sa prochaine synchronisation. Exportez d’abord chaque coffre, puis importez les entrées manquantes. Quiconque a changé son mot de passe principal depuis devra réutiliser l’ancien.
+    - en: Keep sign-ups open while the app is public
+      de: Registrierung offen lassen, solange die App öffentlich ist
+      es: Mantener los registros abiertos mientras la app sea pública
+      fr: Laisser les inscriptions ouvertes quand l’appli est publique
+    - en: Anyone on the internet can then create an account.
+      de: Dann können alle im Internet ein Konto anlegen.
+      es: Así, cualquiera en internet puede crear una cuenta.
+      fr: Tout le monde sur Internet peut alors créer un compte.

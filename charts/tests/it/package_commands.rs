@@ -14,14 +14,17 @@ use hearth_charts::package::{COMPOSE_FILE, PackageFile, embedded_packages};
 use serde_json::Value;
 use tempfile::TempDir;
 
+mod access;
 mod mail;
 
 /// The paths that the commands use, which are moved below the temporary folder.
-const PATHS: [&str; 11] = [
+const PATHS: [&str; 13] = [
     "/docker-entrypoint.sh",
     "/config/",
     "/artwork/",
     "/cache/",
+    "/data/",
+    "/image/",
     "/homebridge/",
     "/opt/",
     "/jellyfin/",

@@ -174,6 +174,7 @@ impl AppSettings {
             ("HEARTH_APP_HOST", host),
             ("HEARTH_APP_HOST_NAMES", Some(host_names.join(" "))),
             ("HEARTH_APP_SCHEME", Some(scheme.to_owned())),
+            ("HEARTH_APP_PUBLIC", Some((!app.spec.exposure.is_home()).to_string())),
             ("HEARTH_PROXY_NETWORK", Some(proxy_network)),
             ("HEARTH_OIDC_ISSUER", Some(issuer)),
             ("HEARTH_OIDC_CLIENT_ID", Some(client_id)),
@@ -201,11 +202,15 @@ mod tests {
     fn defines_every_variable_that_packages_may_use() {
         for (spec, expected) in [
             (json!({"slug": "a", "secureContext": true}), ["https://a.local", "10.89.0.0/16"]),
-            (json!({"slug": "a", "permissions": {"hostNetwork": true}}), ["http://a.local", "127.0.0.1/32"]),
+            (
+                json!({"slug": "a", "exposure": "Internet", "permissions": {"hostNetwork": true}}),
+                ["http://a.local", "127.0.0.1/32"],
+            ),
         ] {
             let app = App::new("a", serde_json::from_value(spec).unwrap());
             let variables: BTreeMap<_, _> = AppSettings::default().variables(&app).collect();
             assert!(PROVIDED_VARIABLES.iter().all(|(name, _)| variables.contains_key(*name)));
+            assert_eq!(variables["HEARTH_APP_PUBLIC"] == "false", app.spec.exposure.is_home());
             assert_eq!([&variables["HEARTH_APP_URL"], &variables["HEARTH_PROXY_NETWORK"]], expected);
         }
     }
