@@ -28,6 +28,7 @@ spec:
     ports:
       - { name: dns-udp, containerPort: 53, protocol: UDP, hostPort: 53, reason: Serves DNS queries from your devices }
       - { name: dns-tcp, containerPort: 53, protocol: TCP, hostPort: 53, reason: Serves DNS queries over TCP }
+    lan: { need: Optional, reason: Looks up device names on your router }
   secrets:
     - { name: ADMIN_PASSWORD, bytes: 9 }
   firstSignIn:
@@ -62,3 +63,7 @@ spec:
       de: Beantwortet DNS-Anfragen über TCP
       es: Responde a las consultas DNS por TCP
       fr: Répond aux requêtes DNS en TCP
+    - en: Looks up device names on your router
+      de: Fragt Gerätenamen bei deinem Router ab
+      es: Consulta los nombres de los dispositivos en tu router
+      fr: Demande le nom des appareils à votre routeur

@@ -39,6 +39,7 @@ spec:
       - { path: /dev/video11, need: Optional, reason: Hardware video decoding on a Raspberry Pi 4 }
       - { path: /dev/apex_0, need: Optional, reason: Faster object detection with a Google Coral card }
       - { path: /dev/bus/usb, need: Optional, reason: Faster object detection with a Google Coral USB stick }
+    lan: { reason: Receives video from your network cameras }
   secrets:
     - { name: ADMIN_PASSWORD, bytes: 9 }
   firstSignIn:
@@ -91,3 +92,7 @@ spec:
       de: Seitdem entstandene Aufnahmen verschwinden aus Frigate, belegen aber weiter Speicherplatz. Seitdem gelöschte werden angezeigt, lassen sich aber nicht abspielen. Kopiere neuere Aufnahmen, die du brauchst. Aktiviere dann in der Konfiguration von Frigate sync_recordings unter record und starte es einmal neu. Das löscht die nicht gelisteten Aufnahmen und die defekten Einträge, sofern nicht mehr als die Hälfte betroffen ist.
       es: Las grabaciones hechas desde entonces desaparecen de Frigate, pero siguen ocupando espacio, y las eliminadas aparecen, pero no se reproducen. Copia las grabaciones recientes que necesites. Después activa sync_recordings en la sección record de la configuración de Frigate y reinícialo una vez. Esto elimina las grabaciones no listadas y las entradas rotas, salvo que afecte a más de la mitad.
       fr: Les enregistrements faits depuis disparaissent de Frigate mais occupent toujours de l’espace, et ceux supprimés depuis sont listés mais illisibles. Copiez les enregistrements récents dont vous avez besoin. Activez ensuite sync_recordings sous record dans la configuration de Frigate et redémarrez-le une fois. Cela supprime les enregistrements non listés et les entrées invalides, sauf si plus de la moitié sont concernés.
+    - en: Receives video from your network cameras
+      de: Empfängt Video von deinen Netzwerkkameras
+      es: Recibe vídeo de tus cámaras de red
+      fr: Reçoit la vidéo de vos caméras réseau

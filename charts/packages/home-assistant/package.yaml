@@ -38,6 +38,7 @@ spec:
     capabilities:
       - { name: NET_RAW, need: Optional, reason: Detects when a phone or other device joins the network }
     hostNetwork: { need: Recommended, reason: "Discovers lights, speakers and TVs automatically" }
+    lan: { need: Recommended, reason: Controls the devices on your network }
   firstSignIn:
     visitorBecomesAdmin: true
     note: Create the owner account.
@@ -85,3 +86,7 @@ spec:
       de: Findet Lampen, Lautsprecher und Fernseher von selbst
       es: Encuentra por sí solo lámparas, altavoces y televisores
       fr: Trouve tout seul lampes, enceintes et téléviseurs
+    - en: Controls the devices on your network
+      de: Steuert die Geräte in deinem Netzwerk
+      es: Controla los dispositivos de tu red
+      fr: Commande les appareils de votre réseau

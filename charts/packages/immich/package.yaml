@@ -37,6 +37,7 @@ spec:
       - { folder: photos, path: /mnt/photos, access: Read, need: Optional, reason: Shows photos that are already on this server }
     devices:
       - { path: /dev/dri, need: Recommended, reason: Hardware transcoding (GPU) }
+    lan: { need: Optional, reason: Runs machine learning on another computer }
   questions:
     - name: MACHINE_LEARNING
       title: Face recognition and smart search
@@ -98,3 +99,7 @@ spec:
       de: "Wenn du die Speichervorlage von Immich nutzt, importiere auch das Verzeichnis jedes Benutzers in /data/library. Nach einem Rollback lassen sich Fotos nicht öffnen, die seitdem von der Vorlage verschoben oder endgültig gelöscht wurden. Stelle sie aus einem früheren Backup wieder her: `hearth backup restore app/immich photos --backup NAME`."
       es: Si usas la plantilla de almacenamiento de Immich, importa también el directorio de cada usuario en /data/library. Tras una reversión, no se abren las fotos que la plantilla movió o que se eliminaron definitivamente desde entonces. Restáuralas desde una copia anterior con `hearth backup restore app/immich photos --backup NAME`.
       fr: Si vous utilisez le modèle de stockage d’Immich, importez aussi le répertoire de chaque utilisateur dans /data/library. Après un retour arrière, les photos déplacées par le modèle ou supprimées définitivement depuis ne s’ouvrent plus. Restaurez-les depuis une sauvegarde antérieure avec `hearth backup restore app/immich photos --backup NAME`.
+    - en: Runs machine learning on another computer
+      de: Führt maschinelles Lernen auf einem anderen Computer aus
+      es: Ejecuta el aprendizaje automático en otro equipo
+      fr: Exécute l’apprentissage automatique sur un autre ordinateur

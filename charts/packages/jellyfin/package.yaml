@@ -35,6 +35,7 @@ spec:
       - { folder: media, path: /media, access: Read, reason: "Your movies, TV shows and music" }
     devices:
       - { path: /dev/dri, need: Recommended, reason: Hardware transcoding (GPU) }
+    lan: { need: Optional, reason: Streams live TV from a network tuner }
   firstSignIn:
     visitorBecomesAdmin: true
     note: >-
@@ -73,3 +74,7 @@ spec:
       de: Die Bibliothek wird zurückgesetzt, deine Medien und die gespeicherten Bilder aber nicht. Scanne deine Bibliotheken, um neuere Dateien zu finden. Wenn Bilder fehlen oder falsch sind, aktualisiere die Metadaten und ersetze die vorhandenen Bilder.
       es: La biblioteca vuelve a un estado anterior, pero tus archivos y las imágenes guardadas no. Escanea las bibliotecas para encontrar los archivos más recientes. Si faltan imágenes o son incorrectas, actualiza los metadatos y reemplaza las imágenes existentes.
       fr: La médiathèque revient à un état antérieur, mais pas vos fichiers ni les images enregistrées. Analysez vos médiathèques pour retrouver les fichiers récents. Si des images manquent ou sont incorrectes, actualisez les métadonnées et remplacez les images existantes.
+    - en: Streams live TV from a network tuner
+      de: Streamt Live-TV von einem Netzwerk-Tuner
+      es: Recibe TV en directo de un sintonizador de red
+      fr: Diffuse la TV en direct depuis un tuner réseau

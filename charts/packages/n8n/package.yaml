@@ -25,6 +25,7 @@ spec:
     apps:
       - { name: "*", need: Optional, reason: Workflows can connect to this app }
     mail: { reason: Sends invitations and password reset emails }
+    lan: { need: Optional, reason: Workflows can connect to devices on your network }
   firstSignIn:
     visitorBecomesAdmin: true
     note: Create the owner account.
@@ -51,3 +52,7 @@ spec:
       de: Verschickt Einladungen und Links zum Zurücksetzen eines Passworts
       es: Envía invitaciones y enlaces para restablecer una contraseña
       fr: Envoie des invitations et des liens pour réinitialiser un mot de passe
+    - en: Workflows can connect to devices on your network
+      de: Workflows können sich mit Geräten in deinem Netzwerk verbinden
+      es: Los flujos de trabajo pueden conectarse a dispositivos de tu red
+      fr: Les workflows peuvent se connecter aux appareils de votre réseau

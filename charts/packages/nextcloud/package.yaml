@@ -36,6 +36,7 @@ spec:
     redirects: [/apps/user_oidc/code, /index.php/apps/user_oidc/code]
   permissions:
     mail: { reason: "Sends invitations, share notifications and password reset emails" }
+    lan: { need: Optional, reason: "Uses a NAS as external storage, or an LDAP server" }
   secrets:
     - { name: ADMIN_PASSWORD, bytes: 9 }
     - { name: DB_PASSWORD }
@@ -79,3 +80,7 @@ spec:
       de: Seitdem geänderte Kalender, Kontakte und Freigaben werden zurückgesetzt, und seitdem verschobene Dateien verlieren ihre Freigaben und Kommentare. Exportiere neuere Kalender und Kontakte vorher und importiere sie danach.
       es: Se pierden los cambios hechos desde entonces en calendarios, contactos y recursos compartidos, y los archivos movidos dejan de estar compartidos y pierden sus comentarios. Exporta antes los calendarios y contactos recientes, e impórtalos después.
       fr: Les modifications apportées depuis aux agendas, contacts et partages sont perdues, et les fichiers déplacés depuis perdent leurs partages et commentaires. Exportez d’abord les agendas et contacts récents, puis réimportez-les.
+    - en: Uses a NAS as external storage, or an LDAP server
+      de: Nutzt ein NAS als externen Speicher oder einen LDAP-Server
+      es: Usa un NAS como almacenamiento externo, o un servidor LDAP
+      fr: Utilise un NAS comme stockage externe, ou un serveur LDAP

@@ -29,6 +29,7 @@ spec:
       - { name: home-assistant, need: Recommended, reason: Flows read and control Home Assistant devices }
       - { name: ntfy, need: Recommended, reason: Flows send notifications to your phone }
       - { name: "*", need: Optional, reason: Flows can connect to this app }
+    lan: { need: Recommended, reason: Flows read and control devices on your network }
   secrets:
     - { name: ADMIN_PASSWORD, bytes: 9 }
   firstSignIn:
@@ -65,3 +66,7 @@ spec:
       de: Abläufe rufen diese App auf
       es: Los flujos llaman a esta app
       fr: Les flux appellent cette appli
+    - en: Flows read and control devices on your network
+      de: Flows lesen und steuern Geräte in deinem Netzwerk
+      es: Los flujos leen y controlan dispositivos de tu red
+      fr: Les flux lisent et commandent les appareils de votre réseau

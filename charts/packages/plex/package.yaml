@@ -24,6 +24,7 @@ spec:
     devices:
       - { path: /dev/dri, need: Recommended, reason: Hardware transcoding (GPU) }
     hostNetwork: { need: Recommended, reason: Lets TVs discover the server and connect as local clients }
+    lan: { need: Optional, reason: Streams live TV from a network tuner }
   questions:
     - name: PLEX_CLAIM
       title: Claim code from plex.tv/claim
@@ -73,3 +74,7 @@ spec:
       de: Fernseher finden den Server und verbinden sich als lokale Clients
       es: Los televisores detectan el servidor y se conectan como clientes locales
       fr: Les téléviseurs détectent le serveur et se connectent comme clients locaux
+    - en: Streams live TV from a network tuner
+      de: Streamt Live-TV von einem Netzwerk-Tuner
+      es: Recibe TV en directo de un sintonizador de red
+      fr: Diffuse la TV en direct depuis un tuner réseau

@@ -23,6 +23,7 @@ spec:
       - { name: sonarr, need: Recommended, reason: Syncs your indexers to Sonarr }
       - { name: radarr, need: Recommended, reason: Syncs your indexers to Radarr }
       - { name: qbittorrent, need: Recommended, reason: Sends manual search results to qBittorrent }
+    lan: { need: Optional, reason: "Connects to Sonarr, Radarr or a download client on another device" }
   firstSignIn:
     visitorBecomesAdmin: true
     note: >-
@@ -55,3 +56,7 @@ spec:
       de: Übergibt die Ergebnisse deiner eigenen Suchen an qBittorrent
       es: Pasa a qBittorrent los resultados de tus propias búsquedas
       fr: Transmet à qBittorrent les résultats de vos propres recherches
+    - en: Connects to Sonarr, Radarr or a download client on another device
+      de: Verbindet sich mit Sonarr, Radarr oder einem Download-Client auf einem anderen Gerät
+      es: Se conecta a Sonarr, Radarr o un cliente de descargas en otro dispositivo
+      fr: Se connecte à Sonarr, Radarr ou un client de téléchargement sur un autre appareil

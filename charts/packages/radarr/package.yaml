@@ -26,6 +26,7 @@ spec:
     apps:
       - { name: qbittorrent, need: Recommended, reason: Sends downloads to qBittorrent }
       - { name: prowlarr, need: Recommended, reason: Searches through Prowlarr }
+    lan: { need: Optional, reason: Connects to a download client or media server on another device }
   firstSignIn:
     visitorBecomesAdmin: true
     note: Choose a username and password. Use /media/movies for your movies. qBittorrent is at its .local hostname, on port 80.
@@ -60,3 +61,7 @@ spec:
       de: Seitdem importierte Filme bleiben auf der Festplatte, aber Radarr führt sie als fehlend und lädt sie womöglich erneut herunter. Scanne deine Filme, bevor du nach fehlenden suchst.
       es: Las películas importadas desde entonces siguen en el disco, pero Radarr las marca como faltantes y puede volver a descargarlas. Vuelve a escanear tus películas antes de buscar las que faltan.
       fr: Les films importés depuis restent sur le disque, mais Radarr les considère comme manquants et peut les retélécharger. Réanalysez vos films avant de rechercher ceux qui manquent.
+    - en: Connects to a download client or media server on another device
+      de: Verbindet sich mit einem Download-Client oder Medienserver auf einem anderen Gerät
+      es: Se conecta a un cliente de descargas o servidor multimedia en otro dispositivo
+      fr: Se connecte à un client de téléchargement ou un serveur multimédia sur un autre appareil

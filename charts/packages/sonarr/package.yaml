@@ -28,6 +28,7 @@ spec:
     apps:
       - { name: qbittorrent, need: Recommended, reason: Sends downloads to qBittorrent }
       - { name: prowlarr, need: Recommended, reason: Searches through Prowlarr }
+    lan: { need: Optional, reason: Connects to a download client or media server on another device }
   firstSignIn:
     visitorBecomesAdmin: true
     note: >-
@@ -64,3 +65,7 @@ spec:
       de: Seitdem importierte Folgen bleiben auf der Festplatte, aber Sonarr führt sie als fehlend und lädt sie womöglich erneut herunter. Scanne deine Serien, bevor du nach fehlenden Folgen suchst.
       es: Los episodios importados desde entonces siguen en el disco, pero Sonarr los marca como faltantes y puede volver a descargarlos. Vuelve a escanear tus series antes de buscar los episodios que faltan.
       fr: Les épisodes importés depuis restent sur le disque, mais Sonarr les considère comme manquants et peut les retélécharger. Réanalysez vos séries avant de rechercher les épisodes manquants.
+    - en: Connects to a download client or media server on another device
+      de: Verbindet sich mit einem Download-Client oder Medienserver auf einem anderen Gerät
+      es: Se conecta a un cliente de descargas o servidor multimedia en otro dispositivo
+      fr: Se connecte à un client de téléchargement ou un serveur multimédia sur un autre appareil

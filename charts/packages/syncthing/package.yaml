@@ -30,6 +30,7 @@ spec:
       - { folder: photos, path: /mnt/photos, access: Write, need: Optional, reason: Syncs photos in /mnt/photos }
       - { folder: documents, path: /mnt/documents, access: Write, need: Optional, reason: Syncs documents in /mnt/documents }
     hostNetwork: { need: Recommended, reason: Lets devices discover the server on your LAN and sync at full speed }
+    lan: { need: Recommended, reason: Connects directly to your devices instead of through a relay }
   secrets:
     - { name: ADMIN_PASSWORD, bytes: 9 }
   firstSignIn:
@@ -76,3 +77,7 @@ spec:
       de: Deine Geräte finden den Server zu Hause und kopieren mit vollem Tempo
       es: Tus dispositivos encuentran el servidor en casa y copian a toda velocidad
       fr: Vos appareils trouvent le serveur à la maison et copient à pleine vitesse
+    - en: Connects directly to your devices instead of through a relay
+      de: Verbindet sich direkt mit deinen Geräten statt über ein Relay
+      es: Se conecta directamente a tus dispositivos, sin pasar por un relé
+      fr: Se connecte directement à vos appareils, sans passer par un relais

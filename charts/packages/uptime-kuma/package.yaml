@@ -25,6 +25,7 @@ spec:
       - { name: NET_RAW, need: Recommended, reason: Monitors devices with ping }
     apps:
       - { name: "*", need: Optional, reason: Monitors whether this app responds }
+    lan: { need: Recommended, reason: "Monitors your router, NAS and other devices" }
   firstSignIn:
     visitorBecomesAdmin: true
     note: Create the admin account.
@@ -51,3 +52,7 @@ spec:
       de: Prüft, ob diese App antwortet
       es: Comprueba si esta app responde
       fr: Vérifie si cette appli répond
+    - en: Monitors your router, NAS and other devices
+      de: Überwacht deinen Router, dein NAS und andere Geräte
+      es: Supervisa tu router, tu NAS y otros dispositivos
+      fr: Surveille votre routeur, votre NAS et d’autres appareils

@@ -30,6 +30,7 @@ spec:
       - { path: /dev/serial/by-id/*, reason: Connects to Zigbee devices through a USB stick }
     apps:
       - { name: mosquitto, reason: Exchanges readings and commands through Mosquitto }
+    lan: { need: Optional, reason: Connects to a Zigbee adapter over Ethernet or Wi-Fi }
   questions:
     - name: MQTT_PASSWORD
       title: Mosquitto password
@@ -95,3 +96,7 @@ spec:
       de: Geräte, die du seitdem gekoppelt hast, verschwinden aus Zigbee2MQTT, und ihre Nachrichten werden ignoriert. Erlaube das Anlernen (Permit join) und kopple sie erneut.
       es: Los dispositivos que emparejaste desde entonces desaparecen de Zigbee2MQTT, que ignora sus mensajes. Permite la unión (Permit join) y vuelve a emparejarlos.
       fr: Les appareils appairés depuis disparaissent de Zigbee2MQTT, qui ignore leurs messages. Autorisez l’appairage (Permit join) et appairez-les de nouveau.
+    - en: Connects to a Zigbee adapter over Ethernet or Wi-Fi
+      de: Verbindet sich über Ethernet oder WLAN mit einem Zigbee-Adapter
+      es: Se conecta a un adaptador Zigbee por Ethernet o wifi
+      fr: Se connecte à un adaptateur Zigbee par Ethernet ou Wi-Fi

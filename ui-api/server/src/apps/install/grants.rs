@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use hearth_api::install::{Conflict, ConflictKind, Grant};
 use hearth_charts::package::{
     self, Need, PackageSpec, PortProtocol, RequestedCapability, RequestedDevice, RequestedFolder,
-    RequestedPort,
+    RequestedLan, RequestedPort,
 };
 use hearth_kinds::permissions::{
     CapabilityGrant, DeviceGrant, FolderAccess, FolderGrant, Permissions, PortAddress, PortGrant, PortReach,
@@ -57,10 +57,7 @@ pub(super) fn decide<'a>(
         problems: Vec::new(),
     };
     grants.add_host_network(package);
-    if let Some(request) = &requested.lan {
-        let alone = Permissions { lan: true, ..Permissions::default() };
-        grants.add(LAN.to_owned(), alone, (request.need, &request.reason), None);
-    }
+    requested.lan.iter().for_each(|request| grants.add_lan(request));
     requested.folders.iter().for_each(|folder| grants.add_folder(folder));
     requested.devices.iter().for_each(|device| grants.add_device(device));
     requested.ports.iter().for_each(|port| grants.add_port(port));
@@ -166,6 +163,18 @@ impl Grants<'_> {
         self.warn_if_hindered(|_| {
             text!(MayNotStartForPort, "The app may not start, because one of its ports is in use.")
         });
+    }
+
+    /// Host networking includes the local network, so the request is then listed only if it has a decision.
+    fn add_lan(&mut self, request: &RequestedLan) {
+        let obstacle = self
+            .permissions
+            .host_network
+            .then(|| text!(HostNetworkIncludesLan, "Host networking gives the app this access anyway"));
+        if obstacle.is_none() || self.decisions.contains_key(LAN) {
+            let alone = Permissions { lan: true, ..Permissions::default() };
+            self.add(LAN.to_owned(), alone, (request.need, &request.reason), obstacle);
+        }
     }
 
     fn add_folder(&mut self, request: &RequestedFolder) {

@@ -30,8 +30,7 @@ fn grants_follow_need_machine_and_decisions() {
     let chosen = plan("home-assistant", request, |observed| {
         observed.devices.insert("/dev/serial/by-id/*".into(), vec![stick.into()]);
     });
-    let expected =
-        json!({ "internet": true, "devices": [{ "path": stick }], "capabilities": [{ "name": "NET_RAW" }] });
+    let expected = json!({ "internet": true, "lan": true, "devices": [{ "path": stick }], "capabilities": [{ "name": "NET_RAW" }] });
     assert_eq!(json!(chosen.app.spec.permissions), expected);
 }
 

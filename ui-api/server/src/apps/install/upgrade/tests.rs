@@ -63,6 +63,23 @@ fn guessed_capability_needs_no_decision() {
 }
 
 #[test]
+fn request_for_lan_holds_only_an_app_that_would_lack_it() {
+    for (need, had, is_asked) in [
+        ("Required", json!({ "lanUndecided": true }), false),
+        ("Required", json!({ "hostNetwork": true }), false),
+        ("Required", json!({ "internet": false }), false),
+        ("Optional", json!({}), false),
+        ("Recommended", json!({}), true),
+    ] {
+        let mut app = plan(&source(json!({})), None, &json!({})).app;
+        app.spec.permissions = serde_json::from_value(had.clone()).unwrap();
+        let next = plan(&source(json!({ "lan": { "need": need, "reason": "" } })), Some(&app), &json!({}));
+        assert_eq!(!next.grants.is_empty(), is_asked, "{need} {had}");
+        assert_eq!(next.app.spec, app.spec);
+    }
+}
+
+#[test]
 fn request_for_mail_does_not_hold_up_an_update() {
     let app = plan(&source(json!({})), None, &json!({})).app;
     let with_mail = source(json!({"mail": {"reason": ""}}));
