@@ -38,7 +38,12 @@ export interface Package {
     /** `password` is the name of a value of the app. */
     firstSignIn?: FirstSignIn;
     /** Its requests, by kind. */
-    permissions?: RequestLists & { hostNetwork?: PermissionRequest; mail?: PermissionRequest; internet?: boolean };
+    permissions?: RequestLists & {
+      hostNetwork?: PermissionRequest;
+      lan?: PermissionRequest;
+      mail?: PermissionRequest;
+      internet?: boolean;
+    };
   };
   /** `warnings` are the reasons for the verdict. */
   status?: { verdict: Verdict; warnings?: string[] };

@@ -1,7 +1,8 @@
-import { CircleArrowUp, FileText, LifeBuoy, Lightbulb, Settings2, Terminal, Wrench } from 'lucide-react';
+import { CircleArrowUp, FileText, LifeBuoy, Lightbulb, Network, Settings2, Terminal, Wrench } from 'lucide-react';
 import { openedBundle } from '../api/bundle';
 import type { Issue } from '../api/overview';
 import { clock } from '../lib/format';
+import { displayName } from '../lib/known-apps';
 import { canVisit, paths } from '../paths';
 import { t } from '../texts/texts';
 import { Sentence } from '../ui/sentence';
@@ -18,7 +19,7 @@ const ICONS = { logs: FileText, updates: CircleArrowUp, configuration: Settings2
 export function FixList({ issue }: { issue: Issue }) {
   const { machine } = issue.params;
   const next = issue.cause?.nextTryAt;
-  const fixes = useOtherFixes(issue);
+  const fixes = useOtherFixes(issue).filter(({ params }) => !params.app);
   const places = issuePlaces(issue).filter(({ href }) => href !== location.pathname);
   return (
     <>
@@ -39,6 +40,7 @@ export function FixList({ issue }: { issue: Issue }) {
             </div>
           </li>
         )}
+        <AppDecisions issue={issue} />
         {fixes.map((fix, index) => {
           const Icon = fix.open ? ICONS[fix.open.view] : Wrench;
           return (
@@ -78,4 +80,25 @@ export function FixList({ issue }: { issue: Issue }) {
       )}
     </>
   );
+}
+
+/** One row for each app that has fixes of its own. A user's app is named `USER/APP`. */
+function AppDecisions({ issue }: { issue: Issue }) {
+  const apps = new Set(issue.fixes.flatMap(({ params }) => params.app ?? []));
+  return [...apps].map((app) => {
+    const name = app.includes('/') ? app : displayName(app);
+    return (
+      <li key={app} aria-label={name}>
+        <Network className="i" aria-hidden="true" />
+        <div>{name}</div>
+        <div className="choices">
+          {issue.fixes
+            .filter(({ params }) => params.app === app)
+            .map((fix) => (
+              <FixButton key={fix.id} fix={fix} title={issueTitle(issue)} />
+            ))}
+        </div>
+      </li>
+    );
+  });
 }

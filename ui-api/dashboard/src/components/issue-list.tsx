@@ -43,7 +43,8 @@ function IssueRow({ issue, showsTime }: { issue: Issue; showsTime: boolean }) {
       ? paths.backups
       : !issue.isMachineWide && subject?.kind === 'App' && paths.app(subject, 'status');
   const [title, mark] = [issueTitle(issue), SEVERITY_MARKS[issue.severity]];
-  const [fix] = issue.fixes;
+  const isPerApp = issue.reason === 'LanUndecided';
+  const [fix] = isPerApp ? [] : issue.fixes;
   // Updating now helps only once, so the lasting fix is offered in the list too.
   const moveWindow = issue.fixes.find(({ id }) => id === 'MoveWindow');
   // Some causes, such as a failed download, have no time of their own.
@@ -55,7 +56,7 @@ function IssueRow({ issue, showsTime }: { issue: Issue; showsTime: boolean }) {
       {isOfBackups ? t.backups.open : t.home.seeWhy}
     </a>
   ) : (
-    <Button onClick={open}>{t.home.seeWhy}</Button>
+    <Button onClick={open}>{isPerApp ? t.details.lan.review : t.home.seeWhy}</Button>
   );
   return (
     <li>

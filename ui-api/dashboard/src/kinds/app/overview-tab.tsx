@@ -26,6 +26,7 @@ import { isAtHomeOnly } from './at-home';
 import { BackupFact } from './backup-fact';
 import { describeChange } from './changes';
 import { ExposureFact } from './exposure-fact';
+import { LanFact } from './lan';
 import { OidcFact } from './oidc-fact';
 import { outsidePaths } from './outside-data';
 import { OutsideDataFact } from './outside-data-fact';
@@ -108,6 +109,7 @@ function AppFacts({ app }: { app: App }) {
       <Fact label={facts.internet} action={change(facts.internet)}>
         {spec.permissions?.internet === false ? facts.mayNotUse : facts.mayUse}
       </Fact>
+      <LanFact app={app} change={change(texts.lan.label)} />
       {status?.granted && (
         <Fact label={facts.granted} action={change(facts.granted)}>
           {[...new Set(status.granted)].map((sentence) => (

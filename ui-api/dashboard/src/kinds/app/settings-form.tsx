@@ -14,6 +14,7 @@ import { fieldValue } from '../../lib/format';
 import { t } from '../../texts/texts';
 import { Field, Select } from '../../ui/field';
 import { AccessFields } from './access';
+import { LanField } from './lan';
 import { PasswordsButton } from './passwords';
 import { Answer } from './plan-questions';
 import { RequestedGrants } from './requested-grants';
@@ -88,6 +89,7 @@ export function SettingsForm({ app, form, spec }: { app: App; form: Form; spec: 
         </>
       ) : (
         <>
+          <LanField app={app} form={form} />
           <RequestedGrants app={app} form={form} />
           <Suspense>
             <FolderGrants app={app} form={form} />

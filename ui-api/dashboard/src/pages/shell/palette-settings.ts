@@ -158,6 +158,7 @@ const appRows = ({ tabs } = t.details, { form, parts } = t.configuration): Recor
     ],
     [field('permissions.apps'), 'container network link', 'admin'],
     [field('permissions.capabilities'), 'cap add net admin privileged', 'admin'],
+    [field('permissions.lan'), 'lan private ip blocked connection refused', 'admin'],
     [field('permissions.hostNetwork'), 'network mode networking', 'admin'],
     [field('permissions.mail'), 'mail', 'admin'],
     [field('mainPort'), 'container listen internal', 'admin'],

@@ -9,13 +9,14 @@ import { Fact, Facts } from '../../ui/facts';
 const { about: texts, plan } = t.add;
 
 export function PackagePermissions({ item }: { item: Package }) {
-  const { folders, devices, ports, capabilities, apps, hostNetwork, mail, internet } = item.spec.permissions ?? {};
+  const { folders, devices, ports, capabilities, apps, hostNetwork, lan, mail, internet } = item.spec.permissions ?? {};
   const kinds = Object.entries({
     folder: folders,
     device: devices,
     port: ports,
     capability: capabilities,
     'host-network': hostNetwork && [hostNetwork],
+    lan: lan && [lan],
     app: apps,
     mail: mail && [{ ...mail, need: 'Optional' as const }],
   }).filter(([, requests]) => requests?.length);
@@ -36,7 +37,7 @@ export function PackagePermissions({ item }: { item: Package }) {
         <Fact label={plan.internet}>{internet === false ? plan.no : plan.yes}</Fact>
       </Facts>
       <p className="small soft">
-        {kinds.length === 0 && texts.noPermissions} {texts.youDecide}
+        {kinds.length === 0 && (internet === false ? texts.noPermissions : texts.onlyInternet)} {texts.youDecide}
       </p>
     </section>
   );

@@ -48,6 +48,7 @@ export const add: Translation['add'] = {
     what: 'Beschreibung',
     permissions: 'Berechtigungen',
     noPermissions: 'Die App hat nur Zugriff auf ihre eigenen Daten.',
+    onlyInternet: 'Die App hat nur Zugriff auf ihre eigenen Daten und das Internet.',
     youDecide: 'Vor der Installation kannst du alles prüfen.',
     needs: {
       Required: 'Erforderlich',
@@ -245,6 +246,7 @@ export const add: Translation['add'] = {
       port: 'Ports',
       capability: 'Linux-Capabilities',
       mail: 'E-Mail',
+      lan: 'Lokales Netzwerk',
       'host-network': 'Host-Netzwerk',
       app: 'Andere Apps',
     },

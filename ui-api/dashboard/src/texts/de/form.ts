@@ -69,6 +69,10 @@ export const form: Translation['form'] = {
       label: 'E-Mail-Versand über deinen SMTP-Server erlauben',
       hint: 'Die App erhält das Passwort des SMTP-Kontos. Den Server richtest du in den Einstellungen ein.',
     },
+    'spec.permissions.lan': {
+      label: 'Zugriff auf das lokale Netzwerk erlauben',
+      hint: 'Die App kann sich dann mit Router, NAS, Kameras und anderen Geräten sowie mit den Diensten dieses Servers verbinden.',
+    },
     'spec.permissions.hostNetwork': {
       label: 'Host-Netzwerk verwenden',
       hint: 'Sie findet dann Geräte zu Hause von selbst, erreicht aber auch jede andere App und deren Datenbank.',

@@ -66,6 +66,8 @@ export const issues: Translation['issues'] = {
       title: () => 'Genehmigen',
       effect: () => 'Prüfe die Anfrage und bestätige sie mit dem Genehmigungspasswort.',
     },
+    AllowLan: { title: () => 'Erlauben', effect: () => 'Zugriff erlaubt' },
+    BlockLan: { title: () => 'Blockieren', effect: () => 'Zugriff gesperrt' },
     AnswerAtHome: {
       title: () => 'Auf lokales Netzwerk beschränken',
       effect: () => 'Blockiert Verbindungen aus dem Internet, auch deine eigenen.',

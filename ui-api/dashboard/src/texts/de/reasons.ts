@@ -493,6 +493,12 @@ export const reasons: Translation['reasons'] = {
     title: () => 'Dein Server nimmt Verbindungen von überall an',
     advice: 'Beschränke den Zugriff auf das lokale Netzwerk, außer du nutzt den Server ohne VPN über das Internet.',
   },
+  LanUndecided: {
+    state: 'wartet auf eine Entscheidung zum lokalen Netzwerk',
+    title: () => 'Lege fest, welche Apps auf dein lokales Netzwerk zugreifen dürfen',
+    advice:
+      'Erlaube es nur Apps, die sich mit anderen Geräten wie Kameras oder Lampen verbinden. Versucht es eine blockierte App, steht das auf ihrer Seite.',
+  },
   PortsUnguarded: {
     state: 'ist vielleicht für alle offen',
     title: () => 'Freigegebene Ordner und Ports sind vielleicht für alle offen',

@@ -69,6 +69,10 @@ const app: Record<string, FieldWords> = {
     label: 'Allow sending email through your SMTP server',
     hint: 'The app receives the SMTP account’s password. Set up the SMTP server in Settings.',
   },
+  'spec.permissions.lan': {
+    label: 'Allow local network access',
+    hint: 'Lets the app connect to your router, NAS, cameras and other devices, and to this server’s own services.',
+  },
   'spec.permissions.hostNetwork': {
     label: 'Use the host network',
     hint: 'Lets the app discover devices on your local network, but also lets it reach every other app and its database.',

@@ -67,6 +67,8 @@ export const issues = {
   },
   fixes: {
     Approve: { title: () => 'Approve', effect: () => 'Review the request and approve it with the approval password.' },
+    AllowLan: { title: () => 'Allow', effect: () => 'Access allowed' },
+    BlockLan: { title: () => 'Block', effect: () => 'Access blocked' },
     AnswerAtHome: {
       title: () => 'Restrict to local network',
       effect: () => 'Blocks connections from the internet, including your own.',

@@ -474,6 +474,12 @@ export const reasons: Record<string, ReasonWords> = {
     title: () => 'Your server accepts connections from anywhere',
     advice: 'Restrict access to your local network, unless you use the server over the internet without a VPN.',
   },
+  LanUndecided: {
+    state: 'has undecided local network access',
+    title: () => 'Choose which apps can access your local network',
+    advice:
+      'Allow only the apps that connect to other devices, such as cameras or lights. If a blocked app tries to connect, its page tells you.',
+  },
   PortsUnguarded: {
     state: 'may be open to anyone',
     title: () => 'Shared folders and ports may be open to anyone',

@@ -45,6 +45,7 @@ export const add: Translation['add'] = {
     what: 'Descripción',
     permissions: 'Permisos',
     noPermissions: 'La app solo accede a sus propios datos.',
+    onlyInternet: 'La app solo accede a sus propios datos y a internet.',
     youDecide: 'Podrás revisarlo todo antes de instalar.',
     needs: {
       Required: 'Obligatorio',
@@ -240,6 +241,7 @@ export const add: Translation['add'] = {
       port: 'Puertos',
       capability: 'Capacidades de Linux',
       mail: 'Correo',
+      lan: 'Red local',
       'host-network': 'Red del host',
       app: 'Otras apps',
     },

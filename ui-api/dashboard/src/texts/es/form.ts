@@ -65,6 +65,10 @@ export const form: Translation['form'] = {
       label: 'Permitir enviar correo por tu servidor SMTP',
       hint: 'La app recibe la contraseña de la cuenta SMTP. El servidor se configura en Ajustes.',
     },
+    'spec.permissions.lan': {
+      label: 'Permitir acceso a la red local',
+      hint: 'La app podrá conectarse a tu router, NAS, cámaras y otros dispositivos, y a los servicios de este servidor.',
+    },
     'spec.permissions.hostNetwork': {
       label: 'Usar la red del host',
       hint: 'Así encuentra por sí sola los dispositivos de casa, pero también llega a todas las demás apps y a sus bases de datos.',

@@ -64,6 +64,8 @@ export const issues: Translation['issues'] = {
       title: () => 'Aprobar',
       effect: () => 'Revisa la solicitud y acéptala con la contraseña de aprobación.',
     },
+    AllowLan: { title: () => 'Permitir', effect: () => 'Acceso permitido' },
+    BlockLan: { title: () => 'Bloquear', effect: () => 'Acceso bloqueado' },
     AnswerAtHome: {
       title: () => 'Limitar a la red local',
       effect: () => 'Bloquea las conexiones desde internet, incluidas las tuyas.',

@@ -478,6 +478,12 @@ export const reasons: Translation['reasons'] = {
     title: () => 'Tu servidor acepta conexiones de cualquier origen',
     advice: 'Limita el acceso a la red local, salvo que uses el servidor por internet sin VPN.',
   },
+  LanUndecided: {
+    state: 'espera una decisión sobre la red local',
+    title: () => 'Elige qué apps pueden acceder a tu red local',
+    advice:
+      'Permite solo las apps que se conectan a otros dispositivos, como cámaras o luces. Si una app bloqueada lo intenta, lo verás en su página.',
+  },
   PortsUnguarded: {
     state: 'podría ser accesible para cualquiera',
     title: () => 'Las carpetas compartidas y los puertos podrían estar abiertos a cualquiera',

@@ -44,6 +44,7 @@ export const add: Translation['add'] = {
     what: 'Description',
     permissions: 'Autorisations',
     noPermissions: 'L’appli n’accède qu’à ses propres données.',
+    onlyInternet: 'L’appli n’accède qu’à ses propres données et à Internet.',
     youDecide: 'Vous pourrez tout vérifier avant l’installation.',
     needs: {
       Required: 'Obligatoire',
@@ -239,6 +240,7 @@ export const add: Translation['add'] = {
       port: 'Ports',
       capability: 'Capacités Linux',
       mail: 'E-mail',
+      lan: 'Réseau local',
       'host-network': 'Réseau de l’hôte',
       app: 'Autres applis',
     },

@@ -69,6 +69,10 @@ export const form: Translation['form'] = {
       label: 'Autoriser l’envoi d’e-mails par votre serveur SMTP',
       hint: 'L’appli reçoit le mot de passe du compte SMTP. Le serveur se configure dans les réglages.',
     },
+    'spec.permissions.lan': {
+      label: 'Autoriser l’accès au réseau local',
+      hint: 'L’appli peut alors se connecter à votre routeur, NAS, caméras et autres appareils, ainsi qu’aux services de ce serveur.',
+    },
     'spec.permissions.hostNetwork': {
       label: 'Utiliser le réseau de l’hôte',
       hint: 'Elle trouve alors toute seule les appareils de la maison, mais accède aussi à toutes les autres applis et à leurs bases de données.',

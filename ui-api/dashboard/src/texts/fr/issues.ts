@@ -69,6 +69,8 @@ export const issues: Translation['issues'] = {
       title: () => 'Approuver',
       effect: () => 'Examinez la demande et validez-la avec le mot de passe d’approbation.',
     },
+    AllowLan: { title: () => 'Autoriser', effect: () => 'Accès autorisé' },
+    BlockLan: { title: () => 'Bloquer', effect: () => 'Accès bloqué' },
     AnswerAtHome: {
       title: () => 'Limiter au réseau local',
       effect: () => 'Bloque les connexions depuis Internet, y compris les vôtres.',

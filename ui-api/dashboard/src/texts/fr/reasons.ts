@@ -483,6 +483,12 @@ export const reasons: Translation['reasons'] = {
     title: () => 'Votre serveur accepte toutes les connexions',
     advice: 'Limitez l’accès au réseau local, sauf si vous utilisez le serveur par Internet sans VPN.',
   },
+  LanUndecided: {
+    state: 'attend une décision sur le réseau local',
+    title: () => 'Choisissez les applis qui peuvent accéder à votre réseau local',
+    advice:
+      'N’autorisez que les applis qui se connectent à d’autres appareils, comme des caméras ou des lampes. Si une appli bloquée essaie, sa page l’indique.',
+  },
   PortsUnguarded: {
     state: 'est peut-être accessible à tout le monde',
     title: () => 'Les dossiers partagés et les ports sont peut-être accessibles à tout le monde',
