@@ -30,7 +30,7 @@ const PROGRAMS: Program[] = [
   { name: 'home-assistant', options: '--deny host-network', open: openHomeAssistant },
   { name: 'mosquitto', open: openMosquitto },
   { name: 'node-red', needsBroker: true, open: openNodeRed },
-  { name: 'zigbee2mqtt', needsBroker: true, prepare: plugInStick, open: openZigbee2Mqtt },
+  { name: 'zigbee2mqtt', options: '--grant lan', needsBroker: true, prepare: plugInStick, open: openZigbee2Mqtt },
   { name: 'ntfy', open: openNtfy },
   { name: 'radicale', open: openRadicale },
   { name: 'calibre-web', open: openCalibreWeb },

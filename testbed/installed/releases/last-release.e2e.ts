@@ -1,6 +1,6 @@
 /**
  * The package of the last release is upgraded to a release for tests, in a home with people, shares, an app's rows, a
- * backup, a second disk and a joined machine.
+ * backup, a second disk, a joined machine and an app from Git.
  */
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -13,6 +13,7 @@ import { BINARY, run } from '../../../ui-api/dashboard/e2e/server';
 import { t } from '../../../ui-api/dashboard/e2e/texts';
 import { setUpBackups, withBackupDisk } from '../support/backups';
 import { Box, buildPackage } from '../support/box';
+import { GitServer } from '../support/git-server';
 import {
   apply,
   type Boxes,
@@ -23,6 +24,7 @@ import {
   installHome,
   openTabWithoutServer,
 } from '../support/home';
+import { addLampsFromGit, decideAboutLamps } from '../support/kept-lan-access';
 import { applyAppOn, expectConnection, join as joinMachine } from '../support/machines';
 import { provideImage } from '../support/real-apps/home';
 import { ARCHITECTURE, Releases } from '../support/release-directory';
@@ -49,11 +51,12 @@ test(
   'the last release survives a failed upgrade, and is upgraded',
   { tag: ['@real', '@box', '@long'] },
   ({ launchOptions }) =>
-    withDisksAndAttic(launchOptions, async (boxes, attic) => {
+    withDisksAndAttic(launchOptions, async (boxes, attic, gitea) => {
       const deb = await releaseForTests(boxes);
       const home = await installHome({ ...boxes, deb: HEARTH_TEST_RELEASED_DEB });
       const { server, laptop, anna } = home;
       await installLedger(server);
+      await addLampsFromGit(server, gitea);
       await movePhotosToTank(home);
       await setUpBackups(server);
       await joinAttic(home, attic);
@@ -68,7 +71,7 @@ test(
 
       const startTimes = () =>
         server.run(
-          `docker inspect --format '{{.Id}} {{.State.StartedAt}}' ${containersOf('diary')} ${containersOf('ledger')}`,
+          `docker inspect --format '{{.Id}} {{.State.StartedAt}}' ${containersOf('diary')} ${containersOf('ledger')} ${containersOf('lamps')}`,
         );
       const [before, records] = [await startTimes(), await server.run(APP_RECORDS)];
       await heals(home, 'upgrade from the release', async () => {
@@ -77,6 +80,8 @@ test(
       await expectAllReady(server);
       expect(await startTimes(), 'no app was restarted').toBe(before);
       expect(await server.run(APP_RECORDS), 'no record of an app was rewritten').toBe(records);
+      await decideAboutLamps(server, gitea);
+      expect(await startTimes(), 'a decision restarts no app').toBe(before);
       await expectPhotos(home);
       await upgradeAttic(home, attic, deb);
       await openTabWithoutServer(anna, server);
@@ -104,26 +109,28 @@ test(
 /** The server has a disk for backups and one for data. The box `attic` is not booted yet. */
 async function withDisksAndAttic(
   options: LaunchOptions,
-  use: (boxes: Boxes, attic: Box) => Promise<void>,
+  use: (boxes: Boxes, attic: Box, gitea: GitServer) => Promise<void>,
 ): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'hearth-tank-'));
   const tank = join(directory, 'tank');
   const useWithAttic = async (boxes: Boxes) => {
     const attic = new Box(`${boxes.server.name}-attic`);
+    const gitea = new GitServer(boxes.server);
     try {
       // A killed test may have left it.
       await attic.remove();
-      await use(boxes, attic);
+      await use(boxes, attic, gitea);
     } catch (error) {
       console.log(await attic.run('journalctl --unit hearth-agent --lines 15').catch(String));
       throw error;
     } finally {
+      await gitea.remove();
       if (!HEARTH_TEST_KEEP_BOXES) await attic.remove();
     }
   };
   try {
     await run('mkfs.ext4', ['-q', '-L', 'Tank', '-U', TANK_UUID, tank, '1G']);
-    await withBackupDisk(options, 'debian-12', useWithAttic, ['--disk', tank]);
+    await withBackupDisk(options, 'debian-12', useWithAttic, ['--git', '--disk', tank]);
   } finally {
     rmSync(directory, { recursive: true });
   }

@@ -11,6 +11,7 @@ export async function openChangedetection(visit: Visit): Promise<Job> {
   // The package keeps it away from addresses at home, and a box reaches no others.
   await server.run(`hearth get app/changedetection -o 'jsonpath={.spec.compose}' >/root/${id}.yaml
     sed -i 's/^    environment:$/&\\n      ALLOW_IANA_RESTRICTED_ADDRESSES: "true"/' /root/${id}.yaml
+    hearth set changedetection permissions.lan=true
     hearth upgrade changedetection --compose /root/${id}.yaml --yes --wait --timeout 15m`);
   const site = siteAt(visit, 'http://changedetection.local');
   await eventually(async () => expect(await site('/settings')).toContain('name="password"'));

@@ -11,6 +11,8 @@ const PIECE_BYTES = 2 ** 18;
 const SEED_PORT = 8000;
 
 export async function openQbittorrent({ server, laptop, directory, id, password }: Visit): Promise<Session> {
+  // A box reaches no peers on the internet.
+  await server.run('hearth set qbittorrent permissions.lan=true');
   const jar = `/tmp/${id}`;
   const api = (path: string, ...words: string[]) =>
     curl(

@@ -127,6 +127,11 @@ fn restrictions() -> Vec<(Value, Value, &'static str)> {
     let remote = json!({ "wireguard": {}, "tailscale": {} });
     vec![
         (app("one", &json!({ "state": "Running" })), json!({ "state": "Stopped" }), "/state"),
+        (
+            app("lamps", &json!({ "permissions": { "lan": true } })),
+            json!({ "permissions": { "lan": false } }),
+            "/permissions",
+        ),
         (app("two", &json!({ "access": { "who": "Household" } })), people, "/access"),
         (
             app("six", &json!({ "oidc": { "redirects": ["/cb"], "public": true } })),
@@ -304,4 +309,32 @@ async fn deleted_object_stays_deleted_if_its_file_is_briefly_missing() {
     home.commit(&[&token]).await;
     home.commit(&[&file, &token]).await;
     assert_eq!(home.spec(&file).await, Value::Null);
+}
+
+/// A commit that was saved before the upgrade has the marker, and the file itself does not.
+#[tokio::test]
+async fn file_undoes_neither_kept_lan_access_nor_a_decision() {
+    for lan in [true, false] {
+        let home = Home::start().await;
+        let saved = app("lamps", &json!({ "permissions": { "lanUndecided": true } }));
+        let file = app("lamps", &json!({ "mainPort": 81 }));
+        home.commit(&[&saved]).await;
+        home.commit(&[&file]).await;
+        assert_eq!(home.spec(&file).await["permissions"]["lanUndecided"], true);
+        let find_issue = async || {
+            let issues = home.server.get("/hearth/v1/overview").await.body["issues"].take();
+            issues.as_array().unwrap().iter().find(|issue| issue["reason"] == "LanUndecided").cloned()
+        };
+        let issue = find_issue().await.unwrap();
+        let fix = &issue["fixes"][usize::from(!lan)];
+        assert_eq!(fix["params"]["app"], "ben/lamps");
+        let request = &fix["request"];
+        let answer = home.server.merge(request["path"].as_str().unwrap(), &request["body"]).await;
+        assert!(answer.code == StatusCode::OK && effects(&answer).is_empty(), "{}", answer.text);
+        for declared in [&file, &saved, &file] {
+            home.commit(&[declared]).await;
+            assert_eq!(home.spec(&file).await["permissions"], json!({ "internet": true, "lan": lan }));
+        }
+        assert_eq!(find_issue().await, None);
+    }
 }

@@ -409,6 +409,8 @@ fn examples() -> Vec<Overview> {
         home["spec"] = json!({ "reach": reach });
         overview(&[home])
     });
+    let mut undecided = object("App", "jellyfin", "Ready", "AllServicesHealthy");
+    undecided["spec"] = json!({ "permissions": { "lanUndecided": true } });
     causes
         .into_iter()
         .map(|cause| overview(&[app("jellyfin", &[&cause]), cause]))
@@ -418,6 +420,7 @@ fn examples() -> Vec<Overview> {
         .chain([overview(&with_replaced_data()), overview(&with_unlisted_files("immich", "photos"))])
         .chain([overview(&with_kept_files())])
         .chain(homes)
+        .chain([overview(&[undecided])])
         .chain(examples_on_joined_machine())
         .collect()
 }
