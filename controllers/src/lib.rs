@@ -27,7 +27,7 @@ pub mod agent;
 pub use apps::app::AppController;
 pub use apps::container::ContainerController;
 pub use apps::image::ImageController;
-pub use apps::network::NetworkController;
+pub use apps::network::{LanAccess, NetworkController};
 pub use apps::snapshot::SnapshotController;
 pub use apps::volume::VolumeController;
 pub use hold::find_data_owner;

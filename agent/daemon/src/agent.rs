@@ -8,7 +8,7 @@ use hearth_backends::containers::remapping::Remapping;
 use hearth_backends::remote::Remote;
 use hearth_engine::store::StoreHooks;
 use hearth_engine::{Clock, Store, SystemClock};
-use hearth_linux::LinuxBackups;
+use hearth_linux::{LinuxBackups, LinuxLanFilter, LinuxPerimeter};
 
 use crate::approvals::Approvals;
 use crate::joined::Link;
@@ -85,6 +85,7 @@ pub(crate) fn connect_backends(config: &Config) -> anyhow::Result<(Backends, Arc
     let backups = Arc::new(backups.with_containers(docker.clone(), prefix));
     let disks =
         Arc::new(hearth_linux::LinuxDisks::new(config.agent_dir().join("disks"), config.data_dir.clone()));
+    let (rules, addresses) = (config.firewall_dir(), hearth_avahi::interface_addresses);
     let files = Arc::new(hearth_linux::LinuxFiles::new(folders.clone()).with_data_of(&volumes));
     let backends = Backends {
         files: files.clone(),
@@ -125,10 +126,8 @@ pub(crate) fn connect_backends(config: &Config) -> anyhow::Result<(Backends, Arc
             lan_addresses: hearth_avahi::lan_addresses,
             proxy_socket: crate::config::proxy_admin_socket(&config.data_dir),
         }),
-        perimeter: Arc::new(hearth_linux::LinuxPerimeter::new(
-            &config.name_prefix,
-            hearth_avahi::interface_addresses,
-        )),
+        perimeter: Arc::new(LinuxPerimeter::new(prefix, rules.clone(), addresses)),
+        lan_filter: Arc::new(LinuxLanFilter::new(prefix, rules, addresses)),
         tunnel: Arc::new(tunnel),
         relay_link: Arc::new(hearth_linux::LinuxRelayLink::new(
             &config.name_prefix,

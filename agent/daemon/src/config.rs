@@ -70,6 +70,16 @@ impl Config {
         self.data_dir.join("agent")
     }
 
+    /// The firewall rules for the next boot. The package loads them before the data directory's disk is mounted. An agent
+    /// with a runtime directory of its own is not the package's.
+    pub fn firewall_dir(&self) -> PathBuf {
+        if self.run_dir == Path::new("/run/hearth") {
+            "/etc/hearth/firewall".into()
+        } else {
+            self.agent_dir().join("firewall")
+        }
+    }
+
     /// The server's data directory. Nothing in it is trusted.
     pub fn server_dir(&self) -> PathBuf {
         self.data_dir.join("server")

@@ -9,6 +9,7 @@ pub mod api;
 mod approvals;
 mod config;
 pub mod disk;
+mod firewall;
 pub mod gate;
 pub mod joined;
 pub mod membership;

@@ -59,6 +59,7 @@ async fn serve(config: Config) -> anyhow::Result<()> {
     finish_deletions(config);
     tokio::spawn(disk::prepare(&agent).await);
     start_storage_upkeep(&agent);
+    tokio::spawn(crate::firewall::keep_blocks(agent.backends.lan_filter.clone()));
     if (config.launches_server || agent.link.is_joined())
         && let Err(error) = hearth_linux::LinuxAccounts::forbid_ssh_passwords().await
     {

@@ -103,6 +103,7 @@ backends! {
     host_config: HostConfig, HostConfigRequest;
     perimeter: Perimeter, PerimeterRequest;
     pinholes: Pinholes, PinholesRequest;
+    lan_filter: LanFilter, LanFilterRequest;
     repositories: Repositories, RepositoriesRequest;
     transfers: Transfers, TransfersRequest;
     receivers: Receivers, ReceiversRequest;

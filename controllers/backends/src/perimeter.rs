@@ -20,7 +20,7 @@ pub trait Perimeter: Send + Sync {
     #[read(InspectFilter)]
     async fn inspect_filter(&self, filter: &PortFilter) -> Result<FilterState, BackendError>;
 
-    /// Replaces Hearth's rules, and no others. They last until the machine restarts.
+    /// Replaces Hearth's rules, and no others, and saves them for the next boot.
     #[write(WriteFilter)]
     async fn write_filter(&self, filter: &PortFilter) -> Result<(), BackendError>;
 
@@ -36,7 +36,7 @@ pub trait Perimeter: Send + Sync {
     #[read(InspectSwarmFilter)]
     async fn has_swarm_filter(&self, members: &[std::net::Ipv4Addr]) -> Result<bool, BackendError>;
 
-    /// Replaces those rules. They last until the machine restarts.
+    /// Replaces those rules, and saves them for the next boot.
     #[write(WriteSwarmFilter)]
     async fn write_swarm_filter(&self, members: &[std::net::Ipv4Addr]) -> Result<(), BackendError>;
 }

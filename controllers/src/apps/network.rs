@@ -2,7 +2,7 @@
 //! bridge, or an overlay once the swarm exists.
 //!
 //! - **Reads** the network as inspected and, before it creates one, all address ranges that are in use.
-//! - **Owns** the network. Containers connect themselves.
+//! - **Owns** the network, and the firewall rules that keep it from the LAN. Containers connect themselves.
 //! - **Triggered by** changes of the Network, and by Docker's network events.
 //! - **Never** changes a network that Hearth did not create, or that belongs to another server, and never
 //!   changes the subnet of an existing network.
@@ -35,12 +35,18 @@ use crate::support::naming::{Naming, Ownership, ownership, store_version};
 use crate::support::ready::ready_condition;
 use crate::support::{backend_events, baseline};
 
+mod lan;
+
+pub use lan::{LanAccess, LanStep};
+use lan::{LanObservation, if_known};
+
 pub struct NetworkController {
     store: Store,
     networks: Arc<dyn Networks>,
     events: Arc<dyn Events>,
     naming: Naming,
     pool: Pool,
+    lan: LanAccess,
 }
 
 /// Observed state of a network.
@@ -54,6 +60,7 @@ pub struct NetworkObservation {
     subnet_change: Option<SubnetChange>,
     /// If it is an overlay and there is no swarm.
     missing_swarm: Option<Wait>,
+    lan: LanObservation,
 }
 
 /// The subnet to use instead of one that is in use.
@@ -80,6 +87,7 @@ pub enum NetworkStep {
         network: String,
         id: String,
     },
+    Lan(LanStep),
 }
 
 impl NetworkController {
@@ -89,8 +97,9 @@ impl NetworkController {
         events: Arc<dyn Events>,
         naming: Naming,
         pool: Pool,
+        lan: LanAccess,
     ) -> Self {
-        Self { store, networks, events, naming, pool }
+        Self { store, networks, events, naming, pool, lan }
     }
 
     fn backend_name(&self, desired: &Desired<Network>) -> String {
@@ -165,10 +174,8 @@ impl Controller for NetworkController {
     const RECORDS_STORE_VERSION: bool = true;
 
     fn watches(&self) -> Watches {
-        Watches {
-            owned: Vec::new(),
-            related: vec![Watch::of::<SwarmMember>(crate::support::triggers::all_keys::<Network>)],
-        }
+        let swarm = Watch::of::<SwarmMember>(crate::support::triggers::all_keys::<Network>);
+        Watches { owned: Vec::new(), related: [swarm].into_iter().chain(lan::watches()).collect() }
     }
 
     fn backend_events(&self) -> Option<BoxStream<'static, Trigger>> {
@@ -183,11 +190,12 @@ impl Controller for NetworkController {
 
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
         let networks = self.networks.list().await.map_err(unavailable)?;
+        let blocks = self.lan.fingerprints().await.map_err(unavailable)?;
         let resources = networks.into_iter().map(|network| ExternalResource {
             uid: network.labels.get(labels::UID).cloned().unwrap_or_default(),
             lineage: network.labels.get(labels::LINEAGE).cloned().unwrap_or_default(),
             store_version: store_version(&network.labels),
-            fingerprint: network.id,
+            fingerprint: network.id + blocks.get(&network.name).map_or("", String::as_str),
             name: network.name,
             keep_until: None,
         });
@@ -207,7 +215,13 @@ impl Controller for NetworkController {
             .filter(|baseline| network.as_ref().is_some_and(|network| network.id == baseline.id));
         let missing_swarm =
             desired.object.spec.overlay.then(|| crate::machine::swarm::wait_for_swarm(&self.store)).flatten();
-        Ok(NetworkObservation { network, ownership, baseline, subnet_change, missing_swarm })
+        let own = network.as_ref().filter(|_| ownership == Ownership::Current);
+        let lan = self
+            .lan
+            .observe(&self.store, desired, &self.backend_name(desired), own)
+            .await
+            .map_err(unavailable)?;
+        Ok(NetworkObservation { network, ownership, baseline, subnet_change, missing_swarm, lan })
     }
 
     /// That it is absent after a move to another machine is no drift.
@@ -231,11 +245,12 @@ impl Controller for NetworkController {
         plan(desired, observed)
     }
 
-    /// Removes a network that must no longer lead to the internet.
+    /// Blocks the LAN, and removes a network that must no longer lead to the internet.
     fn restriction(&self, desired: &Desired<Network>, observed: &NetworkObservation) -> Option<NetworkStep> {
         let network = observed.network.as_ref().filter(|_| observed.ownership == Ownership::Current)?;
         let is_too_open = desired.object.spec.internal && !network.internal;
-        plan(desired, observed).steps.into_iter().next().filter(|_| is_too_open)
+        let removal = plan(desired, observed).steps.into_iter().next().filter(|_| is_too_open);
+        removal.or_else(|| observed.lan.restriction().map(NetworkStep::Lan))
     }
 
     async fn act(
@@ -262,6 +277,7 @@ impl Controller for NetworkController {
             NetworkStep::ChangeSubnet(change) => return self.change_subnet(desired, change).await,
             NetworkStep::Disconnect { container } => self.networks.disconnect(&name, container).await,
             NetworkStep::Remove { id, .. } => self.networks.remove(id).await,
+            NetworkStep::Lan(step) => self.lan.act(step, &name).await,
         }
         .map_err(step_error)
     }
@@ -283,6 +299,8 @@ impl Controller for NetworkController {
         for container in &network.attached {
             self.networks.disconnect(&network.name, container).await.map_err(step_error)?;
         }
+        // First, because a new network may take the name as soon as it is free.
+        if_known(self.lan.filter.remove_block(&network.name).await).map_err(step_error)?;
         self.networks.remove(&network.id).await.map_err(step_error)
     }
 }
@@ -298,6 +316,7 @@ impl Step for NetworkStep {
                 text!(DisconnectFromNetwork, "Disconnect container {container}")
             }
             Self::Remove { network, .. } => text!(RemoveNetwork, "Remove network {network}"),
+            Self::Lan(step) => step.description(),
         }
     }
 
@@ -312,6 +331,7 @@ impl Step for NetworkStep {
                 ("Disconnected", text!(DisconnectedFromNetwork, "Disconnected container {container}"))
             }
             Self::Remove { network, .. } => ("Removed", text!(NetworkRemoved, "Removed network {network}")),
+            Self::Lan(step) => step.event(),
         }
     }
 }
@@ -348,6 +368,9 @@ fn plan(desired: &Desired<Network>, observed: &NetworkObservation) -> Plan<Netwo
     let create = || Plan::steps(vec![NetworkStep::Create { network: name.clone() }]);
     let Some(network) = &observed.network else {
         return match &observed.subnet_change {
+            _ if desired.deleting && observed.lan.has_block() => {
+                Plan::steps(vec![NetworkStep::Lan(LanStep::CleanUp)])
+            }
             _ if desired.deleting => Plan::nothing(),
             Some(change) => Plan::steps(vec![NetworkStep::ChangeSubnet(change.clone())]),
             None => observed.missing_swarm.clone().map_or_else(create, Plan::wait),
@@ -374,7 +397,7 @@ fn plan(desired: &Desired<Network>, observed: &NetworkObservation) -> Plan<Netwo
         return Plan::steps(disconnects.chain([remove]).collect());
     }
     // If the object is being deleted, the network belongs to an earlier one and is removed as its orphan.
-    Plan::nothing()
+    Plan::steps(Vec::from_iter(observed.lan.plan().filter(|_| !desired.deleting).map(NetworkStep::Lan)))
 }
 
 fn report(
@@ -389,15 +412,20 @@ fn report(
             // Containers connect to the network with this id, so it must not be the id of another network, or of
             // one that is too open.
             let network = observed.network.as_ref().filter(|network| {
+                // Containers that are connected already gain nothing from losing it while their block is written.
+                let is_in_use = before.network_id.as_ref() == Some(&network.id);
                 observed.ownership == Ownership::Current
                     && !is_too_open(desired, network, observed.baseline.as_ref())
+                    && (is_in_use || !observed.lan.is_open())
             });
-            NetworkStatus {
+            let mut status = NetworkStatus {
                 network_id: network.map(|network| network.id.clone()),
                 attached: network.map(|network| network.attached.clone()).unwrap_or_default(),
                 common,
                 ..before
-            }
+            };
+            observed.lan.report(&desired.object, matches!(outcome, Outcome::Failed { .. }), &mut status);
+            status
         }
         Err(_) => NetworkStatus { common, ..before },
     };

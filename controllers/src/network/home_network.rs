@@ -198,7 +198,7 @@ impl Controller for HomeNetworkController {
         self.read(&desired.object).await
     }
 
-    /// Missing rules are no drift, since every restart of the machine removes them.
+    /// Missing rules are no drift, since any reload of another firewall may remove them.
     fn diff(&self, desired: &Desired<HomeNetwork>, _observed: &HomeObservation) -> Comparison {
         if desired.deleting { Comparison::Absent } else { Comparison::Owned(Vec::new()) }
     }

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use futures::FutureExt;
 use hearth_backends::{Backends, Networks};
 use hearth_controllers::apps::app::AppStep;
-use hearth_controllers::{AppController, ContainerController, Naming, NetworkController};
+use hearth_controllers::{AppController, ContainerController, LanAccess, Naming, NetworkController};
 use hearth_engine::Clock;
 use hearth_engine::controller::{Controller, Desired, ExternalResource, StepContext};
 use hearth_kinds::App;
@@ -56,7 +56,8 @@ fn keeps_new_resources_with_name_of_orphan() {
     let before = network();
     let machine = Arc::new(simulation.machine.clone());
     let (naming, pool) = (Naming::new("hearth"), Pool::DEFAULT);
-    let controller = NetworkController::new(simulation.store(), machine.clone(), machine, naming, pool);
+    let lan = LanAccess { filter: machine.clone(), proxy_ports: [80, 443] };
+    let controller = NetworkController::new(simulation.store(), machine.clone(), machine, naming, pool, lan);
     remove_orphan(&controller, &orphan(&simulation, NETWORK));
     assert_eq!(network(), before);
 }

@@ -13,7 +13,7 @@ use hearth_controllers::Naming;
 use hearth_docker::commands::gate::GateCommands;
 use hearth_engine::Clock;
 use hearth_fake::Machine;
-use hearth_linux::{LinuxBackups, LinuxLayers};
+use hearth_linux::{LinuxBackups, LinuxLanFilter, LinuxLayers, LinuxPerimeter};
 
 use crate::addresses::Addresses;
 use crate::certificates::web_authority::WebAuthority;
@@ -110,6 +110,7 @@ fn backends_of_host(
     let backups = Arc::new(backups.with_containers(Arc::new(docker.clone()), prefix));
     let disks =
         Arc::new(hearth_linux::LinuxDisks::new(config.data_dir.join("disks"), config.data_dir.clone()));
+    let (rules, addresses) = (config.data_dir.join("firewall"), hearth_avahi::interface_addresses);
     let files = Arc::new(hearth_linux::LinuxFiles::new(folders.clone()).with_data_of(&volumes));
     Ok(Backends {
         files: files.clone(),
@@ -170,10 +171,8 @@ fn backends_of_host(
         acme: Arc::new(hearth_domain::AcmeClient),
         git: Arc::new(git.clone()),
         git_keys: Arc::new(git),
-        perimeter: Arc::new(hearth_linux::LinuxPerimeter::new(
-            &config.name_prefix,
-            hearth_avahi::interface_addresses,
-        )),
+        perimeter: Arc::new(LinuxPerimeter::new(prefix, rules.clone(), addresses)),
+        lan_filter: Arc::new(LinuxLanFilter::new(prefix, rules, addresses)),
     })
 }
 

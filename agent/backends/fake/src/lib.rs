@@ -54,6 +54,7 @@ mod events;
 mod probes;
 mod perimeter;
 mod pinholes;
+mod lan_filter;
 mod proxy;
 mod names;
 mod volumes;

@@ -33,7 +33,10 @@ impl Machine {
 
     /// As a firewall does that replaces all rules.
     pub fn flush_filter(&self) {
-        self.update(|state| state.filter_rules.clear());
+        self.update(|state| {
+            state.filter_rules.clear();
+            state.lan_blocks.values_mut().for_each(|block| block.is_in_effect = false);
+        });
     }
 }
 

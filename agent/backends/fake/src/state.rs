@@ -63,6 +63,8 @@ pub(crate) struct State {
     pub(crate) host: HostState,
     pub(crate) readings: Readings,
     pub(crate) filter_rules: Vec<String>,
+    /// By the network's name.
+    pub(crate) lan_blocks: BTreeMap<String, hearth_backends::lan_filter::ObservedBlock>,
     pub(crate) system: System,
     pub(crate) computer: crate::system::Computer,
     pub(crate) sleep: crate::drive_sleep::Sleep,

@@ -17,6 +17,7 @@ pub use backups::relay::LinuxRelay;
 pub use backups::repositories::LinuxBackups;
 pub use base::program::{check_executes, run_step};
 pub use network::file_servers::LinuxFileServers;
+pub use network::lan_filter::LinuxLanFilter;
 pub use network::perimeter::LinuxPerimeter;
 pub use network::pinholes::LinuxPinholes;
 pub use network::relay_link::LinuxRelayLink;

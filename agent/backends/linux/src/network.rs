@@ -2,6 +2,8 @@
 
 pub(crate) mod file_servers;
 pub(crate) mod iptables;
+mod saved_rules;
+pub(crate) mod lan_filter;
 pub(crate) mod swarm_filter;
 pub(crate) mod perimeter;
 pub(crate) mod pinholes;

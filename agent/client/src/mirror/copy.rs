@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use hearth_engine::{Key, Object, Query, Store};
+use hearth_kinds::Network;
 use hearth_kinds::core::Namespace;
 use hearth_kinds::kind::Placement;
 use hearth_kinds::registry::{Entry, KINDS};
@@ -72,6 +73,11 @@ pub fn copy_of(object: &Object, lineage: &str) -> Object {
     let status = fields.iter().filter_map(|field| Some((*field, object.status().get(field)?.clone())));
     let mut body = Map::new();
     body.extend(object.body.get("spec").map(|spec| ("spec".to_owned(), spec.clone())));
+    // The agent gets these with each block. One of an earlier release would refuse the whole Network because of them.
+    if let Some(spec) = body.get_mut("spec").and_then(Value::as_object_mut).filter(|_| object.is::<Network>())
+    {
+        spec.retain(|field, _| !["blockLan", "lanExceptions"].contains(&field.as_str()));
+    }
     if !fields.is_empty() {
         body.insert("status".into(), status.collect::<Value>());
     }

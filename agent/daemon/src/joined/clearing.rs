@@ -57,10 +57,13 @@ pub(super) async fn clear_machine(agent: &Agent) -> Result<()> {
             networks.remove(&network.id).await?;
         }
     }
+    for observed in agent.backends.lan_filter.list_blocks().await? {
+        agent.backends.lan_filter.remove_block(&observed.block.network).await?;
+    }
     // Deleting the HomeNetwork leaves its rules.
     let nothing = PortFilter { remote_proxy: Some(Default::default()), ..PortFilter::default() };
     if let Err(error) = agent.backends.perimeter.write_filter(&nothing).await {
-        tracing::warn!(%error, "cannot remove the rules of the packet filter; a reboot does");
+        tracing::warn!(%error, "cannot remove the rules of the packet filter");
     }
     Ok(agent.approvals.revoke_undeclared()?)
 }

@@ -72,6 +72,7 @@ impl Survey {
         survey.read_containers(store, backends).await?;
         survey.read_data(backends).await?;
         survey.add("resolver", backends.interfaces.resolver().await.ok());
+        survey.add("lan", backends.lan_filter.list_blocks().await?);
         for listed in backends.networks.list().await? {
             let mut network = backends.networks.inspect(&listed.name).await?;
             network.iter_mut().for_each(|network| network.attached.sort());

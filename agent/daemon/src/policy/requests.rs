@@ -7,6 +7,7 @@ use hearth_backends::file_systems::FileSystemsRequest;
 use hearth_backends::files::{FileRef, FilesRequest};
 use hearth_backends::host::HostRequest;
 use hearth_backends::instance_files::InstanceFilesRequest;
+use hearth_backends::lan_filter::{LanBlock, LanFilterRequest};
 use hearth_backends::moves::{MoveWork, Moved, MovesRequest};
 use hearth_backends::snapshots::{NewSnapshot, SnapshotId, SnapshotsRequest};
 use hearth_backends::text_files::{TextFilesRequest, TextReplacement};
@@ -58,6 +59,7 @@ pub(crate) async fn check(agent: &Agent, request: &Request) -> Result<(), Backen
         Request::WritableLayers(WritableLayersRequest::ImportLayer {
             source, container, instance, ..
         }) => originals::check_layer(agent, (source, container), instance).await,
+        Request::LanFilter(LanFilterRequest::BlockLan(block)) => check_block(agent, block).await,
         Request::Relay(request) => super::relay::check(agent, request).await,
         Request::Uplink(UplinkRequest::AskLine { stun_servers }) => {
             super::line::check(agent, stun_servers).await
@@ -91,6 +93,17 @@ pub(crate) async fn check(agent: &Agent, request: &Request) -> Result<(), Backen
         }
         _ => Ok(()),
     }
+}
+
+/// The server must not cut off the containers of another program.
+async fn check_block(agent: &Agent, block: &LanBlock) -> Result<(), BackendError> {
+    let network = agent.backends.networks.inspect(&block.network).await?;
+    let is_own = network.is_some_and(|network| {
+        network.labels.contains_key(hearth_meta::labels::UID)
+            && network.id == block.network_id
+            && network.subnet == block.subnet.to_string()
+    });
+    is_own.then_some(()).ok_or_else(|| BackendError::Rejected("that is no network of Hearth's apps".into()))
 }
 
 /// The proxy is no app. Its files belong to root, and the server must not get its own text into one of them.

@@ -44,6 +44,7 @@ fn observe(ownership: Ownership) -> NetworkObservation {
         baseline: None,
         missing_swarm: None,
         subnet_change: None,
+        lan: Default::default(),
     }
 }
 

@@ -30,6 +30,12 @@ impl LanException {
         Some(Self { host: host.trim_end_matches('.').to_lowercase(), port }).filter(Self::is_valid)
     }
 
+    /// Only the machine knows the address of a hostname, so a hostname matches every address.
+    pub fn allows(&self, destination: BlockedDestination) -> bool {
+        (destination.port, destination.protocol) == (self.port, Protocol::Tcp)
+            && self.host.parse::<Ipv4Addr>().ok().is_none_or(|address| address == destination.address)
+    }
+
     pub fn is_valid(&self) -> bool {
         self.port > 0 && (self.host.parse::<Ipv4Addr>().is_ok() || check_host_name(&self.host).is_ok())
     }

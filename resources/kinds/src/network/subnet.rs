@@ -5,12 +5,14 @@ use std::net::Ipv4Addr;
 use std::str::FromStr;
 
 use ipnet::Ipv4Net;
+use serde::{Deserialize, Serialize};
 
 /// An IPv4 address range, such as `10.89.4.0/24`.
 ///
 /// Its first address is the gateway, and the second one belongs to the app's main service. Docker assigns addresses
 /// from the upper half only, so it never takes a fixed one.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+#[serde(try_from = "String", into = "String")]
 pub struct Subnet(Ipv4Net);
 
 impl Subnet {
@@ -63,6 +65,20 @@ impl FromStr for Subnet {
     fn from_str(text: &str) -> Result<Self, String> {
         let range = text.parse::<Ipv4Net>().map_err(|_| format!("{text:?} must be like 10.89.4.0/24"))?;
         Ok(Self(range.trunc()))
+    }
+}
+
+impl TryFrom<String> for Subnet {
+    type Error = String;
+
+    fn try_from(text: String) -> Result<Self, String> {
+        text.parse()
+    }
+}
+
+impl From<Subnet> for String {
+    fn from(subnet: Subnet) -> Self {
+        subnet.to_string()
     }
 }
 

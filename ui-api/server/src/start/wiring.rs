@@ -19,8 +19,8 @@ use hearth_controllers::operations::import::ImportOperation;
 use hearth_controllers::operations::move_machine::MoveOperation;
 use hearth_controllers::support::approval::CheckApproval;
 use hearth_controllers::{
-    AppController, ContainerController, ImageController, Naming, NetworkController, RouteController,
-    SnapshotController, UserController, VolumeController,
+    AppController, ContainerController, ImageController, LanAccess, Naming, NetworkController,
+    RouteController, SnapshotController, UserController, VolumeController,
 };
 use hearth_engine::{Engine, Store};
 use hearth_meta::node::MAIN;
@@ -261,6 +261,10 @@ pub(super) fn add_app_controllers(
         backends.events.clone(),
         naming.clone(),
         pool,
+        LanAccess {
+            filter: backends.lan_filter.clone(),
+            proxy_ports: [config.edge_http_port, config.edge_https_port],
+        },
     ));
     let single = ContainerController::new(store.clone(), backends.clone(), naming);
     let machines = joined.with_main(of_main.clone());

@@ -176,7 +176,12 @@ fn written_object(store: &Store, op: Op, target: &str) -> String {
         Op::CreateContainer | Op::StartContainer | Op::StopContainer | Op::RemoveContainer => {
             format!("container/{}", short_name(target))
         }
-        Op::CreateNetwork | Op::RemoveNetwork | Op::ConnectNetwork | Op::DisconnectNetwork => {
+        Op::CreateNetwork
+        | Op::RemoveNetwork
+        | Op::ConnectNetwork
+        | Op::DisconnectNetwork
+        | Op::WriteLanBlock
+        | Op::RemoveLanBlock => {
             format!("network/{}", short_name(first))
         }
         Op::WriteProxy | Op::ResetProxy => "proxy".to_owned(),

@@ -63,15 +63,24 @@ impl Chain {
     /// Writes the rules, of which the first is the jump, in one transaction. Without any, the chain is removed.
     pub(crate) fn replace(&self, tool: &str, rules: &[String]) -> Result<(), BackendError> {
         let jumps = self.load(tool)?.into_iter().filter(|(rule, _)| *rule == self.jump());
+        let input = self.input(jumps.map(|(rule, _)| rule), rules);
+        program::run(&[&format!("{tool}-restore"), "-w", "--noflush"], &input).map(drop)
+    }
+
+    /// The input for `iptables-restore` that creates the chain after a boot; `None` without rules.
+    pub(crate) fn first_input(&self, rules: &[String]) -> Option<String> {
+        (!rules.is_empty()).then(|| self.input(std::iter::empty(), rules))
+    }
+
+    fn input(&self, old_jumps: impl Iterator<Item = String>, rules: &[String]) -> String {
         // Declaring the chain creates or empties it.
         let mut lines = vec![format!("*{}", self.table), format!(":{self} - [0:0]")];
-        lines.extend(jumps.map(|(rule, _)| rule.replacen("-A", "-D", 1)));
+        lines.extend(old_jumps.map(|rule| rule.replacen("-A", "-D", 1)));
         match rules.split_first() {
             Some((jump, rules)) => lines.extend([&[jump.replacen("-A", "-I", 1)], rules].concat()),
             None => lines.push(format!("-X {self}")),
         }
-        let input = format!("{}\nCOMMIT\n", lines.join("\n"));
-        program::run(&[&format!("{tool}-restore"), "-w", "--noflush"], &input).map(drop)
+        format!("{}\nCOMMIT\n", lines.join("\n"))
     }
 }
 

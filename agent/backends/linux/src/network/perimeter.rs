@@ -6,6 +6,7 @@
 //!
 //! A joined machine has a second chain, in the table `nat`, for the calls of its apps to the proxy.
 
+use std::path::PathBuf;
 use std::{fs, io};
 
 use async_trait::async_trait;
@@ -16,6 +17,7 @@ use hearth_kinds::permissions::HostPort;
 
 use crate::base::blocking::run_blocking;
 use crate::network::iptables::{Chain, IPV4, IPV6, tools};
+use crate::network::saved_rules::SavedRules;
 
 /// The metadata services of providers, with the tool for each. Some also answer DNS there.
 const METADATA: [(&str, &str); 3] =
@@ -29,17 +31,23 @@ pub struct LinuxPerimeter {
     chain: Chain,
     swarm_chain: Chain,
     redirects: Chain,
+    saved: SavedRules,
     addresses: fn() -> io::Result<Vec<InterfaceAddress>>,
 }
 
 impl LinuxPerimeter {
-    /// `name_prefix` keeps the rules of several servers on one machine apart.
-    pub fn new(name_prefix: &str, addresses: fn() -> io::Result<Vec<InterfaceAddress>>) -> Self {
+    /// `name_prefix` keeps the rules of several servers on one machine apart. The rules are saved in `directory`.
+    pub fn new(
+        name_prefix: &str,
+        directory: PathBuf,
+        addresses: fn() -> io::Result<Vec<InterfaceAddress>>,
+    ) -> Self {
         let redirects = Chain::new(name_prefix, "apps").in_nat_table();
         Self {
             chain: Chain::new(name_prefix, "home"),
             swarm_chain: Chain::new(name_prefix, "peer"),
             redirects,
+            saved: SavedRules(directory),
             addresses,
         }
     }
@@ -116,19 +124,23 @@ impl LinuxPerimeter {
                 observed => observed?,
             };
             state.is_in_effect &= observed.iter().map(|(rule, _)| rule).eq(&self.rules(tool, filter));
+            state.is_in_effect &= self.saved.has(&self.chain, tool, &self.rules(tool, filter));
             let has_dropped = |port: &&HostPort| observed.contains(&(self.drop_rule(**port), true));
             state.refused_at.extend(filter.ports.iter().filter(has_dropped));
         }
         if let Some(proxy) = &filter.remote_proxy {
             let observed = self.redirects.load(IPV4)?;
             state.is_in_effect &= observed.iter().map(|(rule, _)| rule).eq(&self.redirect_rules(proxy));
+            state.is_in_effect &= self.saved.has(&self.redirects, IPV4, &self.redirect_rules(proxy));
         }
         Ok(state)
     }
 
     fn write(&self, filter: &PortFilter) -> Result<(), BackendError> {
-        tools().try_for_each(|tool| self.chain.replace(tool, &self.rules(tool, filter)))?;
-        filter.remote_proxy.iter().try_for_each(|it| self.redirects.replace(IPV4, &self.redirect_rules(it)))
+        let ports =
+            self.saved.replace(&self.chain, &Vec::from_iter(tools()), |tool| self.rules(tool, filter));
+        let redirect = |proxy| self.saved.replace(&self.redirects, &[IPV4], |_| self.redirect_rules(proxy));
+        ports.and(filter.remote_proxy.iter().try_for_each(redirect))
     }
 }
 
@@ -172,13 +184,13 @@ impl Perimeter for LinuxPerimeter {
     }
 
     async fn has_swarm_filter(&self, members: &[std::net::Ipv4Addr]) -> Result<bool, BackendError> {
-        let (chain, members) = (self.swarm_chain.clone(), members.to_vec());
-        run_blocking(move || crate::network::swarm_filter::is_in_effect(&chain, &members)).await
+        let (chain, saved, members) = (self.swarm_chain.clone(), self.saved.clone(), members.to_vec());
+        run_blocking(move || crate::network::swarm_filter::is_in_effect(&chain, &saved, &members)).await
     }
 
     async fn write_swarm_filter(&self, members: &[std::net::Ipv4Addr]) -> Result<(), BackendError> {
-        let (chain, members) = (self.swarm_chain.clone(), members.to_vec());
-        run_blocking(move || crate::network::swarm_filter::write(&chain, &members)).await
+        let (chain, saved, members) = (self.swarm_chain.clone(), self.saved.clone(), members.to_vec());
+        run_blocking(move || crate::network::swarm_filter::write(&chain, &saved, &members)).await
     }
 
     async fn inspect_filter(&self, filter: &PortFilter) -> Result<FilterState, BackendError> {

@@ -6,6 +6,7 @@ use std::net::Ipv4Addr;
 use hearth_backends::BackendError;
 
 use crate::network::iptables::{Chain, IPV4, tools};
+use crate::network::saved_rules::SavedRules;
 
 const PORTS: [(&str, &str); 2] = [("tcp", "2377,7946"), ("udp", "4789,7946")];
 
@@ -27,12 +28,19 @@ fn rules(chain: &Chain, tool: &str, members: &[Ipv4Addr]) -> Vec<String> {
     rules
 }
 
-pub(crate) fn is_in_effect(chain: &Chain, members: &[Ipv4Addr]) -> Result<bool, BackendError> {
+pub(crate) fn is_in_effect(
+    chain: &Chain,
+    saved: &SavedRules,
+    members: &[Ipv4Addr],
+) -> Result<bool, BackendError> {
     tools().try_fold(true, |is_equal, tool| {
-        Ok(is_equal && chain.load(tool)?.into_iter().map(|(rule, _)| rule).eq(rules(chain, tool, members)))
+        let rules = rules(chain, tool, members);
+        Ok(is_equal
+            && saved.has(chain, tool, &rules)
+            && chain.load(tool)?.into_iter().map(|(rule, _)| rule).eq(rules))
     })
 }
 
-pub(crate) fn write(chain: &Chain, members: &[Ipv4Addr]) -> Result<(), BackendError> {
-    tools().try_for_each(|tool| chain.replace(tool, &rules(chain, tool, members)))
+pub(crate) fn write(chain: &Chain, saved: &SavedRules, members: &[Ipv4Addr]) -> Result<(), BackendError> {
+    saved.replace(chain, &Vec::from_iter(tools()), |tool| rules(chain, tool, members))
 }

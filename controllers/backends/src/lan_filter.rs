@@ -1,0 +1,93 @@
+//! The firewall rules that keep the containers of a bridge network from the LAN and from the machine itself.
+
+use std::collections::BTreeSet;
+use std::net::Ipv4Addr;
+
+use hearth_backend_macros::backend;
+use hearth_kinds::network::{BlockedDestination, LanException, MAX_EXCEPTIONS, Subnet};
+use serde::{Deserialize, Serialize};
+
+use crate::BackendError;
+
+/// Bounds the number of rules.
+const MAX_BOUNDARY_SIZE: usize = 10_000;
+
+#[backend(Disk)]
+pub trait LanFilter: Send + Sync {
+    /// Every block, sorted by network. It also looks up the hostnames of exceptions again.
+    #[read(ListLanBlocks, remote = LanBlocks)]
+    async fn list_blocks(&self) -> Result<Vec<ObservedBlock>, BackendError>;
+
+    #[read(InspectLanBlock, target = network, remote = LanBlockOf)]
+    async fn inspect_block(&self, network: &str) -> Result<Option<ObservedBlock>, BackendError>;
+
+    /// Replaces the network's block, and saves it for the next boot. Its boundary becomes that of all blocks. Open
+    /// connections that it does not allow end.
+    #[write(WriteLanBlock, target = block.network, remote = BlockLan)]
+    async fn write_block(&self, block: &LanBlock) -> Result<(), BackendError>;
+
+    /// Writes all blocks again, as they are.
+    #[write(RepairLanBlocks)]
+    async fn repair_blocks(&self) -> Result<(), BackendError>;
+
+    #[write(RemoveLanBlock, target = network, remote = UnblockLan)]
+    async fn remove_block(&self, network: &str) -> Result<(), BackendError>;
+}
+
+/// Refuses the connections that one network's containers open to private addresses, to VPNs and to the machine. Their own
+/// subnet and DNS stay reachable.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct LanBlock {
+    /// The network's name in Docker.
+    pub network: String,
+    /// The rules match the bridge, which is named after this ID, so a forged source address does not evade them.
+    pub network_id: String,
+    pub subnet: Subnet,
+    pub exceptions: Vec<LanException>,
+    pub boundary: LanBoundary,
+}
+
+impl LanBlock {
+    /// # Errors
+    /// If a value is unfit for a firewall rule.
+    pub fn check(&self) -> Result<(), BackendError> {
+        let (id, boundary) = (&self.network_id, &self.boundary);
+        let size =
+            boundary.networks.len() + boundary.proxy_ports.len() * (boundary.proxy_addresses.len() + 1);
+        let problem = if id.len() < 12 || !id.bytes().all(|byte| byte.is_ascii_hexdigit()) {
+            "networkId: must be Docker's ID of the network"
+        } else if !self.exceptions.iter().chain(&boundary.own_proxy).all(LanException::is_valid) {
+            "exceptions: each needs a hostname or an IPv4 address, and a port"
+        } else if self.exceptions.len() > MAX_EXCEPTIONS || size > MAX_BOUNDARY_SIZE {
+            "the block has too many exceptions, networks or ports"
+        } else {
+            return Ok(());
+        };
+        Err(BackendError::Rejected(problem.into()))
+    }
+}
+
+/// What is the same for all blocks of a machine.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct LanBoundary {
+    /// Networks that are blocked although they are not private.
+    pub networks: BTreeSet<Subnet>,
+    /// The TCP ports of the reverse proxy, which checks each app's grants itself.
+    pub proxy_ports: BTreeSet<u16>,
+    /// Where those ports are allowed besides the machine's own addresses.
+    pub proxy_addresses: BTreeSet<Ipv4Addr>,
+    /// The household's own reverse proxy, through which apps reach single sign-on.
+    pub own_proxy: Option<LanException>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct ObservedBlock {
+    pub block: LanBlock,
+    /// False if another program has changed the rules, or if an address in them is outdated.
+    pub is_in_effect: bool,
+    /// The first destinations that were refused, in that order. A restart may empty the list.
+    pub blocked: Vec<BlockedDestination>,
+}
