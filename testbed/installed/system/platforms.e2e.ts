@@ -122,6 +122,7 @@ test('OpenRC starts, restarts and stops the agent', LONG, ({ launchOptions }) =>
     // As at boot.
     await server.run('openrc default');
     await eventually(() => server.run('rc-service hearth-agent status; hearth agent status'));
+    await server.run('rc-service hearth-firewall status');
     await server.run(`pid=$(${findAgent}); /root/hearth-1/install purge; test ! -e /proc/$pid`);
     expect(await server.run('rc-update show; docker ps --all --quiet')).toBe('');
   }),
