@@ -9,7 +9,7 @@ import { DASHBOARD, setUp, signIn } from '../../../ui-api/dashboard/e2e/househol
 import { WEB_IMAGE } from '../../../ui-api/dashboard/e2e/real-machine';
 import type { Box } from '../support/box';
 import { apply, applyApp, containersOf, expectStatus, SERVER_DATA, timed } from '../support/home';
-import { addAndRemovePage, callOwnAddress, editFile, startWiki } from '../support/joined-app';
+import { addAndRemovePage, callOwnAddress, closeConnections, editFile, startWiki } from '../support/joined-app';
 import { addressOf, cutOff, type Machines, reconnect, withMachines } from '../support/machines';
 import { openGitea } from '../support/real-apps/gitea';
 import { curl, eventually, provideImage, quote } from '../support/real-apps/home';
@@ -149,6 +149,7 @@ test('apps on a joined machine answer as usual', { tag: ['@real', '@box', '@long
     await timed('a file of it is edited and put back', () => editFile(home));
     await timed('a further page answers until it is removed', () => addAndRemovePage(home));
     await timed('it calls its own address without the sign-in', () => callOwnAddress(home));
+    await timed('connections end with their access', () => closeConnections(home));
     await timed('Gitea is used, updated and entered with the sign-in', () => useGitea(home));
     await timed('the machine is cut off, rebooted and returned', () => loseMachine(home));
     await timed('the rules for calls still hold', () => callOtherApps(home));

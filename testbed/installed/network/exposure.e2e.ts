@@ -12,11 +12,13 @@ import { run } from '../../../ui-api/dashboard/e2e/server';
 import { t } from '../../../ui-api/dashboard/e2e/texts';
 import { DOMAIN, withDomainServers } from '../support/domain-servers';
 import { applyApp, type Boxes, expectStatus, expectWorking, installHome, timed, withBoxes } from '../support/home';
+import { NGINX_PORT, startNginx } from '../support/nginx';
+import { openStream, STREAM_PATH, STREAMING } from '../support/streams';
 
 const PUBLIC = ['203.0.113.5', '[2001:db8:1::5]'];
 
 test.skip(!HAS_REAL_MACHINE, 'needs the settings of `testbed/test --machine`');
-test.describe.configure({ timeout: 15 * 60_000 });
+test.describe.configure({ timeout: 20 * 60_000 });
 
 async function addPublicAddresses({ server, laptop }: Boxes): Promise<void> {
   for (const box of [server, laptop]) await run('sh', ['-c', `${box.visit} sysctl net.ipv6.conf.all.disable_ipv6=0`]);
@@ -33,12 +35,46 @@ async function approveOnHome(anna: Page, warning: string): Promise<void> {
   await approve(anna, passwordOf('anna'));
 }
 
+/** nginx reaches Hearth from the loopback, so its visitors differ only in its header. */
+async function visitThroughNginx(boxes: Boxes, anna: Page): Promise<void> {
+  const { server, laptop } = boxes;
+  await startNginx(boxes);
+  const through = (target: string) => `curl --silent --no-buffer --connect-to '::${target}:${NGINX_PORT}'`;
+  const expectOnlyLanServed = async () => {
+    for (const url of ['http://notes.local/', `${DASHBOARD}/healthz`]) {
+      await eventually(() => laptop.run(`${through('hearth.local')} --fail --max-time 5 ${url}`));
+      for (const target of PUBLIC)
+        expect(await laptop.run(`${through(target)} --max-time 5 ${url}`), url).toContain('Local network only');
+    }
+  };
+  await expectOnlyLanServed();
+
+  await server.run('hearth set homenetwork/home reach=Everybody');
+  const url = `http://notes.local${STREAM_PATH}`;
+  const lan = await openStream(laptop, `${through('hearth.local')} ${url}`);
+  const forwarded = await openStream(laptop, `${through('203.0.113.5')} ${url}`);
+  const direct = await openStream(laptop, `curl --silent --no-buffer --connect-to ::203.0.113.5: ${url}`);
+  await server.run('hearth set homenetwork/home reach=Home');
+  await Promise.all([forwarded.expectEnded(), direct.expectEnded()]);
+  await lan.expectOpen();
+
+  const health = () => server.run('hearth health || true');
+  const withinMinutes = (attempt: () => Promise<void>) => expect(attempt).toPass({ timeout: 4 * 60_000 });
+  await withinMinutes(async () => expect(await health()).toContain('trustedProxies=127.0.0.1'));
+  await anna.goto(DASHBOARD);
+  await anna.screenshot({ path: test.info().outputPath('undeclared.png') });
+  await press(anna, t.issues.fixes.DeclareProxy?.title('127.0.0.1') ?? '');
+  await withinMinutes(async () => expect(await health()).not.toContain('undeclared'));
+  await expectOnlyLanServed();
+  await server.run('systemctl stop nginx; hearth set homenetwork/home trustedProxies-');
+}
+
 test('one app answers the internet, and nothing else does', { tag: ['@real', '@box', '@long'] }, ({ launchOptions }) =>
   withBoxes(launchOptions, [], (boxes) =>
     withDomainServers(boxes, 86_400, async ({ address, token, declare, browse }) => {
       const home = await installHome(boxes);
       const { server, laptop, anna, ben } = home;
-      await applyApp(server, 'notes');
+      await applyApp(server, 'notes', STREAMING);
       await server.run(`echo '${token}' | ${await declare()}`);
       await addPublicAddresses(boxes);
       await server.run(`hearth set homenetwork/home publicAddress=${PUBLIC[0]}`);
@@ -52,6 +88,8 @@ test('one app answers the internet, and nothing else does', { tag: ['@real', '@b
           }
         }
       };
+
+      await timed('an undeclared nginx serves only the LAN', () => visitThroughNginx(boxes, anna));
 
       await timed('only the approved app answers, only over https, and over IPv4 and IPv6', async () => {
         await server.run('hearth expose notes --yes');
@@ -115,7 +153,11 @@ test('one app answers the internet, and nothing else does', { tag: ['@real', '@b
         await expectAnswers({ 'https://diary.DOMAIN': 401 }, lan);
         await server.run(`hearth set homenetwork/home proxies=${address}`);
         await expectAnswers({ 'https://diary.DOMAIN': 403, 'https://notes.DOMAIN': 200 }, lan);
-        await server.run("hearth set homenetwork/home 'proxies=[]'; hearth expose notes --off");
+        await server.run("hearth set homenetwork/home 'proxies=[]'");
+        const download = `curl --silent --no-buffer --cacert /root/root.crt --connect-to ::${PUBLIC[0]}:`;
+        const stream = await openStream(laptop, `${download} https://notes.${DOMAIN}${STREAM_PATH}`);
+        await server.run('hearth expose notes --off');
+        await stream.expectEnded();
         await expectAnswers({ 'https://notes.DOMAIN': 403 });
         await eventually(() => laptop.run(`getent hosts notes.${DOMAIN} | grep ${lan}`));
         await expectWorking(home);

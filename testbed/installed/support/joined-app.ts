@@ -2,9 +2,10 @@
 import { expect } from '../../../ui-api/dashboard/e2e/browser';
 import { WEB_IMAGE } from '../../../ui-api/dashboard/e2e/real-machine';
 import type { Box } from './box';
-import { apply, expectStatus } from './home';
+import { apply, containersOf, expectStatus } from './home';
 import type { Machines } from './machines';
 import { eventually, quote } from './real-apps/home';
+import { openStream, STREAM_PATH, STREAMING } from './streams';
 
 type Home = Machines<'attic'>;
 
@@ -65,4 +66,25 @@ export async function callOwnAddress({ server, laptop }: Home): Promise<void> {
   for (const service of ['web', 'admin']) {
     await eventually(async () => expect(await inWiki(server, call, service), service).toContain('Hello from wiki'));
   }
+}
+
+export async function closeConnections({ server, laptop, machines: { attic } }: Home): Promise<void> {
+  for (const [name, apps] of [['feed', []] as const, ['reader', ['feed']] as const]) {
+    const compose = JSON.stringify({ services: { web: { image: `${WEB_IMAGE}:1`, expose: [8080], ...STREAMING } } });
+    await apply(server, 'App', name, { slug: name, mainService: 'web', node: 'attic', compose, permissions: { apps } });
+    await expectStatus(server, `app/${name}`, 'Ready');
+  }
+  const download = (app: string) => openStream(laptop, `curl --silent --no-buffer http://${app}.local${STREAM_PATH}`);
+  const bystander = await download('reader');
+  const call = `docker exec ${containersOf('reader')} wget -q -O - http://feed.local${STREAM_PATH}`;
+  const granted = await openStream(attic, call);
+  await server.run('hearth set app/reader permissions.apps-');
+  await granted.expectEnded();
+  await expectStatus(server, 'app/reader', 'Ready');
+
+  const anonymous = await download('feed');
+  await server.run('hearth set app/feed access.who=Household');
+  await anonymous.expectEnded();
+  await bystander.expectOpen();
+  await server.run('hearth delete app/reader app/feed --yes');
 }

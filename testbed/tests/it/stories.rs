@@ -24,6 +24,7 @@ mod new_versions;
 mod arriving_updates;
 mod health;
 mod home_network;
+mod connections;
 mod splash_pages;
 mod idle;
 mod restart;

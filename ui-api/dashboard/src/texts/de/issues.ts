@@ -74,7 +74,8 @@ export const issues: Translation['issues'] = {
     },
     DeclareProxy: {
       title: (address) => `${address} vertrauen`,
-      effect: () => 'Nur wenn du diesen Proxy selbst betreibst. Hearth glaubt dann den Client-IP-Adressen, die er meldet, und das Gerät selbst gilt nicht mehr als lokal.',
+      effect: () =>
+        'Nur wenn du diesen Proxy selbst betreibst. Hearth glaubt dann den Client-IP-Adressen, die er meldet, und das Gerät selbst gilt nicht mehr als lokal.',
     },
     AnswerEverybody: { title: () => 'Offen lassen', effect: () => 'Nichts ändert sich, und Hearth fragt nicht mehr.' },
     Retry: {

@@ -75,7 +75,8 @@ export const issues = {
     },
     DeclareProxy: {
       title: (address: string) => `Trust ${address}`,
-      effect: () => 'Only if you run this proxy. Hearth will believe the client IP addresses that it reports, and the device itself will no longer count as local.',
+      effect: () =>
+        'Only if you run this proxy. Hearth will believe the client IP addresses that it reports, and the device itself will no longer count as local.',
     },
     AnswerEverybody: {
       title: () => 'Keep open',

@@ -72,7 +72,8 @@ export const issues: Translation['issues'] = {
     },
     DeclareProxy: {
       title: (address) => `Confiar en ${address}`,
-      effect: () => 'Solo si tú administras este proxy. Hearth creerá las direcciones IP de cliente que indique, y el propio dispositivo dejará de contar como local.',
+      effect: () =>
+        'Solo si tú administras este proxy. Hearth creerá las direcciones IP de cliente que indique, y el propio dispositivo dejará de contar como local.',
     },
     AnswerEverybody: { title: () => 'Dejarlo abierto', effect: () => 'No cambia nada y Hearth deja de preguntar.' },
     Retry: { title: () => 'Reintentar', effect: () => 'Hearth repite ahora el paso que falló.' },

@@ -77,7 +77,8 @@ export const issues: Translation['issues'] = {
     },
     DeclareProxy: {
       title: (address) => `Faire confiance à ${address}`,
-      effect: () => 'Uniquement si vous gérez ce proxy. Hearth croira les adresses IP des clients qu’il indique, et l’appareil lui-même ne sera plus considéré comme local.',
+      effect: () =>
+        'Uniquement si vous gérez ce proxy. Hearth croira les adresses IP des clients qu’il indique, et l’appareil lui-même ne sera plus considéré comme local.',
     },
     AnswerEverybody: {
       title: () => 'Laisser ouvert',

@@ -32,8 +32,8 @@ pub(super) async fn check_proxies(store: &Store) -> Vec<Check> {
     let check = |proxy: &str| {
         let message = text!(
             ProxyForwardsVisitors,
-            "{proxy} forwards requests from the internet, but is not declared as a reverse proxy or tunnel. Hearth treats \
-             those visitors as internet visitors, and they share one rate limit"
+            "{proxy} forwards requests from the internet. Those visitors don't count as local, and share one rate \
+             limit. Only trust this device if you run it yourself"
         );
         let advice = text!(
             DeclareOwnProxy,

@@ -1,8 +1,15 @@
-use std::net::SocketAddr;
+use std::net::{Ipv4Addr, SocketAddr};
+use std::sync::Arc;
 
-use hearth_backends::host::{ClientConnection, ProxyConnection};
+use async_trait::async_trait;
+use hearth_backends::containers::ObservedContainer;
+use hearth_backends::host::{ClientConnection, Device, Listener, ProxyConnection};
 use hearth_backends::proxy::{AccessCheck, AllowedHosts, HomeOnly, Listeners, ProxyRoute, RouteAction};
+use hearth_backends::{BackendError, Host, Proxy};
+use hearth_kinds::permissions::Protocol;
+use tokio::sync::mpsc;
 
+use super::ClosingProxy;
 use super::closings::{Rules, plan};
 
 type Config = (Vec<ProxyRoute>, Listeners);
@@ -91,4 +98,70 @@ fn restrictions_close_only_their_connections() {
         (closed(&everybody, &config()), closed(&config(), &everybody)),
         ("stranger".into(), String::new())
     );
+}
+
+/// A proxy with one client of `notes`. It reports what is closed, and is unavailable without a receiver for that.
+struct Sockets(mpsc::UnboundedSender<Vec<ProxyConnection>>);
+
+#[async_trait]
+impl Host for Sockets {
+    async fn list_proxy_connections(&self) -> Result<Vec<ProxyConnection>, BackendError> {
+        let client = ClientConnection { peer: ([192, 168, 1, 9], 50_000).into(), port: 80 };
+        Ok(vec![ProxyConnection::Client(client), ProxyConnection::Socket("notes".into())])
+    }
+
+    async fn close_proxy_connections(&self, connections: &[ProxyConnection]) -> Result<(), BackendError> {
+        self.0.send(connections.to_vec()).map_err(|_| BackendError::Unavailable("no agent".into()))
+    }
+
+    async fn listeners(&self) -> Result<Vec<Listener>, BackendError> {
+        Ok(Vec::new())
+    }
+
+    async fn container_listeners(&self, _: &ObservedContainer) -> Result<Vec<Listener>, BackendError> {
+        Ok(Vec::new())
+    }
+
+    async fn find_program(&self, _: u16, _: Protocol) -> Result<Option<String>, BackendError> {
+        Ok(None)
+    }
+
+    async fn is_firewalled(&self, _: u16, _: Protocol) -> Result<bool, BackendError> {
+        Ok(false)
+    }
+
+    async fn lan_addresses(&self) -> Result<Vec<Ipv4Addr>, BackendError> {
+        Ok(Vec::new())
+    }
+
+    async fn find_devices(&self, _: &str) -> Result<Vec<Device>, BackendError> {
+        Ok(Vec::new())
+    }
+}
+
+#[tokio::test]
+async fn next_server_completes_an_interrupted_closing() {
+    let folder = tempfile::tempdir().unwrap();
+    let machine = Arc::new(hearth_fake::Machine::new(Arc::new(hearth_engine::SystemClock::start())));
+    let start = || {
+        let (sender, closed) = mpsc::unbounded_channel();
+        (ClosingProxy::start(machine.clone(), Arc::new(Sockets(sender)), folder.path().join("file")), closed)
+    };
+    let (first, unavailable) = start();
+    drop(unavailable);
+    // The app shows a page when it is restricted, but its connections are still open.
+    let page = |routes: &mut Vec<ProxyRoute>| {
+        routes[2].action = RouteAction::StaticPage { status: 503, html: String::new() }
+    };
+    let restricted = changed(|routes, _| {
+        page(routes);
+        protect(&mut routes[2]);
+    });
+    for (routes, listeners) in [config(), changed(|routes, _| page(routes)), restricted] {
+        first.reset(&routes, &listeners).await.unwrap();
+    }
+    drop(first);
+    let (_next, mut closed) = start();
+    let closed = tokio::time::timeout(std::time::Duration::from_secs(20), closed.recv()).await.unwrap();
+    assert_eq!(closed, Some(vec![ProxyConnection::Socket("notes".into())]));
 }

@@ -1,7 +1,7 @@
 //! What the server answers visitors from the internet, and who may put an app there.
 
 use hearth_backends::Backends;
-use hearth_backends::proxy::RELAY_HEADER;
+use hearth_backends::proxy::{CONNECTION_HEADER, FORWARDED_HEADER, FORWARDED_PATH, RELAY_HEADER};
 use hearth_controllers::Naming;
 use hearth_controllers::network::public_names::PublicNames;
 use hearth_server::http::ProxyAccess;
@@ -93,6 +93,46 @@ async fn password_from_outside_needs_a_code_and_reveals_nothing() {
     assert_eq!(sign_in(STRANGER, "ben", PASSWORD, &code).await.0, 200);
     ok(home.root.merge(HOME, &json!({ "spec": { "reach": "Undecided" } })).await);
     assert_eq!(sign_in(STRANGER, "ana", PASSWORD, "").await.0, 200, "an upgrade locks nobody out");
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn undeclared_proxy_only_takes_trust_away() {
+    const PROXY: &str = "192.168.1.20";
+    let home = Household::start().await;
+    home.add_person("ana", "Member").await;
+    let server = behind_proxy(&home).await;
+    let forward = async |reported: &str, request: (&str, &str), body: Value| {
+        let headers = [
+            ("host", "hearth.local"),
+            ("origin", "https://hearth.local"),
+            ("x-forwarded-proto", "https"),
+            ("x-forwarded-for", PROXY),
+            (FORWARDED_HEADER, reported),
+            (CONNECTION_HEADER, "192.168.1.20 50000 443 HTTP/1.1"),
+        ];
+        send(&server, request, &headers, body).await.code.as_u16()
+    };
+    let credentials = json!({ "user": "ana", "password": PASSWORD });
+    let sign_in =
+        async |reported: &str| forward(reported, ("POST", "/hearth/v1/session"), credentials.clone()).await;
+    let advice = async || {
+        let report = home.root.get("/hearth/v1/doctor").await.body;
+        let checks =
+            report["checks"].as_array().unwrap().iter().filter(|it| it["name"] == "undeclared-proxy");
+        Vec::from_iter(checks.map(|it| it["next"].to_string())).join("")
+    };
+    assert_eq!(forward("100.101.102.103", ("GET", FORWARDED_PATH), Value::Null).await, 204);
+    assert_eq!((sign_in("192.168.1.9").await, sign_in(STRANGER).await), (200, 403));
+    assert_eq!(advice().await, "");
+    assert_eq!(forward(STRANGER, ("GET", FORWARDED_PATH), Value::Null).await, 403);
+    assert!(advice().await.contains("trustedProxies=192.168.1.20`"));
+    let direct = server.send(axum::http::Method::GET, WHO_AM_I, &[("cf-connecting-ip", STRANGER)], "").await;
+    assert_eq!(direct.code.as_u16(), 403, "at the API's own port");
+
+    ok(home.root.merge(HOME, &json!({ "spec": { "reach": "Everybody" } })).await);
+    assert_eq!((sign_in("192.168.1.9").await, sign_in(STRANGER).await), (200, 401), "2FA is required");
+    ok(home.root.merge(HOME, &json!({ "spec": { "trustedProxies": [PROXY, "127.0.0.1"] } })).await);
+    assert_eq!(advice().await, "");
 }
 
 async fn status_through_relay(server: &TestServer, visitor: &str, host: &str) -> u16 {
