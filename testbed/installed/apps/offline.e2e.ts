@@ -31,7 +31,7 @@ test('a saved app is installed without a network', { tag: ['@real', '@box', '@lo
 
     await installHearth(boxes);
     await server.copy(file, '/root/notes.tar');
-    await server.run('hearth install /root/notes.tar --yes');
+    await server.run('hearth install /root/notes.tar --yes --access everyone');
     await eventually(async () => expect(await curl(laptop, 'http://notes.local')).toContain('Hello from'));
   }),
 );

@@ -46,6 +46,7 @@ test('grants wait for approval', { tag: ['@real', '@box', '@long'] }, ({ launchO
     await expectStatus(server, 'app/lamps', 'Ready');
 
     await approveWithoutTyping(anna, server);
+    await holdNewApp(anna, server, laptop);
     await approveAsRoot(server);
     await expectSetupRevealsNoFileOfRoot(server);
   }),
@@ -61,6 +62,27 @@ async function approveWithoutTyping(anna: Page, server: Box): Promise<void> {
   await expect(anna.getByLabel(t.issues.approval.password)).toBeHidden();
   await approve(anna, 'is not typed');
   await expectStatus(server, 'folder/music', 'Ready');
+}
+
+/** Root installs the app, so no device can reach its port until an admin has opened it through Hearth. */
+async function holdNewApp(anna: Page, server: Box, laptop: Box): Promise<void> {
+  const web = { image: `${WEB_IMAGE}:1`, network_mode: 'host', expose: [8123], environment: { PORT: 8123 } };
+  await server.run(`echo '${JSON.stringify({ services: { web } })}' >/root/compose.yaml
+    hearth install /root/compose.yaml --name hub --yes --grant host-network --no-wait`);
+  await expectStatus(server, 'container/hub-web', 'NeedsYou ApprovalRequired');
+  await server.run('hearth agent approve container/household/hub-web --yes');
+  await expectStatus(server, 'app/hub', 'Ready');
+  const visit = 'curl -4 --fail --silent --max-time 3 http://hearth.local:8123';
+  await server.run('curl --fail --silent http://127.0.0.1:8123');
+  await laptop.run(`! ${visit}`);
+  const tab = await anna.context().newPage();
+  await tab.goto('http://hub.local');
+  await expect(tab.getByText('Hello from')).toBeVisible();
+  await tab.close();
+  await eventually(() => laptop.run(visit));
+  await server.run('hearth confirm-setup hub');
+  await eventually(async () => expect(await server.run('iptables -t mangle -S')).not.toContain('! -i lo'));
+  await laptop.run(visit);
 }
 
 /** A person would type the printed code into the server's page. */

@@ -73,16 +73,16 @@ async function provideVaultwarden(server: Box): Promise<void> {
 async function installSuggestion(anna: Walk): Promise<void> {
   const { page, button, inSheet } = anna;
   const suggestion = page.locator('.suggested').getByRole('button', { name: 'Vaultwarden' });
-  const steps = page.getByText(t.home.steps.title('Vaultwarden'));
+  const steps = page.getByText(t.access.setup.reminder('Vaultwarden'));
   await page.goto('/');
   await anna.task('install a suggested app', async () => {
     await anna.press(suggestion, inSheet(t.add.installNamed('Vaultwarden')), inSheet(t.add.signIn.done));
     await expect(tile(page, 'Vaultwarden')).toContainText(t.app.states.ready.short, { timeout: 90_000 });
   });
   await page.reload();
-  await anna.task('mark its first steps as finished', async () => {
+  await anna.task('confirm its setup', async () => {
     await expect(steps).toBeVisible();
-    await anna.press(button(startingWith(t.home.steps.finish)));
+    await anna.press(button(startingWith(t.access.setup.confirm)), inSheet(t.access.setup.yes));
     await expect(steps).toBeHidden();
   });
 }

@@ -69,8 +69,11 @@ pub(crate) enum ManualChange {
 const EXCLUDED: &[(Op, &str)] = &[
     (Op::ReadLogs, "called only by users and when an update fails; `readiness` tests that"),
     (Op::ListContainerListeners, "called only while a port stays closed; `readiness` tests that"),
-    (Op::ListHeldPorts, "called only during the setup of an app with ports; `ports` tests that"),
-    (Op::ListPortHolders, "called only for apps on the host network; `ports` tests that"),
+    (
+        Op::ListHeldPorts,
+        "called only during the setup of an app with ports; the story `home_network` tests that",
+    ),
+    (Op::ListPortHolders, "called only for apps on the host network; the story `home_network` tests that"),
     (Op::RunCommand, "only users run commands"),
     (Op::ReadUsage, "only users read resource usage"),
     (Op::Subscribe, "instead, streams are disconnected and events are lost or delayed"),

@@ -93,6 +93,13 @@ export async function installDiary(ben: Page, texts = t): Promise<void> {
   await press(ben, texts.add.own.next);
   await press(ben, texts.add.installNamed('Diary'));
   await expect(tile(ben, 'Diary', texts)).toContainText(texts.app.states.ready.short);
+  // The last release, which one story starts with, holds no custom app.
+  const confirm = ben.getByRole('button', { name: texts.access.setup.confirm });
+  if (await confirm.isVisible()) {
+    await confirm.click();
+    await press(ben, texts.access.setup.yes);
+    await expect(confirm).toBeHidden();
+  }
 }
 
 export async function openDiary(client: Client): Promise<Page> {

@@ -27,6 +27,21 @@ test('an admin decides about the reach and names a network', async ({ ownHome })
   await expect(form.getByLabel(t.reach.networks.label)).toHaveValue('203.0.113.0/24, 2001:db8::/48');
 });
 
+test('an admin restricts a port that was open before the upgrade', async ({ ownHome }) => {
+  const { page, server } = await ownHome({});
+  const metadata = { name: 'game', annotations: { 'hearth.dev/open-ports': '7000/tcp' } };
+  const permissions = { ports: [{ name: 'game', containerPort: 7000, hostPort: 7000 }] };
+  const spec = { compose: 'services: { game: { image: "example/game:1" } }', permissions };
+  await server.apply(JSON.stringify({ apiVersion: 'hearth.dev/v1', kind: 'App', metadata, spec }));
+  await page.goto('/');
+  await page.getByRole('button', { name: containing(fixTitle('AnswerAtHome')) }).click();
+  await expect(page.getByRole('button', { name: containing(fixTitle('AnswerAtHome')) })).toHaveCount(0);
+  await page.goto('/settings');
+  await expect(page.getByRole('region', { name: t.reach.strangers.title })).toContainText(
+    t.reach.strangers.sentences.none,
+  );
+});
+
 test('Settings says whether strangers are kept out', async ({ ownHome }) => {
   const { page, server } = await ownHome({});
   const statement = page.getByRole('region', { name: t.reach.strangers.title });

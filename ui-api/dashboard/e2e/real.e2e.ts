@@ -53,6 +53,9 @@ test('install, break, explain, repair, update, put back, remove', REAL, async ({
   await button(t.add.own.next).click();
   await confirm(t.add.installNamed('Diary'));
   await expect(tile(page, 'Diary')).toContainText(t.app.states.ready.short);
+  await button(t.access.setup.confirm).click();
+  await confirm(t.access.setup.yes);
+  await expect(page.getByRole('dialog')).toBeHidden();
   const [app] = await Promise.all([page.context().waitForEvent('page'), tile(page, 'Diary').getByRole('link').click()]);
   await expect(app).toHaveURL(/\.local:\d+/);
   await expectToServe(app, app.url(), 'Hello from diary');

@@ -61,7 +61,8 @@ export async function install(
   await provideImage(server, name, 1, imageOf(compose));
   if (compose.includes('postgres:17')) await provideImage(server, 'postgres', 1, 'postgres:17');
   await server.copy(file, composePath(name));
-  const command = `hearth install ${source === 'package' ? name : composePath(name)} --yes --timeout 5m ${options}`;
+  const from = source === 'package' ? name : `${composePath(name)} --access everyone`;
+  const command = `hearth install ${from} --yes --timeout 5m ${options}`;
   if (!approve) return server.run(command);
   const output = await server.run(`${command} || [ $? = ${EXIT_NEEDS_YOU} ]`);
   await server.run(`hearth agent approve container/household/${approve} --yes`);

@@ -16,14 +16,14 @@ fn machine(server: &TestServer) -> &Machine {
     server.machine.fake().expect("runs on the fake machine")
 }
 
-async fn find_issue(server: &TestServer, reason: &str) -> Option<Value> {
+pub(super) async fn find_issue(server: &TestServer, reason: &str) -> Option<Value> {
     let request = http::Request::get("/hearth/v1/overview").body(Vec::new()).unwrap();
     let overview: Value = client(server).await.request(request).await.unwrap();
     overview["issues"].as_array().unwrap().iter().find(|issue| issue["reason"] == reason).cloned()
 }
 
 /// Waits until an issue offers this fix, sends its request, and waits until the issue has ended.
-async fn apply_fix(server: &TestServer, reason: &str, id: &str) {
+pub(super) async fn apply_fix(server: &TestServer, reason: &str, id: &str) {
     let find_fix = async || {
         let issue = find_issue(server, reason).await?;
         issue["fixes"].as_array()?.iter().find(|fix| fix["id"] == id).cloned()

@@ -3,11 +3,14 @@
 use std::process::Command;
 
 use hearth_engine::{Key, Object, WriteOptions};
+use hearth_fake::Op;
+use hearth_meta::labels::{OPEN_PORTS, SETUP_DEVICES};
 use hearth_server::http::{Server, ServerOptions};
 use serde_json::{Value, json};
 
+use super::backup_fixes::{apply_fix, find_issue};
 use super::grants::{granted_app, port};
-use crate::test_server::{TestServer, free_port, on_fake, on_real, web_app};
+use crate::test_server::{TestServer, app, free_port, on_fake, on_real, web_app};
 
 const HOME: &str = "homenetwork/home";
 const STRANGER: &str = "203.0.113.9";
@@ -81,8 +84,8 @@ fn real_stranger_is_refused_until_an_admin_names_the_network() {
     on_real(async |server| {
         let visitor = Visitor::arrive();
         server.apply(&home_network()).await;
-        let [for_home, for_all, as_before] = [free_port(), free_port(), free_port()];
-        let ports = [port_for("Home", for_home), port_for("Everybody", for_all), port(as_before, "TCP")];
+        let [for_home, for_all] = [free_port(), free_port()];
+        let ports = [port(for_home, "TCP"), port_for("Everybody", for_all)];
         server.install(&granted_app(server, "game", json!({ "ports": ports })).await).await;
         server.wait_until_served("game").await;
         let (folder, store) = (tempfile::tempdir().unwrap(), server.store());
@@ -101,9 +104,7 @@ fn real_stranger_is_refused_until_an_admin_names_the_network() {
         for page in &pages {
             visitor.wait_for(server, "403", page).await;
         }
-        for port in [for_all, as_before] {
-            visitor.wait_for(server, "200", &format!("http://{MACHINE}:{port}/")).await;
-        }
+        visitor.wait_for(server, "200", &format!("http://{MACHINE}:{for_all}/")).await;
         let home_port = format!("http://{MACHINE}:{for_home}/");
         assert_eq!(visitor.status(&home_port), "000");
         let over_ipv6 = |source| format!("--interface {source} 'http://[2001:db8:1::1]:{http}/healthz'");
@@ -129,10 +130,43 @@ fn real_stranger_is_refused_until_an_admin_names_the_network() {
             assert_eq!(visitor.first_response(server, &request).await, status, "{host}");
         }
         direct.stop().await;
+        guard_host_network(server, &visitor).await;
         server.cli(&["delete", "app/game", "--yes"]).await;
         server.wait_for_event("HomeNetwork", "/home", "FilterUpdated", "Removed", 0).await;
         assert!(!run("iptables -t mangle -S").contains(&server.config.name_prefix));
     });
+}
+
+/// The visitor's IPv4 address is on the LAN at first. The app has a main port, and another port without a grant.
+async fn guard_host_network(server: &TestServer, visitor: &Visitor) {
+    let [main, other] = [free_port(), free_port()];
+    let serve = |port| format!("nc -ll -p {port} -e printf 'HTTP/1.0 200 OK\\r\\n\\r\\n'");
+    let entrypoint = json!(["sh", "-c", format!("{} & {}", serve(other), serve(main))]);
+    let web = json!({
+        "image": server.machine.image("web:1").await, "entrypoint": entrypoint, "stop_grace_period": "0s",
+        "healthcheck": { "disable": true },
+    });
+    let mut hub = app("hub", &json!({ "web": web }));
+    hub["metadata"]["annotations"] = json!({ SETUP_DEVICES: "203.0.113.7" });
+    hub["spec"]["mainPort"] = main.into();
+    hub["spec"]["permissions"] = json!({ "hostNetwork": true });
+    hub["spec"]["access"] = json!({ "setup": {} });
+    server.install(&hub).await;
+    server.resync().await;
+    let urls = [main, other].map(|port| format!("--connect-timeout 0.3 http://{MACHINE}:{port}/"));
+    let expect = async |status| {
+        for url in &urls {
+            visitor.wait_for(server, status, url).await;
+        }
+    };
+    assert_eq!(visitor.status(&urls[0]), "000", "the hold precedes the container");
+    expect("000").await;
+    server.cli(&["set", "app/hub", &format!("metadata.annotations[{SETUP_DEVICES}]={STRANGER}")]).await;
+    expect("200").await;
+    server.cli(&["confirm-setup", "hub"]).await;
+    server.cli(&["set", HOME, "networks=198.51.100.0/24"]).await;
+    expect("000").await;
+    server.cli(&["delete", "app/hub", "--yes"]).await;
 }
 
 async fn wait_for_rule(server: &TestServer, rule: &str, is_present: bool) {
@@ -211,5 +245,90 @@ fn fake_port_for_the_home_never_locks_out_another_program() {
         server.wait_for_why("app/git", "sshd").await;
         wait_for_rule(server, "2222/tcp", true).await;
         wait_for_rule(server, "22/tcp", false).await;
+    });
+}
+
+/// An app on the host network with the main port 8123, which also listens on 1400, and has a grant for 7000.
+async fn hub(server: &TestServer) -> Value {
+    let web = json!({ "image": server.machine.image("web:1").await, "command": ["listen", "0.0.0.0:1400"],
+        "healthcheck": { "test": ["CMD", "true"], "interval": "1s" } });
+    let mut hub = app("hub", &json!({ "web": web }));
+    hub["spec"]["mainPort"] = 8123.into();
+    let grant = json!({ "name": "sync", "containerPort": 7000, "hostPort": 7000 });
+    hub["spec"]["permissions"] = json!({ "hostNetwork": true, "ports": [grant] });
+    hub
+}
+
+#[test]
+fn fake_ports_from_before_stay_open_until_restricted() {
+    on_fake(async |server| {
+        let file = hub(server).await;
+        let mut upgraded = file.clone();
+        upgraded["metadata"]["annotations"] = json!({ OPEN_PORTS: "7000/tcp,hostNetwork" });
+        server.install(&upgraded).await;
+        server.install(&file).await;
+        server.wait_until_idle().await;
+        assert_eq!(server.machine.fake().unwrap().filter_rules(), [""; 0]);
+        assert!(server.try_cli(&["status"]).await.stdout.contains("keep-ports-open"));
+        let before = server.container("hub-web").await.unwrap();
+
+        // Taking access away is never paused.
+        server.cli(&["pause", "app/hub"]).await;
+        apply_fix(server, "PortsUndecided", "AnswerAtHome").await;
+        for rule in ["8123/tcp", "7000/tcp", "1400/tcp"] {
+            wait_for_rule(server, rule, true).await;
+        }
+        server.cli(&["resume", "app/hub"]).await;
+        server.install(&upgraded).await;
+        server.wait_until_idle().await;
+        assert_eq!(find_issue(server, "PortsUndecided").await, None);
+        let after = server.container("hub-web").await.unwrap();
+        assert_eq!((after.id, after.state.started_at), (before.id, before.state.started_at));
+
+        server.cli(&["stop", "hub"]).await;
+        server.resync().await;
+        wait_for_rule(server, "1400/tcp", true).await;
+    });
+}
+
+#[test]
+fn fake_new_app_starts_only_behind_its_setup_hold() {
+    on_fake(async |server| {
+        let machine = server.machine.fake().unwrap();
+        let held = || Vec::from_iter(machine.filter_rules().into_iter().filter(|it| it.starts_with("hold ")));
+        let mut app = hub(server).await;
+        app["metadata"]["annotations"] = json!({ SETUP_DEVICES: "192.168.1.7" });
+        app["spec"]["access"] = json!({ "setup": {} });
+        machine.hang(Op::WriteFilter);
+        server.apply(&app).await;
+        server.wait_for_why("app/hub", "Waiting for the firewall").await;
+        assert!(server.container("hub-web").await.is_none());
+
+        machine.release(Op::WriteFilter);
+        server.advance_minutes(1).await;
+        server.wait_until_ready("hub").await;
+        server.wait_for("three held ports", async || (held().len() == 3).then_some(())).await;
+        assert!(held().iter().all(|rule| rule.contains("192.168.1.7/32")), "{:?}", held());
+        let id = server.container("hub-web").await.unwrap().id;
+        server.cli(&["confirm-setup", "hub"]).await;
+        server.wait_for("no held port", async || held().is_empty().then_some(())).await;
+        server.wait_until_idle().await;
+        assert_eq!(server.container("hub-web").await.unwrap().id, id);
+        assert_eq!(server.count_events("App", "hub", "Drifted", "").await, 0);
+    });
+}
+
+#[test]
+fn fake_diff_says_what_is_open_to_the_internet() {
+    on_fake(async |server| {
+        let mut home = home_network();
+        home["spec"]["reach"] = "Everybody".into();
+        let game = |grant: Value| granted_app(server, "game", json!({ "ports": [grant] }));
+        let (public, private) = (game(port_for("Everybody", 7000)).await, game(port(7000, "TCP")).await);
+        for (object, is_open) in [(home, true), (public, true), (private, false)] {
+            let file = server.write_file("change.json", &object.to_string());
+            let diff = server.try_cli(&["diff", "-f", &file]).await.stdout;
+            assert_eq!(diff.contains("open to the internet"), is_open, "{diff}");
+        }
     });
 }

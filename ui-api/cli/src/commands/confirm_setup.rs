@@ -14,8 +14,8 @@ use crate::output::{Output, prompt};
 
 /// Confirm an app's initial setup, so that other users can open it.
 ///
-/// In some apps, the first visitor becomes the admin. Only the user who installed such an app can open it at first. Run
-/// this command once the admin account exists.
+/// In many apps, the first visitor becomes the admin. Only the user who installed a new app can open it or reach its ports
+/// at first. Run this command once the admin account exists.
 #[derive(Debug, Args)]
 #[command(after_help = "Examples:\n  hearth confirm-setup jellyfin")]
 pub(super) struct ConfirmSetup {

@@ -20,6 +20,7 @@ const EXPLAINED_BY_MESSAGE = [
   'FilesUnlisted',
   'ImageGone',
   'ImageUnsupported',
+  'PortsUndecided',
   'ReplacedDataKept',
   'ReplacedFilesKept',
 ];

@@ -420,9 +420,16 @@ fn examples() -> Vec<Overview> {
         .chain([overview(&with_replaced_data()), overview(&with_unlisted_files("immich", "photos"))])
         .chain([overview(&with_kept_files())])
         .chain(homes)
+        .chain([overview(&[with_open_port()])])
         .chain([overview(&[undecided])])
         .chain(examples_on_joined_machine())
         .collect()
+}
+
+fn with_open_port() -> Value {
+    let mut app = object("App", "minecraft", "Ready", "InSync");
+    app["metadata"]["annotations"] = json!({ hearth_meta::labels::OPEN_PORTS: "25565/tcp" });
+    app
 }
 
 /// The dashboard's tests show each of these answers. `HEARTH_WRITE_SCHEMAS=1` writes the file.

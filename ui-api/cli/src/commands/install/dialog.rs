@@ -174,7 +174,7 @@ pub(super) fn print_first_steps(plan: &InstallPlan, status: &AppStatus, out: &Ou
         value.iter().for_each(|value| out.line(&format!("{label:<10}{value}")));
     }
     first.note.iter().for_each(|note| out.line(note));
-    setup_steps(plan).iter().for_each(|step| out.line(step));
+    setup_steps(plan, status.url.is_some()).iter().for_each(|step| out.line(step));
     if let Some(grant) = plan.app.spec.permissions.folders.first() {
         let name = grant.folder.split('/').next().unwrap_or_default();
         out.note(&format!(
@@ -187,7 +187,7 @@ pub(super) fn print_first_steps(plan: &InstallPlan, status: &AppStatus, out: &Ou
     }
 }
 
-fn setup_steps(plan: &InstallPlan) -> Vec<String> {
+fn setup_steps(plan: &InstallPlan, has_web_ui: bool) -> Vec<String> {
     let Some(setup) = plan.app.spec.access.as_ref().and_then(Access::pending_setup) else {
         return Vec::new();
     };
@@ -199,10 +199,10 @@ fn setup_steps(plan: &InstallPlan) -> Vec<String> {
     let name = plan.app.metadata.name.as_deref().unwrap_or_default();
     let namespace = plan.app.metadata.namespace.as_deref().filter(|it| *it != hearth_kinds::HOUSEHOLD);
     let flag = namespace.map(|namespace| format!(" -n {namespace}")).unwrap_or_default();
-    vec![
-        sign_in,
-        format!("Once it is set up, give other users access with `hearth confirm-setup {name}{flag}`."),
-    ]
+    let confirm =
+        format!("Once it is set up, give other users access with `hearth confirm-setup {name}{flag}`.");
+    let is_reachable = has_web_ui || plan.app.spec.permissions.has_tcp_ports();
+    has_web_ui.then_some(sign_in).into_iter().chain(is_reachable.then_some(confirm)).collect()
 }
 
 /// Required grants are approved with the whole plan.

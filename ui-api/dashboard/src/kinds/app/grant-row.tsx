@@ -31,7 +31,7 @@ export function GrantRow({
         <label className="tick small" style={{ marginInlineStart: 'var(--s-6)' }}>
           <input
             type="checkbox"
-            checked={port.reach !== 'Home'}
+            checked={port.reach === 'Everybody'}
             disabled={isMember()}
             onChange={(event) => onGrant(`${id}:everybody`, event.target.checked)}
           />

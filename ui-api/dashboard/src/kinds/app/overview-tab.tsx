@@ -74,7 +74,7 @@ function AppFacts({ app }: { app: App }) {
     (container) => container.status?.limits?.memoryLimit ?? [],
   );
   const mainRoute = useParts<Route>(app, 'routes').items.find((route) => route.metadata.name === metadata.name);
-  const isAtHome = isAtHomeOnly(spec, mainRoute, useHomeNetwork());
+  const isAtHome = isAtHomeOnly(app, mainRoute, useHomeNetwork());
   const used = useMemoryOf(metadata);
   const limit = spec.resources?.memoryLimit ?? limits.sort((a, b) => parseBytes(b) - parseBytes(a))[0];
   const { facts } = texts;

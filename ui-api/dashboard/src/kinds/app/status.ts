@@ -138,6 +138,10 @@ export function progressState(progress: CommonStatus['progress']): Partial<AppSt
   };
 }
 
+export function runsWithoutWebUi({ spec, status }: App): boolean {
+  return !status?.url && status?.summary === 'Ready' && spec.state !== 'Stopped';
+}
+
 /** Whether only the person who installed the app may open it yet. */
 export function awaitsSetup({ spec }: App): boolean {
   return Boolean(spec.access?.setup && !spec.access.setup.done);

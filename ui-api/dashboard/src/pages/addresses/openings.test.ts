@@ -10,6 +10,13 @@ const guarded = { ports, homePorts: [{ port: 53, protocol: 'UDP' as const }] };
 const inAttic = [{ metadata: { name: 'a', labels: { 'hearth.dev/node': 'attic' } }, spec: guarded }];
 const attic = (summary: 'Ready' | 'Degraded') => [{ metadata: { name: 'attic' }, status: { summary } }];
 
+test('a LAN-only app on the host network is an exception, but is not open', () => {
+  const annotations = { 'hearth.dev/firewall': '{"guardsUnlistedPorts":true}' };
+  const containers = [{ metadata: { ...metadata, annotations }, spec: { ...guarded, hostNetwork: true } }];
+  const openings = findOpenings({ home, routes, containers, exposures: [], machines: [] });
+  expect(openings).toMatchObject({ extent: 'some', containers: [], scanned: containers });
+});
+
 test.each<[string, Partial<Perimeter>, string]>([
   ['a new home', { routes: [] }, 'none'],
   ['a port for the home', { containers: [{ metadata, spec: guarded }] }, 'none'],

@@ -22,16 +22,22 @@ export interface Openings {
   routes: Perimeter['routes'];
   /** Those with a port that no rule keeps for the home. */
   containers: Perimeter['containers'];
+  /** Those on the host network whose ports without a grant become LAN-only when Hearth finds them. */
+  scanned: Perimeter['containers'];
 }
 
 /** It has the network of the machine, and the Routes say whom it answers. */
 const isProxy = ({ metadata }: Perimeter['containers'][number]) =>
   metadata.namespace === 'system' && metadata.name === 'caddy';
 
-function hasOpenPort({ spec: { ports = [], homePorts = [], hostNetwork } }: Perimeter['containers'][number]): boolean {
+const isScanned = ({ metadata }: Perimeter['containers'][number]) =>
+  metadata.annotations?.['hearth.dev/firewall']?.includes('"guardsUnlistedPorts":true') === true;
+
+function hasOpenPort(container: Perimeter['containers'][number]): boolean {
+  const { ports = [], homePorts = [], hostNetwork } = container.spec;
   const isForHome = ({ hostPort, protocol = 'TCP' }: (typeof ports)[number]) =>
     homePorts.some((own) => own.port === hostPort && (own.protocol ?? 'TCP') === protocol);
-  return hostNetwork === true || !ports.every(isForHome);
+  return (hostNetwork === true && !isScanned(container)) || !ports.every(isForHome);
 }
 
 /** Whether the proxy and the packet filter of each machine report that they follow the setting. */
@@ -53,9 +59,11 @@ export function findOpenings(perimeter: Perimeter): Openings {
     hasLinks: perimeter.exposures.some(({ status }) => status?.approved?.host === LINKS_HOST),
     routes: perimeter.routes.filter(({ status }) => status?.exposed),
     containers: perimeter.containers.filter((container) => hasOpenPort(container) && !isProxy(container)),
+    scanned: perimeter.containers.filter(isScanned),
   };
   if ((perimeter.home.spec.reach ?? 'Home') !== 'Home') return { ...open, extent: 'everybody' };
   if (!isConfirmed(perimeter)) return { ...open, extent: 'unknown' };
-  const isAnyOpen = open.hasDashboard || open.hasLinks || open.routes.length + open.containers.length > 0;
+  const isAnyOpen =
+    open.hasDashboard || open.hasLinks || open.routes.length + open.containers.length + open.scanned.length > 0;
   return { ...open, extent: isAnyOpen ? 'some' : 'none' };
 }

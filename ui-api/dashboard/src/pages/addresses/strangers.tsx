@@ -61,12 +61,13 @@ function Statement() {
   const [openings, { apps }, { access }] = [useOpenings(), useHome(), useRemoteAccess()];
   const hasSpaces = useObjects<BackupSpace>('backupspaces').items.length > 0;
   if (!openings) return <Loading lines={3} />;
-  const { extent, home, hasDashboard, hasLinks, routes, containers } = openings;
+  const { extent, home, hasDashboard, hasLinks, routes, containers, scanned } = openings;
   const exposed = [...namesOf(routes, apps), ...(hasDashboard ? [t.exposure.theDashboard] : [])];
   if (hasLinks) exposed.push(t.links.theLinks);
   const details = [
     exposed.length > 0 && texts.exposed(listOf(exposed)),
     containers.length > 0 && texts.ports(listOf(namesOf(containers, apps))),
+    scanned.length > 0 && texts.hostNetwork(listOf(namesOf(scanned, apps))),
     texts.details[extent],
     (access?.spec.wireguard || access?.spec.tailscale) && texts.remote,
     access?.spec.relay && texts.relay,

@@ -6,7 +6,7 @@ import { type App, HOUSEHOLD } from '../../api/resources';
 import { usePerson } from '../../api/session';
 import { FinishStepsButton, FirstSteps, hasFinishedSteps, OpenLink } from '../../kinds/app/first-steps';
 import { ConfirmSetupButton, SetupHint } from '../../kinds/app/setup';
-import { appName, awaitsSetup } from '../../kinds/app/status';
+import { appName, awaitsSetup, runsWithoutWebUi } from '../../kinds/app/status';
 import { Row } from '../../kinds/app/updates/rows';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
@@ -26,7 +26,11 @@ export function SetupReminders({ apps }: { apps: App[] }) {
   const packages = usePackages(!openedBundle() && apps.some(mayHaveSteps)).data;
   const hasSteps = (app: App) =>
     mayHaveSteps(app) && packages?.find(({ metadata }) => metadata.name === catalogName(app))?.spec.firstSignIn;
-  const waiting = apps.filter((app) => (awaitsSetup(app) || hasSteps(app)) && !app.metadata.deletionTimestamp);
+  const hasEntrance = (app: App) =>
+    !runsWithoutWebUi(app) || app.spec.permissions?.hostNetwork || app.spec.permissions?.ports?.length;
+  const waiting = apps.filter(
+    (app) => ((awaitsSetup(app) && hasEntrance(app)) || hasSteps(app)) && !app.metadata.deletionTimestamp,
+  );
   if (waiting.length === 0) return null;
   const shown = waiting.toReversed().slice(0, showsAll ? undefined : FIRST_ROWS);
   return (

@@ -42,7 +42,7 @@ export const form: Translation['form'] = {
     },
     'spec.permissions.ports.reach': {
       label: 'Verbindungen erlauben von',
-      hint: 'Ohne Auswahl dürfen es alle, die diesen Server erreichen.',
+      hint: 'Ohne Auswahl dürfen sich nur Geräte im lokalen Netzwerk verbinden.',
       options: { Home: 'Nur Heimnetz', Everybody: 'Überall, auch aus dem Internet' },
     },
     'spec.permissions.ports.service': part,

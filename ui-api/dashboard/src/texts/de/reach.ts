@@ -55,6 +55,8 @@ export const reach: Translation['reach'] = {
     },
     exposed: (names) => `Öffentlich: ${names}.`,
     ports: (names) => `Alle, die dein Router durchlässt, erreichen die Ports von ${names}.`,
+    hostNetwork: (names) =>
+      `Das Host-Netzwerk ist für ${names} aktiv. Hearth sperrt einen neu geöffneten Port innerhalb einer Minute, temporäre oder gemeinsam genutzte UDP-Ports jedoch nicht.`,
     remote: 'Geräte in deinem VPN gelten als lokal.',
     relay: 'Besucher über dein Relay gelten nicht als lokal.',
     ipv6: 'Die IPv6-Adresse des Servers ist veröffentlicht, und dort gelten dieselben Regeln.',

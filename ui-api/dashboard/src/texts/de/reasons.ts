@@ -499,6 +499,10 @@ export const reasons: Translation['reasons'] = {
     advice:
       'Erlaube es nur Apps, die sich mit anderen Geräten wie Kameras oder Lampen verbinden. Versucht es eine blockierte App, steht das auf ihrer Seite.',
   },
+  PortsUndecided: {
+    state: 'hat Ports, die zum Internet offen sind',
+    advice: 'Beschränke die Ports auf das lokale Netzwerk, außer du leitest sie absichtlich in deinem Router weiter.',
+  },
   PortsUnguarded: {
     state: 'ist vielleicht für alle offen',
     title: () => 'Freigegebene Ordner und Ports sind vielleicht für alle offen',

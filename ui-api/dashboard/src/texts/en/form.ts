@@ -42,8 +42,8 @@ const app: Record<string, FieldWords> = {
   },
   'spec.permissions.ports.reach': {
     label: 'Allow connections from',
-    hint: 'By default, anyone who can reach this server can connect.',
-    options: { Home: 'Local network only', Everybody: 'Anywhere, including the internet' },
+    hint: 'By default, only devices on your local network can connect.',
+    options: { Home: 'Local network only', Everybody: 'Anywhere (open to the internet)' },
   },
   'spec.permissions.ports.service': part,
   'spec.permissions.devices': {

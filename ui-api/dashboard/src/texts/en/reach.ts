@@ -51,6 +51,8 @@ export const reach = {
     },
     exposed: (names: string) => `Public: ${names}.`,
     ports: (names: string) => `The ports for ${names} are open to any traffic your router lets through.`,
+    hostNetwork: (names: string) =>
+      `Host networking is on for ${names}. Hearth can take a minute to block a newly opened port, and doesn’t block temporary or shared UDP ports.`,
     remote: 'Devices on your VPN count as local.',
     relay: 'Visitors who connect through your relay don’t count as local.',
     ipv6: 'The server’s IPv6 address is published, and the same rules apply to it.',

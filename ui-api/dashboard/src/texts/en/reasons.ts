@@ -480,6 +480,10 @@ export const reasons: Record<string, ReasonWords> = {
     advice:
       'Allow only the apps that connect to other devices, such as cameras or lights. If a blocked app tries to connect, its page tells you.',
   },
+  PortsUndecided: {
+    state: 'has ports that are open to the internet',
+    advice: 'Restrict the ports to your local network, unless you forward them on your router on purpose.',
+  },
   PortsUnguarded: {
     state: 'may be open to anyone',
     title: () => 'Shared folders and ports may be open to anyone',

@@ -38,7 +38,7 @@ export const form: Translation['form'] = {
     },
     'spec.permissions.ports.reach': {
       label: 'Permitir conexiones desde',
-      hint: 'Si no eliges nada, cualquiera que llegue a este servidor.',
+      hint: 'Si no eliges nada, solo los dispositivos de tu red local.',
       options: { Home: 'Solo la red local', Everybody: 'Cualquier lugar, incluido internet' },
     },
     'spec.permissions.ports.service': part,

@@ -53,6 +53,8 @@ export const reach: Translation['reach'] = {
     },
     exposed: (names) => `Acceso público: ${names}.`,
     ports: (names) => `Todos los que tu router deja pasar pueden llegar a los puertos de ${names}.`,
+    hostNetwork: (names) =>
+      `La red del host está activada para ${names}. Hearth puede tardar un minuto en bloquear un puerto recién abierto y no bloquea los puertos UDP temporales o compartidos.`,
     remote: 'Los dispositivos de tu VPN se consideran locales.',
     relay: 'Los visitantes que llegan por tu relé no se consideran locales.',
     ipv6: 'La dirección IPv6 del servidor está publicada, y en ella rigen las mismas reglas.',

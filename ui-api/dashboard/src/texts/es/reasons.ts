@@ -484,6 +484,10 @@ export const reasons: Translation['reasons'] = {
     advice:
       'Permite solo las apps que se conectan a otros dispositivos, como cámaras o luces. Si una app bloqueada lo intenta, lo verás en su página.',
   },
+  PortsUndecided: {
+    state: 'tiene puertos abiertos a internet',
+    advice: 'Limita los puertos a la red local, salvo que los redirijas a propósito en tu router.',
+  },
   PortsUnguarded: {
     state: 'podría ser accesible para cualquiera',
     title: () => 'Las carpetas compartidas y los puertos podrían estar abiertos a cualquiera',

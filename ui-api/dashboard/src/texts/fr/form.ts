@@ -42,7 +42,7 @@ export const form: Translation['form'] = {
     },
     'spec.permissions.ports.reach': {
       label: 'Connexions autorisées',
-      hint: 'Si vous ne choisissez rien, tous ceux qui peuvent joindre ce serveur.',
+      hint: 'Si vous ne choisissez rien, seuls les appareils de votre réseau local.',
       options: { Home: 'Réseau local uniquement', Everybody: 'Tout le monde, même depuis Internet' },
     },
     'spec.permissions.ports.service': part,

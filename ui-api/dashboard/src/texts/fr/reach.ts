@@ -54,6 +54,8 @@ export const reach: Translation['reach'] = {
     },
     exposed: (names) => `Accès public : ${names}.`,
     ports: (names) => `Tous ceux que votre routeur laisse passer peuvent accéder aux ports de ${names}.`,
+    hostNetwork: (names) =>
+      `Le réseau de l’hôte est activé pour ${names}. Hearth peut mettre une minute à bloquer un port qui vient d’être ouvert, et ne bloque pas les ports UDP temporaires ou partagés.`,
     remote: 'Les appareils de votre VPN sont considérés comme locaux.',
     relay: 'Les visiteurs qui passent par votre relais ne sont pas considérés comme locaux.',
     ipv6: 'L’adresse IPv6 du serveur est publiée, et les mêmes règles s’y appliquent.',

@@ -489,6 +489,10 @@ export const reasons: Translation['reasons'] = {
     advice:
       'N’autorisez que les applis qui se connectent à d’autres appareils, comme des caméras ou des lampes. Si une appli bloquée essaie, sa page l’indique.',
   },
+  PortsUndecided: {
+    state: 'a des ports ouverts à Internet',
+    advice: 'Limitez ces ports au réseau local, sauf si vous les redirigez volontairement sur votre routeur.',
+  },
   PortsUnguarded: {
     state: 'est peut-être accessible à tout le monde',
     title: () => 'Les dossiers partagés et les ports sont peut-être accessibles à tout le monde',
