@@ -44,6 +44,7 @@ pub mod tunnel;
 pub mod relay_link;
 pub mod originals;
 pub mod pinholes;
+pub mod lan_filter;
 pub mod receivers;
 pub mod relay;
 pub mod releases;

@@ -63,6 +63,7 @@ mod host_config;
 mod initial_states;
 mod ipv6;
 mod jobs;
+mod lan_filter;
 mod machines;
 mod mail;
 mod manifests;

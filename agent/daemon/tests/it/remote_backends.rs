@@ -347,6 +347,30 @@ async fn executes_only_the_calls_that_it_offers() {
 }
 
 #[tokio::test]
+async fn server_keeps_only_its_own_networks_from_the_lan() {
+    let folder = TempDir::new().unwrap();
+    let Served { remote, machine, .. } = serve(folder.path(), None).await;
+    let backends = (Backends::of(remote), Backends::of(machine));
+    let (filter, networks) = (backends.0.lan_filter, backends.1.networks);
+    let mut blocks = [1, 2].map(hearth_contracts::lan_filter::block);
+    for (block, label) in blocks.iter_mut().zip([labels::UID, "com.docker.compose.project"]) {
+        let (name, subnet) = (block.network.clone(), block.subnet.to_string());
+        let labels = [(label.to_owned(), MARKER.to_owned())].into();
+        let new =
+            hearth_backends::networks::NewNetwork { name, subnet, internal: false, overlay: false, labels };
+        block.network_id = networks.create(&new).await.unwrap();
+    }
+    let [own, foreign] = blocks;
+    let mut mixed = [own.clone(), own.clone()];
+    (mixed[0].network_id, mixed[1].subnet) = (foreign.network_id.clone(), foreign.subnet);
+    for block in mixed.iter().chain([&foreign]) {
+        assert!(matches!(filter.write_block(block).await, Err(BackendError::Rejected(_))), "{block:?}");
+    }
+    assert_eq!(filter.write_block(&own).await, Ok(()));
+    assert_eq!(filter.list_blocks().await.unwrap().len(), 1);
+}
+
+#[tokio::test]
 async fn requests_of_a_later_release_ask_for_an_update() {
     let folder = TempDir::new().unwrap();
     let client = serve(folder.path(), None).await.client;

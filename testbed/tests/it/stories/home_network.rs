@@ -133,7 +133,7 @@ fn real_stranger_is_refused_until_an_admin_names_the_network() {
         guard_host_network(server, &visitor).await;
         server.cli(&["delete", "app/game", "--yes"]).await;
         server.wait_for_event("HomeNetwork", "/home", "FilterUpdated", "Removed", 0).await;
-        assert!(!run("iptables -t mangle -S").contains(&server.config.name_prefix));
+        assert!(!run("iptables -t mangle -S").contains(&format!("{}-home", server.config.name_prefix)));
     });
 }
 

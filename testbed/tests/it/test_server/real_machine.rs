@@ -173,6 +173,9 @@ impl RealMachine {
                 assert!(error.to_string().contains("has active endpoints"), "{error}");
             }
         }
+        if self.network_pid.is_none() {
+            remove_lan_rules(prefix);
+        }
     }
 
     /// All containers and networks with this name prefix.
@@ -188,6 +191,12 @@ impl RealMachine {
             |name: &String| name.strip_prefix(prefix).is_some_and(|rest| rest.starts_with(['-', '_']));
         (containers.filter(is_meant).collect(), networks.filter(is_meant).collect())
     }
+}
+
+#[expect(clippy::disallowed_methods, reason = "does what a purge does")]
+fn remove_lan_rules(prefix: &str) {
+    let script = concat!(env!("CARGO_MANIFEST_DIR"), "/machine/remove-lan-rules");
+    assert!(std::process::Command::new(script).arg(prefix).status().unwrap().success());
 }
 
 #[expect(clippy::disallowed_methods, reason = "does what a reboot does")]

@@ -72,7 +72,7 @@ pub(super) fn objects(reach: &str) -> Vec<Value> {
             object("Shortcut", "printer", &json!({ "url": "http://192.168.1.30", "slug": "printer" })),
         ),
         web("photos", &json!({ "exposure": "Internet" })),
-        web("notes", &json!({ "access": { "who": "Household" } })),
+        web("notes", &json!({ "access": { "who": "Household" }, "permissions": { "lan": true } })),
         web(
             "wiki",
             &json!({ "hostNames": ["wiki.example.net"], "pages": page, "permissions": { "apps": ["notes"] } }),
@@ -173,6 +173,9 @@ fn of_containers() -> Vec<Restriction> {
         }),
         restriction("address of a port", ("App", "game"), ports(on_lan), |it| {
             running(it, "game").is_some_and(|it| it.ports.iter().any(|port| port.host_ip.is_none()))
+        }),
+        restriction("local network", ("App", "notes"), json!({ "permissions": { "lan": false } }), |it| {
+            !it.machine.is_lan_blocked("hearth_household_notes")
         }),
         restriction("internet", ("App", "editor"), json!({ "permissions": { "internet": false } }), |it| {
             let network = it.block_on(Networks::inspect(&it.machine, "hearth_household_editor")).unwrap();

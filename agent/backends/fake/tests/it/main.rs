@@ -12,6 +12,8 @@ mod domain;
 mod file_servers;
 #[cfg(test)]
 mod tunnel;
+#[cfg(test)]
+mod lan_filter;
 mod originals;
 mod receivers;
 #[cfg(test)]

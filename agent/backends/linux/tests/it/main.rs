@@ -21,6 +21,8 @@ mod real_tunnel;
 #[cfg(test)]
 mod real_relay_link;
 #[cfg(test)]
+mod real_lan_filter;
+#[cfg(test)]
 mod real_line;
 #[cfg(test)]
 mod tailnet;
