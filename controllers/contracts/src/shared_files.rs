@@ -1,8 +1,8 @@
 //! Contract tests of people's files.
 
 use hearth_backends::files::{
-    Block, FilePath, FileRef, FileTop, LatestArrival, Order, Page, PictureRequest, Rendition, TRASH,
-    into_itself,
+    Block, FilePath, FileRef, FileTop, ItemLocation, ItemSearch, LatestArrival, Order, Page, PictureRequest,
+    Rendition, TRASH, into_itself,
 };
 use hearth_backends::folders::FolderRef;
 use hearth_backends::{BackendError, FileChanges, Files, Folders};
@@ -43,6 +43,42 @@ pub async fn run_tests(folders: &dyn Folders, files: &(impl Files + FileChanges)
     folder_returns_after_one_of_its_files_did(files).await;
     file_that_is_no_picture_is_rejected(files).await;
     only_new_photos_count_as_arrivals(files).await;
+    identity_follows_moves_and_no_copy(files).await;
+}
+
+async fn identity_follows_moves_and_no_copy(files: &(impl Files + FileChanges)) {
+    assert_eq!(files.mark_item(&at("scans")).await, Ok(None));
+    assert_eq!(files.create_directory(&at("scans/2026")).await, Ok(()));
+    assert_eq!(upload(files, "scans/a", b"first").await, Ok(()));
+    let identity = files.mark_item(&at("scans/a")).await.expect("it is writable").expect("it exists");
+    assert_eq!(files.mark_item(&at("scans/a")).await, Ok(Some(identity.clone())));
+    let locate = async |search| files.locate_item(&at("scans/a"), &identity, search).await;
+    let found = |path| Ok(ItemLocation::Found { path: at(path).path, identity: identity.clone() });
+    let FileRef { top: FileTop::Shared { folder, subfolder }, path } = at("scans/a") else { unreachable!() };
+    let top = FileTop::Linked {
+        linked_folder: folder,
+        subfolder,
+        item_path: path.clone(),
+        identity: identity.clone(),
+    };
+    let linked = FileRef { top, path };
+    let read = async || {
+        let version = files.inspect(&at("scans/a")).await?.map(|file| file.version).unwrap_or_default();
+        files.read(&Block { file: linked.clone(), version, offset: 0, bytes: 10 }).await
+    };
+    assert_eq!(read().await, Ok(b"first".to_vec()));
+
+    assert_eq!(files.move_to(&at("scans/a"), &at("scans/2026/b")).await, Ok(0));
+    assert_eq!(locate(ItemSearch::Directory).await, Ok(ItemLocation::Missing));
+    assert_eq!(files.copy(&at("scans/2026/b"), &at("scans/a")).await, Ok(0));
+    assert_eq!(locate(ItemSearch::Nowhere).await, Ok(ItemLocation::Replaced));
+    assert!(matches!(read().await, Err(BackendError::NotFound(_))));
+    assert_eq!(locate(ItemSearch::Share).await, found("scans/2026/b"));
+    let deleted = files.recycle(&at("scans/2026/b")).await.expect("the bin has room");
+    assert_eq!(locate(ItemSearch::Share).await, Ok(ItemLocation::Replaced));
+    assert_eq!(files.restore(&at(deleted.as_str())).await, Ok(at("scans/2026/b").path));
+    assert_eq!(locate(ItemSearch::Share).await, found("scans/2026/b"));
+    assert_eq!(files.remove(&at("scans")).await, Ok(()));
 }
 
 async fn only_new_photos_count_as_arrivals(files: &(impl Files + FileChanges)) {

@@ -1,6 +1,6 @@
 /** A laptop without an account uses links to Ben's files, at home and from a public address. */
 import { expect, heading, test } from '../../../ui-api/dashboard/e2e/browser';
-import { DASHBOARD, eventually, open } from '../../../ui-api/dashboard/e2e/household';
+import { DASHBOARD, eventually, open, smbclient } from '../../../ui-api/dashboard/e2e/household';
 import { HAS_REAL_MACHINE } from '../../../ui-api/dashboard/e2e/real-machine';
 import { DOMAIN, withDomainServers } from '../support/domain-servers';
 import { expectStatus, type Home, installHome, timed, withBoxes } from '../support/home';
@@ -31,6 +31,8 @@ test('visitors get what a link offers, and nothing else', { tag: ['@real', '@box
         'uploads reveal and replace nothing, and leave room': upload,
         'a crash leaves no half file under a real name': crashInUpload,
         'an expired or revoked link says so': end,
+        'a link serves only its own item': keepItem,
+        'guessing SMB passwords gets the laptop blocked': guessPasswords,
       }))
         await timed(name, () => step(home));
       await home.server.run(`echo '${token}' | ${await declare()}`);
@@ -143,6 +145,43 @@ async function end(home: Home): Promise<void> {
   const short = await visit(home, 'ben/trip --for 10s');
   await eventually(async () => expect(await laptop.run(`${CURL} ${short.base}/entries`)).toContain('LinkExpired'));
   await expect(heading(await open(home, `${DASHBOARD}/link#${short.secret}`))).toHaveText('This link has expired');
+}
+
+async function keepItem(home: Home): Promise<void> {
+  const { server, laptop } = home;
+  const smb = (commands: string) => laptop.run(`cd /root; ${smbclient('ben', 'ben')} -c '${commands}'`);
+  await laptop.run(`cd /root; echo first >first; echo edited >edited; echo ${PRIVATE} >other`);
+  await smb('mkdir papers; put first papers/scan.txt');
+  const { name, secret, base } = await visit(home, 'ben/papers/scan.txt');
+  const download = (file: string) =>
+    laptop.run(`${CURL} --output /dev/null --json '{"secret":"${secret}"}' ${DASHBOARD}/hearth/v1/visits
+      ${CURL} '${base}/content?path=${file}'`);
+  await smb('put edited papers/scan.txt; rename papers/scan.txt papers/tax.txt; rename papers old');
+  expect(await download('tax.txt')).toBe('edited');
+  await smb('del old/tax.txt');
+  expect(await server.run('hearth link list')).toContain('item missing');
+  await server.run('hearth files restore ben/old/tax.txt');
+  expect(await download('tax.txt')).toBe('edited');
+  await smb('del old/tax.txt; put other old/tax.txt');
+  expect(await download('tax.txt')).toContain('NotFound');
+  expect(await server.run('hearth link list')).toContain('item replaced');
+  await server.run(`hearth link attach ${name}`);
+  expect(await download('tax.txt')).toBe(PRIVATE);
+}
+
+/** The agent blocks the laptop by itself, and the server reports the block once it is back. */
+async function guessPasswords({ server, laptop }: Home): Promise<void> {
+  const connect = () => laptop.run(`${smbclient('ben', 'ben')} -c pwd 2>&1 || true`);
+  await eventually(() => server.run('test -e /run/samba/hearth-auth.log'));
+  await server.run('docker pause hearth-server');
+  await eventually(async () => {
+    await laptop.run("for try in $(seq 21); do smbclient //hearth.local/ben -U 'ben%wrong' -c pwd || :; done; sleep 1");
+    expect(await connect()).toContain('CONNECTION_REFUSED');
+  }).finally(() => server.run('docker unpause hearth-server || true'));
+  const listBlocks = async () => JSON.parse(await server.run('hearth smb blocked -o json 2>/dev/null')).items;
+  await eventually(async () => expect(await server.run('hearth doctor || true')).toContain('hearth smb unblock'));
+  for (const { address } of await listBlocks()) await server.run(`hearth smb unblock ${address}`);
+  await eventually(async () => expect(await connect()).toContain('Current directory'));
 }
 
 /** The server gets a public address, and the laptop reaches that from a public address of its own. */

@@ -34,6 +34,7 @@ const { HEARTH_TEST_RELEASED_DEB = '', HEARTH_TEST_REAL_APPS, HEARTH_TEST_KEEP_B
 const [BROKEN_VERSION, NEXT_VERSION] = ['0.3.1', '0.4.0'];
 const TANK_UUID = '7b0e4d6a-9c41-48e2-907a-6b133f1c9a52';
 const PHOTOS_ON_TANK = '/mnt/hearth-disks/tank/hearth-data/folders/household/photos';
+const BENS_FILES = '/var/lib/hearth/folders/ben/files';
 const SHARES = 'net conf list';
 /** A failed upgrade restores only the databases, so no upgrade may rewrite these files. */
 const APP_RECORDS = 'sha256sum /var/lib/hearth/instances/*/files/.hearth/*.json';
@@ -61,6 +62,9 @@ test(
       await setUpBackups(server);
       await joinAttic(home, attic);
 
+      await server.run(`cd ${BENS_FILES}; echo first >kept; echo first >swapped`);
+      const [kept, swapped] = [await createLink(server, 'kept'), await createLink(server, 'swapped')];
+
       const shares = await server.run(SHARES);
       await heals(home, 'an upgrade whose server fails', async () => {
         expect(await server.install(await packWithBrokenServer(home))).toContain('its server did not become ready');
@@ -78,6 +82,8 @@ test(
         expect(await server.install(deb)).toContain(`${NEXT_VERSION} is running`);
       });
       await expectAllReady(server);
+      await server.run(`cd ${BENS_FILES}; rm swapped; echo second >swapped`);
+      expect([await visitLink(laptop, kept), await visitLink(laptop, swapped)]).toEqual(['200', '404']);
       expect(await startTimes(), 'no app was restarted').toBe(before);
       expect(await server.run(APP_RECORDS), 'no record of an app was rewritten').toBe(records);
       await decideAboutLamps(server, gitea);
@@ -105,6 +111,17 @@ test(
       await expectPhotos(home);
     }),
 );
+
+/** Returns the link's secret. */
+async function createLink(server: Box, name: string): Promise<string> {
+  const { url } = JSON.parse(await server.run(`hearth link create ben/${name} --person ben -o json 2>/dev/null`));
+  return new URL(url).hash.slice(1);
+}
+
+const visitLink = (laptop: Box, secret: string) =>
+  laptop.run(
+    `curl --silent --output /dev/null --write-out '%{http_code}' --json '{"secret":"${secret}"}' ${DASHBOARD}/hearth/v1/visits`,
+  );
 
 /** The server has a disk for backups and one for data. The box `attic` is not booted yet. */
 async function withDisksAndAttic(

@@ -33,6 +33,7 @@ mod member_settings;
 mod restore_checklist;
 mod second_factor;
 mod share_links;
+mod smb_blocks;
 mod versions;
 mod ways_in;
 mod erase;

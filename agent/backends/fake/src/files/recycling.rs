@@ -47,13 +47,24 @@ impl SharedFolders {
     fn restore_entry(&mut self, at: &FileRef, now: i64) -> Result<FilePath, BackendError> {
         let deleted = at.path.below(&FilePath::trash()).filter(|path| !path.is_empty());
         let deleted = deleted.ok_or_else(|| BackendError::Rejected("name something in the bin".into()))?;
+        let mut in_bin = at.at(FilePath::trash());
         let (is_directory, mut place) = (self.get(at)?.is_directory, at.at(FilePath::default()));
-        let mut names = deleted.split('/').filter(|name| !is_wrapper(name)).map(original_name).peekable();
+        let mut names = deleted.split('/').peekable();
         while let Some(name) = names.next() {
+            in_bin.path = in_bin.path.join(name)?;
+            if is_wrapper(name) {
+                continue;
+            }
+            let name = original_name(name);
             let is_directory = is_directory || names.peek().is_some();
             let candidates = numbered_names(name.as_bytes(), is_directory).flat_map(String::from_utf8);
             place = self.find_place(&place, candidates, is_directory)?;
             if is_directory {
+                if self.get(&place).is_err()
+                    && let Some(id) = self.marks.get(&self.locate(&in_bin)?).cloned()
+                {
+                    self.marks.insert(self.locate(&place)?, id);
+                }
                 self.ensure_directory(&place, now)?;
             }
         }

@@ -14,6 +14,7 @@ use crate::private_host;
 
 mod extensions;
 mod owners;
+mod password_guard;
 mod recycle_bin;
 
 struct Fixture {

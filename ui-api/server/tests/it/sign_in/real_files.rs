@@ -24,6 +24,7 @@ use super::{Household, ok, until};
 use crate::private_host;
 use crate::test_server::{Answer, ApiClient};
 
+mod links;
 mod model;
 
 const MOUNTS: &str = "/run/mounts";

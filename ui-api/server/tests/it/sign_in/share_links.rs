@@ -14,20 +14,21 @@ use super::files::join;
 use super::{Household, ok, until};
 use crate::test_server::{Answer, ApiClient};
 
+mod items;
 mod owners;
 mod resumable_uploads;
 mod suspension;
 
 const KINDS: &str = "/apis/hearth.dev/v1/namespaces";
 
-struct Visitor {
+pub(super) struct Visitor {
     client: ApiClient,
     path: String,
     cookie: String,
 }
 
 impl Visitor {
-    async fn open(home: &Household, link: &Value, password: Option<&str>) -> Self {
+    pub(super) async fn open(home: &Household, link: &Value, password: Option<&str>) -> Self {
         let answer = begin(home, link, password).await;
         let cookie = answer.headers.get("set-cookie").map(|it| it.to_str().unwrap().to_owned());
         let path = ok(answer)["path"].as_str().unwrap().to_owned();
@@ -44,11 +45,11 @@ impl Visitor {
             .await
     }
 
-    async fn get(&self, rest: &str) -> Answer {
+    pub(super) async fn get(&self, rest: &str) -> Answer {
         self.send(Method::GET, rest, "").await
     }
 
-    async fn upload(&self, name: &str, content: &str) -> Answer {
+    pub(super) async fn upload(&self, name: &str, content: &str) -> Answer {
         self.send(Method::PUT, &format!("upload?name={name}&bytes={}", content.len()), content).await
     }
 }
@@ -103,14 +104,11 @@ async fn refused_uploads_do_not_use_up_a_link() {
     let (home, anna) = start().await;
     let link = ok(create(&anna, "anna", json!({ "path": "trip", "access": "Upload", "maxBytes": 10 })).await);
     let visitor = Visitor::open(&home, &link, None).await;
-    let rename = async |path: &str, to: &str| {
-        ok(anna.post("/hearth/v1/files/anna/move", &json!({ "path": path, "to": to })).await)
-    };
-    rename("trip", "journey").await;
+    let deleted = ok(anna.post("/hearth/v1/files/anna/delete", &json!({ "path": "trip" })).await);
     for _ in 0..2 {
         assert_eq!(visitor.upload("photo", "123456").await.code, 404);
     }
-    rename("journey", "trip").await;
+    ok(anna.post("/hearth/v1/files/anna/restore", &json!({ "path": deleted["path"] })).await);
     home.machine.fail_next(Op::FinishUpload, BackendError::Rejected("the disk refuses the name".into()));
     assert_eq!(visitor.upload("photo", "123456").await.code, 400);
     ok(visitor.upload("photo", "123456").await);

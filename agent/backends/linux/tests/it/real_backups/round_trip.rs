@@ -1,5 +1,7 @@
 //! A restore returns what was there, in the space that it took.
 
+use std::fs::File;
+use std::os::fd::AsFd as _;
 use std::time::UNIX_EPOCH;
 
 use hearth_backends::moves::Moved;
@@ -8,6 +10,9 @@ use hearth_backends::restore_space::{DiskName, RequiredSpace, SpaceDestination, 
 use hearth_backends::snapshots::SnapshotId;
 use hearth_backends::transfers::{BackupTree, Destination, Saved, Selection, Source, Work};
 use hearth_backends::volumes::DataDir;
+use hearth_trees::directory::Directory;
+use hearth_trees::job::Job;
+use hearth_trees::{mark, verified};
 
 use super::random_tree::{self, Fingerprint, Random};
 use super::{Fixture, PHOTOS, label, photos, restore_photos, upload_photos};
@@ -82,6 +87,43 @@ fn list_seeds(count: u64) -> std::ops::Range<u64> {
     let chosen = std::env::var("HEARTH_TEST_SEED").ok().and_then(|seed| seed.parse().ok());
     let first: u64 = chosen.unwrap_or_else(|| UNIX_EPOCH.elapsed().unwrap().as_secs());
     first..first + count
+}
+
+/// The IDs of the valid marks on these entries.
+fn read_marks(top: &std::path::Path, names: &[&str]) -> Vec<String> {
+    let read = |name: &&str| mark::find(File::open(top.join(name)).unwrap().as_fd()).unwrap();
+    names.iter().filter_map(read).map(|mark| mark.id).collect()
+}
+
+#[tokio::test]
+#[ignore = "long, and needs the real machine"]
+async fn long_marks_of_share_links_survive_restores_and_moves() {
+    let (fixture, names) = (Fixture::new(), ["trip", "trip/a", "inbox"]);
+    fixture.fill_photos("mkdir trip inbox; echo photo >trip/a; echo letter >inbox/b").await;
+    let top = fixture.path(PHOTOS);
+    for name in names {
+        mark::ensure(File::open(top.join(name)).unwrap().as_fd(), name).unwrap();
+    }
+    let from = fixture.save_photos(&fixture.open_quick_folder().await).await;
+    fixture.shell(&format!("cd {PHOTOS}; rm -r trip inbox; mkdir trip inbox; echo private >inbox/c"));
+    fixture.replace(&from, Selection::All).await;
+    assert_eq!(read_marks(&top, &names), ["trip", "trip/a"], "the new inbox has other files");
+
+    fixture.shell(&format!("find {PHOTOS} -mindepth 1 -delete"));
+    fixture.add_pool();
+    fixture.replace(&from, Selection::All).await;
+    assert_eq!(read_marks(&top, &names), names, "restored to a pool");
+    // The files spread the directory over both parts.
+    fixture.shell(&format!(
+        "cd {PHOTOS}; for n in 1 2 3; do head -c 3M /dev/zero >trip/$n; done; mv trip x; mv x trip; cp -a trip twin
+         [ -d ../../../one/trip -a -d ../../../two/trip ]; mkdir ../../../moved back"
+    ));
+    assert_eq!(read_marks(&top, &["trip", "trip/a", "twin", "twin/a"]), ["trip", "trip/a"]);
+    for (from, to) in [(top.clone(), fixture.path("moved")), (fixture.path("moved"), top.join("back"))] {
+        let [original, copy] = [&from, &to].map(|path| Directory::open_root(path).unwrap());
+        verified::copy(&original, &copy, verified::Use::Ended, &Job::default()).unwrap();
+        assert_eq!(read_marks(&to, &["trip", "trip/a", "inbox", "twin", "twin/a"]), names, "moved to {to:?}");
+    }
 }
 
 #[tokio::test]
