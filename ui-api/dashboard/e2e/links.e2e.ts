@@ -54,8 +54,20 @@ test('a relative uploads and downloads through links', async ({ browser, ownHome
   await phone.getByRole('link', { name: 'Alles herunterladen' }).click();
   expect(readFileSync(await (await started).path()).includes(PICTURE)).toBe(true);
 
+  // A new folder with the same name is shared only once its owner says so.
+  await page.getByRole('main').getByRole('link', { name: 'Trip', exact: true }).click({ button: 'right' });
+  await page.getByRole('menuitem', { name: t.files.delete }).click();
+  await expect(page.getByText(t.files.empty)).toBeVisible();
+  await button(page, t.files.newFolder).click();
+  await page.getByRole('textbox', { name: t.files.name }).fill('Trip');
+  await page.keyboard.press('Enter');
+  await expect(page.getByRole('main').getByRole('link', { name: 'Trip', exact: true })).toBeVisible();
   await page.goto('/links');
   const row = page.getByRole('row').filter({ hasText: t.links.withPassword });
+  await expect(row).toContainText(t.links.problems.Replaced);
+  await row.getByRole('button', { name: t.links.attachAction('Trip') }).click();
+  await button(page, t.links.attach).click();
+  await expect(row).not.toContainText(t.links.problems.Replaced);
   await row.getByRole('button', { name: t.links.editAction('Trip') }).click();
   await page.getByLabel(t.links.lifetime).selectOption(t.links.forever);
   await button(page, t.links.save).click();

@@ -23,6 +23,17 @@ export const LINKS_EXPOSURE = { namespace: 'system', name: 'links' };
 
 export const useLinks = () => useObjects<ShareLink>('sharelinks');
 
+/** Has the server look for the links' items, which updates their statuses. */
+export function useLinkCheck(): void {
+  useQuery({
+    queryKey: ['link-check'],
+    queryFn: () => call('POST /hearth/v1/link-check').then(() => true),
+    staleTime: 0,
+    retry: false,
+    enabled: !openedBundle(),
+  });
+}
+
 export function useLinkOptions(share: string) {
   return useQuery({
     queryKey: ['link-options', share],
@@ -54,6 +65,9 @@ export function useRevealedLink({ metadata }: ShareLink) {
 
 export const setLinkExpiry = ({ metadata }: ShareLink, body: LinkExpiry) =>
   call('PUT /hearth/v1/links/{namespace}/{name}/expiry', { path: namespaced(metadata), body });
+
+export const attachLink = ({ metadata }: ShareLink, body: Schemas['LinkAttachRequest']) =>
+  call('POST /hearth/v1/links/{namespace}/{name}/attach', { path: namespaced(metadata), body });
 
 export const revokeLink = ({ metadata }: { metadata: Pick<Metadata, 'name' | 'namespace'> }) =>
   call('DELETE /hearth/v1/links/{namespace}/{name}', { path: namespaced(metadata) });

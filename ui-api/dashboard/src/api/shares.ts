@@ -35,6 +35,9 @@ function usePolled<T>(key: string, load: () => Promise<{ items: T[] }>, isNeeded
 
 export const useShareConnections = () =>
   usePolled('share-connections', () => call('GET /hearth/v1/share-connections'), !openedBundle());
+export const useSmbBlocks = () => usePolled('smb-blocks', () => call('GET /hearth/v1/smb-blocks'), !openedBundle());
+export const unblockSmbAddress = (address: string) =>
+  call('DELETE /hearth/v1/smb-blocks/{address}', { path: { address } });
 export const useSharedWithMe = (isNeeded: boolean) =>
   usePolled('shared-with-me', () => call('GET /hearth/v1/shared-with-me'), isNeeded);
 

@@ -93,6 +93,7 @@ function placesOfServer(issue: Issue): IssuePlace[] {
     needsRestart && place(paths.focused(paths.settings, 'power'), t.settings.title, texts.restart, Power),
     names('usage') && place(paths.ofMachine(paths.usage, machine), t.usage.title, texts.usage, ChartLine),
     (kind === 'GitSource' || names('git')) && place(paths.git, t.git.title, t.git.see, GitBranch),
+    params.check === 'smb-block' && place(paths.shares, t.shares.title, t.shares.blocked.see, KeyRound),
     reason === 'ImportFailed' && place(paths.store, t.shell.store, texts.store, Store),
     reason === 'DeliveryFailed' && place(paths.notifications, t.notifications.title, texts.notifications, Bell),
   ];

@@ -1,10 +1,11 @@
-/** The dialogs for an existing share link: copy it again, change its expiry, or revoke it. */
+/** The dialogs for an existing share link: copy it again, change its expiry, attach it to another item, or revoke it. */
 import { useState } from 'react';
 import { nameOf } from '../../api/files';
-import { revokeLink, type ShareLink, setLinkExpiry, useRevealedLink } from '../../api/links';
+import { attachLink, revokeLink, type ShareLink, setLinkExpiry, useRevealedLink } from '../../api/links';
 import { useAction } from '../../components/use-action';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
+import { Field } from '../../ui/field';
 import { Sheet } from '../../ui/sheet';
 import { Failure, Loading } from '../../ui/states';
 import { DEFAULT_LIFETIME, expiryOf, LinkLifetime } from './link-lifetime';
@@ -41,6 +42,35 @@ export function ExpirySheet({ link, onClose }: DialogProps) {
       <div className="acts">
         <Button look="main" unavailable={unavailable} onClick={() => run()}>
           {texts.save}
+        </Button>
+        <Button look="plain" onClick={onClose}>
+          {t.shell.keepIt}
+        </Button>
+      </div>
+    </Sheet>
+  );
+}
+
+export function AttachSheet({ link, onClose }: DialogProps) {
+  const [location, setLocation] = useState([link.spec.share, link.spec.path].filter(Boolean).join('/'));
+  const [share, ...names] = location.split('/').filter(Boolean);
+  const { run, unavailable, error } = useAction(
+    () => attachLink(link, { share: share ?? '', path: names.join('/') }),
+    onClose,
+  );
+  return (
+    <Sheet isOpen onClose={onClose} title={texts.attachAction(titleOf(link))}>
+      <p>{texts.attachText}</p>
+      <Field
+        label={texts.item}
+        hint={texts.attachHint}
+        value={location}
+        onChange={({ target }) => setLocation(target.value)}
+      />
+      {error && <Failure title={texts.attachFailed} error={error} />}
+      <div className="acts">
+        <Button look="main" unavailable={unavailable} onClick={() => run()}>
+          {texts.attach}
         </Button>
         <Button look="plain" onClick={onClose}>
           {t.shell.keepIt}

@@ -1,6 +1,6 @@
 /** A person's links. An admin sees those of everybody, and decides whether links work on the internet. */
 import { useState } from 'react';
-import { type ShareLink, useLinks } from '../../api/links';
+import { type ShareLink, useLinkCheck, useLinks } from '../../api/links';
 import { usePeopleNames } from '../../api/people';
 import { isMember } from '../../api/role';
 import { usePerson } from '../../api/session';
@@ -14,13 +14,13 @@ import { Button } from '../../ui/button';
 import { Facts } from '../../ui/facts';
 import { Empty, Forbidden, Loading } from '../../ui/states';
 import { Time } from '../../ui/time';
-import { CopySheet, ExpirySheet, RevokeSheet, titleOf } from './link-dialogs';
+import { AttachSheet, CopySheet, ExpirySheet, RevokeSheet, titleOf } from './link-dialogs';
 import '../../ui/table.css';
 import './link-list.css';
 
 const texts = t.links;
 
-const DIALOGS = { copy: CopySheet, edit: ExpirySheet, revoke: RevokeSheet };
+const DIALOGS = { copy: CopySheet, edit: ExpirySheet, attach: AttachSheet, revoke: RevokeSheet };
 type DialogName = keyof typeof DIALOGS;
 
 const createdAt = ({ metadata }: ShareLink) => metadata.creationTimestamp ?? '';
@@ -29,6 +29,7 @@ export function LinkList() {
   const { items, isComplete, denial } = useLinks();
   const [open, setOpen] = useState<{ name: DialogName; link: ShareLink }>();
   const Dialog = open && DIALOGS[open.name];
+  useLinkCheck();
   if (denial) return <Forbidden />;
   return (
     <>
@@ -74,6 +75,7 @@ function LinkRow({ link, onOpen }: { link: ShareLink; onOpen: (dialog: DialogNam
   const person = metadata.namespace ?? me;
   const isOwn = hasAccount && person === me;
   const isActive = !spec.disabled && !status?.suspended;
+  const canAttach = (isOwn || !hasAccount) && !spec.disabled && (status?.itemProblem || status?.suspended);
   const button = (dialog: DialogName, label: string, fullLabel: (title: string) => string) => (
     <Button look="link" aria-label={fullLabel(titleOf(link))} unavailable={unavailable} onClick={() => onOpen(dialog)}>
       {label}
@@ -99,6 +101,7 @@ function LinkRow({ link, onOpen }: { link: ShareLink; onOpen: (dialog: DialogNam
             </p>
           )}
           {status?.suspended && <p className="small">{texts.suspended}</p>}
+          {isActive && status?.itemProblem && <p className="small">{texts.problems[status.itemProblem]}</p>}
           {spec.hasPassword && <p className="small soft">{texts.withPassword}</p>}
           {spec.access === 'Upload' && (
             <p className="small soft">{texts.received(bytes(status?.receivedBytes ?? 0), bytes(spec.maxBytes ?? 0))}</p>
@@ -114,6 +117,7 @@ function LinkRow({ link, onOpen }: { link: ShareLink; onOpen: (dialog: DialogNam
       <td data-label={texts.ends}>{endOrExpired ?? texts.forever}</td>
       <td>
         <div className="link-actions">
+          {canAttach && button('attach', texts.attach, texts.attachAction)}
           {isOwn && isActive && button('copy', texts.copy, texts.copyAction)}
           {(isOwn || !hasAccount) && isActive && button('edit', texts.edit, texts.editAction)}
           {button('revoke', texts.revoke, texts.revokeAction)}

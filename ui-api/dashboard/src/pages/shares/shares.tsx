@@ -13,6 +13,7 @@ import { Button } from '../../ui/button';
 import { Mark } from '../../ui/mark';
 import { Failure, Forbidden, Loading } from '../../ui/states';
 import '../../ui/table.css';
+import { BlockedAddresses } from './blocked-addresses';
 import { type Entry, isShared, peopleOf, stateOf } from './entries';
 import { NewFolderSheet } from './new-folder-sheet';
 import { useEntries } from './use-entries';
@@ -62,6 +63,7 @@ export default function SharesPage() {
           ))}
         </tbody>
       </table>
+      {!isMember() && <BlockedAddresses nameOf={nameOf} />}
       {isAdding && <NewFolderSheet entries={entries} onClose={() => setAdding(false)} />}
     </div>
   );

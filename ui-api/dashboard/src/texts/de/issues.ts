@@ -48,6 +48,8 @@ export const issues: Translation['issues'] = {
     restart: 'Starte ihn in den Einstellungen neu, wenn ihn niemand braucht.',
     'data-disk': 'Lösche dort Dateien, die niemand braucht, oder verschiebe sie auf eine größere Festplatte.',
     'disk-forecast': 'Sieh unter „Auslastung“ nach, welche App so viel schreibt, oder besorge eine größere Festplatte.',
+    'smb-block':
+      'Wenn du das Gerät kennst, aktualisiere sein gespeichertes Passwort und entsperre es bei den freigegebenen Ordnern. Entferne es andernfalls aus deinem Netzwerk.',
     'recycle-bin':
       'Gib auf dieser Festplatte Speicherplatz frei. Wenn du eine der Dateien noch brauchst, stelle sie aus einer Sicherung wieder her.',
     drive: 'Sorge dafür, dass alles gesichert ist, und ersetze dann die Festplatte.',

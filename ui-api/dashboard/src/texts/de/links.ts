@@ -50,6 +50,16 @@ export const links: Translation['links'] = {
   item: 'Datei oder Ordner',
   of: (name: string) => `Erstellt von ${name}`,
   suspended: 'Gesperrt, bis der Besitzer wieder Zugriff auf den ursprünglichen Ordner hat',
+  problems: {
+    Missing: 'Funktioniert nicht: Die Datei oder der Ordner wurde gelöscht oder verschoben',
+    Replaced: 'Funktioniert nicht: Die Datei oder der Ordner wurde ersetzt',
+  },
+  attach: 'Verknüpfen',
+  attachAction: (name: string) => `Den Link zu ${name} mit einem anderen Element verknüpfen`,
+  attachText:
+    'Wer diesen Link hat, erhält Zugriff auf die Datei oder den Ordner, der jetzt unter diesem Pfad liegt. Die URL des Links bleibt gleich.',
+  attachHint: 'Der Name der Freigabe und dann der Pfad, etwa photos/2026/Italien.',
+  attachFailed: 'Der Link konnte nicht verknüpft werden',
   withPassword: 'Passwortgeschützt',
   received: (used: string, most: string) => `${used} von ${most} empfangen`,
   visits: 'Besuche',

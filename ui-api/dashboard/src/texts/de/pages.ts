@@ -118,6 +118,7 @@ export const pages: Translation['pages'] = {
       scrub: 'RAID-Prüfung (Scrub)',
       'system-update': 'Systemupdates',
       'update-check': 'Suche nach Updates',
+      'smb-block': 'SMB-Passwortschutz',
       'recycle-bin': 'Papierkörbe',
       'disk-writes': 'Schreibzugriff auf die Datenfestplatte',
       'data-disk-writes': 'Schreibzugriff auf andere Festplatten',

@@ -15,6 +15,18 @@ export const shares: Translation['shares'] = {
     count === 0
       ? 'Noch ist kein Ordner freigegeben.'
       : `${count} Ordner ${count === 1 ? 'ist' : 'sind'} im Netzwerk freigegeben.`,
+  blocked: {
+    title: 'Gesperrte Geräte',
+    lead: 'Diese IP-Adressen haben zu viele falsche SMB-Passwörter gesendet. Meist liegt es an einem veralteten gespeicherten Passwort.',
+    address: 'IP-Adresse',
+    users: 'Benutzer',
+    unblock: 'Entsperren',
+    dismiss: 'Ausblenden',
+    ended: 'Nicht mehr gesperrt',
+    failed: 'Die Adresse konnte nicht entsperrt werden',
+    see: 'Sieh dir die gesperrten Geräte an und entsperre sie.',
+    remaining: (time: string) => `Noch ${time} gesperrt`,
+  },
   lead: 'Wähle einen Ordner, um zu sehen, wie du ihn per SMB am Computer oder Handy öffnest.',
   hosted: {
     sentence: 'Diese Ordner sind für deine Apps.',

@@ -53,6 +53,8 @@ export const issues = {
     restart: 'Restart the server from Settings when no one is using it.',
     'data-disk': 'Delete files you no longer need from this disk, or move them to a larger disk.',
     'disk-forecast': 'Check Usage to see which app is writing the most data, or get a larger disk.',
+    'smb-block':
+      'If you know the device, update its saved password and unblock it under Shared folders. Otherwise, remove it from your network.',
     'recycle-bin': 'Free up space on the disk. If you still need any of the files, restore them from a backup.',
     drive: 'Make sure everything is backed up, then replace the disk.',
     pool: 'Make sure everything is backed up, then reconnect or replace the missing disk.',

@@ -47,6 +47,16 @@ export const links = {
   item: 'File or folder',
   of: (name: string) => `Created by ${name}`,
   suspended: 'Suspended until its owner has access to the original folder again',
+  problems: {
+    Missing: 'Not working: the file or folder was deleted or moved',
+    Replaced: 'Not working: another file or folder has taken its place',
+  },
+  attach: 'Attach',
+  attachAction: (name: string) => `Attach the link to ${name} to another item`,
+  attachText:
+    'Anyone who has this link gets access to the file or folder that is at this path now. The link’s URL stays the same.',
+  attachHint: 'The share’s name, followed by the path, such as photos/2026/Italy.',
+  attachFailed: 'Couldn’t attach the link',
   withPassword: 'Password protected',
   received: (used: string, most: string) => `Received ${used} of ${most}`,
   visits: 'Visits',

@@ -159,6 +159,7 @@ export const pages = {
       scrub: 'RAID scrub',
       'system-update': 'System updates',
       'update-check': 'Update check',
+      'smb-block': 'SMB password protection',
       'recycle-bin': 'Recycle bins',
       'disk-writes': 'Write access to the data disk',
       'data-disk-writes': 'Write access to other disks',

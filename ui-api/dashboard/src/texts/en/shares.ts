@@ -15,6 +15,18 @@ export const shares = {
       ? 'No folders are shared yet.'
       : `${count === 1 ? '1 folder is' : `${count} folders are`} shared on your network.`,
   someShared: (count: number, all: number) => `${count} of ${all} folders ${count === 1 ? 'is' : 'are'} shared.`,
+  blocked: {
+    title: 'Blocked devices',
+    lead: 'These IP addresses sent too many wrong SMB passwords. The usual cause is an outdated saved password.',
+    address: 'IP address',
+    users: 'Users',
+    unblock: 'Unblock',
+    dismiss: 'Dismiss',
+    ended: 'No longer blocked',
+    failed: 'Couldn’t unblock the address',
+    see: 'See the blocked devices, and unblock them.',
+    remaining: (time: string) => `Blocked for ${time}`,
+  },
   lead: 'Select a folder to see how to connect to it over SMB from a computer or phone.',
   hosted: {
     sentence: 'These folders are for your apps.',

@@ -46,6 +46,8 @@ export const issues: Translation['issues'] = {
     restart: 'Reinícialo en los ajustes cuando nadie lo necesite.',
     'data-disk': 'Elimina de allí los archivos que nadie necesite, o muévelos a un disco más grande.',
     'disk-forecast': 'Mira en Uso qué app escribe tanto, o consigue un disco más grande.',
+    'smb-block':
+      'Si conoces el dispositivo, actualiza su contraseña guardada y desbloquéalo en las carpetas compartidas. Si no, quítalo de tu red.',
     'recycle-bin':
       'Libera espacio en ese disco. Si aún necesitas alguno de los archivos, restáuralo desde una copia de seguridad.',
     drive: 'Asegúrate de que hay copia de seguridad de todo y luego reemplaza el disco.',

@@ -50,6 +50,16 @@ export const links: Translation['links'] = {
   item: 'Archivo o carpeta',
   of: (name: string) => `Creado por ${name}`,
   suspended: 'Suspendido hasta que su propietario vuelva a tener acceso a la carpeta original',
+  problems: {
+    Missing: 'No funciona: el archivo o la carpeta se eliminó o se movió',
+    Replaced: 'No funciona: otro archivo o carpeta ocupa su lugar',
+  },
+  attach: 'Vincular',
+  attachAction: (name: string) => `Vincular el enlace de ${name} a otro elemento`,
+  attachText:
+    'Quien tenga este enlace podrá acceder al archivo o la carpeta que está ahora en esta ruta. La URL del enlace no cambia.',
+  attachHint: 'El nombre del recurso compartido seguido de la ruta, como photos/2026/Italia.',
+  attachFailed: 'No se pudo vincular el enlace',
   withPassword: 'Protegido con contraseña',
   received: (used: string, most: string) => `Recibido: ${used} de ${most}`,
   visits: 'Visitas',

@@ -117,6 +117,7 @@ export const pages: Translation['pages'] = {
       scrub: 'Comprobación del RAID (scrub)',
       'system-update': 'Actualizaciones del sistema',
       'update-check': 'Búsqueda de actualizaciones',
+      'smb-block': 'Protección de contraseñas SMB',
       'recycle-bin': 'Papeleras',
       'disk-writes': 'Escritura de datos',
       'data-disk-writes': 'Escritura en otros discos',

@@ -15,6 +15,18 @@ export const shares: Translation['shares'] = {
     count === 0
       ? 'Aún no hay ninguna carpeta compartida.'
       : `Hay ${count === 1 ? '1 carpeta' : `${count} carpetas`} en tu red.`,
+  blocked: {
+    title: 'Dispositivos bloqueados',
+    lead: 'Estas direcciones IP enviaron demasiadas contraseñas SMB incorrectas. La causa habitual es una contraseña guardada antigua.',
+    address: 'Dirección IP',
+    users: 'Usuarios',
+    unblock: 'Desbloquear',
+    dismiss: 'Descartar',
+    ended: 'Ya no está bloqueado',
+    failed: 'No se pudo desbloquear la dirección',
+    see: 'Consulta los dispositivos bloqueados y desbloquéalos.',
+    remaining: (time: string) => `Bloqueado durante ${time}`,
+  },
   lead: 'Elige una carpeta para ver cómo conectarte por SMB desde un equipo o un teléfono.',
   hosted: {
     sentence: 'Estas carpetas son para tus apps.',

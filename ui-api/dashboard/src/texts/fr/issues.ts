@@ -51,6 +51,8 @@ export const issues: Translation['issues'] = {
     restart: 'Redémarrez-le dans les réglages quand personne n’en a besoin.',
     'data-disk': 'Supprimez-y les fichiers dont personne n’a besoin, ou déplacez-les vers un disque plus grand.',
     'disk-forecast': 'Regardez dans Utilisation quelle appli écrit autant, ou prenez un disque plus grand.',
+    'smb-block':
+      'Si vous connaissez l’appareil, mettez à jour son mot de passe enregistré et débloquez-le dans les dossiers partagés. Sinon, retirez-le de votre réseau.',
     'recycle-bin':
       'Libérez de l’espace sur ce disque. Si vous avez encore besoin d’un des fichiers, restaurez-le depuis une sauvegarde.',
     drive: 'Vérifiez que tout est sauvegardé, puis remplacez le disque.',

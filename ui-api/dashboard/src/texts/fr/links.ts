@@ -50,6 +50,16 @@ export const links: Translation['links'] = {
   item: 'Fichier ou dossier',
   of: (name: string) => `Créé par ${name}`,
   suspended: 'Suspendu jusqu’à ce que son propriétaire ait de nouveau accès au dossier d’origine',
+  problems: {
+    Missing: 'Ne fonctionne plus, car le fichier ou le dossier a été supprimé ou déplacé',
+    Replaced: 'Ne fonctionne plus, car un autre fichier ou dossier a pris sa place',
+  },
+  attach: 'Associer',
+  attachAction: (name: string) => `Associer le lien vers ${name} à un autre élément`,
+  attachText:
+    'Toute personne qui a ce lien pourra accéder au fichier ou au dossier qui se trouve maintenant à cet emplacement. L’URL du lien ne change pas.',
+  attachHint: 'Le nom du partage suivi du chemin, par exemple photos/2026/Italie.',
+  attachFailed: 'Impossible d’associer le lien',
   withPassword: 'Protégé par mot de passe',
   received: (used: string, most: string) => `Reçu : ${used} sur ${most}`,
   visits: 'Visites',

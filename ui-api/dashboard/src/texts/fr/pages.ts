@@ -118,6 +118,7 @@ export const pages: Translation['pages'] = {
       scrub: 'Vérification du RAID (scrub)',
       'system-update': 'Mises à jour du système',
       'update-check': 'Recherche de mises à jour',
+      'smb-block': 'Protection des mots de passe SMB',
       'recycle-bin': 'Corbeilles',
       'disk-writes': 'Écriture des données',
       'data-disk-writes': 'Écriture sur les autres disques',

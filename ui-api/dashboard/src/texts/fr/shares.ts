@@ -16,6 +16,18 @@ export const shares: Translation['shares'] = {
     count === 0
       ? 'Aucun dossier n’est encore partagé.'
       : `${counted(count, 'dossier est', 'dossiers sont')} sur votre réseau.`,
+  blocked: {
+    title: 'Appareils bloqués',
+    lead: 'Ces adresses IP ont envoyé trop de mots de passe SMB incorrects. La cause habituelle est un ancien mot de passe enregistré.',
+    address: 'Adresse IP',
+    users: 'Utilisateurs',
+    unblock: 'Débloquer',
+    dismiss: 'Ignorer',
+    ended: 'N’est plus bloqué',
+    failed: 'Impossible de débloquer l’adresse',
+    see: 'Consultez les appareils bloqués et débloquez-les.',
+    remaining: (time: string) => `Bloqué pendant ${time}`,
+  },
   lead: 'Choisissez un dossier pour voir comment y accéder en SMB depuis un ordinateur ou un téléphone.',
   hosted: {
     sentence: 'Ces dossiers sont destinés à vos applis.',
