@@ -165,8 +165,10 @@ test('apps behind a VPN and from CasaOS move in', { tag: ['@real', '@box', '@lon
 
     await timed('a downloader keeps the network of its VPN, and its films stay where they are', async () => {
       await server.run(`mkdir -p /opt/loader /srv/films; echo first >/srv/films/film; cd /opt/loader
-        printf '%s\\n' ${quote(BEHIND_VPN)} >compose.yaml; docker-compose up --detach`);
+        printf '%s\\n' ${quote(BEHIND_VPN)} >compose.yaml; docker-compose up --detach
+        docker-compose exec -T web sh -c 'mkdir /uploads; echo cat >/uploads/photo'`);
       await moveIn('loader', '--adopt /srv/films');
+      expect(await server.run('docker exec hearth_household_loader-web cat /uploads/photo')).toContain('cat');
       await eventually(async () => expect(await page('loader', 'film')).toBe('first'));
       await server.run('echo second >/srv/films/film; docker restart hearth_household_loader-vpn');
       await eventually(async () => expect(await page('loader', 'film')).toBe('second'));

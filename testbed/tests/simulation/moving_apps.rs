@@ -328,6 +328,36 @@ fn long_shared_database_and_disk_follow_the_app() {
 }
 
 #[test]
+fn file_written_after_the_last_check_stops_the_move() {
+    const NAME: &str = "hearth_household_shop-web";
+    let mut story = Story::new(1, small(&json!({})));
+    let attic = story.simulation.machine_of("attic");
+    story.send_to("cellar");
+    story.reach(MovePhase::Stopping);
+    attic.write_in_container(NAME, "/uploads/photo", "cat");
+    story.expect_failure("Service web has data outside its volumes");
+    story.expect_only_on("attic");
+    assert_eq!(attic.read_in_container(NAME, "/uploads/photo").as_deref(), Some("cat"));
+}
+
+#[test]
+#[ignore = "long"]
+fn long_failed_move_keeps_the_copy_of_a_host_network_app() {
+    let mut story = Story::new(1, small(&json!({ "permissions": { "hostNetwork": true } })));
+    let cellar = story.simulation.machine_of("cellar");
+    cellar.set_behaviour(WEB, Behaviour::Unhealthy);
+    story.send_to("cellar");
+    story.run_until(|story| story.has("reason", &json!("ApprovalRequired")));
+    story.simulation.approve_grants_on("cellar").unwrap();
+    story.run_until(|story| story.simulation.machines_running("household", "shop") == ["cellar"]);
+    cellar.write_data(&story.rows, "direct", "from a client");
+    story.expect_failure("The app did not start on cellar");
+    story.expect_open_on("attic");
+    story.run_until(|story| story.has("reason", &json!("CopyLeftBehind")));
+    assert!(cellar.read_data(&story.rows).contains_key("direct"));
+}
+
+#[test]
 fn copy_on_a_returned_machine_waits_for_a_person() {
     let mut story = Story::new(1, small(&json!({})));
     let (attic, store, rows) =

@@ -1,6 +1,4 @@
 /** Desired and actual state: drift is readable, and can be reverted or kept while auto-repair is paused. */
-import { readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expectAccessibleInBothSchemes, expectToFit } from './accessibility';
 import { expect, heading, PHONE, test } from './browser';
 import { goTo } from './navigation';
@@ -25,13 +23,7 @@ spec:
 
 /** Changes the settings of a container on the simulated machine, as `docker update` would. */
 function updateContainer(server: Server, name: string, settings: object): Promise<void> {
-  return server.editMachine((machine) => {
-    const lines = readFileSync(join(server.dataDir, 'fake.json'), 'utf8').split('\n').slice(0, -1);
-    const containers = Object.assign({}, ...lines.map((line) => JSON.parse(line).containers));
-    const key = Object.keys(containers).find((key) => key.endsWith(name)) ?? '';
-    Object.assign(containers[key].settings, settings);
-    machine.containers = containers;
-  });
+  return server.editContainer(name, (container) => Object.assign(container.settings, settings));
 }
 
 test('drift is reverted and kept during a pause', { tag: '@long' }, async ({ ownHome, newPerson }) => {

@@ -144,6 +144,16 @@ export class Server {
     await this.start();
   }
 
+  /** Changes the simulated container whose name ends with `name`. */
+  editContainer(name: string, edit: (container: { settings: object; layer?: object }) => unknown): Promise<void> {
+    return this.editMachine((machine) => {
+      const lines = readFileSync(join(this.dataDir, 'fake.json'), 'utf8').split('\n').slice(0, -1);
+      const containers = Object.assign({}, ...lines.map((line) => JSON.parse(line).containers));
+      edit(containers[Object.keys(containers).find((key) => key.endsWith(name)) ?? '']);
+      machine.containers = containers;
+    });
+  }
+
   async remove(): Promise<void> {
     await this.kill();
     rmSync(this.dataDir, { recursive: true });

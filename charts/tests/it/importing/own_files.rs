@@ -164,3 +164,18 @@ fn git_lfs_pointer_is_rejected() {
         assert!(rejected.iter().any(|it| it.reason.contains("`site/a` is a Git LFS pointer")), "{compose}");
     }
 }
+
+#[test]
+fn read_only_directory_hides_the_files_of_the_image() {
+    for (fields, expected) in [
+        ("volumes: ['./site:/www:ro']", vec!["/www:mode=555"]),
+        ("volumes: ['./site:/www:ro'], tmpfs: /run", vec!["/run", "/www:mode=555"]),
+        ("volumes: ['./site/a.html:/www/a.html:ro']", vec![]),
+    ] {
+        let compose = format!("services: {{web: {{image: sample/web, {fields}}}}}");
+        let package = imported(&compose, &[("site/a.html", "hello")]).package.unwrap();
+        let web = parse_documents("", &package.compose).unwrap().remove(0).value["services"]["web"].take();
+        assert_eq!(web["configs"][0]["target"], "/www/a.html");
+        assert_eq!(web["tmpfs"].as_array().cloned().unwrap_or_default(), expected, "{fields}");
+    }
+}

@@ -64,6 +64,49 @@ fn long_real_uploads_follow_and_become_a_data_directory() {
     on_real(uploads_follow_and_become_a_data_directory);
 }
 
+/// The start script generates two files unless they exist, and rewrites the saved settings with their own content.
+#[test]
+#[ignore = "long, and needs the real machine"]
+fn long_real_settings_follow_and_generated_files_do_not() {
+    const GENERATED: [&str; 2] = ["/etc/wiki/wiki.conf", "/config.json"];
+    const SAVED: [&str; 2] = ["/etc/wiki/users", "/settings.json"];
+    on_real(async |server| {
+        let script = format!(
+            "mkdir -p /etc/wiki; for f in {}; do [ -f $$f ] || printf $$NAME >$$f; done; touch -c {}; touch /tmp/up; \
+             exec sleep 999",
+            GENERATED.join(" "),
+            SAVED.join(" ")
+        );
+        let name = server.docker_name("wiki-web");
+        for value in ["first", "second", "third"] {
+            let web = json!({
+                "image": server.machine.image("web:1").await, "environment": { "NAME": value }, "stop_grace_period": "1s",
+                "entrypoint": ["sh", "-c", script], "healthcheck": { "test": "test -f /tmp/up" },
+            });
+            let wiki = app("wiki", &json!({ "web": web }));
+            if value == "first" {
+                server.install(&wiki).await;
+                // Readiness is recorded in whole seconds.
+                tokio::time::sleep(std::time::Duration::from_millis(1100)).await;
+                for path in SAVED.into_iter().chain([PHOTO]) {
+                    server.write(&name, path, "cat").await;
+                }
+            } else {
+                expect_photo_after(server, server.apply(&wiki)).await;
+            }
+            for (paths, expected) in [(GENERATED, value), (SAVED, "cat")] {
+                for path in paths {
+                    assert_eq!(
+                        server.read(&name, path).await.as_deref(),
+                        Some(expected),
+                        "{path} in the {value} container"
+                    );
+                }
+            }
+        }
+    });
+}
+
 async fn wiki(server: &TestServer, name: &str) -> Value {
     let web = json!({
         "image": server.machine.image("web:1").await, "environment": { "NAME": name }, "expose": ["8080"],

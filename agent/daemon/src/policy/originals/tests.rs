@@ -4,6 +4,7 @@ use hearth_backends::BackendError;
 use hearth_backends::other_containers::{OtherContainer, OtherContainersRequest};
 use hearth_backends::other_files::OtherPath;
 use hearth_backends::volumes::DataDir;
+use hearth_backends::writable_layers::WritableLayersRequest;
 use serde_json::json;
 
 use crate::policy::requests;
@@ -58,6 +59,12 @@ async fn may_resume(test: &TestAgent) -> bool {
     requests::check(&test.agent, &request.into()).await.is_ok()
 }
 
+async fn import_layer(test: &TestAgent, container: &str, instance: &str) -> Result<(), BackendError> {
+    let (source, container, instance) = (SOURCE.into(), container.into(), instance.into());
+    let request = WritableLayersRequest::ImportLayer { source, container, instance, service: "web".into() };
+    requests::check(&test.agent, &request.into()).await
+}
+
 async fn assert_only_resumes(test: &TestAgent) {
     let (files, data_dir) =
         (&test.agent.backends.other_files, DataDir { instance: "app".into(), path: "data".into() });
@@ -65,6 +72,7 @@ async fn assert_only_resumes(test: &TestAgent) {
         files.inspect(SOURCE, SETTINGS).await.err(),
         files.copy(SOURCE, SETTINGS, &data_dir).await.err(),
         files.read(SOURCE).await.err(),
+        import_layer(test, "films", "app").await.err(),
     ];
     for request in [
         OtherContainersRequest::InspectOriginal { source: SOURCE.into() },
@@ -105,6 +113,16 @@ async fn approved_project_opens_no_group_that_contains_it() {
         errors.push(requests::check(&test.agent, &request.into()).await.err());
     }
     assert!(errors.iter().all(|it| matches!(it, Some(BackendError::ApprovalRequired(_)))), "{errors:?}");
+}
+
+#[tokio::test]
+async fn import_copies_only_the_layers_of_its_source() {
+    let test = start().await;
+    assert!(import_layer(&test, "films", "app").await.is_err());
+    test.approve().await;
+    assert_eq!(import_layer(&test, "films", "app").await, Ok(()));
+    assert!(import_layer(&test, "vault", "app").await.is_err());
+    assert!(import_layer(&test, "films", crate::gate::proxy::INSTANCE).await.is_err());
 }
 
 #[tokio::test]

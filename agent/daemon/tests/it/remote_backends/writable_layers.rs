@@ -124,6 +124,7 @@ async fn touches_only_the_layers_of_app_services() {
             "{instance}"
         );
     }
+    assert!(remote.import_layer("container:old", "old", "other", "web").await.is_err());
     let with_path = json!({ "SaveLayer": { "id": "old", "ready_at": [], "path": "/etc" } });
     assert!(client.post::<_, Creation>(CHANGE_PATH, &with_path).await.is_err());
 }
