@@ -27,7 +27,6 @@ use hearth_kinds::{
 };
 use hearth_meta::labels;
 
-use crate::network::route::app_access::has_new_host;
 use crate::support::machines::Machines;
 use crate::support::silence::Silence;
 use update::observe::NotesByApp;
@@ -172,7 +171,7 @@ impl Controller for AppController {
     fn watches(&self) -> Watches {
         let related = app_parts()
             .map(|(kind, _)| Watch::new(kind.name(), apps_of_child).if_changed(is_relevant_change));
-        let granted = Watch::of::<App>(apps_that_may_call).if_changed(has_new_host);
+        let granted = Watch::of::<App>(apps_that_may_call).if_changed(lan::has_new_address);
         let holds = [Watch::of::<Backup>(hold::apps_of_run), Watch::of::<Restore>(hold::apps_of_run)];
         let holds = holds.map(|watch| watch.if_changed(crate::hold::has_changed));
         let imports =

@@ -82,10 +82,35 @@ fn block_is_toggled_and_repaired_around_the_container() {
 }
 
 #[test]
+fn app_reaches_only_the_ports_of_its_granted_apps() {
+    let mut simulation = Simulation::new(4);
+    simulation.start();
+    let services = json!({ "web": { "image": "registry.home/web:1", "expose": ["8080"] } });
+    let mut declare = |name: &str, permissions: Value| {
+        simulation.apply(&with(app(name, &services), &json!({ "permissions": permissions })));
+        simulation.wait(TWO_MINUTES).unwrap();
+        let network = simulation.store().get(&key("Network", "notes")).unwrap();
+        let address = network.spec()["subnet"].as_str().unwrap().replace("0/24", "1").parse().unwrap();
+        let connect = |port| BlockedDestination { address, port, protocol: Protocol::Tcp };
+        [1883, 22].map(|port| simulation.machine.connect_to_lan(NETWORK, connect(port)))
+    };
+    assert_eq!(declare("notes", json!({ "apps": ["broker"] })), [false, false]);
+    let port = json!({ "name": "mqtt", "containerPort": 1883, "hostPort": 1883 });
+    assert_eq!(declare("broker", json!({ "ports": [port] })), [true, false]);
+    assert_eq!(declare("notes", json!({})), [false, false]);
+    simulation.wait(TWO_MINUTES).unwrap();
+    let status = simulation.store().get(&key("App", "notes")).unwrap().status().clone();
+    assert_eq!(status["lanEnforcement"], "Enforced");
+    assert_eq!(status["blockedDestinations"][0]["port"], 22);
+}
+
+#[test]
 fn older_agent_runs_the_app_and_is_reported() {
     let unknown = BackendError::Unavailable(UNKNOWN_REQUEST.into());
     let mut simulation = start(Simulation::new(3), |op| op.trait_name() == "LanFilter", unknown);
     apply(&mut simulation, false);
     assert!(running(&simulation).is_some());
     assert_eq!(status(&simulation, "lanEnforcement"), "AgentOutdated");
+    let app = simulation.store().get(&key("App", "notes")).unwrap();
+    assert_eq!(app.status()["lanEnforcement"], "AgentOutdated");
 }

@@ -22,6 +22,7 @@ pub fn load(config: &Config) -> AppSettings {
         own_proxy: None,
         machine_address: None,
         mail: None,
+        granted_ports: Vec::new(),
     }
 }
 

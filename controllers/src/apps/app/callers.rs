@@ -1,10 +1,10 @@
-//! Triggers the apps that may call an app of another machine when its host changes, which their own engine does not see.
+//! Triggers the apps that may call an app of another machine when its address changes, which their own engine does not see.
 
 use hearth_engine::{Query, Store};
 use hearth_kinds::App;
 
+use super::lan::has_new_address;
 use super::{Findings, apps_that_may_call};
-use crate::network::route::app_access::has_new_host;
 
 /// Runs until the store is closed.
 pub async fn trigger_remote_callers(store: Store, findings: Findings) {
@@ -18,7 +18,7 @@ pub async fn trigger_remote_callers(store: Store, findings: Findings) {
         }
         while let Some(change) = changes.next_change().await {
             let app = match (&change.old, &change.new) {
-                (Some(old), Some(new)) if !has_new_host(old, new) => continue,
+                (Some(old), Some(new)) if !has_new_address(old, new) => continue,
                 (Some(app), _) | (_, Some(app)) => app,
                 (None, None) => continue,
             };

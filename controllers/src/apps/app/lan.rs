@@ -2,33 +2,88 @@
 
 use std::collections::BTreeSet;
 
+use hearth_engine::{Object, Store};
 use hearth_kinds::app::Permissions;
-use hearth_kinds::network::{LanEnforcement, LanException};
-use hearth_kinds::{AppStatus, NetworkSpec};
+use hearth_kinds::network::{LanEnforcement, LanException, MAX_EXCEPTIONS};
+use hearth_kinds::{App, AppStatus, Machine, MailServerSpec, NetworkSpec};
+use hearth_meta::node::{MAIN, node_of};
 
 use super::children::Children;
 use super::render::Rendering;
+use super::settings::AppSettings;
+use crate::network::home;
+use crate::network::route::app_access::{granted_apps, has_new_host};
+
+/// A published port that an app may connect to without `permissions.lan`.
+#[derive(Clone, Debug)]
+pub struct GrantedPort {
+    /// `None` for the gateway of the app's network, to which the hostnames of apps lead.
+    host: Option<String>,
+    port: u16,
+    is_own: bool,
+}
 
 /// Services that are kept from the internet never reach the machine, unless the app's main service runs on its network.
 pub(super) fn is_blocked(permissions: &Permissions, is_internal: bool) -> bool {
     !permissions.reaches_lan() || is_internal && !permissions.host_network
 }
 
-/// The SMTP server that the app was granted may be on the LAN.
+/// The published TCP ports of the apps that this one was granted, and its own.
+pub(super) fn find_granted_ports(store: &Store, app: &App) -> Vec<GrantedPort> {
+    let (namespace, own_node) =
+        (app.metadata.namespace.as_deref().unwrap_or_default(), node_of(&app.metadata));
+    let others = granted_apps(store, namespace, app);
+    let others = others.iter().filter_map(|other| Some((other.spec_of::<App>()?, other.node(), false)));
+    let mut found = Vec::new();
+    for (spec, node, is_own) in others.chain([(&app.spec, own_node, true)]) {
+        let ports = spec.permissions.host_ports(spec.main_port).into_iter();
+        for (port, _) in ports.filter(|(_, protocol)| protocol.is_tcp()) {
+            let gateway = (node == own_node).then_some(None);
+            let addresses = list_addresses(store, node, own_node).into_iter().map(Some);
+            found.extend(gateway.into_iter().chain(addresses).map(|host| GrantedPort { host, port, is_own }));
+        }
+    }
+    found
+}
+
+/// The addresses under which the apps of `caller` know a machine. Those of the main machine use their gateway.
+fn list_addresses(store: &Store, node: &str, caller: &str) -> Vec<String> {
+    if node != MAIN {
+        let machine = store.find::<Machine>("", node);
+        return Vec::from_iter(machine.and_then(|it| it.status.as_ref()?.address.clone()));
+    }
+    let location = (caller != MAIN).then(|| home::load(store).proxy_location()).flatten();
+    location.iter().flat_map(|it| &it.addresses).map(ToString::to_string).collect()
+}
+
+/// Whether the apps that were granted this one reach it in another way.
+pub(super) fn has_new_address(old: &Object, new: &Object) -> bool {
+    has_new_host(old, new)
+        || old.node() != new.node()
+        || old.spec_differs::<App, _>(new, |it| it.permissions.host_ports(it.main_port))
+}
+
+/// What the app was granted, as far as it is on the machine or the LAN. An internal network leads only to the machine.
 pub(super) fn exceptions(rendering: &Rendering<'_>, is_internal: bool) -> Vec<LanException> {
-    let permissions = &rendering.app().spec.permissions;
-    let is_needed = permissions.mail && !is_internal && !permissions.reaches_lan();
-    let server = rendering.settings.mail.as_ref().filter(|_| is_needed);
-    Vec::from_iter(server.and_then(|server| LanException::new(&server.host, server.port())))
+    let (settings, permissions) = (rendering.settings, &rendering.app().spec.permissions);
+    if !is_blocked(permissions, is_internal) {
+        return Vec::new();
+    }
+    let mail = settings.mail.iter().filter(|_| !is_internal);
+    let mail = mail.filter_map(|server| LanException::new(&server.host, server.port()));
+    let gateway = rendering.subnet.map(|subnet| subnet.gateway().to_string());
+    let ports = settings.granted_ports.iter().filter(|it| !is_internal || it.host.is_none() && !it.is_own);
+    let ports = ports.filter_map(|it| LanException::new(it.host.as_ref().or(gateway.as_ref())?, it.port));
+    mail.chain(ports).take(MAX_EXCEPTIONS).collect()
 }
 
 /// Takes from a stored Network what the app has lost.
-pub(super) fn restrict(network: &mut NetworkSpec, permissions: &Permissions) {
+pub(super) fn restrict(network: &mut NetworkSpec, permissions: &Permissions, settings: &AppSettings) {
     network.internal |= !permissions.internet;
     network.block_lan |= !permissions.reaches_lan();
-    if !permissions.mail || !permissions.internet {
-        network.lan_exceptions.clear();
-    }
+    let mail = settings.mail.iter().map(MailServerSpec::port);
+    let ports = Vec::from_iter(mail.chain(settings.granted_ports.iter().map(|it| it.port)));
+    network.lan_exceptions.retain(|exception| ports.contains(&exception.port));
 }
 
 /// Reports only where the permission would make a difference.

@@ -11,6 +11,7 @@ use hearth_meta::labels::ACCESS_REVOKED;
 use super::address::close_removed_pages;
 use super::grants::has_revoked;
 use super::observe::AppObservation;
+use super::settings::AppSettings;
 use super::step::{AppStep, delete};
 use super::stop_events::StopCause;
 use super::teardown::must_revert_update;
@@ -32,7 +33,7 @@ pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Option<
     let others = children.containers.iter().filter(|it| !has_lost_access(it));
     changed.extend(others.filter_map(|container| super::firewall::restrict(app, container)));
     changed.extend(children.routes.iter().filter_map(|route| restrict_page(app, route)));
-    changed.extend(children.networks.iter().filter_map(|network| cut_off(app, network)));
+    changed.extend(children.networks.iter().filter_map(|network| cut_off(app, network, &observed.settings)));
     if !changed.is_empty() {
         return Some(if is_stop {
             AppStep::Stop(changed, StopCause::PermissionRevoked)
@@ -67,9 +68,9 @@ fn restrict_page(app: &App, route: &Route) -> Option<Object> {
     (!route.is_terminating()).then(|| Object::from_typed(&Route { spec, ..route.clone() }))
 }
 
-fn cut_off(app: &App, network: &Network) -> Option<Object> {
+fn cut_off(app: &App, network: &Network, settings: &AppSettings) -> Option<Object> {
     let mut spec = network.spec.clone();
-    lan::restrict(&mut spec, &app.spec.permissions);
+    lan::restrict(&mut spec, &app.spec.permissions, settings);
     (spec != network.spec && !network.is_terminating())
         .then(|| Object::from_typed(&Network { spec, ..network.clone() }))
 }

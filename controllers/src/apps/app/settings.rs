@@ -10,6 +10,7 @@ use hearth_kinds::{App, Machine, MailServerSpec};
 use hearth_meta::node::node_of;
 use hearth_meta::oidc::ISSUER_PATH;
 
+use super::lan::{GrantedPort, find_granted_ports};
 use crate::network::served_domain::ServedDomain;
 use crate::support::typed::ResourceExt;
 
@@ -38,6 +39,8 @@ pub struct AppSettings {
     pub machine_address: Option<String>,
     /// The mail server, if the app gets it. That follows the App's current spec, also while an earlier version runs.
     pub mail: Option<MailServerSpec>,
+    /// The ports of other apps that the app may connect to, and its own. Also read for each reconcile.
+    pub granted_ports: Vec<GrantedPort>,
 }
 
 impl Default for AppSettings {
@@ -55,6 +58,7 @@ impl Default for AppSettings {
             own_proxy: None,
             machine_address: None,
             mail: None,
+            granted_ports: Vec::new(),
         }
     }
 }
@@ -71,6 +75,7 @@ impl AppSettings {
             own_proxy,
             machine_address,
             mail: super::mail::find_granted(store, app),
+            granted_ports: find_granted_ports(store, app),
             ..self.clone()
         }
     }

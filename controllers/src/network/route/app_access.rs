@@ -79,14 +79,17 @@ fn host(app: &Object) -> Option<String> {
     Some(format!("{name}.local"))
 }
 
-/// The host names of the apps that an app may call. An app in its own namespace takes precedence over one in
-/// `household`.
+/// The host names of the apps that an app may call.
 pub(crate) fn granted_hosts(store: &Store, namespace: &str, app: &App) -> Vec<String> {
+    granted_apps(store, namespace, app).iter().filter_map(|app| host(app)).collect()
+}
+
+/// The apps that an app may call. An app in its own namespace takes precedence over one in `household`.
+pub(crate) fn granted_apps(store: &Store, namespace: &str, app: &App) -> Vec<Arc<Object>> {
     let find = |name: &String| -> Option<Arc<Object>> {
         [namespace, HOUSEHOLD].iter().find_map(|namespace| store.get(&Key::of::<App>(*namespace, name)))
     };
-    let granted = app.spec.permissions.apps.iter().filter_map(find);
-    granted.filter_map(|app| host(&app)).collect()
+    app.spec.permissions.apps.iter().filter_map(find).collect()
 }
 
 /// The names of all pages of an app. They come from its Routes, because its spec may ask for a name that another has.
