@@ -78,7 +78,8 @@ async function setUp({ server, laptop, laptopAddress, places }: Home): Promise<v
       permissions: { apps: ['friend'], mail: true },
     });
   }
-  for (const app of ['game', ...places.map(({ app }) => app)]) await eventually(() => expectStatus(server, `app/${app}`, 'Ready'));
+  for (const app of ['game', ...places.map(({ app }) => app)])
+    await eventually(() => expectStatus(server, `app/${app}`, 'Ready'));
 }
 
 const containerOf = ({ app }: Place) => `hearth_household_${app}-web`;
@@ -186,7 +187,9 @@ test('the firewall holds for apps and through boots', { tag: ['@real', '@box', '
     await timed('the saved rules are damaged', () => bootWithDamagedRules(home));
     await timed('a purge removes the rules', async () => {
       await server.run('apt-get purge --yes hearth');
-      expect(await server.run('iptables-save; ip6tables-save; ls /etc/hearth')).not.toMatch(/hearth-(lan|home)|firewall/);
+      expect(await server.run('iptables-save; ip6tables-save; ls /etc/hearth')).not.toMatch(
+        /hearth-(lan|home)|firewall/,
+      );
     });
   }),
 );
