@@ -64,13 +64,20 @@ test('root restores a saved store with one command', LONG, ({ launchOptions }) =
   withBoxes(launchOptions, ['--platform', 'docker-28'], async (boxes) => {
     const { server } = boxes;
     await installHearth(boxes);
+    for (const name of ['kept', 'leaked']) await server.run(`hearth token create ${name} --role admin`);
     await server.run('hearth backup create /root/home.tar');
+    await server.run('hearth token revoke leaked');
     await apply(server, 'Folder', 'later', {});
     await expectStatus(server, 'folder/later', 'Ready');
     await expect(server.run('hearth restore /etc/hostname --yes')).rejects.toThrow('error');
     await eventually(() => server.run('hearth get folder/later'));
 
-    expect(await server.run('hearth restore /root/home.tar --yes')).toContain('is running with the restored');
+    const restored = await server.run('hearth restore /root/home.tar --yes');
+    expect(restored).toContain('is running with the restored');
+    expect(restored).toContain('token/leaked: revoked');
+    const tokens = await server.run('hearth token list');
+    expect(tokens).toContain('kept');
+    expect(tokens).not.toContain('leaked');
     expect(await server.run('hearth get folders')).not.toContain('later');
     await apply(server, 'Folder', 'afterwards', {});
     await expectStatus(server, 'folder/afterwards', 'Ready');

@@ -35,6 +35,7 @@ mod new_machine;
 mod pruning;
 mod repairs;
 mod retention;
+mod revoked;
 mod unreported;
 mod vpn;
 
@@ -90,6 +91,15 @@ fn succeed(simulation: &mut Running, run: &Value) -> Value {
     let status = complete(simulation, run);
     assert_eq!(status["phase"], "Succeeded", "{status:#}");
     status
+}
+
+/// Makes a backup, and returns the new machine on which it was restored.
+pub(crate) fn back_up_and_recover(lost: &mut Simulation) -> Simulation {
+    lost.apply(&target());
+    succeed(lost, &backup("last"));
+    let mut new = new_machine::open_backups_of(lost);
+    succeed(&mut new, &restore("recovery", json!({ "item": "home" })));
+    new
 }
 
 fn wait_until_ready(simulation: &mut Running, app: &str) {

@@ -18,6 +18,7 @@ use crate::simulation::Simulation;
 mod changes;
 mod overrides;
 mod reports;
+mod restores;
 
 use changes::{Restriction, running, web};
 

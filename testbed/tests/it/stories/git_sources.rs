@@ -102,12 +102,15 @@ fn adoption_restarts_nothing_and_disconnect_keeps_all() {
 }
 
 #[test]
-fn reconnecting_asks_before_it_recreates_a_deleted_user() {
+fn reconnecting_revives_no_deleted_or_disabled_user() {
     on_fake(async |server: &TestServer| {
         let (anna, ben) =
             (object("User", "anna", json!({ "role": "Admin" })), object("User", "ben", json!({})));
-        connect(server, &[&anna, &ben]).await;
+        let [cleo, dora] =
+            ["cleo", "dora"].map(|name| object("User", name, json!({ "enabled": true, "role": "Admin" })));
+        connect(server, &[&anna, &ben, &cleo, &dora]).await;
         server.wait_for_summary("User", "/ben", "Ready").await;
+        server.cli(&["set", "user/cleo", "enabled=false"]).await;
         server.cli(&["delete", "user/ben", "--yes"]).await;
         server.wait_until_deleted("User", "/ben").await;
         server.cli(&["git", "disconnect"]).await;
@@ -116,13 +119,15 @@ fn reconnecting_asks_before_it_recreates_a_deleted_user() {
             user.annotation("hearth.dev/git-source").is_none().then_some(())
         };
         server.wait_for("the other user is released", is_released).await;
+        server.cli(&["set", "user/dora", "role=Member"]).await;
 
         assert_eq!(server.try_cli(&["git", "connect", URL]).await.exit, Exit::Unhealthy);
-        let output = server.try_cli(&["git", "adopt"]).await;
-        assert_eq!(output.exit, Exit::Usage, "{output:?}");
-        assert!(output.stdout.contains("User ben: does not exist and will be created"), "{output:?}");
-        assert!(server.find("User", "/ben").is_none());
         server.cli(&["git", "adopt", "--yes"]).await;
+        assert!(server.find("User", "/ben").is_none());
+        assert_eq!(server.get("User", "/cleo")["spec"]["enabled"], false);
+        assert_eq!(server.get("User", "/dora")["spec"]["role"], "Member");
+        server.cli(&["overrides", "clear", "user/ben"]).await;
+        server.cli(&["git", "sync", "homelab"]).await;
         assert!(server.find("User", "/ben").is_some());
     });
 }

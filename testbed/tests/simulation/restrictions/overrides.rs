@@ -15,10 +15,20 @@ fn fields_of(value: &Value) -> Value {
 
 /// Writes an object's earlier spec as its file would.
 fn apply_file(simulation: &mut Simulation, file: &Object) -> Result<(), WriteError> {
+    apply_file_as(simulation, file, "manifests")
+}
+
+pub(super) fn apply_file_as(
+    simulation: &mut Simulation,
+    file: &Object,
+    manager: &str,
+) -> Result<(), WriteError> {
     let mut file = file.to_value();
+    // A file has no UID, and the object of a new server may have another one.
+    file["metadata"]["uid"] = Value::Null;
     let fields = fields_of(&json!({ "spec": file["spec"] }));
     file["metadata"]["managedFields"] =
-        json!([{ "manager": "manifests", "operation": "Apply", "fieldsV1": fields }]);
+        json!([{ "manager": manager, "operation": "Apply", "fieldsV1": fields }]);
     let (file, store) = (Object::from_value(file).unwrap(), simulation.store());
     let task = simulation.spawn(async move {
         let options =

@@ -103,13 +103,15 @@ async fn backup_is_restored_on_new_machine() {
         "the key was restored as well"
     );
 
-    // Certificate authority and token are the same, so existing clients only need the new address.
+    // The certificate authority is the same, but the built-in admin token may have been replaced since.
     let options = ServerOptions::new(store.clone(), fresh.clone());
     let restored = Server::start(options).await.unwrap();
     let old = std::fs::read_to_string(server.kubeconfig()).unwrap();
     let address = |text: &str| text.lines().find(|line| line.contains("server: ")).unwrap().to_owned();
     let new = std::fs::read_to_string(restored.kubeconfig()).unwrap();
     let client = server.file("client.kubeconfig", &old.replace(&address(&old), &address(&new)));
+    assert_eq!(server.run_with(&client, &["recover", "status"]).await.exit, Exit::NotAllowed);
+    let client = server.file("new.kubeconfig", &new);
     let output = server.run_with(&client, &["recover", "status"]).await;
     assert_eq!(output.exit, Exit::Unhealthy, "{output:?}");
     assert!(
@@ -253,7 +255,7 @@ async fn restored_copy_brings_back_deleted_object() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn revoked_token_stays_invalid_until_store_is_accepted() {
+async fn revoked_token_stays_invalid_on_a_new_machine() {
     let server = TestServer::start().await;
     let anna = server.path("anna.kubeconfig");
     let words =
@@ -265,7 +267,7 @@ async fn revoked_token_stays_invalid_until_store_is_accepted() {
     assert_eq!(server.run(&["token", "revoke", "anna"]).await.exit, Exit::Done);
     let fresh = server.path("fresh");
     let output = server.run(&["restore", &file, "--data-dir", &fresh, "--yes"]).await;
-    assert!(output.stderr.contains("reactivates tokens that were revoked after the backup"), "{output:?}");
+    assert_eq!(output.exit, Exit::Done, "{output:?}");
 
     let store = open_store(Path::new(&fresh)).await;
     let options = ServerOptions::new(store.clone(), PathBuf::from(&fresh));
@@ -276,21 +278,16 @@ async fn revoked_token_stays_invalid_until_store_is_accepted() {
         let text = std::fs::read_to_string(old).unwrap();
         server.file(name, &text.replace(&address(&text), &address(&new)))
     };
-    let (anna, admin) = (moved("a.kubeconfig", &anna), moved("b.kubeconfig", server.kubeconfig()));
+    let (anna, admin) = (moved("a.kubeconfig", &anna), server.file("b.kubeconfig", &new));
     let output = server.run_with(&anna, &["get", "apps"]).await;
     assert_eq!(output.exit, Exit::NotAllowed, "{output:?}");
     let refused = kube_message(&anna).await;
     assert!(refused.contains("tokens are suspended"), "{refused}");
     let output = server.run_with(&admin, &["recover", "status"]).await;
-    assert!(output.stdout.contains("even if they were revoked: anna"), "{output:?}");
-    assert!(output.stdout.contains("hearth token revoke NAME"), "{output:?}");
+    let line = "token/anna: revoked; create a new one with `hearth token create`";
+    assert!(output.stdout.contains(line), "{output:?}");
     let output = server.run_with(&admin, &["recover", "accept"]).await;
-    assert!(
-        output.exit == Exit::Done && output.stderr.contains("these tokens are valid again: anna"),
-        "{output:?}"
-    );
-    assert_eq!(server.run_with(&anna, &["get", "apps"]).await.exit, Exit::Done);
-    assert_eq!(server.run_with(&admin, &["token", "revoke", "anna"]).await.exit, Exit::Done);
+    assert!(output.exit == Exit::Done && output.stdout.contains(line), "{output:?}");
     assert_eq!(server.run_with(&anna, &["get", "apps"]).await.exit, Exit::NotAllowed);
     restored.stop().await;
 }

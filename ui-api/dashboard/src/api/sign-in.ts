@@ -59,15 +59,22 @@ export const signInWithPassword = (user: string, password: string, secondFactor:
 export const lacksSecondFactor = (error: unknown) =>
   error instanceof RequestError && error.causes.some(({ field }) => field === 'secondFactor');
 
-export const recover = (user: string, code: string, password: string, secondFactor?: SecondFactor) =>
-  call('POST /hearth/v1/recovery', { body: { ...claim(user), code, password, secondFactor } }).then(startSession);
+export const recover = (
+  user: string,
+  code: string,
+  password: string,
+  secondFactor: { secondFactor?: SecondFactor; resetSecondFactor: boolean },
+) => call('POST /hearth/v1/recovery', { body: { ...claim(user), code, password, ...secondFactor } }).then(startSession);
 
 export const inviteCode = () => ownFragment().match(/^#invite=(\w+)/)?.[1];
 
 export const loadInvite = (code: string) => call('POST /hearth/v1/invite', { body: { code } });
 
-export const acceptInvite = (code: string, password: string, secondFactor?: SecondFactor) =>
-  call('POST /hearth/v1/invite/accept', { body: { code, password, secondFactor } }).then(startSession);
+export const acceptInvite = (
+  code: string,
+  password: string,
+  secondFactor: { secondFactor?: SecondFactor; secondFactorCode?: string },
+) => call('POST /hearth/v1/invite/accept', { body: { code, password, ...secondFactor } }).then(startSession);
 
 /** The tab keeps a new recovery code until the person has saved it. */
 export const unsavedRecoveryCode = () => sessionStorage.getItem(RECOVERY_CODE);

@@ -22,4 +22,5 @@ export function removeUser({ metadata }: User): Promise<void> {
 }
 
 /** Returns the only copy of the link. An earlier link stops working. */
-export const createInvite = (name: string) => call('POST /hearth/v1/users/{name}/invite', { path: { name } });
+export const createInvite = (name: string, resetSecondFactor = false) =>
+  call('POST /hearth/v1/users/{name}/invite', { path: { name }, query: { resetSecondFactor } });

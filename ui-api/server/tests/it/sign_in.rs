@@ -31,6 +31,7 @@ mod photos;
 mod random_member;
 mod member_settings;
 mod restore_checklist;
+mod restored_access;
 mod second_factor;
 mod share_links;
 mod smb_blocks;

@@ -62,7 +62,7 @@ pub(super) async fn adopt(args: Adopt, client: &Client, out: &Output) -> Outcome
         return Ok(Exit::Done);
     }
     let has_effects = preview.objects.iter().any(|it| it.differs || it.managed_by.is_some());
-    // A disconnect or a disaster recovery ends the overrides that kept objects deleted.
+    // A backup that Hearth 0.3.0 made lacks the overrides that kept objects deleted.
     let creates_objects = !preview.created.is_empty();
     if (has_effects || creates_objects) && !args.yes {
         let effect = if creates_objects {

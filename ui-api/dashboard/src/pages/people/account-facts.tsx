@@ -95,9 +95,17 @@ function MailAddress({ user }: { user: User }) {
 function Password({ user }: { user: User }) {
   const { people, refresh } = useUsers();
   const [invite, setInvite] = useState<Invite>();
-  const { run, error } = useAction(async () => setInvite(await createInvite(user.metadata.name)), refresh);
-  const until = people.find((person) => person.user === user)?.invitedUntil;
-  const close = () => setInvite(undefined);
+  const [resetsSecondFactor, setResetsSecondFactor] = useState(false);
+  const { run, error } = useAction(
+    async () => setInvite(await createInvite(user.metadata.name, resetsSecondFactor)),
+    refresh,
+  );
+  const person = people.find((person) => person.user === user);
+  const until = person?.invitedUntil;
+  const close = () => {
+    setInvite(undefined);
+    setResetsSecondFactor(false);
+  };
   return (
     <Fact
       label={texts.password}
@@ -111,10 +119,17 @@ function Password({ user }: { user: User }) {
       }
     >
       {user.status?.hasPassword ? texts.hasPassword : texts.noPassword}
+      {person?.hasSecondFactor && user.spec.enabled && (
+        <Tick label={texts.resetSecondFactor} checked={resetsSecondFactor} onChange={setResetsSecondFactor} />
+      )}
       {error && <Failure title={texts.invite.failed} error={error} />}
       {invite && (
         <Sheet isOpen onClose={close} title={texts.invite.send(nameOf(user))}>
           <InviteLink invite={invite} onDone={close}>
+            {user.status?.hasPassword && <p>{texts.resetEffect}</p>}
+            {person?.hasSecondFactor && (
+              <p>{invite.keepsSecondFactor ? texts.keepsSecondFactor : texts.losesSecondFactor}</p>
+            )}
             {user.spec.role === 'Admin' && user.status?.hasPassword && (
               <ApprovalResetNote text={t.remedies.approvalPassword.other} username={user.metadata.name} />
             )}

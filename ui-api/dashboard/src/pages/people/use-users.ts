@@ -16,6 +16,7 @@ export function useUsers() {
       user,
       name: nameOf(user),
       state: stateOf(user, expiry > now),
+      hasSecondFactor: known?.hasSecondFactor ?? false,
       lastSignIn: known?.lastSignIn,
       invitedUntil: expiry > now ? expiry : undefined,
     };

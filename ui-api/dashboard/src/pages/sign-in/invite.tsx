@@ -7,7 +7,7 @@ import { Button } from '../../ui/button';
 import { Field } from '../../ui/field';
 import { Failure, Loading } from '../../ui/states';
 import { FirstSecondFactor, readSecondFactor } from './authenticator-fields';
-import { CredentialForm, NewPassword } from './credential-form';
+import { CodeField, CredentialForm, NewPassword } from './credential-form';
 import { SignInFrame } from './frame';
 
 const texts = t.signIn.invite;
@@ -39,13 +39,23 @@ export default function Invite({ code }: { code: string }) {
       <CredentialForm
         button={texts.submit}
         wrong={texts.expired}
-        send={(value) => acceptInvite(code, value('password'), readSecondFactor(value))}
+        send={(value) =>
+          acceptInvite(
+            code,
+            value('password'),
+            person.hasSecondFactor ? { secondFactorCode: value('code') } : { secondFactor: readSecondFactor(value) },
+          )
+        }
       >
         {(problem) => (
           <>
             <Field readOnly label={t.signIn.setup.name} autoComplete="username" value={person.name} />
             <NewPassword problem={problem('password')} />
-            <FirstSecondFactor problem={problem} />
+            {person.hasSecondFactor ? (
+              <CodeField problem={problem('secondFactorCode')} />
+            ) : (
+              <FirstSecondFactor problem={problem} />
+            )}
           </>
         )}
       </CredentialForm>

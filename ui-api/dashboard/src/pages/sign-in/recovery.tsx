@@ -1,8 +1,9 @@
-import { lastPerson, recover } from '../../api/sign-in';
+import { useState } from 'react';
+import { isHosted, lastPerson, recover } from '../../api/sign-in';
 import { accountName } from '../../lib/account-name';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
-import { Field } from '../../ui/field';
+import { Field, Tick } from '../../ui/field';
 import { FirstSecondFactor, readSecondFactor } from './authenticator-fields';
 import { CredentialForm, NewPassword, VERBATIM } from './credential-form';
 import { SignInFrame } from './frame';
@@ -10,13 +11,19 @@ import { SignInFrame } from './frame';
 const texts = t.signIn.recovery;
 
 export function Recovery({ onBack }: { onBack: () => void }) {
+  const [resetSecondFactor, setResetSecondFactor] = useState(false);
   return (
     <SignInFrame title={texts.title}>
       <p className="soft">{texts.text}</p>
       <CredentialForm
         button={texts.submit}
         wrong={texts.wrong}
-        send={(value) => recover(accountName(value('user')), value('code'), value('password'), readSecondFactor(value))}
+        send={(value) =>
+          recover(accountName(value('user')), value('code'), value('password'), {
+            secondFactor: readSecondFactor(value),
+            resetSecondFactor,
+          })
+        }
       >
         {(problem) => (
           <>
@@ -31,6 +38,9 @@ export function Recovery({ onBack }: { onBack: () => void }) {
             <Field {...VERBATIM} name="code" label={texts.code} autoComplete="off" />
             <NewPassword label={t.signIn.newPassword} problem={problem('password')} />
             <FirstSecondFactor problem={problem} />
+            {!isHosted() && (
+              <Tick label={texts.resetSecondFactor} checked={resetSecondFactor} onChange={setResetSecondFactor} />
+            )}
           </>
         )}
       </CredentialForm>

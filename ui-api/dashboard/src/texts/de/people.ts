@@ -36,6 +36,11 @@ export const people: Translation['people'] = {
   noPassword: 'Noch nicht festgelegt',
   passwordHint: 'Wenn die Person es vergisst, schicke ihr einen neuen Link, damit sie ein anderes wählen kann.',
   newLink: 'Passwort-Link erstellen',
+  resetSecondFactor: 'Mit dem nächsten Link auch 2FA zurücksetzen',
+  resetEffect: 'Der Link meldet den Benutzer überall ab und entfernt seine Passkeys.',
+  keepsSecondFactor:
+    '2FA bleibt aktiv. Für den Link braucht der Benutzer daher einen Code aus seiner Authenticator-App.',
+  losesSecondFactor: 'Der Link schaltet auch 2FA aus.',
   email: 'E-Mail-Adresse',
   noEmail: 'Keine',
   emailHint: 'Apps erhalten sie, wenn sich die Person mit Hearth anmeldet. Nur Admins können sie ändern.',

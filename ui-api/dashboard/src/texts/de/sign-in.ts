@@ -50,7 +50,8 @@ export const signIn: Translation['signIn'] = {
   },
   recovery: {
     title: 'Konto wiederherstellen',
-    text: 'Admins haben mit ihrem Konto einen Wiederherstellungscode bekommen. Wenn du ihn verwendest, werden deine anderen Geräte abgemeldet und deine Passkeys und 2FA entfernt.',
+    text: 'Admins haben mit ihrem Konto einen Wiederherstellungscode bekommen. Wenn du ihn verwendest, werden deine anderen Geräte abgemeldet und deine Passkeys entfernt.',
+    resetSecondFactor: 'Auch 2FA ausschalten',
     code: 'Wiederherstellungscode',
     submit: 'Passwort zurücksetzen',
     wrong: 'Benutzername oder Wiederherstellungscode ist falsch.',

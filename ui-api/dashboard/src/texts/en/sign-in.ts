@@ -47,7 +47,8 @@ export const signIn = {
   },
   recovery: {
     title: 'Account recovery',
-    text: 'Admins receive a recovery code with their account. Using it signs out your other devices, removes your passkeys and turns off 2FA.',
+    text: 'Admins receive a recovery code with their account. Using it signs out your other devices and removes your passkeys.',
+    resetSecondFactor: 'Also turn off 2FA',
     code: 'Recovery code',
     submit: 'Reset password',
     wrong: 'Incorrect username or recovery code.',

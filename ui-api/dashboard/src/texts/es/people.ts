@@ -38,6 +38,11 @@ export const people: Translation['people'] = {
   noPassword: 'Aún sin definir',
   passwordHint: 'Si la olvida, envíale un enlace nuevo para que elija otra.',
   newLink: 'Crear un enlace nuevo',
+  resetSecondFactor: 'Restablecer también la 2FA con el próximo enlace',
+  resetEffect: 'Al usar el enlace se cierran todas las sesiones del usuario y se quitan sus llaves de acceso.',
+  keepsSecondFactor:
+    'La 2FA sigue activa, así que el usuario necesita un código de su aplicación de autenticación para usar el enlace.',
+  losesSecondFactor: 'El enlace también desactiva la 2FA.',
   email: 'Dirección de correo',
   noEmail: 'Ninguna',
   emailHint:

@@ -50,7 +50,8 @@ export const signIn: Translation['signIn'] = {
   },
   recovery: {
     title: 'Recuperación de la cuenta',
-    text: 'Los administradores reciben un código de recuperación con su cuenta. Al usarlo se cierra la sesión en tus otros dispositivos y se quitan tus llaves de acceso y 2FA.',
+    text: 'Los administradores reciben un código de recuperación con su cuenta. Al usarlo se cierra la sesión en tus otros dispositivos y se quitan tus llaves de acceso.',
+    resetSecondFactor: 'Desactivar también la 2FA',
     code: 'Código de recuperación',
     submit: 'Restablecer contraseña',
     wrong: 'Usuario o código de recuperación incorrectos.',

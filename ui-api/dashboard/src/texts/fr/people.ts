@@ -40,6 +40,11 @@ export const people: Translation['people'] = {
   noPassword: 'Pas encore défini',
   passwordHint: 'En cas d’oubli, envoyez-lui un nouveau lien pour en choisir un autre.',
   newLink: 'Créer un nouveau lien',
+  resetSecondFactor: 'Réinitialiser aussi la 2FA avec le prochain lien',
+  resetEffect: 'Le lien déconnecte l’utilisateur partout et retire ses clés d’accès.',
+  keepsSecondFactor:
+    'La 2FA reste active. L’utilisateur a donc besoin d’un code de son application d’authentification pour utiliser le lien.',
+  losesSecondFactor: 'Le lien désactive aussi la 2FA.',
   email: 'Adresse e-mail',
   noEmail: 'Aucune',
   emailHint:

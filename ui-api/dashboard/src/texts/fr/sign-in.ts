@@ -50,7 +50,8 @@ export const signIn: Translation['signIn'] = {
   },
   recovery: {
     title: 'Récupération du compte',
-    text: 'Les admins ont reçu un code de récupération avec leur compte. L’utiliser déconnecte vos autres appareils et retire vos clés d’accès et la 2FA.',
+    text: 'Les admins ont reçu un code de récupération avec leur compte. L’utiliser déconnecte vos autres appareils et retire vos clés d’accès.',
+    resetSecondFactor: 'Désactiver aussi la 2FA',
     code: 'Code de récupération',
     submit: 'Réinitialiser le mot de passe',
     wrong: 'Nom d’utilisateur ou code de récupération incorrect.',

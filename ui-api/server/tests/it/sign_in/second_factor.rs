@@ -4,7 +4,7 @@ use hearth_api::people::SECOND_FACTOR_PATH;
 use ring::hmac;
 use serde_json::{Value, json};
 
-use super::{Household, PASSWORD, invite, join_all, ok, sorted_codes};
+use super::{Household, NEW_PASSWORD, PASSWORD, invite, join_all, ok, sorted_codes};
 use crate::test_server::fields;
 
 /// What an authenticator app shows in this many periods from now.
@@ -65,6 +65,35 @@ async fn lost_phone_is_overcome_by_a_session_or_an_invitation() {
         assert_eq!(laptop.post(&format!("{SECOND_FACTOR_PATH}/remove"), &request).await.code, expected);
     }
     add_second_factor(&home, "ben").await;
-    ok(home.accept(&invite(&home.root, "ben").await).await);
+    let link = ok(home.root.post("/hearth/v1/users/ben/invite?resetSecondFactor=true", &json!({})).await);
+    ok(home.accept(link["url"].as_str().unwrap().split_once("#invite=").unwrap().1).await);
     home.log_in("ben", PASSWORD).await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn password_link_keeps_2fa_and_needs_a_code() {
+    let home = Household::start().await;
+    let recovery_code = home.add_person("ana", "Admin").await["recoveryCode"].clone();
+    let secret = add_second_factor(&home, "ana").await;
+    let recovered = json!({ "user": "ana", "code": recovery_code, "password": PASSWORD });
+    ok(home.submit("recovery", recovered).await);
+    let link = invite(&home.root, "ana").await;
+    assert_eq!(ok(home.submit("invite", json!({ "code": link })).await)["hasSecondFactor"], true);
+
+    let request = |code: &str| json!({ "code": link, "password": NEW_PASSWORD, "secondFactorCode": code });
+    // Another authenticator app is no substitute for the code.
+    let mut with_own_app = request("");
+    let other = json!("A".repeat(32));
+    with_own_app["secondFactor"] = json!({ "secret": other, "code": code_of(&other, 0) });
+    for refused in [request(""), request("12345"), with_own_app] {
+        assert_eq!(fields(&home.submit("invite/accept", refused).await), ["secondFactorCode"]);
+    }
+    let session = ok(home.submit("invite/accept", request(&code_of(&secret, 1))).await);
+    let login = home.submit("login", json!({ "user": "ana", "password": NEW_PASSWORD })).await;
+    assert_eq!(fields(&login), ["secondFactor"]);
+
+    let code = &session["recoveryCode"];
+    let reset = json!({ "user": "ana", "code": code, "password": PASSWORD, "resetSecondFactor": true });
+    ok(home.submit("recovery", reset).await);
+    home.log_in("ana", PASSWORD).await;
 }

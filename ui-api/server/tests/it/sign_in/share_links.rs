@@ -287,5 +287,5 @@ async fn link_expires_and_does_not_outlast_a_restored_store() {
     home.running.store.enter_observe_only("it is an older copy", 0).await.unwrap();
     assert_eq!(begin(&home, &link, None).await.code, 503);
     ok(home.root.post("/hearth/v1/recover", &json!({})).await);
-    assert_eq!(begin(&home, &link, None).await.body["reason"], "LinkRevoked");
+    assert_eq!(begin(&home, &link, None).await.body["reason"], "LinkDisabled");
 }
