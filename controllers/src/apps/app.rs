@@ -98,7 +98,7 @@ pub use step::AppStep;
 pub(crate) use stop::{MAINTENANCE_GRACE, describe_kill};
 pub(crate) use update::journal::Journal;
 pub(crate) use update::restored;
-pub use update::{AppOutline, failed_update_log, outline, snapshot_for_rollback};
+pub use update::{AppOutline, failed_update_log, kept_compose_files, outline, snapshot_for_rollback};
 
 /// How many apps are installed or updated at once, so that a slow disk is not overloaded.
 pub const INSTALL_SLOTS: usize = 3;

@@ -46,6 +46,7 @@ pub use data::{AppOutline, outline, snapshot_for_rollback};
 pub(super) use health::is_suspended;
 pub use logs::failed_update_log;
 pub(super) use refusal::predict_refusal;
+pub use sources::kept_compose_files;
 
 /// `None` if no transaction is in progress or due.
 pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Option<Plan<AppStep>> {

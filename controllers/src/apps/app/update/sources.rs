@@ -216,6 +216,12 @@ impl Sources {
     }
 }
 
+/// The compose files of an app's kept versions, from the files of its instance.
+pub fn kept_compose_files(saved: &BTreeMap<String, Vec<u8>>) -> Vec<String> {
+    let sources = Sources::read(saved);
+    sources.0.keys().filter_map(|id| sources.find(id)?.compose).collect()
+}
+
 /// The grants of an earlier version without those that were revoked since.
 pub(in crate::apps::app) fn still_granted(mut kept: Permissions, now: &Permissions) -> Permissions {
     let port = |kept: PortGrant| {

@@ -45,6 +45,20 @@ impl Origin {
     }
 }
 
+/// Whether the app's compose file was edited, and its record lacks the lines of the original.
+pub(crate) fn lacks_original(app: &App) -> bool {
+    Origin::of(app)
+        .is_some_and(|it| it.compose_lines.is_none() && it.compose_hash != spec_hash(&app.spec.compose))
+}
+
+/// Completes the record, if one of these compose files is the original.
+pub(crate) fn add_original(app: &mut App, files: &[String]) {
+    let Some(mut origin) = Origin::of(app) else { return };
+    let original = files.iter().find(|file| spec_hash(&Some(file)) == origin.compose_hash);
+    origin.compose_lines = original.map(|file| hash_lines(file));
+    app.annotations_mut().insert(PACKAGE_ORIGIN.to_owned(), json!(origin).to_string());
+}
+
 /// The annotations of an App from the catalogue.
 pub(super) fn annotations(
     source: &Source,

@@ -8,6 +8,7 @@ use axum::http::StatusCode;
 use axum::{Extension, Json};
 use hearth_api::install::{InstallPlan, PlanRequest};
 use hearth_api::update::{RollbackOptions, RollbackPlan, UpdateOptions, UpdatePlan, VersionChange};
+use hearth_controllers::apps::app::kept_compose_files;
 use hearth_engine::controller::spec_hash;
 use hearth_engine::{Key, Object, WriteError};
 use hearth_kinds::App;
@@ -17,12 +18,14 @@ use hearth_wire::{AccessRequest, ApiError, Caller};
 use serde_json::json;
 
 use super::install::{check_right_to_secrets, observer, rejection, unavailable, write_error};
+use crate::apps::install::origin;
 use crate::apps::install::source::Source;
 use crate::apps::install::upgrade;
 use crate::apps::install::versions;
 use crate::apps::update_plan::update::Update;
 use crate::apps::update_plan::{InstalledApp, cautions, rollback};
 use crate::endpoint::JsonBody;
+use crate::http::placed;
 use crate::http::state::{ServerAccess, ServerAuthorizer};
 use crate::object_diff;
 
@@ -188,11 +191,24 @@ impl<'a> WritableApp<'a> {
         let (answers, grants) = (options.answers.clone(), options.grants.clone());
         let request = PlanRequest { answers, grants, ..PlanRequest::default() };
         let observer = observer(&self.access, &namespace);
-        let plan = upgrade::prepare(&observer, &source, &self.installed.app, &request).await;
+        let installed = self.find_original().await?;
+        let plan = upgrade::prepare(&observer, &source, &installed, &request).await;
         let mut plan = plan.map_err(|error| unavailable(&error))?;
-        let confirmations = upgrade::confirm_steps(&mut plan, &source, &self.installed.app);
+        let confirmations = upgrade::confirm_steps(&mut plan, &source, &installed);
         let texts = PackageTexts { release_notes: source.package.file.spec.release_notes, confirmations };
         Ok(Some((plan, texts)))
+    }
+
+    /// The App with a record of the compose file that was edited. Its kept versions may still have that file.
+    async fn find_original(&self) -> Result<App, ApiError> {
+        let mut app = self.installed.app.clone();
+        if origin::lacks_original(&app) && self.access.state().machine.is_some() {
+            let machine = placed::backends(&self.access, self.stored.node())?;
+            let files = machine.instance_files.load_files(self.stored.uid()).await;
+            let files = files.map_err(|error| unavailable(&error.into()))?.unwrap_or_default();
+            origin::add_original(&mut app, &kept_compose_files(&files));
+        }
+        Ok(app)
     }
 
     async fn plan_update(

@@ -8,7 +8,7 @@ use serde_json::{Value, json};
 use super::{ask_for_new_grants, confirm_steps, find_warning, keep_settings};
 use crate::apps::install::observe::Observed;
 use crate::apps::install::source::Source;
-use crate::apps::install::{Package, plan};
+use crate::apps::install::{Package, origin, plan};
 
 fn source(permissions: Value) -> Source {
     let mut file = PackageFile::parse(embedded_packages().iter().next().unwrap().package).unwrap();
@@ -194,6 +194,10 @@ fn edits_of_the_compose_file_outlast_several_updates() {
     };
     let mut app = plan(&version(1, "ana"), None, &json!({})).app;
     app.spec.compose = Some(file(1, "ben"));
+    // The record as release 0.3.0 writes it.
+    origin::add_original(&mut app, &[]);
+    assert!(origin::lacks_original(&app));
+    origin::add_original(&mut app, &[file(1, "ben"), file(1, "ana")]);
     for tag in [2, 3] {
         let mut next = plan(&version(tag, "ana"), Some(&app), &json!({}));
         assert_eq!(confirm_steps(&mut next, &version(tag, "ana"), &app), [""; 0]);
