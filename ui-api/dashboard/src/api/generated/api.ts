@@ -77,7 +77,9 @@ export interface Endpoints {
     "POST /hearth/v1/invite/accept": { body: Schemas["InviteRequest"]; response: Schemas["NewSession"]; };
     "GET /hearth/v1/jobs": { response: { items: Schemas["ScheduledJob"][]; }; };
     "GET /hearth/v1/line": { query?: { routerAddress?: string; }; response: Schemas["Line"]; };
+    "POST /hearth/v1/link-check": { response: void; };
     "DELETE /hearth/v1/links/{namespace}/{name}": { path: { namespace: string; name: string; }; response: void; };
+    "POST /hearth/v1/links/{namespace}/{name}/attach": { path: { namespace: string; name: string; }; body: Schemas["LinkAttachRequest"]; response: void; };
     "POST /hearth/v1/links/{namespace}/{name}/enable": { path: { namespace: string; name: string; }; response: void; };
     "PUT /hearth/v1/links/{namespace}/{name}/expiry": { path: { namespace: string; name: string; }; body: Schemas["LinkExpiryRequest"]; response: Schemas["LinkExpiry"]; };
     "POST /hearth/v1/links/{namespace}/{name}/reveal": { path: { namespace: string; name: string; }; response: Schemas["NewLink"]; };
@@ -147,6 +149,8 @@ export interface Endpoints {
     "GET /hearth/v1/shared-with-me": { response: { items: Schemas["SharedWithMe"][]; }; };
     "GET /hearth/v1/sign-in": { response: Schemas["SignInStatus"]; };
     "POST /hearth/v1/sign-in-links": { response: Schemas["SignInLink"]; };
+    "GET /hearth/v1/smb-blocks": { response: { items: Schemas["BlockedAddress"][]; }; };
+    "DELETE /hearth/v1/smb-blocks/{address}": { path: { address: string; }; response: void; };
     "GET /hearth/v1/storage": { query?: { node?: string; }; response: Schemas["Storage"]; };
     "POST /hearth/v1/storage/disks": { body: Schemas["NetworkDiskRequest"]; response: void; };
     "POST /hearth/v1/storage/disks/{name}/account": { path: { name: string; }; body: Schemas["ServerAccount"]; response: void; };
@@ -166,7 +170,7 @@ export interface Endpoints {
     "GET /hearth/v1/usage/machine": { query?: { node?: string; period?: Schemas["Period"]; }; response: Schemas["MachineUsage"]; };
     "GET /hearth/v1/users/{name}/access": { path: { name: string; }; response: { items: Schemas["WayIn"][]; }; };
     "DELETE /hearth/v1/users/{name}/access/{kind}/{id}": { path: { name: string; kind: string; id: string; }; response: void; };
-    "POST /hearth/v1/users/{name}/invite": { path: { name: string; }; response: Schemas["InviteLink"]; };
+    "POST /hearth/v1/users/{name}/invite": { path: { name: string; }; query?: { resetSecondFactor?: boolean; }; response: Schemas["InviteLink"]; };
     "POST /hearth/v1/visits": { body: Schemas["VisitRequest"]; response: Schemas["LinkVisit"]; };
     "GET /hearth/v1/visits/{id}/archive": { path: { id: string; }; query?: { name?: string[]; path?: string; }; };
     "GET /hearth/v1/visits/{id}/content": { path: { id: string; }; query?: { download?: boolean; path?: string; version?: string; }; };
@@ -188,7 +192,7 @@ export interface Schemas {
         people?: string[];
         /** Paths that don't require sign-in, including their subpaths, such as `/api`. */
         publicPaths?: string[];
-        /** For apps whose first visitor becomes the admin. Until setup is done, the other fields grant no access. */
+        /** Keeps other visitors from becoming the app's admin. Until setup is done, the other fields grant no access. */
         setup?: Schemas["Setup"] | null;
         /** Whether sign-in is required, and which users are allowed. */
         who?: Schemas["Audience"];
@@ -358,6 +362,16 @@ export interface Schemas {
     };
     /** A class of requests that an issue blocks. */
     Blocked: "Writes" | "Apps" | "Users";
+    /** An item of `GET /hearth/v1/smb-blocks`: an IP address that was blocked in the last day after repeated wrong SMB passwords. */
+    BlockedAddress: {
+        address: string;
+        /** Zero if the block has ended. */
+        remainingSeconds: number;
+        /** How often the address was blocked. */
+        times: number;
+        /** Up to five usernames whose passwords were wrong. */
+        users: string[];
+    };
     /** A Linux capability of a service. */
     CapabilityGrant: {
         /** `NET_ADMIN`, `NET_RAW`, `SYS_CHROOT` or `SYS_NICE`. */
@@ -545,7 +559,7 @@ export interface Schemas {
         /** Name of the service. Defaults to the services that list the device in the compose file, or else to the main service. */
         service?: string;
     };
-    Diagnosis: ("OutOfMemory" | "DockerUnavailable" | "ProxyDown" | "NamesUnavailable" | "SambaUnavailable" | "ServerPaused" | "NamespacePaused") | "ImageUnknown" | "SambaNotAnswering" | "ReachUndecided" | "PortsUnguarded" | "UpgradeFailed" | "UpdateRolledBack" | "UpdateBlocked" | "FilesLeftBehind" | "NewerDataFound" | "ReplacedDataKept" | "FilesUnlisted" | "CheckFailed" | "MachineUnreachable" | "ApprovalOnMachine" | "WrongPort" | "LoopbackOnly" | Schemas["Reason"];
+    Diagnosis: ("OutOfMemory" | "DockerUnavailable" | "ProxyDown" | "NamesUnavailable" | "SambaUnavailable" | "ServerPaused" | "NamespacePaused") | "ImageUnknown" | "SambaNotAnswering" | "ReachUndecided" | "LanUndecided" | "PortsUndecided" | "PortsUnguarded" | "UpgradeFailed" | "UpdateRolledBack" | "UpdateBlocked" | "FilesLeftBehind" | "NewerDataFound" | "ReplacedDataKept" | "ReplacedFilesKept" | "FilesUnlisted" | "CheckFailed" | "MachineUnreachable" | "ApprovalOnMachine" | "WrongPort" | "LoopbackOnly" | Schemas["Reason"];
     /** What happens to a difference. */
     DiffState: "Pending" | "Applying" | "Drifted" | "Blocked";
     /** `POST /hearth/v1/devices/NAMESPACE/NAME/enable` re-enables it. */
@@ -1202,11 +1216,18 @@ export interface Schemas {
     /** `POST /hearth/v1/users/NAME/invite`. It holds the only copy of the link, so it is never logged. */
     InviteLink: {
         expiresAt: string;
+        /** Whether the user keeps their 2FA, and needs a code to use the link. */
+        keepsSecondFactor?: boolean;
         /** The user's credentials that will keep working after the new password is set. */
         lasting?: Schemas["WayIn"][];
         url: string;
         /** The same link with the machine's IP address, if `url` uses a hostname. Some devices cannot resolve the hostname. */
         urlByAddress?: string;
+    };
+    /** The options of an invitation. */
+    InviteQuery: {
+        /** Also turn off the user's 2FA when the link is used. By default, the user keeps 2FA and needs a code to use the link. */
+        resetSecondFactor?: boolean;
     };
     InviteRequest: {
         /** The code from the invitation link. */
@@ -1214,6 +1235,8 @@ export interface Schemas {
         /** The new password. It is only needed to accept the invitation. */
         password?: string;
         secondFactor?: Schemas["FirstSecondFactor"] | null;
+        /** The current 2FA code, if the user keeps their 2FA. */
+        secondFactorCode?: string | null;
     };
     /** A root cause that requires user action. */
     Issue: {
@@ -1366,6 +1389,13 @@ export interface Schemas {
     };
     /** What the visitors of a link may do. */
     LinkAccess: "Download" | "Upload";
+    /** The file or folder that a share link serves from now on. A link to a file needs a file, and a link to a folder needs a folder. */
+    LinkAttachRequest: {
+        /** Relative to the root of the Share. Defaults to the link's path. */
+        path?: string | null;
+        /** Defaults to the link's Share. */
+        share?: string | null;
+    };
     LinkExpiry: {
         /** Null if the link works until it is revoked. */
         expiresAt: string | null;
@@ -1452,6 +1482,8 @@ export interface Schemas {
     /** An item of `GET /hearth/v1/people`, and the response of `POST /hearth/v1/invite`. Only admins get the two timestamps. */
     ListedPerson: {
         displayName: string;
+        /** Whether the user has 2FA, which only admins see. For an invitation, whether accepting it requires a 2FA code. */
+        hasSecondFactor?: boolean;
         inviteExpiresAt?: string;
         lastSignIn?: string;
         name: string;
@@ -1590,6 +1622,8 @@ export interface Schemas {
         isChecking: boolean;
         /** Whether the update may still be rolled back to the previous version. */
         isOnTrial: boolean;
+        /** Whether automatic security updates are off until an admin sets `spec.updates.security` of the Machine `main`. */
+        isSecurityUndecided: boolean;
         /** Whether the publisher has withdrawn the running version. */
         isWithdrawn: boolean;
         /** Whether installed updates require a reboot. */
@@ -1962,6 +1996,8 @@ export interface Schemas {
         device?: string | null;
         /** The new password. */
         password: string;
+        /** Also turn off 2FA, for example after losing the authenticator app. */
+        resetSecondFactor?: boolean;
         secondFactor?: Schemas["FirstSecondFactor"] | null;
         user: string;
     };
@@ -1995,10 +2031,14 @@ export interface Schemas {
         devices?: Schemas["DeviceGrant"][];
         /** Shared folders that the app may use. */
         folders?: Schemas["FolderGrant"][];
-        /** Whether the main service uses host networking. It can then reach every container of every app. */
+        /** Whether the main service uses host networking. It can then reach every container of every app. Its ports are LAN-only, except those in `ports` with `reach: Everybody`. */
         hostNetwork?: boolean;
         /** Whether the app may access the internet. */
         internet: boolean;
+        /** Whether the app may connect to devices on the local network or the VPN, and to the server's own services. Requires `internet`. `hostNetwork` includes it. */
+        lan?: boolean;
+        /** Set by Hearth on an app that was installed before `lan` existed. The app keeps its local network access until `lan` is set to true or false. It cannot be added to an existing app. */
+        lanUndecided?: boolean;
         /** Whether the app gets the MailServer's settings and password in the environment variables `HEARTH_MAIL_HOST`, `_PORT`, `_SECURITY`, `_USER`, `_PASSWORD` and `_FROM`. They are empty if there is no MailServer or the app has no internet access. */
         mail?: boolean;
         /** Host ports that are forwarded to the app. Its web UI does not need one. */
@@ -2127,7 +2167,7 @@ export interface Schemas {
         name: string;
         /** Transport protocol. */
         protocol: Schemas["Protocol"];
-        /** Who may use the port. If omitted, anyone who can reach one of its addresses may use it. */
+        /** Who may use the port. Defaults to `Home`. */
         reach?: Schemas["PortReach"];
         /** Name of the service. Defaults to the main service. */
         service?: string;
@@ -2286,6 +2326,8 @@ export interface Schemas {
         /** The orphans that are waiting for a decision, by kind. */
         questions: unknown[];
         resourceVersion: string;
+        /** The access that accepting the configuration database revokes, one line each. The response to accepting lists what was revoked. */
+        revocations?: string[];
         secrets: Schemas["MissingSecret"][];
         /** The number of Hearth's own resources, such as the proxy, that were created under another configuration database. */
         systemResources?: number;
@@ -2423,7 +2465,7 @@ export interface Schemas {
         lostDisks?: Schemas["LostDisk"][];
         /** The Machine to restore the app or folder to, instead of its original machine. If the item still exists and this is neither a copy nor a test, the original machine must be disconnected. */
         node?: string | null;
-        /** Restores only these files and directories, relative to the folder or to the app's data. The app keeps running. */
+        /** Restores only these files and directories, relative to the folder or to the app's data. */
         paths?: string[];
         /** The exact snapshots to restore, one per item, so that a later backup does not affect the restore. */
         snapshots?: string[];
@@ -2545,7 +2587,7 @@ export interface Schemas {
         isDefault: boolean;
         /** Whether the backup is dated in the future, which means that the clock is behind now or was ahead at the time. */
         isFutureDated: boolean;
-        /** Whether this is the last backup before most files changed or disappeared, and no admin has accepted the change yet. */
+        /** Whether this is the last backup before many files changed or disappeared, and no admin has accepted the change yet. */
         isHeld: boolean;
         /** Whether files are missing from the backup. */
         isIncomplete: boolean;

@@ -10,7 +10,7 @@ export interface Kinds {
                 people?: string[];
                 /** Paths that don't require sign-in, including their subpaths, such as `/api`. */
                 publicPaths?: string[];
-                /** For apps whose first visitor becomes the admin. Until setup is done, the other fields grant no access. */
+                /** Keeps other visitors from becoming the app's admin. Until setup is done, the other fields grant no access. */
                 setup?: {
                     /** Name of the only User who can access the app during setup. Defaults to the app's owner and admins. */
                     by?: string | null;
@@ -155,10 +155,14 @@ export interface Kinds {
                     /** Name of the service. Defaults to the main service. */
                     service?: string | null;
                 }[];
-                /** Whether the main service uses host networking. It can then reach every container of every app. */
+                /** Whether the main service uses host networking. It can then reach every container of every app. Its ports are LAN-only, except those in `ports` with `reach: Everybody`. */
                 hostNetwork?: boolean;
                 /** Whether the app may access the internet. */
                 internet?: boolean;
+                /** Whether the app may connect to devices on the local network or the VPN, and to the server's own services. Requires `internet`. `hostNetwork` includes it. */
+                lan?: boolean;
+                /** Set by Hearth on an app that was installed before `lan` existed. The app keeps its local network access until `lan` is set to true or false. It cannot be added to an existing app. */
+                lanUndecided?: boolean;
                 /** Whether the app gets the MailServer's settings and password in the environment variables `HEARTH_MAIL_HOST`, `_PORT`, `_SECURITY`, `_USER`, `_PASSWORD` and `_FROM`. They are empty if there is no MailServer or the app has no internet access. */
                 mail?: boolean;
                 /** Host ports that are forwarded to the app. Its web UI does not need one. */
@@ -273,6 +277,15 @@ export interface Kinds {
                 /** Namespace of the object; absent for cluster-scoped kinds. */
                 namespace?: string | null;
             }[];
+            /** Destinations that the app could not connect to, because it lacks `permissions.lan`. */
+            blockedDestinations?: {
+                /** IPv4 address. */
+                address: string;
+                /** Port number. */
+                port: number;
+                /** Transport protocol. */
+                protocol: "TCP" | "UDP";
+            }[];
             /** Conditions of the object, by type. */
             conditions?: {
                 /** Time of the last change of `status`. */
@@ -360,6 +373,8 @@ export interface Kinds {
                 /** False while that machine is unreachable, or if `spec.node` specifies a different machine. */
                 usable: boolean;
             }[];
+            /** Whether the firewall keeps a Network's containers from the LAN. */
+            lanEnforcement?: "Enforced" | "AgentOutdated" | "Replicas" | "Failed" | null;
             /** The most recently run hook. */
             lastHook?: {
                 /** Why the hook failed. */
@@ -697,6 +712,19 @@ export interface Kinds {
                 /** `warnings` as codes with parameters, for translation. */
                 warningsCoded?: Record<string, unknown>[];
             }[];
+            /** For a Restore: the changed files that it kept next to the restored ones. To delete them, set the annotation `hearth.dev/discard-kept-files` to `true`. */
+            keptFiles?: {
+                /** Their size, in bytes. */
+                bytes: number;
+                /** For an App: the data directories that contain them. */
+                directories?: string[];
+                /** Number of files. */
+                files: number;
+                /** UID of the App or Folder that contains them. */
+                owner: string;
+                /** Whether they have been kept for 7 days, so that Hearth reminds you of them. */
+                reminderDue?: boolean;
+            } | null;
             /** What was skipped, and why. */
             leftOut?: string[];
             /** `leftOut` as codes with parameters, for translation. */
@@ -885,7 +913,7 @@ export interface Kinds {
             exclude?: string[];
             /** Whether the location must already contain backups. Otherwise, a repository is created if there is none, and the first backup does not wait for the schedule. */
             existing?: boolean;
-            /** Items in which most files are expected to change. Hearth does not warn about mass changes in these items. */
+            /** Items in which many files are expected to change. Hearth does not warn about mass changes in these items. */
             expectChanges?: string[];
             /** Absolute path of a directory on this machine, such as `/mnt/nas/hearth`. The parent directory must exist. */
             folder?: string | null;
@@ -1112,7 +1140,7 @@ export interface Kinds {
                 /** UID of the App or Folder. The backup does not count for a different one with the same name. */
                 uid?: string | null;
             }[];
-            /** Items in which most files have changed or disappeared, oldest first. */
+            /** Items in which many files have changed or disappeared, oldest first. */
             massChanges?: {
                 /** The app data directory in which the change happened. */
                 directory?: string | null;
@@ -1688,6 +1716,20 @@ export interface Kinds {
             health?: string | null;
             /** Docker's ID of the image. */
             imageId?: string | null;
+            /** The values in Secrets that the database server reads only on its first start. Kept after a Secret is deleted. */
+            initialSecrets?: {
+                /** The Secret's annotation `hearth.dev/accept-data-change`. */
+                confirmation?: string | null;
+                /** Keyed hash of the value. */
+                hash: string;
+                /** The Secret and its key. */
+                secretKeyRef: {
+                    /** Key in the Secret. */
+                    key: string;
+                    /** Name of the Secret. */
+                    name: string;
+                };
+            }[];
             /** Time at which the container was last killed because it did not stop within its grace period. Kept after the container is replaced. */
             killedAt?: string | null;
             /** How the container last exited. Kept after the container starts again. */
@@ -1772,6 +1814,8 @@ export interface Kinds {
                 /** Unit of `done` and `of`. */
                 unit?: "Bytes" | "Items" | null;
             } | null;
+            /** Times at which its health check or port first responded: after its first start, and after its latest start. */
+            readyAt?: string[];
             /** A stable code for the state of an object. */
             reason?: Schemas["Reason"] | null;
             /** Times at which the container exited within the last minute, oldest first; at most six. */
@@ -3131,6 +3175,15 @@ export interface Kinds {
                 /** Time at which this specific change was detected, with microsecond precision. */
                 since: string;
             } | null;
+            /** The ports that apps on the host network were found to listen on, by the Container's `NAMESPACE/NAME`. The firewall keeps guarding these ports while an app restarts. */
+            hostNetworkPorts?: {
+                [key: string]: {
+                    /** Port number. */
+                    port: number;
+                    /** Transport protocol. */
+                    protocol?: "TCP" | "UDP";
+                }[];
+            };
             /** All of the machine's IPv4 addresses, plus the networks of its VPNs and non-app containers. Shortcuts cannot point to them. */
             machineAddresses?: string[];
             /** Hostnames that routers and VPNs may assign to the machine. The dashboard is served at these hostnames. */
@@ -3603,6 +3656,13 @@ export interface Kinds {
             plan?: {
                 /** Name of the App, which was created stopped and with the annotation `hearth.dev/imported-by`. */
                 app: string;
+                /** The containers whose data outside their volumes is copied. */
+                containers?: {
+                    /** Docker container name. */
+                    name: string;
+                    /** Name of the App's service. */
+                    service: string;
+                }[];
                 /** The directories to copy. */
                 copies?: {
                     /** Path on the machine. */
@@ -3742,14 +3802,14 @@ export interface Kinds {
             hostName?: string | null;
             /** The time zone for schedules and apps, such as `Europe/Berlin`. */
             timeZone?: string | null;
-            /** Automatic nightly updates. If omitted, Hearth only reports available updates. */
+            /** Automatic nightly updates. If omitted, Hearth installs security updates and only reports the others. */
             updates?: {
                 /** Whether new Hearth versions are installed. On the appliance, this includes the operating system and a reboot. */
                 hearth?: boolean;
                 /** Whether the machine reboots when an update requires it. */
                 restart?: boolean;
-                /** Whether Debian's security updates are installed. */
-                security?: boolean;
+                /** Whether Debian's security updates are installed. They are by default, except on a server that was upgraded from a release without that default, where a health issue asks for this setting. */
+                security?: boolean | null;
                 /** Time window in which updates may start. Defaults to 03:00 to 05:00. */
                 window?: {
                     /** End of the period, such as `05:00`. */
@@ -4273,10 +4333,19 @@ export interface Kinds {
     Network: {
         /** Desired state of a Network. */
         spec: {
+            /** Whether containers on this network are kept from opening connections to the LAN, to VPNs and to the machine itself. DNS and the reverse proxy stay reachable. */
+            blockLan?: boolean;
             /** What happens when the network is changed outside Hearth. */
             driftPolicy?: "Enforce" | "Report";
             /** Whether containers on this network are cut off from the internet. */
             internal?: boolean;
+            /** Services that stay reachable with `blockLan`. */
+            lanExceptions?: {
+                /** Hostname or IPv4 address. The machine resolves a hostname, and follows changes of its address. */
+                host: string;
+                /** TCP port. */
+                port: number;
+            }[];
             /** Whether the network spans the machines in the Docker swarm. */
             overlay?: boolean;
             /** Subnet, as a /24. Defaults to a free one from Hearth's pool. */
@@ -4326,6 +4395,15 @@ export interface Kinds {
                 /** Namespace of the object; absent for cluster-scoped kinds. */
                 namespace?: string | null;
             }[];
+            /** The first 16 destinations that were blocked since `blockLan` was set. */
+            blockedDestinations?: {
+                /** IPv4 address. */
+                address: string;
+                /** Port number. */
+                port: number;
+                /** Transport protocol. */
+                protocol: "TCP" | "UDP";
+            }[];
             /** Conditions of the object, by type. */
             conditions?: {
                 /** Time of the last change of `status`. */
@@ -4367,6 +4445,8 @@ export interface Kinds {
                 /** Time at which this specific change was detected, with microsecond precision. */
                 since: string;
             } | null;
+            /** Whether the firewall keeps a Network's containers from the LAN. */
+            lanEnforcement?: "Enforced" | "AgentOutdated" | "Replicas" | "Failed" | null;
             /** Human-readable explanation of the summary. */
             message?: string | null;
             /** `message` as codes with parameters, for translation. */
@@ -4986,7 +5066,7 @@ export interface Kinds {
             }[];
             /** The Machine to restore the app or folder to, instead of its original machine. If the item still exists and this is neither a copy nor a test, the original machine must be disconnected. */
             node?: string | null;
-            /** Restores only these files and directories, relative to the folder or to the app's data. The app keeps running. */
+            /** Restores only these files and directories, relative to the folder or to the app's data. */
             paths?: string[];
             /** The exact snapshots to restore, one per item, so that a later backup does not affect the restore. */
             snapshots?: string[];
@@ -5138,6 +5218,19 @@ export interface Kinds {
                 /** `warnings` as codes with parameters, for translation. */
                 warningsCoded?: Record<string, unknown>[];
             }[];
+            /** For a Restore: the changed files that it kept next to the restored ones. To delete them, set the annotation `hearth.dev/discard-kept-files` to `true`. */
+            keptFiles?: {
+                /** Their size, in bytes. */
+                bytes: number;
+                /** For an App: the data directories that contain them. */
+                directories?: string[];
+                /** Number of files. */
+                files: number;
+                /** UID of the App or Folder that contains them. */
+                owner: string;
+                /** Whether they have been kept for 7 days, so that Hearth reminds you of them. */
+                reminderDue?: boolean;
+            } | null;
             /** What was skipped, and why. */
             leftOut?: string[];
             /** `leftOut` as codes with parameters, for translation. */
@@ -5313,7 +5406,7 @@ export interface Kinds {
                 people?: string[];
                 /** Paths that don't require sign-in, including their subpaths, such as `/api`. */
                 publicPaths?: string[];
-                /** For apps whose first visitor becomes the admin. Until setup is done, the other fields grant no access. */
+                /** Keeps other visitors from becoming the app's admin. Until setup is done, the other fields grant no access. */
                 setup?: {
                     /** Name of the only User who can access the app during setup. Defaults to the app's owner and admins. */
                     by?: string | null;
@@ -5579,13 +5672,15 @@ export interface Kinds {
             expiresAt?: string | null;
             /** Whether visitors need a password. */
             hasPassword?: boolean;
-            /** Whether the path is a folder. A link to a file never shows a folder that later replaces the file. */
+            /** Identity of the file or folder. The link serves nothing else, even at the same path. A link from an earlier release gets it as soon as its disk is available, and doesn't work before that. */
+            identity?: string | null;
+            /** Whether the path is a folder. */
             isFolder?: boolean;
             /** Total upload limit for all visitors, in bytes. Required for `Upload`. */
             maxBytes?: number | null;
             /** The salt and the Argon2id hash of the password. The API never returns it. */
             passwordHash?: string | null;
-            /** Path of the file or folder, relative to the Share's root. Empty for the whole Share. */
+            /** Path of the file or folder, relative to the Share's root. Empty for the whole Share. It changes when the item moves. */
             path?: string;
             /** SHA-256 of the link's secret, in hex. The API never returns it. */
             sha256: string;
@@ -5644,6 +5739,8 @@ export interface Kinds {
                 /** Time at which this specific change was detected, with microsecond precision. */
                 since: string;
             } | null;
+            /** Why a link cannot serve its file or folder. */
+            itemProblem?: "Missing" | "Replaced" | null;
             /** Time of the last visit, accurate to ten minutes. */
             lastVisitAt?: string | null;
             /** Human-readable explanation of the summary. */
@@ -5696,7 +5793,7 @@ export interface Kinds {
                 people?: string[];
                 /** Paths that don't require sign-in, including their subpaths, such as `/api`. */
                 publicPaths?: string[];
-                /** For apps whose first visitor becomes the admin. Until setup is done, the other fields grant no access. */
+                /** Keeps other visitors from becoming the app's admin. Until setup is done, the other fields grant no access. */
                 setup?: {
                     /** Name of the only User who can access the app during setup. Defaults to the app's owner and admins. */
                     by?: string | null;
@@ -5823,7 +5920,7 @@ export interface Kinds {
             restoreFrom?: string | null;
             /** Name of the Revision that the data belongs to. It is empty if that is unknown, as for `FoundOnDisk`. */
             revision: string;
-            /** For the data of a failed version: whether clients could connect to that version through a published port or the host network. The Snapshot is then kept until you delete it. */
+            /** For the data of a failed version: whether clients could connect to that version through a published port or the host network, or whether that is unknown. The Snapshot is then kept until you delete it. */
             wasReachable?: boolean;
         };
         /** Observed state of a Snapshot. */
