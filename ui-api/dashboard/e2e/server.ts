@@ -1,5 +1,7 @@
 /** A `hearth serve` process with a data directory and ports of its own. */
+
 import { type ChildProcess, execFile, spawn } from 'node:child_process';
+import { createHash } from 'node:crypto';
 import { once } from 'node:events';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
@@ -99,7 +101,8 @@ export class Server {
     const app = parse(await this.cli('install', name, '--yes', '--dry-run', '--show', ...flags));
     const compose = `services: { ${name}: { image: "example/older:1", expose: ["${app.spec.mainPort}"] } }`;
     const { annotations } = app.metadata;
-    const origin = { ...JSON.parse(annotations['hearth.dev/package-origin']), packageVersion: '0.1' };
+    const composeHash = createHash('sha256').update(JSON.stringify(compose)).digest('hex').slice(0, 32);
+    const origin = { ...JSON.parse(annotations['hearth.dev/package-origin']), packageVersion: '0.1', composeHash };
     annotations['hearth.dev/package-origin'] = JSON.stringify(origin);
     annotations['hearth.dev/package-version'] = '0.1';
     await this.apply(JSON.stringify({ ...app, spec: { ...app.spec, compose, values: undefined } }));

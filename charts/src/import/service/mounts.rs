@@ -251,7 +251,9 @@ impl ServiceConverter<'_, '_> {
             }
             if read_only {
                 // As in Compose, the service sees only these files there, and cannot add any.
-                self.push("tmpfs", render::text(format!("{target}:mode=555")));
+                let mut mounts = self.out.get("tmpfs").map(render::texts_of).unwrap_or_default();
+                mounts.push(format!("{target}:mode=555"));
+                self.out.insert("tmpfs".to_owned(), render::list(mounts));
             } else {
                 self.mount_data(mount);
             }

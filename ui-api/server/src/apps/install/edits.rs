@@ -6,7 +6,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 use std::ops::Range;
 
-use hearth_charts::package::{COMPOSE_FILE, images};
+use hearth_charts::package::{COMPOSE_FILE, images, version_order};
 use hearth_charts::yaml;
 use hearth_engine::controller::content_hash;
 use hearth_meta::{Text, text};
@@ -65,7 +65,7 @@ fn merge_lines(original: &str, edited: &str, new: &str) -> Option<Merged> {
     let hashes = original.as_bytes().chunks(DIGITS).map(|hash| String::from_utf8_lossy(hash).into_owned());
     let original = Vec::from_iter(hashes);
     let (mut changes, mut edits) = (find_changes(&original, new), find_changes(&original, edited));
-    edits.retain(|edit| !changes.contains(edit));
+    edits.retain(|edit| !changes.contains(edit) && !is_outdated_image(edit, new));
     let (replaced, kept): (Vec<_>, Vec<_>) =
         edits.into_iter().partition(|edit| changes.iter().any(|change| change.overlaps(edit)));
     let undoes_removal = replaced.iter().any(|edit| {
@@ -116,12 +116,26 @@ fn find_changes<'a>(original: &[String], file: &'a str) -> Vec<Change<'a>> {
     changes
 }
 
+/// The repository and the tag, if the line sets an image.
+fn parse_image(line: &str) -> Option<(&str, &str)> {
+    let (repository, tag, _) =
+        images::split(line.trim().strip_prefix("image:")?.trim().trim_matches(['"', '\'']));
+    Some((repository, tag.unwrap_or_default()))
+}
+
+/// Whether an edit only holds an image at a version that is older than the package's.
+fn is_outdated_image(edit: &Change<'_>, new: &str) -> bool {
+    let image = edit.lines.first().filter(|_| edit.lines.len() == 1 && edit.range.len() == 1);
+    let Some((repository, tag)) = image.and_then(|line| parse_image(line)) else { return false };
+    let own = version_order(tag);
+    // A tag such as `latest` has no number.
+    !own.0.is_empty()
+        && new.lines().filter_map(parse_image).any(|it| it.0 == repository && own < version_order(it.1))
+}
+
 /// Another tag of an image is no loss, because the update exists to replace it.
 fn describe_loss<'a>(replaced: impl Iterator<Item = &'a str>, new: &str) -> Option<Text> {
-    let identity = |line: &str| match line.trim().strip_prefix("image:") {
-        Some(image) => images::split(image.trim().trim_matches(['"', '\''])).0.to_owned(),
-        None => line.trim().to_owned(),
-    };
+    let identity = |line: &str| parse_image(line).map_or(line.trim(), |image| image.0).to_owned();
     let kept = BTreeSet::from_iter(new.lines().map(identity).chain([String::new()]));
     let lost = replaced.filter(|line| !kept.contains(&identity(line)));
     let lost = Vec::from_iter(lost.map(|line| format!("`{}`", line.trim())));

@@ -18,7 +18,9 @@ fn edited(edit: Edit<'_>) -> String {
 #[test]
 fn keeps_edits_next_to_the_changes_of_the_package() {
     let tag = ("notes:1", "notes:2");
-    let cases: [(Edit<'_>, Edit<'_>, Edit<'_>); 5] = [
+    let cases: [(Edit<'_>, Edit<'_>, Edit<'_>); 7] = [
+        (&[("notes:1", "notes:0.9")], &[], &[]),
+        (&[tag], &[("ana", "ben")], &[tag, ("ana", "ben")]),
         (&[("ana", "ben")], &[tag], &[tag, ("ana", "ben")]),
         (&[("    user: ana\n", "")], &[tag], &[tag, ("    user: ana\n", "")]),
         (&[("notes:1", "notes:1.5"), ("ana", "ben")], &[tag], &[tag, ("ana", "ben")]),
