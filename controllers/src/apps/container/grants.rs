@@ -130,6 +130,8 @@ impl ContainerController {
         container: Option<&ObservedContainer>,
     ) -> Option<Wait> {
         desired.object.firewall().setup_sources.filter(|_| container.is_none_or(|it| !it.state.running))?;
+        // Without a HomeNetwork, as in a simulation, no controller writes firewall rules.
+        self.store.get(&crate::network::home::key())?;
         let mut ports = desired.object.spec.host_ports().into_iter().filter(|port| port.protocol.is_tcp());
         match self.backends.perimeter.held_ports().await {
             Ok(held) => {

@@ -262,6 +262,7 @@ async fn hub(server: &TestServer) -> Value {
 #[test]
 fn fake_ports_from_before_stay_open_until_restricted() {
     on_fake(async |server| {
+        server.apply(&home_network()).await;
         let file = hub(server).await;
         let mut upgraded = file.clone();
         upgraded["metadata"]["annotations"] = json!({ OPEN_PORTS: "7000/tcp,hostNetwork" });
@@ -269,7 +270,7 @@ fn fake_ports_from_before_stay_open_until_restricted() {
         server.install(&file).await;
         server.wait_until_idle().await;
         assert_eq!(server.machine.fake().unwrap().filter_rules(), [""; 0]);
-        assert!(server.try_cli(&["status"]).await.stdout.contains("keep-ports-open"));
+        assert!(server.try_cli(&["health"]).await.stdout.contains("keep-ports-open"));
         let before = server.container("hub-web").await.unwrap();
 
         // Taking access away is never paused.
@@ -299,13 +300,14 @@ fn fake_new_app_starts_only_behind_its_setup_hold() {
         let mut app = hub(server).await;
         app["metadata"]["annotations"] = json!({ SETUP_DEVICES: "192.168.1.7" });
         app["spec"]["access"] = json!({ "setup": {} });
+        server.apply(&home_network()).await;
+        server.wait_until_idle().await;
         machine.hang(Op::WriteFilter);
         server.apply(&app).await;
         server.wait_for_why("app/hub", "Waiting for the firewall").await;
         assert!(server.container("hub-web").await.is_none());
 
         machine.release(Op::WriteFilter);
-        server.advance_minutes(1).await;
         server.wait_until_ready("hub").await;
         server.wait_for("three held ports", async || (held().len() == 3).then_some(())).await;
         assert!(held().iter().all(|rule| rule.contains("192.168.1.7/32")), "{:?}", held());
