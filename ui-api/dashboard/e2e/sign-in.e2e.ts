@@ -102,6 +102,41 @@ test('a password asks for a code, until the second factor is removed', async ({ 
   await expectAccessible(page);
 });
 
+test('a password link keeps 2FA, unless the admin resets it too', LONG, async ({ ownHome, newPerson }) => {
+  const { server, page: admin } = await ownHome();
+  const ben = await newPerson(server, 'ben');
+  await ben.goto('/account');
+  const key = await addSecondFactor(ben, PASSWORD);
+  const openLink = async (effect: string) => {
+    await press(admin, t.people.newLink);
+    const sheet = admin.getByRole('dialog');
+    await expect(sheet).toContainText(effect);
+    await ben.goto(`/${new URL((await sheet.locator('code').first().textContent()) ?? '').hash}`);
+    await press(admin, t.people.invite.done);
+    await ben.getByLabel(t.signIn.password).fill(PASSWORD);
+  };
+  const expectAccount = async (button: string) => {
+    await expect(ben.getByRole('navigation', { name: t.shell.navigation })).toBeVisible();
+    await ben.goto('/account');
+    await expect(ben.getByRole('button', { name: button })).toBeVisible();
+  };
+
+  await admin.goto('/people/ben');
+  await openLink(t.people.keepsSecondFactor);
+  await codeField(ben).fill(codeOf(key, -5));
+  await press(ben, t.signIn.invite.submit);
+  await expect(codeField(ben)).toHaveAttribute('aria-invalid', 'true');
+  await codeField(ben).fill(codeOf(key, 1));
+  await press(ben, t.signIn.invite.submit);
+  await expectAccount(t.account.secondFactor.remove);
+
+  await admin.getByLabel(t.people.resetSecondFactor).check();
+  await expectAccessible(admin);
+  await openLink(t.people.losesSecondFactor);
+  await press(ben, t.signIn.invite.submit);
+  await expectAccount(t.account.secondFactor.add);
+});
+
 test(
   "root's link leads to an account, whose recovery code replaces a forgotten password",
   LONG,
