@@ -52,21 +52,24 @@ impl Store {
         }
         let (data_dir, copy_version) = (self.inner.data_dir(), own.number(meta::COPY_VERSION));
         let copies = copies::list(data_dir)?.into_iter().map(|copy| (copy.path, false));
+        let last_version = own.get(meta::REPLACED_VERSION).map(|_| own.number(meta::REPLACED_VERSION));
         let mut candidates = Vec::new();
         for (file, is_replaced) in copies.chain(list_replaced(data_dir)?.into_iter().map(|file| (file, true)))
         {
             match self.read_version(&file).await {
-                Ok(Some(version)) if version >= copy_version => candidates.push((version, is_replaced, file)),
+                Ok(Some(version)) if version >= copy_version => {
+                    let is_complete = is_replaced && last_version.is_some_and(|last| version >= last);
+                    candidates.push((is_complete, version, file));
+                }
                 Ok(_) => {}
                 Err(error) => {
                     tracing::warn!(%error, file = %file.display(), "skipping an unreadable database")
                 }
             }
         }
+        // A copy from an upgrade that was rolled back can have a higher version than the replaced database.
         candidates.sort();
-        let last_version = own.get(meta::REPLACED_VERSION).map(|_| own.number(meta::REPLACED_VERSION));
-        for (version, is_replaced, file) in candidates.into_iter().rev() {
-            let is_complete = is_replaced && last_version.is_some_and(|last| version >= last);
+        for (is_complete, _, file) in candidates.into_iter().rev() {
             match self.read_state(&file, copy_version).await {
                 Ok(state) => return Ok(Some(LaterState { is_complete, ..state })),
                 Err(error) => {

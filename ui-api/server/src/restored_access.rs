@@ -12,8 +12,8 @@ use std::path::Path;
 use anyhow::Context;
 use hearth_controllers::support::revocations::{keep_deleted, stop_instead};
 use hearth_engine::store::{Deletion, LaterState, Preconditions};
-use hearth_engine::{Object, Store, WriteError, WriteOptions};
-use hearth_kinds::App;
+use hearth_engine::{Object, Query, Store, WriteError, WriteOptions};
+use hearth_kinds::{App, User};
 use hearth_meta::labels::{DELETED_OBJECTS, OVERRIDES};
 use hearth_meta::overrides::{CLEARING_SOURCE, DeletedObject, Origin, Override, read_list, set_annotation};
 
@@ -80,7 +80,7 @@ pub async fn accept(store: &Store, actor: &str) -> anyhow::Result<Vec<String>> {
             lines.extend(applied.with_context(|| format!("restricting {}", revocation.object.key()))?);
         }
         keep_deleted(store, list_held_back(&revocations.later)).await?;
-        if !revocations.codes.is_empty() {
+        if !revocations.later.is_complete {
             RecordFile::new(store.data_dir()).revoke_codes()?;
         }
     }
@@ -167,14 +167,22 @@ fn list_held_back(later: &LaterState) -> Vec<DeletedObject> {
 
 fn describe_codes(store: &Store) -> anyhow::Result<Vec<String>> {
     let mut lines = Vec::new();
+    // An archive has already lost its codes, so the lines below may name none.
+    if !store.list(&Query::of::<User>()).items.is_empty() {
+        let line = "all invitations and recovery codes: revoked, because the latest changes are unknown; invite those \
+                    users again, create a new recovery code on the account page, and check `hearth get users`";
+        lines.push(line.to_owned());
+    }
     for (uid, has_invitation, has_recovery_code) in RecordFile::new(store.data_dir()).list_codes()? {
-        let user = store.by_uid(&uid);
-        let name = user.as_ref().map_or("a deleted user", |user| user.name());
+        let Some(user) = store.by_uid(&uid) else { continue };
+        let name = user.name();
         if has_invitation {
-            lines.push(format!("invitation of {name}: revoked; create a new one with `hearth user invite`"));
+            lines.push(format!(
+                "invitation of {name}: revoked; create a new one with `hearth user invite {name}`"
+            ));
         }
         if has_recovery_code {
-            lines.push(format!("recovery code of {name}: revoked; create a new one on the account page"));
+            lines.push(format!("recovery code of {name}: revoked"));
         }
     }
     Ok(lines)

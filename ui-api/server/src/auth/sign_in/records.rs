@@ -100,6 +100,9 @@ impl RecordFile {
     /// Revokes all invitations and recovery codes.
     pub(crate) fn revoke_codes(&self) -> anyhow::Result<()> {
         let mut records = self.read()?;
+        if records.people.is_empty() {
+            return Ok(());
+        }
         records.people.values_mut().for_each(Record::revoke_codes);
         private_file::write(&self.path, &serde_json::to_string(&records)?)
     }

@@ -15,6 +15,7 @@ use super::second_factor::{add_second_factor, code_of};
 use super::ways_in::{DEVICES, KEYS, device, home_of_ana};
 use super::{Household, NEW_PASSWORD, PASSWORD, WHO_AM_I, invite, ok};
 
+const SYSTEM_SECRETS: &str = "/api/v1/namespaces/system/secrets";
 const RECORDS: &str = "pki/sign-in.json";
 
 /// A server, and a copy from before its admin took access away.
@@ -43,6 +44,8 @@ async fn revoke_after_copy() -> Scene {
     for (name, key) in [("phone", KEYS[0]), ("stolen", KEYS[1])] {
         ok(home.root.post(DEVICES, &device(name, key)).await);
     }
+    let machine_key = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "link-attic" } });
+    ok(home.root.post(SYSTEM_SECRETS, &machine_key).await);
     let replaced_invitation = invite(&home.root, "ben").await;
     let copy = tempfile::tempdir().unwrap();
     home.running.store.copy_to(&copy.path().join("store.db")).await.unwrap();
@@ -55,6 +58,7 @@ async fn revoke_after_copy() -> Scene {
     {
         ok(home.root.send(Method::DELETE, path, &[], "").await);
     }
+    ok(home.root.send(Method::DELETE, &format!("{SYSTEM_SECRETS}/link-attic"), &[], "").await);
     Scene { home, copy, tokens, replaced_invitation, invitation, recovery_code }
 }
 
@@ -81,9 +85,10 @@ async fn status_of_tokens(home: &Household, tokens: &[String]) -> Vec<u16> {
     codes
 }
 
-fn assert_users_stay_restricted(home: &Household) {
+fn assert_users_and_machine_stay_out(home: &Household) {
     let spec = |name| home.running.store.get(&Key::new("User", "", name)).unwrap().spec().clone();
     assert_eq!((&spec("ben")["role"], &spec("cleo")["enabled"]), (&json!("Member"), &json!(false)));
+    assert!(home.running.store.get(&Key::new("Secret", "system", "link-attic")).is_none());
 }
 
 fn list_devices(home: &Household) -> Vec<(String, bool)> {
@@ -106,7 +111,7 @@ async fn restore_repeats_exactly_the_known_revocations() {
     let revoked = accept(&home).await;
     assert!(revoked.contains("token/leaked") && !revoked.contains("token/kept"), "{revoked}");
     assert_eq!(status_of_tokens(&home, &tokens).await, [200, 401]);
-    assert_users_stay_restricted(&home);
+    assert_users_and_machine_stay_out(&home);
     assert_eq!(list_devices(&home), [("phone".to_owned(), false)]);
     assert_eq!(home.accept(&replaced_invitation).await.code, 401);
     ok(home.submit("invite", json!({ "code": invitation })).await);
@@ -139,7 +144,7 @@ async fn database_copied_by_hand_revokes_all_tokens_and_codes() {
     }
     assert!(home.running.store.list(&Query::of::<Token>()).items.is_empty());
     assert_eq!(status_of_tokens(&home, &tokens).await, [401, 401]);
-    assert_users_stay_restricted(&home);
+    assert_users_and_machine_stay_out(&home);
     assert_eq!(list_devices(&home), [("phone".to_owned(), true)]);
     assert_eq!(home.accept(&invitation).await.code, 401);
     let recovery = json!({ "user": "ana", "code": recovery_code, "password": NEW_PASSWORD });
