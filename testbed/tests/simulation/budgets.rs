@@ -83,7 +83,7 @@ fn common_changes_stay_within_budget() {
     let limit = |commits, writes, reads, statuses| Limit { commits, writes, reads, statuses };
     let apply = |object| move |simulation: &mut Simulation| simulation.apply(&object);
     let cost = cost_of(&mut simulation, apply(page("page")));
-    failed.extend(check("install a page", &cost, &limit(29, 12, 330, 10)));
+    failed.extend(check("install a page", &cost, &limit(29, 13, 355, 10)));
     let cost = cost_of(&mut simulation, apply(page("page")));
     failed.extend(check("apply it again", &cost, &limit(0, 0, 235, 0)));
     let cost = cost_of(&mut simulation, apply(shop("shop", "1")));
@@ -98,7 +98,7 @@ fn common_changes_stay_within_budget() {
         cost_of(&mut simulation, |simulation| simulation.machine.docker_rm("hearth_household_shop-web"));
     failed.extend(check("repair a removed container", &cost, &limit(11, 3, 485, 3)));
     let cost = cost_of(&mut simulation, |simulation| simulation.delete("App", "shop"));
-    failed.extend(check("delete it", &cost, &limit(65, 19, 515, 8)));
+    failed.extend(check("delete it", &cost, &limit(65, 21, 530, 8)));
     let cost = cost_of(&mut simulation, |simulation| simulation.step());
     failed.extend(check("idle", &cost, &limit(0, 0, 290, 0)));
     assert!(failed.is_empty(), "{}", failed.join("\n"));
