@@ -92,7 +92,7 @@ const connect = (place: Place, target: string) =>
 
 async function expectLan({ server, laptopAddress }: Home, place: Place, result: string): Promise<void> {
   const inApp = (command: string) => place.box.run(`docker exec ${containerOf(place)} sh -ec '${command}'`);
-  await eventually(() => inApp('wget -T 5 -qO- http://friend.local | grep Hello'));
+  await eventually(() => inApp('timeout 10 wget -qO- http://friend.local | grep Hello'));
   await eventually(() => inApp('echo PING | timeout 5 nc -w 1 db 6379 | grep NOAUTH'));
   for (const target of ['site.test 80', 'mail.test 25']) expect(await inApp(`nc -w 3 ${target}`)).toBe('hello');
   const gateway = await inApp('grep friend.local /etc/hosts | cut -f1');
@@ -138,15 +138,17 @@ const probe = (address: string) => `perl -MIO::Socket::INET -e '$| = 1; $parent 
 /** The agent is held back, so only the saved rules protect the machine. */
 async function rebootWithoutAgents(home: Home): Promise<void> {
   const { server, laptop, places } = home;
-  const stranger = laptop.start(probe(await addressOf(server)));
+  const address = await addressOf(server);
+  const stranger = laptop.start(probe(address));
   await stranger.waitFor(new RegExp(`${PUBLIC_PORT}`));
   for (const place of places) {
     await place.box.run(`mkdir -p /etc/systemd/system/hearth-agent.service.d
       printf '[Service]\\nExecCondition=test -e /run/agent-may-start\\nRestart=no\\n' >/etc/systemd/system/hearth-agent.service.d/hold.conf`);
     await place.box.reboot();
     await place.box.run('! systemctl is-active hearth-agent && systemctl is-active docker');
-    expect(await place.box.run('iptables-save')).toContain('hearth-lan');
-    if (place.box === server) await eventually(() => laptop.run(`bash -c '</dev/tcp/'${server.name}.local/445`));
+    await eventually(async () => expect(await connect(place, `${SITE}:80`)).toBe('open'));
+    expect(await connect(place, `${ROUTER}:80`)).toBe('refused');
+    for (const port of [445, HOME_PORT]) await eventually(() => laptop.run(`bash -c '</dev/tcp/${address}/${port}'`));
     await place.box.run(`rm -r /etc/systemd/system/hearth-agent.service.d
       systemctl daemon-reload; systemctl start hearth-agent`);
   }
