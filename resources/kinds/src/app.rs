@@ -283,6 +283,7 @@ impl Kind for App {
         disk::gates::check_app(new, old, list)
             .or_else(|| crate::placement::check_app(new, old, list))
             .or_else(|| gates::check_app(new, old, list))
+            .or_else(|| reach::check_annotations(new))
     });
 
     fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {
@@ -358,7 +359,6 @@ pub fn validate(new: &App, old: Option<&App>) -> Vec<Problem> {
     problems.extend(files::validate(spec));
     problems.extend(address::validate(spec));
     problems.extend(pages::validate(spec));
-    problems.extend(reach::validate(new));
     problems.extend(spec.access.iter().flat_map(Access::check));
     if !spec.exposure.is_home() && spec.access.as_ref().is_some_and(|access| access.pending_setup().is_some())
     {

@@ -9,7 +9,7 @@
 use std::net::IpAddr;
 
 use hearth_meta::labels::{KEEP_PORTS_OPEN, OPEN_PORTS, SETUP_DEVICES};
-use hearth_meta::{Problem, Text, text};
+use hearth_meta::{Text, text};
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -124,15 +124,18 @@ pub(super) fn keep_states(new: &mut Value, old: Option<&Value>) {
     set_annotation(new, SETUP_DEVICES, devices.filter(|_| is_pending));
 }
 
-pub(super) fn validate(app: &App) -> Vec<Problem> {
-    let problem = |name, message: &str| Problem::new(format!("metadata.annotations[{name}]"), message);
-    let decision = app.metadata.annotations.as_ref().and_then(|all| all.get(KEEP_PORTS_OPEN));
-    let decision = decision.filter(|decision| *decision != "true");
-    let mut devices = app.annotated_list(SETUP_DEVICES).into_iter().flatten();
-    let device = devices.find(|address| address.parse::<IpAddr>().is_err());
-    let decision = decision.map(|_| problem(KEEP_PORTS_OPEN, "must be true or false"));
-    let device = device.map(|_| problem(SETUP_DEVICES, "must be IP addresses, separated by commas"));
-    decision.into_iter().chain(device).collect()
+/// A gate, because the store doesn't validate an App again if only its annotations change.
+pub(super) fn check_annotations(app: &Value) -> Option<Text> {
+    if annotation(app, KEEP_PORTS_OPEN).is_some_and(|decision| decision != "true") {
+        return Some(text!(AnnotationNotBoolean, "{name} must be true or false", name = KEEP_PORTS_OPEN));
+    }
+    entries(annotation(app, SETUP_DEVICES)?).any(|address| address.parse::<IpAddr>().is_err()).then(|| {
+        text!(
+            AnnotationNotAddresses,
+            "{name} must be IP addresses, separated by commas",
+            name = SETUP_DEVICES
+        )
+    })
 }
 
 #[cfg(test)]

@@ -1,7 +1,7 @@
 use hearth_meta::labels::{KEEP_PORTS_OPEN, OPEN_PORTS, SETUP_DEVICES};
 use serde_json::{Value, json};
 
-use super::{App, HostPort, Protocol, keep_states, validate};
+use super::{App, HostPort, Protocol, check_annotations, keep_states};
 use crate::migrations::ObjectFormat;
 
 /// Port 2 is LAN-only, port 3 is public, and port 1 doesn't say.
@@ -65,10 +65,10 @@ fn decision_outlasts_the_file() {
         let decided = written(annotated(upgraded(), KEEP_PORTS_OPEN, decision), &upgraded());
         let applied = written(manifest(), &decided);
         assert_eq!(open_ports(&applied), expected);
-        assert!(typed(&applied).undecided_ports().is_empty() && validate(&typed(&applied)).is_empty());
+        assert!(typed(&applied).undecided_ports().is_empty() && check_annotations(&applied).is_none());
     }
     let mistyped = written(annotated(upgraded(), KEEP_PORTS_OPEN, "no"), &upgraded());
-    assert_eq!(validate(&typed(&mistyped)).len(), 1);
+    assert!(check_annotations(&mistyped).is_some());
 }
 
 #[test]
@@ -95,5 +95,5 @@ fn setup_devices_last_until_setup_is_confirmed() {
     assert_eq!(devices(with_setup(false)), Some(vec![[192, 168, 1, 7].into()]));
     assert_eq!(devices(with_setup(true)), None);
     assert_eq!(typed(&with_setup(false)).setup_devices(), None);
-    assert_eq!(validate(&typed(&annotated(with_setup(false), SETUP_DEVICES, "laptop"))).len(), 1);
+    assert!(check_annotations(&annotated(with_setup(false), SETUP_DEVICES, "laptop")).is_some());
 }

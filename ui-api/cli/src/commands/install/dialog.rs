@@ -174,7 +174,9 @@ pub(super) fn print_first_steps(plan: &InstallPlan, status: &AppStatus, out: &Ou
         value.iter().for_each(|value| out.line(&format!("{label:<10}{value}")));
     }
     first.note.iter().for_each(|note| out.line(note));
-    setup_steps(plan, status.url.is_some()).iter().for_each(|step| out.line(step));
+    setup_steps(plan, url.is_some() || plan.app.spec.main_port.is_some())
+        .iter()
+        .for_each(|step| out.line(step));
     if let Some(grant) = plan.app.spec.permissions.folders.first() {
         let name = grant.folder.split('/').next().unwrap_or_default();
         out.note(&format!(
