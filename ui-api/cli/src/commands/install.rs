@@ -33,7 +33,7 @@ const PULL_TIMEOUT: Duration = Duration::from_secs(900);
 /// name.
 #[derive(Debug, Args)]
 #[command(
-    group = ArgGroup::new("unconverted").args(["compose", "package"]).conflicts_with_all(["name", "grant", "deny", "access", "disk"]),
+    group = ArgGroup::new("unconverted").args(["compose", "package"]).conflicts_with_all(["name", "grant", "deny", "disk"]),
     after_help = "Examples:\n  hearth install jellyfin              (see `hearth get packages`)\n  hearth install minecraft --set DIFFICULTY=hard --yes\n  hearth install docker-compose.yml --name photos --dry-run\n  hearth install https://example.com/notes/compose.yaml"
 )]
 pub(super) struct Install {
@@ -225,7 +225,13 @@ pub(super) async fn install(args: Install, client: &Client, out: &Output) -> Out
     if let Some(node) = &args.node {
         spec["node"] = node.as_str().into();
     }
-    let app = build_app(&target, &spec);
+    let access = args.access.as_deref().map(planned::parse_access);
+    spec["access"] = access.map_or_else(|| json!({ "setup": { "done": false } }), |access| json!(access));
+    let mut app = build_app(&target, &spec);
+    if args.access.is_none() {
+        // The firewall then also guards ports that are granted before the setup is confirmed.
+        app["metadata"]["annotations"] = json!({ hearth_meta::labels::SETUP_DEVICES: "" });
+    }
     if args.show {
         out.data(&yaml::to_string(&app));
     }
@@ -244,9 +250,15 @@ pub(super) async fn install(args: Install, client: &Client, out: &Output) -> Out
     let manifests =
         Manifests::from_object(&app, &target.to_string(), client.namespace()).map_err(suggest_conversion)?;
     let out = &progress_output(args.show, out);
-    apply::apply_manifests(&manifests, &args.options, Precondition::Absent, client, out)
-        .await
-        .map_err(suggest_conversion)
+    let applied = apply::apply_manifests(&manifests, &args.options, Precondition::Absent, client, out).await;
+    let exit = applied.map_err(suggest_conversion)?;
+    if args.access.is_none() && !args.options.is_dry_run() {
+        let (name, flag) = (&target.name, target.namespace_flag(client.namespace()));
+        out.note(&format!(
+            "only its owner and admins can open the app until you run `hearth confirm-setup {name}{flag}`"
+        ));
+    }
+    Ok(exit)
 }
 
 /// With `--show`, standard output contains only the manifest.

@@ -100,6 +100,10 @@ async fn install_rejects_existing_name() {
     assert_eq!(server.run(&["install", "photos", "--compose", &first]).await.exit, Exit::Done);
     let key = Key::new("App", "household", "photos");
     let before = server.store.get(&key).unwrap();
+    assert_eq!(before.spec()["access"]["setup"], json!({ "done": false }));
+    server.run(&["install", "open", "--compose", &first, "--access", "everyone"]).await;
+    let open = server.store.get(&Key::new("App", "household", "open")).unwrap();
+    assert_eq!(open.spec()["access"], json!({ "who": "Everyone" }));
     let second = server.file("second.yml", "services: { web: { image: other } }\n");
     for more in [&[][..], &["--dry-run"]] {
         let output = server.run(&[&["install", "photos", "--compose", &second][..], more].concat()).await;
