@@ -30,7 +30,7 @@ function actionOf(verb: Change['verb'], all: Difference[]): string {
   if (verb === 'create') return texts.installed;
   if (verb === 'delete') return texts.removed;
   // An override comes with the change that sets it.
-  const isOverride = (field: string) => all.length > 1 && field.includes('hearth.dev/overrides');
+  const isOverride = (field: string) => all.length > 1 && /hearth\.dev\/(overrides|formerly-declared)/.test(field);
   const differences = all.filter(({ field }) => !IGNORED.includes(field) && !isOverride(field));
   // A new version often comes with new values.
   const compose = differences.find(({ field }) => field === 'spec.compose');
