@@ -46,7 +46,8 @@ fn restore_stays_as_the_record_of_its_kept_files() {
 fn long_kept_files_of_an_app_stay_until_discarded() {
     let mut simulation = changed_home(2);
     succeed(&mut simulation, &restore_ledger());
-    super::Running::wait(&mut simulation, Duration::from_hours(7 * 24 + 2)).unwrap();
+    simulation.skip(Duration::from_hours(7 * 24 + 1));
+    super::Running::wait(&mut simulation, Duration::from_mins(15)).unwrap();
     assert!(kept(&simulation)["reminderDue"] == true && kept(&simulation)["bytes"] == "changed".len());
     discard(&mut simulation, restore_ledger());
     let left = simulation.machine.read_data(&directory(&simulation, "ledger", PHOTOS));
