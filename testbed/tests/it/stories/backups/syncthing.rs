@@ -68,7 +68,7 @@ fn long_real_syncthing_restore_keeps_files_of_other_device() {
 
         // The backup has an index that lists a file, but not that file.
         let (place, aside) = (tempfile::tempdir().unwrap(), own.with_file_name("aside"));
-        server.cli(&["stop", "app/sync"]).await;
+        server.cli(&["stop", "app/sync", "--wait"]).await;
         fs::rename(own.join("indexed"), &aside).unwrap();
         server.cli(&["backup", "add", "nas", "--folder", &place.path().display().to_string()]).await;
         server.cli(&["backup", "now", "app/sync"]).await;
@@ -77,7 +77,7 @@ fn long_real_syncthing_restore_keeps_files_of_other_device() {
         fs::write(own.join("edited"), "newer").unwrap();
         wait_for(laptop.join("edited"), "newer").await;
 
-        server.cli(&["stop", "app/sync"]).await;
+        server.cli(&["stop", "app/sync", "--wait"]).await;
         for name in ["edited", "indexed"] {
             fs::remove_file(own.join(name)).unwrap();
         }
