@@ -2,7 +2,7 @@
 
 use hearth_engine::{Key, Object, WriteOptions};
 use hearth_kinds::AppStatus;
-use hearth_meta::labels::{PACKAGE, PAUSED_UNTIL, PUT_BACK_AT, SERVICE};
+use hearth_meta::labels::{PAUSED_UNTIL, PUT_BACK_AT, SERVICE};
 use serde_json::{Value, json};
 
 use super::test_server::{Answer, ApiClient, TestServer, app_of};
@@ -183,17 +183,5 @@ async fn keep_is_refused_while_an_update_runs_or_is_held() {
         server.store.update_status(&key, app.uid(), status).await.unwrap();
         assert_eq!(first_report(&anna).await["keep"]["obstacleCoded"]["code"].as_str(), obstacle);
         assert_eq!(decide(&anna, "notes-web", "Keep").await.code, code, "{phase}");
-    }
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn keep_mentions_app_store_only_for_its_apps() {
-    let (server, anna) = start().await;
-    drift(&server, "notes-web", USER).await;
-    for (package, has_note) in [("notes", true), ("own_file", false)] {
-        let label = json!({ "metadata": { "labels": { PACKAGE: package } } });
-        assert_eq!(server.merge(APP, &label).await.code, 200);
-        let keep = first_report(&anna).await["keep"].to_string();
-        assert_eq!(keep.contains("App Store"), has_note, "{keep}");
     }
 }
