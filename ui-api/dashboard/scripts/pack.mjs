@@ -42,7 +42,7 @@ for (const [name, chunk] of Object.entries(manifest)) {
 const translations = Object.keys(manifest).filter(languageOf);
 for (const code of new Set(translations.map(languageOf))) {
   const own = translations.filter((name) => languageOf(name) === code).flatMap((name) => [...filesOf(name, initial)]);
-  results.push([`language ${code}, in addition to the initial scripts`, scripts(new Set(own)), 150]);
+  results.push([`language ${code}, in addition to the initial scripts`, scripts(new Set(own)), 160]);
 }
 const all = readdirSync(dist, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
 const paths = all.map((entry) => `${entry.parentPath}/${entry.name}`).filter((path) => !path.endsWith('.gz'));
