@@ -447,6 +447,8 @@ impl TestMachine for RealMachine {
     async fn clean_up(&self) {
         if self.network_pid.is_none() {
             self.remove_all(&self.prefix).await;
+            // The story's rules would block ports that later stories get.
+            self.backends().perimeter.write_filter(&Default::default()).await.ok();
         }
         remove_folder_mounts(&machine::folder_mounts(&self.config));
         self.registry.clear().await;
