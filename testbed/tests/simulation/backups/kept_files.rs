@@ -48,7 +48,9 @@ fn long_kept_files_of_an_app_stay_until_discarded() {
     succeed(&mut simulation, &restore_ledger());
     simulation.skip(Duration::from_hours(7 * 24 + 1));
     super::Running::wait(&mut simulation, Duration::from_mins(15)).unwrap();
-    assert!(kept(&simulation)["reminderDue"] == true && kept(&simulation)["bytes"] == "changed".len());
+    // The note has changed, and so has the file that records each start.
+    let reminded = kept(&simulation);
+    assert!(reminded["reminderDue"] == true && reminded["files"] == 2, "{reminded:#}");
     discard(&mut simulation, restore_ledger());
     let left = simulation.machine.read_data(&directory(&simulation, "ledger", PHOTOS));
     assert!(left.keys().all(|name| !name.contains("before-restore")), "{left:?}");
