@@ -177,7 +177,8 @@ pub fn all(settings: &Settings) -> Vec<KindInfo> {
     static DESCRIPTIONS: LazyLock<Vec<KindInfo>> =
         LazyLock::new(|| KINDS.iter().map(Entry::describe).collect());
     let own = KINDS.iter().zip(DESCRIPTIONS.iter());
-    own.map(|(kind, info)| (kind.extend)(info.clone(), settings)).chain(core_kinds()).collect()
+    let kinds = own.map(|(kind, info)| (kind.extend)(info.clone(), settings)).chain(core_kinds());
+    kinds.map(|info| KindInfo { migrations: crate::migrations::of_kind(info.kind), ..info }).collect()
 }
 
 fn core_kinds() -> [KindInfo; 2] {
@@ -238,7 +239,6 @@ fn extend<K: Kind>(info: KindInfo, settings: &Settings) -> KindInfo {
         has_routine_history: K::HAS_ROUTINE_HISTORY,
         locality: K::LOCALITY,
         override_rules: crate::restrictions::of_kind(info.kind),
-        migrations: crate::migrations::of_kind(info.kind),
         ..info
     };
     K::extend(info, settings)

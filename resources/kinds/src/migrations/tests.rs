@@ -1,7 +1,6 @@
 use serde_json::{Value, json};
 
 use super::{MIGRATIONS, ObjectFormat};
-use crate::registry::Entry;
 
 fn migrated(format: ObjectFormat, mut object: Value) -> Value {
     format.migrate(&mut object);
@@ -9,10 +8,11 @@ fn migrated(format: ObjectFormat, mut object: Value) -> Value {
 }
 
 #[test]
-fn migrations_are_ordered_and_name_existing_kinds() {
+fn migrations_are_ordered_and_reach_the_store() {
     assert!(MIGRATIONS.is_sorted_by_key(|migration| migration.format));
+    let kinds = crate::all(&crate::Settings::default());
+    assert_eq!(kinds.iter().map(|kind| kind.migrations.len()).sum::<usize>(), MIGRATIONS.len());
     for migration in MIGRATIONS {
-        assert!(Entry::find(migration.kind).is_some(), "{migration:?}");
         assert!((ObjectFormat::default().0 + 1..=ObjectFormat::CURRENT.0).contains(&migration.format));
     }
 }
