@@ -187,6 +187,9 @@ impl Controller for ContainerController {
         desired: &Desired<Container>,
         cx: &StepContext,
     ) -> Result<(), StepError> {
+        if let Some(killed_at) = step.killed_at.clone() {
+            self.record_kill(desired, killed_at).await?;
+        }
         self.execute(&step.action, desired, cx).await
     }
 

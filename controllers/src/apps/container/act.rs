@@ -69,7 +69,7 @@ impl ContainerController {
                 containers.start(id).await.map_err(step_error)?;
                 self.record_start(desired, id).await
             }
-            ContainerAction::Stop { id, grace } => self.stop(desired, id, *grace).await,
+            ContainerAction::Stop { id, grace } => containers.stop(id, *grace).await.map_err(step_error),
             ContainerAction::Remove(id) => self.save_and_remove(desired, id, cx).await,
             ContainerAction::RemoveMountedFiles => {
                 let files = &self.backends.instance_files;

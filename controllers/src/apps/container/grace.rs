@@ -14,7 +14,6 @@ use hearth_meta::{Reason, Text, Time};
 use super::ContainerController;
 use crate::apps::app::MAINTENANCE_GRACE;
 use crate::hold::Requests;
-use crate::support::errors::step_error;
 
 /// The exit code after SIGKILL.
 const KILLED: i64 = 137;
@@ -46,22 +45,13 @@ pub(super) fn find_kill(desired: &Desired<Container>, state: &ContainerState) ->
 }
 
 impl ContainerController {
-    /// Records a kill at once, because the next step may remove the container.
-    pub(super) async fn stop(
+    /// Runs before a removal, after which nothing shows the kill. The stop can't record it, because the engine cancels that
+    /// step as soon as it observes the stopped container.
+    pub(super) async fn record_kill(
         &self,
         desired: &Desired<Container>,
-        id: &str,
-        grace: Duration,
+        killed_at: Time,
     ) -> Result<(), StepError> {
-        let started_at = self.store.clock().elapsed();
-        self.backends.containers.stop(id, grace).await.map_err(step_error)?;
-        if grace.is_zero() || self.store.clock().elapsed().saturating_sub(started_at) < grace {
-            return Ok(());
-        }
-        let stopped = self.backends.containers.inspect(id).await.ok().flatten();
-        let Some(killed_at) = stopped.and_then(|container| find_kill(desired, &container.state)) else {
-            return Ok(());
-        };
         let change = move |stored: &Object| {
             let mut status = stored.status().as_object().cloned().unwrap_or_default();
             status.insert("killedAt".to_owned(), serde_json::json!(killed_at));

@@ -52,6 +52,10 @@ pub(super) fn steps(
         if matches!(step.action, ContainerAction::Remove(_) | ContainerAction::Start(_)) {
             step.copied_paths.extend(observed.outside_data.paths.iter().map(|it| it.path.clone()));
         }
+        if let ContainerAction::Remove(id) = &step.action {
+            let removed = observed.container.as_ref().filter(|it| it.id == *id && !desired.deleting);
+            step.killed_at = removed.and_then(|container| super::grace::find_kill(desired, &container.state));
+        }
     }
     steps
 }

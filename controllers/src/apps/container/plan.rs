@@ -32,6 +32,8 @@ pub struct ContainerStep {
     pub action: ContainerAction,
     /// The paths outside the container's volumes that it is expected to save or restore.
     pub copied_paths: Vec<String>,
+    /// For a removal: when the container was killed because it did not stop in time.
+    pub killed_at: Option<hearth_meta::Time>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -415,7 +417,12 @@ fn describe_condition(unmet: &UnmetDependency) -> Text {
 
 impl ContainerStep {
     pub(super) fn for_container(desired: &Desired<Container>, actions: Vec<ContainerAction>) -> Vec<Self> {
-        let step = |action| Self { container: desired.name().to_owned(), action, copied_paths: Vec::new() };
+        let step = |action| Self {
+            container: desired.name().to_owned(),
+            action,
+            copied_paths: Vec::new(),
+            killed_at: None,
+        };
         actions.into_iter().map(step).collect()
     }
 }
