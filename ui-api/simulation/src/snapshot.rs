@@ -25,6 +25,7 @@ const VOLATILE_OBJECT_FIELDS: &[&str] = &[
     "exitCode",
     "lastExit",
     "recentDeaths",
+    "readyAt",
     "downtimeSeconds",
     // A failed search for updates is repeated after an hour, or after a restart.
     "updateCheck",

@@ -236,6 +236,10 @@ fn git_source_keeps_its_commit_and_overrides() {
     assert!(!run(&mut server.hearth(&["get", "shares"])).contains("media"));
     let overrides = run(&mut server.hearth(&["overrides"]));
     assert!(["wiki", "ben", "media"].iter().all(|name| overrides.contains(name)), "{overrides}");
+    // Changed defaults wait for an admin, also after Git has applied a file without them.
+    assert_eq!(field("app/site", ".spec.permissions.lanUndecided").trim(), "true");
+    let updates = run(&mut server.hearth(&["machine", "updates", "-o", "json"]));
+    assert_eq!(serde_json::from_str::<serde_json::Value>(&updates).unwrap()["isSecurityUndecided"], true);
 }
 
 #[test]
