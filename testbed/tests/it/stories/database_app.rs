@@ -31,7 +31,7 @@ async fn database_app_keeps_its_data(server: &TestServer, dockerd: &Dockerd) {
         .replace("PHP_IMAGE", &server.machine.image("php:1").await)
         .replace("POSTGRES_IMAGE", &server.machine.image("postgres:1").await);
     let file = server.write_file("notes.yaml", &text);
-    let install = ["install", &file, "--name", "notes", "--yes"];
+    let install = ["install", &file, "--name", "notes", "--access", "everyone", "--yes"];
     server.cli(&[&install[..], &["--set", "TITLE=notes"]].concat()).await;
 
     let (http, https) = (server.config.edge_http_port, server.config.edge_https_port);

@@ -33,7 +33,7 @@ pub(super) struct Revoke {
     /// What to revoke, as listed by `hearth user access`, such as Device/phone.
     #[arg(value_name = "KIND/ID", required_unless_present = "lasting")]
     ways: Vec<String>,
-    /// Revoke all of the user's devices, SSH keys and tokens, which keep working after a password change.
+    /// Revoke all of the user's devices, SSH keys, tokens and share links, which keep working after a password change.
     #[arg(long)]
     lasting: bool,
     /// Show what would be removed, without changing anything.
