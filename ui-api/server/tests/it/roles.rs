@@ -214,7 +214,10 @@ async fn member_installs_closed_app_into_own_namespace() {
     assert_eq!(app["spec"]["access"]["people"], json!(["anna"]));
     let with_accounts = anna.post("/hearth/v1/plan", &json!({ "package": "vaultwarden" })).await;
     assert_eq!(with_accounts.body["app"]["metadata"]["namespace"], "anna");
-    assert_eq!(with_accounts.body["app"]["spec"]["access"], Value::Null);
+    assert_eq!(
+        with_accounts.body["app"]["spec"]["access"],
+        json!({ "who": "Everyone", "setup": { "done": false } })
+    );
 }
 
 #[tokio::test(flavor = "multi_thread")]
