@@ -6,7 +6,7 @@
 use hearth_engine::{Key, Object, Store, WriteError, WriteOptions};
 use hearth_kinds::core::{Namespace, Secret};
 use hearth_kinds::{App, SYSTEM, Share, User};
-use hearth_meta::labels::{DELETED_OBJECTS, FORMERLY_DECLARED, OVERRIDES};
+use hearth_meta::labels::{DELETED_OBJECTS, FORMERLY_DECLARED, KEEP_PORTS_OPEN, OPEN_PORTS, OVERRIDES};
 use hearth_meta::overrides::{
     Authority, CLEARING_SOURCE, DeletedObject, Override, is_or_was_declared, read_field, read_list,
     set_annotation, write_field, write_list,
@@ -69,6 +69,14 @@ pub fn restrict(kind: &KindInfo, object: &Object, later: &Object, now: Timestamp
         }
     }
     write_list(&mut restricted.metadata, OVERRIDES, &overrides);
+    // No field of the spec closes the ports that an app has kept open on the host network.
+    if object.annotation(OPEN_PORTS).is_some() && later.annotation(OPEN_PORTS).is_none() {
+        set_annotation(&mut restricted.metadata, KEEP_PORTS_OPEN, Some("false".into()));
+        if object.spec()["permissions"]["hostNetwork"] == true {
+            let field = "spec.permissions.ports[].reach";
+            limits.push(Override::new(field, "hostNetwork".into(), "Home", Authority::Admin, Time(now)));
+        }
+    }
     Restricted { object: restricted, limits }
 }
 

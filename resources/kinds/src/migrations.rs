@@ -26,7 +26,6 @@ const MIGRATIONS: &[Migration] = &[
     Migration { format: 5, kind: "Container", apply: format_5::rename_surroundings },
     Migration { format: 5, kind: "App", apply: format_5::keep_ports_open },
     Migration { format: 5, kind: "Network", apply: format_5::remove_guests },
-    Migration { format: 5, kind: "Network", apply: format_5::block_lan_of_internal },
     Migration { format: 5, kind: "Snapshot", apply: format_5::keep_failed_versions_data },
 ];
 

@@ -25,7 +25,7 @@ pub struct Permissions {
     #[serde(default = "default_internet")]
     pub internet: bool,
     /// Whether the app may connect to devices on the local network or the VPN, and to the server's own services.
-    /// Requires `internet`. `hostNetwork` includes it.
+    /// `hostNetwork` includes it.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub lan: bool,
     /// Set by Hearth on an app that was installed before `lan` existed. The app keeps its local network access until
@@ -82,12 +82,12 @@ impl Default for Permissions {
 impl Permissions {
     /// Whether the app can connect to the local network, for any reason.
     pub fn reaches_lan(&self) -> bool {
-        self.internet && (self.lan || self.lan_undecided || self.host_network)
+        self.lan || self.lan_undecided || self.host_network
     }
 
     /// Whether the app can connect to the local network only because no admin has decided yet.
     pub fn awaits_lan_decision(&self) -> bool {
-        self.internet && self.lan_undecided && !self.lan && !self.host_network
+        self.lan_undecided && !self.lan && !self.host_network
     }
 
     /// The ports of the machine that an app with this main port occupies, sorted.

@@ -6,6 +6,7 @@
 use hearth_meta::overrides::Authority::{Admin, Hearth, Member};
 use hearth_meta::overrides::{Authority, OverrideRules, REMOVED, Restriction};
 
+mod network;
 mod shapes;
 
 use shapes::{AppAudience, ItemLevel, Items, Level, Replaced, Role, Section, ShareUsers};
@@ -29,7 +30,7 @@ const APP: Settings = &[
     (Admin, &Items { field: "spec.pages", key: &["name"] }),
     (Admin, &Level { field: "spec.oidc.enabled", limits: OFF, absent: 0 }),
     (Admin, &Level { field: "spec.permissions.internet", limits: OFF, absent: 1 }),
-    (Admin, &Level { field: "spec.permissions.lan", limits: OFF, absent: 0 }),
+    (Admin, &network::Lan),
     (Admin, &Level { field: "spec.permissions.hostNetwork", limits: OFF, absent: 0 }),
     (Admin, &Level { field: "spec.permissions.mail", limits: OFF, absent: 0 }),
     (Admin, &Items { field: "spec.permissions.apps", key: &[] }),
@@ -39,7 +40,7 @@ const APP: Settings = &[
     (Admin, &ItemLevel { field: "spec.permissions.folders[].access", key: &["folder"], limit: &["Read"] }),
     (Admin, &Items { field: "spec.permissions.ports", key: PORT_KEY }),
     (Admin, &ItemLevel { field: "spec.permissions.ports[].address", key: PORT_KEY, limit: &["Lan"] }),
-    (Admin, &ItemLevel { field: "spec.permissions.ports[].reach", key: PORT_KEY, limit: &["Home"] }),
+    (Admin, &network::PortReach),
     // The apps of a deleted user keep their data, whatever their files say.
     (Hearth, &Level { field: "spec.dataPolicy", limits: &["Retain"], absent: 0 }),
 ];

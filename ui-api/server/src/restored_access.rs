@@ -14,7 +14,7 @@ use hearth_controllers::support::revocations::{keep_deleted, stop_instead};
 use hearth_engine::store::{Deletion, LaterState, Preconditions};
 use hearth_engine::{Object, Query, Store, WriteError, WriteOptions};
 use hearth_kinds::{App, User};
-use hearth_meta::labels::{DELETED_OBJECTS, OVERRIDES};
+use hearth_meta::labels::{DELETED_OBJECTS, KEEP_PORTS_OPEN, OVERRIDES};
 use hearth_meta::overrides::{CLEARING_SOURCE, DeletedObject, Origin, Override, read_list, set_annotation};
 
 use crate::auth::sessions;
@@ -130,7 +130,9 @@ async fn write(store: &Store, new: Object, options: &WriteOptions) -> Result<(),
                 changed.body.insert(field.into(), value.clone());
             }
         }
-        set_annotation(&mut changed.metadata, OVERRIDES, new.annotation(OVERRIDES).map(str::to_owned));
+        for name in [OVERRIDES, KEEP_PORTS_OPEN] {
+            set_annotation(&mut changed.metadata, name, new.annotation(name).map(str::to_owned));
+        }
         Ok(changed)
     };
     match store.update(&key, options, change).await {

@@ -23,11 +23,6 @@ pub struct GrantedPort {
     is_own: bool,
 }
 
-/// Services that are kept from the internet never reach the machine, unless the app's main service runs on its network.
-pub(super) fn is_blocked(permissions: &Permissions, is_internal: bool) -> bool {
-    !permissions.reaches_lan() || is_internal && !permissions.host_network
-}
-
 /// The published TCP ports of the apps that this one was granted, and its own.
 pub(super) fn find_granted_ports(store: &Store, app: &App) -> Vec<GrantedPort> {
     let (namespace, own_node) =
@@ -66,7 +61,7 @@ pub(super) fn has_new_address(old: &Object, new: &Object) -> bool {
 /// What the app was granted, as far as it is on the machine or the LAN. An internal network leads only to the machine.
 pub(super) fn exceptions(rendering: &Rendering<'_>, is_internal: bool) -> Vec<LanException> {
     let (settings, permissions) = (rendering.settings, &rendering.app().spec.permissions);
-    if !is_blocked(permissions, is_internal) {
+    if permissions.reaches_lan() {
         return Vec::new();
     }
     let mail = settings.mail.iter().filter(|_| !is_internal);
@@ -93,7 +88,9 @@ pub(super) fn report(status: &mut AppStatus, permissions: &Permissions, children
     let statuses = Vec::from_iter(networks.filter_map(|network| network.status.as_ref()));
     let states = statuses.iter().filter_map(|it| it.lan_enforcement);
     status.lan_enforcement = states.max_by_key(|state| *state != LanEnforcement::Enforced);
-    let blocked = BTreeSet::from_iter(statuses.iter().flat_map(|it| &it.blocked_destinations).copied());
+    let all =
+        children.networks.iter().filter(|_| !permissions.reaches_lan()).filter_map(|it| it.status.as_ref());
+    let blocked = BTreeSet::from_iter(all.flat_map(|it| &it.blocked_destinations).copied());
     status.blocked_destinations = Vec::from_iter(blocked);
     status.granted.extend(status.lan_not_enforced());
 }

@@ -57,7 +57,7 @@ pub(super) fn declared(rendering: &Rendering<'_>) -> Vec<Object> {
     let network = |name: &str, internal| {
         let spec = NetworkSpec {
             internal,
-            block_lan: lan::is_blocked(&rendering.app().spec.permissions, internal),
+            block_lan: !rendering.app().spec.permissions.reaches_lan(),
             lan_exceptions: lan::exceptions(rendering, internal),
             overlay: rendering.has_replicas(),
             subnet: None,

@@ -93,6 +93,10 @@ fn annotation<'a>(app: &'a Value, name: &str) -> Option<&'a str> {
     app["metadata"]["annotations"][name].as_str()
 }
 
+pub(crate) fn lists_as_open(app: &Value, entry: &str) -> bool {
+    annotation(app, OPEN_PORTS).is_some_and(|kept| entries(kept).any(|other| other == entry))
+}
+
 pub(crate) fn set_annotation(app: &mut Value, name: &str, value: Option<String>) {
     let Some(metadata) = app.get_mut("metadata").and_then(Value::as_object_mut) else { return };
     if let Some(value) = value {

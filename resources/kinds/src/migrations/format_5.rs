@@ -15,11 +15,10 @@ pub(super) fn ask_before_security_updates(namespace: &mut Value) {
     }
 }
 
-/// An App could reach the local network without a permission, unless it had no internet access.
+/// An App could reach the local network without a permission. Without internet access, it still reached the machine.
 pub(super) fn keep_lan_access(app: &mut Value) {
     let Some(spec) = spec_of(app) else { return };
     if let Value::Object(permissions) = spec.entry("permissions").or_insert_with(|| Map::new().into())
-        && permissions.get("internet") != Some(&Value::Bool(false))
         && permissions.get("hostNetwork") != Some(&Value::Bool(true))
     {
         permissions.insert("lanUndecided".into(), true.into());
@@ -48,13 +47,6 @@ pub(super) fn keep_ports_open(app: &mut Value) {
 pub(super) fn remove_guests(network: &mut Value) {
     if let Some(spec) = spec_of(network) {
         spec.remove("guests");
-    }
-}
-
-/// An internal Network has `spec.blockLan`, which also keeps it from the machine's own services.
-pub(super) fn block_lan_of_internal(network: &mut Value) {
-    if let Some(spec) = spec_of(network).filter(|spec| spec.get("internal") == Some(&Value::Bool(true))) {
-        spec.insert("blockLan".into(), true.into());
     }
 }
 

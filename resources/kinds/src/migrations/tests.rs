@@ -27,18 +27,10 @@ fn only_objects_of_an_older_format_are_migrated() {
 }
 
 #[test]
-fn only_an_internal_network_is_kept_from_the_lan() {
-    for internal in [true, false] {
-        let network = json!({ "kind": "Network", "spec": { "internal": internal } });
-        assert_eq!(migrated(ObjectFormat::default(), network)["spec"]["blockLan"] == true, internal);
-    }
-}
-
-#[test]
 fn network_loses_only_its_guests() {
-    let spec = json!({ "internal": false, "guests": [{ "container": "system/caddy" }] });
+    let spec = json!({ "internal": true, "guests": [{ "container": "system/caddy" }] });
     let network = migrated(ObjectFormat::default(), json!({ "kind": "Network", "spec": spec }));
-    assert_eq!(network["spec"], json!({ "internal": false }));
+    assert_eq!(network["spec"], json!({ "internal": true }));
     let other = json!({ "kind": "Share", "spec": spec });
     assert_eq!(migrated(ObjectFormat::default(), other.clone()), other);
 }
@@ -48,7 +40,7 @@ fn app_keeps_the_lan_access_that_it_had() {
     for (spec, expected) in [
         (json!({}), json!({ "lanUndecided": true })),
         (json!({ "permissions": { "internet": true } }), json!({ "internet": true, "lanUndecided": true })),
-        (json!({ "permissions": { "internet": false } }), json!({ "internet": false })),
+        (json!({ "permissions": { "internet": false } }), json!({ "internet": false, "lanUndecided": true })),
         (json!({ "permissions": { "hostNetwork": true } }), json!({ "hostNetwork": true })),
     ] {
         let app = migrated(ObjectFormat::default(), json!({ "kind": "App", "spec": spec }));

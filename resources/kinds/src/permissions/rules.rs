@@ -16,8 +16,9 @@ pub(crate) fn validate(new: &Permissions, old: Option<&Permissions>) -> Vec<Prob
     let ports: Vec<String> =
         new.ports.iter().map(|port| format!("{}/{}", port.host_port, port.protocol)).collect();
     problems.extend(check_unique("ports", ports.iter().map(String::as_str)));
-    if !new.internet && (new.lan || new.host_network || !new.ports.is_empty()) {
-        let message = "false cuts the app off from all other devices; set it to true, or remove lan, ports and hostNetwork";
+    if !new.internet && (new.host_network || !new.ports.is_empty()) {
+        let message =
+            "false cuts the app off from all other devices; set it to true, or remove ports and hostNetwork";
         problems.push(Problem::new("internet", message));
     }
     for (index, grant) in new.folders.iter().enumerate() {

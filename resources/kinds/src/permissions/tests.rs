@@ -32,7 +32,6 @@ fn rejects_grants_that_escape_or_cannot_work() {
         (json!({"ports": [port("a"), port("b")]}), "ports[1]"),
         (json!({"ports": [port("a")], "internet": false}), "internet"),
         (json!({"hostNetwork": true, "internet": false}), "internet"),
-        (json!({"lan": true, "internet": false}), "internet"),
         (folder("/etc", "/media"), "folders[0].folder"),
         (folder("media/..", "/media"), "folders[0].folder"),
         (folder("media/movies/../..", "/media"), "folders[0].folder"),

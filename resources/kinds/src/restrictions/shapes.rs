@@ -313,7 +313,7 @@ fn to_text(value: &Value) -> String {
     value.as_str().map_or_else(|| value.to_string(), str::to_owned)
 }
 
-fn name_of(item: &Value, key: &[&str]) -> String {
+pub(super) fn name_of(item: &Value, key: &[&str]) -> String {
     if item.is_object() {
         Vec::from_iter(key.iter().map(|field| to_text(&item[*field]))).join("/")
     } else {

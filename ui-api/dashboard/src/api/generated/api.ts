@@ -2035,7 +2035,7 @@ export interface Schemas {
         hostNetwork?: boolean;
         /** Whether the app may access the internet. */
         internet: boolean;
-        /** Whether the app may connect to devices on the local network or the VPN, and to the server's own services. Requires `internet`. `hostNetwork` includes it. */
+        /** Whether the app may connect to devices on the local network or the VPN, and to the server's own services. `hostNetwork` includes it. */
         lan?: boolean;
         /** Set by Hearth on an app that was installed before `lan` existed. The app keeps its local network access until `lan` is set to true or false. It cannot be added to an existing app. */
         lanUndecided?: boolean;

@@ -16,7 +16,7 @@ const LAN = ['spec', 'permissions', 'lan'];
 
 function stateOf({ spec: { permissions }, status }: App) {
   if (permissions?.lan || permissions?.hostNetwork) return 'allowed';
-  if (permissions?.lanUndecided && permissions.internet !== false) return 'undecided';
+  if (permissions?.lanUndecided) return 'undecided';
   return (status?.lanEnforcement ?? 'Enforced') === 'Enforced' ? 'blocked' : 'unenforced';
 }
 
