@@ -141,7 +141,7 @@ pub struct HomeOnly {
 pub struct Forwarding {
     /// [`HomeOnly`] treats a request that reports any other address as one from the internet. `None` without it.
     pub local: Option<Vec<String>>,
-    /// The networks of apps, whose headers are ignored: an app may pass on those of its own visitor to a granted app.
+    /// The networks of public apps, whose headers are ignored: they may pass on those of a visitor to a granted app.
     pub apps: Vec<String>,
     /// The UNIX socket of the server that is notified at [`FORWARDED_PATH`].
     pub socket: Option<String>,

@@ -84,6 +84,8 @@ pub struct RouteObservation {
     /// The first routes: the issuer if an app uses it, one that keeps apps from calling each other and the dashboard, and
     /// the dashboard.
     system_routes: Vec<ProxyRoute>,
+    /// The subnets of the apps that are open to the internet.
+    public_app_subnets: Vec<String>,
     blocked_ports: listeners::BlockedPorts,
     home: HomeNetwork,
     public: PublicNames,
@@ -298,6 +300,7 @@ impl Controller for RouteController {
             relay_folder: remote::find_relay_folder(&self.store),
             own: own_addresses::load(&self.store, self.pool),
             system_routes,
+            public_app_subnets: app_access::list_public_subnets(&self.store),
             blocked_ports,
             home,
             public,

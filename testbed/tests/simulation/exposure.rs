@@ -59,6 +59,19 @@ fn record(simulation: &Simulation, label: &str) -> Option<String> {
     simulation.machine.change_internet(|it| it.records.get(&format!("{label}.home.example.org")).cloned())
 }
 
+/// Any other app that reports a visitor from the internet is an undeclared tunnel.
+#[test]
+fn only_public_apps_may_pass_on_internet_visitors() {
+    let exempt = |simulation: &Simulation| {
+        simulation.block_on(simulation.machine.read()).unwrap().listeners.forwarding.unwrap().apps
+    };
+    let mut simulation = exposed_home(1);
+    let network = simulation.store().get(&key("Network", "photos")).unwrap();
+    assert_eq!(json!(exempt(&simulation)), json!([network.spec()["subnet"]]));
+    change(&mut simulation, &photos("Home", &json!({})));
+    assert_eq!(exempt(&simulation), [""; 0]);
+}
+
 /// The proxy opens exactly these names, and exactly they have a record.
 #[track_caller]
 fn expect_public(simulation: &Simulation, labels: &[&str]) {

@@ -112,6 +112,19 @@ pub(super) fn issuer_route(store: &Store, dashboard: &ProxyRoute) -> Option<Prox
     })
 }
 
+/// The subnets of the apps that are open to the internet, sorted.
+pub(super) fn list_public_subnets(store: &Store) -> Vec<String> {
+    let subnet_if_public = |network: &Arc<Object>| {
+        let app = network.metadata.labels.as_ref()?.get(labels::APP)?;
+        let app = store.get(&Key::of::<App>(network.key().namespace, app))?;
+        let is_public = !app.spec_of::<App>()?.exposure.is_home();
+        network.spec_of::<Network>()?.subnet.clone().filter(|_| is_public)
+    };
+    let subnets =
+        BTreeSet::from_iter(store.list(&Query::of::<Network>()).items.iter().filter_map(subnet_if_public));
+    Vec::from_iter(subnets)
+}
+
 /// The route that refuses the requests of apps that were not granted.
 pub(super) fn refusing_route(
     store: &Store,

@@ -122,9 +122,15 @@ fn app_ranges(observed: &RouteObservation) -> &[String] {
 }
 
 fn forwarding(home_only: Option<&HomeOnly>, observed: &RouteObservation) -> Forwarding {
+    // An app that has no visitors from the internet and still reports one is a tunnel.
+    let are_all_public = home_only.is_none() || observed.public.is_hosted;
     Forwarding {
         local: home_only.map(|home| home.networks.clone()),
-        apps: app_ranges(observed).to_vec(),
+        apps: if are_all_public {
+            app_ranges(observed).to_vec()
+        } else {
+            observed.public_app_subnets.clone()
+        },
         // A rented server treats every visitor as one from the internet.
         socket: find_server_socket(observed).filter(|_| !observed.public.is_hosted),
     }

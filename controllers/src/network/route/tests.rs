@@ -43,6 +43,7 @@ fn observe(routes: Vec<ObservedRoute>) -> RouteObservation {
         aliases: Default::default(),
         public: Default::default(),
         http_port: 80,
+        public_app_subnets: Vec::new(),
         system_routes: vec![ProxyRoute { id: "apps".into(), hosts: Vec::new(), action }],
     }
 }
