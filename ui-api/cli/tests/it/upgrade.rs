@@ -92,7 +92,11 @@ async fn second_rollback_brings_newer_data_back() {
     assert!(!has_note());
     expect(&server, "rollback notes --yes", Exit::Done, &["rollback to version 2 succeeded"]).await;
     assert!(has_note());
-    assert!(!expect(&server, "export app/notes --with-secrets", Exit::Done, &[]).await.contains("hearth.dev/rollback"));
+    assert!(
+        !expect(&server, "export app/notes --with-secrets", Exit::Done, &[])
+            .await
+            .contains("hearth.dev/rollback")
+    );
 
     for snapshot in expect(&server, "get snapshots -o name", Exit::Done, &[]).await.lines() {
         expect(&server, &format!("delete {snapshot} --yes"), Exit::Done, &[]).await;

@@ -330,10 +330,12 @@ async fn file_undoes_neither_kept_lan_access_nor_a_decision() {
         assert_eq!(fix["params"]["app"], "ben/lamps");
         let request = &fix["request"];
         let answer = home.server.merge(request["path"].as_str().unwrap(), &request["body"]).await;
-        assert!(answer.code == StatusCode::OK && effects(&answer).is_empty(), "{}", answer.text);
+        // Blocking is a restriction, so it is an override until the file is applied again.
+        assert!(answer.code == StatusCode::OK && effects(&answer).is_empty() == lan, "{}", answer.text);
         for declared in [&file, &saved, &file] {
             home.commit(&[declared]).await;
-            assert_eq!(home.spec(&file).await["permissions"], json!({ "internet": true, "lan": lan }));
+            let permissions = home.spec(&file).await["permissions"].take();
+            assert_eq!((permissions["lan"] == true, &permissions["lanUndecided"]), (lan, &Value::Null));
         }
         assert_eq!(find_issue().await, None);
     }
