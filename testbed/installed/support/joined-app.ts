@@ -75,13 +75,14 @@ export async function closeConnections({ server, laptop, machines: { attic } }: 
     await expectStatus(server, `app/${name}`, 'Ready');
   }
   const download = (app: string) => openStream(laptop, `curl --silent --no-buffer http://${app}.local${STREAM_PATH}`);
-  const bystander = await download('reader');
   const call = `docker exec ${containersOf('reader')} wget -q -O - http://feed.local${STREAM_PATH}`;
   const granted = await openStream(attic, call);
   await server.run('hearth set app/reader permissions.apps-');
   await granted.expectEnded();
-  await expectStatus(server, 'app/reader', 'Ready');
+  await server.run('hearth wait app/reader');
 
+  // Opened only now, because a changed grant replaces the app's container.
+  const bystander = await download('reader');
   const anonymous = await download('feed');
   await server.run('hearth set app/feed access.who=Household');
   await anonymous.expectEnded();
