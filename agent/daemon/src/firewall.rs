@@ -1,4 +1,4 @@
-//! Keeps apps from the LAN while the server is away: repairs the rules after another program has flushed them, and follows
+//! Blocks the LAN for apps while the server is down: repairs the rules after another program has flushed them, and follows
 //! the addresses of exceptions.
 
 use std::sync::Arc;

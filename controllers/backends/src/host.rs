@@ -43,7 +43,7 @@ pub trait Host: Send + Sync {
         Ok(Vec::new())
     }
 
-    /// Closes those of the proxy's connections that are still open. Connections of other programs are never closed.
+    /// Closes these connections of the proxy, if they are still open. Connections of other programs are never closed.
     #[write(CloseProxyConnections, remote = CloseProxyConnections)]
     async fn close_proxy_connections(&self, _connections: &[ProxyConnection]) -> Result<(), BackendError> {
         Ok(())

@@ -83,7 +83,7 @@ const EXCLUDED: &[(Op, &str)] = &[
     (Op::ListProxyConnections, "no controller calls it, and a simulated proxy has no connections"),
     (Op::CloseProxyConnections, "no controller calls it, and a simulated proxy has no connections"),
     (Op::ReadLastExit, "called only after Docker has restarted a container, and only for its message"),
-    (Op::RepairLanBlocks, "only the agent calls it, while the server is away"),
+    (Op::RepairLanBlocks, "only the agent calls it, while the server is down"),
     (Op::ReadOsRelease, "called only during an update of PostgreSQL"),
     (Op::ImportLayer, "called only during an import; `moving_in` tests that"),
     (Op::RestoreLayer, "called only for an app with data outside its volumes; `outside_data` tests that"),

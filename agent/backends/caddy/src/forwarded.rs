@@ -1,7 +1,7 @@
 //! The route that reads the forwarding headers of proxies that nobody has declared. It comes between `trusted` and `home`.
 //!
 //! It marks a request whose headers contain anything but local addresses, and `home` refuses it. The visitor's address stays
-//! that of the connection, so no header gains access or a rate limit of its own. The route also tells Hearth's server which
+//! the connection's address, so no header gains access or a rate limit of its own. The route also tells Hearth's server which
 //! connection a request has used, so that the server can close it later.
 
 use hearth_backends::notice::Notice;

@@ -41,7 +41,7 @@ pub(super) fn find_granted_ports(store: &Store, app: &App) -> Vec<GrantedPort> {
     found
 }
 
-/// The addresses under which the apps of `caller` know a machine. Those of the main machine use their gateway.
+/// The addresses at which the apps on `caller` reach a machine. Apps on the main machine use their gateway.
 fn list_addresses(store: &Store, node: &str, caller: &str) -> Vec<String> {
     if node != MAIN {
         let machine = store.find::<Machine>("", node);

@@ -112,7 +112,7 @@ async fn find_holders(backends: &Backends) -> Option<Holders> {
     Some(holders)
 }
 
-/// The ports that a Container shares with no unguarded program, and those of its `earlier` ports that are unused now.
+/// The ports that a Container shares with no unguarded program, and any `earlier` ports that are unused.
 fn find_own_ports(
     holders: &Holders,
     uid: &str,

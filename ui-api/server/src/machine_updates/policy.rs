@@ -1,4 +1,4 @@
-//! What a machine may do overnight: the settings of its Machine, those of the main machine, and the defaults.
+//! What a machine may do overnight: its own settings, then the main machine's settings, then the defaults.
 
 use hearth_engine::{Key, Store, pause};
 use hearth_kinds::app::UpdateWindow;

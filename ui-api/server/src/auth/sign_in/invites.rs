@@ -118,7 +118,7 @@ pub(crate) async fn accept(
     .await
 }
 
-/// The user's second factor, unless their invitation resets it.
+/// The user's 2FA secret, unless their invitation resets it.
 fn find_kept_second_factor(state: &SignInState, person: &Person) -> Result<Option<Totp>, ApiError> {
     let record = state.records.load_record(person)?;
     let is_reset = record.invite.is_some_and(|invite| invite.resets_second_factor);

@@ -20,7 +20,7 @@ use super::{
 use crate::auth::limits::rate_limited;
 use crate::auth::person::Person;
 
-/// What happens to a user's second factor when their password is set without the old one.
+/// What happens to a user's 2FA when their password is set without the old one.
 pub(super) enum SecondFactorChange {
     Keep,
     Remove,

@@ -1,6 +1,6 @@
 //! Measures and discards the changed files that a restore has kept under a marked name.
 //!
-//! They are found by their names, so that a restore that is repeated after a crash also counts those of its first attempt.
+//! The files are found by name, so a restore that is repeated after a crash also counts what its first attempt kept.
 
 use std::ffi::CStr;
 use std::io;
