@@ -25,6 +25,7 @@ use machine::{Event, Stage};
 use stages::Work;
 
 pub(super) mod collation;
+mod crash_loop;
 pub(super) mod data;
 mod databases;
 mod health;

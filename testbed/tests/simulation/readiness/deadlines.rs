@@ -110,3 +110,47 @@ fn no_deadline_ends_within_the_start_period() {
     simulation.apply(&notes(&web));
     expect_update(&mut simulation, 430, "Succeeded");
 }
+
+/// Two services that don't declare a dependency, with a long deadline.
+fn with_database(web: u8, db: &Value) -> Value {
+    let app = app("notes", &json!({ "web": checked_every("2s", web), "db": db }));
+    with(app, &json!({ "healthDeadlineSeconds": MIGRATION, "mainService": "web" }))
+}
+
+fn database(version: u8) -> Value {
+    json!({ "image": format!("registry.home/db:{version}"), "volumes": ["./rows:/data"] })
+}
+
+fn checked_database(version: u8) -> Value {
+    let mut db = database(version);
+    db["healthcheck"] = json!({ "test": ["CMD", "check"], "interval": "2s" });
+    db
+}
+
+fn crashes() -> Behaviour {
+    Behaviour::Exits { after: Duration::from_millis(200), code: 1 }
+}
+
+#[test]
+fn crash_beside_a_working_service_is_rolled_back_early() {
+    for (db, seconds) in [(checked_database(1), 60), (database(1), 150)] {
+        let mut simulation = installed(16, &with_database(1, &db));
+        simulation.machine.set_behaviour(&image(2), crashes());
+        simulation.apply(&with_database(2, &db));
+        assert!(expect_update(&mut simulation, seconds, "RolledBack").contains("Service web"));
+        assert_eq!(visit(&simulation), 200);
+    }
+}
+
+#[test]
+fn service_may_crash_while_its_database_migrates() {
+    for db in [checked_database, database] {
+        let mut simulation = installed(17, &with_database(1, &db(1)));
+        simulation.machine.set_behaviour("registry.home/db:2", listens_after(200));
+        simulation.machine.set_behaviour(&image(2), crashes());
+        simulation.apply(&with_database(2, &db(2)));
+        expect_update(&mut simulation, 195, "Starting");
+        simulation.machine.reset_behaviour(&image(2));
+        expect_update(&mut simulation, 120, "Succeeded");
+    }
+}

@@ -8,6 +8,7 @@ use hearth_kinds::container::{ContainerType, DependencyCondition};
 use hearth_kinds::{Container, ContainerSpec, ContainerStatus};
 use hearth_meta::{Reason, SignedDuration, Summary, Text, Timestamp, text};
 
+use super::crash_loop::{self, ready_since};
 use super::journal::Transaction;
 use crate::apps::app::children::Children;
 use crate::apps::app::render::Rendering;
@@ -73,10 +74,23 @@ pub(super) fn check_health(
         let longest = graces.max().unwrap_or_default().as_secs().cast_signed();
         clock.last = after(clock.last, SignedDuration::from_secs(longest));
     }
+    let changed: Vec<String> = transaction
+        .to
+        .changed_services(&transaction.from)
+        .map(|name| rendering.container_name(name))
+        .collect();
+    let is_changed = |container: &Container| changed.iter().any(|name| name == container.name());
     let mut recheck_times = Vec::new();
     for service in rendering.services().iter().filter(|it| !transaction.failing_before.contains(&it.name)) {
-        let is_new = transaction.to.changed_services(&transaction.from).any(|name| *name == service.name);
-        match check_container(children.container(&rendering.container_name(&service.name)), is_new, &clock) {
+        let container = children.container(&rendering.container_name(&service.name));
+        let is_on_its_own =
+            container.is_some_and(|it| crash_loop::is_final(it, &children.containers, is_changed));
+        let crash_loop = if is_on_its_own { after(since, PROBATION) } else { clock.crash_loop };
+        match check_container(
+            container,
+            container.is_some_and(is_changed),
+            &Deadlines { crash_loop, ..clock },
+        ) {
             Health::Healthy => {}
             Health::Failed(message) => {
                 return Health::Failed(text!(
@@ -109,6 +123,7 @@ fn is_working(status: &ContainerStatus) -> bool {
     status.common.reason == Some(Reason::Starting) && status.state.as_deref() == Some("running")
 }
 
+#[derive(Clone, Copy)]
 struct Deadlines {
     now: Timestamp,
     since: Timestamp,
@@ -153,7 +168,7 @@ impl Deadlines {
             }
         }
         let own = after(services_done, health);
-        // Many services keep exiting until another service is up.
+        // A crash loop may end once the other services are up.
         let crash_loop = if count(rendering) > 1 { own } else { after(since, PROBATION) };
         Self { now, since, crash_loop, own, last: final_deadline(rendering, all_done) }
     }
@@ -161,11 +176,6 @@ impl Deadlines {
 
 fn count(rendering: &Rendering<'_>) -> i32 {
     i32::try_from(rendering.services().len()).unwrap_or(1)
-}
-
-fn ready_since(status: &ContainerStatus) -> Option<Timestamp> {
-    let ready = status.common.conditions.iter().find(|condition| condition.type_ == "Ready")?;
-    (status.common.summary == Some(Summary::Ready)).then_some(ready.last_transition_time.0)
 }
 
 fn check_container(container: Option<&Container>, is_new: bool, clock: &Deadlines) -> Health {
