@@ -55,7 +55,7 @@ pub(crate) fn describe_kill(container: &Container, since: Timestamp) -> Option<T
     let service = container.metadata.labels.as_ref()?.get(labels::SERVICE)?;
     Some(text!(
         ServiceWasKilled,
-        "Service {service} did not stop in time and was killed, so it may have lost work in progress; if it needs more \
-         time, increase its stop_grace_period"
+        "Service {service} did not stop and was killed, so it may have lost work in progress; set init: true if it \
+         ignores the stop signal, or increase its stop_grace_period if it needs more time"
     ))
 }
