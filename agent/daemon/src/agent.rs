@@ -106,7 +106,7 @@ pub(crate) fn connect_backends(config: &Config) -> anyhow::Result<(Backends, Arc
         ),
         writable_layers: Arc::new(hearth_linux::LinuxLayers::new((*volumes).clone(), docker.clone(), prefix)),
         other_containers: docker.clone(),
-        containers: docker.clone(),
+        containers: Arc::new((*docker).clone().with_host_processes()),
         probes: docker.clone(),
         commands: docker.clone(),
         swarm: docker.clone(),

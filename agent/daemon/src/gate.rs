@@ -79,6 +79,12 @@ impl Declarations for StoredDeclarations {
         )
     }
 
+    async fn prepare_stop(&self, id: &str) {
+        if let Ok(docker) = hearth_docker::Docker::connect(&self.agent.config.docker) {
+            docker.prepare_stop(id).await;
+        }
+    }
+
     async fn container(&self, name: &str) -> Result<DeclaredContainer, GateError> {
         let object = self.find("Container", name)?;
         let mut spec = object.typed::<Container>().map_err(|why| GateError::Unavailable(why.into()))?.spec;

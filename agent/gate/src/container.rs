@@ -74,6 +74,9 @@ impl Exchange<'_> {
             self.check_running(&container).await?;
             self.remap_for_start(&container).await?;
         }
+        if matches!(action, Action::Stop) {
+            self.declarations.prepare_stop(&container.id).await;
+        }
         self.docker.forward(method, &format!("/containers/{}{path}{query}", container.id)).await
     }
 

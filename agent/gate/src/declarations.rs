@@ -33,6 +33,10 @@ pub trait Declarations: Send + Sync {
     /// Runs a command that the gate has allowed in the container with this ID. Dropping the result ends it.
     fn run_command(&self, id: String, command: Command, connection: Connection) -> Running;
 
+    /// Runs before Docker gets an allowed stop request for the container with this ID. The agent uses it to forward a
+    /// stop signal that PID 1 cannot receive.
+    async fn prepare_stop(&self, id: &str);
+
     /// Fails unless the container is declared, its grants are approved, and what it mounts is in place now.
     async fn container(&self, name: &str) -> Result<DeclaredContainer, GateError>;
 

@@ -133,7 +133,7 @@ fn backends_of_host(
         other_files: Arc::new(hearth_linux::LinuxOriginals::new(folders.clone(), (*volumes).clone())),
         writable_layers: Arc::new(LinuxLayers::new((*volumes).clone(), Arc::new(docker.clone()), prefix)),
         other_containers: Arc::new(docker.clone()),
-        containers: Arc::new(docker.clone().with_remapping(volumes.clone())),
+        containers: Arc::new(docker.clone().with_remapping(volumes.clone()).with_host_processes()),
         probes: Arc::new(docker.clone()),
         commands: Arc::new(docker.clone()),
         swarm: Arc::new(docker.clone()),

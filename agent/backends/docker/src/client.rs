@@ -47,6 +47,7 @@ pub struct Docker {
     pub(crate) swarm_token: Arc<std::sync::Mutex<Option<String>>>,
     pub(crate) known_root: Arc<tokio::sync::Mutex<Option<KnownRoot>>>,
     pub(crate) remapping: Option<Arc<dyn Remapping>>,
+    pub(crate) has_host_processes: bool,
 }
 
 impl Docker {
@@ -75,6 +76,7 @@ impl Docker {
             swarm_token: Arc::default(),
             known_root: Arc::default(),
             remapping: None,
+            has_host_processes: false,
             host_routes: Arc::new(|| Box::pin(async { host_routes::read() })),
         })
     }
@@ -87,6 +89,11 @@ impl Docker {
     /// For a process on the host: its containers also work on a Docker with `userns-remap`.
     pub fn with_remapping(self, remapping: Arc<dyn Remapping>) -> Self {
         Self { remapping: Some(remapping), ..self }
+    }
+
+    /// For a process on the host: each stop begins with [`Docker::prepare_stop`].
+    pub fn with_host_processes(self) -> Self {
+        Self { has_host_processes: true, ..self }
     }
 
     /// Executes a call that reads, within [`READ_TIMEOUT`].

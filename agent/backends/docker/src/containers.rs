@@ -108,6 +108,9 @@ impl Containers for Docker {
     }
 
     async fn stop(&self, id: &str, grace: Duration) -> Result<(), BackendError> {
+        if self.has_host_processes {
+            Box::pin(self.prepare_stop(id)).await;
+        }
         let seconds = i32::try_from(create::whole_seconds(grace)).unwrap_or(i32::MAX);
         let options = StopContainerOptionsBuilder::default().t(seconds).build();
         let limit = grace.saturating_add(STOP_MARGIN);

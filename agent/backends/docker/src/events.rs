@@ -72,7 +72,7 @@ impl Events for Docker {
         // Docker may record the end of a very short run before its start.
         let start = state.started_at.map_or(ended, |started| started.min(ended));
         let start = start.saturating_sub(SignedDuration::from_secs(1)).unwrap_or(start);
-        let events = self.list_events(container, &["die", "kill"], start).await?;
+        let events = self.list_events(&container.id, &["die", "kill"], start).await?;
         let has = |action: &str| events.iter().any(|event| event.action.as_deref() == Some(action));
         Ok(match (has("kill"), has("die")) {
             (true, _) => ExitCause::Stopped,
@@ -84,7 +84,7 @@ impl Events for Docker {
     async fn last_exit(&self, container: &ObservedContainer) -> Result<Option<LastExit>, BackendError> {
         let Some(ended) = container.state.finished_at else { return Ok(None) };
         let since = ended.saturating_sub(TIME_TO_DIE).unwrap_or(ended);
-        Ok(find_last_exit(&self.list_events(container, &["die", "oom", "start"], since).await?, ended))
+        Ok(find_last_exit(&self.list_events(&container.id, &["die", "oom", "start"], since).await?, ended))
     }
 }
 
@@ -108,14 +108,13 @@ fn unix_time(at: Timestamp) -> String {
 
 impl Docker {
     /// The events that Docker remembers, oldest first.
-    async fn list_events(
+    pub(crate) async fn list_events(
         &self,
-        container: &ObservedContainer,
+        id: &str,
         actions: &[&str],
         since: Timestamp,
     ) -> Result<Vec<EventMessage>, BackendError> {
-        let filters =
-            HashMap::from([("container", vec![container.id.as_str()]), ("event", actions.to_vec())]);
+        let filters = HashMap::from([("container", vec![id]), ("event", actions.to_vec())]);
         let options = EventsOptionsBuilder::default()
             .since(&unix_time(since))
             // Without an end, Docker would wait for further events.

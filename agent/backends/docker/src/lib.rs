@@ -10,6 +10,7 @@
 //! - `containers`, [`commands`], `networks`, `images`, `events`, `probes`, `layers`, `swarm`, `services`: one capability each.
 //! - `registry`: asks registries for newer images.
 //! - `remapping`: what a Docker with `userns-remap` needs.
+//! - `stop_signal`: shortens a stop if the container's PID 1 cannot receive the signal.
 //! - [`system`]: Hearth's own images and the server's container.
 //!
 //! Requires Docker 20.10 (API 1.41) or newer.
@@ -34,6 +35,7 @@ mod swarm;
 mod services;
 mod registry;
 mod remapping;
+mod stop_signal;
 pub mod system;
 mod others;
 mod transfer;

@@ -39,6 +39,9 @@ pub(crate) struct State {
     pub(crate) is_proxy: bool,
     /// The sources and devices that were mapped; `None` if Docker does not remap.
     pub(crate) mapped: Option<Vec<String>>,
+    /// The IDs of the containers whose stop was prepared.
+    pub(crate) prepared_stops: Vec<String>,
+    pub(crate) has_real_processes: bool,
     pub(crate) refusals: Vec<(Rule, String)>,
 }
 
@@ -67,6 +70,15 @@ impl Declarations for Agent {
     fn run_command(&self, id: String, command: Command, connection: Connection) -> Running {
         let docker = Docker::connect(self.1.to_str().unwrap()).unwrap();
         Box::pin(async move { serve(&docker, &id, command, connection).await })
+    }
+
+    async fn prepare_stop(&self, id: &str) {
+        self.0.lock().unwrap().prepared_stops.push(id.into());
+        let has_real_processes = self.0.lock().unwrap().has_real_processes;
+        if has_real_processes {
+            let docker = Docker::connect(self.1.to_str().unwrap()).unwrap();
+            docker.prepare_stop(id).await;
+        }
     }
 
     async fn container(&self, _: &str) -> Result<DeclaredContainer, GateError> {

@@ -94,6 +94,18 @@ async fn forwards_no_header_and_no_second_request() {
 }
 
 #[tokio::test]
+async fn prepares_stop_only_for_own_container_by_id() {
+    let gate = Fixture::recording();
+    for name in ["hearth-server", "own_squatter", "inherits", "neighbour", "temporary", "absent", "own_web"] {
+        gate.send(request(&format!("POST /containers/{name}/stop?t=1"), "")).await;
+    }
+    gate.send(request("GET /containers/own_web/logs", "")).await;
+    gate.state().is_server_refused = true;
+    gate.send(request("POST /containers/renamed/stop?t=1", "")).await;
+    assert_eq!(gate.state().prepared_stops, ["id-own_web"]);
+}
+
+#[tokio::test]
 async fn leaves_foreign_containers_and_networks_alone() {
     let gate = Fixture::recording();
     let connect = |network: &str, container: &str| {

@@ -11,6 +11,7 @@ use hearth_backends::containers::{LogOptions, NewContainer};
 use hearth_backends::{BackendEvent, Commands, Containers, Events, Images, Networks};
 use hearth_docker::Docker;
 use hearth_docker::commands::gate::GateCommands;
+use hearth_meta::labels::UID;
 
 use crate::fixture::{Fixture, request};
 
@@ -30,6 +31,39 @@ async fn backend_works_through_gate() {
     Networks::remove(&direct, &name).await.unwrap();
     result.unwrap_or_else(|panic| resume_unwind(panic));
     assert_eq!(gate.state().refusals, []);
+}
+
+/// Without the agent's help, Docker would kill the shell after the grace period.
+#[tokio::test]
+#[ignore = "needs the real machine"]
+async fn stop_signal_reaches_child_of_shell_through_gate() {
+    let [address, prefix] =
+        ["HEARTH_TEST_DOCKER", "HEARTH_TEST_IMAGE_PREFIX"].map(|name| env::var(name).expect(name));
+    let gate = Fixture::before(Path::new(address.trim_start_matches("unix://")));
+    gate.state().has_real_processes = true;
+    let (direct, name) = (Docker::connect(&address).unwrap(), format!("own_stop-{}", process::id()));
+    let test = async {
+        let reference = format!("{prefix}/web:1");
+        direct.pull(&reference, None, &|_| {}).await.unwrap();
+        let image = Images::inspect(&direct, &reference).await.unwrap().unwrap().id;
+        let script = r#"sh -c 'trap "sleep 1; exit 7" TERM; sleep 600 & echo ready; wait'; exit $?"#;
+        let new = NewContainer {
+            entrypoint: Some(vec!["sh".into(), "-c".into()]),
+            command: Some(vec![script.into()]),
+            labels: [(UID.to_owned(), name.clone())].into(),
+            ..NewContainer::new(name.clone(), image, reference)
+        };
+        let id = Containers::create(&direct, &new).await.unwrap();
+        direct.start(&id).await.unwrap();
+        let mut log = direct.logs(&id, &LogOptions { follow: true, ..LogOptions::default() }).await.unwrap();
+        assert_eq!(log.next().await.unwrap().unwrap().text, "ready");
+        gate.backend().stop(&id, Duration::from_secs(30)).await.unwrap();
+        let state = Containers::inspect(&direct, &name).await.unwrap().unwrap().state;
+        assert_eq!((state.status.as_str(), state.exit_code), ("exited", 7));
+    };
+    let result = AssertUnwindSafe(test).catch_unwind().await;
+    Containers::remove(&direct, &name).await.unwrap();
+    result.unwrap_or_else(|panic| resume_unwind(panic));
 }
 
 async fn read_image(gate: &Fixture, reference: &str) -> String {

@@ -79,6 +79,8 @@ impl Declarations for Stored {
         unreachable!("no container of this test runs commands")
     }
 
+    async fn prepare_stop(&self, _: &str) {}
+
     async fn container(&self, _: &str) -> Result<DeclaredContainer, GateError> {
         let uid = self.new.labels[UID].clone();
         let Container { metadata, mut spec, .. } = self.store.by_uid(&uid).unwrap().typed().unwrap();

@@ -5,6 +5,7 @@ mod image_store;
 mod manual_changes;
 mod originals;
 mod slow_registry;
+mod stop_signal;
 
 use std::panic::{AssertUnwindSafe, resume_unwind};
 
