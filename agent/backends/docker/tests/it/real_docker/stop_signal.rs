@@ -91,7 +91,7 @@ async fn lone_process_without_handler_is_killed_at_once() {
 
 #[tokio::test]
 #[ignore = "needs the real machine"]
-async fn process_with_handler_shuts_down_undisturbed() {
+async fn program_with_handler_shuts_down_undisturbed() {
     with_docker(async |fixture, context| {
         let config = config(context, HANDLER).await;
         assert_eq!(run(fixture, context, &config).await, (0, "ready, saved".into()));
