@@ -118,6 +118,9 @@ impl Machine {
         if nas.is_some_and(|nas| !nas.is_answering(restic.job)) {
             add_unreadable(&mut report, "all files", "the NAS stopped answering during the backup");
         }
+        if self.has_lost_copy(source, &label.backup) {
+            add_unreadable(&mut report, "all files", "the temporary copy was removed during the backup");
+        }
         // The description is no file of the item.
         let reading = Reading { started_at, files: summary.total_files_processed.saturating_sub(1) };
         let reading = report.unreadable.is_empty().then_some(reading);
@@ -137,6 +140,12 @@ impl Machine {
             catalog::mark_incomplete(restic, &file.0, &item)?;
         }
         Ok(Transfer::Done(Report { changes: item.changes, ..report }))
+    }
+
+    /// Uninstalling or moving an app removes its copy. restic would take the missing files for ones that the app deleted.
+    fn has_lost_copy(&self, source: &Source, backup: &str) -> bool {
+        let Source::SealedApp { instance, .. } = source else { return false };
+        !matches!(self.volumes.disk.open_sealed_copy(instance, backup), Ok(Some(_)))
     }
 
     /// Adds what only root may read. It is outside `data/`, which is all that callers can list or restore.

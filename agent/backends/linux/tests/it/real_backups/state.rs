@@ -1,5 +1,8 @@
 //! The local copy of State, and its restore.
 
+use std::time::Duration;
+
+use hearth_backends::repositories::Target;
 use hearth_backends::snapshots::{Creation, NewSnapshot, RestoreSource, SnapshotId, SnapshotState};
 use hearth_backends::transfers::{Saved, Seal, Source, Transfer, Work};
 use hearth_backends::volumes::DataDir;
@@ -55,6 +58,28 @@ async fn copy_leaves_room_for_the_apps() {
     fixture.shell(&format!("head -c 5000000 /dev/urandom > {LIVE}/more"));
     assert!(finish(&*fixture.backends.transfers, &copy(true)).await == Transfer::NoRoom);
     fixture.shell("[ ! -e instances/notes/.hearth-copy ]");
+}
+
+#[tokio::test]
+#[ignore = "needs the real machine"]
+async fn copy_removed_during_upload_is_incomplete() {
+    let fixture = Fixture::new();
+    create(&fixture, "head -c 3000000 /dev/urandom > rows").await;
+    // The limit makes the upload take three seconds.
+    let target = Target { upload_limit: Some(8000), ..fixture.open_quick_folder().await };
+    fixture.complete(copy(true)).await;
+    let source = Source::SealedApp { instance: "notes".into(), live_paths: Vec::new() };
+    let upload = fixture.complete(Work::Upload { target: target.clone(), label: label("app/notes"), source });
+    let remove_copy = async {
+        // restic locks the repository when it starts.
+        while fixture.shell("ls repository/locks 2> /dev/null || true").is_empty() {
+            tokio::time::sleep(Duration::from_millis(20)).await;
+        }
+        fixture.shell("mv instances/notes/.hearth-copy removed");
+    };
+    let (report, ()) = tokio::join!(upload, remove_copy);
+    assert_eq!(report.unreadable, ["all files: the temporary copy was removed during the backup"]);
+    assert!(fixture.backends.repositories.list(&target).await.unwrap()[0].is_incomplete);
 }
 
 #[tokio::test]
