@@ -154,3 +154,17 @@ fn service_may_crash_while_its_database_migrates() {
         expect_update(&mut simulation, 120, "Succeeded");
     }
 }
+
+#[test]
+fn service_may_crash_while_its_dependent_migrates() {
+    let version = |version| {
+        let mut db = checked_database(version);
+        db["depends_on"] = json!(["web"]);
+        with_database(version, &db)
+    };
+    let mut simulation = installed(18, &version(1));
+    simulation.machine.set_behaviour("registry.home/db:2", listens_after(200));
+    simulation.machine.set_behaviour(&image(2), Behaviour::Exits { after: Duration::from_secs(3), code: 1 });
+    simulation.apply(&version(2));
+    expect_update(&mut simulation, 195, "Starting");
+}

@@ -32,8 +32,10 @@ pub(super) fn is_final(
         .all(|other| up_since(other, is_changed(other)).is_some_and(|at| at <= started_at.0))
 }
 
+/// A dependent that already runs isn't waiting. It may be running a migration that the crashing service needs.
 fn waits_for(container: &Container, dependency: &Container) -> bool {
-    container.spec.depends_on.iter().any(|it| it.container == dependency.name())
+    container.current_status().is_some_and(|status| !is_running(status))
+        && container.spec.depends_on.iter().any(|it| it.container == dependency.name())
 }
 
 /// Returns the time from which other services can rely on the container, or `None` if that is unknown. A changed
