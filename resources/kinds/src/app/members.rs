@@ -107,6 +107,7 @@ const DECISIONS: &[Decision] = &[
                 "spec.oidc.enabled",
                 "spec.oidc.public",
                 "spec.oidc.redirects",
+                "spec.updates.minimumAgeDays",
                 "spec.updates.policy",
                 "spec.updates.window.end",
                 "spec.updates.window.start",

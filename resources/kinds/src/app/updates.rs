@@ -1,7 +1,7 @@
 //! Defines an App's update settings, and the status of its available and running updates.
 
 use hearth_meta::text::field;
-use hearth_meta::{Problem, Text, Time};
+use hearth_meta::{Problem, SignedDuration, Text, Time};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -9,6 +9,7 @@ use crate::revision::RevisionImage;
 
 /// When new versions are installed.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
 pub struct Updates {
     /// Whether updates are manual or automatic.
     #[serde(default)]
@@ -16,6 +17,22 @@ pub struct Updates {
     /// When automatic updates can start. Defaults to between 03:00 and 05:00.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub window: Option<UpdateWindow>,
+    /// How many days an automatic update waits after Hearth first found the version or build. Defaults to 3. With 0, it
+    /// is installed in the next update window. Manual updates never wait.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 0, max = 90))]
+    pub minimum_age_days: Option<u32>,
+}
+
+impl Updates {
+    /// This gives a publisher time to withdraw a broken release, even over a weekend.
+    pub const DEFAULT_MINIMUM_AGE_DAYS: u32 = 3;
+
+    /// Returns how long an automatic update waits after its version was first found.
+    pub fn minimum_age(&self) -> SignedDuration {
+        let days = self.minimum_age_days.unwrap_or(Self::DEFAULT_MINIMUM_AGE_DAYS);
+        SignedDuration::from_hours(24 * i64::from(days))
+    }
 }
 
 /// Whether updates are manual or automatic.
