@@ -15,7 +15,8 @@ import time
 from pathlib import Path
 
 from docker_relay import Relay
-from update_downtime import measure_updates
+from hold_check import measure_hold_check
+from update_downtime import measure_maintenance
 
 SERVICES = """services:
   web:
@@ -42,6 +43,9 @@ WORKER = """  worker-{number}:
     stop_grace_period: 1s
     volumes: ["./worker-{number}:/data"]
 """
+# Hearth reuses a scan of a container's files for at least 10 seconds, which a periodic resync could never do. The extra
+# second makes the rounds meet the apps' health checks, which run every 10 seconds, at different moments.
+RESYNC_PAUSE = 11
 
 
 def startup_app(images, name):
@@ -166,12 +170,23 @@ def measure_resyncs(args, hearth, compose, names):
     """A resync of every app without differences."""
     hearth_times, compose_times = [], []
     for _ in range(args.rounds):
+        time.sleep(RESYNC_PAUSE)
         output = {}
         hearth_times.append(timed(lambda: output.update(text=hearth.run("reconcile", "--all").stderr)))
         if " and 0 steps " not in output["text"]:
             sys.exit(f"the resync changed something: {output['text']}")
+        # Scans that Hearth has not waited for would slow down Compose.
+        time.sleep(2)
         compose_times.append(timed(lambda: [compose.run(name, "up", "--detach") for name in names]))
     return hearth_times, compose_times
+
+
+def measure_throughput(args, hearth):
+    """Requests per second through an app's route, with and without the hold check."""
+    hearth.apply("busy", running_app(args.images, "busy"), wait=True)
+    rates = measure_hold_check(hearth.folder, args.caddy_image, "busy.local", args.port + 4, 2 * args.rounds)
+    hearth.run("delete", "app/busy", "--wait")
+    return rates
 
 
 def measure_repairs(args, hearth, names):
@@ -207,12 +222,19 @@ def percentile(values, share):
 
 
 def measure(args, hearth, compose):
-    figures = {"apps": args.apps}
+    versions = [
+        run_program([args.hearth, "--version"]).stdout,
+        "Docker " + docker("version", "--format", "{{.Server.Version}}"),
+        "storage driver " + docker("info", "--format", "{{.Driver}}"),
+        "Compose " + run_program([args.compose, "version", "--short"]).stdout,
+        f"{os.cpu_count()} cores with a load of {os.getloadavg()[0]:.1f}",
+    ]
+    figures = {"apps": args.apps, "machine": ", ".join(text.strip() for text in versions)}
     hearth.serve()
     hearth_times, compose_times = measure_cold_starts(args, hearth, compose)
     figures["cold_start_s"] = {"hearth": hearth_times, "compose": compose_times}
-    figures["update_s"] = measure_updates(args, hearth, compose, has_data=True)
-    figures["stateless_update_s"] = measure_updates(args, hearth, compose, has_data=False)
+    figures["maintenance"] = measure_maintenance(args, hearth, compose)
+    figures["requests_per_s"] = measure_throughput(args, hearth)
     names = [f"app-{number}" for number in range(args.apps)]
     services = {name: running_app(args.images, name) for name in names}
     started_at = time.monotonic()
@@ -237,16 +259,41 @@ def measure(args, hearth, compose):
     return figures
 
 
+def compare(title, values, baselines, unit, goal=None):
+    """Prints both medians and their ratio. The range of the rounds' ratios shows whether that ratio can be repeated."""
+    value, baseline = statistics.median(values), statistics.median(baselines)
+    ratios = [own / other for own, other in zip(values, baselines)]
+    print(f"{title:<44} {value:9.3f} {unit} {baseline:9.3f} {unit}   {value / baseline:6.3f} times "
+          f"(rounds: {min(ratios):.2f} to {max(ratios):.2f})" + (f"   (goal {goal})" if goal else ""))
+
+
+def report_maintenance(results):
+    goals = {"update without data": "at most 0.5", "update with data": "at most 1.5"}
+    print("Hearth's longest wait of a request, against Compose's downtime:")
+    for operation, sides in results.items():
+        waits = [result["longest_wait_s"] for result in sides["hearth"]]
+        downtimes = [result["downtime_s"] for result in sides["compose"]]
+        compare(f"  {operation}", waits, downtimes, "s", goals.get(operation))
+    print("failed requests in all rounds (goal 0):")
+    for operation, sides in results.items():
+        counts = [
+            f"{sum(result['failed'] for result in rounds)} of {sum(result['requests'] for result in rounds)}"
+            for rounds in (sides["hearth"], sides["compose"])
+        ]
+        print(f"  {operation:<40} {counts[0]:>13} {counts[1]:>11}")
+
+
 def report(figures):
     def pair(title, key, goal):
-        hearth_times, compose_times = (statistics.median(figures[key][who]) for who in ("hearth", "compose"))
-        print(f"{title:<44} {hearth_times:9.3f} s {compose_times:9.3f} s   {hearth_times / compose_times:6.3f} times   (goal {goal})")
+        compare(title, figures[key]["hearth"], figures[key]["compose"], "s", goal)
 
+    print(figures["machine"])
     print(f"{'median':<44} {'Hearth':>11} {'Compose':>11}")
     pair("cold start of three services", "cold_start_s", "at most 0.7")
-    pair("page away during an update", "update_s", "at most 2")
-    pair("  of an app without data", "stateless_update_s", "at most 0.6")
     pair(f"resync of {figures['apps']} apps without differences", "resync_s", "at most 0.35")
+    report_maintenance(figures["maintenance"])
+    rates = figures["requests_per_s"]
+    compare("requests with and without the hold check", rates["with"], rates["without"], "/s", "at least 0.95")
     for title, key in (("die event to start request", "repair_ms"),
                        ("  since Docker responded about the container", "repair_since_answer_ms")):
         times = figures[key]
