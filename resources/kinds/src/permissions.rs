@@ -86,6 +86,11 @@ impl Permissions {
         self.lan || self.lan_undecided || self.host_network
     }
 
+    /// Whether the app is a DNS server for other devices.
+    pub fn serves_dns(&self) -> bool {
+        self.ports.iter().any(|port| port.host_port == DNS_PORT)
+    }
+
     /// Whether the app can connect to the local network only because no admin has decided yet.
     pub fn awaits_lan_decision(&self) -> bool {
         self.lan_undecided && !self.lan && !self.host_network

@@ -9,8 +9,8 @@
 //! Uploading    uploads the copy while the app runs again
 //! ```
 //!
-//! If the disk has no room for a copy, the phase UploadingStopped uploads directly from the stopped app. With
-//! `backup.mode: Freeze`, the containers are paused instead of stopped; see [`freeze`].
+//! If the disk has no room for a copy, the phase UploadingStopped uploads directly from the stopped app, but a DNS
+//! server's backup fails. With `backup.mode: Freeze`, the containers are paused instead of stopped; see [`freeze`].
 //!
 //! - **Reads** Apps with their Volumes and Secrets, Folders, and the configuration's objects.
 //! - **Triggered by** its own status, by other runs and by the App that it waits for.
@@ -315,6 +315,10 @@ async fn copy_state(
         let seal = Seal { backup: backup.name().to_owned(), description: description.render() };
         return Box::pin(freeze::advance(app, backup, state, seal, phase)).await.map(|()| None);
     }
+    if phase.item.phase == ItemPhase::UploadingStopped {
+        // The app may have become a DNS server since this phase was chosen.
+        app::check_may_stay_stopped(app)?;
+    }
     let seal = match phase.item.phase {
         ItemPhase::Uploading => return Ok(Some(Source::SealedApp { instance, live_paths: files })),
         ItemPhase::Stopping => {
@@ -333,6 +337,7 @@ async fn copy_state(
         (Transfer::Done(_), ItemPhase::Pending | ItemPhase::Copying) => ItemPhase::Stopping,
         (Transfer::Done(_), _) => ItemPhase::Uploading,
         _ => {
+            app::check_may_stay_stopped(app)?;
             let message = text!(
                 StoppedForUpload,
                 "The app was stopped for the entire upload because there was not enough disk space for a temporary copy"

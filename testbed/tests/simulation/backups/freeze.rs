@@ -12,7 +12,7 @@ use serde_json::{Value, json};
 
 use super::failures::item;
 use super::{
-    PAUSE, Running, backup, home, read_state, restore_ledger, status, succeed, target, wait_until,
+    PAUSE, Running, backup, complete, directory, home, read_state, restore_ledger, status, succeed, target, wait_until,
     wait_until_ready, write_notes,
 };
 use crate::manifests::{app, secret, with};
@@ -225,4 +225,30 @@ fn added_grace_period_applies_to_the_old_container() {
     let update = |it: &Running| status(it, "App", "slow")["update"].take();
     assert!(update(&simulation)["finishedAt"].is_null(), "the old container was killed early");
     wait_until(&mut simulation, "the update", |it| update(it)["phase"] == "Succeeded");
+}
+
+#[test]
+fn dns_app_without_room_keeps_running_and_fails_backup() {
+    let ports = json!([{ "name": "dns", "containerPort": 53, "hostPort": 53, "protocol": "UDP" }]);
+    let web = json!({ "image": "registry.home/web:1", "expose": ["8080"], "volumes": ["./rows:/data"] });
+    for mode in ["Stop", "Freeze"] {
+        let mut simulation = Simulation::new(110);
+        simulation.start();
+        simulation.apply(&target());
+        let spec = json!({ "backup": { "mode": mode }, "permissions": { "ports": ports } });
+        simulation.apply(&with(app("dns", &json!({ "web": web })), &spec));
+        wait_until_ready(&mut simulation, "dns");
+        simulation.settle_for(PAUSE).unwrap();
+        simulation.machine.set_disk_full(&directory(&simulation, "dns", "rows"), true);
+        let before = runs(&simulation);
+        let run = complete(&mut simulation, &backup("first"));
+        let item = item(&run, "app/dns");
+        assert!(item["phase"] == "Failed" && item["snapshot"].is_null(), "{mode}: {item:#}");
+        assert!(item["warnings"].is_null(), "{mode}: {item:#}");
+        wait_until(&mut simulation, "the issue", |it| {
+            let target = status(it, "BackupTarget", "/nas");
+            target["reason"] == "BackupFailed" && target["message"].to_string().contains("interrupt DNS")
+        });
+        assert_eq!(runs(&simulation), before, "{mode}");
+    }
 }

@@ -199,6 +199,19 @@ pub(super) fn run_hook(store: &Store, app: &App, backup: &Backup, item: &mut Ite
     true
 }
 
+/// Fails for an app that must not stay stopped for an upload, which can take hours.
+pub(super) fn check_may_stay_stopped(app: &App) -> Result<(), Halt> {
+    if app.spec.permissions.serves_dns() {
+        return Err(text!(
+            NoRoomForDnsCopy,
+            "There is not enough disk space for a temporary copy, and stopping the app for the entire upload would \
+             interrupt DNS; free up space on the app's disk, then back up again"
+        )
+        .into());
+    }
+    Ok(())
+}
+
 /// Reports the services that were killed since the item began to stop the app.
 pub(super) async fn note_kills(store: &Store, app: &App, item: &mut ItemStatus) {
     let Some(since) = item.since.as_ref().filter(|_| item.phase.stops_app()).map(|since| since.0) else {

@@ -14,7 +14,7 @@ use hearth_kinds::{App, Backup, Container, Power};
 use hearth_meta::backup_mode::BackupMode;
 use hearth_meta::{Text, text};
 
-use super::app::{record_event, warn};
+use super::app::{check_may_stay_stopped, record_event, warn};
 use crate::apps::app::database_directory;
 use crate::apps::app::databases::{is_job, is_save, list_containers};
 use crate::apps::app::freeze::find_dumped_database;
@@ -47,7 +47,13 @@ pub(super) async fn advance(
     let is_final = phase.item.phase == ItemPhase::Freezing;
     let result = copy(app, backup, paths, is_final.then_some(seal), phase).await;
     let report = match result {
-        Ok(report) => report,
+        Ok(Some(report)) => report,
+        Ok(None) => {
+            check_may_stay_stopped(app)?;
+            let cause = text!(FreezeWithoutRoom, "there was not enough disk space for a temporary copy");
+            fall_back(&store, app, cause, &mut phase.item).await;
+            return Ok(());
+        }
         // The machine's agent may be restarting. Stopping the app would need the agent too, so falling back is no help.
         Err(retry @ Halt::Retry(_)) => return Err(retry),
         Err(Halt::Failed(cause) | Halt::TargetFailed(cause)) => {
@@ -71,14 +77,14 @@ pub(super) async fn advance(
 }
 
 /// Makes one copy pass. Only the final, paused pass has a `seal`, which marks the copy as consistent and ready to
-/// upload.
+/// upload. Returns `None` if the disk has no room for the copy.
 async fn copy(
     app: &App,
     backup: &Backup,
     paths: Vec<String>,
     seal: Option<Seal>,
     phase: &Phase<'_>,
-) -> Result<FreezeReport, Halt> {
+) -> Result<Option<FreezeReport>, Halt> {
     let (store, is_final) = (&phase.home.store, seal.is_some());
     let mut dumps = Vec::new();
     if is_final {
@@ -90,9 +96,9 @@ async fn copy(
     }
     match phase.transfer(Work::Freeze { instance: app.uid().to_owned(), paths, seal, dumps }).await? {
         Transfer::Done(report) if report.freeze.is_some() || !is_final => {
-            Ok(report.freeze.unwrap_or_default())
+            Ok(Some(report.freeze.unwrap_or_default()))
         }
-        _ => Err(text!(FreezeWithoutRoom, "there was not enough disk space for a temporary copy").into()),
+        _ => Ok(None),
     }
 }
 

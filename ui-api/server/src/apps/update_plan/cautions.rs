@@ -8,8 +8,6 @@ use hearth_kinds::{App, Container, Power};
 use hearth_meta::{Text, text};
 use kube::ResourceExt;
 
-const DNS_PORT: u16 = 53;
-
 /// The notes for a change after which the new images run on the current data.
 pub(crate) fn about_collation(store: &Store, app: &App, change: &VersionChange) -> Vec<Text> {
     let note = |ImageChange { service, from, to }: &ImageChange| {
@@ -37,8 +35,7 @@ pub(crate) fn about_collation(store: &Store, app: &App, change: &VersionChange) 
 }
 
 pub(crate) fn about_dns(app: &App) -> Option<Text> {
-    let serves_dns = app.spec.permissions.ports.iter().any(|port| port.host_port == DNS_PORT);
-    (serves_dns && app.spec.state == Power::Running).then(|| {
+    (app.spec.permissions.serves_dns() && app.spec.state == Power::Running).then(|| {
         text!(
             UpdateInterruptsDns,
             "DNS is interrupted until the app is ready again: devices that use it as their only DNS server can't reach \
