@@ -266,6 +266,9 @@ pub enum Source {
     SealedApp {
         instance: String,
         live_paths: Vec<String>,
+        /// The name of another backup, whose copy is uploaded instead.
+        #[serde(default, skip_serializing_if = "Option::is_none")]
+        sealed_for: Option<String>,
     },
     LiveApp {
         instance: String,

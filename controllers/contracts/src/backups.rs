@@ -173,15 +173,21 @@ async fn sealed_state_replaces_live_data(fixture: &dyn BackupFixture, target: Ta
         has_failed_hook: false,
         sources: ["3f1c9a52".into(), "7b0e4d6a".into()].into(),
     };
-    let source = Source::SealedApp { instance: instance.clone(), live_paths: Vec::new() };
-    let upload = Work::Upload { target: target.clone(), label: label.clone(), source };
-    let seal = Seal { backup: label.backup.clone(), description: "{}".into() };
+    let upload_of = |sealed_for: Option<String>| Work::Upload {
+        target: target.clone(),
+        label: label.clone(),
+        source: Source::SealedApp { instance: instance.clone(), live_paths: Vec::new(), sealed_for },
+    };
+    let upload = upload_of(Some("other".into()));
+    let seal = Seal { backup: "other".into(), description: "{}".into() };
     for (text, seal) in [("early", None), ("saved", Some(seal))] {
         assert!(finish(&**transfers, &upload).await == Transfer::CopyLost);
         fixture.write(&data_dir, text);
         complete(&**transfers, &Work::Copy { instance: instance.clone(), paths: paths.clone(), seal }).await;
     }
     fixture.write(&data_dir, "later");
+    // Another backup's copy is uploaded only on request.
+    assert!(finish(&**transfers, &upload_of(None)).await == Transfer::CopyLost);
     let snapshot = complete(&**transfers, &upload).await.snapshot.expect("there is a snapshot");
     let listed = repositories.list(&target).await.expect("the repository is readable");
     assert_eq!(

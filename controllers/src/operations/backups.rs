@@ -73,8 +73,8 @@ struct BackupContext {
     backends: Backends,
     machines: Arc<dyn Machines>,
     naming: Naming,
-    /// The latest consistent copy that a backup made of a stopped app on a joined machine.
-    sealed: Arc<Mutex<Option<joined_transfer::Sealed>>>,
+    /// The latest consistent copy of each app on a joined machine, by the App's UID.
+    sealed: Arc<Mutex<BTreeMap<String, joined_transfer::Sealed>>>,
     /// Lets only one Restore at a time measure or delete the changed files that it set aside.
     kept_files_lock: Arc<futures::lock::Mutex<()>>,
     files: Arc<dyn HomeFiles>,

@@ -16,7 +16,7 @@ mod run;
 
 pub use item::Item;
 pub(crate) use item::check_items;
-pub use run::{FileChanges, ItemPhase, ItemStatus, KeptFiles, PruningResult, Run, RunPhase};
+pub use run::{FileChanges, ItemPhase, ItemStatus, KeptFiles, PruningResult, Run, RunPhase, SharedCopy};
 
 /// A single backup to a BackupTarget. Deleting the object cancels a running backup but removes nothing from
 /// the target.

@@ -36,6 +36,7 @@ mod pruning;
 mod repairs;
 mod retention;
 mod revoked;
+mod sharing;
 mod unreported;
 mod vpn;
 

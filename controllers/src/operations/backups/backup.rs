@@ -11,6 +11,7 @@
 //!
 //! If the disk has no room for a copy, the phase UploadingStopped uploads directly from the stopped app, but a DNS
 //! server's backup fails. With `backup.mode: Freeze`, the containers are paused instead of stopped; see [`freeze`].
+//! Backups that are due together upload the same copy; see [`sharing`].
 //!
 //! - **Reads** Apps with their Volumes and Secrets, Folders, and the configuration's objects.
 //! - **Triggered by** its own status, by other runs and by the App that it waits for.
@@ -51,6 +52,7 @@ mod app;
 mod finish;
 mod freeze;
 pub(super) mod order;
+mod sharing;
 
 use app::AppContents;
 
@@ -281,7 +283,16 @@ impl BackupProcedure {
                 }
                 let typed: App = app.typed()?;
                 app::note_kills(&self.0.store, &typed, &mut phase.item).await;
+                if phase.item.phase == ItemPhase::Pending
+                    && sharing::begin(&self.0.store, &typed, backup, &mut phase.item)
+                {
+                    return Ok(());
+                }
                 if app::run_hook(&self.0.store, &typed, backup, &mut phase.item) {
+                    // The hook has failed or was skipped, and may work for the next Backup.
+                    if phase.item.message.is_some() {
+                        phase.item.shared_copy = None;
+                    }
                     return Ok(());
                 }
                 let contents = AppContents::read(&machine, &app).await.map_err(Halt::for_item_only)?;
@@ -291,14 +302,22 @@ impl BackupProcedure {
                 }
             }
         };
-        match phase.transfer(Work::Upload { target: upload.target, label: upload.label, source }).await? {
-            Transfer::Done(report) => note_upload(phase, report),
-            _ => {
-                phase.item.phase = ItemPhase::Copying;
-                Ok(())
-            }
-        }
+        Box::pin(upload_item(backup, upload, source, phase)).await
     }
+}
+
+/// Uploads the item, or returns it to an earlier phase if its local copy is lost.
+async fn upload_item(backup: &Backup, upload: Upload, source: Source, phase: &mut Phase<'_>) -> Result<(), Halt> {
+    let uses_other_copy = sharing::find_owner(backup, &phase.item).is_some();
+    let result = phase.transfer(Work::Upload { target: upload.target, label: upload.label, source }).await;
+    phase.item.phase = match result {
+        Ok(Transfer::Done(report)) => return note_upload(phase, report),
+        // A joined machine reports a lost copy as a failure. The item starts over, so that its hook runs too.
+        Ok(_) | Err(Halt::Failed(_)) if uses_other_copy => ItemPhase::Pending,
+        Ok(_) => ItemPhase::Copying,
+        Err(halt) => return Err(halt),
+    };
+    Ok(())
 }
 
 /// Runs an app's phases before the upload. Returns what to upload once the upload is due.
@@ -320,7 +339,10 @@ async fn copy_state(
         app::check_may_stay_stopped(app)?;
     }
     let seal = match phase.item.phase {
-        ItemPhase::Uploading => return Ok(Some(Source::SealedApp { instance, live_paths: files })),
+        ItemPhase::Uploading => {
+            let sealed_for = sharing::find_owner(backup, &phase.item);
+            return Ok(Some(Source::SealedApp { instance, live_paths: files, sealed_for }));
+        }
         ItemPhase::Stopping => {
             Some(Seal { backup: backup.name().to_owned(), description: description.render() })
         }

@@ -29,12 +29,10 @@ const CLEAN_UP_DEADLINE: Duration = Duration::from_mins(2);
 /// Limits a joined machine's message about an unreadable file, which is untrusted and ends up in a status.
 const MAX_PROBLEM_LENGTH: usize = 300;
 
-/// Identifies the latest sealed copy. `seal` contains the app's Secrets, so this is only held in memory, and the copy
+/// Identifies an app's sealed copy. `seal` contains the app's Secrets, so this is only held in memory, and the copy
 /// is repeated after a server restart.
 #[derive(Clone)]
 pub(super) struct Sealed {
-    /// The App's UID.
-    instance: String,
     paths: Vec<String>,
     seal: Seal,
 }
@@ -101,7 +99,11 @@ impl JoinedTransfer<'_> {
             Work::Upload { target, label, source } => {
                 // An upload from before a restart would read the kept copy while it changes.
                 self.phase.home.backends.transfers.cancel(Lane::Backup).await?;
-                match self.collect(source, &label.backup).await? {
+                let backup = match &source {
+                    Source::SealedApp { sealed_for: Some(other), .. } => other.clone(),
+                    _ => label.backup.clone(),
+                };
+                match self.collect(source, &backup).await? {
                     Some(source) => self.on_main(Work::Upload { target, label, source }).await,
                     None => Ok(Transfer::CopyLost),
                 }
@@ -138,8 +140,9 @@ impl JoinedTransfer<'_> {
     /// Returns the seal for the joined machine, which gets no Secrets.
     fn keep_description(&self, instance: &str, paths: &[String], seal: Seal) -> Seal {
         let bare = Seal { backup: seal.backup.clone(), description: String::new() };
-        *self.phase.home.sealed.lock().unwrap_or_else(PoisonError::into_inner) =
-            Some(Sealed { instance: instance.to_owned(), paths: paths.to_vec(), seal });
+        let mut sealed = self.phase.home.sealed.lock().unwrap_or_else(PoisonError::into_inner);
+        sealed.retain(|uid, _| self.phase.home.store.by_uid(uid).is_some());
+        sealed.insert(instance.to_owned(), Sealed { paths: paths.to_vec(), seal });
         bare
     }
 
@@ -162,10 +165,10 @@ impl JoinedTransfer<'_> {
             Source::LiveApp { instance, live_paths, description } => {
                 (instance, Vec::new(), live_paths, description)
             }
-            Source::SealedApp { instance, live_paths } => {
-                let sealed = self.phase.home.sealed.lock().unwrap_or_else(PoisonError::into_inner).clone();
-                let sealed = sealed.filter(|it| it.instance == instance && it.seal.backup == backup);
-                let Some(Sealed { paths, seal, .. }) = sealed else { return Ok(None) };
+            Source::SealedApp { instance, live_paths, .. } => {
+                let sealed = self.phase.home.sealed.lock().unwrap_or_else(PoisonError::into_inner).get(&instance).cloned();
+                let sealed = sealed.filter(|it| it.seal.backup == backup);
+                let Some(Sealed { paths, seal }) = sealed else { return Ok(None) };
                 (instance, paths, live_paths, seal.description)
             }
             Source::Home { .. } | Source::Kept { .. } => return Ok(Some(source)),

@@ -146,6 +146,9 @@ pub struct ItemStatus {
     /// How long the app was frozen, in milliseconds.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub frozen_milliseconds: Option<i64>,
+    /// The copy of the app's `State` data that Backups to several targets share, so that the app is stopped only once.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub shared_copy: Option<SharedCopy>,
     /// Whether freezing the app failed, so that it is stopped instead. `warnings` has the reason.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub freeze_failed: bool,
@@ -164,6 +167,21 @@ pub struct ItemStatus {
     #[serde(flatten, with = "field::left_out", default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(!flatten, with = "Vec<Text>")]
     pub left_out: Vec<Text>,
+}
+
+/// A local copy of an app's `State` data that one Backup makes, and that other Backups upload too.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct SharedCopy {
+    /// Name of the Backup that makes the copy.
+    pub backup: String,
+    /// Time at which that Backup began to process the app.
+    #[schemars(with = "hearth_meta::schema_types::DateTime")]
+    pub started_at: Time,
+    /// UIDs of the Backups that had been requested by then. Only these may upload the copy.
+    pub shared_with: Vec<String>,
+    /// Hash of the app's settings, version and restores at that time. The copy is not shared after these change.
+    pub app_hash: String,
 }
 
 /// Number of files that differ between two backups of an item. A renamed file counts as both removed and

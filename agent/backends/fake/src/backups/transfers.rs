@@ -208,8 +208,9 @@ fn upload(
         Source::Kept { owner, paths, description, .. } => {
             (description.clone(), transit::read_kept(state, owner, paths)?)
         }
-        Source::SealedApp { instance, live_paths } => {
-            let copy = state.backups.copies.get(instance).filter(|(backup, ..)| *backup == label.backup);
+        Source::SealedApp { instance, live_paths, sealed_for } => {
+            let wanted = sealed_for.as_ref().unwrap_or(&label.backup);
+            let copy = state.backups.copies.get(instance).filter(|(backup, ..)| backup == wanted);
             let Some((_, description, mut directories)) = copy.cloned() else {
                 return Ok(Transfer::CopyLost);
             };

@@ -183,7 +183,8 @@ impl Machine {
             Source::Kept { owner, paths, description, .. } => {
                 (description.clone(), self.open_kept(owner, paths)?)
             }
-            Source::SealedApp { instance, live_paths } => {
+            Source::SealedApp { instance, live_paths, sealed_for } => {
+                let backup = sealed_for.as_deref().unwrap_or(backup);
                 let Some(mut copy) = disk.open_sealed_copy(instance, backup)? else { return Ok(None) };
                 copy.directories.extend(open_live(instance, live_paths)?);
                 (copy.description, copy.directories)

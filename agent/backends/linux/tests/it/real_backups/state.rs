@@ -89,7 +89,7 @@ async fn long_damaged_backup_changes_no_state() {
     create(&fixture, "head -c 3000000 /dev/urandom > rows").await;
     let target = fixture.open_folder().await;
     fixture.complete(copy(true)).await;
-    let source = Source::SealedApp { instance: "notes".into(), live_paths: Vec::new() };
+    let source = Source::SealedApp { instance: "notes".into(), live_paths: Vec::new(), sealed_for: None };
     let snapshot = fixture
         .complete(Work::Upload { target: target.clone(), label: label("app/notes"), source })
         .await
