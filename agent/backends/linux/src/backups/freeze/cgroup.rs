@@ -1,12 +1,13 @@
 //! The cgroup of a container, with cgroup v1 or v2.
 
 use std::io::{self, ErrorKind};
+use std::ops::Range;
 use std::os::unix::fs::MetadataExt as _;
 use std::path::{Path, PathBuf};
 
 use rustix::fs::{AtFlags, CWD, FileType, StatxFlags};
 
-use crate::storage::volumes::snapshots::OpenFiles;
+use crate::storage::volumes::snapshots::{OpenFiles, on_any_device};
 
 const V1_ROOT: &str = "/sys/fs/cgroup/freezer";
 const V2_ROOT: &str = "/sys/fs/cgroup";
@@ -78,12 +79,51 @@ fn add_files_of_process(pid: &str, files: &mut OpenFiles) -> io::Result<()> {
         if mappings.is_empty() {
             continue;
         }
-        for link in list(&thread.join("fd"))?.iter().chain(&mappings) {
-            files.extend(unless_gone(identify_if_writable(link))?.flatten());
+        for link in list(&thread.join("fd"))? {
+            files.extend(unless_gone(identify_if_writable(&link))?.flatten());
         }
-        break;
+        return add_mapped_files(&thread, &mappings, files);
     }
     Ok(())
+}
+
+/// Following a link in `map_files` needs a capability in the host's user namespace, which root lacks in an unprivileged
+/// LXC container. The inode then comes from `maps`. That file's device is ignored, because it differs from a file's own
+/// on btrfs, and a false match only copies one more file.
+fn add_mapped_files(thread: &Path, links: &[PathBuf], files: &mut OpenFiles) -> io::Result<()> {
+    let not_permitted = Some(rustix::io::Errno::PERM.raw_os_error());
+    let mut refused = Vec::new();
+    for link in links {
+        match unless_gone(identify_if_writable(link)) {
+            Err(error) if error.raw_os_error() == not_permitted => {
+                refused.extend(link.file_name().and_then(|name| parse_range(name.to_str()?)));
+            }
+            found => files.extend(found?.flatten()),
+        }
+    }
+    if !refused.is_empty() {
+        let maps = unless_gone(std::fs::read(thread.join("maps")))?.unwrap_or_default();
+        files.extend(list_inodes(&String::from_utf8_lossy(&maps), &refused).into_iter().map(on_any_device));
+    }
+    Ok(())
+}
+
+/// Returns the inodes that `/proc/PID/maps` lists within these address ranges. A running process may have split or
+/// merged its mappings since the ranges were read, so any overlap counts.
+fn list_inodes(maps: &str, ranges: &[Range<u64>]) -> Vec<u64> {
+    let find_inode = |line: &str| {
+        let mut fields = line.split_ascii_whitespace();
+        let mapped = parse_range(fields.next()?)?;
+        let inode = fields.nth(3)?.parse::<u64>().ok().filter(|inode| *inode != 0)?;
+        ranges.iter().any(|range| range.start < mapped.end && mapped.start < range.end).then_some(inode)
+    };
+    maps.lines().filter_map(find_inode).collect()
+}
+
+/// Parses `START-END` in hexadecimal, which `maps` pads with zeros and `map_files` does not.
+fn parse_range(text: &str) -> Option<Range<u64>> {
+    let (start, end) = text.split_once('-')?;
+    Some(u64::from_str_radix(start, 16).ok()?..u64::from_str_radix(end, 16).ok()?)
 }
 
 /// The mode of a link in `fd` or `map_files` says how the file was opened.
@@ -116,7 +156,25 @@ fn unless_gone<T>(result: io::Result<T>) -> io::Result<Option<T>> {
 
 #[cfg(test)]
 mod tests {
-    use super::list_candidates;
+    use super::{list_candidates, list_inodes, parse_range};
+
+    #[test]
+    fn finds_inodes_of_mappings_without_following_links() {
+        let maps = "\
+00400000-00401000 rw-s 00000000 00:2a 257                                /data/low address
+7f10c0000000-7f10c0008000 r--p 00000000 08:01 1311                       /usr/lib/libc.so.6
+7f10c0008000-7f10c0010000 rw-s 00000000 00:2a 4242                       /data/notes.db-shm
+7f10c0010000-7f10c0011000 rw-p 00000000 00:00 0
+";
+        for (link, expected) in [
+            ("400000-401000", &[257_u64][..]),
+            ("7f10c0008000-7f10c0010000", &[4242][..]),
+            ("7f10c0009000-7f10c0011000", &[4242][..]),
+            ("500000-501000", &[][..]),
+        ] {
+            assert_eq!(list_inodes(maps, &[parse_range(link).unwrap()]), expected, "{link}");
+        }
+    }
 
     #[test]
     fn finds_only_cgroups_named_after_the_container() {

@@ -34,7 +34,7 @@ use super::data_dir::subdirectories;
 use super::files::optional_directory;
 use super::{Disk, LinuxVolumes, check_instance};
 use crate::storage::place::SNAPSHOTS_DIR;
-pub(crate) use copy::{COPY_DIR, CopyResult, OpenFiles, Writers};
+pub(crate) use copy::{COPY_DIR, CopyResult, OpenFiles, Writers, on_any_device};
 pub(crate) use download::{DOWNLOAD_DIR, RECEIVED_DIR};
 pub(super) use jobs::Jobs;
 pub(crate) use prepared::PREPARED;

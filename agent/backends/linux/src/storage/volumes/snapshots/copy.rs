@@ -48,6 +48,11 @@ const TIMESTAMPS_MAPPED_WRITES: [u32; 5] = [0xEF53, 0x5846_5342, 0x9123_683E, 0x
 /// Files that are open or mapped for writing, by their major and minor device numbers and their inode.
 pub(crate) type OpenFiles = BTreeSet<(u32, u32, u64)>;
 
+/// Returns the entry of [`OpenFiles`] that matches this inode on every device. No file system has the device 0:0.
+pub(crate) fn on_any_device(inode: u64) -> (u32, u32, u64) {
+    (0, 0, inode)
+}
+
 /// The state of the app's processes during a pass.
 #[derive(Clone, Copy)]
 pub(crate) enum Writers<'a> {
@@ -282,7 +287,8 @@ impl ChangedSince<'_> {
 impl Copier for ChangedSince<'_> {
     fn is_unchanged(&self, original: &Statx, _copy: &Statx) -> bool {
         let file = (original.stx_dev_major, original.stx_dev_minor, original.stx_ino);
-        self.trusts_timestamps && original.stx_ctime.tv_sec < self.since && !self.open_files.contains(&file)
+        let is_open = self.open_files.contains(&file) || self.open_files.contains(&on_any_device(original.stx_ino));
+        self.trusts_timestamps && original.stx_ctime.tv_sec < self.since && !is_open
     }
 
     fn copy(
